@@ -3,32 +3,22 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { builtCommit } from '../../bench/builtCommit.mjs';
+import { featureLevel } from '../../src/membership/index.ts';
+import { folderFormat } from '../../src/world/real/dataFolder/folder.ts';
 import type { PeerProcess } from './peerProcess.ts';
 import { Processes, pause, portOf, run, until } from './processes.ts';
 
-const released = '0e9e201';
+/** The released commits, and the format that each gives its data folders. */
+const releases = [
+  { commit: '0e9e201', format: 1 },
+  { commit: '1c2f2605', format: 3 },
+];
 const program = join(import.meta.dirname, '../../dist/cli/main.js');
 const clients = 6;
 /** How long a client tries to get one command done: as patient as libraries are by default. */
 const timeoutMs = 20_000;
-
-let old: string;
-let processes: Processes;
-
-beforeAll(async () => {
-  old = builtCommit(released);
-  processes = await Processes.start(0);
-  processes.checkout = old;
-  for (const name of ['a', 'b', 'c']) await processes.startPeer(name);
-  await processes.untilWhole();
-  await run('node', [join(old, 'dist/cli/main.js'), 'split', 'm', '--http', processes.peers[0]!.http]);
-}, 240_000);
-
-afterAll(async () => {
-  await processes?.stop();
-});
 
 /** A client that adds elements to two sets, one in each cell, and sends again what failed: a set takes the same element once. */
 class Adder {
@@ -97,53 +87,72 @@ async function upgrade(peer: PeerProcess): Promise<void> {
 const formatOf = (peer: PeerProcess): number =>
   JSON.parse(readFileSync(join(peer.data, 'identity.json'), 'utf8')).format;
 
-test('three released peers are upgraded one by one under load: nothing is lost, and no command fails in the end', async () => {
-  const { peers } = processes;
-  const addresses = peers.map(({ redis }) => redis);
-  const adders = Array.from({ length: clients }, (_, i) => new Adder(`client${i}`, addresses));
-  for (const adder of adders) adder.start();
-  for (const peer of peers) {
-    expect(peers.map(formatOf)).toEqual([1, 1, 1]);
-    await upgrade(peer);
-  }
-  await until('the new feature level', async () => {
-    const reports = await Promise.all(peers.map((peer) => peer.status()));
-    return reports.every((report) => report?.featureLevel === 2) || undefined;
-  });
-  await pause(1_000);
-  for (const adder of adders) await adder.stop();
+describe.each(releases)('from commit $commit', ({ commit, format }) => {
+  let old: string;
+  let processes: Processes;
 
-  expect(adders.flatMap(({ failed }) => failed)).toEqual([]);
-  const added = adders.flatMap((adder) => adder.added).sort();
-  expect(added.length).toBeGreaterThan(100);
-  for (const { redis } of peers) {
-    for (const key of ['b:set', 'x:set']) {
-      const words = ['-p', portOf(redis), 'SMEMBERS', key];
-      expect((await run('redis-cli', words)).trim().split('\n').sort()).toEqual(added);
+  beforeAll(async () => {
+    old = builtCommit(commit);
+    processes = await Processes.start(0);
+    processes.checkout = old;
+    for (const name of ['a', 'b', 'c']) await processes.startPeer(name);
+    await processes.untilWhole();
+    await run('node', [join(old, 'dist/cli/main.js'), 'split', 'm', '--http', processes.peers[0]!.http]);
+  }, 240_000);
+
+  afterAll(async () => {
+    await processes?.stop();
+  });
+
+  test('three released peers are upgraded one by one under load: nothing is lost, and no command fails in the end', async () => {
+    const { peers } = processes;
+    const addresses = peers.map(({ redis }) => redis);
+    const adders = Array.from({ length: clients }, (_, i) => new Adder(`client${i}`, addresses));
+    await until('the released format', async () => peers.every((peer) => formatOf(peer) === format) || undefined);
+    for (const adder of adders) adder.start();
+    for (const peer of peers) {
+      expect(peers.map(formatOf)).toEqual([format, format, format]);
+      await upgrade(peer);
     }
-  }
-  expect(peers.map(formatOf)).toEqual([3, 3, 3]);
-}, 240_000);
+    await until('the new feature level', async () => {
+      const reports = await Promise.all(peers.map((peer) => peer.status()));
+      return reports.every((report) => report?.featureLevel === featureLevel) || undefined;
+    });
+    await pause(1_000);
+    for (const adder of adders) await adder.stop();
 
-test('afterwards the released program is refused in words: with its old folder, and as a new peer', async () => {
-  const [first, , last] = processes.peers;
-  await last!.stop();
-  last!.checkout = old;
-  await expect(last!.start()).rejects.toThrow(
-    /was written by a newer version \(format 3\): start it with that version/,
-  );
-  last!.checkout = join(import.meta.dirname, '../..');
-  await last!.start();
+    expect(adders.flatMap(({ failed }) => failed)).toEqual([]);
+    const added = adders.flatMap((adder) => adder.added).sort();
+    expect(added.length).toBeGreaterThan(100);
+    for (const { redis } of peers) {
+      for (const key of ['b:set', 'x:set']) {
+        const words = ['-p', portOf(redis), 'SMEMBERS', key];
+        expect((await run('redis-cli', words)).trim().split('\n').sort()).toEqual(added);
+      }
+    }
+    expect(peers.map(formatOf)).toEqual([folderFormat, folderFormat, folderFormat]);
+  }, 240_000);
 
-  const words = ['start', '--name', 'd', '--data', join(processes.folder, 'd'), '--join', first!.address];
-  const anywhere = ['--listen', '127.0.0.1:0', '--redis', '127.0.0.1:0', '--http', '127.0.0.1:0'];
-  const start = promisify(execFile)('node', [join(old, 'dist/cli/main.js'), ...words, ...anywhere], {
-    timeout: 60_000,
-  });
-  await expect(start).rejects.toMatchObject({
-    code: 1,
-    stderr: expect.stringContaining(
-      'The system has been upgraded to feature level 2, which this program does not know',
-    ),
-  });
-}, 120_000);
+  test('afterwards the released program is refused in words: with its old folder, and as a new peer', async () => {
+    const [first, , last] = processes.peers;
+    await last!.stop();
+    last!.checkout = old;
+    await expect(last!.start()).rejects.toThrow(
+      `was written by a newer version (format ${folderFormat}): start it with that version`,
+    );
+    last!.checkout = join(import.meta.dirname, '../..');
+    await last!.start();
+
+    const words = ['start', '--name', 'd', '--data', join(processes.folder, 'd'), '--join', first!.address];
+    const anywhere = ['--listen', '127.0.0.1:0', '--redis', '127.0.0.1:0', '--http', '127.0.0.1:0'];
+    const start = promisify(execFile)('node', [join(old, 'dist/cli/main.js'), ...words, ...anywhere], {
+      timeout: 60_000,
+    });
+    await expect(start).rejects.toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining(
+        `The system has been upgraded to feature level ${featureLevel}, which this program does not know`,
+      ),
+    });
+  }, 120_000);
+});

@@ -27,7 +27,7 @@ import { syncNames } from './names.ts';
  */
 const folderFormatFirst = 1;
 /** The highest format that this program reads. */
-export const folderFormat = 3;
+export const folderFormat = 4;
 
 const identityName = 'identity.json';
 const newIdentityName = 'identity.json.new';
