@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
-import { parseEnv } from 'node:util';
 import { textOf } from '../data/utf8.ts';
 import { Exit } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';
 import { textIn } from './appFolder.ts';
 import { appNamed, change } from './apps.ts';
+import { parseEnvFile } from './envFile.ts';
 import { followRollout } from './rollout.ts';
 
 interface SecretFlags extends PeerFlags {
@@ -41,14 +41,10 @@ async function useSecrets(name: string, values: Record<string, string | null>, f
 
 /** The values in a file with lines such as `NAME=value`, as dotenv reads them. */
 export function valuesIn(path: string): Readonly<Record<string, string>> {
-  const values = parseEnv(textIn(path)) as Record<string, string>;
-  // A line without a value is taken for the beginning of the next name.
-  const wrong = Object.keys(values).find((name) => !/^[A-Za-z_]\w*$/.test(name));
-  if (wrong !== undefined)
-    throw new Exit(
-      2,
-      `${path}: cannot read "${wrong.split('\n')[0]}". Write NAME=value in each line. Nothing was changed.`,
-    );
+  const parsed = parseEnvFile(textIn(path));
+  if (!parsed.ok)
+    throw new Exit(2, `${path}: cannot read "${parsed.error}". Write NAME=value in each line. Nothing was changed.`);
+  const values = parsed.value;
   if (Object.keys(values).length === 0)
     throw new Exit(2, `${path} has no lines such as NAME=value. Nothing was changed.`);
   return values;
