@@ -54,7 +54,7 @@ export interface Handlers {
 
 /** A port for plain HTTP/1.1. */
 export function openPlainPort({ request, upgrade }: Handlers): Server {
-  const plain = createPlainServer({ requestTimeout: 0 }, request);
+  const plain = createPlainServer({ requestTimeout: 0 }, request).on('connection', leaveUpgradeBodyUnread);
   plain.on(
     'upgrade',
     unlessHttp(upgrade, (client) => plain.emit('connection', client)),
@@ -72,6 +72,23 @@ function unlessHttp(upgrade: Handlers['upgrade'], serve: (client: Duplex) => voi
     client.unshift(Buffer.concat([headWithoutUpgrade(asked), head]));
     serve(client);
     client.resume();
+  };
+}
+
+/** The parser of a connection. `onIncoming` gets each request head, and returns how to go on. */
+interface Parser {
+  onIncoming(request: { readonly upgrade: boolean }, keepAlive: boolean): number;
+}
+const stopParsing = 2;
+
+/** Node 26 parses the body of an upgrade request. This leaves it on the connection, as earlier versions do. */
+function leaveUpgradeBodyUnread(socket: Duplex): void {
+  const { parser } = socket as { readonly parser?: Parser };
+  if (!parser) return;
+  const { onIncoming } = parser;
+  parser.onIncoming = (request, keepAlive) => {
+    const next = onIncoming(request, keepAlive);
+    return request.upgrade ? stopParsing : next;
   };
 }
 
@@ -106,6 +123,8 @@ export function openPort({ request, upgrade }: Handlers, certificates: Certifica
   const secure = createSecureServer(options, (asked, answer) =>
     request(asked as unknown as IncomingMessage, answer as unknown as ServerResponse),
   );
+  plain.on('connection', leaveUpgradeBodyUnread);
+  secure.on('secureConnection', leaveUpgradeBodyUnread);
   plain.on(
     'upgrade',
     unlessHttp(upgrade, (client) => plain.emit('connection', client)),
