@@ -12,6 +12,8 @@ export const observersMax = 10;
 export const unanimousMax = 4;
 /** If one in this many observers suspects a peer, decisions wait until the suspicion is resolved. */
 export const doubtShare = 3;
+/** While one in this many peers is reported silent, their observers may be gone too: each peer probes all others. */
+export const outageShare = 4;
 /** Interval between two probes of a peer, over all its subjects. */
 export const probeEveryMs = 140;
 /** Minimum interval between probes of one subject. A silent subject is probed at this interval. */
@@ -79,8 +81,14 @@ export const tellAllMax = 9;
 /** Time to wait for identical votes before a coordinator asks, and the delay between one coordinator and the next. */
 export const fastRoundMs = 2_000;
 export const coordinatorEveryMs = 400;
-/** Time to wait for a decision. After it a peer relies on its own observers. */
+/** Time that a lost peer waits for an agreed removal. After it each peer marks the lost one dead locally. */
 export const agreementMs = 5_000;
+/** The same while peers come and go, because each change restarts the vote. */
+export const agreementInChurnMs = 800;
+/** Peers that are first suspected within this time count as one failure: gossip takes seconds in a large system. */
+export const togetherMs = 3_000;
+/** Number of observers that must count a peer as gone before another peer takes their word without an agreement. */
+export const witnessesMin = 2;
 /** Maximum lifetime of a vote to remove a peer that is back. */
 export const voteMsMax = 10_000;
 /**

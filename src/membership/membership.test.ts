@@ -131,3 +131,46 @@ describe('MEM-2, MEM-10: all running peers count each other as present', () => {
     }
   });
 });
+
+describe('MEM-11: a crashed peer is reported dead', () => {
+  test.each([
+    [5, 4],
+    [12, 9],
+    [40, 20],
+    [40, 39],
+  ])('within 30 s when of %i peers %i crash at once', (peers, crashes) => {
+    const made = town(peers + crashes, peers);
+    const crashed = made.names.slice(-crashes);
+    for (const name of crashed) made.host(name).crash();
+    made.universe.runFor(30_000);
+    for (const name of made.names.slice(0, -crashes)) expect(made.deadTo(name)).toEqual(crashed.toSorted());
+    expect(made.universe.faults).toEqual([]);
+  });
+
+  test.each([
+    [6, 2_000, 'restarts'],
+    [6, 3_000, 'is replaced'],
+    [8, 1_000, 'restarts'],
+    [20, 2_500, 'is replaced'],
+    [20, 500, 'restarts'],
+  ])('within 5 s among %i peers, while every %i ms another one crashes and %s', (peers, everyMs, then) => {
+    const made = town(peers + everyMs, peers);
+    const unstable = made.names.slice(3);
+    const churnFor = (ms: number): void => {
+      for (let left = ms; left > 0; left -= everyMs) {
+        const crashed = unstable.shift()!;
+        made.host(crashed).crash();
+        made.universe.runFor(Math.min(left, everyMs));
+        const next = then === 'restarts' ? crashed : `p${made.names.length}`;
+        if (next === crashed) made.host(crashed).start();
+        else made.add(next, ['p0']);
+        unstable.push(next);
+      }
+    };
+    churnFor(6_000);
+    made.host('p2').crash();
+    churnFor(5_000);
+    for (const name of ['p0', 'p1']) expect(made.deadTo(name).filter((dead) => /^p[012]$/.test(dead))).toEqual(['p2']);
+    expect(made.universe.faults).toEqual([]);
+  });
+});

@@ -56,7 +56,7 @@ export class MembershipMonitor {
       shown,
       sendTo: (generation, message) => this.#sendTo(generation, message),
       decided: (generations) => void this.cutOut({ number: table.number + 1, generations }),
-      knowsThere: (generation) => this.#failureDetector.knowsThere(generation),
+      ownProbes: this.#failureDetector,
       reinforce: (generation) => this.#failureDetector.reinforce(generation),
       startAnew: effects.wasCutOut,
     });

@@ -7,6 +7,7 @@ import {
   lateTicks,
   nackMs,
   nackSlackMs,
+  outageShare,
   probeEveryMs,
   rearrangeMsPerPeer,
   suspicionMsMax,
@@ -19,7 +20,7 @@ import { IndirectProbes } from './indirectProbes.ts';
 import { LocalHealth } from './localHealth.ts';
 import { ObservedPeer } from './observedPeer.ts';
 import type { ObserverRings } from './observerRings.ts';
-import { isThere, type Reports } from './reports.ts';
+import { type Finding, isThere, type Reports } from './reports.ts';
 
 /** What the failure detector needs from the overlay. */
 export interface FailureDetectorEffects {
@@ -56,6 +57,9 @@ export class FailureDetector {
   readonly #tickRef: Ref<void>;
   readonly #observedPeers = new Map<number, ObservedPeer>();
   readonly #probes = new Map<number, Probe>();
+  /** The subjects that the rings assign. Findings about other probed peers are not reported. */
+  #assigned: ReadonlySet<number> = new Set();
+  #probesAll = false;
   #round: ObservedPeer[] = [];
   #sequence = 0;
   #lastTickMs = 0;
@@ -83,9 +87,16 @@ export class FailureDetector {
     this.#world.timer.after(probeEveryMs, this.#tickRef);
   }
 
-  /** Whether the generation answers this peer's own probes. Reports of other observers then do not count here. */
-  knowsThere(generation: number): boolean {
-    return this.#observedPeers.get(generation)?.finding === isThere;
+  /** The result of this peer's own probes of a generation; undefined if it sends none. */
+  findingOf(generation: number): Finding | undefined {
+    return this.#observedPeers.get(generation)?.finding;
+  }
+
+  /** The generations that do not answer this peer's own probes. */
+  get unresponsive(): number[] {
+    return [...this.#observedPeers.values()].flatMap(({ generation, finding }) =>
+      finding === isThere ? [] : [generation],
+    );
   }
 
   /** An answer arrived, to a probe of this peer or to an indirect probe for another peer. */
@@ -153,22 +164,42 @@ export class FailureDetector {
     if (next !== undefined) this.#probe(next);
   }
 
-  /** Updates the subjects after the set of present peers changed. */
+  /** Updates the subjects after the set of present peers changed, or an outage began or ended. */
   #refresh(): void {
     const now = this.#now();
-    const isEarly = now - this.#refreshedMs < this.#table.size * rearrangeMsPerPeer;
-    if (this.#changes === this.#table.changes || isEarly) return;
+    if (now - this.#refreshedMs < this.#table.size * rearrangeMsPerPeer) return;
+    const probesAll = this.#isOutage();
+    if (this.#changes === this.#table.changes && probesAll === this.#probesAll) return;
     this.#changes = this.#table.changes;
     this.#refreshedMs = now;
-    const generations = this.#observerRings.subjects();
+    this.#probesAll = probesAll;
+    this.#assigned = this.#observerRings.subjects();
+    const generations = this.#subjects();
     for (const observedPeer of this.#observedPeers.values()) {
       if (generations.has(observedPeer.generation)) continue;
       this.#observedPeers.delete(observedPeer.generation);
       if (observedPeer.probe !== undefined) this.#end(observedPeer.probe);
     }
-    for (const generation of generations)
-      if (!this.#observedPeers.has(generation)) this.#observedPeers.set(generation, new ObservedPeer(generation));
+    for (const generation of generations) {
+      if (this.#observedPeers.has(generation)) continue;
+      this.#observedPeers.set(generation, new ObservedPeer(generation));
+      if (!this.#assigned.has(generation)) this.probeNow(generation);
+    }
     this.#round = this.#round.filter(({ generation }) => generations.has(generation));
+  }
+
+  /** Whether so many peers are silent that some of them may have no observer left. */
+  #isOutage(): boolean {
+    const silent = this.unresponsive.filter((generation) => this.#assigned.has(generation)).length;
+    const isWidespread = this.#reports.generations.length * outageShare >= this.#table.present().length;
+    return isWidespread || (silent > 0 && silent * 2 >= this.#assigned.size);
+  }
+
+  /** The assigned subjects; in an outage all peers, and after it those that are still silent. */
+  #subjects(): ReadonlySet<number> {
+    const silent = new Set(this.unresponsive);
+    const others = this.#table.others().map(({ generation }) => generation);
+    return new Set([...this.#assigned, ...others.filter((generation) => this.#probesAll || silent.has(generation))]);
   }
 
   /** Probes a silent subject more often than the others, and reports it as gone when its suspicion time is over. */
@@ -273,6 +304,7 @@ export class FailureDetector {
       return;
     if (this.#health.isGood) observedPeer.judgeLosses();
     const { generation: self } = this.#table.self;
+    if (!this.#assigned.has(observedPeer.generation)) return;
     if (this.#reports.say(observedPeer.generation, peer.revision, self, observedPeer.finding))
       this.#effects.reported(observedPeer.generation);
   }

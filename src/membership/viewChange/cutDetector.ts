@@ -1,7 +1,7 @@
 import { assert } from '../../base/index.ts';
 import type { ObserverRings } from '../failureDetection/observerRings.ts';
-import { isGone, isThere, type Reports } from '../failureDetection/reports.ts';
-import { doubtShare, reinforceMs, unanimousMax } from '../limits.ts';
+import { type Finding, isGone, isThere, type Reports } from '../failureDetection/reports.ts';
+import { doubtShare, reinforceMs, unanimousMax, witnessesMin } from '../limits.ts';
 import type { PeerTable } from '../peerTable.ts';
 
 /** The removal that follows from the current reports. */
@@ -15,6 +15,15 @@ export interface Cut {
    * decision.
    */
   readonly stuck: readonly number[];
+  /** The generations that this peer may mark dead without an agreement. They include those to be removed. */
+  readonly lost: readonly number[];
+}
+
+/** The results of this peer's own probes. */
+export interface OwnProbes {
+  /** Undefined if this peer does not probe the generation. */
+  findingOf(generation: number): Finding | undefined;
+  readonly unresponsive: readonly number[];
 }
 
 /** The findings against a generation. */
@@ -32,20 +41,14 @@ export class CutDetector {
   readonly #table: PeerTable;
   readonly #observerRings: ObserverRings;
   readonly #reports: Reports;
-  /** Whether the generation answers this peer's own probes. */
-  readonly #knowsThere: (generation: number) => boolean;
+  readonly #ownProbes: OwnProbes;
   readonly #openSinceMs = new Map<number, number>();
 
-  constructor(
-    table: PeerTable,
-    observerRings: ObserverRings,
-    reports: Reports,
-    knowsThere: (generation: number) => boolean,
-  ) {
+  constructor(table: PeerTable, observerRings: ObserverRings, reports: Reports, ownProbes: OwnProbes) {
     this.#table = table;
     this.#observerRings = observerRings;
     this.#reports = reports;
-    this.#knowsThere = knowsThere;
+    this.#ownProbes = ownProbes;
   }
 
   /** Whether enough observers suspect a generation to avoid it for now. */
@@ -67,7 +70,20 @@ export class CutDetector {
     for (const generation of open) if (!this.#openSinceMs.has(generation)) this.#openSinceMs.set(generation, nowMs);
     const stuck = open.filter((generation) => nowMs - this.#openSinceMs.get(generation)! >= reinforceMs);
     assert(!going.has(this.#table.self.generation), 'MEM-8: a peer counts itself as gone');
-    return { generations: [...going].sort((a, b) => a - b), isOpen: open.length > stuck.length, stuck };
+    const mute = new Set([...inDoubt, ...sure, ...this.#ownProbes.unresponsive.filter((one) => this.#isJudged(one))]);
+    const lost = [...mute].filter((generation) => going.has(generation) || this.#isLost(generation, sure, mute));
+    return { generations: [...going].sort((a, b) => a - b), isOpen: open.length > stuck.length, stuck, lost };
+  }
+
+  /**
+   * Whether this peer or several observers count a generation as gone, and most observers do not object. Mark H may be
+   * out of reach: observers that have just started need seconds for a finding, and dead ones report nothing.
+   */
+  #isLost(generation: number, unheard: ReadonlySet<number>, mute: ReadonlySet<number>): boolean {
+    const own = this.#ownProbes.findingOf(generation);
+    if (own === isThere) return false;
+    const isWitnessed = own === isGone || this.#count(generation, unheard, none).gone >= witnessesMin;
+    return isWitnessed && this.#count(generation, unheard, mute).doubts * 2 > this.#observerRings.count;
   }
 
   get #low(): number {
@@ -93,7 +109,7 @@ export class CutDetector {
   #count(generation: number, unheard: ReadonlySet<number>, mute: ReadonlySet<number>): Count {
     const count: Count = { doubts: 0, gone: 0 };
     const { generation: self } = this.#table.self;
-    const mayImply = mute.size > 0 && !this.#knowsThere(generation);
+    const mayImply = mute.size > 0 && this.#ownProbes.findingOf(generation) !== isThere;
     for (const observer of this.#observerRings.observers(generation)) {
       const said = unheard.has(observer) ? isThere : this.#reports.finding(generation, observer);
       const isImplied = mayImply && observer !== self && mute.has(observer);

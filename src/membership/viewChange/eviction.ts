@@ -2,11 +2,12 @@ import type { Ref } from '../../component/index.ts';
 import type { World } from '../../world/index.ts';
 import type { ObserverRings } from '../failureDetection/observerRings.ts';
 import type { Reports } from '../failureDetection/reports.ts';
-import { agreementMs, buriedMs, cutStableMs } from '../limits.ts';
+import { buriedMs, cutStableMs } from '../limits.ts';
 import type { PeerInfo } from '../membership.ts';
 import type { AgreementMessage } from '../messages.ts';
 import type { PeerTable } from '../peerTable.ts';
-import { CutDetector } from './cutDetector.ts';
+import { AgreementWait } from './agreementWait.ts';
+import { CutDetector, type OwnProbes } from './cutDetector.ts';
 import { FastPaxos, type FastPaxosEffects } from './fastPaxos.ts';
 import { majority } from './fastPaxosRound.ts';
 
@@ -14,13 +15,13 @@ export interface EvictionEffects extends Omit<FastPaxosEffects, 'mayCut'> {
   ref<E>(handler: (event: E) => void): Ref<E>;
   /** The status of a peer in the view changed. */
   shown(info: PeerInfo): void;
-  knowsThere(generation: number): boolean;
+  readonly ownProbes: OwnProbes;
   reinforce(generation: number): void;
 }
 
 /**
  * Decides which peers are removed. While a quorum of the view is present, the peers decide by agreement. Without a
- * quorum, or if agreement fails, this peer decides for itself alone: it marks peers dead locally, and they come back
+ * quorum, or if agreement takes too long, this peer decides for itself alone: it marks peers dead locally, and they come back
  * with their next revision.
  */
 export class Eviction {
@@ -31,9 +32,9 @@ export class Eviction {
   readonly #detector: CutDetector;
   readonly #fastPaxos: FastPaxos;
   #isTicking = false;
-  /** The last removal that this peer proposed, and since when it has been unchanged. */
+  /** The removal that followed from the reports at the last tick. */
   #last = '';
-  #sinceMs = 0;
+  readonly #wait = new AgreementWait();
 
   constructor(
     world: World,
@@ -46,7 +47,7 @@ export class Eviction {
     this.#table = table;
     this.#reports = reports;
     this.#effects = effects;
-    this.#detector = new CutDetector(table, observerRings, reports, effects.knowsThere);
+    this.#detector = new CutDetector(table, observerRings, reports, effects.ownProbes);
     this.#fastPaxos = new FastPaxos(world, table, { ...effects, mayCut: (generations) => this.#mayCut(generations) });
   }
 
@@ -79,26 +80,22 @@ export class Eviction {
     const cut = this.#detector.detect(now);
     for (const generation of cut.stuck) this.#effects.reinforce(generation);
     const buried = this.#table.buriedBefore(now - buriedMs);
-    this.#settle(cut.isOpen ? [] : cut.generations, buried, now);
-    if (generations.length > 0 || this.#table.hasGraves) this.#tickSoon();
+    this.#vote([...(cut.isOpen ? [] : cut.generations), ...buried]);
+    const isOverdue = this.#wait.isOver(cut.lost, this.#table.doubtedLives, this.#table.changes, now);
+    if (isOverdue) for (const generation of cut.lost) this.#bury(generation, now);
+    if (generations.length > 0 || cut.lost.length > 0 || this.#table.hasGraves) this.#tickSoon();
   }
 
-  #settle(generations: readonly number[], buried: readonly number[], now: number): void {
-    const wanted = [...new Set([...generations, ...buried])].sort((a, b) => a - b);
-    const name = wanted.join();
-    if (name !== this.#last) {
-      this.#last = name;
-      this.#sinceMs = now;
-      return;
-    }
-    if (wanted.length === 0) return;
-    const isQuorate = this.#isQuorate(wanted);
+  /** Votes for a removal that has been the same for two ticks. */
+  #vote(generations: readonly number[]): void {
+    const wanted = [...new Set(generations)].sort((a, b) => a - b);
+    const isStable = wanted.join() === this.#last;
+    this.#last = wanted.join();
+    if (!isStable || wanted.length === 0 || !this.#isQuorate(wanted)) return;
     // Peers that are present only by their own announcement are marked dead locally. There is no vote on them.
     const electors = new Set(this.#table.electors());
     const voted = wanted.filter((generation) => electors.has(generation));
-    if (isQuorate && voted.length > 0) this.#fastPaxos.propose(voted);
-    if (!isQuorate || now - this.#sinceMs >= agreementMs)
-      for (const generation of generations) this.#bury(generation, now);
+    if (voted.length > 0) this.#fastPaxos.propose(voted);
   }
 
   #isQuorate(wanted: readonly number[]): boolean {
