@@ -59,6 +59,13 @@ test('invalid files are refused with all problems and code 2', async () => {
   expect(await selfman(['diff', join(folder, 'none.yaml')])).toMatchObject({ code: 2 });
 });
 
+test('an empty document, as a failed pipe gives it, is refused, and {} returns to the defaults', async () => {
+  await selfman(['set', '-'], 'loops.tune: advise');
+  for (const text of ['', ' \n'])
+    expect(await selfman(['set', '-'], text)).toEqual({ said: expect.stringContaining('is empty'), code: 2 });
+  expect((await selfman(['set', '-'], '{}')).said).toContain('loops.tune: advise -> act');
+});
+
 test('a file that Windows saved as UTF-16 works too', async () => {
   const file = Buffer.from('\ufeffscrub: 12 h\r\n', 'utf16le');
   expect((await selfman(['diff', '-'], file)).said).toContain('scrub: 24 h (default) -> 12 h');

@@ -162,3 +162,15 @@ test('the difference of two policies names each value as a document writes it', 
     'backup.keep: none (default) -> 14',
   ]);
 });
+
+test.each([
+  ['goals:\n  cpu: 62,5%', 2, 8, /has no comma.*Did you mean 62\.5%\?/],
+  ['guardrails:\n  split-size: 1,5 GB', 2, 15, /has no comma.*Did you mean 1\.5 GB\?/],
+  ['guardrails:\n  split-commands: 5,000 per second', 2, 19, /has no comma.*Did you mean 5000 per second\?/],
+  ['goals:\n  cpu: \u201c60%\u201d # \u2018mine\u2019', 2, 8, /curly quote/],
+  ['goals:\n\u00a0\u00a0cpu: 60%', 2, 1, /non-breaking/],
+  ['goals:\n  cpu:\u00a060%', 2, 7, /non-breaking/],
+  ['guardrails:\n  member\u2013dead: 5 min', 2, 9, /dash/],
+])('the only problem of %j is the character that causes it', (text, line, column, problem) => {
+  expect(parsePolicy(text)).toEqual({ ok: false, error: [{ line, column, text: expect.stringMatching(problem) }] });
+});

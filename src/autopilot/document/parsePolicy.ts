@@ -20,6 +20,7 @@ import {
 } from '../index.ts';
 import { type Field, fieldNamed, fields, groups } from './fields.ts';
 import { backupEveryMs, problemsMax } from './limits.ts';
+import { withoutLookalikes } from './lookalikes.ts';
 import { type Problem, quoted } from './problem.ts';
 import { similarName } from './suggestion.ts';
 import { isMisread, syntaxProblem } from './syntaxProblem.ts';
@@ -27,18 +28,25 @@ import { exampleIn } from './template.ts';
 
 /** The settings that a document gives a value, or all its problems, in the order of their lines. */
 export function parsePolicy(text: string): Result<GivenSettings, readonly Problem[]> {
-  const lines = new LineCounter();
   const unixText = text.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n');
-  const options = { schema: 'failsafe', uniqueKeys: false, prettyErrors: false, lineCounter: lines } as const;
-  const reader = new PolicyReader(parseDocument(unixText, options));
-  const settings = reader.read();
-  if (reader.problems.length === 0) return success(settings);
-  const sorted = reader.problems.toSorted((a, b) => a.at - b.at);
+  const { settings, problems: own, lines } = read(unixText);
+  if (own.length === 0) return success(settings);
+  // Lookalikes make the parser report problems that the reader of the document cannot see.
+  const { plain, found } = withoutLookalikes(unixText);
+  const named = found.map(({ at, problem }) => ({ at, describe: () => problem }));
+  const sorted = (found.length === 0 ? own : [...named, ...read(plain).problems]).toSorted((a, b) => a.at - b.at);
   const problems = sorted.slice(0, problemsMax).map(({ at, describe }) => {
     const { line, col: column } = lines.linePos(at);
     return { line, column, text: describe() };
   });
   return failure(problems);
+}
+
+function read(text: string) {
+  const lines = new LineCounter();
+  const options = { schema: 'failsafe', uniqueKeys: false, prettyErrors: false, lineCounter: lines } as const;
+  const reader = new PolicyReader(parseDocument(text, options));
+  return { settings: reader.read(), problems: reader.problems, lines };
 }
 
 class PolicyReader {
@@ -151,7 +159,9 @@ function unknownName(name: string): string {
 function invalidValue({ name, notation }: Field, node: Node | null): string {
   const text = textOf(node).trim();
   if (text === '') return `${name} has no value. Use ${notation.allowed}, or remove the line.`;
-  const guess = notation.guess(text);
+  const plain = text.replace(/(?<=\d),(?=\d{3}(?!\d))/g, '').replace(/(?<=\d),(?=\d)/g, '.');
+  const comma = plain === text ? '' : 'A number has no comma: the decimal separator is a point. ';
+  const guess = notation.parse(plain) === undefined ? notation.guess(plain) : plain;
   const advice = guess === undefined ? '' : `Did you mean ${guess}? `;
-  return `Invalid ${name}: ${quoted(text)}. ${advice}Use ${notation.allowed}.`;
+  return `Invalid ${name}: ${quoted(text)}. ${comma}${advice}Use ${notation.allowed}.`;
 }

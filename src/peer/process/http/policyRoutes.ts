@@ -15,6 +15,8 @@ import type { PolicyAdmin, PolicyChange } from '../records/systemPolicy.ts';
 
 const tooLarge = `The document has more than ${policyBytesMax / 1024} KB. Nothing was changed.\n`;
 const dayMs = 86_400_000;
+const empty =
+  'The document is empty. Nothing was changed. To return all settings to their defaults, use the document {}.\n';
 const notText = 'The document is not UTF-8 text. Save it as UTF-8 and try again.\n';
 
 export interface PolicyPeer {
@@ -39,6 +41,7 @@ export function addPolicyRoutes(app: Hono, peer: PolicyPeer): void {
   app.put('/policy', async (context) => {
     const text = await textIn(context.req.raw.body);
     if (!text.ok) return context.text(text.error, 400);
+    if (text.value.trim() === '') return context.text(empty, 400);
     const values = parsePolicy(text.value);
     if (!values.ok) return context.text(`${values.error.map(textOfProblem).join('\n')}\n`, 400);
     if (context.req.query('test') !== undefined) return tested(context, peer, values.value);
