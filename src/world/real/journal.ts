@@ -11,7 +11,8 @@ import {
   newSpareName,
   type Segment,
 } from './journalRecovery.ts';
-import { diskRetryMs, segmentBytes, sparesMax, syncWeight } from './limits.ts';
+import { diskRetryMs, segmentBytes, sparesMax } from './limits.ts';
+import { SyncTime } from './syncTime.ts';
 
 const gatherBytesFirst = 256 * 1024;
 /** A buffer that grew beyond this for a large record is not reused. */
@@ -42,8 +43,7 @@ interface ComingSpare {
  * long time with a full disk, space is needed for one group after the other and not for all at once.
  */
 export class Journal {
-  /** How long a group takes on average until it is synced. */
-  syncMs = 0;
+  readonly syncTime = new SyncTime();
   readonly #files: DiskFiles;
   readonly #salt: number;
   readonly #report: (report: DiskReport) => void;
@@ -210,9 +210,7 @@ export class Journal {
       try {
         const segment = await this.#segmentFor(start, length);
         const at = start - segment.start;
-        const beganMs = performance.now();
-        await segment.file.write(group.subarray(0, segment.sizeBytes - at), at);
-        this.syncMs += (performance.now() - beganMs - this.syncMs) * syncWeight;
+        await this.syncTime.measure(() => segment.file.write(group.subarray(0, segment.sizeBytes - at), at));
         break;
       } catch (error) {
         await this.#wait(error as NodeJS.ErrnoException);

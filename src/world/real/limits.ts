@@ -64,8 +64,9 @@ export const lastWordsIdleMs = 5_000;
 export const lastWordsMsMax = 60_000;
 /** How often the free space of the disk is read, at most. */
 export const diskLookMs = 5_000;
-/** The weight of the last sync in the average time of a sync. */
-export const syncWeight = 1 / 16;
+/** Minimum time between two syncs that are timed, and the number of such samples that are kept. */
+export const syncSampleMs = 50;
+export const syncSamplesKept = 12;
 /** How often the log says the same about a connection that was refused, and how many refusals are remembered. */
 export const objectionEveryMs = 60_000;
 export const objectionsMax = 1_000;

@@ -66,7 +66,7 @@ export class RealStorage implements Storage, ReportingDisk {
 
   /** How long the disk takes for a sync, in milliseconds. */
   get syncMs(): number {
-    return this.#journal.syncMs;
+    return this.#journal.syncTime.ms;
   }
 
   get end(): JournalPosition {
