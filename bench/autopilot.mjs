@@ -1,4 +1,4 @@
-/** The loops on and held, side by side: `npm run bench -- autopilot [NAME] [--seed N] [--trace PATH]`. See `experiments.mjs`. */
+/** The loops on and held, side by side: `npm run bench -- autopilot [NAME] [--seed N] [--seeds N] [--trace PATH]`. See `experiments.mjs`. */
 import { fileURLToPath } from 'node:url';
 import { runExperiments } from './experiments.mjs';
 

@@ -9,7 +9,8 @@ const heapMb = 11_500;
 /**
  * Runs experiments: each file of `bench/BENCH/` with an export `experiment` is one. Without names all run, each in a
  * process of its own, so that none pays for the garbage of another. Tables and plots go to `bench/results/BENCH/`.
- * `head` is the text above the overview. Everything is simulated: figures are exact for a seed.
+ * `head` is the text above the overview. Everything is simulated: figures are exact for a seed. Experiments that
+ * repeat a run do so for `--seeds` seeds from `--seed` on.
  */
 export async function runExperiments(bench, head, script) {
   const folder = new URL(`./${bench}/`, import.meta.url);
@@ -17,28 +18,34 @@ export async function runExperiments(bench, head, script) {
   const names = experimentsIn(folder);
   const options = {
     seed: { type: 'string', default: '1' },
+    seeds: { type: 'string', default: '1' },
     trace: { type: 'string' },
     case: { type: 'boolean', default: false },
   };
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
   const seed = Number(values.seed);
+  const seeds = Number(values.seeds);
   const unknown = positionals.find((name) => !names.includes(name));
-  if (unknown !== undefined || !Number.isSafeInteger(seed)) {
-    const wrong = unknown === undefined ? `${values.seed} is no seed` : `There is no experiment ${unknown}`;
-    console.error(`${wrong}: npm run bench -- ${bench} [${names.join(' | ')}] [--seed 1] [--trace PATH]`);
+  if (unknown !== undefined || !Number.isSafeInteger(seed) || !Number.isSafeInteger(seeds) || seeds < 1) {
+    const wrong =
+      unknown === undefined
+        ? `Invalid --seed ${values.seed} or --seeds ${values.seeds}`
+        : `There is no experiment ${unknown}`;
+    console.error(`${wrong}: npm run bench -- ${bench} [${names.join(' | ')}] [--seed 1] [--seeds 1] [--trace PATH]`);
     process.exit(2);
   }
   const trace = values.trace === undefined ? [] : ['--trace', values.trace];
   // The result says which trace it was, not where it lay.
   const shown = values.trace === undefined ? [] : ['--trace', basename(values.trace)];
+  const count = seeds === 1 ? [] : ['--seeds', String(seeds)];
   const command = (name) =>
-    ['npm run bench --', bench, name, '--seed', seed, ...shown].filter((one) => one !== '').join(' ');
+    ['npm run bench --', bench, name, '--seed', seed, ...count, ...shown].filter((one) => one !== '').join(' ');
   if (values.case) return runOne(positionals[0]);
 
   const chosen = positionals.length === 0 ? names : positionals;
   let failed = false;
   for (const name of chosen) {
-    const child = fork(script, ['--case', name, '--seed', String(seed), ...trace], {
+    const child = fork(script, ['--case', name, '--seed', String(seed), ...count, ...trace], {
       execArgv: [`--max-old-space-size=${heapMb}`],
     });
     const code = await new Promise((resolve) => child.on('exit', resolve));
@@ -51,7 +58,7 @@ export async function runExperiments(bench, head, script) {
   async function runOne(name) {
     const { experiment } = await import(new URL(`${name}.mjs`, folder).href);
     const startedMs = performance.now();
-    const result = await experiment.run({ seed, trace: values.trace });
+    const result = await experiment.run({ seed, seeds, trace: values.trace });
     const seconds = Math.round((performance.now() - startedMs) / 1_000);
     console.log(printed(experiment, result, command(name), seconds));
     await writeResult(results, name, experiment, result, command(name), seconds);

@@ -5,10 +5,12 @@ import { SimulatedSystem } from '../../dist/simulator/simulatedSystem.js';
 
 /** Every simulated command stands for many: its cost is that of a real one times this factor. */
 const times = 1_500;
-const costs = { readMs: 0.012 * times, writeMs: 0.03 * times };
 const writeShare = 0.1;
 const placeTriesMax = 20;
-const forgetMs = 1_200_000;
+/** The loops leave the cells alone for some minutes after they were placed. */
+const restMs = 120_000;
+/** The work of filling is no load that the loops should balance, so the peers do it at this speed. */
+const fillSpeed = 1_000;
 const always = { when: { kind: 'always' }, expiry: { kind: 'never' }, returnPrevious: false };
 const held = { configure: 'off', heal: 'off', tune: 'off', protect: 'off' };
 const acting = { configure: 'act', heal: 'act', tune: 'act', protect: 'act' };
@@ -40,7 +42,9 @@ export function traced(path, keys) {
 
 /** A simulated system in which each peer leads as many cells, and clients that keep it busy. */
 export class LoadedSystem {
-  constructor({ seed, peers, keys, isOn, speeds = [], loops = {}, cellsEach = 1 }) {
+  constructor({ seed, peers, keys, isOn, speeds = [], loops = {}, cellsEach = 1, costFactor = times }) {
+    const costs = { readMs: 0.012 * costFactor, writeMs: 0.03 * costFactor };
+    this.costs = costs;
     this.keys = keys;
     this.isOn = isOn;
     this.random = new Random(seed * 7 + 1);
@@ -49,14 +53,14 @@ export class LoadedSystem {
       localities: (i) => ({ zone: `zone ${i % 3}`, host: `host ${i}` }),
       loops: { copies: 3, ...loops, authority: held },
     });
-    for (const [i, host] of this.subject.hosts.entries()) host.speed = speeds[i] ?? 1;
+    for (const host of this.subject.hosts) host.speed = fillSpeed;
     this.latencies = [];
     this.failed = 0;
     this.done = 0;
     this.#fill(peers, peers * cellsEach);
-    // The work of filling is no load that the loops should balance: they forget it first.
-    this.universe.runFor(forgetMs);
-    if (isOn) this.subject.setPolicy({ authority: acting });
+    for (const [i, host] of this.subject.hosts.entries()) host.speed = speeds[i] ?? 1;
+    this.universe.runFor(restMs);
+    if (isOn) this.setPolicy({});
     this.changes = 0;
     this.returns = 0;
     this.#watchLeaders();
@@ -64,6 +68,11 @@ export class LoadedSystem {
 
   get universe() {
     return this.subject.universe;
+  }
+
+  /** Sets a policy with these values, under which the loops act if they are on. */
+  setPolicy(values) {
+    this.subject.setPolicy({ authority: this.isOn ? acting : held, ...values });
   }
 
   #ask(command, timeoutMs = 20_000) {
@@ -151,7 +160,7 @@ export class LoadedSystem {
     if (this.isLoaded) return;
     this.isLoaded = true;
     let at = 0;
-    const cost = (1 - writeShare) * costs.readMs + writeShare * costs.writeMs * 3;
+    const cost = (1 - writeShare) * this.costs.readMs + writeShare * this.costs.writeMs * 3;
     const next = () => {
       const key = keyOf(this.draw(this.random, at++));
       const isWrite = this.random.chance(writeShare);
