@@ -7,7 +7,8 @@ const calm: Memory = {
   busyCells: new Set(),
   avoidedUntilMs: new Map(),
   returnsUntilMs: new Map(),
-  troubledMs: Number.NEGATIVE_INFINITY,
+  restrictions: [],
+  movedMs: Number.NEGATIVE_INFINITY,
   copiedBytes: 0,
   band: 1,
   isInherited: false,
@@ -32,12 +33,26 @@ const idle: PeerLoad = {
 /** A peer with that load, as a share of a core, on a machine of its own. */
 export function seenPeer(id: string, load: number | Partial<PeerLoad>, more: Partial<PeerSight> = {}): PeerSight {
   const given = typeof load === 'number' ? { slow: load, fast: load } : load;
-  return { id, zone: '', host: id, isAlive: true, load: { ...idle, ...given }, ...more };
+  const past = {
+    awayAgoMs: Number.POSITIVE_INFINITY,
+    slowAgoMs: Number.POSITIVE_INFINITY,
+    unsteadyForMs: 0,
+    fullForMs: 0,
+  };
+  return { id, zone: '', host: id, isAlive: true, load: { ...idle, ...given }, ...past, ...more };
 }
 
 /** A cell that the looking peer leads, with that load on it. */
 export function seenCell(cell: string, members: string, load: number, more: Partial<CellSight> = {}): CellSight {
-  const about = { cell, from: cell, members: [...members], current: [...members], isLedHere: true, isSound: true };
+  const about = {
+    cell,
+    from: cell,
+    to: `${cell}~`,
+    members: [...members],
+    current: [...members],
+    isLedHere: true,
+    isSound: true,
+  };
   const measured = { slow: load, fast: load, commandsPerSecond: 100, leadShare: 1, dayMax: load, knownMs: 3_600_000 };
   return { ...about, bytes: 2 ** 20, isCounted: true, restedMs: 3_600_000, load: measured, below: undefined, ...more };
 }
@@ -53,6 +68,7 @@ export function seen(
   const [self] = peers;
   return {
     nowMs: 10_000_000,
+    wallMs: 0,
     self: self!,
     own: self!.load!,
     peers,

@@ -22,6 +22,7 @@ const noBorder = {
   tooFewCommands: 'too few commands were seen to find a border',
   oneKey: 'a single key gets most of its load, and a split would not help',
   together: 'its keys are used together, and transactions over two cells cost more',
+  moving: 'its load travels along the keys, and would soon be in one part again',
   notLeading: 'this peer does not lead it any more',
 } as const;
 

@@ -1,14 +1,15 @@
 import { bytesOfText, emptyBytes } from '../base/index.ts';
-import type { CellDirectory, CellReport, GovernedSettings, MembersChange } from '../cell/index.ts';
+import type { CellDirectory, CellReport, GovernedSettings } from '../cell/index.ts';
 import { CellStatus, isReservedCell } from '../cell/index.ts';
 import { type Context, component } from '../component/index.ts';
-import { type Fact, Membership, nameOfPeer, type PeerId, type View } from '../membership/index.ts';
+import { type Fact, Membership, nameOfPeer, type PeerId, PeersWithoutData, type View } from '../membership/index.ts';
 import { type Reply, StorePort } from '../router/index.ts';
 import type { Address, Incoming, Meter, World } from '../world/index.ts';
-import type { Action } from './action.ts';
+import { type Action, cellOf } from './action.ts';
 import { Actuator } from './actuator.ts';
 import { Consent } from './consent.ts';
 import { Duty } from './duty.ts';
+import { effectOf } from './effect.ts';
 import { whyNot } from './explanation.ts';
 import { Governor, type Rules } from './governor.ts';
 import { lineOfMinute, minuteOf, minutesKey } from './history/minute.ts';
@@ -18,6 +19,7 @@ import {
   effectMs,
   failedRestMs,
   firstLookMs,
+  firstPolicyMs,
   goesOnMs,
   lookMs,
   minuteMs,
@@ -27,7 +29,6 @@ import {
   returnRestMs,
   splitEffectMs,
 } from './limits.ts';
-import { relevant } from './loadBook.ts';
 import { decide, type Loop, restraintOf, type Wish } from './loop.ts';
 import { checkLoops, loops } from './loops/index.ts';
 import { nameOfAction } from './loops/rules.ts';
@@ -40,6 +41,8 @@ import type { Reason } from './reasons.ts';
 import { DecisionLog, type OpenDecision } from './records/decisionLog.ts';
 import { putOf, RecordCalls } from './records/recordCalls.ts';
 import { originKey } from './records/recordKeys.ts';
+import { RepairRecorder } from './records/repairRecorder.ts';
+import { addRestriction, restrictedAs } from './records/restrictions.ts';
 import { Senses } from './senses.ts';
 import { cellIn, peerIn, type Sight } from './sight.ts';
 
@@ -52,7 +55,7 @@ export interface AutopilotInit {
   /** Whether this peer belongs to a system. Its cells do not exist before, and its loops wait. */
   readonly hasJoined: () => boolean;
   /** All known cells. */
-  readonly cells: Pick<CellDirectory, 'hints' | 'cellBelow'>;
+  readonly cells: Pick<CellDirectory, 'hints' | 'cellBelow' | 'get'>;
   /** The commands that began at this peer so far. */
   readonly calls: () => number;
   /** Settings from the command line of this peer. */
@@ -106,6 +109,8 @@ class AutopilotPeer {
   readonly #advisedUntilMs = new Map<string, number>();
   readonly #loadBorders = new Set<string>();
   #copied: { readonly atMs: number; readonly bytes: number }[] = [];
+  readonly #withoutData = new PeersWithoutData();
+  #movedMs = Number.NEGATIVE_INFINITY;
   #view: View | undefined;
   #sight: Sight | undefined;
   #replicas: readonly CellReport[] = [];
@@ -143,7 +148,11 @@ class AutopilotPeer {
     membership.on.view((view) => this.#onView(view));
     membership.on.hint((fact) => this.#onHint(fact));
     network.on.received((event) => this.#receive(event));
-    status.on.membersChange((change) => this.#onMembersChange(change));
+    const repairs = new RepairRecorder(this.#log, {
+      after: (delayMs, run) => this.#after(delayMs, run),
+      hintOf: (cell) => init.cells.get(cell),
+    });
+    status.on.membersChange((change) => repairs.onProposed(change));
     context.provides.loops.on.explain(({ question, reply }) => reply.tell(this.#explain(question)));
     context.provides.loops.on.report(({ reply }) => reply.tell(this.#report()));
     context.provides.loops.on.refresh(() => this.#govern());
@@ -153,6 +162,7 @@ class AutopilotPeer {
   #start(): void {
     this.#every(lookMs, firstLookMs, () => this.#look());
     this.#every(policyMs, policyMs, () => this.#govern());
+    this.#governFirst();
     this.#every(dutyMs, dutyMs, () => this.#duty.look(this.#leadsReserved));
     this.#every(minuteMs, minuteMs, () => this.#keepMinute());
   }
@@ -177,6 +187,8 @@ class AutopilotPeer {
   #onView(view: View): void {
     this.#view = view;
     const known = new Set(view.peers.map(({ id }) => id));
+    this.#senses.history.onView(view, this.#init.world.clock.monotonicMs());
+    this.#withoutData.removeStrangers((peer) => known.has(peer));
     for (const topic of this.#senses.loads.removeStrangers((peer) => known.has(peer))) {
       this.#ports.requires.membership.emit.forget({ topic });
     }
@@ -184,12 +196,28 @@ class AutopilotPeer {
 
   #onHint(fact: Fact): void {
     this.#senses.loads.learn(fact, this.#init.world.clock.monotonicMs());
+    this.#withoutData.learn(fact);
+  }
+
+  /** Reads the records as soon as they can be read, because the cells of this peer wait for the replica target. */
+  #governFirst(): void {
+    this.#after(firstPolicyMs, () => {
+      if (this.#governor.isInformed) return;
+      if (this.#init.hasJoined() && this.#init.cells.hints.some(isReservedCell))
+        this.#govern(() => this.#governFirst());
+      else this.#governFirst();
+    });
   }
 
   /** Follows the policy. A peer that knows that this version began the system says so once. */
-  #govern(): void {
+  #govern(done?: () => void): void {
     if (!this.#init.hasJoined()) return;
-    this.#governor.read((rules) => this.#apply(rules));
+    const onRead = (isRead: boolean): void => {
+      const { replicas } = this.#governor.rules.orders;
+      if (isRead) this.#ports.requires.status.emit.setReplicaTarget({ replicas });
+      done?.();
+    };
+    this.#governor.read((rules) => this.#apply(rules), onRead);
     const version = this.#init.begunBy();
     if (this.#governor.isInformed && this.#governor.rules.isInherited && version !== undefined) {
       this.#records.write(originKey, version);
@@ -214,7 +242,9 @@ class AutopilotPeer {
     const own = this.#senses.measure(replicas);
     if (own === undefined || this.#view === undefined) return;
     this.#publish(own, this.#view.peers.length);
-    const sight = this.#see(own, this.#view, replicas);
+    const holders = new Set(this.#withoutData.leaveOut(this.#view).peers);
+    const peers = this.#view.peers.filter((peer) => holders.has(peer) || peer.id === this.#init.self);
+    const sight = this.#see(own, { ...this.#view, peers }, replicas);
     this.#sight = sight;
     if (!this.#governor.isInformed) return;
     for (const loop of loops) this.#run(loop, sight);
@@ -229,7 +259,9 @@ class AutopilotPeer {
     const remembered = {
       busyCells: this.#busyCells,
       avoidedUntilMs: this.#avoidedUntilMs,
+      restrictions: this.#governor.restrictions,
       returnsUntilMs: this.#returnsUntilMs,
+      movedMs: this.#movedMs,
       copiedBytes: this.#copied.reduce((sum, { bytes }) => sum + bytes, 0),
       band: orders.bands[this.#init.self] ?? 1,
       isInherited: isInherited && this.#init.begunBy() === undefined,
@@ -292,7 +324,7 @@ class AutopilotPeer {
   /** Asks the peer that takes over, if there is one, writes the record, and acts. */
   #begin(loop: Loop, wish: Wish, sight: Sight): void {
     const { action } = wish;
-    const cell = 'cell' in action ? action.cell : undefined;
+    const cell = cellOf(action);
     this.#underWay.add(loop.does);
     if (cell !== undefined) this.#busyCells.add(cell);
     const end = (): void => {
@@ -304,7 +336,7 @@ class AutopilotPeer {
       this.#log.begin(loop, wish, 'begun', (open) => {
         // Healing does not wait for the record, which may need the very cell that is to be healed.
         if (open === undefined && loop.axis !== 'heal') return end();
-        this.#perform(wish, open, sight, end);
+        this.#perform(loop, wish, open, sight, end);
       });
     };
     if (action.kind !== 'lead' && action.kind !== 'move') return act(true);
@@ -312,7 +344,7 @@ class AutopilotPeer {
     this.#consent.ask(action, load, peerIn(sight, action.to)?.load?.slow ?? 0, act);
   }
 
-  #perform(wish: Wish, open: OpenDecision | undefined, sight: Sight, end: () => void): void {
+  #perform(loop: Loop, wish: Wish, open: OpenDecision | undefined, sight: Sight, end: () => void): void {
     const { action } = wish;
     const { clock, log } = this.#init.world;
     const beganMs = clock.monotonicMs();
@@ -328,12 +360,16 @@ class AutopilotPeer {
       if (action.kind === 'delay' || action.kind === 'turns')
         remember(this.#avoidedUntilMs, nameOfAction(action), clock.monotonicMs(), goesOnMs);
       if (action.kind === 'split' && action.for === 'load' && at !== undefined) this.#loadBorders.add(at);
-      if (action.kind === 'move') this.#copied.push({ atMs: beganMs, bytes: cellIn(sight, action.cell)?.bytes ?? 0 });
-      if (open !== undefined && isForLoad(action))
-        this.#after(action.kind === 'split' ? splitEffectMs : effectMs, () => this.#judge(wish, open, at));
+      if (action.kind === 'move') {
+        this.#movedMs = clock.monotonicMs();
+        this.#copied.push({ atMs: beganMs, bytes: cellIn(sight, action.cell)?.bytes ?? 0 });
+        this.#restrict({ ...action, from: action.to, to: action.from }, sight, returnRestMs);
+      }
+      if (open !== undefined && (action.kind === 'lead' || action.kind === 'split'))
+        this.#after(action.kind === 'split' ? splitEffectMs : effectMs, () => this.#judge(loop, wish, sight, open, at));
     };
     if (action.kind === 'copies' || action.kind === 'damp') {
-      this.#duty.perform(action, this.#governor.rules.orders, (failure) => {
+      this.#duty.perform(action, (failure) => {
         ended(failure);
         this.#govern();
       });
@@ -341,19 +377,24 @@ class AutopilotPeer {
   }
 
   /**
-   * Compares the load of this peer with what was expected. What did not help is not done again for a day. A split that did
-   * not help is undone, because two cells cost more than one. `at`: the border that it created.
+   * Records the effect of an action. A useless one is not done again for a day, and a useless split is undone, because
+   * two cells cost more than one. `before`: the sight on which it was decided. `at`: the border that a split created.
    */
-  #judge({ action, evidence, expected }: Wish, open: OpenDecision, at: string | undefined): void {
-    const { own: before = 0 } = evidence;
-    const { own: wanted = before } = expected;
-    const own = relevant(this.#senses.book.own);
-    const change = before - own;
-    const state = change >= (before - wanted) / 2 ? 'helped' : change < (wanted - before) / 2 ? 'hurt' : 'noEffect';
-    open.update(state, { after: { own: Number(own.toPrecision(3)) } });
-    if (state === 'helped') return;
-    remember(this.#avoidedUntilMs, nameOfAction(action), this.#init.world.clock.monotonicMs());
-    if (action.kind === 'split' && at !== undefined) this.#undoSplit(action.cell, at, own);
+  #judge(loop: Loop, wish: Wish, before: Sight, open: OpenDecision, at: string | undefined): void {
+    const effect = effectOf(loop, wish, this.#sight ?? before);
+    if (effect === undefined) return;
+    open.update(effect.state, { after: effect.after });
+    if (!effect.isUseless) return;
+    const { action } = wish;
+    this.#restrict(action, before, notAgainMs);
+    if (action.kind === 'split' && at !== undefined) this.#undoSplit(action.cell, at, effect.after['own'] ?? 0);
+  }
+
+  /** Keeps all peers from doing this with the keys that its cell had in the sight. */
+  #restrict(action: Action, sight: Sight, forMs: number): void {
+    const { from, to } = cellIn(sight, cellOf(action) ?? '')!;
+    const wallMs = this.#init.world.clock.wallMs();
+    addRestriction(this.#records, { action: restrictedAs(action), from, to, untilMs: wallMs + forMs }, wallMs);
   }
 
   #undoSplit(into: string, at: string, load: number): void {
@@ -366,13 +407,6 @@ class AutopilotPeer {
         failure === undefined ? open?.update('done') : open?.update('failed', { failure }),
       );
     });
-  }
-
-  /** The leaders of cells repair them by themselves. What they do is recorded like the decisions of the other loops. */
-  #onMembersChange({ cell, added, removed, lost, replicas }: MembersChange): void {
-    const action = { kind: 'repair', cell, added, removed } as const;
-    const evidence = { lost: lost.length, copies: replicas };
-    this.#log.begin({ name: 'repair', axis: 'heal' }, { action, evidence, expected: {} }, 'done', () => undefined);
   }
 
   #receive({ from, message }: Incoming<AutopilotMessage>): void {
@@ -425,8 +459,8 @@ class AutopilotPeer {
 }
 
 /** The settings of cells in the rules. A peer starts with those of its options. */
-function governedBy({ settings: { memberDeadMs, scrubEveryMs }, orders: { replicas } }: Rules): GovernedSettings {
-  return { replicas, memberDeadMs, scrubEveryMs: Number.isFinite(scrubEveryMs) ? scrubEveryMs : undefined };
+function governedBy({ settings: { memberDeadMs, scrubEveryMs } }: Rules): GovernedSettings {
+  return { memberDeadMs, scrubEveryMs: Number.isFinite(scrubEveryMs) ? scrubEveryMs : undefined };
 }
 
 /** A load that changed by this share of a core is published at once. */
@@ -438,9 +472,4 @@ const almost = 0.8;
 function remember(names: Map<string, number>, name: string, nowMs: number, forMs = notAgainMs): void {
   for (const [one, untilMs] of names) if (untilMs < nowMs) names.delete(one);
   names.set(name, nowMs + forMs);
-}
-
-/** Whether the effect of an action shows in the load of this peer. */
-function isForLoad(action: Action): boolean {
-  return action.kind === 'lead' || (action.kind === 'split' && action.for === 'load');
 }

@@ -1,7 +1,7 @@
 import { textOfBytes } from '../base/index.ts';
 import type { PeerId } from '../membership/index.ts';
 import type { Action } from './action.ts';
-import type { Orders } from './governor.ts';
+import { type Orders, ordersIn } from './governor.ts';
 import { returnMs, returnsMax } from './limits.ts';
 import type { Decision } from './records/decision.ts';
 import { putOf, type RecordCalls } from './records/recordCalls.ts';
@@ -79,14 +79,13 @@ export class Duty {
   }
 
   /** Writes an order for all peers. `ended` gets the reason if that failed. */
-  perform(action: Action, orders: Orders, ended: (failure: string | undefined) => void): void {
-    if (this.#version === undefined) return ended('another peer has taken over this duty');
-    const checks = [{ key: dutyKey, version: this.#version }];
-    const commands = [putOf(orderKey, this.#ordersAfter(action, orders))];
-    this.#calls.call({ kind: 'transaction', checks, ranges: [], commands }, (answer) => {
-      if (answer?.kind === 'executed') return ended(undefined);
+  perform(action: Action, ended: (failure: string | undefined) => void): void {
+    if (this.#version === undefined) return ended(takenOver);
+    const change = (value: unknown): Orders => this.#ordersAfter(action, ordersIn(value));
+    this.#calls.update(orderKey, change, [{ key: dutyKey, version: this.#version }], (outcome) => {
+      if (outcome === 'written') return ended(undefined);
       this.#version = undefined;
-      ended(answer === undefined ? 'the record could not be written' : 'another peer has taken over this duty');
+      ended(outcome === 'fenced' ? takenOver : 'the record could not be written');
     });
   }
 
@@ -101,18 +100,20 @@ export class Duty {
   }
 }
 
+const takenOver = 'another peer has taken over this duty';
+
 /** How long a loop that moves leaders back and forth only advises. */
 const demotedMs = 3_600_000;
 
 /** Maximum number of decisions that are read at once: more in an hour are unusual. */
 const decisionsRead = 256;
 
-/** How many leaders came back to each peer soon after it had given them away. */
+/** How many leaders came back to each peer soon after it had given them away. Only moves for load count. */
 export function returnsIn(decisions: readonly Decision[]): ReadonlyMap<PeerId, number> {
   const returns = new Map<PeerId, number>();
   const given = new Map<string, number>();
-  for (const { atMs, action, state } of [...decisions].sort((a, b) => a.atMs - b.atMs)) {
-    if (action.kind !== 'lead' || state === 'advice' || state === 'failed') continue;
+  for (const { atMs, loop, action, state } of [...decisions].sort((a, b) => a.atMs - b.atMs)) {
+    if (action.kind !== 'lead' || loop !== 'lead' || state === 'advice' || state === 'failed') continue;
     const before = given.get(`${action.cell} ${action.to}`);
     if (before !== undefined && atMs - before < returnMs) returns.set(action.to, (returns.get(action.to) ?? 0) + 1);
     given.set(`${action.cell} ${action.from}`, atMs);

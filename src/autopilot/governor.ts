@@ -1,10 +1,12 @@
+import { usualReplicas } from '../cell/index.ts';
 import type { LoopName } from './loop.ts';
 import { effectiveSettings } from './policy/effectiveSettings.ts';
 import type { GivenSettings } from './policy/flatSettings.ts';
 import type { PolicyRecord } from './policy/policyRecord.ts';
 import type { Settings } from './policy/settings.ts';
 import type { RecordCalls, StoredRecord } from './records/recordCalls.ts';
-import { holdsKey, orderKey, originKey, policyKey } from './records/recordKeys.ts';
+import { holdsKey, orderKey, originKey, policyKey, restrictionsKey } from './records/recordKeys.ts';
+import type { Restriction } from './records/restrictions.ts';
 
 /** What the duties have set for all peers. */
 export interface Orders {
@@ -16,7 +18,12 @@ export interface Orders {
   readonly demoted: Readonly<Record<string, number>>;
 }
 
-export const noOrders: Orders = { replicas: 3, bands: {}, demoted: {} };
+const noOrders: Orders = { replicas: usualReplicas, bands: {}, demoted: {} };
+
+/** The orders in the value of their record, which may be missing. */
+export function ordersIn(value: unknown): Orders {
+  return { ...noOrders, ...(value as Partial<Orders> | undefined) };
+}
 
 /** What this peer has to follow now, from the records that are the same for all peers. */
 export interface Rules {
@@ -34,6 +41,7 @@ export class Governor {
   readonly #calls: RecordCalls;
   readonly #options: GivenSettings;
   rules: Rules;
+  restrictions: readonly Restriction[] = [];
   /** Whether the records were read at least once since the start. */
   isInformed = false;
 
@@ -45,15 +53,17 @@ export class Governor {
     this.rules = { settings, held: new Set(), isInherited: true, orders: noOrders };
   }
 
-  /** Reads the records, and calls `changed` if they differ from the last ones. */
-  read(changed: (rules: Rules) => void): void {
-    this.#calls.read([policyKey, holdsKey, originKey, orderKey], (records) => {
-      if (records === undefined) return;
+  /** Reads the records, and calls `changed` if they differ from the last ones. `done` is called in any case. */
+  read(changed: (rules: Rules) => void, done: (isRead: boolean) => void = () => undefined): void {
+    this.#calls.read([policyKey, holdsKey, originKey, orderKey, restrictionsKey], (records) => {
+      if (records === undefined) return done(false);
+      this.restrictions = (records[4]?.value as readonly Restriction[] | undefined) ?? [];
       const rules = this.#rulesIn(records);
       const isSame = this.isInformed && JSON.stringify(plain(rules)) === JSON.stringify(plain(this.rules));
       this.isInformed = true;
       this.rules = rules;
       if (!isSame) changed(rules);
+      done(true);
     });
   }
 
@@ -63,7 +73,7 @@ export class Governor {
       settings: effectiveSettings(values ?? {}, this.#options).settings,
       held: new Set((holds?.value as readonly LoopName[] | undefined) ?? []),
       isInherited: origin?.value === undefined && values === undefined,
-      orders: { ...noOrders, ...(orders?.value as Partial<Orders> | undefined) },
+      orders: ordersIn(orders?.value),
     };
   }
 }

@@ -20,7 +20,7 @@ export { type PolicyRecord, policyJson, policyName } from './policy/policyRecord
 export { type Authority, type Axis, authorities, axes, defaultSettings, type Settings } from './policy/settings.ts';
 export { type LoopReport, Loops, type Question } from './port.ts';
 export { type PortSight, Protection } from './protection.ts';
-export { concerns, type Decision, textOfDecision, textOfWish } from './records/decision.ts';
+export { asOf, concerns, type Decision, textOfDecision, textOfWish } from './records/decision.ts';
 export { DecisionLog } from './records/decisionLog.ts';
 export { putOf, RecordCalls } from './records/recordCalls.ts';
 export { policyKey } from './records/recordKeys.ts';

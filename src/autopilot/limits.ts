@@ -23,10 +23,14 @@ export const idleShare = 0.25;
 export const looksMin = 3;
 /** A cell rests this long after its leader changed, after its members changed, and after a split. */
 export const leadRestMs = 60_000;
-/** A leadership goes back to the peer that gave it after this time only, unless this one is overloaded. */
+/** A copy goes back to a peer that gave it away after this time only. So does a leadership, unless it overloads its peer. */
 export const returnRestMs = 600_000;
 export const moveRestMs = 300_000;
 export const splitRestMs = 60_000;
+/** A peer that gave a copy away because of load waits this long for the effect before it gives the next one. */
+export const movePauseMs = 60_000;
+/** Number of restrictions on key ranges that the system keeps. */
+export const restrictionsMax = 256;
 /** A move of a leader must remove at least this share of what its peer has too much. */
 export const excessShareMin = 0.1;
 /** Load that moves must lower the higher of both loads by at least this share of itself. */
@@ -53,11 +57,17 @@ export const rememberedParts = 24;
 /** A cell that never took this share of a core may be merged sooner. */
 export const idleCellShare = 0.02;
 export const idleKnownMs = 1_800_000;
-/** How long tuning waits after a member was away or a peer left. */
+/** How long the cells of a peer are not tuned after it was away. */
 export const calmMs = 120_000;
+/** A peer that has been away again and again for this long holds its cells only while it is away. */
+export const crashLoopMs = 300_000;
 /** A peer moves copies away from this use of its disk on, until it is below the second value. */
 export const diskFullShare = 0.9;
 export const diskRelievedShare = 0.85;
+/** Cells get fewer copies only when a disk has been above its goal for this long. */
+export const fullForMs = 300_000;
+/** A peer gets no load for this long after its disk was slow. */
+export const slowRestMs = 600_000;
 /** A disk is slow if it takes this many times the median, and at least this long, for a sync. */
 export const slowTimes = 8;
 export const slowSyncMs = 15;
@@ -85,6 +95,14 @@ export const splitEffectMs = 400_000;
 export const decisionsMax = 10_000;
 /** How often a peer reads the policy and the settings of the supervisor. */
 export const policyMs = 5_000;
+/** The same until it has read them once: its cells wait for the replica target. */
+export const firstPolicyMs = 250;
+/** Number of attempts to write a record. */
+export const writeAttemptsMax = 5;
+/** How often a peer checks whether a repair that it proposed is committed. */
+export const repairCheckMs = 200;
+/** A decision that is still in progress after this time will get no outcome: its peer has probably stopped. */
+export const outcomeMsMax = moveMsMax + 60_000;
 /** How often the duties that exist once look. */
 export const dutyMs = 20_000;
 /** A leader that comes back within this time was moved in vain. */

@@ -33,6 +33,13 @@ export interface PeerLoad {
   readonly syncMs: number;
 }
 
+/** The used share of a peer's disk with this many more bytes on it; undefined if the disk was not measured. */
+export function diskUsedWith(load: PeerLoad | undefined, bytes: number): number | undefined {
+  if (load === undefined || (load.diskUsed === 0 && load.diskFreeBytes === 0)) return undefined;
+  if (load.diskUsed >= 1 || load.diskFreeBytes <= 0) return 1;
+  return load.diskUsed + (bytes * (1 - load.diskUsed)) / load.diskFreeBytes;
+}
+
 const topicPrefix = 'load/';
 
 export function loadHint(peer: PeerId, version: number, load: PeerLoad): Fact {

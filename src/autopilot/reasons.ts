@@ -15,7 +15,7 @@ export const reasons = {
     'an earlier version began this system, so this loop only advises until a policy is set with selfman policy set',
   demoted: () => 'this loop moved leaders back and forth, so it only advises for an hour',
   trouble: ({ agoMs = 0, calmMs = 0 }: Figures) =>
-    `a peer was away or started ${seconds(agoMs)} ago. Load is moved from ${seconds(calmMs)} after that on`,
+    `a member of the cell or the other peer was away or started ${seconds(agoMs)} ago, and the cell waits ${seconds(calmMs)} after that`,
   balanced: ({ own = 0, mean = 0 }: Figures) =>
     `its peer uses ${percent(own)} of a core, and the mean of all peers is ${percent(mean)}`,
   idle: ({ own = 0, least = 0 }: Figures) =>
@@ -27,6 +27,7 @@ export const reasons = {
   leads: () => 'its peer leads the cell. Copies are moved from peers that follow',
   repaired: () => 'the cell is being repaired',
   unknownLoad: () => 'the peer has not reported its load lately',
+  unknownDisk: () => 'the peer has not reported how full its disk is',
   lags: () => 'the peer lacks a part of the log. It catches up first',
   away: () => 'the peer is away or leaving',
   targetHigher: ({ target = 0, most = 0 }: Figures) =>
@@ -37,6 +38,8 @@ export const reasons = {
     `both peers share a machine, and its ${cores} cores are used by ${percent(busy)}`,
   slowDisk: ({ sync = 0, median = 0 }: Figures) =>
     `the disk of the peer takes ${Math.round(sync)} ms for a sync, and those of others ${Math.round(median)} ms`,
+  wasSlow: ({ agoMs = 0, restMs = 0 }: Figures) =>
+    `the disk of the peer was slow ${seconds(agoMs)} ago, and it gets no load for ${seconds(restMs)} after that`,
   diskFull: ({ used = 0, most = 0 }: Figures) =>
     `the disk of the peer is used by ${percent(used)}, and it gets no copies above ${percent(most)}`,
   diskHasRoom: ({ used = 0, from = 0 }: Figures) =>
@@ -49,6 +52,10 @@ export const reasons = {
   small: ({ bytes = 0, most = 0 }: Figures) => `it has ${size(bytes)}, and cells are split from ${size(most)} on`,
   calm: ({ load = 0, own = 0, needed = 0 }: Figures) =>
     `it uses ${percent(load)} of a core, and its peer ${percent(own)}. Cells are split for their load when a peer uses ${percent(needed)}`,
+  movable: ({ load = 0, most = 0 }: Figures) =>
+    `it uses ${percent(load)} of a core, and a cell with up to ${percent(most)} is better moved whole`,
+  manyCommands: ({ commands = 0, most = 0 }: Figures) =>
+    `the two cells get ${Math.round(commands)} commands per second, and are merged below ${Math.round(most)}`,
   manyCells: ({ cells = 0, most = 0 }: Figures) =>
     `there are ${cells} such cells already, and at most ${most} are made`,
   large: ({ bytes = 0, most = 0 }: Figures) =>
@@ -58,17 +65,24 @@ export const reasons = {
   unknownPast: ({ knownMs = 0, neededMs = 0 }: Figures) =>
     `its load is known for ${seconds(knownMs)} only, and must be for ${seconds(neededMs)}`,
   uncounted: () => 'its size is being counted',
-  noNeighbour: () => 'there is no cell below it with the same members and the same number of copies',
+  noNeighbour: () => 'there is no cell below it with the same members, the same number of copies and a known size',
   unhelpful: ({ leftMs = 0 }: Figures) => `it was tried and did not help. It is tried again in ${seconds(leftMs)}`,
+  failed: ({ leftMs = 0 }: Figures) => `the last attempt failed. It is tried again in ${seconds(leftMs)}`,
+  movedAway: ({ leftMs = 0 }: Figures) =>
+    `the peer gave a copy of these keys away a moment ago, and may get one again in ${seconds(leftMs)}`,
+  pauses: ({ leftMs = 0 }: Figures) =>
+    `its peer has just given a copy away, and waits another ${seconds(leftMs)} for the effect`,
+  damped: ({ band = 0 }: Figures) => `the band of the peer has ${band} times its normal width already`,
   returns: ({ leftMs = 0 }: Figures) => `it came from that peer a moment ago, and may go back in ${seconds(leftMs)}`,
   enough: ({ copies = 0 }: Figures) => `cells have ${copies} copies, as many as they should`,
   healthyDisk: ({ sync = 0 }: Figures) => `the disk takes ${Math.round(sync)} ms for a sync, like those of others`,
+  manySlow: ({ slow = 0, most = 0 }: Figures) =>
+    `${slow} peers have slow disks, and more than ${most} count as the normal speed of the system`,
   fewWrong: ({ wrong = 0, from = 0 }: Figures) =>
     `there were ${wrong} wrong passwords in 10 s, and answers are delayed from ${from} on`,
   fair: ({ share = 0, from = 0 }: Figures) =>
     `the user sent ${percent(share)} of the commands, and is named from ${percent(from)} on`,
   goesOn: ({ leftMs = 0 }: Figures) => `it is so already, and is recorded again in ${seconds(leftMs)}`,
-  declined: () => 'the other peer declined, because its load has changed or it takes part in another move',
 } as const satisfies Readonly<Record<string, (figures: Figures) => string>>;
 
 export type Reason = keyof typeof reasons;

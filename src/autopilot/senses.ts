@@ -1,15 +1,16 @@
 import { type CellDirectory, type CellHint, type CellReport, isReservedCell } from '../cell/index.ts';
-import type { PeerId, PeerInfo, View } from '../membership/index.ts';
+import type { PeerInfo, View } from '../membership/index.ts';
 import type { Clock, Meter } from '../world/index.ts';
 import { relieved } from './diskRelief.ts';
 import { LoadBook } from './loadBook.ts';
 import { balanceOf } from './loops/balance.ts';
+import { PeerHistory, type PeerNow } from './peerHistory.ts';
 import { type PeerLoad, PeerLoads } from './peerLoads.ts';
 import type { Settings } from './policy/settings.ts';
-import type { CellSight, Memory, PeerSight, Sight } from './sight.ts';
+import type { CellSight, Memory, Sight } from './sight.ts';
 
 /** What the peer remembers for its loops; the senses add what follows from their own observations. */
-export type Remembered = Omit<Memory, 'highLooks' | 'troubledMs' | 'isRelieving' | 'loadCells'> & {
+export type Remembered = Omit<Memory, 'highLooks' | 'isRelieving' | 'loadCells'> & {
   /** The first keys of cells that were split off because of load. */
   readonly loadBorders: ReadonlySet<string>;
 };
@@ -18,13 +19,12 @@ export type Remembered = Omit<Memory, 'highLooks' | 'troubledMs' | 'isRelieving'
 export class Senses {
   readonly book = new LoadBook();
   readonly loads = new PeerLoads();
+  readonly history = new PeerHistory();
   readonly #clock: Clock;
   readonly #meter: Meter | undefined;
   readonly #cells: Pick<CellDirectory, 'hints' | 'cellBelow'>;
   readonly #calls: () => number;
   #highLooks = 0;
-  /** When a peer was last away. At the start that may have been this one. */
-  #troubledMs: number;
   #isRelieving = false;
 
   /** `calls`: the commands that began at this peer so far. */
@@ -35,7 +35,6 @@ export class Senses {
     calls: () => number,
   ) {
     this.#clock = clock;
-    this.#troubledMs = clock.monotonicMs();
     this.#meter = meter;
     this.#cells = cells;
     this.#calls = calls;
@@ -65,39 +64,35 @@ export class Senses {
     more: Pick<Sight, 'duty' | 'ports'>,
   ): Sight {
     const nowMs = this.#clock.monotonicMs();
-    if (this.#isTroubled(view)) this.#troubledMs = nowMs;
     // This peer may be about to end, because it has left or the others call it dead.
     const peers = view.peers.filter(({ id, status }) => id === view.self || (status !== 'left' && status !== 'dead'));
-    const seen = peers.map((peer) => this.#peer(peer, peer.id === view.self ? own : undefined, peers.length));
+    const present = peers.map((peer) => this.#peer(peer, peer.id === view.self ? own : undefined, peers.length));
+    const seen = this.history.observe(present, settings.diskMax, nowMs);
     const users = replicas.filter((replica) => !isReservedCell(replica));
     const cells = users.map((replica) => this.#cell(replica, users));
     const { loadBorders, ...memory } = remembered;
     const loadCells = cells.filter(({ from, isLedHere }) => isLedHere && loadBorders.has(from)).length;
-    const observed = { troubledMs: this.#troubledMs, isRelieving: this.#isRelieving, loadCells };
+    const observed = { isRelieving: this.#isRelieving, loadCells };
     const self = seen.find(({ id }) => id === view.self)!;
-    const rest = { nowMs, self, own, peers: seen, cells, allCells: this.#cells.hints.length, settings, ...more };
+    const times = { nowMs, wallMs: this.#clock.wallMs() };
+    const rest = { ...times, self, own, peers: seen, cells, allCells: this.#cells.hints.length, settings, ...more };
     const balance = balanceOf({ ...rest, memory: { ...memory, ...observed, highLooks: 0 } });
     this.#highLooks = balance.isHigh || balance.isPulled ? this.#highLooks + 1 : 0;
     return { ...rest, memory: { ...memory, ...observed, highLooks: this.#highLooks } };
   }
 
-  /** Whether a peer with a copy of some cell is away or leaves. */
-  #isTroubled({ peers }: View): boolean {
-    const away = new Set<PeerId>(peers.flatMap(({ id, status }) => (status === 'alive' ? [] : [id])));
-    return away.size > 0 && this.#cells.hints.some(({ members }) => members.some(({ id }) => away.has(id)));
-  }
-
-  #peer({ id, zone, host, status }: PeerInfo, own: PeerLoad | undefined, peers: number): PeerSight {
+  #peer({ id, zone, host, status }: PeerInfo, own: PeerLoad | undefined, peers: number): PeerNow {
     const load = own ?? this.loads.of(id, this.#clock.monotonicMs(), peers);
     return { id, zone, host, isAlive: status === 'alive', load };
   }
 
   #cell(replica: CellReport, replicas: readonly CellReport[]): CellSight {
-    const { cell, from, current, bytes, isCounted } = replica;
+    const { cell, from, to, current, bytes, isCounted } = replica;
     const members = replica.members.map(({ id }) => id);
     return {
       cell,
       from,
+      to,
       members,
       current,
       isLedHere: replica.role === 'leader',

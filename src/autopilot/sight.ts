@@ -4,6 +4,7 @@ import type { CellLoad, Load } from './loadBook.ts';
 import type { PeerLoad } from './peerLoads.ts';
 import type { Settings } from './policy/settings.ts';
 import type { PortSight } from './protection.ts';
+import type { Restriction } from './records/restrictions.ts';
 
 /** A peer as the loops see it. */
 export interface PeerSight {
@@ -13,12 +14,20 @@ export interface PeerSight {
   readonly isAlive: boolean;
   /** Undefined if it published nothing lately. */
   readonly load: PeerLoad | undefined;
+  /** The time since it was last away or started again, and since its disk was last slow; infinite if it never was. */
+  readonly awayAgoMs: number;
+  readonly slowAgoMs: number;
+  /** For how long it has been away again and again; 0 if it is steady. */
+  readonly unsteadyForMs: number;
+  /** For how long its disk has been known to be above the goal without a break. */
+  readonly fullForMs: number;
 }
 
 /** A cell with a copy on the peer that looks. */
 export interface CellSight {
   readonly cell: string;
   readonly from: Key;
+  readonly to: Key | undefined;
   readonly members: readonly PeerId[];
   /** The leader's followers that have almost all of the log; empty on other peers. */
   readonly current: readonly PeerId[];
@@ -40,12 +49,13 @@ export interface Memory {
   readonly highLooks: number;
   /** Cells with an action in progress. */
   readonly busyCells: ReadonlySet<string>;
-  /** Actions that did not help or were refused, as text, and until when they are not tried again. */
+  /** Actions that failed or go on, as text, and until when they are not begun again. */
   readonly avoidedUntilMs: ReadonlyMap<string, number>;
+  readonly restrictions: readonly Restriction[];
   /** Leaderships that this peer took over a moment ago: the action that gives each back, as text, and until when it waits. */
   readonly returnsUntilMs: ReadonlyMap<string, number>;
-  /** When a member was last away or leaving. */
-  readonly troubledMs: number;
+  /** When this peer last gave a copy away. */
+  readonly movedMs: number;
   /** How many bytes the loops of this peer moved in the last hour. */
   readonly copiedBytes: number;
   /** By how much the band of this peer is widened, because a leader returned to it. */
@@ -74,8 +84,11 @@ export interface DutySight {
 /** Everything that a decision depends on. The same sight gives the same decision. */
 export interface Sight {
   readonly nowMs: number;
+  /** Milliseconds since 1970. */
+  readonly wallMs: number;
   readonly self: PeerSight;
   readonly own: Load;
+  /** This peer, and the others that can hold cells and are not dead. */
   readonly peers: readonly PeerSight[];
   readonly cells: readonly CellSight[];
   /** Number of cells in the system. */

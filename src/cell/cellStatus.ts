@@ -18,7 +18,7 @@ export interface RescueWish {
 }
 
 /** The settings of the cells that the policy of the system decides. */
-export type GovernedSettings = Pick<CellPolicy, 'replicas' | 'memberDeadMs' | 'scrubEveryMs'>;
+export type GovernedSettings = Pick<CellPolicy, 'memberDeadMs' | 'scrubEveryMs'>;
 
 /** Reports on the cells of this peer, and requests to them. */
 export const CellStatus = port('cell status', {
@@ -36,11 +36,15 @@ export const CellStatus = port('cell status', {
     rescue: event<RescueWish>(),
     /** Applies these settings to all cells of this peer from now on. */
     govern: event<GovernedSettings>(),
+    /** The number of members for cells without a factor of their own, as just read from the system's records. */
+    setReplicaTarget: event<{ readonly replicas: number }>(),
     /** Finds the key at which a cell that this peer leads should be split. `isForLoad`: to divide its load. */
     findBorder: event<{ readonly cell: string; readonly isForLoad: boolean; readonly reply: Ref<BorderFound> }>(),
   },
   indications: {
+    /** A cell that this peer leads has proposed other members. The change may still fail. */
     membersChange: event<MembersChange>(),
+    replicaTarget: event<{ readonly replicas: number }>(),
     /** This peer is leaving and no cell needs it any more, so it can stop. */
     vacated: event<void>(),
     /** The data of this peer cannot be used: other peers replace it when it has stopped. */

@@ -23,6 +23,7 @@ import {
 import { historiesBytesMax, historyTrimMs, tickMs, unsyncedBytesMax } from './limits.ts';
 import { LivePolicy, policyAttributes } from './livePolicy.ts';
 import { recoverFromQuorumLoss } from './placement/quorumLossRecovery.ts';
+import { ReplicaTarget } from './placement/replicaTarget.ts';
 import { SpareCopies } from './placement/spareCopies.ts';
 import { Replica } from './replica.ts';
 import type { CellPolicy, LocalReplica, MakeState, ReplicaContext, SplitOffCell } from './replicaContext.ts';
@@ -87,6 +88,7 @@ class CellHost {
   readonly #disk = new DiskQueue();
   readonly #snapshotLimiter = new SnapshotLimiter();
   readonly #spareCopies = new SpareCopies();
+  readonly #replicaTarget: ReplicaTarget;
   readonly #readTime: ReadTime;
   readonly #levels: FeatureLevels;
   readonly #redirectHints: RedirectHints;
@@ -116,6 +118,7 @@ class CellHost {
     this.#ports = context;
     this.#init = init;
     this.#world = init.world;
+    this.#replicaTarget = new ReplicaTarget(init.world.clock, init.policy.replicas);
     this.#readTime = new ReadTime(init.world.clock, (run) => context.atTurnEnd(run));
     this.#redirectHints = new RedirectHints(init.world.clock, (to, message) =>
       context.requires.access.emit.send({ to, message }),
@@ -152,6 +155,10 @@ class CellHost {
   #serveStatus(): void {
     const { status } = this.#ports.provides;
     status.on.ask(({ reply }) => reply.tell([...this.#replicas.values()].map((replica) => replica.report())));
+    status.on.setReplicaTarget((target) => {
+      this.#replicaTarget.set(target.replicas);
+      status.emit.replicaTarget(target);
+    });
     status.on.pin(({ cell, reply }) =>
       this.#pinnedSnapshots.pinnedSnapshot(this.#replicas.get(cell), (told) => reply.tell(told)),
     );
@@ -303,6 +310,7 @@ class CellHost {
       rowSlots,
       snapshotLimiter: this.#snapshotLimiter,
       spareCopies: this.#spareCopies,
+      replicaTarget: this.#replicaTarget,
       readTime: this.#readTime,
       levels: this.#levels,
       commonLevel: () => this.#commonLevel(),

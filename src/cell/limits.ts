@@ -145,6 +145,8 @@ export const memberDeadMs = 60_000;
 export const memberDeadMsMin = 1_000;
 /** Default number of members of a cell. */
 export const usualReplicas = 3;
+/** How long a peer that has started waits for the replica target before its cells grow to the default. */
+export const targetWaitMs = 10_000;
 /** How often a leader checks whether all peers support a higher feature level. */
 export const levelLookMs = 1_000;
 /** How often a leader plans the members of its cell. */
@@ -176,6 +178,8 @@ export const middleMarks = 64;
 export const demandKeysMin = 64;
 export const demandShareMin = 0.33;
 export const sharedShareMax = 0.05;
+/** Maximum difference between the two halves of that sample in the share of commands below the split point. */
+export const demandDriftMax = 0.35;
 /** How long a copy waits to be absorbed here before it asks whether it may be deleted. */
 export const orphanMs = 2_000;
 /** How often a replica that is no part of its cell any more asks whether it may be deleted. */

@@ -13,7 +13,7 @@ export const policyAttributes = {
 export class LivePolicy implements CellPolicy {
   readonly #attributes: OwnAttributes<typeof policyAttributes>;
   readonly reads: CellPolicy['reads'];
-  replicas: number;
+  readonly replicas: number;
   scrubEveryMs: number | undefined;
 
   constructor(attributes: OwnAttributes<typeof policyAttributes>, policy: CellPolicy) {
@@ -34,8 +34,7 @@ export class LivePolicy implements CellPolicy {
   }
 
   /** Applies what the policy of the system decides. */
-  govern({ replicas, memberDeadMs, scrubEveryMs }: GovernedSettings): void {
-    this.replicas = replicas;
+  govern({ memberDeadMs, scrubEveryMs }: GovernedSettings): void {
     this.scrubEveryMs = scrubEveryMs;
     this.#attributes.memberDeadMs = memberDeadMs;
   }

@@ -229,7 +229,8 @@ export class Replica
     const isHeld = this.applier.state.stage !== undefined;
     const isHeard = (peer: PeerId): boolean => this.heartbeat.lastOf(peer) !== undefined;
     const { bytes } = this.applier.state.size;
-    if (this.isLeading) this.#reconfigurer.tick(this.leadership!, { isHeld, isHeard, bytes });
+    const { level } = this.applier.state;
+    if (this.isLeading) this.#reconfigurer.tick(this.leadership!, { isHeld, isHeard, bytes, level });
     const isSound = this.#reconfigurer.repairs === '' && !isHeld;
     if (this.isLeading && isSound) this.#splitter.tick(this.leadership!);
     if (this.isLeading) this.#borderSearch.tick();

@@ -10,12 +10,13 @@ import type { CellMessage } from './cellMessages.ts';
 import type { FeatureLevels } from './featureLevels.ts';
 import type { CheckpointRow, JournalRecord } from './journalRecords.ts';
 import type { MembersChange } from './placement/membersChange.ts';
+import type { ReplicaTarget } from './placement/replicaTarget.ts';
 import type { SpareCopies } from './placement/spareCopies.ts';
 import type { ReadTime } from './requests/readTime.ts';
 
 /** The operator's settings for cells. */
 export interface CellPolicy {
-  /** Number of members of a cell if there are enough peers; odd. */
+  /** Number of members of a cell if there are enough peers, until the system's records say otherwise; odd. */
   readonly replicas: number;
   readonly reads: 'lease' | 'quorum';
   /** A member that is dead for longer is replaced. */
@@ -85,6 +86,7 @@ export interface ReplicaContext {
   readonly rowSlots: RowSlots;
   readonly snapshotLimiter: SnapshotLimiter;
   readonly spareCopies: SpareCopies;
+  readonly replicaTarget: ReplicaTarget;
   readonly readTime: ReadTime;
   readonly levels: FeatureLevels;
   /** The highest feature level that every peer supports. */

@@ -14,7 +14,7 @@ export interface DecisionReport {
   readonly evidence: Readonly<Record<string, number>>;
   readonly expected: Readonly<Record<string, number>>;
   readonly after?: Readonly<Record<string, number>>;
-  readonly state: 'advice' | 'begun' | 'failed' | 'done' | 'helped' | 'noEffect' | 'hurt';
+  readonly state: 'advice' | 'begun' | 'failed' | 'done' | 'helped' | 'noEffect' | 'hurt' | 'unknown';
   readonly failure?: string;
   readonly tookMs?: number;
   /** The decision as sentences. */

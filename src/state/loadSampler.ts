@@ -33,9 +33,9 @@ export class LoadSampler {
     this.#next = (this.#next + 1) % demandKeysMax;
   }
 
-  /** The smallest ranges that contain the keys of the sampled commands, sorted by their first key. */
+  /** The smallest ranges that contain the keys of the sampled commands, the oldest first. */
   sample(): readonly Range[] {
-    return [...this.#ranges].sort((a, b) => (a.from < b.from ? -1 : a.from > b.from ? 1 : 0));
+    return [...this.#ranges.slice(this.#next), ...this.#ranges.slice(0, this.#next)];
   }
 
   /** The cell holds other keys from now on, so the sample is discarded. */

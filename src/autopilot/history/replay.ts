@@ -5,6 +5,7 @@ import { decide, type Loop, restraintOf, type Wish } from '../loop.ts';
 import { balanceOf } from '../loops/balance.ts';
 import { loops } from '../loops/index.ts';
 import { nameOfAction } from '../loops/rules.ts';
+import { PeerHistory } from '../peerHistory.ts';
 import type { Settings } from '../policy/settings.ts';
 import type { CellSight, Memory, PeerSight, Sight } from '../sight.ts';
 import type { CellMinute, Minute } from './minute.ts';
@@ -30,11 +31,14 @@ export function replay(minutes: readonly Minute[], settings: Settings, replicas:
   const found: Replayed[] = [];
   const lastMs = new Map<string, number>();
   const memories = new Map<PeerId, { highLooks: number; isRelieving: boolean }>();
+  const history = new PeerHistory();
   for (const round of roundsOf(minutes)) {
+    const present = round.map(({ peer, zone, host, load }) => ({ id: peer, zone, host, isAlive: true, load }));
+    const peers = history.observe(present, settings.diskMax, round[0]!.atMs);
     for (const minute of round) {
       const memory = memories.get(minute.peer) ?? { highLooks: 0, isRelieving: false };
       memories.set(minute.peer, memory);
-      const sight = sightOf(minute, round, settings, replicas, memory);
+      const sight = sightOf(minute, round, peers, settings, replicas, memory);
       for (const loop of loops) {
         const restraint = restraintOf(loop, sight);
         const { wish } = restraint?.reason === 'off' ? { wish: undefined } : decide(loop, sight);
@@ -63,11 +67,11 @@ function roundsOf(minutes: readonly Minute[]): readonly (readonly Minute[])[] {
 function sightOf(
   minute: Minute,
   round: readonly Minute[],
+  peers: readonly PeerSight[],
   settings: Settings,
   replicas: number,
   before: { highLooks: number; isRelieving: boolean },
 ): Sight {
-  const peers = round.map(({ peer, zone, host, load }): PeerSight => ({ id: peer, zone, host, isAlive: true, load }));
   const self = peers.find(({ id }) => id === minute.peer)!;
   before.isRelieving = relieved(before.isRelieving, minute.load.diskUsed);
   const all = round.flatMap(({ peer, cells }) => cells.map((cell) => ({ cell, leader: peer })));
@@ -78,6 +82,7 @@ function sightOf(
   const ports = { wrongLogins: new Map(), admitted: new Map() };
   const rest = {
     nowMs: minute.atMs,
+    wallMs: minute.atMs,
     self,
     own: minute.load,
     peers,
@@ -94,7 +99,18 @@ function sightOf(
 }
 
 function cellOf({ cell, from, members, bytes, restedMs, load, below }: CellMinute, isLedHere: boolean): CellSight {
-  const about = { cell, from, members, bytes, restedMs, below, isLedHere, isSound: true, isCounted: true };
+  const about = {
+    cell,
+    from,
+    to: undefined,
+    members,
+    bytes,
+    restedMs,
+    below,
+    isLedHere,
+    isSound: true,
+    isCounted: true,
+  };
   // A follower has only the work of the writes.
   const followed = { ...load, slow: load.slow * (1 - load.leadShare), fast: load.fast * (1 - load.leadShare) };
   return { ...about, current: isLedHere ? members : [], load: isLedHere ? load : followed };
@@ -107,7 +123,8 @@ function memoryOf(highLooks: number, isRelieving: boolean): Memory {
     busyCells: new Set(),
     avoidedUntilMs: new Map(),
     returnsUntilMs: new Map(),
-    troubledMs: Number.NEGATIVE_INFINITY,
+    restrictions: [],
+    movedMs: Number.NEGATIVE_INFINITY,
     copiedBytes: 0,
     band: 1,
     isInherited: false,

@@ -1,4 +1,4 @@
-import { bandLeast, bandShare, busyShare, pullShare } from '../limits.ts';
+import { bandLeast, bandShare, busyShare, calmMs, pullShare } from '../limits.ts';
 import type { Load } from '../loadBook.ts';
 import type { PeerSight, Sight } from '../sight.ts';
 
@@ -15,7 +15,9 @@ export interface Balance {
 /** Large peers do more work in the same share of a core, so they count more. */
 export function balanceOf(sight: Sight): Balance {
   const own = loadOf(sight, sight.own);
-  const known = sight.peers.filter(({ id, load }) => load !== undefined && id !== sight.self.id);
+  // A peer that has just come back gets no load, so its low one says nothing about what the others should have.
+  const steady = sight.peers.filter(({ awayAgoMs }) => awayAgoMs >= calmMs);
+  const known = steady.filter(({ id, load }) => load !== undefined && id !== sight.self.id);
   const weights = [speedOf(sight, sight.self), ...known.map((peer) => speedOf(sight, peer))];
   const loads = [own, ...known.map(({ load }) => loadOf(sight, load!))];
   const all = weights.reduce((sum, weight) => sum + weight, 0);

@@ -1,33 +1,51 @@
+import { usualReplicas } from '../../cell/index.ts';
 import { processOf } from '../../membership/index.ts';
 import type { ActionOf } from '../action.ts';
+import { fullForMs } from '../limits.ts';
 import type { Loop, Rule } from '../loop.ts';
-import { held } from '../reasons.ts';
+import { diskUsedWith } from '../peerLoads.ts';
+import { type Figures, held } from '../reasons.ts';
 import type { PeerSight, Sight } from '../sight.ts';
 
 type Copies = ActionOf<'copies'>;
 
 /** From this many processes on cells have five copies, and two may fail at once. Peers of one process fail together. */
 const manyPeers = 5;
-const usual = 3;
 
-/** The number of copies that cells should have now. */
-export function copiesWanted(sight: Sight): number {
-  const { copies, diskMax } = sight.settings;
-  if (copies !== 'auto') return copies;
-  const present = sight.duty?.replicas ?? usual;
-  const alive = sight.peers.filter(({ isAlive }) => isAlive);
-  // Dead members are dropped one by one. The number stays, so that their successors get copies at once.
-  const processes = new Set(alive.map(({ id }) => processOf(id)));
-  const isMany = processes.size >= manyPeers || present === manyPeers;
-  const grown = sight.cells.reduce((sum, { bytes }) => sum + bytes, 0) * (manyPeers / present - 1);
-  return isMany && alive.every((peer) => usedAfter(peer, grown) < diskMax) ? manyPeers : usual;
+/** A number of copies, and the figures that decided for it. */
+interface Target {
+  readonly replicas: number;
+  readonly evidence: Figures;
 }
 
-/** The used share of a disk with this many more bytes on it; 1 if it is unknown. */
-function usedAfter({ load }: PeerSight, bytes: number): number {
-  if (load === undefined || load.diskUsed >= 1) return 1;
-  const all = load.diskFreeBytes / (1 - load.diskUsed);
-  return all === 0 ? 1 : load.diskUsed + bytes / all;
+/** The number of copies that cells should have now. A missing measurement changes nothing (AUTO-4). */
+function targetOf(sight: Sight): Target {
+  const { copies, diskMax } = sight.settings;
+  if (copies !== 'auto') return { replicas: copies, evidence: { policy: copies } };
+  const present = sight.duty?.replicas ?? usualReplicas;
+  if (present >= manyPeers) return shortageOf(sight) ?? { replicas: manyPeers, evidence: { auto: manyPeers } };
+  const alive = sight.peers.filter(({ isAlive }) => isAlive);
+  const grown = sight.cells.reduce((sum, { bytes }) => sum + bytes, 0) * (manyPeers / present - 1);
+  const haveRoom = alive.every(({ load }) => (diskUsedWith(load, grown) ?? diskMax) < diskMax);
+  return processesOf(alive) >= manyPeers && haveRoom
+    ? { replicas: manyPeers, evidence: { peers: alive.length } }
+    : { replicas: usualReplicas, evidence: { auto: usualReplicas } };
+}
+
+/**
+ * Fewer copies, if disks have been full for minutes and too few other peers can take over. Dead members alone do not
+ * lower the number, so that their successors get copies at once.
+ */
+function shortageOf({ peers, settings }: Sight): Target | undefined {
+  const full = peers.filter((peer) => peer.fullForMs >= fullForMs);
+  const withRoom = processesOf(peers.filter((peer) => !full.includes(peer)));
+  if (full.length === 0 || withRoom >= manyPeers) return undefined;
+  const used = Math.max(...full.map(({ load }) => load!.diskUsed));
+  return { replicas: usualReplicas, evidence: { used, most: settings.diskMax, withRoom } };
+}
+
+function processesOf(peers: readonly PeerSight[]): number {
+  return new Set(peers.map(({ id }) => processOf(id))).size;
 }
 
 const ifOther: Rule<Copies> = ({ duty }, { replicas }) =>
@@ -41,10 +59,10 @@ export const copiesLoop: Loop<Copies> = {
   does: 'copies',
   shares: [],
   manages: ['repair'],
-  options: (sight) => (sight.duty === undefined ? [] : [{ kind: 'copies', replicas: copiesWanted(sight) }]),
+  options: (sight) => (sight.duty === undefined ? [] : [{ kind: 'copies', replicas: targetOf(sight).replicas }]),
   rules: [ifOther],
-  weigh: ({ peers, duty }, { replicas }) => {
-    const alive = peers.filter(({ isAlive }) => isAlive).length;
-    return { gain: 1, evidence: { peers: alive, copies: duty!.replicas }, expected: { copies: replicas } };
+  weigh: (sight, { replicas }) => {
+    const evidence = { ...targetOf(sight).evidence, copies: sight.duty!.replicas };
+    return { gain: 1, evidence, expected: { copies: replicas } };
   },
 };

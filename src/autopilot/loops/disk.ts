@@ -4,7 +4,7 @@ import type { Loop, Rule } from '../loop.ts';
 import { held } from '../reasons.ts';
 import { cellIn, peerIn } from '../sight.ts';
 import { ifSpreadStays, ifTargetHasRoom, moveOptions } from './member.ts';
-import { ifCellIsFree, ifNotInVain, ifTargetIsThere } from './rules.ts';
+import { ifCellIsFree, ifNotFailed, ifTargetIsThere } from './rules.ts';
 
 type Move = ActionOf<'move'>;
 
@@ -23,7 +23,7 @@ export const diskLoop: Loop<Move> = {
   shares: ['member'],
   manages: [],
   options: moveOptions,
-  rules: [ifDiskIsFull, ifCellIsFree, ifTargetIsThere, ifTargetHasRoom, ifSpreadStays, ifNotInVain],
+  rules: [ifDiskIsFull, ifCellIsFree, ifTargetIsThere, ifTargetHasRoom, ifSpreadStays, ifNotFailed],
   weigh: (sight, { cell, to }) => {
     const used = sight.self.load?.diskUsed ?? 0;
     const free = peerIn(sight, to)!.load!.diskFreeBytes;

@@ -10,11 +10,12 @@ import {
   ifCellRested,
   ifCoreIsFree,
   ifNoReturn,
-  ifNotInVain,
-  ifTargetDiskIsFast,
+  ifNotFailed,
+  ifPeersAreSteady,
+  ifTargetDiskStayedFast,
   ifTargetIsThere,
   ifTooMuchLoad,
-  whileAllAreThere,
+  ifUnrestricted,
 } from './rules.ts';
 
 type Lead = ActionOf<'lead'>;
@@ -55,17 +56,18 @@ export const leadLoop: Loop<Lead> = {
   manages: [],
   options: leadOptions,
   rules: [
-    whileAllAreThere,
+    ifPeersAreSteady,
     ifTooMuchLoad,
     ifCellIsFree,
     ifCellRested(leadRestMs),
     ifTargetIsThere,
     ifTargetIsCurrent,
-    ifTargetDiskIsFast,
+    ifTargetDiskStayedFast,
     ifCoreIsFree,
     ifTargetStaysLower,
     ifWorthIt,
-    ifNotInVain,
+    ifNotFailed,
+    ifUnrestricted('unhelpful'),
     ifNoReturn,
   ],
   weigh: (sight, { cell, to }) => {

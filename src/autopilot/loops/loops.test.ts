@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { seen, seenCell, seenPeer } from '../../../test/seenSystem.ts';
 import { whyNot } from '../explanation.ts';
 import { decide, type Loop } from '../loop.ts';
-import type { Sight } from '../sight.ts';
+import type { PeerSight, Sight } from '../sight.ts';
 import { copiesLoop } from './copies.ts';
 import { diskLoop } from './disk.ts';
 import { checkLoops, loops } from './index.ts';
@@ -43,7 +43,28 @@ describe('leaders', () => {
 
   test('stay until the load was too high for three looks, and while a peer was away a moment ago', () => {
     expect(done(leadLoop, seen(uneven, cells, { memory: { highLooks: 2 } }))).toBe('tooShort');
-    expect(done(leadLoop, seen(uneven, cells, { memory: { troubledMs: 9_900_000 } }))).toBe('trouble');
+    expect(done(leadLoop, seen([...uneven.slice(0, 2), { ...uneven[2]!, awayAgoMs: 100_000 }], cells))).toBe('trouble');
+  });
+
+  test('wait only in the cells of a peer that was away, and not for the end of its crash loop', () => {
+    const two = [seenCell('1', 'abd', 0.3), seenCell('2', 'abc', 0.3)];
+    const beside = (past: Partial<PeerSight>, held: typeof two) =>
+      done(leadLoop, seen([...uneven, seenPeer('d', 0, { awayAgoMs: 5_000, ...past })], held));
+    expect(beside({}, two)).toBe('lead 2 a c');
+    expect(beside({}, two.slice(0, 1))).toBe('trouble');
+    expect(beside({ unsteadyForMs: 300_000 }, two.slice(0, 1))).toBe('lead 1 a b');
+  });
+
+  test('do not go to a peer whose disk was slow a moment ago', () => {
+    const peers = uneven.map((peer) => (peer.id === 'c' ? { ...peer, slowAgoMs: 60_000 } : peer));
+    expect(done(leadLoop, seen(peers, cells))).toBe('lead 1 a b');
+  });
+
+  test('leave a slow disk even if the same transfer did not lower the load', () => {
+    const restrictions = ['b', 'c'].map((to) => ({ action: `lead a ${to}`, from: '', to: undefined, untilMs: 1 }));
+    expect(done(leadLoop, seen(uneven, cells, { memory: { restrictions } }))).toBe('unhelpful');
+    const slow = [seenPeer('a', { slow: 0.1, syncMs: 50 }), ...uneven.slice(1)];
+    expect(done(slowPeerLoop, seen(slow, cells, { memory: { restrictions } }))).toBe('lead 1 a c');
   });
 
   test('stay on peers that share their cores with the others, unless a core is free', () => {
@@ -134,7 +155,36 @@ describe('copies', () => {
     const [first, ...others] = five;
     const full = { ...first!, load: { ...first!.load!, diskUsed: 0.85 } };
     expect(done(copiesLoop, seen([full, ...others], cells, { duty }))).toBe('enough');
-    expect(done(copiesLoop, seen([full, ...others], cells, { duty: { ...duty, replicas: 5 } }))).toBe('copies 3');
+  });
+
+  test('AUTO-4: are reduced only after minutes of a full disk, and only if too few other peers have room', () => {
+    const four = ['a', 'b', 'c', 'd'].map((id) => seenPeer(id, 0));
+    const duty = { replicas: 5, returns: new Map(), bands: new Map() };
+    const beside = (...more: PeerSight[]) => done(copiesLoop, seen([...four, ...more], cells, { duty }));
+    expect(beside(seenPeer('e', 0, { load: undefined }))).toBe('enough');
+    expect(beside(seenPeer('e', { diskUsed: 0, diskFreeBytes: 0 }))).toBe('enough');
+    expect(beside(seenPeer('e', { diskUsed: 0.85 }, { fullForMs: 60_000 }))).toBe('enough');
+    const full = seenPeer('e', { diskUsed: 0.85 }, { fullForMs: 300_000 });
+    expect(beside(full)).toBe('copies 3');
+    expect(beside(full, seenPeer('f', 0))).toBe('enough');
+  });
+
+  test('do not go to a disk that was not measured', () => {
+    const peers = [...balanced, seenPeer('d', { copies: 0, diskUsed: 0, diskFreeBytes: 0 })];
+    expect(done(memberLoop, seen(peers, followed))).toBe('unknownDisk');
+  });
+
+  test('of cells with one member are moved by their leader, one after another', () => {
+    const peers = uneven.map((peer) => ({ ...peer, load: { ...peer.load!, copies: 3 } }));
+    const single = cells.map((cell) => ({ ...cell, members: ['a'] }));
+    expect(done(memberLoop, seen(peers, single))).toBe('move 1 a c');
+    expect(done(memberLoop, seen(peers, single, { memory: { movedMs: 9_990_000 } }))).toBe('pauses');
+  });
+
+  test('do not go to a peer that gave some of their keys away a moment ago, under whatever name', () => {
+    const peers = [...balanced, seenPeer('d', { copies: 0 })];
+    const restrictions = [{ action: 'move d', from: '1a', to: '3', untilMs: 1 }];
+    expect(done(memberLoop, seen(peers, followed, { memory: { restrictions } }))).toBe('move 3 a d');
   });
 });
 
@@ -145,6 +195,14 @@ describe('cells', () => {
     expect(done(splitLoop, seen(balanced, [large]))).toBe('split 1 bytes');
     expect(done(splitLoop, seen(balanced, [seenCell('1', 'abc', 0.5)]))).toBe('small,calm');
     expect(done(splitLoop, seen(uneven, [seenCell('1', 'abc', 0.8)]))).toBe('split 1 load');
+  });
+
+  test('are not split for load where that did not help, under whatever name', () => {
+    const restrictions = [{ action: 'split', from: '0', to: undefined, untilMs: 1 }];
+    expect(done(splitLoop, seen(uneven, [seenCell('1', 'abc', 0.8)], { memory: { restrictions } }))).toBe(
+      'small,unhelpful',
+    );
+    expect(done(splitLoop, seen(balanced, [large], { memory: { restrictions } }))).toBe('split 1 bytes');
   });
 
   test('are merged when both were small and calm for long', () => {

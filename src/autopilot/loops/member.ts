@@ -1,7 +1,17 @@
 import { compareSpreads, spreadOf } from '../../cell/index.ts';
 import type { ActionOf } from '../action.ts';
-import { bandLeast, busyShare, copyBytesPerMs, gainMs, gainShareMin, leadRestMs, moveRestMs } from '../limits.ts';
+import {
+  bandLeast,
+  busyShare,
+  copyBytesPerMs,
+  gainMs,
+  gainShareMin,
+  leadRestMs,
+  movePauseMs,
+  moveRestMs,
+} from '../limits.ts';
 import type { Loop, Rule } from '../loop.ts';
+import { diskUsedWith } from '../peerLoads.ts';
 import { held } from '../reasons.ts';
 import { cellIn, peerIn, type Sight } from '../sight.ts';
 import { balanceOf, gainOf, loadOf } from './balance.ts';
@@ -10,11 +20,12 @@ import {
   ifCellIsFree,
   ifCellRested,
   ifCoreIsFree,
-  ifNotInVain,
-  ifTargetDiskIsFast,
+  ifNotFailed,
+  ifPeersAreSteady,
+  ifTargetDiskStayedFast,
   ifTargetIsThere,
   ifTooMuchLoad,
-  whileAllAreThere,
+  ifUnrestricted,
 } from './rules.ts';
 
 type Move = ActionOf<'move'>;
@@ -27,12 +38,15 @@ export function* moveOptions({ self, cells, peers }: Sight): Iterable<Move> {
   }
 }
 
-const ifFollowed: Rule<Move> = (sight, { cell }) => (cellIn(sight, cell)!.isLedHere ? held('leads') : undefined);
+/** A leader gives its lead away first, unless it is the only member. */
+const ifFollowed: Rule<Move> = (sight, { cell }) => {
+  const { isLedHere, members } = cellIn(sight, cell)!;
+  return isLedHere && members.length > 1 ? held('leads') : undefined;
+};
 
 export const ifTargetHasRoom: Rule<Move> = (sight, { cell, to }) => {
-  const { diskUsed = 0, diskFreeBytes = 0 } = peerIn(sight, to)?.load ?? {};
-  const allBytes = diskUsed < 1 ? diskFreeBytes / (1 - diskUsed) : 0;
-  const used = allBytes > 0 ? diskUsed + cellIn(sight, cell)!.bytes / allBytes : diskUsed;
+  const used = diskUsedWith(peerIn(sight, to)?.load, cellIn(sight, cell)!.bytes);
+  if (used === undefined) return held('unknownDisk');
   const most = sight.settings.diskMax;
   return used > most ? held('diskFull', { used, most }) : undefined;
 };
@@ -67,6 +81,12 @@ const ifRested: Rule<Move> = (sight, action) =>
 
 const ifUneven: Rule<Move> = (sight, action) => (hasFewer(sight, action.to) ? undefined : ifTooMuchLoad(sight, action));
 
+/** Copies that are moved for load go one after another, so that the effect of each is known before the next. */
+const ifLastMoveShows: Rule<Move> = (sight, { to }) => {
+  const leftMs = sight.memory.movedMs + movePauseMs - sight.nowMs;
+  return leftMs > 0 && !hasFewer(sight, to) ? held('pauses', { leftMs }) : undefined;
+};
+
 const ifTargetStaysLower: Rule<Move> = (sight, { cell, to }) =>
   hasFewer(sight, to) ? undefined : holdUnlessLower(sight, to, loadOf(sight, cellIn(sight, cell)!.load));
 
@@ -88,20 +108,22 @@ export const memberLoop: Loop<Move> = {
   manages: [],
   options: moveOptions,
   rules: [
-    whileAllAreThere,
+    ifPeersAreSteady,
     ifFollowed,
     ifTargetIsThere,
     ifUneven,
     ifCellIsFree,
     ifRested,
-    ifTargetDiskIsFast,
+    ifTargetDiskStayedFast,
     ifTargetHasRoom,
     ifSpreadStays,
     ifCoreIsFree,
     ifTargetStaysLower,
     ifWorthTheCopy,
     ifWithinBudget,
-    ifNotInVain,
+    ifNotFailed,
+    ifUnrestricted('movedAway'),
+    ifLastMoveShows,
   ],
   weigh: (sight, { cell, to }) => {
     const { own, mean } = balanceOf(sight);
@@ -112,7 +134,7 @@ export const memberLoop: Loop<Move> = {
     const gain = gainOf(sight, target, loadOf(sight, load)) + fewer - bytes / 2 ** 40;
     return {
       gain,
-      evidence: { own, mean, copies, targetCopies: target.load!.copies },
+      evidence: hasFewer(sight, to) ? { copies, targetCopies: target.load!.copies } : { own, mean },
       expected: { copies: copies - 1 },
     };
   },

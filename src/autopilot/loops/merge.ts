@@ -3,7 +3,7 @@ import { idleCellShare, idleKnownMs, moveRestMs, rememberedMs } from '../limits.
 import type { Loop, Rule } from '../loop.ts';
 import { held } from '../reasons.ts';
 import { cellIn, type Sight } from '../sight.ts';
-import { ifCellIsFree, ifCellRested, ifNotInVain, whileAllAreThere } from './rules.ts';
+import { ifCellIsFree, ifCellRested, ifNotFailed, ifPeersAreSteady } from './rules.ts';
 
 type Merge = ActionOf<'merge'>;
 
@@ -32,8 +32,9 @@ const ifCalmForADay: Rule<Merge> = (sight, { cell, into }) => {
   const load = upper.dayMax + (cellIn(sight, into)?.load.dayMax ?? 0);
   const most = sight.settings.loadMax / 4;
   const commands = upper.commandsPerSecond + (cellIn(sight, into)?.load.commandsPerSecond ?? 0);
-  const isCalm = load < most && commands < sight.settings.cellCommandsMax / 2;
-  return isCalm ? undefined : held('loaded', { load, most });
+  if (load >= most) return held('loaded', { load, most });
+  const commandsMax = sight.settings.cellCommandsMax / 2;
+  return commands < commandsMax ? undefined : held('manyCommands', { commands, most: commandsMax });
 };
 
 export const mergeLoop: Loop<Merge> = {
@@ -45,7 +46,7 @@ export const mergeLoop: Loop<Merge> = {
   shares: [],
   manages: [],
   options: mergeOptions,
-  rules: [ifSmall, ifCalmForADay, whileAllAreThere, ifCellIsFree, ifCellRested(moveRestMs), ifNotInVain],
+  rules: [ifSmall, ifCalmForADay, ifPeersAreSteady, ifCellIsFree, ifCellRested(moveRestMs), ifNotFailed],
   weigh: (sight, { cell }) => {
     const { bytes, below, load } = cellIn(sight, cell)!;
     const both = bytes + below!.bytes;

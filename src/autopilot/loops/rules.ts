@@ -1,7 +1,18 @@
 import { cellOf } from '../action.ts';
-import { busyShare, calmMs, idleShare, looksMin, movedGainMin, slowSyncMs, slowTimes } from '../limits.ts';
+import {
+  busyShare,
+  calmMs,
+  crashLoopMs,
+  idleShare,
+  looksMin,
+  movedGainMin,
+  slowRestMs,
+  slowSyncMs,
+  slowTimes,
+} from '../limits.ts';
 import type { Rule } from '../loop.ts';
 import { type Held, held } from '../reasons.ts';
+import { restrictedForMs } from '../records/restrictions.ts';
 import { cellIn, type PeerSight, peerIn, type Sight } from '../sight.ts';
 import { balanceOf, loadAfter, loadOf, medianOf } from './balance.ts';
 
@@ -10,9 +21,22 @@ export function nameOfAction(action: object): string {
   return JSON.stringify(action);
 }
 
-/** Load is moved only while all peers are there: a repair changes the loads, and comes first. */
-export const whileAllAreThere: Rule = ({ nowMs, memory }) => {
-  const agoMs = nowMs - memory.troubledMs;
+/**
+ * A cell is not tuned while one of its members, or the peer that would take over, is away or has just come back: a repair
+ * changes the loads, and comes first. Other cells do not wait, and no cell waits for the end of a crash loop.
+ */
+export const ifPeersAreSteady: Rule = (sight, action) => {
+  const members = cellIn(sight, cellOf(action) ?? '')?.members ?? [];
+  const isInCrashLoop = (id: string): boolean => {
+    const peer = peerIn(sight, id);
+    return peer?.isAlive === true && peer.unsteadyForMs >= crashLoopMs;
+  };
+  const involved = [
+    sight.self.id,
+    ...members.filter((id) => !isInCrashLoop(id)),
+    ...('to' in action ? [action.to] : []),
+  ];
+  const agoMs = Math.min(...involved.map((id) => peerIn(sight, id)?.awayAgoMs ?? 0));
   return agoMs < calmMs ? held('trouble', { agoMs, calmMs }) : undefined;
 };
 
@@ -38,10 +62,19 @@ export function ifCellRested(restMs: number): Rule {
   };
 }
 
-export const ifNotInVain: Rule = ({ nowMs, memory }, action) => {
+export const ifNotFailed: Rule = ({ nowMs, memory }, action) => {
   const untilMs = memory.avoidedUntilMs.get(nameOfAction(action)) ?? 0;
-  return nowMs < untilMs ? held('unhelpful', { leftMs: untilMs - nowMs }) : undefined;
+  return nowMs < untilMs ? held('failed', { leftMs: untilMs - nowMs }) : undefined;
 };
+
+/** Holds an action back, with this reason, while it is restricted for some key of its cell. */
+export function ifUnrestricted(reason: 'unhelpful' | 'movedAway'): Rule {
+  return (sight, action) => {
+    const cell = cellIn(sight, cellOf(action) ?? '')!;
+    const leftMs = restrictedForMs(sight.memory.restrictions, action, cell, sight.wallMs);
+    return leftMs > 0 ? held(reason, { leftMs }) : undefined;
+  };
+}
 
 /** What goes on is recorded once in a while. */
 export const ifNews: Rule = ({ nowMs, memory }, action) => {
@@ -62,19 +95,29 @@ export const ifTargetIsThere: Rule = (sight, action) => {
 };
 
 export const ifTargetDiskIsFast: Rule = (sight, action) => {
-  const target = 'to' in action ? peerIn(sight, action.to) : undefined;
-  const { isSlow, sync, median } = slownessOf(sight, target ?? sight.self);
+  const target = ('to' in action ? peerIn(sight, action.to) : undefined) ?? sight.self;
+  const { isSlow, sync, median } = slownessOf(sight.peers)(target);
   return isSlow ? held('slowDisk', { sync, median }) : undefined;
 };
 
-/** Whether the disk of a peer is much slower than those of the others. */
+/** A disk that is slow now and then would make `slowPeer` undo the action. */
+export const ifTargetDiskStayedFast: Rule = (sight, action) => {
+  const agoMs = ('to' in action ? peerIn(sight, action.to)?.slowAgoMs : undefined) ?? slowRestMs;
+  const isRecent = agoMs < slowRestMs;
+  return ifTargetDiskIsFast(sight, action) ?? (isRecent ? held('wasSlow', { agoMs, restMs: slowRestMs }) : undefined);
+};
+
+type Measured = Pick<PeerSight, 'load'>;
+
+/** Returns the test whether the disk of a peer is much slower than those of these peers. */
 export function slownessOf(
-  { peers }: Sight,
-  { load }: PeerSight,
-): { readonly isSlow: boolean; readonly sync: number; readonly median: number } {
+  peers: readonly Measured[],
+): (peer: Measured) => { readonly isSlow: boolean; readonly sync: number; readonly median: number } {
   const median = medianOf(peers.flatMap((peer) => (peer.load === undefined ? [] : [peer.load.syncMs])));
-  const sync = load?.syncMs ?? 0;
-  return { isSlow: sync >= slowSyncMs && sync >= slowTimes * median, sync, median };
+  return ({ load }) => {
+    const sync = load?.syncMs ?? 0;
+    return { isSlow: sync >= slowSyncMs && sync >= slowTimes * median, sync, median };
+  };
 }
 
 /** Holds a move back unless it lowers the higher of both loads by enough. Otherwise the two peers only trade places. */

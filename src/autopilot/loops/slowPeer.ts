@@ -4,16 +4,18 @@ import type { Loop, Rule } from '../loop.ts';
 import { held } from '../reasons.ts';
 import { peerIn } from '../sight.ts';
 import { ifTargetIsCurrent, leadOptions } from './lead.ts';
-import { ifCellIsFree, ifNotInVain, ifTargetDiskIsFast, ifTargetIsThere, slownessOf } from './rules.ts';
+import { ifCellIsFree, ifNotFailed, ifTargetDiskIsFast, ifTargetIsThere, slownessOf } from './rules.ts';
 
 type Lead = ActionOf<'lead'>;
 
 /** A few slow disks are defects. Many are the normal speed of this system. */
 const ifDiskIsSlow: Rule<Lead> = (sight) => {
-  const { isSlow, sync, median } = slownessOf(sight, sight.self);
-  const slow = sight.peers.filter((peer) => slownessOf(sight, peer).isSlow).length;
-  const most = Math.max(1, sight.peers.length / slowPeersShare);
-  return isSlow && slow <= most ? undefined : held('healthyDisk', { sync, median });
+  const slowness = slownessOf(sight.peers);
+  const { isSlow, sync, median } = slowness(sight.self);
+  if (!isSlow) return held('healthyDisk', { sync, median });
+  const slow = sight.peers.filter((peer) => slowness(peer).isSlow).length;
+  const most = Math.max(1, Math.floor(sight.peers.length / slowPeersShare));
+  return slow <= most ? undefined : held('manySlow', { slow, most });
 };
 
 /** Every write of a cell waits for the disk of its leader, so a peer with a slow disk leads none. */
@@ -26,9 +28,9 @@ export const slowPeerLoop: Loop<Lead> = {
   shares: ['lead'],
   manages: [],
   options: leadOptions,
-  rules: [ifDiskIsSlow, ifCellIsFree, ifTargetIsThere, ifTargetIsCurrent, ifTargetDiskIsFast, ifNotInVain],
+  rules: [ifDiskIsSlow, ifCellIsFree, ifTargetIsThere, ifTargetIsCurrent, ifTargetDiskIsFast, ifNotFailed],
   weigh: (sight, { to }) => {
-    const { sync, median } = slownessOf(sight, sight.self);
+    const { sync, median } = slownessOf(sight.peers)(sight.self);
     return { gain: -peerIn(sight, to)!.load!.slow, evidence: { sync, median }, expected: { sync: median } };
   },
 };

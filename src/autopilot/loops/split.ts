@@ -4,7 +4,7 @@ import type { Loop, Rule } from '../loop.ts';
 import { held } from '../reasons.ts';
 import { cellIn, type Sight } from '../sight.ts';
 import { balanceOf, loadOf } from './balance.ts';
-import { ifCellIsFree, ifCellRested, ifNotInVain } from './rules.ts';
+import { ifCellIsFree, ifCellRested, ifNotFailed, ifUnrestricted } from './rules.ts';
 
 type Split = ActionOf<'split'>;
 
@@ -24,17 +24,27 @@ const ifLarge: Rule<Split> = (sight, action) => {
   return bytes < most ? held('small', { bytes, most }) : undefined;
 };
 
+function hasTooManyCommands(sight: Sight, cell: string): boolean {
+  return cellIn(sight, cell)!.load.commandsPerSecond >= sight.settings.cellCommandsMax;
+}
+
 /** Several cells cost more than one, so a split for load must free an overloaded peer, or be asked for. */
 const ifBusy: Rule<Split> = (sight, action) => {
-  if (action.for !== 'load') return undefined;
-  const { load } = cellIn(sight, action.cell)!;
-  if (load.commandsPerSecond >= sight.settings.cellCommandsMax) return undefined;
+  if (action.for !== 'load' || hasTooManyCommands(sight, action.cell)) return undefined;
+  const load = loadOf(sight, cellIn(sight, action.cell)!.load);
   const { own, mean, isHigh } = balanceOf(sight);
   const needed = sight.settings.loadMax;
-  // A cell with less could be moved whole, which is better.
-  const isTooMuch = loadOf(sight, load) > (own - mean) / (1 + movedGainMin);
-  return own > needed && isHigh && isTooMuch ? undefined : held('calm', { load: load.slow, own, needed });
+  if (own <= needed) return held('calm', { load, own, needed });
+  if (!isHigh) return held('balanced', { own, mean });
+  const most = (own - mean) / (1 + movedGainMin);
+  return load > most ? undefined : held('movable', { load, most });
 };
+
+/** A limit of the policy holds even where a split does not lower the load. */
+const ifNotUseless: Rule<Split> = (sight, action) =>
+  action.for === 'load' && !hasTooManyCommands(sight, action.cell)
+    ? ifUnrestricted('unhelpful')(sight, action)
+    : undefined;
 
 /** After a split the new loads must become known. The new sizes are known at once. */
 const ifRested: Rule<Split> = (sight, action) =>
@@ -56,12 +66,15 @@ export const splitLoop: Loop<Split> = {
   shares: [],
   manages: [],
   options: splitOptions,
-  rules: [ifLarge, ifBusy, ifCellIsFree, ifRested, ifFewCells, ifNotInVain],
+  rules: [ifLarge, ifBusy, ifCellIsFree, ifRested, ifFewCells, ifNotFailed, ifNotUseless],
   weigh: (sight, action) => {
     const { bytes, load } = cellIn(sight, action.cell)!;
     if (action.for === 'bytes') return { gain: bytes, evidence: { bytes }, expected: { bytes: bytes / 2 } };
+    const measured = { load: load.fast, commandsPerSecond: load.commandsPerSecond };
+    if (hasTooManyCommands(sight, action.cell))
+      return { gain: load.fast, evidence: { ...measured, commandsMax: sight.settings.cellCommandsMax }, expected: {} };
     const own = loadOf(sight, sight.own);
-    const evidence = { own, load: load.fast, commandsPerSecond: load.commandsPerSecond };
+    const evidence = { ...measured, own };
     return { gain: load.fast, evidence, expected: { own: own - load.fast / 2 } };
   },
 };

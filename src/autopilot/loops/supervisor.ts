@@ -17,7 +17,7 @@ function* dampOptions({ duty }: Sight): Iterable<Damp> {
 }
 
 const ifOther: Rule<Damp> = ({ duty }, { peer, band }) =>
-  (duty!.bands.get(peer) ?? 1) === band ? held('balanced') : undefined;
+  (duty!.bands.get(peer) ?? 1) === band ? held('damped', { band }) : undefined;
 
 /** Watches the other loops: leaders that come back to a peer soon after it gave them away were moved in vain. */
 export const supervisorLoop: Loop<Damp> = {

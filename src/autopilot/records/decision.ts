@@ -1,15 +1,16 @@
 import { nameOfPeer } from '../../membership/index.ts';
-import type { Action } from '../action.ts';
+import type { Action, ActionOf } from '../action.ts';
 import { percent, seconds, size } from '../figures.ts';
+import { outcomeMsMax } from '../limits.ts';
 import type { LoopName } from '../loop.ts';
 import type { Axis } from '../policy/settings.ts';
 import type { Figures } from '../reasons.ts';
 
 /**
  * `advice`: the loop may not act, and only says what it would do. `helped`, `noEffect` and `hurt` are known some time
- * after the action.
+ * after the action. `unknown` is never stored: see `asOf`.
  */
-export type DecisionState = 'advice' | 'begun' | 'failed' | 'done' | 'helped' | 'noEffect' | 'hurt';
+export type DecisionState = 'advice' | 'begun' | 'failed' | 'done' | 'helped' | 'noEffect' | 'hurt' | 'unknown';
 
 /** What a loop did, and why. Stored as JSON in the reserved keys. */
 export interface Decision {
@@ -32,6 +33,12 @@ export interface Decision {
   readonly after?: Figures;
 }
 
+/** The decision as it stands at a time: one that has been in progress for too long will get no outcome. */
+export function asOf(decision: Decision, wallMs: number): Decision {
+  const isAbandoned = decision.state === 'begun' && wallMs - decision.atMs > outcomeMsMax;
+  return isAbandoned ? { ...decision, state: 'unknown' } : decision;
+}
+
 /** The decision as a sentence: what was done and why, and what came of it. */
 export function textOfDecision(decision: Decision): string {
   return `${textOfWish(decision)} ${outcomeOf(decision)}`;
@@ -51,9 +58,9 @@ export function textOfAction(action: Action): string {
     case 'split':
       return `cell ${action.cell} is split`;
     case 'merge':
-      return `cell ${action.cell} is merged into cell ${action.into}`;
+      return `cell ${action.cell} is merged into ${action.into === '' ? 'the cell below it' : `cell ${action.into}`}`;
     case 'copies':
-      return `cells get ${action.replicas} copies`;
+      return `cells get ${copiesText(action.replicas)}`;
     case 'repair':
       return `cell ${action.cell}: ${changesOf(action.added, action.removed)}`;
     case 'delay':
@@ -90,26 +97,22 @@ function causeOf({ action, loop, evidence }: Pick<Decision, 'action' | 'loop' | 
   switch (action.kind) {
     case 'lead':
       return loop === 'slowPeer'
-        ? `its disk takes ${Math.round(of('sync'))} ms for a sync, and those of others ${Math.round(of('median'))} ms`
+        ? `the disk of ${nameOfPeer(action.from)} takes ${Math.round(of('sync'))} ms for a sync, and those of others ${Math.round(of('median'))} ms`
         : loadsIn(action.from, evidence);
     case 'move':
-      if (loop === 'disk') return `its disk is used by ${percent(of('used'))}`;
+      if (loop === 'disk') return `the disk of ${nameOfPeer(action.from)} is used by ${percent(of('used'))}`;
       return of('copies') >= of('targetCopies') + 2
         ? `${nameOfPeer(action.from)} had ${of('copies')} copies and ${nameOfPeer(action.to)} had ${of('targetCopies')}`
         : loadsIn(action.from, evidence);
     case 'split':
-      return action.for === 'bytes'
-        ? `it has ${size(of('bytes'))}`
-        : `it uses ${percent(of('load'))} of a core, with ${Math.round(of('commandsPerSecond'))} commands per second`;
+      return action.for === 'bytes' ? `it has ${size(of('bytes'))}` : causeOfLoadSplit(evidence);
     case 'merge':
       if (loop === 'split') return 'the split did not help, and two cells cost more than one';
       return `both have ${size(of('bytes'))} together and little load`;
     case 'copies':
-      return `${of('peers')} peers are alive`;
+      return causeOfCopies(evidence);
     case 'repair':
-      return of('lost') > 0
-        ? `${of('lost') === 1 ? 'a member is' : `${of('lost')} members are`} dead for good`
-        : `it should have ${of('copies')} copies, in as many zones and on as many hosts as possible`;
+      return causeOfRepair(action, evidence);
     case 'delay':
       return `${of('wrong')} came within 10 s`;
     case 'turns':
@@ -125,15 +128,41 @@ function causeOf({ action, loop, evidence }: Pick<Decision, 'action' | 'loop' | 
         ? `the policy allows no more (guardrails.instances), and up to ${of('asked')} are asked for`
         : `the policy allows no more (guardrails.instance-memory), and ${size(of('asked'))} are asked for`;
     case 'damp':
-      return `${of('returns')} leaders came back to it soon after it had given them away`;
+      return of('returns') === 0
+        ? 'no leader came back to it in the last hour'
+        : `${of('returns')} of the leaders that it gave away came back soon after`;
   }
+}
+
+function causeOfLoadSplit({ own = 0, load = 0, commandsPerSecond = 0, commandsMax }: Figures): string {
+  return commandsMax === undefined
+    ? `its leader uses ${percent(own)} of a core, and ${percent(load)} for this cell`
+    : `it gets ${Math.round(commandsPerSecond)} commands per second, and the policy splits from ${commandsMax} on`;
+}
+
+function causeOfCopies({ policy, auto, used, most = 0, withRoom = 0, peers = 0 }: Figures): string {
+  if (policy !== undefined) return `the policy sets goals.replicas to ${policy}`;
+  if (auto !== undefined) return 'the policy sets goals.replicas to auto';
+  if (used === undefined) return `${peers} peers are alive`;
+  return `a disk is used by ${percent(used)}, the goal is ${percent(most)}, and only ${withRoom} peers have room`;
+}
+
+function causeOfRepair({ added, removed }: ActionOf<'repair'>, { lost = 0, leaving = 0, copies = 0 }: Figures): string {
+  if (lost > 0) return `${lost === 1 ? 'a member is' : `${lost} members are`} dead for good`;
+  if (leaving > 0) return `${leaving === 1 ? 'a member leaves' : `${leaving} members leave`} the system`;
+  if (added.length !== removed.length) return `it should have ${copiesText(copies)}`;
+  return 'that spreads its members over more zones, hosts or processes';
+}
+
+function copiesText(count: number): string {
+  return count === 1 ? '1 copy' : `${count} copies`;
 }
 
 function loadsIn(peer: string, { own = 0, mean = 0 }: Figures): string {
   return `${nameOfPeer(peer)} used ${percent(own)} of a core, and the mean was ${percent(mean)}`;
 }
 
-function outcomeOf({ state, failure, tookMs, after }: Decision): string {
+function outcomeOf({ by, state, failure, tookMs, after }: Decision): string {
   const took = tookMs === undefined ? '' : ` in ${seconds(tookMs)}`;
   const own = after?.['own'] === undefined ? '' : `: ${percent(after['own'])} of a core`;
   switch (state) {
@@ -141,6 +170,8 @@ function outcomeOf({ state, failure, tookMs, after }: Decision): string {
       return 'Advice only: the policy does not let this loop act.';
     case 'begun':
       return 'In progress.';
+    case 'unknown':
+      return `The outcome is unknown: ${by} did not report it.`;
     case 'failed':
       return `Not done: ${failure ?? 'the reason is unknown'}.`;
     case 'done':

@@ -1,3 +1,4 @@
+import { writeAttemptsMax } from '../limits.ts';
 import type { Loop, Wish } from '../loop.ts';
 import type { Decision, DecisionState } from './decision.ts';
 import { putOf, type RecordCalls } from './recordCalls.ts';
@@ -46,10 +47,16 @@ export class DecisionLog {
       decision,
       update: (state: DecisionState, more: Partial<Decision> = {}): void => {
         open.decision = { ...open.decision, ...more, state };
-        this.#calls.write(decisionKey(decision.number), open.decision);
+        this.#store(open, writeAttemptsMax);
       },
     };
     return open;
+  }
+
+  #store(open: OpenDecision, attempts: number): void {
+    this.#calls.write(decisionKey(open.decision.number), open.decision, (isDone) => {
+      if (!isDone && attempts > 1) this.#store(open, attempts - 1);
+    });
   }
 }
 

@@ -1,7 +1,7 @@
 import { type Bytes, bytesOfText, type Key, textOfBytes } from '../../base/index.ts';
 import type { Answer, Command } from '../../command/index.ts';
 import type { Call, Reply } from '../../router/index.ts';
-import { recordMsMax } from '../limits.ts';
+import { recordMsMax, writeAttemptsMax } from '../limits.ts';
 
 /** A record, and the version with which a transaction can check that it is still the same. */
 export interface StoredRecord {
@@ -43,6 +43,29 @@ export class RecordCalls {
 
   write(key: Key, value: unknown, done: (isDone: boolean) => void = () => undefined): void {
     this.call(putOf(key, value), (answer) => done(answer?.kind === 'ok'));
+  }
+
+  /**
+   * Replaces a record by a function of its value. The write checks the version that was read, and is tried again if
+   * another one came between (AUTO-3). It also checks `fences`; `fenced`: one of them has another version.
+   */
+  update(
+    key: Key,
+    change: (value: unknown) => unknown,
+    fences: readonly { readonly key: Key; readonly version: number }[],
+    done: (outcome: 'written' | 'fenced' | 'failed') => void,
+    attempts = writeAttemptsMax,
+  ): void {
+    const retry = (): void => (attempts > 1 ? this.update(key, change, fences, done, attempts - 1) : done('failed'));
+    this.read([key, ...fences.map((fence) => fence.key)], (records) => {
+      if (records === undefined) return retry();
+      if (fences.some(({ version }, i) => records[i + 1]!.version !== version)) return done('fenced');
+      const { value, version } = records[0]!;
+      const checks = [{ key, version }, ...fences];
+      this.call({ kind: 'transaction', checks, ranges: [], commands: [putOf(key, change(value))] }, (answer) =>
+        answer?.kind === 'executed' ? done('written') : retry(),
+      );
+    });
   }
 }
 

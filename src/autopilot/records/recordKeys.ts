@@ -16,6 +16,8 @@ export const originKey = keyOf('origin');
 export const dutyKey = keyOf('duty');
 /** What the duties have set for all peers. */
 export const orderKey = keyOf('orders');
+/** What the loops must not do with certain key ranges for a while: a list of restrictions. */
+export const restrictionsKey = keyOf('restrictions');
 /** The number of the last decision. */
 export const decisionCountKey = keyOf('decisions');
 

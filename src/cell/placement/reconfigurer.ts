@@ -8,6 +8,7 @@ import type { Leadership } from '../consensus/leadership.ts';
 import { reachFailpoint } from '../failpoints.ts';
 import { learnerHeardMs, learnerLagMax, learnerStuckMs, mergeWishMs, planMs, shunnedMs } from '../limits.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
+import { levelWithReservedCell } from '../splitMerge/reservedCell.ts';
 import { membersChange } from './membersChange.ts';
 import { type Placement, place } from './placement.ts';
 import { replicasFor } from './replicationFactor.ts';
@@ -28,6 +29,7 @@ interface CellNow {
   readonly isHeld: boolean;
   readonly isHeard: (peer: PeerId) => boolean;
   readonly bytes: number;
+  readonly level: number;
 }
 
 /**
@@ -41,6 +43,7 @@ export class Reconfigurer {
   /** When each peer that the overlay reports as dead was first seen so, by the clock here. */
   readonly #deadSinceMs = new Map<string, number>();
   #planMs = 0;
+  #leadsSinceMs = 0;
   /** The planned members, if they differ from those of the epoch. */
   #wanted: readonly Member[] | undefined;
   /** Peers that must come back before a member may leave. */
@@ -117,6 +120,7 @@ export class Reconfigurer {
     this.#learners.clear();
     this.#wanted = undefined;
     this.#hasPlan = false;
+    this.#leadsSinceMs = this.#now();
     this.publish(ballot);
   }
 
@@ -158,24 +162,26 @@ export class Reconfigurer {
    * Plans the members periodically. While `isHeld`, during a merge, they stay the same. A member that `isHeard` is not
    * dead, whatever the overlay still reports. `bytes`: the size of the cell.
    */
-  tick(leadership: Leadership, { isHeld, isHeard, bytes }: CellNow): void {
+  tick(leadership: Leadership, { isHeld, isHeard, bytes, level }: CellNow): void {
     const now = this.#now();
     const view = this.#context.view();
     if (view === undefined || now - this.#planMs < planMs) return;
     this.#planMs = now;
     const lost = this.#findLost(view, now, isHeard);
     const { config } = this.#acceptor;
-    const replicas = replicasFor(config.degrees, this.#context.policy.replicas);
-    const wanted =
-      this.#alignment(view, lost, now) ??
-      place({ config, peers: this.#willing(view, now), lost, leader: this.#context.self, replicas });
+    const { self, policy, replicaTarget } = this.#context;
+    const hasRecords = level >= levelWithReservedCell;
+    const usual = hasRecords ? replicaTarget.for(config.members.length, this.#leadsSinceMs) : policy.replicas;
+    const replicas = replicasFor(config.degrees, usual);
+    const requested = this.#alignment(view, lost, now);
+    const wanted = requested ?? place({ config, peers: this.#willing(view, now), lost, leader: self, replicas });
     const isTurn =
       !addsSpares(config, wanted, view) || this.#context.spareCopies.claim({ cell: config.cell, bytes }, now);
     const plan = isTurn ? wanted : { members: config.members, learners: [], awaited: [] };
     const isNews = this.#setLearners(plan.learners) || this.#addresses !== textOf(this.#placed(config.members));
     if (isNews || this.#isFull !== this.#context.isDiskFull) this.publish(leadership.ballot);
     // Copies from an earlier leader's plan may stay until it is known whether they are wanted.
-    this.#hasPlan = isTurn;
+    this.#hasPlan = isTurn && !(hasRecords && replicaTarget.isAwaited);
     this.#awaited = plan.awaited;
     this.#wanted = sameMembers(plan.members, config.members) ? undefined : plan.members;
     this.#invite(leadership, now);
@@ -184,7 +190,8 @@ export class Reconfigurer {
       const next: CellConfig = { ...config, epoch: epoch + 1, members: this.#wanted };
       this.#context.world.log.note('info', 'cell', () => `cell ${cell}: ${this.repairs} (epoch ${epoch + 1})`);
       leadership.propose({ kind: 'stopSign', config: next });
-      this.#context.noteMembersChange(membersChange(config, next, lost, replicas));
+      // A requested change is no repair: its reason is known where it was requested.
+      if (requested === undefined) this.#context.noteMembersChange(membersChange(config, next, view, lost, replicas));
       reachFailpoint(this.#context.world.log, 'members/2 proposed');
     }
   }

@@ -6,9 +6,10 @@ import { SplitPoint, type SplitPointFound } from './splitPoint.ts';
 
 const keys = Array.from({ length: 1_000 }, (_, i) => `k${String(i).padStart(3, '0')}`);
 
-/** Commands with these keys, one each. */
+/** Commands with these keys, one each, in an order in which the load stays where it is. */
 function commandsOf(keys: readonly Key[]): Range[] {
-  return keys.map((key) => ({ from: key, to: keyAfter(key) }));
+  const mixed = [0, 1].flatMap((half) => keys.filter((_, i) => i % 2 === half));
+  return mixed.map((key) => ({ from: key, to: keyAfter(key) }));
 }
 
 function keyOf(found: SplitPointFound): Key {
@@ -45,7 +46,7 @@ test('a single hot key does not cause a split for load', () => {
   const sizes = keys.map((key) => [key, 10] as const);
   const hot = commandsOf(Array.from({ length: demandKeysMin }, () => 'k700'));
   expect(middleOf(sizes).best(hot, true)).toEqual({ reason: 'oneKey' });
-  const two = [...hot, ...commandsOf(hot.map(() => 'k900'))];
+  const two = commandsOf([...hot.map(() => 'k700'), ...hot.map(() => 'k900')]);
   expect(keyOf(middleOf(sizes).best(two, true)) > 'k700').toBe(true);
 });
 
@@ -71,4 +72,9 @@ test('a cell with a single key cannot be split', () => {
       ['b', 1],
     ]).best([], false),
   ).toEqual({ at: 'b' });
+});
+
+test('appended keys do not cause a split for load, because the load would stay in the upper part', () => {
+  const appended = keys.map((key) => ({ from: key, to: keyAfter(key) }));
+  expect(middleOf(keys.map((key) => [key, 10] as const)).best(appended, true)).toEqual({ reason: 'moving' });
 });

@@ -1,5 +1,5 @@
 import type { Key, Range } from '../../base/index.ts';
-import { demandKeysMin, demandShareMin, middleMarks, sharedShareMax } from '../limits.ts';
+import { demandDriftMax, demandKeysMin, demandShareMin, middleMarks, sharedShareMax } from '../limits.ts';
 
 /** A key, and the total size of all keys before it. */
 interface Mark {
@@ -7,8 +7,11 @@ interface Mark {
   readonly before: number;
 }
 
-/** Why no split point helps. `oneKey`: a single key gets too much of the load. `together`: commands use both parts. */
-export type NoSplitPoint = 'tooFewKeys' | 'tooFewCommands' | 'oneKey' | 'together';
+/**
+ * Why no split point helps. `oneKey`: a single key gets too much of the load. `together`: commands use both parts.
+ * `moving`: the load travels along the keys, as when keys are appended, and would soon be in one part again.
+ */
+export type NoSplitPoint = 'tooFewKeys' | 'tooFewCommands' | 'oneKey' | 'together' | 'moving';
 
 /** The key at which a cell should be split, or why a split would not help. */
 export type SplitPointFound = { readonly at: Key } | { readonly reason: NoSplitPoint };
@@ -35,7 +38,7 @@ export class SplitPoint {
 
   /**
    * The key at which a split balances best: by size alone if there is little load, otherwise by both equally. `demand`
-   * is a sample of the commands. With `isForDemand` only a key that gives each part enough of the load, and that few
+   * is a sample of the commands, the oldest first. With `isForDemand` only a key that gives each part enough of the load, and that few
    * commands span: a split does not help against one hot key, nor between keys that are used together.
    */
   best(demand: readonly Range[], isForDemand: boolean): SplitPointFound {
@@ -48,8 +51,8 @@ export class SplitPoint {
       const held = before / this.#bytes;
       const { below, across } = counts ? sharesAt(demand, key) : { below: held, across: 0 };
       if (isForDemand && Math.min(below, 1 - below) < demandShareMin) continue;
-      if (isForDemand && across > sharedShareMax) {
-        obstacle = 'together';
+      if (isForDemand && (across > sharedShareMax || isPassing(demand, key))) {
+        obstacle = across > sharedShareMax ? 'together' : 'moving';
         continue;
       }
       const off = Math.abs(held - 0.5) + Math.abs(below - 0.5);
@@ -59,6 +62,13 @@ export class SplitPoint {
     }
     return best === undefined ? { reason: obstacle } : { at: best };
   }
+}
+
+/** Whether the load passed from one side of a key to the other while the sample was taken. */
+function isPassing(demand: readonly Range[], key: Key): boolean {
+  const half = demand.length >>> 1;
+  const [earlier, later] = [sharesAt(demand.slice(0, half), key), sharesAt(demand.slice(half), key)];
+  return Math.abs(earlier.below - later.below) > demandDriftMax;
 }
 
 /** The share of commands that begin below a key, and of those that also use keys above it. */

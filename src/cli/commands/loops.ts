@@ -26,7 +26,7 @@ export async function hold(loop: string | undefined, isHeld: boolean, flags: Pee
 
 const actions = ['split', 'merge', 'move', 'lead'];
 
-/** Why the loops do not split, merge, move or hand over a cell. The peer that leads the cell is asked. */
+/** Why the loops do not split, merge, move or hand over a cell. Each member decides on its own copy, the leader on the rest. */
 export async function whyNot(words: readonly string[], flags: PeerFlags): Promise<void> {
   const [action = '', cell, peer = ''] = words;
   if (!actions.includes(action) || cell === undefined)
@@ -34,9 +34,12 @@ export async function whyNot(words: readonly string[], flags: PeerFlags): Promis
   const { cells, peers } = await fetchJson<StatusReport>('/status', flags);
   const found = cells.find((one) => one.cell === cell);
   if (found === undefined) throw new Exit(1, `There is no cell ${cell}. selfman status shows the cells.`);
-  const leader = peers.find(({ name, status }) => name === found.leader && status === 'alive');
-  const asked = leader?.http ? { ...flags, http: leader.http } : flags;
+  const deciders = action === 'move' ? found.members : [found.leader];
+  const reachable = peers.filter(({ name, status, http }) => deciders.includes(name) && status === 'alive' && http);
+  const targets = reachable.length === 0 ? [flags] : reachable.map(({ http }) => ({ ...flags, http }));
   const query = new URLSearchParams({ do: action, cell, peer });
-  const { lines } = await fetchJson<{ readonly lines: readonly string[] }>(`/why-not?${query}`, asked);
-  for (const line of lines) console.log(line);
+  for (const target of targets) {
+    const { lines } = await fetchJson<{ readonly lines: readonly string[] }>(`/why-not?${query}`, target);
+    for (const line of lines) console.log(line);
+  }
 }

@@ -1,4 +1,5 @@
 import {
+  asOf,
   concerns,
   type Decision,
   isLoopName,
@@ -72,7 +73,8 @@ export class LoopRecords
       if (!page.ok) return failure(page.error.message);
       for (const { value } of page.value.entries) {
         const isMeant = subject === undefined || concerns(value, subject);
-        if (isMeant && (loop === undefined || value.loop === loop) && found.length < limit) found.push(value);
+        if (isMeant && (loop === undefined || value.loop === loop) && found.length < limit)
+          found.push(asOf(value, Date.now()));
       }
       after = page.value.entries.at(-1)?.key;
       if (!page.value.hasMore || after === undefined) break;

@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest';
+import { LoggedState } from '../../test/loggedState.ts';
+import { reservedFrom } from '../base/index.ts';
+import type { Call } from '../router/index.ts';
+import { Duty, returnsIn } from './duty.ts';
+import type { Decision } from './records/decision.ts';
+import { RecordCalls } from './records/recordCalls.ts';
+import { orderKey } from './records/recordKeys.ts';
+
+test('AUTO-3: two orders that are written at the same time are both kept', () => {
+  const cell = new LoggedState(undefined, { range: { from: reservedFrom, to: undefined } });
+  const sent: Omit<Call, 'reply'>[] = [];
+  const calls = new RecordCalls((call) => sent.push(call));
+  const answerAll = (): void => {
+    for (let call = sent.shift(); call !== undefined; call = sent.shift())
+      calls.onReply({ kind: 'done', tag: call.tag, answer: cell.run(call.command) });
+  };
+  const duty = new Duty(calls, 'a', () => 0);
+  duty.look(true);
+  answerAll();
+  const failures: unknown[] = [];
+  duty.perform({ kind: 'copies', replicas: 5 }, (failure) => failures.push(failure));
+  duty.perform({ kind: 'damp', peer: 'b', band: 2 }, (failure) => failures.push(failure));
+  answerAll();
+  let orders: unknown;
+  calls.read([orderKey], (records) => (orders = records?.[0]?.value));
+  answerAll();
+  expect([failures, orders]).toEqual([[undefined, undefined], { replicas: 5, bands: { b: 2 }, demoted: {} }]);
+});
+
+test('a leader that leaves a slow disk is no return of the loop that gave it', () => {
+  const transfer = (loop: Decision['loop'], atMs: number, from: string, to: string): Decision => {
+    const action = { kind: 'lead', cell: '1', from, to } as const;
+    return { number: atMs, atMs, loop, axis: 'tune', by: from, action, evidence: {}, expected: {}, state: 'done' };
+  };
+  const given = transfer('lead', 1, 'a', 'b');
+  expect([...returnsIn([given, transfer('lead', 2, 'b', 'a')])]).toEqual([['a', 1]]);
+  expect([...returnsIn([given, transfer('slowPeer', 2, 'b', 'a')])]).toEqual([]);
+});

@@ -1,0 +1,30 @@
+import { relevant } from './loadBook.ts';
+import type { Loop, Wish } from './loop.ts';
+import { slownessOf } from './loops/rules.ts';
+import type { Figures } from './reasons.ts';
+import { peerIn, type Sight } from './sight.ts';
+
+/** What an action achieved, measured by the goal for which it was taken. */
+export interface Effect {
+  readonly state: 'helped' | 'noEffect' | 'hurt';
+  readonly after: Figures;
+  /** The action was to lower the load, did not, and is not to be repeated. */
+  readonly isUseless: boolean;
+}
+
+/** Judges an action some time after it. Undefined if doing it was its whole goal, or a measurement is missing. */
+export function effectOf({ name }: Pick<Loop, 'name'>, wish: Omit<Wish, 'gain'>, sight: Sight): Effect | undefined {
+  const { action, evidence, expected } = wish;
+  if (name === 'slowPeer' && action.kind === 'lead') {
+    const successor = peerIn(sight, action.to);
+    if (successor?.load === undefined) return undefined;
+    const { isSlow, sync } = slownessOf(sight.peers)(successor);
+    return { state: isSlow ? 'noEffect' : 'helped', after: { sync }, isUseless: false };
+  }
+  const [before, wanted] = [evidence['own'], expected['own']];
+  if (before === undefined || wanted === undefined) return undefined;
+  const own = relevant(sight.own);
+  const change = before - own;
+  const state = change >= (before - wanted) / 2 ? 'helped' : change < (wanted - before) / 2 ? 'hurt' : 'noEffect';
+  return { state, after: { own: Number(own.toPrecision(3)) }, isUseless: state !== 'helped' };
+}

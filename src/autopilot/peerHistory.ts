@@ -1,0 +1,67 @@
+import type { PeerId, View } from '../membership/index.ts';
+import { calmMs } from './limits.ts';
+import { slownessOf } from './loops/rules.ts';
+import { diskUsedWith } from './peerLoads.ts';
+import type { PeerSight } from './sight.ts';
+
+/** What is known of a peer at one moment. */
+export type PeerNow = Omit<PeerSight, 'awayAgoMs' | 'unsteadyForMs' | 'slowAgoMs' | 'fullForMs'>;
+
+interface Past {
+  generation: number | undefined;
+  awayMs: number;
+  /** When the absences began that have followed each other without a calm time. */
+  unsteadySinceMs: number;
+  slowMs: number;
+  fullSinceMs: number | undefined;
+}
+
+/** Remembers for each peer when it was away, when its disk was slow, and since when its disk is full. */
+export class PeerHistory {
+  readonly #pasts = new Map<PeerId, Past>();
+
+  /** A restart between two passes of the loops shows only in the views. This peer's own start counts as one. */
+  onView({ self, peers }: View, nowMs: number): void {
+    const known = new Set(peers.map(({ id }) => id));
+    for (const id of this.#pasts.keys()) if (!known.has(id)) this.#pasts.delete(id);
+    for (const { id, generation } of peers) {
+      const past = this.#pastOf(id);
+      if (past.generation !== generation && (past.generation !== undefined || id === self)) noteAway(past, nowMs);
+      past.generation = generation;
+    }
+  }
+
+  /** Notes the present state of the peers, and returns them with their past. `diskMax`: the goal for disks. */
+  observe(peers: readonly PeerNow[], diskMax: number, nowMs: number): readonly PeerSight[] {
+    const slowness = slownessOf(peers);
+    return peers.map((peer) => {
+      const past = this.#pastOf(peer.id);
+      if (!peer.isAlive) noteAway(past, nowMs);
+      if (slowness(peer).isSlow) past.slowMs = nowMs;
+      const isFull = (diskUsedWith(peer.load, 0) ?? 0) >= diskMax;
+      past.fullSinceMs = isFull ? (past.fullSinceMs ?? nowMs) : undefined;
+      const fullForMs = nowMs - (past.fullSinceMs ?? nowMs);
+      const awayAgoMs = nowMs - past.awayMs;
+      const unsteadyForMs = awayAgoMs < calmMs ? past.awayMs - past.unsteadySinceMs : 0;
+      return { ...peer, awayAgoMs, unsteadyForMs, slowAgoMs: nowMs - past.slowMs, fullForMs };
+    });
+  }
+
+  #pastOf(id: PeerId): Past {
+    const never = Number.NEGATIVE_INFINITY;
+    const past = this.#pasts.get(id) ?? {
+      generation: undefined,
+      awayMs: never,
+      unsteadySinceMs: never,
+      slowMs: never,
+      fullSinceMs: undefined,
+    };
+    this.#pasts.set(id, past);
+    return past;
+  }
+}
+
+function noteAway(past: Past, nowMs: number): void {
+  if (nowMs - past.awayMs >= calmMs) past.unsteadySinceMs = nowMs;
+  past.awayMs = nowMs;
+}

@@ -1,0 +1,38 @@
+import { intersection, type Range } from '../../base/index.ts';
+import type { Action } from '../action.ts';
+import { restrictionsMax } from '../limits.ts';
+import type { RecordCalls } from './recordCalls.ts';
+import { restrictionsKey } from './recordKeys.ts';
+
+/**
+ * Something that no peer does with a range of keys for a while. Cells get new names and leaders, so it is stored by
+ * range and in the system's records.
+ */
+export interface Restriction extends Range {
+  /** The restricted action, as `restrictedAs` names it. */
+  readonly action: string;
+  /** Milliseconds since 1970. */
+  readonly untilMs: number;
+}
+
+/** The name of an action without its cell. A move is restricted for its target, whichever peer would give the copy. */
+export function restrictedAs(action: Action): string {
+  if (action.kind === 'move') return `move ${action.to}`;
+  return action.kind === 'lead' ? `lead ${action.from} ${action.to}` : action.kind;
+}
+
+/** The time for which an action is still restricted for some key of a range; 0 if it is not. */
+export function restrictedForMs(all: readonly Restriction[], action: Action, range: Range, wallMs: number): number {
+  const name = restrictedAs(action);
+  const matching = all.filter((one) => one.action === name && intersection(one, range) !== undefined);
+  return Math.max(0, ...matching.map(({ untilMs }) => untilMs - wallMs));
+}
+
+/** Stores a restriction. Those that have ended are removed, and beyond the limit the oldest ones. */
+export function addRestriction(calls: RecordCalls, added: Restriction, wallMs: number): void {
+  const change = (value: unknown): readonly Restriction[] =>
+    [...((value ?? []) as readonly Restriction[]), added]
+      .filter(({ untilMs }) => untilMs > wallMs)
+      .slice(-restrictionsMax);
+  calls.update(restrictionsKey, change, [], () => undefined);
+}
