@@ -11,6 +11,8 @@ export interface PeerState {
   readonly replicas: readonly CellReport[];
   /** All known cells. */
   readonly cells: readonly CellHint[];
+  /** The number of members for cells without a factor of their own; missing until this peer has read it. */
+  readonly replicaTarget?: number | undefined;
   /** Program versions of the peers, and the feature level that all of them support. */
   readonly versions: Pick<PeerVersions, 'of' | 'level'>;
   readonly absences: Pick<Absences, 'sinceMs'>;

@@ -115,6 +115,7 @@ class Assembly {
   readonly #withoutData = new PeersWithoutData();
   readonly #localReads = new LocalReads();
   #view: View | undefined;
+  #replicaTarget: number | undefined;
   #status: InsideRequired<typeof CellStatus> | undefined;
   readonly #autopilot: ReturnType<typeof autopilotOf>;
   readonly #hosting: ReturnType<typeof hostingOf>;
@@ -201,6 +202,9 @@ class Assembly {
     connect(cells.provides.status, this.#autopilot.requires.status);
     if (this.#hosting !== undefined) connect(cells.provides.status, this.#hosting.requires.status);
     this.#status = this.#context.attach(cells.provides.status);
+    this.#status.on.replicaTarget(({ replicas }) => {
+      this.#replicaTarget = replicas;
+    });
     this.#status.on.vacated(() => this.#goodbye());
     this.#status.on.failed(({ reason }) => this.#context.provides.life.emit.ended({ kind: 'failed', reason }));
     // The cells did not exist yet when the overlay sent its first indications.
@@ -299,7 +303,7 @@ class Assembly {
     const tell = (replicas: readonly CellReport[]): void => {
       const [view, cells] = [this.#view, this.#cells.hints];
       const facts = { versions: this.#versions, absences: this.#absences, withoutData: this.#withoutData };
-      reply.tell({ view, replicas, cells, ...facts });
+      reply.tell({ view, replicas, cells, replicaTarget: this.#replicaTarget, ...facts });
     };
     if (this.#status === undefined) tell([]);
     else this.#status.emit.ask({ reply: this.#context.ref(tell) });

@@ -15,7 +15,8 @@ export function cellReports(state: PeerState): Pick<StatusReport, 'cells' | 'res
   const hints = [...state.cells, ...untold(state)].sort((a, b) => (a.from < b.from ? -1 : 1));
   const reportOf = (hint: CellHint): CellReport => {
     const replica = replicas.get(hint.cell);
-    return cellReport(hint, replica, leaderOf(hint, replica, state.view?.self), around);
+    const target = state.replicaTarget ?? Math.max(usualReplicas, hint.members.length);
+    return cellReport(hint, replica, leaderOf(hint, replica, state.view?.self), around, target);
   };
   const reserved = hints.find(isReservedCell);
   const cells = hints.filter((hint) => !isReservedCell(hint)).map(reportOf);
@@ -44,7 +45,13 @@ function leaderOf(hint: CellHint, replica: Replica | undefined, self: PeerId | u
   return leader === self && replica?.role !== 'leader' ? '' : leader;
 }
 
-function cellReport(hint: CellHint, replica: Replica | undefined, leader: PeerId, around: PeerLookup): CellReport {
+function cellReport(
+  hint: CellHint,
+  replica: Replica | undefined,
+  leader: PeerId,
+  around: PeerLookup,
+  target: number,
+): CellReport {
   const { from } = replica ?? hint;
   const to = userEnd((replica ?? hint).to);
   const members = replica?.members ?? hint.members;
@@ -60,7 +67,7 @@ function cellReport(hint: CellHint, replica: Replica | undefined, leader: PeerId
     epoch: replica?.epoch ?? hint.epoch,
     from: isReservedCell({ from }) ? '' : textOfKey(from),
     to: to === undefined ? undefined : textOfKey(to),
-    replicas: replicasFor(hint.degrees, usualReplicas),
+    replicas: replicasFor(hint.degrees, target),
     members: members.map(({ id }) => nameOfPeer(id)),
     learners: learners.map(({ id }) => nameOfPeer(id)),
     leader: canLead && around.isAlive(leader) ? nameOfPeer(leader) : '',
