@@ -7,7 +7,7 @@ export type SystemRecord = Infer<typeof systemRecord>;
  * The system's own records that no backup has: what its peers measured, and what only holds for these peers. All others
  * are saved, also those that later versions add.
  */
-const notSaved = /^(load\/.*|hosting\/.*|duty|orders|restrictions|origin|backups)$/s;
+const notSaved = /^(load\/.*|hosting\/.*|peer\/.*|invitation\/.*|authority|duty|orders|restrictions|origin|backups)$/s;
 
 /** Whether backups have the record with this name. */
 export function isSavedRecord(name: string): boolean {

@@ -1,13 +1,13 @@
 import { closeSync, fstatSync, mkdirSync, readdirSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { PeerCredential, readKeys, SecureAcceptor, welcomePeer } from '../security/index.ts';
+import { idOfAuthority, PeerCredential, readKeys, SecureAcceptor, welcomePeer } from '../security/index.ts';
 import { Ingress } from './ingress/ingress.ts';
 import { PeerLinks } from './ingress/peerLinks.ts';
 import { listen } from './ingress/reception.ts';
 import { RequestLog } from './ingress/requestLog.ts';
 import { Machine } from './instance/machine.ts';
-import type { RunnerMessage, RunnerNews, RunnerSettings, Task } from './messages.ts';
+import type { RunnerMessage, RunnerNews, RunnerSettings, Task, TaskOrder } from './messages.ts';
 import { TaskList } from './taskList.ts';
 
 /** Standard input, output and error may be files too, and stay open: no other file may get their numbers. */
@@ -107,11 +107,18 @@ async function begin(): Promise<void> {
   ingressAddress = (await Promise.all(open))[0] ?? '';
 }
 
+/** After the authority was replaced, the peer has stored the new one. */
+function followPeers({ admission, authority }: TaskOrder): void {
+  if (credential === undefined || admission === undefined) return;
+  const stored = authority === idOfAuthority(credential.keys.authority) ? undefined : readKeys(settings.keys);
+  credential.update((stored?.ok && stored.value) || credential.keys, admission);
+}
+
 function follow(order: RunnerNews): void {
   if (order.kind === 'order') {
     ingress.follow(order.routes);
     ingress.certificates.follow(order.certificates, order.challenges);
-    if (order.admitted !== undefined) credential?.admitOnly(new Set(order.admitted));
+    followPeers(order);
     followed = order.tasks;
     return tasks.follow(followed);
   }
@@ -137,7 +144,8 @@ process.on('message', (order) => follow(order as RunnerNews));
 process.on('disconnect', end);
 process.once('exit', () => requests.flush());
 if (!process.connected) process.exit();
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => undefined);
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGUSR1', 'SIGUSR2'] as const)
+  process.on(signal, () => undefined);
 begin()
   .catch((error: Error) => {
     problem = error.message;

@@ -1,4 +1,5 @@
 import type { Assignment, Route, RunnerReport } from '../hosting/index.ts';
+import type { Admission } from '../security/index.ts';
 
 /** An assignment with what only the peer knows: where the packed files are, and the values of its secrets. */
 export interface Task extends Omit<Assignment, 'secrets'> {
@@ -18,8 +19,9 @@ export interface TaskOrder {
   readonly certificates: readonly HostCertificate[];
   /** What the authority for certificates is answered, by the names that it asks for. */
   readonly challenges: Readonly<Record<string, string>>;
-  /** The hashes of the keys of the peers that may send requests; missing if none was ever removed from the system. */
-  readonly admitted?: readonly string[];
+  /** The peers that may send requests, and the id of their authority. Missing without TLS, and until they are known. */
+  readonly admission?: Admission;
+  readonly authority?: string;
 }
 
 /** A certificate for the host name of an application, and its key, as PEM. */

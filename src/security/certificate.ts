@@ -40,16 +40,34 @@ export function newKey(): string {
 
 /** A certificate authority: a key, and the certificate that it signed for itself. Its name is that of the system. */
 export function newAuthority(nowMs: number, key = newKey()): Credential {
-  const publicKey = publicKeyOf(key);
-  const subject = nameOf(`Selfman ${hashOfKey(publicKey).toString('hex').slice(0, 16)}`);
+  return { key, certificate: authorityCertificate(key, key, nowMs) };
+}
+
+/**
+ * The certificates that lead from the first authority to the last, the oldest. Each is signed by the one before it in
+ * time, so a client that trusts any of them accepts the chain.
+ */
+export function chainOf(authorities: readonly Credential[], nowMs: number): string {
+  const links = authorities.map(({ key, certificate }, i) => {
+    const older = authorities[i + 1];
+    return older === undefined ? certificate : authorityCertificate(key, older.key, nowMs);
+  });
+  return links.join('');
+}
+
+function authorityCertificate(key: string, issuerKey: string, nowMs: number): string {
   const extensions = [
     extension(ids.basicConstraints, true, sequence(boolean(true))),
     // Signs certificates and lists of removed ones.
     extension(ids.keyUsage, true, bitString(Uint8Array.of(0b0000_0110), 1)),
   ];
   const validity = [nowMs - certificateDaysBack * dayMs, nowMs + caDaysMax * dayMs] as const;
-  const certificate = signed({ subject, issuer: subject, publicKey, validity, extensions }, key);
-  return { key, certificate };
+  const names = { subject: authorityNameOf(key), issuer: authorityNameOf(issuerKey) };
+  return signed({ ...names, publicKey: publicKeyOf(key), validity, extensions }, issuerKey);
+}
+
+function authorityNameOf(key: string): Uint8Array {
+  return nameOf(`Selfman ${publicKeyHashOf(key).slice(0, 16)}`);
 }
 
 /**
@@ -67,8 +85,7 @@ export function newCertificate(authority: Credential, key: string, names: readon
     extension(ids.extendedKeyUsage, false, sequence(ids.serverAuth, ids.clientAuth)),
     extension(ids.alternativeNames, false, sequence(...alternatives)),
   ];
-  const issuerKey = publicKeyOf(authority.key);
-  const issuer = nameOf(`Selfman ${hashOfKey(issuerKey).toString('hex').slice(0, 16)}`);
+  const issuer = authorityNameOf(authority.key);
   const validity = [nowMs - certificateDaysBack * dayMs, nowMs + certificateDaysAhead * dayMs] as const;
   return signed({ subject: nameOf(first), issuer, publicKey: publicKeyOf(key), validity, extensions }, authority.key);
 }
@@ -78,16 +95,14 @@ export function hashOfKey(publicKey: Uint8Array): Buffer {
   return createHash('sha256').update(publicKey).digest();
 }
 
-/** The authority in a text that has its private key and its certificate as PEM; undefined if one is missing. */
-export function authorityIn(text: string): Credential | undefined {
-  const [key] = /-----BEGIN PRIVATE KEY-----[^-]+-----END PRIVATE KEY-----\n?/.exec(text) ?? [];
-  const [certificate] = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----\n?/.exec(text) ?? [];
-  return key === undefined || certificate === undefined ? undefined : { key, certificate };
+/** The hash by which the system remembers the key in a certificate. */
+export function keyHashIn({ publicKey }: X509Certificate): Buffer {
+  return hashOfKey(publicKey.export({ type: 'spki', format: 'der' }));
 }
 
 /** The hash by which an invitation names an authority. */
 export function authorityHashOf({ certificate }: Pick<Credential, 'certificate'>): Buffer {
-  return hashOfKey(new X509Certificate(certificate).publicKey.export({ type: 'spki', format: 'der' }));
+  return keyHashIn(new X509Certificate(certificate));
 }
 
 /** The hash by which the system remembers the key of a peer. */

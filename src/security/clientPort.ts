@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { isLoopback } from '../base/index.ts';
-import { handshakeMsMax } from './limits.ts';
+import { handshakeMsMax, localSilenceMsMax } from './limits.ts';
 import type { PeerCredential } from './peerCredential.ts';
 import { SecureAcceptor, SortedConnections } from './secureSocket.ts';
 
@@ -36,8 +36,7 @@ export class ClientPort {
       else if (isLocal) this.#host.accepted(tcp);
       else this.#host.refusePlain(tcp);
     };
-    // A program here may open its connection long before it uses it.
-    this.#connections.sort(tcp, sorted, isLocal ? 0 : handshakeMsMax);
+    this.#connections.sort(tcp, sorted, isLocal ? localSilenceMsMax : handshakeMsMax);
   }
 
   /** Closes all connections. */

@@ -1,10 +1,29 @@
 /** Keys, certificates and TLS of the peers of one system. */
-export { authorityHashOf, authorityIn, newAuthority, newKey, publicKeyHashOf } from './certificate.ts';
+export {
+  type Authorities,
+  authoritiesIn,
+  authoritiesOf,
+  createAuthority,
+  expiryWarning,
+  idOfAuthority,
+  listOf,
+  repairedAuthority,
+  textOfAuthorities,
+} from './authorities.ts';
+export { authorityHashOf, type Credential, newAuthority, newKey, publicKeyHashOf, publicKeyOf } from './certificate.ts';
 export { ClientPort } from './clientPort.ts';
+export { openWith, sealFor } from './envelope.ts';
 export { type Invitation, newInvitation, parseInvitation, textOfInvitation } from './invitation.ts';
-export { findAuthority, type JoinRequest, redeemInvitation, serveNewcomer, type Welcome } from './joinExchange.ts';
-export { keyFileName, newKeyFileName, type PeerKeys, readKeys, writeKeys } from './keyFile.ts';
-export { localPassword, localUser } from './localLogin.ts';
+export {
+  findAuthority,
+  type JoinRequest,
+  redeemInvitation,
+  serveNewcomer,
+  trusting,
+  type Welcome,
+} from './joinExchange.ts';
+export { joinKeyIn, keyFileName, keyFileNames, type PeerKeys, readKeys, writeKeys } from './keyFile.ts';
+export { localLogin, localPassword, localUser } from './localLogin.ts';
 export { parseLogin, textOfLogin } from './loginLine.ts';
-export { PeerCredential } from './peerCredential.ts';
-export { dialSecured, SecureAcceptor, SortedConnections, welcomePeer } from './secureSocket.ts';
+export { type Admission, PeerCredential } from './peerCredential.ts';
+export { dialSecured, refusePeer, SecureAcceptor, SortedConnections, welcomePeer } from './secureSocket.ts';

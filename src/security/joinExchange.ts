@@ -1,28 +1,35 @@
-import type { Socket } from 'node:net';
+import { sign, verify } from 'node:crypto';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
 import { failure, type Result, success } from '../base/index.ts';
-import { type Credential, hashOfKey } from './certificate.ts';
+import { type Authorities, clockProblem } from './authorities.ts';
+import { hashOfKey, keyHashIn, publicKeyHashOf, publicKeyOf } from './certificate.ts';
+import { publicKeyIn } from './envelope.ts';
 import { authorityHashBytes, type Invitation } from './invitation.ts';
 import { handshakeMsMax, joinAnswerMsMax, joinBytesMax } from './limits.ts';
 import { readLine } from './lineSocket.ts';
+import { chainIn } from './peerChain.ts';
 import { peersName } from './peerCredential.ts';
 
 /** What a newcomer says once the system has proved its identity. */
 export interface JoinRequest {
   readonly id: string;
   readonly secret: string;
-  /** Names the newcomer: the same one may ask again if the answer did not arrive. */
+  /** The hash of the newcomer's key. */
   readonly key: string;
+  /**
+   * It has proved that it holds that key, so it may ask again if the answer did not arrive. Anybody can read the hash
+   * from a certificate. Version 0.3.0 sends no proof.
+   */
+  readonly isProven: boolean;
 }
 
 /** What a newcomer gets, and the address of its machine on the way to the system. */
-export interface Admission extends Welcome {
+export interface Joined extends Welcome {
   readonly ownHost: string;
 }
 
 /** What it gets: it can prove from then on that it belongs to the system. */
-export interface Welcome {
-  readonly authority: Credential;
+export interface Welcome extends Authorities {
   /** Addresses of peers. */
   readonly contacts: readonly string[];
 }
@@ -31,41 +38,57 @@ type Reply = { readonly welcome: Welcome } | { readonly refusal: string };
 
 /** Serves a connection that did not prove to be a peer: it may only redeem an invitation. */
 export async function serveNewcomer(
-  socket: Socket,
+  socket: TLSSocket,
   redeem: (request: JoinRequest) => Promise<Result<Welcome, string>>,
 ): Promise<void> {
-  const request = requestIn(await readLine(socket, joinBytesMax, handshakeMsMax));
+  const request = requestIn(await readLine(socket, joinBytesMax, handshakeMsMax), socket);
   if (request === undefined) return void socket.destroy();
   const found = await redeem(request);
   const reply: Reply = found.ok ? { welcome: found.value } : { refusal: found.error };
-  socket.end(`${JSON.stringify(reply)}\n`);
+  socket.end(`${JSON.stringify(reply)}\n`, () => socket.destroy());
 }
 
-function requestIn(line: string | undefined): JoinRequest | undefined {
+/** Undefined if the line is invalid, or its proof is. */
+function requestIn(line: string | undefined, socket: TLSSocket): JoinRequest | undefined {
   try {
-    const { id, secret, key } = JSON.parse(line ?? '') as Record<string, unknown>;
-    return [id, secret, key].every((text) => typeof text === 'string' && /^[0-9a-f]{1,64}$/.test(text))
-      ? ({ id, secret, key } as JoinRequest)
+    const { id, secret, key, publicKey, proof } = JSON.parse(line ?? '') as Record<string, unknown>;
+    if (![id, secret, key].every((text) => typeof text === 'string' && /^[0-9a-f]{1,64}$/.test(text))) return undefined;
+    const request = { id, secret, key, isProven: proof !== undefined } as JoinRequest;
+    if (!request.isProven) return request;
+    const isOwn = hashOfKey(Buffer.from(String(publicKey), 'base64')).toString('hex') === key;
+    const signature = Buffer.from(String(proof), 'base64');
+    return isOwn && verify('sha256', challengeOf(socket), publicKeyIn(String(publicKey)), signature)
+      ? request
       : undefined;
   } catch {
     return undefined;
   }
 }
 
+/** Bytes that both ends of this connection derive, and no other connection has (RFC 5705). */
+function challengeOf(socket: TLSSocket): Buffer {
+  return socket.exportKeyingMaterial(32, 'EXPORTER-selfman-join', Buffer.alloc(0));
+}
+
 /**
  * Redeems an invitation at the first of its contacts that answers. First it looks whether the system there has the key
- * that the invitation names; a system that has another one learns nothing. `key` names this machine.
+ * that the invitation names; a system that has another one learns nothing. `key`: the private key of this machine.
  */
-export async function redeemInvitation(invitation: Invitation, key: string): Promise<Result<Admission, string>> {
+export async function redeemInvitation(invitation: Invitation, key: string): Promise<Result<Joined, string>> {
   let reason = '';
   for (const contact of invitation.contacts) {
     const authority = await findAuthority(contact, invitation.authorityHash);
     if (authority === 'foreign')
       return failure(`Another system answers at ${contact}. Nothing was sent. Copy the line again`);
     if (typeof authority === 'object') reason = `${contact} does not answer: ${authority.error}`;
-    else return ask(contactOf(contact), authority, { id: invitation.id, secret: invitation.secret, key });
+    else return ask({ ...contactOf(contact), ...trusting(authority) }, invitation, key);
   }
   return failure(`No peer of the system can be reached. ${reason}`);
+}
+
+/** The options of a TLS client that trusts one authority, even if an earlier one has signed its certificate. */
+export function trusting(authority: string): ConnectionOptions {
+  return { ca: authority, allowPartialTrustChain: true, servername: peersName, minVersion: 'TLSv1.3' };
 }
 
 function contactOf(contact: string): { readonly host: string; readonly port: number } {
@@ -80,17 +103,20 @@ export async function findAuthority(
 ): Promise<string | 'foreign' | { readonly error: string }> {
   const opened = await open({ ...contactOf(contact), rejectUnauthorized: false });
   if (!opened.ok) return { error: opened.error };
-  const authority = opened.value.getPeerX509Certificate()?.issuerCertificate;
+  const [, ...authorities] = chainIn(opened.value);
   opened.value.destroy();
-  if (authority === undefined) return 'foreign';
-  const found = hashOfKey(authority.publicKey.export({ type: 'spki', format: 'der' }));
-  return found.subarray(0, authorityHashBytes).equals(wanted) ? authority.toString() : 'foreign';
+  const found = authorities.map((one) =>
+    keyHashIn(one).subarray(0, authorityHashBytes).equals(wanted) ? one : undefined,
+  );
+  return found.find((one) => one !== undefined)?.toString() ?? 'foreign';
 }
 
-async function ask(at: ConnectionOptions, ca: string, request: JoinRequest): Promise<Result<Admission, string>> {
-  const opened = await open({ ...at, ca });
-  if (!opened.ok) return failure(`The system did not prove its identity: ${opened.error}`);
+async function ask(at: ConnectionOptions, { id, secret }: Invitation, key: string): Promise<Result<Joined, string>> {
+  const opened = await open(at);
+  if (!opened.ok) return failure(`The system did not prove its identity: ${clockProblem(Date.now()) ?? opened.error}`);
   const ownHost = opened.value.localAddress ?? '127.0.0.1';
+  const proof = sign('sha256', challengeOf(opened.value), key).toString('base64');
+  const request = { id, secret, key: publicKeyHashOf(key), publicKey: publicKeyOf(key).toString('base64'), proof };
   opened.value.write(`${JSON.stringify(request)}\n`);
   const line = await readLine(opened.value, joinBytesMax, joinAnswerMsMax);
   opened.value.destroy();

@@ -1,17 +1,38 @@
-import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { failure, type Result, success } from '../base/index.ts';
-import type { Credential } from './certificate.ts';
+import { type Authorities, listOf } from './authorities.ts';
+import { newKey } from './certificate.ts';
 
 /** The file with the keys of a peer, in its folder. */
 export const keyFileName = 'keys.json';
-export const newKeyFileName = 'keys.json.new';
+const newKeyFileName = 'keys.json.new';
+/** The private key of a machine that is redeeming an invitation. */
+const joinKeyFileName = 'join.key';
+export const keyFileNames: readonly string[] = [keyFileName, newKeyFileName, joinKeyFileName];
+
+/** The peers of a system, by the hashes of their keys. */
+export interface KnownPeers {
+  readonly present: readonly string[];
+  readonly expelled: readonly string[];
+}
 
 /** What a peer of a secured system needs to prove who it is. Every peer has the key of the authority. */
-export interface PeerKeys {
-  readonly authority: Credential;
+export interface PeerKeys extends Authorities {
   /** The private key of the peer, as PEM. */
   readonly key: string;
+  /** As the records last said. They count after a restart, until the records are read. */
+  readonly peers?: KnownPeers;
 }
 
 /** The keys in a folder; undefined if its peer belongs to a system without TLS, or to none yet. */
@@ -19,26 +40,46 @@ export function readKeys(folder: string): Result<PeerKeys | undefined, string> {
   const file = join(folder, keyFileName);
   if (!existsSync(file)) return success(undefined);
   try {
-    const { authority, key } = JSON.parse(readFileSync(file, 'utf8')) as PeerKeys;
-    if ([authority.key, authority.certificate, key].every((text) => text.startsWith('-----BEGIN')))
-      return success({ authority, key });
-  } catch {
-    // Falls through: the text below also holds for a file that is no JSON.
+    const keys = JSON.parse(readFileSync(file, 'utf8')) as PeerKeys;
+    const texts = [keys.key, ...listOf(keys).flatMap(({ key, certificate }) => [key, certificate])];
+    if (texts.every((text) => text.startsWith('-----BEGIN'))) return success(keys);
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'EACCES') return failure(`${file} cannot be read by this user: run this as the user of the peer`);
+    if (code !== undefined) return failure(`${file} cannot be read (${code})`);
   }
   return failure(
-    `${file} is damaged: copy the authority in it from another peer's folder, or start with an empty folder and a new invitation`,
+    `${file} is damaged: remove it, run selfman invite on another peer, and here the line that it prints, with --data ${folder}`,
   );
 }
 
 /** Writes the keys whole or not at all. Only the user of the peer may read them. */
 export function writeKeys(folder: string, keys: PeerKeys): void {
+  writePrivate(folder, keyFileName, `${JSON.stringify(keys, undefined, 2)}\n`);
+  rmSync(join(folder, joinKeyFileName), { force: true });
+}
+
+/** The key with which a machine redeems an invitation. It is stored first, because a second try must prove the same. */
+export function joinKeyIn(folder: string): string {
+  const file = join(folder, joinKeyFileName);
+  if (!existsSync(file)) writePrivate(folder, joinKeyFileName, newKey());
+  return readFileSync(file, 'utf8');
+}
+
+function writePrivate(folder: string, name: string, text: string): void {
+  // Instances of applications run as other users, and pass through the folder.
+  mkdirSync(folder, { recursive: true, mode: 0o711 });
   const written = join(folder, newKeyFileName);
-  const file = openSync(written, 'w', 0o600);
+  synced(openSync(written, 'w', 0o600), (file) => writeFileSync(file, text));
+  renameSync(written, join(folder, name));
+  synced(openSync(folder, 'r'), () => undefined);
+}
+
+function synced(file: number, write: (file: number) => void): void {
   try {
-    writeFileSync(file, `${JSON.stringify(keys, undefined, 2)}\n`);
+    write(file);
     fsyncSync(file);
   } finally {
     closeSync(file);
   }
-  renameSync(written, join(folder, keyFileName));
 }

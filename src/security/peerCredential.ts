@@ -1,45 +1,84 @@
-import type { X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
-import { hashOfKey, newCertificate } from './certificate.ts';
-import type { PeerKeys } from './keyFile.ts';
-import { certificateDaysBack, certificateLookMs, certificateRenewMs } from './limits.ts';
+import { clockProblem, dayOf, listOf } from './authorities.ts';
+import { chainOf, keyHashIn, newCertificate } from './certificate.ts';
+import type { KnownPeers, PeerKeys } from './keyFile.ts';
+import { certificateCheckMs, certificateDaysBack, certificateRenewMs, obstacleKeptMs } from './limits.ts';
+import { chainIn, descendsFrom } from './peerChain.ts';
 
 const dayMs = 86_400_000;
 
 /** Every certificate of a peer has this name, whatever its address is. */
 export const peersName = 'peer.selfman';
 
+/** Which peers may connect, as the records of the system say. */
+export interface Admission extends KnownPeers {
+  /** An expelled peer has the key of the authority, so that key alone admits nobody. */
+  readonly isClosed: boolean;
+}
+
+/** Why a peer with a valid certificate is refused. The refused peer is told. */
+export const refusals = {
+  expelled: 'it was removed from this system',
+  unknown: 'it is new, and its key of the system was replaced or is also on an expelled machine',
+} as const;
+export type Refusal = keyof typeof refusals;
+
+const unknownAdvice =
+  'the system admits no new peer with this key of --ca: the key was replaced, or an expelled machine has it too. ' +
+  'Run selfman invite on a peer, and here the line that it prints';
+
+interface Remote {
+  /** The hash of its key. */
+  readonly key: string;
+  readonly chain: readonly X509Certificate[];
+}
+
 /**
  * The certificate with which a peer proves who it is. The peer signs it itself, so none can expire while a peer is away.
  * It is renewed while the peer runs: connections that are open keep the old one.
  */
 export class PeerCredential {
-  readonly keys: PeerKeys;
   readonly #names: readonly string[];
   readonly #wallMs: () => number;
   readonly #renewal: NodeJS.Timeout;
   readonly #users = new Set<(options: SecureContextOptions) => void>();
-  readonly #connected = new Map<TLSSocket, string>();
-  #admitted: ReadonlySet<string> | undefined;
-  #admits: (keys: ReadonlySet<string>) => void = () => undefined;
+  readonly #connected = new Map<TLSSocket, Remote>();
+  #keys: PeerKeys;
+  /** Undefined until the records have been read. */
+  #admission: Admission | undefined;
+  #obstacle: { readonly text: string; readonly atMs: number } | undefined;
   #madeMs = 0;
   #options: SecureContextOptions = {};
+  /** Called after the admission or the keys have changed: other processes of this peer follow. */
+  onChange: (admission: Admission) => void = () => undefined;
+  /** Called when a peer that this one knows says that this one was expelled. */
+  onExpelled: () => void = () => undefined;
 
   /** `names`: further host names and IP addresses, at which clients reach the peer. */
   constructor(keys: PeerKeys, names: readonly string[], wallMs: () => number = Date.now) {
-    this.keys = keys;
+    this.#keys = keys;
     this.#names = [peersName, ...names];
     this.#wallMs = wallMs;
     this.renew();
-    // One timer for the whole time would be longer than the platform's timers can be.
     this.#renewal = setInterval(() => {
       if (Math.abs(wallMs() - this.#madeMs) >= certificateRenewMs) this.renew();
-    }, certificateLookMs).unref();
+    }, certificateCheckMs).unref();
   }
 
-  /** Key, certificate and authority for new connections. */
+  get keys(): PeerKeys {
+    return this.#keys;
+  }
+
+  /** Key, certificate and authorities for new connections. */
   get options(): SecureContextOptions {
     return this.#options;
+  }
+
+  /** Why TLS keeps this peer from others, with what to do; undefined if nothing is known. */
+  get obstacle(): string | undefined {
+    const isRecent = performance.now() - (this.#obstacle?.atMs ?? Number.NEGATIVE_INFINITY) < obstacleKeptMs;
+    return clockProblem(this.#wallMs()) ?? (isRecent ? this.#obstacle?.text : undefined);
   }
 
   /** Calls back now and after each renewal. */
@@ -49,20 +88,70 @@ export class PeerCredential {
   }
 
   /** Why the other side of a connection is no peer of this system; undefined if it is one. */
-  objection(socket: TLSSocket): string | undefined {
+  objection(socket: TLSSocket, side: 'accepted' | 'dialled' = 'accepted'): string | undefined {
+    const chain = chainIn(socket);
+    const [certificate] = chain;
     // An expired certificate may be a forged one as well: only `authorized` tells.
-    // A client gets it only once.
-    const certificate = socket.getPeerX509Certificate();
-    if (!socket.authorized || certificate === undefined)
-      return (
-        this.#clockProblem(socket, certificate) ??
-        `it did not prove that it belongs to this system (${String(socket.authorizationError)})`
-      );
-    const key = hashOfKey(certificate.publicKey.export({ type: 'spki', format: 'der' })).toString('hex');
-    if (this.#admitted?.has(key) === false) return 'it was removed from this system';
-    this.#connected.set(socket, key);
+    if (!socket.authorized || certificate === undefined) {
+      const clock = this.#clockProblem(socket, certificate);
+      if (clock !== undefined && side === 'dialled') this.#meet(`another peer is refused, because ${clock}`);
+      return clock ?? `it did not prove that it belongs to this system (${String(socket.authorizationError)})`;
+    }
+    const remote = { key: keyHashIn(certificate).toString('hex'), chain };
+    const refusal = this.#refusalOf(remote);
+    if (refusal !== undefined) return refusals[refusal];
+    // The authority may have been replaced while this peer was down. It still calls others, and learns that from them.
+    const isUnsure = this.#admission === undefined && this.#keys.peers?.present.includes(remote.key) === false;
+    if (isUnsure && side === 'accepted') return 'it is new, and this peer has not read the list of peers yet';
+    this.#connected.set(socket, remote);
     socket.once('close', () => this.#connected.delete(socket));
     return undefined;
+  }
+
+  /** The peer at the other end of a connection that this one dialled has refused it. */
+  onRefused(socket: TLSSocket, refusal: Refusal): void {
+    const by = this.#connected.get(socket)?.key;
+    if (refusal === 'unknown') this.#meet(unknownAdvice);
+    else if (by !== undefined && (this.#keys.peers?.present.includes(by) ?? true)) this.onExpelled();
+  }
+
+  /** Follows the records, and closes the connections of peers that they no longer admit. */
+  update(keys: PeerKeys, admission: Admission): void {
+    const isReplaced = keys.authority.key !== this.#keys.authority.key;
+    if (!isReplaced && JSON.stringify(admission) === JSON.stringify(this.#admission)) return;
+    this.#keys = keys;
+    this.#admission = admission;
+    if (isReplaced) this.renew();
+    for (const [socket, remote] of this.#connected) if (this.#refusalOf(remote) !== undefined) socket.destroy();
+    this.onChange(admission);
+  }
+
+  renew(): void {
+    const { authority, key } = this.#keys;
+    const authorities = listOf(this.#keys);
+    this.#madeMs = this.#wallMs();
+    // Newcomers look at the certificate of the authority before they say anything.
+    const cert = newCertificate(authority, key, this.#names, this.#madeMs) + chainOf(authorities, this.#madeMs);
+    this.#options = { key, cert, ca: authorities.map(({ certificate }) => certificate), minVersion: 'TLSv1.3' };
+    for (const use of this.#users) use(this.#options);
+  }
+
+  close(): void {
+    clearInterval(this.#renewal);
+    this.#users.clear();
+  }
+
+  /** A known key gets in with a certificate of any authority of the system. A new key needs the current one. */
+  #refusalOf({ key, chain }: Remote): Refusal | undefined {
+    const peers = this.#admission ?? this.#keys.peers;
+    if (peers?.expelled.includes(key)) return 'expelled';
+    if (peers?.present.includes(key)) return undefined;
+    const isCurrent = descendsFrom(chain, new X509Certificate(this.#keys.authority.certificate));
+    return isCurrent && !this.#admission?.isClosed ? undefined : 'unknown';
+  }
+
+  #meet(text: string): void {
+    this.#obstacle = { text, atMs: performance.now() };
   }
 
   /** Certificates hold for a year and more in both directions, so one that does not was made by a clock that is far off. */
@@ -71,34 +160,7 @@ export class PeerCredential {
     const beginMs = Date.parse(certificate?.validFrom ?? '');
     // The other side may have closed the connection already.
     if (Number.isNaN(beginMs)) return undefined;
-    const day = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
-    const their = day(beginMs + certificateDaysBack * dayMs);
-    return `its clock says about ${their}, and this one ${day(this.#wallMs())}: set the clock that is wrong`;
-  }
-
-  /** Peers have been removed: closes their connections, and refuses new ones. A peer is known by the hash of its key. */
-  admitOnly(keys: ReadonlySet<string>): void {
-    this.#admitted = keys;
-    for (const [socket, key] of this.#connected) if (!keys.has(key)) socket.destroy();
-    this.#admits(keys);
-  }
-
-  /** Calls back when peers have been removed: other processes of this peer follow. */
-  whenAdmitted(admits: (keys: ReadonlySet<string>) => void): void {
-    this.#admits = admits;
-  }
-
-  renew(): void {
-    const { authority, key } = this.keys;
-    this.#madeMs = this.#wallMs();
-    // Newcomers look at the certificate of the authority before they say anything.
-    const cert = newCertificate(authority, key, this.#names, this.#madeMs) + authority.certificate;
-    this.#options = { key, cert, ca: authority.certificate, minVersion: 'TLSv1.3' };
-    for (const use of this.#users) use(this.#options);
-  }
-
-  close(): void {
-    clearInterval(this.#renewal);
-    this.#users.clear();
+    const their = dayOf(beginMs + certificateDaysBack * dayMs);
+    return `its clock says about ${their}, and this one ${dayOf(this.#wallMs())}: set the clock that is wrong`;
   }
 }

@@ -1,9 +1,9 @@
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { newAuthority, newKey, publicKeyHashOf } from './certificate.ts';
 import { PeerCredential } from './peerCredential.ts';
-import { dialSecured, SecureAcceptor, SortedConnections, welcomePeer } from './secureSocket.ts';
+import { dialSecured, refusePeer, SecureAcceptor, SortedConnections, welcomePeer } from './secureSocket.ts';
 
 const nowMs = Date.now();
 const authority = newAuthority(nowMs);
@@ -19,6 +19,8 @@ function credential(of = authority, wallMs?: () => number): PeerCredential {
   return made;
 }
 
+const hashOf = ({ keys }: PeerCredential): string => publicKeyHashOf(keys.key);
+
 /** A port that echoes what peers send, in capitals, and says to others what they are. */
 async function listen(own: PeerCredential): Promise<number> {
   const acceptor = new SecureAcceptor(
@@ -26,7 +28,8 @@ async function listen(own: PeerCredential): Promise<number> {
     true,
     (socket) => {
       socket.on('error', () => undefined);
-      if (own.objection(socket) !== undefined) return socket.destroy();
+      const objection = own.objection(socket);
+      if (objection !== undefined) return refusePeer(socket, objection);
       welcomePeer(socket);
       return socket.on('data', (text) => socket.write(String(text).toUpperCase()));
     },
@@ -106,9 +109,12 @@ test('a peer that was removed is cut off at once and let in no more, and so is a
     (resolve) => void dial(port).then((tcp) => dialSecured(tcp, removed, resolve)),
   );
   const closed = new Promise((resolve) => socket.once('close', resolve));
-  own.admitOnly(new Set([publicKeyHashOf(other.keys.key)]));
+  own.update(own.keys, { present: [hashOf(other)], expelled: [hashOf(removed)], isClosed: true });
   await closed;
+  const onExpelled = vi.fn();
+  removed.onExpelled = onExpelled;
   expect(await say(port, removed)).not.toBe('HELLO');
+  expect(onExpelled).toHaveBeenCalled();
   expect(await say(port, credential())).not.toBe('HELLO');
   expect(await say(port, other)).toBe('HELLO');
 }, 10_000);
@@ -132,4 +138,46 @@ test('a client that begins to encrypt and says no more is disconnected', async (
   const ended = new Promise((resolve) => client.once('end', resolve).resume());
   client.write(Buffer.of(0x16, 3, 1, 0));
   await ended;
+});
+
+test('after a new authority the old one admits known keys only, and a peer that missed the change still gets in', async () => {
+  const next = newAuthority(nowMs);
+  const [own, missedIt, forger] = [credential(), credential(), credential()];
+  const admission = { present: [hashOf(own), hashOf(missedIt)], expelled: [], isClosed: false };
+  own.update({ ...own.keys, authority: next, retired: [authority] }, admission);
+  const port = await listen(own);
+  expect(await say(port, missedIt)).toBe('HELLO');
+  expect(await say(await listen(missedIt), own)).toBe('HELLO');
+  expect(await say(port, credential(next))).toBe('HELLO');
+  expect(await say(port, forger)).toBe('it refuses this peer');
+  expect(forger.obstacle).toMatch(/the key was replaced.*selfman invite/);
+});
+
+test('a forger who shows the certificate of the new authority behind its own is refused', async () => {
+  const next = newAuthority(nowMs);
+  const [own, forger] = [credential(), credential()];
+  own.update({ ...own.keys, authority: next, retired: [authority] }, { present: [], expelled: [], isClosed: false });
+  Object.assign(forger.options, { cert: `${forger.options.cert}${next.certificate}` });
+  expect(await say(await listen(own), forger)).not.toBe('HELLO');
+});
+
+test('a restarted peer accepts no new key until it has read the records, but calls such a peer', async () => {
+  const restarted = new PeerCredential({ authority, key: newKey(), peers: { present: ['aa'], expelled: [] } }, []);
+  ends.push(() => restarted.close());
+  const [port, newcomer] = [await listen(restarted), credential()];
+  expect(await say(port, newcomer)).not.toBe('HELLO');
+  expect(await say(await listen(newcomer), restarted)).toBe('HELLO');
+  restarted.update(restarted.keys, { present: ['aa'], expelled: [], isClosed: false });
+  expect(await say(port, newcomer)).toBe('HELLO');
+});
+
+test('a peer that started in 1970 names its clock, and gets in as soon as the clock is set', async () => {
+  let clockMs = 0;
+  const early = credential(authority, () => clockMs);
+  const port = await listen(early);
+  expect(early.obstacle).toMatch(/^the clock of this machine says 1970-01-01/);
+  expect(await say(port, credential())).not.toBe('HELLO');
+  clockMs = nowMs;
+  await expect.poll(() => say(port, credential()), { timeout: 30_000, interval: 200 }).toBe('HELLO');
+  expect(early.obstacle).toBeUndefined();
 });

@@ -1,12 +1,17 @@
 import type { Socket } from 'node:net';
 import { connect, createServer, type Server, type TLSSocket } from 'node:tls';
 import { handshakeMsMax } from './limits.ts';
-import { type PeerCredential, peersName } from './peerCredential.ts';
+import { type PeerCredential, peersName, type Refusal, refusals } from './peerCredential.ts';
 
 /** The first byte of a connection that begins with a TLS handshake. */
 const tlsBegin = 0x16;
 /** Sent by the side that was dialled once it has accepted the other one. In TLS 1.3 that one cannot know it sooner. */
 const welcome = Buffer.of(1);
+/** Sent in its place to a peer that is refused. */
+const refusalBytes: Readonly<Record<Refusal, number>> = { expelled: 2, unknown: 3 };
+const refusalNames = Object.keys(refusalBytes) as readonly Refusal[];
+/** Offered by ALPN by peers that know those bytes. Older ones take any byte for a welcome. */
+const withRefusals = 'selfman/2';
 
 /** The connections that a port has accepted, sorted by their first byte. */
 export class SortedConnections {
@@ -49,7 +54,8 @@ export class SecureAcceptor {
     failed: (reason: string) => void,
   ) {
     const options = { requestCert: asksForPeers, rejectUnauthorized: false, handshakeTimeout: handshakeMsMax };
-    this.#server = createServer({ ...options, noDelay: true }, accepted);
+    const protocols = asksForPeers && { ALPNProtocols: [withRefusals] };
+    this.#server = createServer({ ...options, ...protocols, noDelay: true }, accepted);
     this.#server.on('tlsClientError', (error, socket) => {
       // After a timeout nobody else does.
       socket.destroy();
@@ -68,6 +74,14 @@ export function welcomePeer(socket: TLSSocket): void {
   socket.write(welcome);
 }
 
+/** Closes the connection of a peer that is not admitted, and tells it why if it can act on that. */
+export function refusePeer(socket: TLSSocket, objection: string): void {
+  const refusal = refusalNames.find((name) => refusals[name] === objection);
+  if (refusal === undefined || socket.alpnProtocol !== withRefusals) return void socket.destroy();
+  socket.setTimeout(handshakeMsMax, () => socket.destroy());
+  socket.end(Buffer.of(refusalBytes[refusal]), () => socket.destroy());
+}
+
 /**
  * Encrypts a connection to a peer. `done` is called once both sides have accepted each other. Otherwise `tcp` is closed,
  * with the reason as its error. `objected` gets the reason if the other side is no peer of this system.
@@ -78,17 +92,23 @@ export function dialSecured(
   done: (socket: TLSSocket) => void,
   objected: (reason: string) => void = () => undefined,
 ): void {
-  const socket = connect({ ...credential.options, socket: tcp, servername: peersName, rejectUnauthorized: false });
+  const names = { servername: peersName, ALPNProtocols: [withRefusals] };
+  const socket = connect({ ...credential.options, ...names, socket: tcp, rejectUnauthorized: false });
   // The connection below reports what happened.
   socket.on('error', () => undefined);
   socket.once('secureConnect', () => {
-    const objection = credential.objection(socket);
+    const objection = credential.objection(socket, 'dialled');
     if (objection === undefined) return;
     objected(objection);
     tcp.destroy(new Error(objection));
   });
   socket.once('close', () => tcp.destroy());
   socket.once('data', (chunk: Buffer) => {
+    const refusal = refusalNames.find((name) => refusalBytes[name] === chunk[0]);
+    if (refusal !== undefined) {
+      credential.onRefused(socket, refusal);
+      return void tcp.destroy(new Error('it refuses this peer'));
+    }
     socket.pause();
     if (chunk.length > 1) socket.unshift(chunk.subarray(1));
     done(socket);

@@ -69,8 +69,8 @@ test('peers start again by their folders alone', async () => {
 
 test('no peer talks to one that was removed, although it has the keys of the system', async () => {
   expect(await peers.selfman('a', 'expel', 'c')).toContain('Peer c is removed.');
-  const refused = async () => /it was removed from this system/.test(peers.said('a')) || undefined;
-  await until('the refusal of c', refused, 10_000);
+  expect(await peers.exitOf('c')).toBe(1);
+  expect(peers.said('c')).toContain('This peer was removed from its system');
   const keys = readFileSync(join(folder, 'c/c/keys.json'), 'utf8');
   expect(JSON.parse(keys).authority.key).toContain('PRIVATE KEY');
 });

@@ -48,6 +48,8 @@ test('a peer whose clock says 1970 disturbs nobody, and says what is wrong', asy
   const named = async () =>
     /its clock says about 20\d\d-.*and this one 1970-02-01: set the clock/.test(peers.said('c')) || undefined;
   await until('the line about the clock', named);
+  await until('the advice', async () => /The clock of this machine says 1970/.test(peers.said('c')) || undefined);
+  expect(peers.said('c')).not.toContain('--unsafe');
   await kept('a');
   late.child.kill('SIGKILL');
   await new Promise((resolve) => late.child.once('exit', resolve));
@@ -56,4 +58,16 @@ test('a peer whose clock says 1970 disturbs nobody, and says what is wrong', asy
   await peers.begin('c', 'start', '--data', 'c');
   await kept('c');
   expect(await run('redis-cli', ['-h', '127.0.0.1', '-p', String(peers.port + 1), 'PING'])).toContain('NOAUTH');
+});
+
+test('under a clock that says 1970 no system is created, and the message names the clock', async () => {
+  clocks.set('d', '@1970-02-01 00:00:00');
+  for (const words of [
+    ['start', '--secure', '--name', 'd', '--data', 'd', '--new', ...peers.at(4)],
+    ['ca', '--new'],
+  ])
+    expect(await peers.outcome('d', words)).toMatchObject({
+      out: '',
+      errors: expect.stringMatching(/clock of this machine says 1970-02-01/),
+    });
 });

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { run, until } from './processes.ts';
+import { type Outcome, outcomeOf, run, until } from './processes.ts';
 
 const program = join(import.meta.dirname, '../../dist/cli/main.js');
 /** Whole systems start at once in some tests. */
@@ -64,10 +64,10 @@ export class SecuredPeers {
     return this.#running.get(name)!.child.pid!;
   }
 
-  async end(name: string): Promise<void> {
+  async end(name: string, signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<void> {
     const { child } = this.#running.get(name)!;
     if (child.exitCode !== null || child.signalCode !== null) return;
-    child.kill('SIGTERM');
+    child.kill(signal);
     await new Promise((resolve) => child.once('exit', resolve));
   }
 
@@ -75,6 +75,17 @@ export class SecuredPeers {
   async selfman(name: string, ...words: string[]): Promise<string> {
     const [command, all] = this.#command(name, [program, ...words]);
     return run(command, all, undefined, this.#folderOf(name));
+  }
+
+  /** Runs a command on the machine of a peer, whatever its exit code is. */
+  outcome(name: string, words: readonly string[], input = ''): Promise<Outcome> {
+    const [command, all] = this.#command(name, [program, ...words]);
+    return outcomeOf(command, all, { cwd: this.#folderOf(name), input });
+  }
+
+  /** The exit code of a peer, after it has ended by itself. */
+  exitOf(name: string): Promise<number> {
+    return until(`the end of ${name}`, async () => this.#running.get(name)!.child.exitCode ?? undefined);
   }
 
   /** The line that one more machine needs, without `selfman join`. */

@@ -129,8 +129,8 @@ export const storyMutants: readonly StoryMutant[] = [
     name: 'a removed peer keeps its connections',
     about: 'Whoever stole a folder goes on until the connection breaks.',
     file: 'security/peerCredential.ts',
-    find: 'if (!keys.has(key)) socket.destroy();',
-    replace: 'void [key, socket];',
+    find: 'if (this.#refusalOf(remote) !== undefined) socket.destroy();',
+    replace: 'void [remote, socket];',
     story: 'security/secureSocket.test.ts',
   },
   {

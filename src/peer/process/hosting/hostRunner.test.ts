@@ -99,7 +99,7 @@ test('a peer that was removed sends no more requests to the applications here', 
   secured.follow({ assignments: [], routes: [] });
   await expect.poll(() => secured.report.relay, { timeout: 20_000 }).not.toBe('');
   expect(await reach()).toBe('reached');
-  secured.secure({ admitted: [] });
+  secured.secure({ admission: { present: [], expelled: [], isClosed: true } });
   await expect.poll(reach, { timeout: 5_000 }).not.toBe('reached');
   removed.close();
   secured.stop();

@@ -22,7 +22,7 @@ const idle: RunnerReport = {
 };
 
 /** What belongs to TLS in each order. */
-type Secured = Pick<TaskOrder, 'certificates' | 'challenges' | 'admitted'>;
+type Secured = Pick<TaskOrder, 'certificates' | 'challenges' | 'admission' | 'authority'>;
 
 /** What the runner of a peer needs of it. */
 export interface HostRunnerInit {

@@ -7,7 +7,7 @@ import { isReservedCell } from '../../../cell/index.ts';
 import type { StoreUsers } from '../../../gateway/index.ts';
 import type { Runner, RunnerReport } from '../../../hosting/index.ts';
 import type { AppReport } from '../../../httpApi/index.ts';
-import type { PeerCredential } from '../../../security/index.ts';
+import { idOfAuthority, type PeerCredential } from '../../../security/index.ts';
 import type { Log } from '../../../world/index.ts';
 import { deployKeyFile } from '../../folder/index.ts';
 import { keyLookMs } from '../limits.ts';
@@ -46,7 +46,7 @@ export class HostedApps {
   constructor({ data, hosts, ingress, listen }: CheckedOptions, credential: PeerCredential | undefined) {
     this.#folder = resolve(data, 'apps');
     this.#isSecured = credential !== undefined;
-    this.#seal = new SecretSeal(credential?.keys.authority.key);
+    this.#seal = new SecretSeal(credential);
     if (!hosts) return;
     const settings = {
       folder: this.#folder,
@@ -59,7 +59,9 @@ export class HostedApps {
       return `redis://${user}:${this.#passwordOf(user)}@${this.#redis}`;
     };
     const runner = new HostRunner({ settings, seal: this.#seal, storeUrl });
-    credential?.whenAdmitted((keys) => runner.secure({ admitted: [...keys] }));
+    if (credential !== undefined)
+      credential.onChange = (admission) =>
+        runner.secure({ admission, authority: idOfAuthority(credential.keys.authority) });
     this.#runner = runner;
   }
 

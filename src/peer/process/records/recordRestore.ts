@@ -3,7 +3,7 @@ import { failure, type Result } from '../../../base/index.ts';
 import { bytes, text } from '../../../client/index.ts';
 import type { Hands } from '../root.ts';
 import { recordName } from './recordStore.ts';
-import { isOfFiles, mergedJson } from './savedRecord.ts';
+import { isOfFiles, isOfPeers, mergedJson } from './savedRecord.ts';
 import { hasRecordCell, noRecordCell } from './systemPolicy.ts';
 
 /** Stores valid records of a backup in one transaction. The failure says why nothing was stored. */
@@ -18,7 +18,7 @@ export async function restoreRecords(
     const stored = await hands.records.as(recordName, bytes).put(name, value);
     if (!stored.ok) return failure(stored.error.message);
   }
-  const others = records.filter((record) => !isOfFiles(record));
+  const others = records.filter((record) => !isOfFiles(record) && !isOfPeers(record));
   const current = others.filter(({ expiresAtMs }) => expiresAtMs === undefined || expiresAtMs > nowMs);
   const stored = await hands.records.as(recordName, text).transact(async (tx) => {
     const restoreOne = async (record: SystemRecord): Promise<void> => {

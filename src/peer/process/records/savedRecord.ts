@@ -25,6 +25,11 @@ const rules: readonly RecordRule[] = [
   { names: /^/, isValid: () => true, merged: replaced },
 ];
 
+/** Backups of version 0.3.0 have the keys and invitations of their peers. Restoring them would undo expulsions. */
+export function isOfPeers({ name }: Pick<SystemRecord, 'name'>): boolean {
+  return /^(peer|invitation)\//.test(name);
+}
+
 /** Whether a record is a part of the files of an application, and no JSON. */
 export function isOfFiles({ name }: Pick<SystemRecord, 'name'>): boolean {
   return name.startsWith('files/');
@@ -41,7 +46,7 @@ export function mergedJson({ name, value }: SystemRecord, present: string | unde
 
 /** Why a record of a backup cannot be restored; undefined if it can. */
 export function problemOf({ name, value }: SystemRecord): string | undefined {
-  if (isOfFiles({ name })) return undefined;
+  if (isOfFiles({ name }) || isOfPeers({ name })) return undefined;
   if (!isSavedRecord(name)) return `No backup has a record with the name ${name}.`;
   try {
     if (ruleOf(name).isValid(JSON.parse(textOfBytes(value)))) return undefined;

@@ -67,7 +67,9 @@ export class SystemPolicy implements PolicyAdmin {
 
 /** Whether this peer knows a cell for the system's own records. */
 export async function hasRecordCell(hands: Pick<Hands, 'report'>): Promise<boolean> {
-  return (await hands.report()).cells.some(isReservedCell);
+  // After a restart a cell without a majority is known by its replica alone.
+  const { cells, replicas } = await hands.report();
+  return [...cells, ...replicas].some(isReservedCell);
 }
 
 const noAnswer = "the cell of the system's own records does not answer. selfman status shows its members";

@@ -22,7 +22,7 @@ function desks(system: SimulatedSystem): readonly InvitationDesk[] {
       sleep: (ms) => new Promise((done) => system.after(ms, () => done())),
       fraction: () => system.universe.random.fraction(),
     };
-    return new InvitationDesk(recordStore(bridge), keys, async () => ['10.0.0.1:7401']);
+    return new InvitationDesk(recordStore(bridge), { keys }, async () => ['10.0.0.1:7401']);
   });
 }
 
@@ -58,7 +58,7 @@ test.each(Array.from({ length: 12 }, (_, i) => i + 1))(
     // A machine tries again until it knows.
     const join = async (desk: InvitationDesk, key: string): Promise<boolean> => {
       for (;;) {
-        const redeemed = await desk.redeem({ id, secret, key });
+        const redeemed = await desk.redeem({ id, secret, key, isProven: true });
         if (redeemed.ok) return true;
         if (redeemed.error.startsWith('This invitation was used')) return false;
       }
@@ -69,5 +69,8 @@ test.each(Array.from({ length: 12 }, (_, i) => i + 1))(
     const winner = joined[0] ? 'aa' : 'bb';
     expect(await settled(system, join(second!, winner))).toBe(true);
     expect(await settled(system, join(first!, winner === 'aa' ? 'bb' : 'aa'))).toBe(false);
+    // Anybody can name the key of the winner.
+    const named = await settled(system, first!.redeem({ id, secret, key: winner, isProven: false }));
+    expect(named).toEqual({ ok: false, error: expect.stringContaining('This invitation was used') });
   },
 );

@@ -2,16 +2,18 @@ import { createHash } from 'node:crypto';
 import { failure, type Result, success } from '../../../base/index.ts';
 import { json } from '../../../client/index.ts';
 import {
+  authoritiesOf,
   authorityHashOf,
   type JoinRequest,
+  listOf,
   newInvitation,
-  type PeerKeys,
+  type PeerCredential,
   textOfInvitation,
   type Welcome,
 } from '../../../security/index.ts';
 import { invitationMs } from '../limits.ts';
 import { type RecordStore, recordName } from '../records/recordStore.ts';
-import { nameOfPeerRecord, type PeerRecord } from './peerRegister.ts';
+import { invitationPrefix, invitedPeer, isPresent, type PeerRecord, peerPrefix } from './peerRecords.ts';
 
 /** An invitation as the system remembers it. */
 interface InvitationRecord {
@@ -25,44 +27,51 @@ const used = 'This invitation was used, withdrawn, or is older than 24 hours. Ru
 /** Makes invitations, and lets newcomers redeem them. Each works once, at any peer. */
 export class InvitationDesk {
   readonly #records;
-  readonly #keys: PeerKeys;
+  readonly #credential: Pick<PeerCredential, 'keys'>;
   readonly #contacts: () => Promise<readonly string[]>;
 
   /** `contacts`: the addresses of peers that a newcomer can call. */
-  constructor(records: RecordStore, keys: PeerKeys, contacts: () => Promise<readonly string[]>) {
+  constructor(
+    records: RecordStore,
+    credential: Pick<PeerCredential, 'keys'>,
+    contacts: () => Promise<readonly string[]>,
+  ) {
     this.#records = records.as(recordName, json<InvitationRecord | PeerRecord>());
-    this.#keys = keys;
+    this.#credential = credential;
     this.#contacts = contacts;
   }
 
   /** The text that the new machine needs. */
   async invite(): Promise<Result<string, string>> {
-    const invitation = newInvitation(authorityHashOf(this.#keys.authority), await this.#contacts());
+    const invitation = newInvitation(authorityHashOf(this.#credential.keys.authority), await this.#contacts());
     const record = { secretHash: hashOf(invitation.secret) };
     const stored = await this.#records.put(nameOf(invitation.id), record, { expiresAfterMs: invitationMs });
     return stored.ok ? success(textOfInvitation(invitation)) : failure(stored.error.message);
   }
 
   /** One transaction marks the invitation as used, so of two newcomers with the same line only one joins. */
-  async redeem({ id, secret, key }: JoinRequest): Promise<Result<Welcome, string>> {
+  async redeem({ id, secret, key, isProven }: JoinRequest): Promise<Result<Welcome, string>> {
     const marked = await this.#records.transact(async (tx) => {
       const record = (await tx.get(nameOf(id))) as InvitationRecord | undefined;
       if (record === undefined || record.secretHash !== hashOf(secret) || (record.usedBy ?? key) !== key) return false;
-      if (record.usedBy !== undefined) return true;
+      const peer = (await tx.get(peerPrefix + key)) as PeerRecord | undefined;
+      // Anybody can name the key of a peer.
+      if (peer !== undefined && !(isProven && isPresent(peer))) return false;
+      if (record.usedBy !== undefined) return isProven;
       tx.put(nameOf(id), { ...record, usedBy: key }, { expiresAfterMs: invitationMs });
       // Where peers were expelled only known keys may connect. The newcomer completes this when it has started.
-      tx.put(nameOfPeerRecord(key), { name: '', login: '' });
+      if (peer === undefined) tx.put(peerPrefix + key, invitedPeer);
       return true;
     });
     if (!marked.ok) return failure(`The system cannot check the invitation now: ${marked.error.message}`);
     return marked.value
-      ? success({ authority: this.#keys.authority, contacts: await this.#contacts() })
+      ? success({ ...authoritiesOf(listOf(this.#credential.keys)), contacts: await this.#contacts() })
       : failure(used);
   }
 }
 
 function nameOf(id: string): string {
-  return `invitation/${id}`;
+  return invitationPrefix + id;
 }
 
 function hashOf(secret: string): string {

@@ -1,6 +1,17 @@
-import { mkdirSync } from 'node:fs';
 import { failure, isLoopback, type Result, success } from '../../../base/index.ts';
-import { authorityIn, newAuthority, newKey, type PeerKeys, readKeys, writeKeys } from '../../../security/index.ts';
+import {
+  type Authorities,
+  authoritiesIn,
+  createAuthority,
+  keyFileName,
+  newKey,
+  type PeerKeys,
+  publicKeyHashOf,
+  readKeys,
+  repairedAuthority,
+  writeKeys,
+} from '../../../security/index.ts';
+import { readNote } from '../../folder/index.ts';
 import type { CheckedOptions } from '../options.ts';
 
 /**
@@ -11,18 +22,53 @@ export function ownKeys(options: CheckedOptions): Result<PeerKeys | undefined, s
   const { data, insecure, join } = options;
   const known = readKeys(data);
   if (!known.ok) return known;
-  if (known.value !== undefined) {
-    return insecure ? failure(`${data} belongs to a system with TLS. Leave out the option \`insecure\`.`) : known;
-  }
+  if (known.value !== undefined) return checkedKeys(known.value, options);
+  const note = readNote(data);
+  if (note?.isSecured && note.systemId !== '' && options.authority === undefined) return failure(lostKeys(data));
   if (insecure || !(options.secure || options.authority !== undefined || isOpen(options))) return success(undefined);
   if (join.length > 0 && options.authority === undefined) return failure(withoutInvitation(options));
-  const authority = options.authority === undefined ? newAuthority(Date.now()) : authorityIn(options.authority);
-  if (authority === undefined)
-    return failure('The option `authority` has no key and certificate. Use the file that selfman ca --new printed.');
-  const keys = { authority, key: newKey() };
-  mkdirSync(data, { recursive: true });
+  const authorities = firstAuthorities(options);
+  if (!authorities.ok) return authorities;
+  const keys = { ...authorities.value, key: newKey() };
   writeKeys(data, keys);
   return success(keys);
+}
+
+function checkedKeys(keys: PeerKeys, { data, insecure }: CheckedOptions): Result<PeerKeys, string> {
+  if (keys.peers?.expelled.includes(publicKeyHashOf(keys.key))) return failure(expelledText(data));
+  if (insecure) return failure(`${data} belongs to a system with TLS. Leave out the option \`insecure\`.`);
+  const authority = repairedAuthority(keys.authority, Date.now());
+  if (authority === undefined) return success(keys);
+  writeKeys(data, { ...keys, authority });
+  return success({ ...keys, authority });
+}
+
+function firstAuthorities({ authority }: CheckedOptions): Result<Authorities, string> {
+  if (authority === undefined) {
+    const made = createAuthority(Date.now());
+    return made.ok ? success({ authority: made.value }) : made;
+  }
+  const given = authoritiesIn(authority);
+  if (given !== undefined) return success(given);
+  return failure(
+    'The option `authority` has no key and certificate of a system. Use the file that selfman ca --new printed.',
+  );
+}
+
+/** What an expelled peer says before it exits. */
+export function expelledText(data: string): string {
+  return (
+    'This peer was removed from its system with selfman expel, and cannot start or recover a cell any more. ' +
+    `To use this machine again, delete ${data} and join with a new line of selfman invite.`
+  );
+}
+
+/** What to do about a folder of a system with TLS whose keys are missing. */
+export function lostKeys(data: string): string {
+  return (
+    `${data}/${keyFileName} is missing. Put it back. Or run selfman invite on another peer, and here the line that it prints, ` +
+    `with --data ${data}: the data stays. Without another peer, add --ca with the file that selfman ca --with-key printed.`
+  );
 }
 
 function withoutInvitation({ beginWith }: CheckedOptions): string {
@@ -32,12 +78,12 @@ function withoutInvitation({ beginWith }: CheckedOptions): string {
 }
 
 /** Host names and IP addresses at which others reach the peer. */
-export function certificateNames({ listen, redis, http, host }: CheckedOptions): readonly string[] {
-  const names = [listen.host, redis?.host, http?.host, host, 'localhost', '127.0.0.1', '::1'];
+export function certificateNames({ listen, advertise, redis, http, host }: CheckedOptions): readonly string[] {
+  const names = [listen.host, advertise?.host, redis?.host, http?.host, host, 'localhost', '127.0.0.1', '::1'];
   return [...new Set(names.filter((name) => name !== undefined))];
 }
 
 /** Whether other machines can reach one of its addresses. */
-function isOpen({ listen, redis, http }: CheckedOptions): boolean {
-  return [listen, redis, http].some((at) => at !== undefined && !isLoopback(at.host));
+export function isOpen({ listen, advertise, redis, http }: CheckedOptions): boolean {
+  return [listen, advertise, redis, http].some((at) => at !== undefined && !isLoopback(at.host));
 }

@@ -1,87 +1,141 @@
-import { json, type Store } from '../../../client/index.ts';
-import type { PeerCredential } from '../../../security/index.ts';
-import { peerLookMs } from '../limits.ts';
-import { type RecordStore, recordName } from '../records/recordStore.ts';
+import { failure, type Result, success } from '../../../base/index.ts';
+import {
+  authoritiesIn,
+  authoritiesOf,
+  idOfAuthority,
+  listOf,
+  openWith,
+  type PeerCredential,
+  type PeerKeys,
+  publicKeyHashOf,
+  publicKeyOf,
+} from '../../../security/index.ts';
+import {
+  type AuthorityRecord,
+  admissionOf,
+  authorityName,
+  invitedPeer,
+  isPresent,
+  type PeerRecord,
+  type PeerRecords,
+  type PeerSnapshot,
+  peerPrefix,
+  readPeers,
+} from './peerRecords.ts';
 
-/** A peer of a system with TLS, by the hash of its key. */
-export interface PeerRecord {
+/** What the register needs of its peer. */
+export interface RegisterHost {
+  readonly credential: PeerCredential;
   readonly name: string;
-  /** The hash of the password with which commands on its machine log in. */
+  /** The hash of the password for commands on this machine. */
   readonly login: string;
-  /** When it was removed for good. */
-  readonly expelledAtMs?: number;
-}
-
-const prefix = 'peer/';
-
-export function nameOfPeerRecord(key: string): string {
-  return prefix + key;
+  /** The hashes of the keys of the other peers of this process. */
+  readonly seats: readonly string[];
+  /** Stores the keys in the folder; false if the disk refuses. */
+  save(keys: PeerKeys): boolean;
+  /** Gets the hashes with which commands on the machines of the peers log in. */
+  onLogins(logins: readonly string[]): void;
+  /** This peer has written its record for the first time. */
+  onJoined(): void;
 }
 
 /** Knows the peers of the system by their keys. Those that were expelled are refused, whatever certificate they show. */
 export class PeerRegister {
-  readonly #records: Store<string, PeerRecord>;
-  readonly #credential: PeerCredential;
-  readonly #learned: (logins: readonly string[]) => void;
-  readonly #timer: NodeJS.Timeout;
-  #isWritten = false;
+  readonly #records: PeerRecords;
+  readonly #host: RegisterHost;
+  readonly #key: string;
+  #latest: PeerSnapshot | undefined;
+  /** Reads are numbered, because a slow one must not replace a later one. */
+  #readsBegun = 0;
+  #readApplied = 0;
 
-  /** `own`: the record of this peer. `learned` gets the hashes with which commands on the peers' machines log in. */
-  constructor(
-    records: RecordStore,
-    credential: PeerCredential,
-    own: { readonly key: string; readonly record: PeerRecord },
-    learned: (logins: readonly string[]) => void,
-  ) {
-    this.#records = records.as(recordName, json<PeerRecord>());
-    this.#credential = credential;
-    this.#learned = learned;
-    const look = async (): Promise<void> => {
-      this.#isWritten ||= await this.#write(own.key, own.record);
-      await this.#read();
-    };
-    this.#timer = setInterval(() => void look(), peerLookMs).unref();
-    void look();
+  constructor(records: PeerRecords, host: RegisterHost) {
+    this.#records = records;
+    this.#host = host;
+    this.#key = publicKeyHashOf(host.credential.keys.key);
   }
 
-  /** Removes a peer by its name. False if there is none. */
-  async expel(name: string): Promise<boolean | string> {
-    let isFound = false;
-    for await (const row of this.#records.scan({ prefix })) {
-      if (!row.ok) return row.error.message;
-      const { key, value } = row.value;
-      if (value.name !== name || value.expelledAtMs !== undefined) continue;
-      const stored = await this.#records.put(key, { ...value, expelledAtMs: Date.now() });
-      if (!stored.ok) return stored.error.message;
-      isFound = true;
-    }
-    await this.#read();
-    return isFound;
+  /** Whether the only peers with this name were expelled. */
+  isExpelled(name: string): boolean {
+    const named = [...(this.#latest?.peers.values() ?? [])].filter((peer) => peer.name === name);
+    return named.length > 0 && !named.some(isPresent);
   }
 
-  close(): void {
-    clearInterval(this.#timer);
+  /** Reads the records, follows them, and updates that of this peer. */
+  async reconcile(): Promise<Result<PeerSnapshot, string>> {
+    const number = ++this.#readsBegun;
+    const read = await readPeers(this.#records);
+    if (!read.ok || number < this.#readApplied) return read;
+    this.#readApplied = number;
+    this.#follow(read.value);
+    await this.#register(read.value);
+    return read;
+  }
+
+  /** Removes a peer by its name, with the other peers of its process. False if there is none. */
+  async expel(name: string): Promise<Result<boolean, string>> {
+    const done = await this.#records.transact(async (tx) => {
+      const current = (await tx.get(authorityName)) as AuthorityRecord | undefined;
+      const rows = await tx.range({ prefix: peerPrefix });
+      const peers = rows.map(({ key, value }) => ({ key, peer: value as PeerRecord }));
+      const present = peers.filter(({ peer }) => isPresent(peer) && peer.name !== '');
+      const meant = present.filter(({ peer }) => peer.name === name || peer.name.startsWith(`${name}/`));
+      if (meant.length > 0 && meant.length === present.length) return 'last';
+      const mark = { expelledAtMs: Date.now(), ...(current && { exposed: current.id }) };
+      for (const { key, peer } of meant) tx.put(key, { name: peer.name, login: peer.login, ...mark });
+      return meant.length > 0;
+    });
+    if (!done.ok) return failure(done.error.message);
+    if (done.value === 'last') return failure('it is the only peer of the system');
+    await this.reconcile();
+    return success(done.value);
+  }
+
+  #follow(snapshot: PeerSnapshot): void {
+    this.#latest = snapshot;
+    const { credential, login } = this.#host;
+    const present = [...snapshot.peers.values()].filter(isPresent);
+    this.#host.onLogins([...new Set([login, ...present.map((peer) => peer.login)])].filter((hash) => hash !== ''));
+    const { isClosed, ...peers } = admissionOf(snapshot, false);
+    if (peers.expelled.includes(this.#key)) return credential.onExpelled();
+    const wanted = { ...this.#withEnvelope(credential.keys, snapshot), peers };
+    const isSame = JSON.stringify(wanted) === JSON.stringify(credential.keys);
+    // A new authority is used after it is stored. Expulsions count at once.
+    const keys = isSame || this.#host.save(wanted) ? wanted : credential.keys;
+    credential.update(keys, { ...peers, isClosed: isClosed || isBehind(keys, snapshot) });
+  }
+
+  /** The keys with the authorities that another peer has sent to this one. */
+  #withEnvelope(keys: PeerKeys, snapshot: PeerSnapshot): PeerKeys {
+    const { envelope } = snapshot.peers.get(this.#key) ?? {};
+    if (envelope === undefined || envelope.authority !== snapshot.current?.id || !isBehind(keys, snapshot)) return keys;
+    const sent = authoritiesIn(openWith(keys.key, envelope.sealed) ?? '');
+    return sent === undefined ? keys : { ...keys, ...authoritiesOf([...listOf(sent), ...listOf(keys)]) };
   }
 
   /** A peer that was expelled stays so. */
-  async #write(key: string, record: PeerRecord): Promise<boolean> {
+  async #register({ peers }: PeerSnapshot): Promise<void> {
+    const { credential, name, login, seats } = this.#host;
+    const { key, authority } = credential.keys;
+    const own = { name, login, publicKey: publicKeyOf(key).toString('base64'), authority: idOfAuthority(authority) };
+    const known = peers.get(this.#key);
+    const isWritten = known?.name === name && known.login === login && known.authority === own.authority;
+    const missing = seats.filter((seat) => !peers.has(seat));
+    if (isWritten && missing.length === 0) return;
     const written = await this.#records.transact(async (tx) => {
-      const known = await tx.get(nameOfPeerRecord(key));
-      if (known?.expelledAtMs === undefined) tx.put(nameOfPeerRecord(key), record);
+      const record = (await tx.get(peerPrefix + this.#key)) as PeerRecord | undefined;
+      if (record !== undefined && !isPresent(record)) return false;
+      const envelope = record?.envelope?.authority === own.authority ? undefined : record?.envelope;
+      tx.put(peerPrefix + this.#key, { ...own, ...(envelope && { envelope }) });
+      for (const seat of missing)
+        if ((await tx.get(peerPrefix + seat)) === undefined) tx.put(peerPrefix + seat, invitedPeer);
+      return !record?.name;
     });
-    return written.ok;
+    if (written.ok && written.value) this.#host.onJoined();
   }
+}
 
-  async #read(): Promise<void> {
-    const peers = new Map<string, PeerRecord>();
-    for await (const row of this.#records.scan({ prefix })) {
-      if (!row.ok) return;
-      peers.set(row.value.key.slice(prefix.length), row.value.value);
-    }
-    const present = [...peers].filter(([, { expelledAtMs }]) => expelledAtMs === undefined);
-    this.#learned(present.map(([, { login }]) => login).filter((login) => login !== ''));
-    // Whoever has stolen a folder can sign certificates. So from the first expulsion on only known keys count.
-    if (present.length === peers.size) return;
-    this.#credential.admitOnly(new Set(present.map(([key]) => key)));
-  }
+/** Whether the system has an authority that these keys lack. */
+export function isBehind(keys: PeerKeys, { current }: Pick<PeerSnapshot, 'current'>): boolean {
+  return current !== undefined && !listOf(keys).some((one) => idOfAuthority(one) === current.id);
 }

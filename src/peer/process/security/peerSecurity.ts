@@ -1,18 +1,24 @@
-import { existsSync, mkdirSync, rmSync } from 'node:fs';
-import type { Socket } from 'node:net';
+import { createHmac } from 'node:crypto';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import type { TLSSocket } from 'node:tls';
 import type { PeerFetch } from '../../../backup/writer/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
-import type { UserDirectory } from '../../../gateway/index.ts';
+import { hostOf, type UserDirectory } from '../../../gateway/index.ts';
 import { securedFetch } from '../../../httpApi/client/index.ts';
-import type { AuditReport } from '../../../httpApi/index.ts';
+import type { AuditReport, RotationReport } from '../../../httpApi/index.ts';
 import {
+  authoritiesOf,
+  type Credential,
+  createAuthority,
   type JoinRequest,
   keyFileName,
+  listOf,
+  localLogin,
   localPassword,
-  localUser,
   newKey,
   PeerCredential,
+  type PeerKeys,
   publicKeyHashOf,
   readKeys,
   serveNewcomer,
@@ -21,30 +27,66 @@ import {
 } from '../../../security/index.ts';
 import type { Log } from '../../../world/index.ts';
 import type { PlatformOptions } from '../../../world/real/index.ts';
+import { SecretSeal } from '../hosting/secretSeal.ts';
 import type { HttpSecurity } from '../http/access/accessRoutes.ts';
+import { levelOfBoundIds, levelOfRotation, peerLookMs, signatureDigits } from '../limits.ts';
 import type { CheckedOptions } from '../options.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 import { AuditTrail } from './auditTrail.ts';
+import { AuthorityRotation, reportOf } from './authorityRotation.ts';
 import { InvitationDesk } from './invitationDesk.ts';
 import { certificateNames, ownKeys } from './ownKeys.ts';
+import { isExposed, peerRecordsIn } from './peerRecords.ts';
 import { PeerRegister } from './peerRegister.ts';
+import { resealRecords } from './resealing.ts';
 import { makeUserDirectory, UserRecords } from './userRecords.ts';
+
+/** What the security of a peer needs of it, once it runs. */
+export interface SecurityHost {
+  readonly name: string;
+  /** Its address for other peers. */
+  readonly address: string;
+  readonly log: Log;
+  readonly records: RecordStore;
+  /** The peers that a newcomer can call. */
+  contacts(): Promise<readonly string[]>;
+  /** The feature level of the system, and the names of the peers that run. */
+  membership(): Promise<{ readonly level: number; readonly alive: readonly string[] }>;
+  onExpelled(): void;
+}
+
+/** The parts that need the records of the system. */
+interface Services {
+  readonly host: SecurityHost;
+  readonly trail: AuditTrail;
+  readonly invitations: InvitationDesk;
+  readonly users: UserRecords;
+  readonly register: PeerRegister;
+  readonly rotation: AuthorityRotation;
+  readonly timer: NodeJS.Timeout;
+}
+
+const starting = failure('the peer is starting');
 
 /** How a peer of a system with TLS proves who it is, and whom it lets in. */
 export class PeerSecurity implements HttpSecurity {
   readonly credential: PeerCredential;
   readonly directory: UserDirectory;
-  /** The system had no keys before this start. */
+  /** The folder had no keys before this start. */
   readonly isNew: boolean;
-  #desk: InvitationDesk | undefined;
-  #trail: AuditTrail | undefined;
-  #records: UserRecords | undefined;
-  #register: PeerRegister | undefined;
+  readonly #folder: string;
+  /** The hashes of the keys of the other peers of this process. */
+  readonly #seats: string[] = [];
+  #services: Services | undefined;
+  #hasOlderPeers = false;
+  #isReconciling = false;
+  #isExpelled = false;
 
-  private constructor(credential: PeerCredential, isNew: boolean) {
+  private constructor(credential: PeerCredential, folder: string, isNew: boolean) {
     this.credential = credential;
+    this.#folder = folder;
     this.isNew = isNew;
-    this.directory = makeUserDirectory(credential.keys);
+    this.directory = makeUserDirectory(credential.keys, { signatures: (text) => this.#signaturesOf(text) });
   }
 
   /** Undefined for a peer of a system without TLS. A failure says what to do. */
@@ -52,75 +94,162 @@ export class PeerSecurity implements HttpSecurity {
     const isKnown = existsSync(join(options.data, keyFileName));
     const keys = ownKeys(options);
     if (!keys.ok) return keys;
-    return success(keys.value && new PeerSecurity(new PeerCredential(keys.value, certificateNames(options)), !isKnown));
+    const credential = keys.value && new PeerCredential(keys.value, certificateNames(options));
+    return success(credential && new PeerSecurity(credential, options.data, !isKnown));
   }
 
-  /** The folder belongs to a system without TLS: it loses the keys that were made for it. */
-  forget(folder: string): void {
-    rmSync(join(folder, keyFileName));
+  /** The start has failed: the folder loses the keys that were made for it. */
+  removeNewKeys(): void {
+    if (this.isNew) rmSync(join(this.#folder, keyFileName));
     this.close();
   }
 
   /** For connections between peers. Newcomers are received there too. */
   get wire(): NonNullable<PlatformOptions['security']> {
-    const newcomer = (socket: Socket): void => {
+    const newcomer = (socket: TLSSocket): void => {
       const host = socket.remoteAddress ?? '';
-      void serveNewcomer(socket, (asked) => this.#redeem(asked, host));
+      void serveNewcomer(socket, (request) => this.#redeem(request, host));
     };
     return { credential: this.credential, newcomer };
   }
 
-  /** From now on the records of the system can be read. `contacts`: the peers that a newcomer can call. */
-  open(name: string, log: Log, records: RecordStore, contacts: () => Promise<readonly string[]>): void {
-    const { keys } = this.credential;
-    const trail = new AuditTrail(records, name, log);
-    this.#trail = trail;
-    this.directory.watch((deed) => trail.note(deed));
-    this.#desk = new InvitationDesk(records, keys, contacts);
-    this.#records = new UserRecords(this.directory, records);
-    const login = this.directory.hash(localPassword(keys));
-    const own = { key: publicKeyHashOf(keys.key), record: { name, login } };
-    // This machine can always log in at its own peer.
-    const learned = (logins: readonly string[]): void => this.directory.learnOwn([...new Set([login, ...logins])]);
-    this.#register = new PeerRegister(records, this.credential, own, learned);
+  /** From now on the records of the system can be read. */
+  open(host: SecurityHost): void {
+    const { credential, directory } = this;
+    const { name, records } = host;
+    const trail = new AuditTrail(records, name, host.log);
+    directory.watch((deed) => trail.note(deed));
+    credential.onExpelled = () => this.#onExpelled(host);
+    const register = new PeerRegister(peerRecordsIn(records), {
+      ...{ credential, name, login: directory.hash(localPassword(credential.keys)), seats: this.#seats },
+      save: (keys) => this.#save(keys, host.log),
+      onLogins: (logins) => directory.learnOwn(logins),
+      onJoined: () => directory.report({ user: '', host: hostOf(host.address), what: `peer ${name} joined` }),
+    });
+    const rotation = new AuthorityRotation(peerRecordsIn(records), { credential, name, reseal: () => this.reseal() });
+    const invitations = new InvitationDesk(records, credential, () => host.contacts());
+    const timer = setInterval(() => void this.#reconcile(), peerLookMs).unref();
+    this.#services = {
+      host,
+      trail,
+      invitations,
+      users: new UserRecords(directory, records),
+      register,
+      rotation,
+      timer,
+    };
+    void this.#reconcile();
   }
 
-  /** Removes a peer for good: none talks to it any more. The result is a reason, or whether there was such a peer. */
-  expel(name: string): Promise<boolean | string> {
-    return this.#register?.expel(name) ?? Promise.resolve('the peer is starting');
+  /** Removes a peer for good: none talks to it any more. False if there is no such peer. */
+  async expel(name: string): Promise<Result<boolean, string>> {
+    return this.#services?.register.expel(name) ?? starting;
+  }
+
+  isExpelled(name: string): boolean {
+    return this.#services?.register.isExpelled(name) ?? false;
+  }
+
+  /** Replaces the authority by the given one, or by a new one. Without one, an unfinished rotation just continues. */
+  async rotate(given: Credential | undefined): Promise<Result<undefined, string>> {
+    if (this.#services === undefined) return starting;
+    const { host, register, rotation } = this.#services;
+    if ((await host.membership()).level < levelOfRotation)
+      return failure('some peers run an older version. Upgrade them first: selfman status shows the versions');
+    const known = await register.reconcile();
+    if (!known.ok) return known;
+    if (given === undefined && known.value.current?.isResealed === false && !isExposed(known.value))
+      return success(undefined);
+    const next = given === undefined ? createAuthority(Date.now()) : success(given);
+    return next.ok ? rotation.begin(next.value) : next;
+  }
+
+  async rotation(): Promise<Result<RotationReport, string>> {
+    if (this.#services === undefined) return starting;
+    const { host, register } = this.#services;
+    const known = await register.reconcile();
+    return known.ok ? success(reportOf(known.value, (await host.membership()).alive)) : known;
+  }
+
+  /** Seals with the current authority what earlier ones have sealed. Resolves with the number of changed records. */
+  async reseal(): Promise<Result<number, string>> {
+    if (this.credential.keys.retired === undefined) return success(0);
+    return this.#services ? resealRecords(this.#services.host.records, new SecretSeal(this.credential)) : starting;
   }
 
   /** Another peer of this process gets keys of its own, in its folder, unless it has some. */
   share(folder: string): void {
     const known = readKeys(folder);
-    if (known.ok && known.value !== undefined) return;
-    mkdirSync(folder, { recursive: true });
-    writeKeys(folder, { authority: this.credential.keys.authority, key: newKey() });
+    const keys = (known.ok && known.value) || { ...authoritiesOf(listOf(this.credential.keys)), key: newKey() };
+    if (!known.ok || known.value === undefined) writeKeys(folder, keys);
+    this.#seats.push(publicKeyHashOf(keys.key));
   }
 
-  invite(): Promise<Result<string, string>> {
-    return this.#desk?.invite() ?? Promise.resolve(failure('the peer is starting'));
+  async invite(): Promise<Result<string, string>> {
+    return this.#services?.invitations.invite() ?? starting;
   }
 
-  accepts(name: string, password: string): Promise<boolean> {
-    return this.#records?.accepts(name, password) ?? Promise.resolve(this.directory.accepts(name, password));
+  async accepts(name: string, password: string): Promise<boolean> {
+    return this.#services?.users.accepts(name, password) ?? this.directory.accepts(name, password);
   }
 
-  audit(limit: number): Promise<Result<readonly AuditReport[], string>> {
-    return this.#trail?.read(limit) ?? Promise.resolve(failure('the peer is starting'));
+  async audit(limit: number): Promise<Result<readonly AuditReport[], string>> {
+    return this.#services?.trail.read(limit) ?? starting;
   }
 
   close(): void {
-    this.#trail?.close();
     this.credential.close();
-    this.#records?.close();
-    this.#register?.close();
+    clearInterval(this.#services?.timer);
+    this.#services?.trail.close();
+    this.#services?.users.close();
+  }
+
+  async #reconcile(): Promise<void> {
+    const { host, register, rotation } = this.#services!;
+    const { level, alive } = await host.membership();
+    this.#hasOlderPeers = level < levelOfBoundIds;
+    const known = await register.reconcile();
+    if (!known.ok || this.#isReconciling) return;
+    this.#isReconciling = true;
+    await rotation.reconcile(known.value, alive).finally(() => {
+      this.#isReconciling = false;
+    });
+  }
+
+  #signaturesOf(text: string): readonly string[] {
+    if (this.#hasOlderPeers) return [];
+    const sign = ({ key }: Credential): string => createHmac('sha256', key).update(`operation ${text}`).digest('hex');
+    return listOf(this.credential.keys).map((authority) => sign(authority).slice(0, signatureDigits));
+  }
+
+  #save(keys: PeerKeys, log: Log): boolean {
+    // A read that began before the expulsion must not remove its mark.
+    if (this.#isExpelled) return false;
+    try {
+      writeKeys(this.#folder, keys);
+      return true;
+    } catch (error) {
+      log.note('debug', 'folder', () => `the keys cannot be written now: ${(error as Error).message}`);
+      return false;
+    }
+  }
+
+  /** Marks the folder, so that the peer does not start again. */
+  #onExpelled(host: SecurityHost): void {
+    if (this.#isExpelled) return;
+    const { keys } = this.credential;
+    this.#save({ ...keys, peers: { present: [], expelled: [publicKeyHashOf(keys.key)] } }, host.log);
+    this.#isExpelled = true;
+    clearInterval(this.#services?.timer);
+    host.onExpelled();
   }
 
   async #redeem(request: JoinRequest, host: string): Promise<Result<Welcome, string>> {
-    if (this.#desk === undefined) return failure('The peer is starting. Run the same command again');
-    const redeemed = await this.#desk.redeem(request);
+    if (this.#services === undefined) return failure('The peer is starting. Run the same command again');
+    const redeemed = await this.#services.invitations.redeem(request);
     this.directory.report({ user: '', host, what: redeemed.ok ? 'invitation used' : 'invitation refused' });
+    // The newcomer connects at once.
+    if (redeemed.ok) await this.#services.register.reconcile();
     return redeemed;
   }
 }
@@ -128,7 +257,8 @@ export class PeerSecurity implements HttpSecurity {
 /** How a peer sends requests to the HTTP interfaces of others. */
 export function fetchOf(security: PeerSecurity | undefined): PeerFetch {
   if (security === undefined) return fetch;
-  const { keys } = security.credential;
-  const login = { user: localUser, password: localPassword(keys), authority: keys.authority.certificate };
-  return (address, asked) => securedFetch(new URL(address), login, asked);
+  return (address, request) => {
+    const { keys } = security.credential;
+    return securedFetch(new URL(address), localLogin(keys), request);
+  };
 }

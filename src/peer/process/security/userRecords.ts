@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { json, type Store } from '../../../client/index.ts';
-import { type User, UserDirectory } from '../../../gateway/index.ts';
+import { type IdSigner, type User, UserDirectory } from '../../../gateway/index.ts';
 import { localPassword, localUser, type PeerKeys } from '../../../security/index.ts';
 import { userLookMs } from '../limits.ts';
 import { type RecordStore, recordName } from '../records/recordStore.ts';
@@ -8,10 +8,10 @@ import { type RecordStore, recordName } from '../records/recordStore.ts';
 const prefix = 'user/';
 
 /** The users that a peer of a system with these keys knows before it has read any record. */
-export function makeUserDirectory(keys: PeerKeys): UserDirectory {
+export function makeUserDirectory(keys: PeerKeys, signer: IdSigner): UserDirectory {
   const hash = (password: string): string => createHash('sha256').update(password, 'latin1').digest('hex');
   const rights = { isOn: true, isOpen: false, commands: ['+@all'], keys: ['*'], channels: ['*'] };
-  return new UserDirectory(hash, { name: localUser, passwords: [hash(localPassword(keys))], ...rights });
+  return new UserDirectory(hash, { name: localUser, passwords: [hash(localPassword(keys))], ...rights }, signer);
 }
 
 /** Keeps the directory of this peer as the records of the system are. */

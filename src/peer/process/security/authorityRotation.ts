@@ -1,0 +1,120 @@
+import { failure, type Result, success } from '../../../base/index.ts';
+import type { RotationReport } from '../../../httpApi/index.ts';
+import {
+  type Authorities,
+  authoritiesOf,
+  type Credential,
+  idOfAuthority,
+  listOf,
+  type PeerCredential,
+  sealFor,
+  textOfAuthorities,
+} from '../../../security/index.ts';
+import {
+  type AuthorityRecord,
+  authorityName,
+  invitationPrefix,
+  isPresent,
+  type PeerRecord,
+  type PeerRecords,
+  type PeerSnapshot,
+  peerPrefix,
+} from './peerRecords.ts';
+import { isBehind } from './peerRegister.ts';
+
+/** What a rotation needs of its peer. */
+export interface RotationHost {
+  readonly credential: PeerCredential;
+  readonly name: string;
+  /** Seals all values with the current authority. Resolves with the number of records that it changed. */
+  reseal(): Promise<Result<number, string>>;
+}
+
+/** Replaces the authority of a running system (ROT-1 to ROT-3 in docs/internals/security.md). */
+export class AuthorityRotation {
+  readonly #records: PeerRecords;
+  readonly #host: RotationHost;
+
+  constructor(records: PeerRecords, host: RotationHost) {
+    this.#records = records;
+    this.#host = host;
+  }
+
+  /** One transaction names the new authority and leaves its key for each peer, so any peer may die after it (ROT-1). */
+  async begin(next: Credential): Promise<Result<undefined, string>> {
+    const { keys } = this.#host.credential;
+    const id = idOfAuthority(next);
+    const authorities = authoritiesOf([next, ...listOf(keys)]);
+    const done = await this.#records.transact(async (tx) => {
+      const current = (await tx.get(authorityName)) as AuthorityRecord | undefined;
+      if (current?.id === id) return undefined;
+      if (isBehind(keys, { current })) return 'this peer has not received the current key yet. Try again';
+      if (listOf(keys).some((one) => idOfAuthority(one) === id))
+        return 'the system has had this key before. Use a new one';
+      // Whoever had the old key may have made invitations, and may have redeemed them.
+      for (const { key } of await tx.range({ prefix: invitationPrefix })) tx.delete(key);
+      for (const { key, value } of await tx.range({ prefix: peerPrefix })) {
+        const peer = value as PeerRecord;
+        if (peer.name === '') tx.delete(key);
+        else if (needsEnvelope(peer, id)) tx.put(key, withEnvelope(peer, authorities));
+      }
+      tx.put(authorityName, { id, isResealed: false });
+      return undefined;
+    });
+    if (!done.ok) return failure(done.error.message);
+    return done.value === undefined ? success(undefined) : failure(done.value);
+  }
+
+  /** Does what is left of a rotation. `alive`: the names of the peers that run. */
+  async reconcile(snapshot: PeerSnapshot, alive: readonly string[]): Promise<void> {
+    const { current, peers } = snapshot;
+    const { credential, name } = this.#host;
+    if (current === undefined || idOfAuthority(credential.keys.authority) !== current.id) return;
+    const { waitingFor } = reportOf(snapshot, alive);
+    // One peer is enough. If two take themselves for it, their transactions do the same.
+    if (alive.filter((one) => !waitingFor.includes(one)).sort()[0] !== name) return;
+    for (const [key, peer] of peers) if (needsEnvelope(peer, current.id)) await this.#send(key, current.id);
+    if (current.isResealed || waitingFor.length > 0) return;
+    const changed = await this.#host.reseal();
+    // Another pass follows until one finds nothing.
+    if (!changed.ok || changed.value > 0) return;
+    await this.#records.transact(async (tx) => {
+      const latest = (await tx.get(authorityName)) as AuthorityRecord | undefined;
+      if (latest?.id === current.id) tx.put(authorityName, { ...latest, isResealed: true });
+    });
+  }
+
+  /** For a peer that had not told its public key when the rotation began. */
+  async #send(key: string, id: string): Promise<void> {
+    const { keys } = this.#host.credential;
+    await this.#records.transact(async (tx) => {
+      const current = (await tx.get(authorityName)) as AuthorityRecord | undefined;
+      const peer = (await tx.get(peerPrefix + key)) as PeerRecord | undefined;
+      if (current?.id === id && peer !== undefined && needsEnvelope(peer, id))
+        tx.put(peerPrefix + key, withEnvelope(peer, keys));
+    });
+  }
+}
+
+/** How far the last rotation is. `alive`: the names of the peers that run. */
+export function reportOf({ current, peers }: PeerSnapshot, alive: readonly string[]): RotationReport {
+  if (current === undefined) return { waitingFor: [], isDone: true };
+  const present = [...peers.values()].filter(isPresent);
+  const isWaiting = (name: string): boolean => {
+    const named = present.filter((peer) => peer.name === name);
+    return named.length > 0 && !named.some(({ authority }) => authority === current.id);
+  };
+  return { waitingFor: alive.filter(isWaiting), isDone: current.isResealed };
+}
+
+/** An expelled peer gets none (ROT-2). */
+function needsEnvelope(peer: PeerRecord, id: string): boolean {
+  return isPresent(peer) && peer.publicKey !== undefined && peer.authority !== id && peer.envelope?.authority !== id;
+}
+
+function withEnvelope(peer: PeerRecord, authorities: Authorities): PeerRecord {
+  const all = listOf(authorities);
+  const held = all.findIndex((one) => idOfAuthority(one) === peer.authority);
+  const sealed = sealFor(peer.publicKey!, textOfAuthorities(authoritiesOf(held < 0 ? all : all.slice(0, held))));
+  return { ...peer, envelope: { authority: idOfAuthority(authorities.authority), sealed } };
+}

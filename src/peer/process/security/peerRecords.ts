@@ -1,0 +1,75 @@
+import { failure, type Result, success } from '../../../base/index.ts';
+import { json, type Store } from '../../../client/index.ts';
+import type { Admission } from '../../../security/index.ts';
+import { type RecordStore, recordName } from '../records/recordStore.ts';
+
+/** A peer of a system with TLS, by the hash of its key. */
+export interface PeerRecord {
+  /** Empty until a peer that was invited has started. */
+  readonly name: string;
+  /** The hash of the password with which commands on its machine log in. */
+  readonly login: string;
+  /** DER in base64. This and `authority` are missing for peers of version 0.3.0. */
+  readonly publicKey?: string;
+  /** The id of the authority that it has stored. */
+  readonly authority?: string;
+  /** The authorities that it lacks, encrypted for it alone, and the id of the newest. */
+  readonly envelope?: { readonly authority: string; readonly sealed: string };
+  /** When it was removed for good. */
+  readonly expelledAtMs?: number;
+  /** The id in the record `authority` at that time; missing if there was none. */
+  readonly exposed?: string;
+}
+
+/** Written when the authority is replaced. */
+export interface AuthorityRecord {
+  readonly id: string;
+  /** No record has a value that an earlier authority sealed. */
+  readonly isResealed: boolean;
+}
+
+/** The records about peers at one time. */
+export interface PeerSnapshot {
+  readonly current: AuthorityRecord | undefined;
+  /** By the hashes of their keys. */
+  readonly peers: ReadonlyMap<string, PeerRecord>;
+}
+
+export const peerPrefix = 'peer/';
+export const invitationPrefix = 'invitation/';
+export const authorityName = 'authority';
+/** The record of a key that may connect, before its peer has started. */
+export const invitedPeer: PeerRecord = { name: '', login: '' };
+
+export type PeerRecords = Store<string, PeerRecord | AuthorityRecord>;
+
+export function peerRecordsIn(records: RecordStore): PeerRecords {
+  return records.as(recordName, json<PeerRecord | AuthorityRecord>());
+}
+
+export async function readPeers(records: PeerRecords): Promise<Result<PeerSnapshot, string>> {
+  const current = await records.get(authorityName);
+  if (!current.ok) return failure(current.error.message);
+  const peers = new Map<string, PeerRecord>();
+  for await (const row of records.scan({ prefix: peerPrefix })) {
+    if (!row.ok) return failure(row.error.message);
+    peers.set(row.value.key.slice(peerPrefix.length), row.value.value as PeerRecord);
+  }
+  return success({ current: current.value?.value as AuthorityRecord | undefined, peers });
+}
+
+export function isPresent({ expelledAtMs }: PeerRecord): boolean {
+  return expelledAtMs === undefined;
+}
+
+/** Whether an expelled machine has the key of the current authority, and can sign certificates with it. */
+export function isExposed({ current, peers }: PeerSnapshot): boolean {
+  return [...peers.values()].some((peer) => !isPresent(peer) && peer.exposed === current?.id);
+}
+
+/** `isBehind`: this peer does not have the current authority yet, so it cannot tell who has. */
+export function admissionOf(snapshot: PeerSnapshot, isBehind: boolean): Admission {
+  const keysOf = (wanted: boolean): string[] =>
+    [...snapshot.peers].filter(([, peer]) => isPresent(peer) === wanted).map(([key]) => key);
+  return { present: keysOf(true), expelled: keysOf(false), isClosed: isBehind || isExposed(snapshot) };
+}

@@ -1,0 +1,28 @@
+import { failure, type Result, success } from '../../../base/index.ts';
+import { text } from '../../../client/index.ts';
+import { appsPrefix } from '../../../hosting/index.ts';
+import type { SecretSeal } from '../hosting/secretSeal.ts';
+import { type RecordStore, recordName } from '../records/recordStore.ts';
+
+/** Records with sealed values: secrets of applications and of their releases, keys of domains, the ACME account. */
+const prefixes = [appsPrefix, 'certificate/', 'acme/'];
+
+/** Seals again what an earlier authority has sealed, a record at a time. Resolves with the number of changed records. */
+export async function resealRecords(records: RecordStore, seal: SecretSeal): Promise<Result<number, string>> {
+  const texts = records.as(recordName, text);
+  let changed = 0;
+  for (const prefix of prefixes) {
+    for await (const row of texts.scan({ prefix })) {
+      if (!row.ok) return failure(row.error.message);
+      const { key, value } = row.value;
+      if (seal.resealed(value) === value) continue;
+      const stored = await texts.transact(async (tx) => {
+        const latest = await tx.get(key);
+        if (latest !== undefined) tx.put(key, seal.resealed(latest));
+      });
+      if (!stored.ok) return failure(stored.error.message);
+      changed++;
+    }
+  }
+  return success(changed);
+}
