@@ -16,6 +16,8 @@ export interface Bridge {
   sleep(ms: number): Promise<void>;
   /** A number in [0, 1). */
   fraction(): number;
+  /** The id of the system, for resume tokens. Empty while older peers run, which could not read such a token. */
+  readonly systemId?: (() => Promise<string>) | undefined;
 }
 
 /** The bridge as the process sees it that stops the peer. */
@@ -34,6 +36,7 @@ interface Ask {
 
 export interface BridgeInit {
   readonly world: World;
+  readonly systemId?: Bridge['systemId'];
   /** Receives the bridge. */
   readonly hand: (bridge: PeerBridge) => void;
 }
@@ -44,7 +47,7 @@ export interface BridgeInit {
  */
 export const BridgeComponent = component('bridge', {
   requires: { access: StorePort },
-  setup: (context, { world, hand }: BridgeInit) => {
+  setup: (context, { world, systemId, hand }: BridgeInit) => {
     const open = new OpenCalls();
     const reply = context.ref<Reply>((told) => open.end(told));
     const asks: Ref<Ask> = context.ref<Ask>(({ how, ...ask }) => {
@@ -75,6 +78,7 @@ export const BridgeComponent = component('bridge', {
           if (open.pause(done)) pauses.tell({ ms, done });
         }),
       fraction: () => world.entropy.fraction(),
+      systemId,
     });
   },
 });

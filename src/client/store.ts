@@ -242,10 +242,12 @@ export class Store<K, V> {
    */
   async watch(query: WatchQuery<K> = {}): Promise<Result<Watch<K, V>, StoreError>> {
     const locks = query.locks ?? false;
-    const parts = { bridge: this.#bridge, keys: this.#keys, values: this.#values, locks };
-    return query.resume === undefined
-      ? Watch.begin(parts, boundsOf(this.#keys, query))
-      : Watch.resume(parts, query.resume);
+    const systemId = (await this.#bridge.systemId?.()) ?? '';
+    const parts = { bridge: this.#bridge, keys: this.#keys, values: this.#values, locks, systemId };
+    const range = boundsOf(this.#keys, query);
+    if (query.resume === undefined) return Watch.begin(parts, range);
+    const isExact = [query.from, query.to, query.prefix].some((bound) => bound !== undefined);
+    return Watch.resume(parts, query.resume, { range, isExact });
   }
 
   /**

@@ -1,13 +1,4 @@
-import {
-  type Bytes,
-  contains,
-  emptyBytes,
-  failure,
-  type Range,
-  type Result,
-  success,
-  textOfBytes,
-} from '../base/index.ts';
+import { contains, emptyBytes, failure, type Range, type Result, success, textOfBytes } from '../base/index.ts';
 import type { ChangePosition, ChangeRow } from '../command/index.ts';
 import {
   type ChangeEvent,
@@ -20,6 +11,7 @@ import {
 import { ask } from './ask.ts';
 import { type Codecs, keyOf, valueAt } from './codecs.ts';
 import { watchPatienceMs, watchRetryMs } from './limits.ts';
+import { feedOf, type TokenUse, tokenOf } from './resumeToken.ts';
 import { invalid, type StoreError } from './storeError.ts';
 
 /**
@@ -63,6 +55,8 @@ interface PendingChange {
 export interface WatchParts<K, V> extends Codecs<K, V> {
   /** Whether reservations for writing are reported as well. */
   readonly locks: boolean;
+  /** The id that resume tokens carry; see `Bridge.systemId`. */
+  readonly systemId: string;
 }
 
 /**
@@ -100,21 +94,19 @@ export class Watch<K, V> implements AsyncIterable<Result<Change<K, V>, StoreErro
     return success(new Watch(parts, new ChangeFeed(known)));
   }
 
-  /** Continues another watch. */
-  static resume<K, V>(parts: WatchParts<K, V>, token: string): Result<Watch<K, V>, StoreError> {
-    const changeFeed = ChangeFeed.resume(bytesOfHex(token));
-    if (changeFeed !== undefined) return success(new Watch(parts, changeFeed));
-    return failure(
-      invalid(
-        'malformed',
-        'invalid resume token. Use the field `resume` of an earlier change, or none to see only new changes',
-      ),
-    );
+  /** Continues another watch of the same range. Without `isExact` that watch may have covered a part of it. */
+  static resume<K, V>(
+    parts: WatchParts<K, V>,
+    token: string,
+    use: Omit<TokenUse, 'systemId'>,
+  ): Result<Watch<K, V>, StoreError> {
+    const changeFeed = feedOf(token, { ...use, systemId: parts.systemId });
+    return changeFeed.ok ? success(new Watch(parts, changeFeed.value)) : changeFeed;
   }
 
   /** The position from which another watch can continue. */
   get token(): string {
-    return hexOfBytes(this.#changeFeed.token);
+    return tokenOf(this.#changeFeed, this.#parts.systemId);
   }
 
   /** Ends the iteration, even while it waits. It also ends when the peer stops. */
@@ -198,19 +190,4 @@ async function askChanges(
   if (!answer.ok) return answer;
   if (answer.value.kind === 'changes') return success(answer.value);
   return failure(invalid('malformed', 'unexpected answer to a watch'));
-}
-
-/** Two digits for each byte. */
-const digits = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
-
-function hexOfBytes(bytes: Bytes): string {
-  let text = '';
-  for (const byte of bytes) text += digits[byte];
-  return text;
-}
-
-/** Returns no bytes if the text is not a hexadecimal number. */
-function bytesOfHex(text: string): Bytes {
-  if (!/^([0-9a-f]{2})+$/.test(text)) return new Uint8Array(0);
-  return Uint8Array.from({ length: text.length / 2 }, (_, i) => Number.parseInt(text.slice(2 * i, 2 * i + 2), 16));
 }

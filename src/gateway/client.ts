@@ -39,6 +39,10 @@ export class Client {
   space: Key = '';
   /** It has proved to be that user. */
   isLoggedIn = false;
+  /** RESET logs a client out, and connection pools keep it open after that. */
+  hasEverLoggedIn = false;
+  /** The hash of the password that it gave. */
+  passwordHash = '';
   name = '';
   libraryName = '';
   libraryVersion = '';
@@ -70,6 +74,7 @@ export class Client {
     this.user = user;
     this.space = space;
     this.isLoggedIn = true;
+    this.hasEverLoggedIn = true;
   }
 
   reset(): void {

@@ -28,6 +28,7 @@ export interface CommandContext {
   readonly world: World;
   readonly identity: Identity;
   readonly figures: Figures;
+  readonly clientsMax: number;
   readonly cursors: Cursors;
   readonly clientRegistry: ReadonlyMap<number, Client>;
   readonly blockedClients: BlockedClientList;
@@ -35,6 +36,8 @@ export interface CommandContext {
   readonly users?: UserDirectory | undefined;
   /** The stores of applications. */
   readonly stores?: StoreUsers | undefined;
+  /** Empty until the peer has joined a system. */
+  systemId(): string;
   /** Number of peers that this peer believes alive. */
   peersAlive(): number;
   /** Closes the connection of a client. */

@@ -19,6 +19,7 @@ import type { Figures } from './figures.ts';
 import {
   admissionPolicy,
   clientsMax,
+  loginMsMax,
   pauseBytes,
   queryBytesTotalMax,
   replyBytesTotalMax,
@@ -38,6 +39,8 @@ export interface GatewayInit {
   readonly figures: Figures;
   /** Limits for admission. The default suits the machines that peers usually run on. */
   readonly admission?: AdmissionPolicy;
+  /** A lower limit for the number of clients, if the process may open few files. */
+  readonly clientsMax?: number;
   /** Who may log in. Without it everybody may do everything. */
   readonly users?: UserDirectory | undefined;
   /** The stores of applications, whose users see only keys of their own. */
@@ -58,7 +61,8 @@ export const Gateway = component('gateway', {
     listener.on.drained(({ connection }) => clientRegistry.drained(connection));
     listener.on.ended(({ connection }) => clientRegistry.end(connection));
     listener.on.closed(({ connection }) => clientRegistry.onClosed(connection));
-    membership.on.view(({ peers }) => {
+    membership.on.view(({ peers, systemId }) => {
+      clientRegistry.systemId = systemId;
       clientRegistry.peersAlive = peers.filter(({ status }) => status === 'alive').length;
     });
   },
@@ -76,6 +80,7 @@ const exact: ReadonlySet<Command['kind']> = new Set(['versions', 'changes', 'tra
 /** The clients of this peer and what their connections share. */
 class ClientRegistry implements ConnectionHost {
   peersAlive = 1;
+  systemId = '';
   readonly #context: GatewayContext;
   readonly #figures: Figures;
   readonly #commandContext: CommandContext;
@@ -107,9 +112,11 @@ class ClientRegistry implements ConnectionHost {
     this.#blockedClients = this.#makeWaiters();
     this.#commandContext = {
       ...init,
+      clientsMax: Math.min(clientsMax, init.clientsMax ?? clientsMax),
       cursors: new Cursors(init.world.entropy),
       clientRegistry: this.#clients,
       blockedClients: this.#blockedClients,
+      systemId: () => this.systemId,
       peersAlive: () => this.peersAlive,
       disconnect: (client) => this.#disconnect(client),
     };
@@ -129,7 +136,7 @@ class ClientRegistry implements ConnectionHost {
   open(connection: ConnectionId, remote: string): void {
     const { listener } = this.#context.requires;
     this.#figures.clientsEver++;
-    if (this.#clients.size >= clientsMax) {
+    if (this.#clients.size >= this.#commandContext.clientsMax) {
       this.#figures.clientsRefused++;
       listener.emit.write({ connection, bytes: tooManyClients });
       listener.emit.close({ connection });
@@ -139,6 +146,16 @@ class ClientRegistry implements ConnectionHost {
     this.#clients.set(connection, client);
     this.#connections.set(connection, new Connection(client, this.#commandContext, this));
     this.#figures.clients = this.#clients.size;
+    this.#awaitLogin(client);
+  }
+
+  /** Disconnects a client that does not log in: it would keep the place of one that does. */
+  #awaitLogin(client: Client): void {
+    const { users } = this.#commandContext;
+    if (users === undefined) return;
+    this.after(loginMsMax, () => {
+      if (!client.hasEverLoggedIn && rightsOf(client, users) === undefined) this.#disconnect(client);
+    });
   }
 
   receive(connection: ConnectionId, bytes: Uint8Array): void {
@@ -364,7 +381,9 @@ class ClientRegistry implements ConnectionHost {
     const { users } = this.#commandContext;
     if (users === undefined) return;
     for (const client of [...this.#clients.values()]) {
-      if (client.isLoggedIn && rightsOf(client, users) === undefined) this.#disconnect(client);
+      const isRevoked =
+        rightsOf(client, users) === undefined || users.isOfRemovedPeer(client.user, client.passwordHash);
+      if (client.isLoggedIn && isRevoked) this.#disconnect(client);
     }
   }
 

@@ -3,6 +3,8 @@
  */
 
 export { type Deed, hostOf } from './access/deed.ts';
+export type { IdSigner } from './access/operationId.ts';
+export { missingPermission, type Permission } from './access/permission.ts';
 export type { Rights } from './access/rights.ts';
 export type { StoreUsers } from './access/storeSpace.ts';
 export { newUser, type Role, roles, rulesOfRole, type User } from './access/user.ts';

@@ -35,6 +35,8 @@ export const userBytesMax = 4 * 1024;
 export const passwordBitsMax = 4_096;
 /** Bytes that a client may have sent before it has logged in. */
 export const loginBytesMax = 64 * 1024;
+/** A client that has not logged in after this time is disconnected. Longer than `loginDelayMsMax`. */
+export const loginMsMax = 15_000;
 /** Wrong passwords of a host that are answered at once. Later answers wait, each twice as long as the one before. */
 export const wrongLoginsFree = 5;
 export const loginDelayFirstMs = 100;

@@ -12,3 +12,11 @@ export interface AuditReport {
   /** How often it happened within a second. */
   readonly times: number;
 }
+
+/** How far the last replacement of the system's key is, as `/authority` shows it. */
+export interface RotationReport {
+  /** Names of running peers that have not stored the new key yet. */
+  readonly waitingFor: readonly string[];
+  /** All peers that ran have the key, and all secrets are sealed with it. */
+  readonly isDone: boolean;
+}

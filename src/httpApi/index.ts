@@ -1,11 +1,13 @@
 /** The types of the HTTP API, shared by servers and clients. */
 
 export type { AppReport, CertificateReport, DeployLine, LogReport } from './apps.ts';
-export type { AuditReport } from './audit.ts';
+export type { AuditReport, RotationReport } from './audit.ts';
+export { allCells, unavailableCells } from './cells.ts';
 export type { NodeReport, NodesReport } from './components.ts';
 export type { DecisionReport, LoadReport, LoopsReport } from './decisions.ts';
 export { type PolicyReport, policyBytesMax, type SettingReport } from './policy.ts';
 export type {
+  BackupReport,
   CellReport,
   CopyReport,
   DegreeReport,
@@ -14,4 +16,5 @@ export type {
   SelfReport,
   StatusReport,
 } from './status.ts';
+export { otherSystemStatus, systemHeader } from './systemHeader.ts';
 export { version } from './version.ts';

@@ -22,6 +22,20 @@ export interface StatusReport {
   readonly figures: FigureReport;
   /** Why the peer does not work, or only with problems; empty if all is well. */
   readonly troubles: readonly string[];
+  /** What needs an operator although the system serves, as sentences. Missing before version 0.4.0. */
+  readonly warnings?: readonly string[];
+  /** Missing if the policy asks for no regular backups. */
+  readonly backups?: BackupReport | undefined;
+}
+
+/** The regular backups of a system. Times are in milliseconds since 1970. */
+export interface BackupReport {
+  /** When the last complete one began; missing if there is none. */
+  readonly savedAtMs?: number;
+  /** The last failure since then. */
+  readonly failed?: { readonly atMs: number; readonly by: string; readonly reason: string };
+  /** None has completed for more than twice the interval of the policy. */
+  readonly isOverdue: boolean;
 }
 
 export interface SelfReport {
@@ -55,7 +69,9 @@ export interface PeerReport {
   /** Its position on the ring, in hexadecimal digits. */
   readonly seat: string;
   readonly status: 'alive' | 'suspected' | 'dead' | 'leaving' | 'left';
-  /** The version that it runs. */
+  /** It was removed with `selfman expel`, and cannot come back. Missing before version 0.4.0. */
+  readonly isExpelled?: boolean;
+  /** The version that it runs or last ran; empty for a peer that is away and whose version is not known. */
   readonly version: string;
   /** It is dead or has left, and a newer peer has the same name because its disk was replaced. */
   readonly isReplaced: boolean;

@@ -24,6 +24,7 @@ const special: Readonly<Record<string, readonly string[]>> = {
   readwrite: ['fast', 'connection'],
   'client|kill': ['admin', 'slow', 'dangerous', 'connection'],
   'client|list': ['admin', 'slow', 'dangerous', 'connection'],
+  'client|unblock': ['admin', 'slow', 'dangerous', 'connection'],
   'client|no-evict': ['admin', 'slow', 'dangerous', 'connection'],
   'acl|cat': ['slow'],
   'acl|genpass': ['slow'],

@@ -55,6 +55,7 @@ export function afterLogin(
   if (users === undefined) return user === defaultUser ? replyWith(say) : wrongPassword;
   const enter = (reply: ReplyWriter): void => {
     client.logIn(user);
+    client.passwordHash = users.hash(password);
     say(reply);
   };
   if (users.accepts(user, password)) return replyWith(enter);

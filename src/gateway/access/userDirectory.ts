@@ -1,6 +1,7 @@
 import { Protection } from '../../autopilot/index.ts';
 import type { Deed } from './deed.ts';
 import { LoginDelays } from './loginDelays.ts';
+import { type IdSigner, unsigned } from './operationId.ts';
 import { Rights } from './rights.ts';
 import { newUser, type User } from './user.ts';
 
@@ -16,14 +17,16 @@ export class UserDirectory {
   /** What the ports of this peer do against wrong passwords and crowds. */
   readonly protection = new Protection();
   readonly loginDelays = new LoginDelays(this.protection);
+  readonly signer: IdSigner;
   #own: User;
   readonly #rights = new Map<string, Rights>();
   readonly #followers = new Set<() => void>();
   #witness: (deed: Deed) => void = () => undefined;
 
   /** `hash`: SHA-256 in hex. `own`: with which the peers, and commands on their machines, log in. */
-  constructor(hash: (password: string) => string, own: User) {
+  constructor(hash: (password: string) => string, own: User, signer = unsigned) {
     this.hash = hash;
+    this.signer = signer;
     this.#own = own;
     this.replaceAll([]);
   }
@@ -71,6 +74,12 @@ export class UserDirectory {
   learnOwn(passwords: readonly string[]): void {
     this.#own = { ...this.#own, passwords };
     this.#put(this.#own);
+    for (const told of this.#followers) told();
+  }
+
+  /** Whether a client logged in as the peers' own user, with the password of a machine that has been removed since. */
+  isOfRemovedPeer(name: string, passwordHash: string): boolean {
+    return this.isOwn(name) && !this.#own.passwords.includes(passwordHash);
   }
 
   /** Something happened that the audit trail remembers. Unknown names are left out: they may be passwords. */

@@ -79,9 +79,10 @@ function sectionsOf(commandContext: CommandContext, keys: number | undefined): r
   ];
 }
 
-function ownFacts({ identity, figures, peersAlive }: CommandContext): Facts {
+function ownFacts({ identity, figures, peersAlive, systemId }: CommandContext): Facts {
   return [
     ['selfman_version', identity.version],
+    ['selfman_system', systemId()],
     ['selfman_peer', identity.name],
     ['selfman_peers_alive', peersAlive()],
     ['selfman_commands_under_way', figures.asked],

@@ -1,8 +1,10 @@
-import { type Command, parseInteger } from '../../command/index.ts';
+import type { Command } from '../../command/index.ts';
 import { rangeRowsMax } from '../../state/index.ts';
+import { operationIn, unsigned } from '../access/operationId.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import type { CommandEntry } from '../commandEntry.ts';
+import { textBytesMax } from '../limits.ts';
 import { ask, fail, notAnInteger, type Plan, syntaxError } from '../plan.ts';
 import type { Request } from '../protocol/request.ts';
 import { planEventual, planStale } from './consistencyCommands.ts';
@@ -68,11 +70,12 @@ function planRange(request: Request): Plan {
 }
 
 /** OUTCOME id: the outcome of a command that was answered UNKNOWN. If it was not executed by then, it never will be. */
-function planOutcome(request: Request): Plan {
+function planOutcome(request: Request, { user }: Client, { users }: CommandContext): Plan {
   const id = request.key(2);
-  const dash = id.lastIndexOf('-');
-  const sequence = parseInteger(request.view(2).subarray(dash + 1));
-  if (dash < 1 || typeof sequence !== 'number' || sequence < 0)
-    return fail(`ERR invalid id '${id.slice(0, 128)}'. Use the ID of an error "UNKNOWN outcome of ID"`);
-  return ask({ kind: 'resolve', session: id.slice(0, dash), sequence }, renderAnswer);
+  const operation = id.length > textBytesMax ? undefined : operationIn(id, user, users?.signer ?? unsigned);
+  if (operation === undefined)
+    return fail(
+      `ERR invalid id '${id.slice(0, 128)}'. Use the ID of an error "UNKNOWN outcome of ID"${users ? ' that this user got' : ''}`,
+    );
+  return ask({ kind: 'resolve', ...operation }, renderAnswer);
 }

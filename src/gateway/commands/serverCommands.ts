@@ -4,7 +4,7 @@ import { setDefaultPassword } from '../access/userChanges.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import type { CommandEntry } from '../commandEntry.ts';
-import { clientsMax, patternBytesMax } from '../limits.ts';
+import { patternBytesMax } from '../limits.ts';
 import { fail, type Plan, replyWith, sayOk } from '../plan.ts';
 import { Glob } from '../protocol/glob.ts';
 import type { Request } from '../protocol/request.ts';
@@ -71,20 +71,21 @@ function planTime(_request: Request, _client: Client, commandContext: CommandCon
 }
 
 /** Settings that clients check before they use a server. None of them can be changed. */
-const settings: ReadonlyMap<string, string> = new Map([
-  ['appendfsync', 'always'],
-  ['appendonly', 'yes'],
-  ['databases', '1'],
-  ['maxclients', String(clientsMax)],
-  ['maxmemory', '0'],
-  ['maxmemory-policy', 'noeviction'],
-  ['notify-keyspace-events', ''],
-  ['proto-max-bulk-len', String(valueBytesMax)],
-  ['requirepass', ''],
-  ['save', ''],
-  ['tcp-keepalive', '300'],
-  ['timeout', '0'],
-]);
+const settingsOf = ({ clientsMax }: CommandContext): ReadonlyMap<string, string> =>
+  new Map([
+    ['appendfsync', 'always'],
+    ['appendonly', 'yes'],
+    ['databases', '1'],
+    ['maxclients', String(clientsMax)],
+    ['maxmemory', '0'],
+    ['maxmemory-policy', 'noeviction'],
+    ['notify-keyspace-events', ''],
+    ['proto-max-bulk-len', String(valueBytesMax)],
+    ['requirepass', ''],
+    ['save', ''],
+    ['tcp-keepalive', '300'],
+    ['timeout', '0'],
+  ]);
 
 const subcommands = new Map([
   ['get', { arity: -3, plan: planConfigGet }],
@@ -94,7 +95,8 @@ const subcommands = new Map([
 
 const longPatterns = fail(`ERR patterns are longer than ${patternBytesMax} bytes in total`);
 
-function planConfigGet(request: Request): Plan {
+function planConfigGet(request: Request, _client: Client, context: CommandContext): Plan {
+  const settings = settingsOf(context);
   const patterns = request.keys(2);
   if (patterns.reduce((sum, { length }) => sum + length, 0) > patternBytesMax) return longPatterns;
   const named = new Set<string>();
@@ -113,13 +115,14 @@ function planConfigGet(request: Request): Plan {
 }
 
 /** Setting a value that is already set succeeds, because some clients do it. */
-function planConfigSet(request: Request, _client: Client, { users }: CommandContext): Plan {
+function planConfigSet(request: Request, _client: Client, context: CommandContext): Plan {
+  const { users } = context;
   if (users !== undefined && request.count === 4 && request.word(2) === 'requirepass')
     return setDefaultPassword(request.key(3), users);
   if (request.count % 2 !== 0) return fail("ERR wrong number of arguments for 'config|set' command");
   for (let i = 2; i < request.count; i += 2) {
     const name = request.word(i);
-    const value = settings.get(name);
+    const value = settingsOf(context).get(name);
     if (value === undefined) {
       return fail(`ERR Unknown option or number of arguments for CONFIG SET - '${request.key(i).slice(0, 128)}'`);
     }

@@ -152,7 +152,7 @@ export class Connection {
       if (next !== undefined) return this.#host.call(next, replySlot);
       replySlot.answer = reply.answer;
     } else {
-      replySlot.failure = errorReplyFor(reply);
+      replySlot.failure = errorReplyFor(reply, this.user, this.#commandContext.users?.signer);
       this.#commandContext.figures.errors++;
     }
     replySlot.isReady = true;

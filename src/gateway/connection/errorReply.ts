@@ -1,14 +1,15 @@
 import { unreachable } from '../../base/index.ts';
 import type { Reply } from '../../router/index.ts';
+import { type IdSigner, textOfOperation, unsigned } from '../access/operationId.ts';
 
 /** Codes of Redis where it has one. Clients that know TRYAGAIN retry. */
 const refusalCodes = { locked: 'TRYAGAIN', reserved: 'RESERVED', apart: 'CROSSSLOT' } as const;
 
 /** The error reply for a command that the store did not execute, or whose outcome is unknown. */
-export function errorReplyFor(reply: Reply): string {
+export function errorReplyFor(reply: Reply, user: string, signer: IdSigner = unsigned): string {
   switch (reply.kind) {
     case 'unknown': {
-      const id = `${reply.operation.session}-${reply.operation.sequence}`;
+      const id = textOfOperation(reply.operation, user, signer);
       return `UNKNOWN outcome of ${id}; the command may have been executed. Before you send it again, ask: SELFMAN OUTCOME ${id}`;
     }
     case 'refused':

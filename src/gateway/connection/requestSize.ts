@@ -1,13 +1,19 @@
 import { commandBytesMax } from '../../command/index.ts';
 import { valueBytesMax } from '../../state/index.ts';
+import { argumentTextMax } from '../limits.ts';
 import { type Failure, fail, tooLongValue } from '../plan.ts';
 import type { Request } from '../protocol/request.ts';
 
-const tooLarge = fail(`ERR command is larger than ${commandBytesMax} bytes. Send fewer or smaller values per command`);
-
-/** Refuses a command that is too large for any cell, before it is sent. */
+/** Refuses a command that is too large for any cell, before it is sent. The errors of a bulk load must name their keys. */
 export function refuseSize(size: number, request: Request): Failure | undefined {
   if (size <= valueBytesMax) return undefined;
   if (request.longest > valueBytesMax) return tooLongValue;
-  return size > commandBytesMax ? tooLarge : undefined;
+  if (size <= commandBytesMax) return undefined;
+  const key = request
+    .key(1)
+    .slice(0, argumentTextMax)
+    .replaceAll(/[\r\n]/g, ' ');
+  return fail(
+    `ERR command is larger than ${commandBytesMax} bytes. Send fewer or smaller values per command for key '${key}'`,
+  );
 }

@@ -1,5 +1,6 @@
 import { request } from 'node:https';
 import { Readable } from 'node:stream';
+import { trusting } from '../../security/index.ts';
 
 /** With what a program shows who it is to the peers of a system with TLS, and knows them. */
 export interface PeerLogin {
@@ -16,19 +17,16 @@ export interface PeerRequest {
   readonly signal?: AbortSignal;
 }
 
-/** Every peer proves this name, whatever its address is. */
-const peersName = 'peer.selfman';
-
 /** Like `fetch`, for a peer of a system with TLS. The login is sent only to a peer that the authority has signed. */
 export function securedFetch(url: URL, login: PeerLogin, asked: PeerRequest = {}): Promise<Response> {
   const { method = 'GET', headers, body, signal } = asked;
   const authorization = `Basic ${Buffer.from(`${login.user}:${login.password}`).toString('base64')}`;
-  const trust = { ca: login.authority, servername: peersName, minVersion: 'TLSv1.3' } as const;
+  const trust = trusting(login.authority);
   return new Promise((resolve, reject) => {
     const { hostname, port, pathname, search } = url;
     const at = { host: hostname.replace(/^\[|\]$/g, ''), port, path: pathname + search };
     const own = { host: url.host, authorization };
-    const sent = request({ ...at, ...trust, method, headers: { ...headers, ...own }, signal }, (answer) => {
+    const sent = request({ ...trust, ...at, method, headers: { ...headers, ...own }, signal }, (answer) => {
       const isEmpty = answer.statusCode === 204 || answer.statusCode === 304;
       const content = isEmpty ? null : (Readable.toWeb(answer) as ReadableStream<Uint8Array>);
       const names = Object.entries(answer.headers).map(([name, value]): [string, string] => [name, String(value)]);

@@ -5,12 +5,13 @@ import { getRequestListener } from '@hono/node-server';
 import { type Context, Hono } from 'hono';
 import { HTTPException } from 'hono/http-exception';
 import { type AllowedHosts, originProblem } from '../../../httpApi/client/index.ts';
-import type { StatusReport } from '../../../httpApi/index.ts';
+import { otherSystemStatus, type StatusReport, systemHeader } from '../../../httpApi/index.ts';
 import type { LeaveOutcome } from '../leaveOutcome.ts';
 import type { LoopAdmin } from '../loops/loopAdmin.ts';
 import type { Reflection } from '../reflection.ts';
 import { addAccessRoutes, type HttpSecurity } from './access/accessRoutes.ts';
-import { addAccess } from './access/httpAccess.ts';
+import { addAccess, usableKeys } from './access/httpAccess.ts';
+import { withUsableKeys } from './access/visibleStatus.ts';
 import { type AppPeer, addAppRoutes } from './apps/appRoutes.ts';
 import { CachedReport } from './cachedReport.ts';
 import { addCellRoutes, type CellReporter } from './cellRoutes.ts';
@@ -18,6 +19,7 @@ import { addComponentRoutes } from './componentRoutes.ts';
 import { addLoopRoutes } from './loopRoutes.ts';
 import { addArrangementRoutes, type MemberAdmin } from './memberRoutes.ts';
 import { metricsOf } from './metrics.ts';
+import { contentTypes, pageFiles } from './pageFiles.ts';
 import { withoutHidden } from './peerReports.ts';
 import { addPolicyRoutes, type PolicyPeer } from './policyRoutes.ts';
 import { reasonNotReady } from './readiness.ts';
@@ -36,6 +38,8 @@ export interface Reporter
     AppPeer {
   readonly loopAdmin: LoopAdmin;
   report(): Promise<StatusReport>;
+  /** Empty until the peer has joined a system. */
+  readonly systemId: string;
   readonly reflection: Reflection;
   /** Missing in a system without passwords. */
   readonly security: HttpSecurity | undefined;
@@ -44,27 +48,6 @@ export interface Reporter
 }
 
 const page = new URL('../../../web/dashboard/', import.meta.url);
-const types = {
-  html: 'text/html; charset=utf-8',
-  css: 'text/css; charset=utf-8',
-  js: 'text/javascript; charset=utf-8',
-} as const;
-/** The files of the page and their paths. `base.css` belongs to the page of the simulator too. */
-const files = {
-  '/': 'index.html',
-  '/base.css': '../base.css',
-  '/page.css': 'page.css',
-  '/page.js': 'page.js',
-  '/apps.js': 'apps.js',
-  '/element.js': 'element.js',
-  '/figures.js': 'figures.js',
-  '/labelSpacing.js': 'labelSpacing.js',
-  '/loadChart.js': 'loadChart.js',
-  '/loadHistory.js': 'loadHistory.js',
-  '/loops.js': 'loops.js',
-  '/ring.js': 'ring.js',
-  '/table.js': 'table.js',
-} as const satisfies Readonly<Record<string, `${string}.${keyof typeof types}`>>;
 
 /** Paths that only take POST. */
 const changes = new Set(['/leave', '/split', '/merge', '/move', '/lead', '/invitations', '/expel']);
@@ -100,24 +83,17 @@ export function routes(reporter: Reporter, own: AllowedHosts): Hono {
     return reason === undefined ? next() : context.text(`${reason}\n`, 403);
   });
   addAccess(app, reporter.security);
+  addSystemCheck(app, reporter);
   app.use(async ({ req }, next) => {
     await next();
     // The next status must show the change.
     if (req.method === 'POST') shared.forget();
   });
-  for (const [path, name] of Object.entries(files)) {
-    const file = new URL(name, page);
-    const type = types[name.slice(name.lastIndexOf('.') + 1) as keyof typeof types];
-    app.get(path, async (context) =>
-      existsSync(file)
-        ? context.body(await readFile(file), 200, { 'content-type': type })
-        : context.text('This program was bundled without the page. Open the page of another peer, or /status.\n', 404),
-    );
-  }
+  addPageRoutes(app);
   addAccessRoutes(app, reporter.security);
   app.get('/health', (context) => context.text('alive\n'));
   app.get('/status', async (context) => {
-    const report = await shared.get();
+    const report = withUsableKeys(await shared.get(), usableKeys(context));
     return context.json(context.req.query('all') === undefined ? withoutHidden(report) : report);
   });
   addComponentRoutes(app, reporter.reflection);
@@ -151,6 +127,29 @@ export function routes(reporter: Reporter, own: AllowedHosts): Hono {
     );
   });
   return app;
+}
+
+function addPageRoutes(app: Hono): void {
+  for (const [path, name] of Object.entries(pageFiles)) {
+    const file = new URL(name, page);
+    const type = contentTypes[name.slice(name.lastIndexOf('.') + 1) as keyof typeof contentTypes];
+    app.get(path, async (context) =>
+      existsSync(file)
+        ? context.body(await readFile(file), 200, { 'content-type': type })
+        : context.text('This program was bundled without the page. Open the page of another peer, or /status.\n', 404),
+    );
+  }
+}
+
+function addSystemCheck(app: Hono, reporter: Pick<Reporter, 'systemId'>): void {
+  app.use(async (context, next) => {
+    const { systemId } = reporter;
+    if (systemId === '') return next();
+    if ((context.req.header(systemHeader) ?? systemId) !== systemId)
+      return context.text('Another system answers at this address.\n', otherSystemStatus);
+    await next();
+    context.res.headers.set(systemHeader, systemId);
+  });
 }
 
 /** What a client is told when a request fails. Some errors have a name alone. */

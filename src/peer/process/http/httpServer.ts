@@ -31,6 +31,7 @@ export async function serveHttp(
   own: AllowedHosts,
   reporter: Reporter,
   credential?: PeerCredential,
+  connectionsMax = httpConnectionsMax,
 ): Promise<Result<HttpServer, string>> {
   let answers: Promise<RequestListener | undefined> | undefined;
   const load = (): Promise<RequestListener | undefined> => {
@@ -48,14 +49,14 @@ export async function serveHttp(
     if (answer !== undefined) return answer(request, response);
     response.writeHead(503).end(notLoaded);
   });
-  server.maxConnections = httpConnectionsMax;
   server.headersTimeout = httpHeadersMs;
   const secured = credential && secureDoor(server, credential);
   const door = secured?.door ?? server;
+  door.maxConnections = Math.min(httpConnectionsMax, connectionsMax);
   const listening = await listen(door, at);
   if (!listening.ok) return listening;
   // The server reports an error when it cannot accept more connections, and continues.
-  server.on('error', () => undefined);
+  door.on('error', () => undefined);
   return success({ address: dialled(listening.value, peer), load, close: () => close(server, door, secured?.port) });
 }
 

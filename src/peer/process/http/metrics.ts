@@ -1,6 +1,6 @@
 import { Counter, Gauge, Registry } from 'prom-client';
 import { quantile, type RunnerReport } from '../../../hosting/index.ts';
-import type { CopyReport, StatusReport } from '../../../httpApi/index.ts';
+import { type CopyReport, type StatusReport, unavailableCells } from '../../../httpApi/index.ts';
 
 type CopyFigure = Exclude<keyof CopyReport, 'role'>;
 
@@ -38,6 +38,7 @@ export async function metricsOf(
   addApps(registry, apps);
   addFigures(registry, report);
   addCells(registry, report);
+  addBackups(registry, report);
   const peers = new Gauge({
     name: 'selfman_peers',
     help: 'Peers as this peer sees them, by status',
@@ -87,6 +88,19 @@ function addApps(registry: Registry, { instances, traffic }: Pick<RunnerReport, 
   }
 }
 
+function addBackups(registry: Registry, { backups }: StatusReport): void {
+  if (backups === undefined) return;
+  const level = (name: string, help: string, value: number): void =>
+    new Gauge({ name: `selfman_backup_${name}`, help, registers: [registry] }).set(value);
+  const { savedAtMs = 0, failed, isOverdue } = backups;
+  level(
+    'last_success_timestamp_seconds',
+    'When the last complete regular backup began; 0 if there is none',
+    savedAtMs / 1000,
+  );
+  level('failing', 'Whether the last regular backup has failed, or the next is overdue', failed || isOverdue ? 1 : 0);
+}
+
 function addFigures(registry: Registry, { figures, self }: StatusReport): void {
   const count = (name: string, help: string, value: number): void =>
     new Counter({ name: `selfman_${name}_total`, help, registers: [registry] }).inc(value);
@@ -112,8 +126,9 @@ function addFigures(registry: Registry, { figures, self }: StatusReport): void {
 /**
  * Only peers with a replica of a cell report its metrics. Otherwise the number of series would be peers times cells.
  */
-function addCells(registry: Registry, { cells }: StatusReport): void {
-  const unavailable = cells.filter(({ survivesFailuresNow }) => survivesFailuresNow < 0).length;
+function addCells(registry: Registry, report: StatusReport): void {
+  const { cells } = report;
+  const unavailable = unavailableCells(report).length;
   const help = 'Cells that are unavailable as this peer sees them, also those of which it holds no copy';
   // 0 would mean that all cells are available, which a peer without any known cell cannot say.
   if (cells.length > 0) new Gauge({ name: 'selfman_cells_unavailable', help, registers: [registry] }).set(unavailable);

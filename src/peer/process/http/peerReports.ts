@@ -1,6 +1,6 @@
 import { bytesOfKey } from '../../../base/index.ts';
 import type { PeerReport, StatusReport } from '../../../httpApi/index.ts';
-import { processOf } from '../../../membership/index.ts';
+import { type PeerInfo, processOf } from '../../../membership/index.ts';
 import type { PeerState } from '../../index.ts';
 import { absentShownMs } from '../limits.ts';
 
@@ -32,12 +32,19 @@ export function peerReports(state: Seen, nowMs: number): PeerReport[] {
       host,
       status,
       seat: Buffer.from(bytesOfKey(peer.seat)).toString('hex'),
-      version: state.versions.of(peer).program,
+      version: versionOf(state, peer),
       isReplaced: absentSinceMs(id) < latestMs.get(name)!,
       isWithoutData,
       isHidden: absentMs >= (isWithoutData ? 0 : absentShownMs) && !holders.has(id),
     };
   });
+}
+
+/** A peer that has announced nothing counts as version 0.1.0, which announces nothing. A later system has no such peer. */
+function versionOf({ versions }: Seen, peer: PeerInfo): string {
+  const { program, level } = versions.of(peer);
+  const isAway = peer.status === 'dead' || peer.status === 'left';
+  return level === 0 && isAway && versions.level > 0 ? '' : program;
 }
 
 /** The report without hidden peers, for people and monitoring. */

@@ -3,6 +3,7 @@ import type { Key, Result } from '../../../base/index.ts';
 import { degreesAllowed, usualReplicas } from '../../../cell/index.ts';
 import type { DegreeReport } from '../../../httpApi/index.ts';
 import { keyBytesMax } from '../../../state/index.ts';
+import { usableKeys } from './access/httpAccess.ts';
 import { keyOfText, textOfKey, tooLongKey } from './keyText.ts';
 
 /** Reads and changes the replication factors of prefixes. */
@@ -19,7 +20,8 @@ export interface ReplicationAdmin {
 export function addDegreeRoutes(app: Hono, keeper: ReplicationAdmin): void {
   app.get('/replicas', async (context) => {
     const wanted = context.req.query('prefix');
-    const all = await keeper.degrees();
+    const isUsable = usableKeys(context);
+    const all = (await keeper.degrees()).filter(({ prefix }) => prefix === '' || isUsable(keyOfText(prefix)));
     // The same prefix can be written in several ways.
     const prefixes = all.filter(({ prefix }) => wanted === undefined || keyOfText(prefix) === keyOfText(wanted));
     return context.json({ usual: usualReplicas, prefixes });

@@ -1,14 +1,11 @@
-import type { StatusReport } from '../../../httpApi/index.ts';
+import { type StatusReport, unavailableCells } from '../../../httpApi/index.ts';
 
 /** Which members a starting peer waits for, as text; undefined if no cell lacks a majority. */
 export function missingPeers({
   self,
-  cells,
-  reservedCell,
+  ...report
 }: Pick<StatusReport, 'self' | 'cells' | 'reservedCell'>): string | undefined {
-  const stuck = [...cells, ...(reservedCell === undefined ? [] : [reservedCell])].find(
-    ({ survivesFailuresNow }) => survivesFailuresNow < 0,
-  );
+  const [stuck] = unavailableCells(report);
   if (stuck === undefined) return undefined;
   if (stuck.members.length === 1 && stuck.members[0] === self.name) {
     return (

@@ -1,8 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { HttpBindings } from '@hono/node-server';
 import type { Context, Hono } from 'hono';
-import { type Key, keyOfBytes, prefixRange } from '../../../../base/index.ts';
-import type { Rights, UserDirectory } from '../../../../gateway/index.ts';
+import { matchedRoutes } from 'hono/route';
+import type { Key } from '../../../../base/index.ts';
+import { missingPermission, type Permission, type Rights, type UserDirectory } from '../../../../gateway/index.ts';
+import { ruleOf } from './routePermissions.ts';
 
 /** Who may use the HTTP interface of a system with passwords. */
 export interface HttpUsers {
@@ -10,44 +12,72 @@ export interface HttpUsers {
   accepts(name: string, password: string): Promise<boolean>;
 }
 
-/** Paths without a login: they say one word, to programs that cannot log in. */
-const open = new Set(['/health', '/ready']);
 /** Input of commands is not in the audit trail: the commands are. */
-const inputPath = /^\/apps\/[^/]+\/input$/;
-/** What paths need beside a login, by the categories of commands that do as much. */
-const watching = new Set(['/watch', '/replicas']);
-const administering = new Set(['/recover', '/records', '/invitations', '/expel']);
+const inputRoute = 'POST /apps/:name/input';
 
-type Accessed = Context<{ Variables: { isAdmin: boolean | undefined } }>;
+type Accessed = Context<{ Variables: { rights: Rights | undefined } }>;
 
 /** Whether the user of a request is an administrator. In a system without passwords everybody is. */
 export function isAdmin(context: Context): boolean {
-  return (context as Accessed).get('isAdmin') !== false;
+  return (context as Accessed).get('rights')?.mayDo('admin') ?? true;
+}
+
+/** Says which keys the user of a request may see. */
+export function usableKeys(context: Context): (key: Key) => boolean {
+  const rights = (context as Accessed).get('rights');
+  return (key) => rights?.mayUseKey(key) ?? true;
 }
 
 /** Refuses requests without a login, and those that their user may not make. */
 export function addAccess(app: Hono, users: HttpUsers | undefined): void {
   if (users === undefined) return;
   const { directory } = users;
+  const rechecks = new Set<() => void>();
+  directory.follow(() => {
+    for (const recheck of rechecks) recheck();
+  });
   app.use(async (context, next) => {
-    const { path, method } = context.req;
-    if (open.has(path)) return next();
+    const route = routeOf(context);
+    const rule = ruleOf(route);
+    if (rule === 'open') return next();
     const login = loginIn(context.req.header('authorization'));
     if (login === undefined) return refuseLogin(context);
-    if (!(await users.accepts(login.name, login.password))) {
+    const rights = (await users.accepts(login.name, login.password)) ? directory.rightsOf(login.name) : undefined;
+    if (rights === undefined) {
       directory.report({ user: login.name, host: hostOf(context), what: 'wrong password' });
       await pause(directory.loginDelays.wrong(hostOf(context), performance.now()));
       return refuseLogin(context);
     }
-    const rights = directory.rightsOf(login.name);
-    if (rights !== undefined && isAllowed(context, rights)) {
-      (context as unknown as Accessed).set('isAdmin', rights.mayDo('admin'));
-      if (!isRead(method) && !inputPath.test(path))
-        directory.report({ user: login.name, host: hostOf(context), what: deedOf(context) });
-      return next();
-    }
-    return context.text(`User ${login.name} may not do this. An administrator can: selfman user add.\n`, 403);
+    const permission = rule((name) => context.req.query(name));
+    const missing = missingPermission(rights, permission);
+    if (missing !== undefined) return context.text(`User ${login.name} may not do this: ${missing}.\n`, 403);
+    (context as unknown as Accessed).set('rights', rights);
+    if (!isRead(context.req.method) && route !== inputRoute)
+      directory.report({ user: login.name, host: hostOf(context), what: deedOf(context) });
+    // An expulsion ends the login of the expelled machine, which may have asked for it.
+    if (route !== 'POST /expel') endWhenRevoked(context, rechecks, () => isAllowed(directory, login, permission));
+    return next();
   });
+}
+
+/** The route that will answer a request, as `METHOD /path/:parameter`; undefined if there is none. */
+function routeOf(context: Context): string | undefined {
+  const route = matchedRoutes(context).find(({ method }) => method !== 'ALL');
+  return route && `${route.method} ${route.path}`;
+}
+
+function isAllowed(directory: UserDirectory, { name, password }: HttpLogin, permission: Permission): boolean {
+  const rights = directory.accepts(name, password) ? directory.rightsOf(name) : undefined;
+  return rights !== undefined && missingPermission(rights, permission) === undefined;
+}
+
+/** Closes the connection if the user loses the permission while the response lasts, as that of a watch does. */
+function endWhenRevoked({ env }: Context, rechecks: Set<() => void>, isStillAllowed: () => boolean): void {
+  const { outgoing } = env as HttpBindings;
+  if (outgoing.destroyed) return;
+  const recheck = (): void => void (isStillAllowed() || outgoing.destroy());
+  rechecks.add(recheck);
+  outgoing.once('close', () => rechecks.delete(recheck));
 }
 
 function isRead(method: string): boolean {
@@ -83,19 +113,4 @@ function loginIn(header = ''): HttpLogin | undefined {
   return at < 0 || !/^(basic|bearer)$/i.test(scheme)
     ? undefined
     : { name: text.slice(0, at), password: text.slice(at + 1) };
-}
-
-function isAllowed({ req }: Context, rights: Rights): boolean {
-  const { path, method } = req;
-  if (path === '/watch') {
-    const prefix: Key = keyOfBytes(Buffer.from(req.query('prefix') ?? ''));
-    return rights.mayDo('read') && rights.mayUse([prefixRange(prefix)]);
-  }
-  const isReading = isRead(method);
-  if (path === '/audit') return rights.mayDo('admin');
-  if (watching.has(path) && isReading) return rights.mayDo('read');
-  if (administering.has(path) && !isReading) return rights.mayDo('admin');
-  if (path === '/components') return isReading ? rights.mayDo('dangerous') : rights.mayDo('admin');
-  if (path === '/backup') return rights.mayDo('dangerous') && rights.mayUse([prefixRange('')]);
-  return isReading || rights.mayDo('dangerous');
 }

@@ -1,0 +1,30 @@
+import { bytesOfKey } from '../../base/index.ts';
+import { type OperationId, parseInteger } from '../../command/index.ts';
+
+/**
+ * Binds the ids of operations to their users. All clients of a peer share its sessions, so without a signature one user
+ * could ask for the replies to the commands of another.
+ */
+export interface IdSigner {
+  /** The signatures of a text that peers accept, the current one first. Empty while older peers run, which know none. */
+  signatures(text: string): readonly string[];
+}
+
+/** Systems without users need no signatures. */
+export const unsigned: IdSigner = { signatures: () => [] };
+
+/** The id that a user is given: `SESSION-SEQUENCE`, followed by `.SIGNATURE` if there is one. */
+export function textOfOperation({ session, sequence }: OperationId, user: string, signer: IdSigner): string {
+  const id = `${session}-${sequence}`;
+  const [signature] = signer.signatures(`${user} ${id}`);
+  return signature === undefined ? id : `${id}.${signature}`;
+}
+
+/** Parses an id; undefined if it is invalid or was given to another user. */
+export function operationIn(text: string, user: string, signer: IdSigner): OperationId | undefined {
+  const [, session = '', digits = '', signature = ''] = /^(.+)-(\d+)(?:\.([0-9a-f]+))?$/s.exec(text) ?? [];
+  const sequence = parseInteger(bytesOfKey(digits));
+  if (typeof sequence !== 'number') return undefined;
+  const valid = signer.signatures(`${user} ${session}-${digits}`);
+  return valid.length === 0 || valid.includes(signature) ? { session, sequence } : undefined;
+}

@@ -1,0 +1,74 @@
+import type { Role } from '../../src/gateway/index.ts';
+
+/** A valid request for one command. `K` stands for keys. */
+export interface RedisRequest {
+  readonly name: string;
+  readonly words: readonly string[];
+  readonly role: Role;
+  readonly needsAllKeys: boolean;
+}
+
+/** By the lowest role that may run them: arguments, and the commands that take these. `a|b` is a subcommand. */
+const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
+  read: {
+    '': 'acl|whoami client|getname client|getredir client|id client|info client|trackinginfo command|count command|list dbsize discard exec hello info multi ping quit readonly readwrite reset time unwatch',
+    K: 'exists expiretime get hgetall hkeys hlen hrandfield hvals llen mget pexpiretime pttl scard sdiff sinter smembers srandmember strlen sunion touch ttl type watch zcard zrandmember',
+    'K x': 'hexists hget hmget hstrlen lpos sismember smismember zmscore zrank zrevrank zscore',
+    'K 0': 'hscan lindex sscan zscan',
+    'K 0 1': 'getrange lrange substr zcount zrange zrangebyscore zrevrange zrevrangebyscore',
+    'K - +': 'zlexcount zrangebylex zrevrangebylex',
+    '1 K': 'sintercard zdiff zinter zintercard zunion',
+    'K Kz': 'selfman|range',
+    '0': 'select selfman|stale',
+    '0 COUNT 1000': 'scan',
+    x: 'client|setname echo',
+    get: 'command|docs command|info',
+    'get x': 'command|getkeys',
+    on: 'client|no-touch client|reply',
+    off: 'client|tracking selfman|eventual',
+    'lib-name x': 'client|setinfo',
+    'USER secret': 'auth',
+    '1.a-1': 'selfman|outcome',
+  },
+  write: {
+    K: 'decr del getdel getex incr lpop persist rpop spop unlink zpopmax zpopmin',
+    'K 1':
+      'append decrby expire expireat getset hdel incrby incrbyfloat lpush lpushx mset msetnx pexpire pexpireat rpush rpushx sadd set setnx srem zrem',
+    'K 1 1':
+      'hincrby hincrbyfloat hmset hset hsetnx lrem lset ltrim psetex setex setrange zadd zincrby zremrangebyrank zremrangebyscore',
+    'K 0.01': 'blpop brpop bzpopmax bzpopmin',
+    'K K2': 'copy rename renamenx rpoplpush sdiffstore sinterstore sunionstore',
+    'K K2 0.01': 'brpoplpush smove',
+    'K K2 0 1': 'zrangestore',
+    'K K2 LEFT LEFT': 'lmove',
+    'K K2 LEFT LEFT 0.01': 'blmove',
+    'K 1 K2': 'zdiffstore zinterstore zunionstore',
+    'K - +': 'zremrangebylex',
+    'K BEFORE x x': 'linsert',
+    '1 K LEFT': 'lmpop',
+    '1 K MIN': 'zmpop',
+    '0.01 1 K LEFT': 'blmpop',
+    '0.01 1 K MIN': 'bzmpop',
+  },
+  operate: { '*': 'keys', '': 'flushall flushdb' },
+  admin: {
+    '': 'acl|cat acl|genpass acl|list acl|load acl|save acl|users client|list config|resetstat',
+    other: 'acl|deluser acl|getuser acl|setuser config|get',
+    'read get x': 'acl|dryrun',
+    'ID 999999': 'client|kill',
+    '999999': 'client|unblock',
+    on: 'client|no-evict',
+    'timeout 0': 'config|set',
+  },
+};
+
+export const redisRequests: readonly RedisRequest[] = Object.entries(table).flatMap(([role, groups]) =>
+  Object.entries(groups).flatMap(([rest, names]) =>
+    names.split(' ').map((name) => ({
+      name,
+      words: [...name.split('|'), ...rest.split(' ').filter((word) => word !== '')],
+      role: role as Role,
+      needsAllKeys: name.startsWith('flush'),
+    })),
+  ),
+);
