@@ -19,6 +19,7 @@ export async function openedRecords(): Promise<Hands & { readonly close: () => P
     const made = machineRoot(new System({ scheduler: platform.scheduler }), {
       platform,
       figures: new Figures(),
+      clientsMax: 100,
       eventual: new EventualFigures(),
       policy: { replicas: usualReplicas, reads: 'lease', memberDeadMs, checkpointBytes },
       loopOptions: {},

@@ -10,7 +10,7 @@ let processes: Processes;
 
 beforeAll(async () => {
   processes = await Processes.start(3);
-  await processes.untilWhole();
+  await selfman('status', '--wait');
 });
 
 afterAll(async () => {
@@ -53,9 +53,18 @@ test('a cell without its majority is unavailable until somebody spells out what 
   expect(loss).toMatch(/^I give up all that only b#\w+ and c#\w+ had of cell 1$/);
   expect(await recover('--unsafe', '--loss', 'yes')).toContain('Confirm the loss');
   expect(await redis('SET', 'new', 'x')).toMatch(/CLUSTERDOWN|UNKNOWN/);
-  expect(await recover('--unsafe', '--loss', loss)).toContain('continues with the copy of this peer');
+  const recovered = await recover('--unsafe', '--loss', loss);
+  expect(recovered).toContain('continues with the copy of this peer');
   await until('writes again', async () => (await redis('SET', 'new', 'y')) === 'OK\n' || undefined);
   for (let i = 0; i < 20; i++) expect(await redis('GET', `kept:${i}`)).toBe(`${i}\n`);
+  // The records of the system have a cell of their own, which is lost too.
+  const advice = /which has the applications, users and policy, is unavailable.* selfman recover (\S+) --unsafe/;
+  const reserved = advice.exec(recovered)![1]!;
+  for (const command of ['status', 'decisions', 'apps'])
+    expect(await selfman(command, '--http', a.http)).toMatch(advice);
+  const again = (...words: string[]) => selfman('recover', reserved, '--name', 'a', '--unsafe', ...words);
+  expect(await again('--loss', /--loss "(.+)"/.exec(await again())![1]!)).toMatch(/^Cell \S+ continues[^\n]*\n$/);
+  await until('the policy', async () => (await fetch(`http://${a.http}/policy`)).ok || undefined);
   await a.kill();
   await a.start();
   await processes.startPeer('d');

@@ -201,7 +201,7 @@ describe('seats inside of somebody’s program', () => {
   test('a thread that dies of a bug is told of with its error', async () => {
     const door = join(dist, 'peer/process/threads/peerThreads.js');
     const { PeerThread } = (await import(door)) as typeof import('../../src/peer/process/threads/peerThreads.ts');
-    const broken = { name: 'x/2' } as ConstructorParameters<typeof PeerThread>[0];
+    const broken = { options: { name: 'x/2' } } as ConstructorParameters<typeof PeerThread>[0];
     const ended = await new PeerThread(broken, () => {}).ended;
     expect(ended).toMatchObject({ kind: 'failed', reason: expect.stringMatching(/^its thread died: /) });
   });

@@ -1,5 +1,6 @@
 import { userEnd } from '../../base/index.ts';
 import { refusalIn } from '../../httpApi/client/index.ts';
+import { otherSystemStatus } from '../../httpApi/index.ts';
 import { type ArchivedCell, type BackupRecord, PieceReader } from '../index.ts';
 import { pinMsMax } from './limits.ts';
 import { SavingError } from './savingError.ts';
@@ -13,7 +14,10 @@ export interface CellStream {
 }
 
 /** Sends a request to a peer, with a login if its system needs one. */
-export type PeerFetch = (address: string, asked: { readonly signal: AbortSignal }) => Promise<Response>;
+export type PeerFetch = (
+  address: string,
+  asked: { readonly signal: AbortSignal; readonly headers?: Record<string, string> },
+) => Promise<Response>;
 
 /** Pins a cell at its leader, whose HTTP address is `http`. Returns the reason if the cell cannot be read. */
 export async function openCell(cell: string, http: string, ask: PeerFetch): Promise<CellStream | string> {
@@ -34,6 +38,8 @@ async function pinned(cell: string, http: string, ask: PeerFetch): Promise<CellS
   const late = setTimeout(close, pinMsMax);
   const address = `http://${http}/backup?cell=${encodeURIComponent(cell)}`;
   const response = await ask(address, { signal: use.signal }).finally(() => clearTimeout(late));
+  if (response.status === otherSystemStatus)
+    return `another system answers at ${http}, the address of the leader of cell ${cell}`;
   if (!response.ok || response.body === null) return (await refusalIn(response)).replace(/\.$/, '');
   const pieces = piecesOf(response.body, cell);
   const first = await pieces.next();

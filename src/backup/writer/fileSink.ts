@@ -15,7 +15,7 @@ export interface Sink {
 
 /**
  * A file that gets its name only after it is complete and synced. Until then its name ends in random digits and `.part`,
- * because several programs may write a file with the same name.
+ * because several programs may write a file with the same name. Only its owner may read it.
  */
 export class FileSink implements Sink {
   readonly #path: string;
@@ -31,7 +31,7 @@ export class FileSink implements Sink {
   static async open(path: string): Promise<FileSink> {
     if (existsSync(path)) throw isThere(path);
     const part = `${path}.${randomBytes(4).toString('hex')}.part`;
-    return new FileSink(path, part, await explained(path, open(part, 'wx')));
+    return new FileSink(path, part, await explained(path, open(part, 'wx', 0o600)));
   }
 
   async write(bytes: Uint8Array): Promise<void> {

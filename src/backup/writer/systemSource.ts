@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { reachablePeers } from '../../httpApi/client/index.ts';
-import type { CellReport, StatusReport } from '../../httpApi/index.ts';
+import { type CellReport, type StatusReport, systemHeader } from '../../httpApi/index.ts';
 import type { BackupRecord } from '../index.ts';
 import { type CellStream, openCell, type PeerFetch } from './cellStream.ts';
 import { cellOpenMsMax, openAgainMs, silentMsMax } from './limits.ts';
@@ -11,6 +11,8 @@ export interface SystemEntry {
   /** The address at which the peer was reached; undefined on its own machine. */
   readonly http: string | undefined;
   status(): Promise<StatusReport>;
+  /** The `host:port` from which the last status came. */
+  readonly reachedAt?: () => string | undefined;
   readonly fetch: PeerFetch;
   /** Called with the reason if a cell cannot be read for some time. */
   onWait(reason: string): void;
@@ -38,8 +40,7 @@ export async function openRecords(entry: SystemEntry): Promise<CellStream | stri
   return untilOpen(entry, async (report) => {
     const { reservedCell } = report;
     if (reservedCell === undefined) return noCell;
-    const addresses = addressesIn({ peers: await reachablePeers(entry.http, report) });
-    return lackOf(reservedCell) ?? openCell(reservedCell.cell, addresses.get(reservedCell.leader) ?? '', entry.fetch);
+    return lackOf(reservedCell) ?? (await openerOf(report, entry))(reservedCell);
   });
 }
 
@@ -63,18 +64,34 @@ async function untilOpen<T extends object>(
   }
 }
 
-async function openAll(report: StatusReport, { http, fetch }: SystemEntry): Promise<Source | string> {
+async function openAll(report: StatusReport, entry: SystemEntry): Promise<Source | string> {
   const stuck = report.cells.map(lackOf).find((reason) => reason !== undefined);
   if (stuck !== undefined) return stuck;
   const beganMs = performance.now();
-  const addresses = addressesIn({ peers: await reachablePeers(http, report) });
-  const open = ({ cell, leader }: CellReport) => openCell(cell, addresses.get(leader) ?? '', fetch);
+  const open = await openerOf(report, entry);
   const opened = await Promise.all(report.cells.map(open));
   const cells = opened.filter((one) => typeof one !== 'string');
   const trouble = opened.find((one) => typeof one === 'string') ?? gapOf(cells);
   if (trouble === undefined) return { cells, spreadMs: performance.now() - beganMs };
   for (const { close } of cells) close();
   return trouble;
+}
+
+/** Opens cells at their leaders. Peers of another system refuse, wherever the addresses lead from this machine. */
+async function openerOf(
+  report: StatusReport,
+  entry: SystemEntry,
+): Promise<(cell: CellReport) => Promise<CellStream | string>> {
+  const addresses = addressesIn({ peers: await reachablePeers(entry.http, report) });
+  const fetch: PeerFetch = (address, { signal }) =>
+    entry.fetch(address, { signal, headers: { [systemHeader]: report.systemId } });
+  return async ({ cell, leader }) => {
+    const announced = addresses.get(leader) ?? '';
+    // A tunnel or a mapped port reaches the peer that sent the report. A load balancer reaches any peer.
+    const direct = leader === report.self.name ? entry.reachedAt?.() : undefined;
+    const opened = direct === undefined || direct === announced ? undefined : await openCell(cell, direct, fetch);
+    return typeof opened === 'object' ? opened : openCell(cell, announced, fetch);
+  };
 }
 
 /** Why a cell is unavailable; undefined if it has a majority of its members. */

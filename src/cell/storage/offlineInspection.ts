@@ -45,6 +45,8 @@ export interface CellRemains {
   /** The epoch and the last index that the journal reaches. */
   readonly epoch: number;
   readonly end: number;
+  /** The members in that epoch. */
+  readonly members: CheckpointRow['config']['members'];
   /** A record is missing, so the journal cannot be replayed beyond that point. */
   readonly isBroken: boolean;
 }
@@ -93,7 +95,7 @@ export function inspectCells(offlineData: OfflineData): Examination {
   return { cells, gone, damagedCheckpoints, unknownRecords, trimmedTo, syncedTo: Math.max(0, ...needless.values()) };
 }
 
-function cellRemains(offlineData: OfflineData, { checkpoint, epoch, end, isBroken }: Trail): CellRemains {
+function cellRemains(offlineData: OfflineData, { checkpoint, epoch, end, members, isBroken }: Trail): CellRemains {
   const { config } = checkpoint;
   const slotRow = offlineData.get(slotKey(config.cell));
   const slot = (slotRow === 'damaged' ? undefined : layoutIn(slotRow)) ?? slotA;
@@ -116,7 +118,7 @@ function cellRemains(offlineData: OfflineData, { checkpoint, epoch, end, isBroke
     for (const { value } of offlineData.rows(range)) if (value === 'damaged') damagedRows++;
   }
   const missingKeys = (countedIn(offlineData, config.cell, slot) ?? keys + damagedItems) - keys - damagedItems;
-  return { checkpoint, slot, keys, bytes, damagedRows, missingKeys, epoch, end, isBroken };
+  return { checkpoint, slot, keys, bytes, damagedRows, missingKeys, epoch, end, members, isBroken };
 }
 
 /** The number of keys that a checkpoint counts; undefined if it has not counted all of them. */
@@ -134,12 +136,16 @@ class Trail {
   readonly checkpoint: CheckpointRow;
   epoch: number;
   end: number;
+  members: CellRemains['members'];
+  /** The members that the last stop-sign names for the next epoch. */
+  #nextMembers: CellRemains['members'] | undefined;
   isBroken = false;
 
   constructor(checkpoint: CheckpointRow) {
     this.checkpoint = checkpoint;
     this.epoch = checkpoint.config.epoch;
     this.end = checkpoint.index;
+    this.members = checkpoint.config.members;
   }
 
   follow(record: JournalRecord): void {
@@ -147,11 +153,16 @@ class Trail {
     if (record.kind === 'epoch') {
       if (record.epoch === this.epoch) return;
       this.isBroken = record.start - 1 > this.end;
-      if (!this.isBroken) this.epoch = record.epoch;
+      if (this.isBroken) return;
+      this.epoch = record.epoch;
+      this.members = this.#nextMembers ?? this.members;
       return;
     }
     this.isBroken = record.epoch > this.epoch || record.first > this.end + 1;
     const end = record.first + record.entries.length - 1;
-    if (!this.isBroken) this.end = Math.max(this.checkpoint.index, end);
+    if (this.isBroken) return;
+    this.end = Math.max(this.checkpoint.index, end);
+    const last = record.entries.at(-1);
+    if (last !== undefined) this.#nextMembers = 'config' in last ? last.config.members : undefined;
   }
 }

@@ -15,8 +15,25 @@ export interface FolderNote {
   readonly http: string;
   /** Where it serves applications, as `--ingress` has it; missing if it runs none, or was last started by an older version. */
   readonly ingress?: string;
+  /** Whether its system has TLS. This and the next two fields are missing if an older version wrote the note. */
+  readonly isSecured?: boolean;
+  /** Empty until the peer has joined a system. */
+  readonly systemId?: string | undefined;
+  /** Options of the last start that a start by the folder alone repeats. */
+  readonly options?: RememberedOptions;
   /** The peer has left its system for good, and its folder can be deleted. */
   readonly hasLeft: boolean;
+}
+
+/** Options of `selfman start`, with the values that the command line has. */
+export interface RememberedOptions {
+  readonly listen: string;
+  readonly advertise?: string;
+  readonly redis?: string;
+  readonly http?: string;
+  readonly zone?: string;
+  readonly host?: string;
+  readonly seats?: number;
 }
 
 /**
@@ -25,7 +42,7 @@ export interface FolderNote {
  */
 export function writeNote(folder: string, note: FolderNote, log: Log): void {
   try {
-    writeFileSync(join(folder, newNoteName), `${JSON.stringify(note, undefined, 2)}\n`);
+    writeFileSync(join(folder, newNoteName), `${JSON.stringify(note, undefined, 2)}\n`, { mode: 0o600 });
     renameSync(join(folder, newNoteName), join(folder, noteName));
   } catch (error) {
     log.note(

@@ -3,5 +3,13 @@
  * loading its code.
  */
 
-export { type FolderNote, readNote, removeNote, seatFolder, seatsIn, writeNote } from './addressFile.ts';
+export {
+  type FolderNote,
+  type RememberedOptions,
+  readNote,
+  removeNote,
+  seatFolder,
+  seatsIn,
+  writeNote,
+} from './addressFile.ts';
 export { deployKeyFile } from './deployKeyFile.ts';

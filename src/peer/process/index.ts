@@ -40,6 +40,7 @@ export {
 } from '../../client/index.ts';
 export type { Integer, OperationId, Problem } from '../../command/index.ts';
 export {
+  type BackupReport,
   type CellReport,
   type CopyReport,
   type FigureReport,

@@ -1,5 +1,12 @@
 /** Maximum number of nodes of the component graph in one response. */
 export const nodesShownMax = 1_000;
+/** The feature level from which the records of the system have a cell, and the time within which a peer hears of it. */
+export const levelOfRecords = 2;
+export const recordCellMsMax = 10_000;
+/** The feature level from which resume tokens name their system, and ids of operations are signed for their user. */
+export const levelOfBoundIds = 3;
+/** The feature level from which the authority of a system can be replaced. */
+export const levelOfRotation = 3;
 /** Maximum number of addresses in an invitation. */
 export const contactsMax = 3;
 /** How long an invitation works. */
@@ -90,6 +97,10 @@ export const decisionsPageMax = 500;
 export const decisionsReadMax = 10_000;
 /** How often a peer reads the records of the users. */
 export const userLookMs = 2_000;
+/** Hexadecimal digits of the signature in the id of an operation. */
+export const signatureDigits = 24;
+/** Maximum size of a key and certificate that an operator sends. */
+export const authorityBytesMax = 65_536;
 /** How often a peer reads which peers belong to its system. */
 export const peerLookMs = 1_000;
 /** Entries of the audit trail that the system keeps, that a peer holds until they are written, and that one response has. */

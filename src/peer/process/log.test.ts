@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { readable } from './log.ts';
 
 const built = new URL('../../../dist/peer/process/log.js', import.meta.url).href;
 
@@ -17,4 +18,9 @@ test('a peer keeps running if its log file is on a full disk', () => {
   });
   closeSync(full);
   expect(stdout).toBe('goes on\n');
+});
+
+test('in a terminal a line is text, without control characters', () => {
+  const line = JSON.stringify({ time: 0, level: 40, peer: 'a', topic: 'network', msg: 'closed \u001b[2J it' });
+  expect(readable(line)).toMatch(/^\d\d:\d\d:00 warn a network: closed {2}\[2J it\n$/);
 });

@@ -1,12 +1,28 @@
 import { existsSync, readFileSync, writeSync } from 'node:fs';
+import { isatty } from 'node:tty';
 import { pino } from 'pino';
 import { failpointTopic, type Log } from '../../world/index.ts';
+
+const isTerminal = isatty(2);
+
+/** A line of the log for people, such as `12:04:59 warn a network: text`. Control characters in it cannot reach the terminal. */
+export function readable(line: string): string {
+  const { time, level, peer, topic, msg } = JSON.parse(line) as {
+    time: number;
+    level: number;
+    peer: string;
+    topic: string;
+    msg: string;
+  };
+  const text = `${new Date(time).toTimeString().slice(0, 8)} ${pino.levels.labels[level]} ${peer} ${topic}: ${msg}`;
+  return `${text.replaceAll(/\p{Cc}/gu, ' ')}\n`;
+}
 
 /** Writes to standard error and ignores failures: it may be a file on a full disk, or a pipe without a reader. */
 const out = {
   write: (line: string): void => {
     try {
-      writeSync(2, line);
+      writeSync(2, isTerminal ? readable(line) : line);
     } catch {
       // The log itself failed, so there is nowhere to report it.
     }
@@ -14,7 +30,7 @@ const out = {
 };
 
 /**
- * A log of JSON lines on standard error, each with the name of the peer. SELFMAN_LOG sets the minimum level, by default
+ * A log on standard error: JSON lines with the name of the peer, or text in a terminal. SELFMAN_LOG sets the minimum level, by default
  * `warn`.
  *
  * For tests, SELFMAN_DIE_AT names a file with the beginning of the name of a failpoint. When the peer reaches that

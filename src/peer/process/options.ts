@@ -9,10 +9,13 @@ import { sentence } from './startup.ts';
 const address = z.string().transform((text, context): HostAndPort => {
   const parsed = parseAddress(text);
   if (parsed.ok) return parsed.value;
-  const message = 'write it as host:port with a port up to 65535, such as 10.0.0.7:7401';
+  const message = 'write it as host:port with a port up to 65535, such as 203.0.113.7:7401';
   context.addIssue({ code: 'custom', message, input: text });
   return z.NEVER;
 });
+
+const dialledAdvice =
+  'other peers connect to this address, so use the address or name of this machine, such as 203.0.113.7:7401';
 
 const standName = z.string().max(namesLengthMax, `use at most ${namesLengthMax} characters`);
 
@@ -45,6 +48,11 @@ export interface PeerOptions {
   holds?: boolean | undefined;
   /** Address for other peers. They connect to it, so it must name this machine. Default: `127.0.0.1:0`. */
   listen?: string | undefined;
+  /**
+   * Address at which other peers reach this one, if that is not `listen`: behind NAT, or in a container with mapped
+   * ports. `listen` may then be `0.0.0.0`. Port 0 stands for the port of `listen`.
+   */
+  advertise?: string | undefined;
   /** Address for Redis clients. Without it there is no Redis server. */
   redis?: string | undefined;
   /** Address for HTTP: the page, the status, metrics and watches. Without it there is no HTTP server. */
@@ -98,11 +106,8 @@ const schema = z.strictObject({
   beginWith: z.number().int('use a whole number').min(1, 'use at least 1').optional(),
   new: z.boolean().default(false),
   holds: z.boolean().default(true),
-  listen: address
-    .refine(({ host }) => !isWildcard(host), {
-      error: 'other peers connect to this address, so use the address or name of this machine, such as 10.0.0.7:7401',
-    })
-    .default({ host: '127.0.0.1', port: 0 }),
+  listen: address.default({ host: '127.0.0.1', port: 0 }),
+  advertise: address.refine(({ host }) => !isWildcard(host), { error: dialledAdvice }).optional(),
   redis: address.optional(),
   http: address.optional(),
   hosts: z.boolean().default(false),
@@ -149,6 +154,11 @@ export function checkOptions(options: unknown): Result<CheckedOptions, string> {
       `Invalid option \`mergeBytes\`: ${mergeBytes}. Use at most half of \`splitBytes\`, or merged cells would be split again.`,
     );
   }
+  const { listen, advertise } = parsed.data;
+  if (isWildcard(listen.host) && advertise === undefined)
+    return failure(
+      `Invalid option \`listen\`: ${formatAddress(listen)}. ${sentence(dialledAdvice)} Or give that address in \`advertise\`.`,
+    );
   const shared = sharedAddress(parsed.data);
   if (shared !== undefined) return failure(shared);
   const beginning = problemOfBeginning(parsed.data);
@@ -175,7 +185,7 @@ function sharedAddress({ listen, redis, http }: CheckedOptions): string | undefi
 }
 
 /** Why the options for joining or creating a system are invalid, as a sentence; undefined if they are valid. */
-function problemOfBeginning({ join, beginWith, listen, new: isNew }: CheckedOptions): string | undefined {
+function problemOfBeginning({ join, beginWith, listen, advertise, new: isNew }: CheckedOptions): string | undefined {
   if (isNew && join.length > 0)
     return 'The options `new` and `join` exclude each other. Use `new` to create a system, or `join` to join one.';
   if (beginWith === undefined) return undefined;
@@ -183,7 +193,7 @@ function problemOfBeginning({ join, beginWith, listen, new: isNew }: CheckedOpti
   const twice = addresses.find((one, i) => addresses.indexOf(one) !== i);
   if (twice !== undefined) return `The option \`join\` has ${twice} twice. Remove one of them.`;
   if (beginWith !== addresses.length) {
-    const own = formatAddress(listen);
+    const own = formatAddress(advertise ?? listen);
     const advice =
       beginWith === addresses.length + 1 && listen.port !== 0 && !addresses.includes(own)
         ? `Add the address of this peer, ${own}, to \`join\`.`

@@ -133,7 +133,8 @@ test('a peer that listens at every address of its machine reports an address tha
 test.each(['0.0.0.0:7401', '[::]:7401', '[0:0::0]:7401', '0:7401'])(
   '%s is rejected as an address for other peers',
   async (listen) => {
-    const advice = /^Invalid option `listen`: .* use the address or name of this machine, such as 10\.0\.0\.7:7401\.$/;
+    const advice =
+      /^Invalid option `listen`: .* use the address or name of this machine, such as 203\.0\.113\.7:7401\. Or give that address in `advertise`\.$/;
     await expect(Peer.start({ name: 'a', data, listen, insecure: true })).rejects.toThrow(advice);
   },
 );

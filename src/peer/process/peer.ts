@@ -1,10 +1,9 @@
 import { effectiveSettings } from '../../autopilot/index.ts';
-import { assert, bytesOfKey, failure, isLoopback, type Key, type Result } from '../../base/index.ts';
+import { assert, bytesOfKey, failure, type Key, type Result } from '../../base/index.ts';
 import {
   type CellPolicy,
   Cells,
   checkpointBytes,
-  checkpointsIn,
   type DataLoss,
   type PinReply,
   memberDeadMs as usualDeadMs,
@@ -16,12 +15,20 @@ import { type Fault, System } from '../../component/index.ts';
 import { Figures } from '../../gateway/index.ts';
 import type { StatusReport } from '../../httpApi/index.ts';
 import { EventualFigures } from '../../router/index.ts';
-import type { Log } from '../../world/index.ts';
-import { formatAddress, openPlatform, parseAddress, type RealPlatform } from '../../world/real/index.ts';
-import { removeNote, writeNote } from '../folder/index.ts';
+import {
+  type FileBudget,
+  fileBudget,
+  formatAddress,
+  openFileLimit,
+  parseAddress,
+  type RealPlatform,
+} from '../../world/real/index.ts';
+import { readNote, removeNote, writeNote } from '../folder/index.ts';
 import { adminReplyOf } from './adminReply.ts';
 import { backupDuty } from './backups/backupDuty.ts';
 import { BackupSchedule } from './backups/backupSchedule.ts';
+import { BackupStatus } from './backups/backupStatus.ts';
+import { folderNote, localAddress } from './folderNote.ts';
 import { HostedApps } from './hosting/hostedApps.ts';
 import { type HttpServer, serveHttp } from './http/httpServer.ts';
 import type { WatchBegin } from './http/lateStream.ts';
@@ -52,6 +59,7 @@ import {
 } from './limits.ts';
 import { makeLog } from './log.ts';
 import { type LoopAdmin, loopAdminOf, startingLoopAdmin } from './loops/loopAdmin.ts';
+import { openMachine } from './machine.ts';
 import { reasonAgainst } from './operatingSystem.ts';
 import { ignoredOptions, settingsIn } from './optionSettings.ts';
 import { type CheckedOptions, checkOptions, type PeerOptions } from './options.ts';
@@ -62,7 +70,8 @@ import { Reflection } from './reflection.ts';
 import { replicationFactorsIn, setDegree } from './replicationFactors.ts';
 import { type Hands, machineRoot } from './root.ts';
 import { securedPeerAmong } from './securedContact.ts';
-import { fetchOf, PeerSecurity } from './security/peerSecurity.ts';
+import { expelledText, isOpen } from './security/ownKeys.ts';
+import { fetchOf, type PeerSecurity, type SecurityHost } from './security/peerSecurity.ts';
 import type { EndReason } from './startup.ts';
 import { StartError, StartupStatus, sentence } from './startup.ts';
 import { PeerThreads } from './threads/peerThreads.ts';
@@ -89,15 +98,19 @@ export class Peer {
   readonly #seats: PeerThreads;
   readonly #security: PeerSecurity | undefined;
   readonly #backups: BackupSchedule;
+  readonly #backupStatus: BackupStatus;
   readonly #apps: HostedApps;
   readonly #startedMs = performance.now();
   /** Resolves when the peer stops, so that nothing waits for work that is no longer done. */
   readonly #stopping: Promise<undefined>;
   #announceStop = (): void => {};
   #stopped: Promise<void> | undefined;
+  /** Empty until the peer has joined a system; undefined for a folder of an older version until then. */
+  #systemId: string | undefined;
 
   private constructor(parts: Parts) {
     this.#options = parts.options;
+    this.#systemId = (readNote(parts.options.data) ?? { systemId: '' }).systemId;
     this.#platform = parts.platform;
     this.#system = parts.system;
     this.#hands = parts.hands;
@@ -113,6 +126,7 @@ export class Peer {
     const own = { by: this.name, status: () => this.status(), fetch: fetchOf(parts.security) };
     const duty = { hands, policy: this.#policy, log: platform.world.log, ...own };
     this.#backups = new BackupSchedule(backupDuty(duty), backupLookMs);
+    this.#backupStatus = new BackupStatus(hands.records, this.#policy);
     this.#stopping = new Promise((resolve) => {
       this.#announceStop = () => resolve(undefined);
     });
@@ -136,21 +150,26 @@ export class Peer {
     if (!checked.ok) throw new StartError(checked.error, true);
     const plan = planThreads(checked.value);
     if (!plan.ok) throw new StartError(plan.error, true);
-    const peer = await begin(checked.value, plan.value, progress);
+    const budget = fileBudget(openFileLimit(), checked.value.seats);
+    if (!budget.ok) throw new StartError(sentence(budget.error));
+    const peer = await begin(checked.value, plan.value, budget.value, progress);
     void peer.#checkPolicy();
     return peer;
   }
 
   /** @internal Starts an additional peer of this process in the current thread. */
-  static startSeat(options: CheckedOptions, progress: (text: string) => void): Promise<Peer> {
-    return begin(options, [], progress);
+  static startSeat(options: CheckedOptions, budget: FileBudget, progress: (text: string) => void): Promise<Peer> {
+    return begin(options, [], budget, progress);
   }
 
   /** @internal */
   static of(parts: Parts): Peer {
     const peer = new Peer(parts);
     parts.reporter.policy = peer.#policy;
-    parts.reporter.restoreRecords = (records) => restoreRecords(parts.hands, records);
+    parts.reporter.restoreRecords = async (records) => {
+      const stored = await restoreRecords(parts.hands, records);
+      return stored.ok ? (parts.security?.reseal() ?? stored) : stored;
+    };
     parts.reporter.report = () => peer.status();
     parts.reporter.leave = () => peer.leave();
     parts.reporter.split = (at) => peer.#split(at);
@@ -159,12 +178,25 @@ export class Peer {
     parts.reporter.degrees = async () => replicationFactorsIn((await parts.hands.report()).cells);
     parts.reporter.setDegree = (prefix, replicas) => setDegree(parts.hands.bridge, prefix, replicas);
     parts.reporter.loopAdmin = loopAdminOf(parts.hands);
-    parts.security?.open(peer.name, parts.platform.world.log, parts.hands.records, () => peer.#contacts());
-    parts.apps.open(parts.hands, peer.redis, parts.platform.world.log);
+    parts.security?.open({
+      ...{ name: peer.name, address: peer.address, log: parts.platform.world.log, records: parts.hands.records },
+      contacts: () => peer.#contacts(),
+      membership: () => peer.#membership(),
+      onExpelled: () => parts.startupStatus.tell(expelledText(peer.data), true),
+    });
+    parts.apps.open(
+      parts.hands,
+      localAddress(parts.options, parts.options.redis, peer.redis),
+      parts.platform.world.log,
+    );
     parts.reporter.pin = (cell) => peer.#pin(cell);
     parts.reporter.rescue = (cell, consent) => parts.hands.rescue(cell, consent);
     parts.reporter.watch = (prefix, resume, locks) => peer.#watch(prefix, resume, locks);
     peer.#note({ hasLeft: false });
+    void parts.startupStatus.joined.then(async () => {
+      parts.reporter.systemId = peer.#systemId = (await parts.hands.report()).view?.systemId ?? '';
+      if (peer.#stopped === undefined) peer.#note({ hasLeft: false });
+    });
     return peer;
   }
 
@@ -201,9 +233,7 @@ export class Peer {
   /** The state of the system as this peer sees it. Includes peers with `isHidden`, which `GET /status` leaves out. */
   async status(): Promise<StatusReport> {
     const state = await withTimeLimit(this.#hands.report(), reportMsMax);
-    const { listen, redis, http } = this.#options;
     const policy = this.#system.query(Cells).first()?.attributes;
-    const open = [listen, redis, http].some((one) => one !== undefined && !isLoopback(one.host));
     return statusReport({
       state,
       self: {
@@ -215,7 +245,7 @@ export class Peer {
         data: this.data,
         processId: process.pid,
         uptimeMs: Math.round(performance.now() - this.#startedMs),
-        isInsecure: open && this.#security === undefined,
+        isInsecure: isOpen(this.#options) && this.#security === undefined,
         memberDeadMs: policy?.memberDeadMs.get() ?? this.#options.memberDeadMs ?? usualDeadMs,
       },
       figures: this.#figures,
@@ -223,6 +253,8 @@ export class Peer {
       platform: this.#platform,
       events: this.#system.eventsHandled,
       troubles: this.#startupStatus.current,
+      security: this.#security,
+      backups: this.#backupStatus.report,
     });
   }
 
@@ -249,6 +281,13 @@ export class Peer {
     return [this.address, ...others.map(({ address }) => address)].slice(0, contactsMax);
   }
 
+  async #membership(): ReturnType<SecurityHost['membership']> {
+    const { view, versions } = await this.#hands.report();
+    const alive = view?.peers.filter(({ status }) => status === 'alive').map(({ name }) => name) ?? [];
+    // After a restart the format of the folder tells the level sooner than other peers do.
+    return { level: Math.max(versions.level, this.#platform.folder.format - 1), alive };
+  }
+
   /** Reports options of this peer that do not hold. */
   async #checkPolicy(): Promise<void> {
     const policy = await this.#policy.read(policyCheckMsMax);
@@ -269,7 +308,12 @@ export class Peer {
   }
 
   #watch(prefix: Key, resume: string | undefined, locks: boolean): Promise<WatchBegin> {
-    const query = { prefix: bytesOfKey(prefix), locks, ...(resume === undefined ? {} : { resume }) };
+    // Without a prefix a token may continue any watch: the user may read all keys then.
+    const query = {
+      locks,
+      ...(prefix !== '' && { prefix: bytesOfKey(prefix) }),
+      ...(resume !== undefined && { resume }),
+    };
     return this.store.as(bytesKey, bytes).watch(query);
   }
 
@@ -294,6 +338,7 @@ export class Peer {
 
   async #stop(): Promise<void> {
     this.#announceStop();
+    this.#backupStatus.stop();
     await this.#apps.leave();
     await Promise.all([this.#seats.stop(), this.#standDown(), withTimeLimit(this.#backups.stop(), backupStopMsMax)]);
     await this.#handOn();
@@ -336,11 +381,11 @@ export class Peer {
 
   /** Writes the addresses to the folder, for commands on this machine. */
   #note(fate: { readonly hasLeft: boolean }): void {
-    const { name, address, redis, http } = this;
-    const { hosts, ingress } = this.#options;
-    const own = { address, redis, http, ...(hosts && { ingress: ingress.map(formatAddress).join(',') }) };
-    const note = { name, processId: process.pid, ...own, ...fate };
-    writeNote(this.data, note, this.#platform.world.log);
+    writeNote(
+      this.data,
+      { ...folderNote(this.#options, this), systemId: this.#systemId, ...fate },
+      this.#platform.world.log,
+    );
   }
 }
 
@@ -354,6 +399,7 @@ interface Foundation {
   readonly seats: PeerThreads;
   readonly eventual: EventualFigures;
   readonly apps: HostedApps;
+  readonly budget: FileBudget;
 }
 
 interface Parts extends Foundation {
@@ -374,6 +420,7 @@ interface LateReporter extends MemberAdmin, ReplicationAdmin {
   restoreRecords: RecordPeer['restoreRecords'];
   loopAdmin: LoopAdmin;
   report(): Promise<StatusReport>;
+  systemId: string;
   readonly reflection: Reflection;
   leave(): Promise<LeaveOutcome>;
   split(at: Key): Promise<Result<unknown, string>>;
@@ -390,74 +437,34 @@ interface LateReporter extends MemberAdmin, ReplicationAdmin {
 async function begin(
   options: CheckedOptions,
   plan: readonly CheckedOptions[],
+  budget: FileBudget,
   told: ((text: string) => void) | undefined,
 ): Promise<Peer> {
   const log = makeLog(options.name);
-  const security = PeerSecurity.of(options);
-  if (!security.ok) throw new StartError(sentence(security.error), true);
-  const platform = await open(options, log, security.value);
-  if (!options.holds && !isWithoutCells(platform)) {
-    await platform.close();
-    throw new StartError(
-      `${options.data} has data of a system. Use an empty folder for a peer without data, or start this peer with data.`,
-    );
-  }
-  if (security.value?.isNew && hasCompanions(platform)) {
-    await platform.close();
-    security.value.forget(options.data);
-    throw new StartError(severalWithoutTls, true);
-  }
+  const { security, platform } = await openMachine(options, budget, log);
   const progress = told ?? (() => {});
   progress(`Peer ${platform.identity.name} has opened ${options.data} and listens at ${platform.address}.`);
   const startupStatus = new StartupStatus(progress, told ?? ((text) => log.note('warn', 'start', () => text)));
   const own = parseAddress(platform.address);
   assert(own.ok, () => `${platform.address} is where this peer listens`);
   const join = [own.value, ...options.join];
-  for (const { data } of plan) security.value?.share(data);
+  for (const { data } of plan) security?.share(data);
   const seats = new PeerThreads(
     plan.map((seat) => ({ ...seat, join, beginWith: undefined, new: false })),
+    budget,
     progress,
   );
   void seats.failed.then((reason) => startupStatus.end({ kind: 'failed', reason: sentence(reason) }));
   try {
     const eventual = new EventualFigures();
-    const apps = new HostedApps(options, security.value?.credential);
-    const parts = { options, platform, security: security.value, startupStatus, apps };
+    const apps = new HostedApps(options, security?.credential);
+    const parts = { options, platform, security, startupStatus, apps, budget };
     return await assemble({ ...parts, figures: new Figures(), eventual, seats });
   } catch (thrown) {
     await seats.stop();
     await platform.close();
     throw thrown;
   }
-}
-
-const severalWithoutTls =
-  'This peer belongs to a system of several peers without TLS and passwords. Start it with `insecure` to go on like that. ' +
-  'For a system with both: save this one with selfman backup, create a new one at this address in an empty folder, and load it there with selfman restore.';
-
-/** Whether its cells have other members. */
-function hasCompanions({ world, identity }: RealPlatform): boolean {
-  const own = `${identity.name}#${identity.incarnation}`;
-  const rows = checkpointsIn(world.storage) ?? [];
-  return rows.some((row) => row !== 'unknown' && row.config.members.some(({ id }) => id !== own));
-}
-
-function isWithoutCells({ world }: RealPlatform): boolean {
-  return checkpointsIn(world.storage)?.every((row) => row !== 'unknown' && row.status === 'gone') === true;
-}
-
-async function open(options: CheckedOptions, log: Log, security: PeerSecurity | undefined): Promise<RealPlatform> {
-  const { data, name, listen, redis } = options;
-  const platform = await openPlatform({
-    data,
-    name,
-    listen: formatAddress(listen),
-    ...(redis === undefined ? {} : { clients: formatAddress(redis) }),
-    log,
-    security: security?.wire,
-  });
-  if (!platform.ok) throw new StartError(sentence(platform.error));
-  return platform.value;
 }
 
 /** The responses of the HTTP server until the peer exists. */
@@ -467,6 +474,7 @@ function startingReporter(security: PeerSecurity | undefined, apps: HostedApps):
     policy: { options: {}, read: refuse, write: refuse },
     restoreRecords: refuse,
     report: () => Promise.reject(new Error('the peer is starting')),
+    systemId: '',
     reflection: new Reflection(),
     security,
     leave: () => Promise.resolve('not yet'),
@@ -484,10 +492,12 @@ function startingReporter(security: PeerSecurity | undefined, apps: HostedApps):
 }
 
 async function assemble(foundation: Foundation): Promise<Peer> {
-  const { options, platform, security, startupStatus, figures, eventual, apps } = foundation;
+  const { options, platform, security, startupStatus, figures, eventual, apps, budget } = foundation;
   const reporter = startingReporter(security, apps);
   const names = ownNames(options);
-  const http = options.http && (await serveHttp(options.http, platform.address, names, reporter, security?.credential));
+  const http =
+    options.http &&
+    (await serveHttp(options.http, platform.address, names, reporter, security?.credential, budget.http));
   if (http !== undefined && !http.ok) throw new StartError(http.error);
   const system = new System({
     scheduler: platform.scheduler,
@@ -501,6 +511,7 @@ async function assemble(foundation: Foundation): Promise<Peer> {
     runner: apps.runner,
     stores: apps.stores,
     figures,
+    clientsMax: budget.clients,
     eventual,
     policy: policyOf(options),
     loopOptions: settingsIn(options),
@@ -512,6 +523,7 @@ async function assemble(foundation: Foundation): Promise<Peer> {
     zone: options.zone,
     host: options.host,
     joined: (isFounding) => {
+      startupStatus.becomeJoined();
       if (!isFounding) return;
       const { address, identity } = platform;
       const how = security === undefined ? `Others join it with --join ${address}` : 'It has TLS and passwords';
@@ -519,31 +531,39 @@ async function assemble(foundation: Foundation): Promise<Peer> {
     },
     ready: () => startupStatus.becomeReady(),
     startupStatus: (reason, isFinal) => {
-      startupStatus.tell(reason, isFinal);
-      if (!isFinal && !startupStatus.isOver)
-        void adviceOn(options, security !== undefined).then((advice) => startupStatus.report(advice));
+      if (isFinal || startupStatus.isOver) startupStatus.tell(reason, isFinal);
+      else void adviceOn(options, security).then((advice) => startupStatus.report(advice ?? reason));
     },
     endReason: (endReason) => startupStatus.end(endReason),
   });
   const peer = Peer.of({ ...foundation, system, hands, http: http?.value, reporter });
-  const looking = setInterval(async () => startupStatus.report(missingPeers(await peer.status())), expectationMs);
-  try {
-    await Promise.race([Promise.all([startupStatus.ready, foundation.seats.ready]), peer.ended.then(failOnEnd)]);
-  } catch (thrown) {
-    await peer.stop();
-    throw thrown;
-  } finally {
-    clearInterval(looking);
-  }
+  await untilReady(peer, foundation);
   const advice = joinWarning(await peer.status(), options.join.map(formatAddress));
   if (advice !== undefined) startupStatus.progress(advice);
   void http?.value.load();
   return peer;
 }
 
-/** Why none of the contacts may have answered. */
-async function adviceOn({ join }: CheckedOptions, isSecured: boolean): Promise<string | undefined> {
-  return (await redisPortAmong(join)) ?? (isSecured ? undefined : securedPeerAmong(join));
+/** Says meanwhile which peers are missing. If the start fails, the peer is stopped. */
+async function untilReady(peer: Peer, { security, startupStatus, seats }: Foundation): Promise<void> {
+  const looking = setInterval(async () => {
+    startupStatus.report(security?.credential.obstacle ?? missingPeers(await peer.status()));
+  }, expectationMs);
+  try {
+    await Promise.race([Promise.all([startupStatus.ready, seats.ready]), peer.ended.then(failOnEnd)]);
+  } catch (thrown) {
+    await peer.stop();
+    throw thrown;
+  } finally {
+    clearInterval(looking);
+  }
+}
+
+/** Why none of the contacts may have answered; undefined if nothing more is known. */
+async function adviceOn({ join }: CheckedOptions, security: PeerSecurity | undefined): Promise<string | undefined> {
+  return (
+    security?.credential.obstacle ?? (await redisPortAmong(join)) ?? (security ? undefined : securedPeerAmong(join))
+  );
 }
 
 function failOnEnd(endReason: EndReason): never {

@@ -12,6 +12,7 @@ import type { EventualFigures } from '../../router/index.ts';
 import { makeState, type RowReader } from '../../state/index.ts';
 import type { RealPlatform } from '../../world/real/index.ts';
 import { PeerComponent, type PeerState } from '../index.ts';
+import { levelOfBoundIds, reportMsMax } from './limits.ts';
 import { type RecordStore, recordStore } from './records/recordStore.ts';
 import type { EndReason } from './startup.ts';
 
@@ -24,6 +25,7 @@ export interface RootInit {
   readonly runner?: Runner | undefined;
   /** The stores of applications. */
   readonly stores?: StoreUsers | undefined;
+  readonly clientsMax: number;
   readonly figures: Figures;
   readonly eventual: EventualFigures;
   readonly policy: CellPolicy;
@@ -67,6 +69,12 @@ export interface Hands {
   stop(): void;
 }
 
+interface RescueCall {
+  readonly cell: string;
+  readonly consent: string | undefined;
+  readonly done: (dataLoss: Result<DataLoss, string>) => void;
+}
+
 /** Creates and starts the components of one peer on a real machine. */
 export function machineRoot(system: System, init: RootInit): Hands {
   let [bridge, records]: (PeerBridge | undefined)[] = [];
@@ -76,15 +84,15 @@ export function machineRoot(system: System, init: RootInit): Hands {
   let report: Ref<(state: PeerState) => void> | undefined;
   let loops: LoopRefs | undefined;
   let apps: AppHands | undefined;
-  let rescue:
-    | Ref<{ cell: string; consent: string | undefined; done: (dataLoss: Result<DataLoss, string>) => void }>
-    | undefined;
+  let rescue: Ref<RescueCall> | undefined;
   let pin: Ref<{ cell: string; done: (reply: PinReply) => void }> | undefined;
+  const state = (): Promise<PeerState> => new Promise((done) => report!.tell(done));
+  const systemId = (): Promise<string> => systemIdOf(state(), bridge!);
   const root = component('root', {
     setup: (context) => {
       const peer = context.create(PeerComponent, peerInit(init));
       const { world } = init.platform;
-      const users = context.create(BridgeComponent, { world, hand: (made) => void (bridge = made) });
+      const users = context.create(BridgeComponent, { world, systemId, hand: (made) => void (bridge = made) });
       const handRecords = (made: PeerBridge): void => void (records = made);
       const own = context.create(BridgeComponent, { world, hand: handRecords }, { name: 'records' });
       context.connect(peer.provides.access, users.requires.access);
@@ -119,7 +127,7 @@ export function machineRoot(system: System, init: RootInit): Hands {
     explain: (question) => new Promise((done) => loops!.explain.tell({ question, done })),
     refreshLoops: () => loops!.refresh.tell(),
     apps: apps!,
-    report: () => new Promise((done) => report!.tell(done)),
+    report: state,
     pin: (cell) => new Promise((done) => pin!.tell({ cell, done })),
     rescue: (cell, consent) => new Promise((done) => rescue!.tell({ cell, consent, done })),
     leave: () => leave!.tell(),
@@ -127,6 +135,12 @@ export function machineRoot(system: System, init: RootInit): Hands {
     standDown: () => new Promise((done) => standDown!.tell(done)),
     stop: () => handle.kill(),
   };
+}
+
+/** The id for resume tokens. A peer that stops reports no state any more, and ends the pause of its bridge. */
+async function systemIdOf(state: Promise<PeerState>, bridge: PeerBridge): Promise<string> {
+  const known = await Promise.race([state, bridge.sleep(reportMsMax)]);
+  return known && known.versions.level >= levelOfBoundIds ? (known.view?.systemId ?? '') : '';
 }
 
 type LoopRefs = ReturnType<typeof loopRefs>;
@@ -192,6 +206,7 @@ function peerInit({
   users,
   figures,
   eventual,
+  clientsMax,
 }: RootInit) {
   const redis = platform.clientAddress ?? '';
   return {
@@ -214,6 +229,7 @@ function peerInit({
       users,
       stores,
       figures,
+      clientsMax,
       identity: {
         name: platform.identity.name,
         version,

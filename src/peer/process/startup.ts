@@ -3,8 +3,10 @@ export class StartupStatus {
   /** The latest problems, for `status`. */
   current: readonly string[] = [];
   readonly ended: Promise<EndReason>;
+  readonly joined: Promise<void>;
   readonly ready: Promise<void>;
   end: (endReason: EndReason) => void = () => {};
+  becomeJoined: () => void = () => {};
   becomeReady: () => void = () => {};
   refuse: (reason: string) => void = () => {};
   readonly #progress: (text: string) => void;
@@ -17,6 +19,9 @@ export class StartupStatus {
     this.#warn = warn;
     this.ended = new Promise((resolve) => {
       this.end = resolve;
+    });
+    this.joined = new Promise((resolve) => {
+      this.becomeJoined = resolve;
     });
     this.ready = new Promise((resolve, reject) => {
       this.becomeReady = () => {

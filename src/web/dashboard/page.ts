@@ -55,7 +55,13 @@ function summarise(report: StatusReport): void {
     : [];
   write(
     element('warnings'),
-    [...new Set([...open, ...cells.flatMap(({ warnings }) => warnings.map((text) => `${text}.`))])].join(' '),
+    [
+      ...new Set([
+        ...open,
+        ...(report.warnings ?? []),
+        ...cells.flatMap(({ warnings }) => warnings.map((text) => `${text}.`)),
+      ]),
+    ].join(' '),
   );
   const present = peers.filter(({ status }) => status === 'alive' || status === 'suspected').length;
   if (troubles.length > 0) return say('bad', troubles.join(' '));
@@ -63,6 +69,11 @@ function summarise(report: StatusReport): void {
   const survives = Math.min(...cells.map(({ survivesFailuresNow }) => survivesFailuresNow));
   const all = `${count(present, 'peer')} ${present === 1 ? 'is' : 'are'} one system`;
   if (survives < 0) return say('bad', `A cell has lost its majority: its keys are unavailable until peers come back.`);
+  if ((report.reservedCell?.survivesFailuresNow ?? 0) < 0)
+    return say(
+      'bad',
+      'The cell with the applications, users and policy has lost its majority. selfman status says what to do.',
+    );
   if (cells.some(({ isFull }) => isFull))
     return say('bad', 'A disk is full, so some keys cannot be written. Free some space on it.');
   // Keys configured to have a single copy never survive a failure, so this is not reported.

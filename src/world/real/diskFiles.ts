@@ -3,6 +3,7 @@ import { mkdir, readdir, readFile, rename, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Bytes } from '../../base/index.ts';
+import { privateFileMode, privateFolderMode } from './dataFolder/modes.ts';
 
 /** A file that is open for writing. */
 export interface DiskFile {
@@ -86,9 +87,9 @@ async function fillWithZeros(file: PlatformFile, sizeBytes: number): Promise<voi
 
 /** The files of one folder on the platform's disk. Creates the folder if it is missing. */
 export async function platformFiles(folder: string): Promise<DiskFiles> {
-  await mkdir(folder, { recursive: true });
+  await mkdir(folder, { recursive: true, mode: privateFolderMode });
   const openPlatformFile = async (name: string, flags: string | number): Promise<PlatformFile> =>
-    new PlatformFile(await openFile(join(folder, name), flags));
+    new PlatformFile(await openFile(join(folder, name), flags, privateFileMode));
   return {
     list: () => readdir(folder),
     read: async (name) => {

@@ -4,6 +4,8 @@ export { dialled, formatAddress, type HostAndPort, isWildcard, parseAddress } fr
 export { adoptFolder } from './dataFolder/adoption.ts';
 export { Folder, folderFormat } from './dataFolder/folder.ts';
 export { OfflineFolder, type OfflineJournal } from './dataFolder/offlineFolder.ts';
+/** @internal */
+export { type FileBudget, fileBudget, openFileLimit } from './fileBudget.ts';
 export { openPlatform, type PlatformOptions, type RealPlatform } from './platform.ts';
 export { type ProgramOptions, type RunningProgram, startProgram } from './program.ts';
 export { redisProbe } from './protocol.ts';

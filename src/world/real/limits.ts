@@ -70,3 +70,11 @@ export const syncSamplesKept = 12;
 /** How often the log says the same about a connection that was refused, and how many refusals are remembered. */
 export const objectionEveryMs = 60_000;
 export const objectionsMax = 1_000;
+/** Files that a peer needs beside connections: its journal, its engine, pipes, and those of Node. */
+export const filesReserved = 64;
+/** A peer does not start with fewer files for connections. */
+export const connectionFilesMin = 32;
+/** Connections above the limit for Redis clients that are accepted to be told so. */
+export const refusedClientsMax = 8;
+/** A connection to the port for peers is closed if no frame arrives within this time. */
+export const firstFrameMsMax = 15_000;

@@ -6,7 +6,9 @@ import { dialled } from './address.ts';
 import { realClock } from './clock.ts';
 import { Folder } from './dataFolder/folder.ts';
 import { lockSettled } from './dataFolder/folderLock.ts';
+import { restrictModes } from './dataFolder/modes.ts';
 import { realEntropy } from './entropy.ts';
+import type { FileBudget } from './fileBudget.ts';
 import { meterOf } from './meter.ts';
 import { RealStorage } from './storage.ts';
 import { TcpStreams } from './streams.ts';
@@ -24,6 +26,10 @@ export interface PlatformOptions {
   /** The address on which to listen for clients. Without it, the peer accepts no clients. */
   readonly clients?: Address;
   readonly log: Log;
+  /** The address at which other peers reach this one, if it is not `listen`. Port 0 stands for the port of `listen`. */
+  readonly advertise?: Address | undefined;
+  /** @internal How many connections each port may have. */
+  readonly budget?: FileBudget | undefined;
   /** @internal How peers prove who they are. Missing in a system without TLS. */
   readonly security?: WireSecurity | undefined;
 }
@@ -65,11 +71,17 @@ export async function openPlatform(options: PlatformOptions): Promise<Result<Rea
   const storage = await RealStorage.open(folder.value.path, Number.parseInt(folder.value.incarnation.slice(0, 8), 16));
   if (!storage.ok) return fail(storage.error);
   opened.push(() => storage.value.close());
+  restrictModes(folder.value.path);
   folder.value.guard((reason) => storage.value.report({ kind: 'failed', reason }));
-  const wire = await TcpWire.open(options.listen, options.log, options.security);
+  const wire = await TcpWire.open(options.listen, options.log, options.security, options);
   if (!wire.ok) return fail(wire.error);
   opened.push(() => wire.value.close());
-  const streams = await TcpStreams.open(options.clients, options.log, options.security?.credential);
+  const streams = await TcpStreams.open(
+    options.clients,
+    options.log,
+    options.security?.credential,
+    options.budget?.clients,
+  );
   if (!streams.ok) return fail(streams.error);
   opened.push(() => streams.value.closeAll());
   const timer = new RealTimer();

@@ -12,7 +12,7 @@ import {
   type StreamReport,
 } from '../index.ts';
 import { listenOn } from './address.ts';
-import { clientInboundBytesMax, lastWordsIdleMs, lastWordsMsMax } from './limits.ts';
+import { clientInboundBytesMax, lastWordsIdleMs, lastWordsMsMax, refusedClientsMax } from './limits.ts';
 import { ReadBackpressure } from './readBackpressure.ts';
 
 const plainRefusal = '-ERR this port needs TLS: connect with rediss://\r\n';
@@ -56,6 +56,7 @@ export class TcpStreams implements ClientStreams {
     address: Address | undefined,
     log: Log,
     credential?: PeerCredential,
+    clientsMax = connectionsMax,
   ): Promise<Result<TcpStreams, string>> {
     if (address === undefined) return success(new TcpStreams(undefined, undefined, log, undefined));
     const server = createServer({
@@ -64,6 +65,7 @@ export class TcpStreams implements ClientStreams {
       keepAliveInitialDelay: 60_000,
       allowHalfOpen: true,
     });
+    server.maxConnections = Math.min(connectionsMax, clientsMax + refusedClientsMax);
     const bound = await listenOn(server, address);
     return bound.ok ? success(new TcpStreams(server, bound.value, log, credential)) : failure(bound.error);
   }
@@ -125,7 +127,7 @@ export class TcpStreams implements ClientStreams {
 
   #accept(socket: Socket): void {
     // A client that connects before `listen` was called would wait forever. It is disconnected and can try again.
-    if (this.#streams.size >= connectionsMax || this.#reports === undefined) {
+    if (this.#reports === undefined) {
       socket.destroy();
       return;
     }

@@ -3,6 +3,7 @@ import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { afterEach, expect, test } from 'vitest';
 import type { Bytes } from '../../base/index.ts';
 import type { Ref } from '../../component/index.ts';
@@ -88,7 +89,7 @@ test('a stream that announces too long a frame is closed, and other streams are 
   const good = await dial(peer.address);
   const bad = await dial(peer.address);
   bad.write(Buffer.from('GET / HTTP/1.1\r\nHost: me\r\n\r\n'));
-  await new Promise((resolve) => bad.once('close', resolve));
+  expect(await text(bad)).toContain('This port is for other peers');
   good.write(frame(10));
   await until(() => frames(reports).length === 1);
 });

@@ -5,6 +5,7 @@ import type { Ref } from '../../component/index.ts';
 import {
   dialSecured,
   type PeerCredential,
+  refusePeer,
   SecureAcceptor,
   SortedConnections,
   welcomePeer,
@@ -19,9 +20,11 @@ import {
   type WireReport,
 } from '../index.ts';
 import { listenOn } from './address.ts';
+import type { FileBudget } from './fileBudget.ts';
 import { FrameSplitter } from './frameSplitter.ts';
 import {
   busyReportMs,
+  firstFrameMsMax,
   handledBytesPerMs,
   inboundBytesMax,
   inboundLinksMax,
@@ -29,14 +32,19 @@ import {
   objectionsMax,
 } from './limits.ts';
 import { OutboundLink } from './outboundLink.ts';
-import { protocolOf, redisProbe } from './protocol.ts';
+import { protocolOf, redisProbe, wrongPortReply } from './protocol.ts';
 import { ReadBackpressure } from './readBackpressure.ts';
 
 /** How the peers of a system with TLS know each other. */
 export interface WireSecurity {
   readonly credential: PeerCredential;
   /** Gets the encrypted connection of somebody who does not claim to be a peer. */
-  readonly newcomer: (socket: Socket) => void;
+  readonly newcomer: (socket: TLSSocket) => void;
+}
+
+interface WireOptions {
+  readonly advertise?: Address | undefined;
+  readonly budget?: FileBudget | undefined;
 }
 
 /**
@@ -74,10 +82,18 @@ export class TcpWire implements Wire {
   }
 
   /** Listens for peers. With `security` they talk by TLS. A failure says what happened and what to do. */
-  static async open(address: Address, log: Log, security?: WireSecurity): Promise<Result<TcpWire, string>> {
+  static async open(
+    address: Address,
+    log: Log,
+    security?: WireSecurity,
+    { advertise, budget }: WireOptions = {},
+  ): Promise<Result<TcpWire, string>> {
     const server = createServer({ noDelay: true, keepAlive: true, keepAliveInitialDelay: 5000 });
+    server.maxConnections = Math.min(inboundLinksMax, budget?.peers ?? inboundLinksMax);
     const bound = await listenOn(server, address);
-    return bound.ok ? success(new TcpWire(server, bound.value, log, security)) : failure(bound.error);
+    if (!bound.ok) return failure(bound.error);
+    const port = bound.value.slice(bound.value.lastIndexOf(':'));
+    return success(new TcpWire(server, advertise?.replace(/:0$/, port) ?? bound.value, log, security));
   }
 
   /** Number of frames that were dropped because too many waited. */
@@ -136,7 +152,6 @@ export class TcpWire implements Wire {
   }
 
   #meet(socket: Socket): void {
-    if (this.#inbound.size >= inboundLinksMax) return void socket.destroy();
     const acceptor = this.#acceptor;
     if (acceptor === undefined) return this.#accept(socket);
     socket.on('error', () => undefined);
@@ -146,9 +161,12 @@ export class TcpWire implements Wire {
   #secured({ credential, newcomer }: WireSecurity): SecureAcceptor {
     const accept = (socket: TLSSocket): void => {
       socket.on('error', () => undefined);
-      if (socket.getPeerX509Certificate() === undefined) return newcomer(socket);
+      if (socket.getPeerCertificate()?.raw === undefined) return newcomer(socket);
       const objection = credential.objection(socket);
-      if (objection !== undefined) return this.#refuse(socket, objection);
+      if (objection !== undefined) {
+        this.#object(`from ${socket.remoteAddress}`, objection);
+        return refusePeer(socket, objection);
+      }
       this.#accept(socket);
       welcomePeer(socket);
     };
@@ -158,6 +176,11 @@ export class TcpWire implements Wire {
   }
 
   #refusePlain(socket: Socket): void {
+    const bytes = socket.read() as Buffer;
+    // A peer with TLS that gets no answer probes its contacts in plain text.
+    if (bytes.toString('latin1') === redisProbe) return void socket.destroy();
+    const protocol = protocolOf(bytes);
+    if (protocol !== undefined) return void socket.end(wrongPortReply(protocol), () => socket.destroy());
     this.#refuse(socket, 'it does not use TLS, and this system does. Peers join it with the line of selfman invite');
   }
 
@@ -178,6 +201,7 @@ export class TcpWire implements Wire {
 
   #accept(socket: Socket): void {
     let from: Address | undefined;
+    const silence = setTimeout(() => socket.bytesRead === 0 && socket.destroy(), firstFrameMsMax).unref();
     this.#read(socket, (frame) => {
       if (from === undefined) {
         from = addressOfSender(frame);
@@ -190,6 +214,7 @@ export class TcpWire implements Wire {
       this.#log.note('debug', 'network', () => `a peer's connection broke: ${error.message}`),
     );
     socket.on('close', () => {
+      clearTimeout(silence);
       if (from !== undefined && this.#waysBack.get(from) === socket) this.#waysBack.delete(from);
     });
   }
@@ -203,6 +228,7 @@ export class TcpWire implements Wire {
     if (protocol === undefined) return this.reject(link, 'its frame is too long');
     if (dialled === undefined) {
       if (Buffer.from(bytes).toString('latin1') === redisProbe) return void this.#inbound.get(link)?.socket.destroy();
+      this.#inbound.get(link)?.socket.write(wrongPortReply(protocol));
       const option = protocol === 'HTTP' ? '--http' : '--redis';
       return this.reject(
         link,

@@ -10,7 +10,7 @@ import type { Hands } from '../root.ts';
 import type { BackupHost, RegularBackup } from './backupSchedule.ts';
 
 /** The name of the record about the regular backups. */
-const backupsName = 'backups';
+export const backupsName = 'backups';
 
 /** What an operator wants to know of the regular backups: the last complete one, and the last failure since then. */
 export interface BackupsRecord {

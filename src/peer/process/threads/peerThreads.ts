@@ -1,4 +1,5 @@
 import { Worker } from 'node:worker_threads';
+import type { FileBudget } from '../../../world/real/index.ts';
 import { seatStopMsMax } from '../limits.ts';
 import type { CheckedOptions } from '../options.ts';
 import type { EndReason } from '../startup.ts';
@@ -25,8 +26,8 @@ export class PeerThread {
   #hasLeft = false;
   #leaving: Promise<'left' | 'not yet'> | undefined;
 
-  constructor(options: CheckedOptions, progress: (text: string) => void) {
-    this.name = options.name;
+  constructor(workerData: ThreadInit, progress: (text: string) => void) {
+    this.name = workerData.options.name;
     this.#progress = progress;
     this.ready = new Promise((resolve) => {
       this.#isReady = resolve;
@@ -34,7 +35,6 @@ export class PeerThread {
     this.ended = new Promise((resolve) => {
       this.#isEnded = resolve;
     });
-    const workerData: ThreadInit = { options };
     this.#worker = new Worker(new URL('./threadMain.js', import.meta.url), { workerData });
     this.#worker.on('message', (word: ThreadEvent) => this.#hear(word));
     this.#worker.on('error', (error) => this.#end({ kind: 'failed', reason: `its thread died: ${error.message}` }));
@@ -123,8 +123,8 @@ export class PeerThreads {
   readonly failed: Promise<string>;
   readonly #seats: readonly PeerThread[];
 
-  constructor(plan: readonly CheckedOptions[], progress: (text: string) => void) {
-    this.#seats = plan.map((options) => new PeerThread(options, progress));
+  constructor(plan: readonly CheckedOptions[], budget: FileBudget, progress: (text: string) => void) {
+    this.#seats = plan.map((options) => new PeerThread({ options, budget }, progress));
     this.ready = Promise.all(this.#seats.map(({ ready }) => ready));
     this.failed = new Promise((resolve) => {
       for (const { name, ended } of this.#seats) {

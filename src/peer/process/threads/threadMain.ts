@@ -5,12 +5,12 @@ import { StartError } from '../startup.ts';
 import type { ThreadCommand, ThreadEvent, ThreadInit } from './threadMessages.ts';
 
 const port = must(parentPort, 'this module runs only in peer threads');
-const { options } = workerData as ThreadInit;
+const { options, budget } = workerData as ThreadInit;
 const tell = (word: ThreadEvent): void => port.postMessage(word);
 
 /** Runs one peer until the main thread stops it or it ends by itself. Closing the port then ends the thread. */
 async function run(): Promise<void> {
-  const peer = await Peer.startSeat(options, (text) => tell({ kind: 'progress', text }));
+  const peer = await Peer.startSeat(options, budget, (text) => tell({ kind: 'progress', text }));
   port.on('message', ({ kind }: ThreadCommand) => {
     if (kind === 'stop') void peer.stop().then(() => port.close());
     else void peer.leave().then((outcome) => outcome !== 'left' && tell({ kind: 'notYetLeft' }));

@@ -1,9 +1,11 @@
+import type { FileBudget } from '../../../world/real/index.ts';
 import type { CheckedOptions } from '../options.ts';
 import type { EndReason } from '../startup.ts';
 
 /** Initial data of a peer thread. */
 export interface ThreadInit {
   readonly options: CheckedOptions;
+  readonly budget: FileBudget;
 }
 
 /** Messages from the main thread to a peer thread. */

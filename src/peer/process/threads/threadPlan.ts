@@ -77,12 +77,13 @@ function seatOptions(options: CheckedOptions, seat: number): CheckedOptions {
   const at = ({ host, port }: HostAndPort): HostAndPort => {
     return { host, port: port === 0 ? 0 : port + seatPortStep * (seat - 1) };
   };
-  const { name, data, listen, redis, http } = options;
+  const { name, data, listen, advertise, redis, http } = options;
   return {
     ...options,
     name: seatName(name, seat),
     data: seatFolder(data, seat),
     listen: at(listen),
+    advertise: advertise && at(advertise),
     redis: redis && at(redis),
     http: http && at(http),
     seats: 1,

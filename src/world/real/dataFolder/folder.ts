@@ -15,10 +15,11 @@ import {
 import { dirname, join, resolve } from 'node:path';
 import { getSystemErrorName } from 'node:util';
 import { assert, failure, type Result, success } from '../../../base/index.ts';
-import { keyFileName, newKeyFileName } from '../../../security/index.ts';
+import { keyFileNames } from '../../../security/index.ts';
 import type { Identity } from '../../index.ts';
 import { lockCheckMs } from '../limits.ts';
 import { earlierLockName, FolderLock, lockName } from './folderLock.ts';
+import { passableFolderMode, privateFileMode } from './modes.ts';
 import { syncNames } from './names.ts';
 
 /**
@@ -32,7 +33,7 @@ export const folderFormat = 4;
 const identityName = 'identity.json';
 const newIdentityName = 'identity.json.new';
 /** Files that may exist in a folder that counts as empty. */
-const passing = new Set([lockName, earlierLockName, newIdentityName, keyFileName, newKeyFileName, 'lost+found']);
+const passing = new Set([lockName, earlierLockName, newIdentityName, ...keyFileNames, 'lost+found']);
 
 /** The content of the identity file. */
 export interface IdentityRecord {
@@ -86,6 +87,10 @@ export class Folder implements Identity {
 
   get name(): string {
     return this.#record.name;
+  }
+
+  get format(): number {
+    return this.#record.format;
   }
 
   get incarnation(): string {
@@ -146,7 +151,7 @@ function makeFolder(folder: string): void {
   if (existsSync(folder)) return;
   makeFolder(dirname(folder));
   try {
-    mkdirSync(folder);
+    mkdirSync(folder, passableFolderMode);
     syncNames(dirname(folder));
   } catch (error) {
     // Peers that start at the same time often have folders side by side: another peer may have created the parent
@@ -221,7 +226,7 @@ function isHex(value: unknown): value is string {
 /** Writes the identity atomically: a new file is written, synced and renamed. */
 export function writeIdentity(folder: string, record: IdentityRecord): IdentityRecord {
   const written = join(folder, newIdentityName);
-  const file = openSync(written, 'w');
+  const file = openSync(written, 'w', privateFileMode);
   const kept = { ...record, inode: statSync(written).ino };
   try {
     writeFileSync(file, `${JSON.stringify(kept, undefined, 2)}\n`);

@@ -1,0 +1,53 @@
+import { json, type Store } from '../../../client/index.ts';
+import type { BackupReport } from '../../../httpApi/index.ts';
+import { backupLookMs, policyMsMax } from '../limits.ts';
+import { type RecordStore, recordName } from '../records/recordStore.ts';
+import type { PolicyAdmin } from '../records/systemPolicy.ts';
+import { type BackupsRecord, backupsName } from './backupDuty.ts';
+
+/** Keeps the state of the regular backups at hand on every peer, so that the status needs no majority. */
+export class BackupStatus {
+  /** Undefined if the policy asks for none, or has not been read yet. */
+  report: BackupReport | undefined;
+  readonly #records: Store<string, BackupsRecord>;
+  readonly #policy: Pick<PolicyAdmin, 'read'>;
+  readonly #timer: NodeJS.Timeout;
+
+  constructor(records: RecordStore, policy: Pick<PolicyAdmin, 'read'>) {
+    this.#records = records.as(recordName, json<BackupsRecord>());
+    this.#policy = policy;
+    this.#timer = setInterval(() => void this.#read(), backupLookMs / 2).unref();
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+  }
+
+  async #read(): Promise<void> {
+    const policy = await this.#policy.read(policyMsMax);
+    if (!policy.ok) return;
+    const everyMs = policy.value?.values.backup?.everyMs;
+    if (everyMs === undefined) {
+      this.report = undefined;
+      return;
+    }
+    const found = await this.#records.get(backupsName);
+    if (!found.ok) return;
+    const { saved, failed } = found.value?.value ?? {};
+    const isOverdue = Date.now() - (saved?.atMs ?? policy.value!.atMs) > 2 * everyMs + (saved?.tookMs ?? 0);
+    this.report = { ...(saved && { savedAtMs: saved.atMs }), ...(failed && { failed }), isOverdue };
+  }
+}
+
+/** A sentence if the regular backups need an operator. */
+export function backupWarning({ savedAtMs, failed, isOverdue }: BackupReport): string | undefined {
+  const last =
+    savedAtMs === undefined ? 'None has completed yet.' : `The last complete one began at ${timeOf(savedAtMs)}.`;
+  if (failed !== undefined)
+    return `The regular backup failed on peer ${failed.by} at ${timeOf(failed.atMs)}. ${failed.reason} ${last}`;
+  return isOverdue ? `The regular backup is overdue. ${last}` : undefined;
+}
+
+function timeOf(atMs: number): string {
+  return `${new Date(atMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+}
