@@ -14,9 +14,7 @@ function help(...words) {
 }
 
 const overview = help();
-const names = [...overview.slice(overview.indexOf('Commands:')).matchAll(/^ {2}([a-z]+)\b/gm)]
-  .map(([, name]) => name)
-  .filter((name) => name !== 'help');
+const names = [...overview.matchAll(/^ {2}([a-z]+)\b/gm)].map(([, name]) => name).filter((name) => name !== 'help');
 const sections = names.map((name) => `## ${name}\n\n\`\`\`text\n${help(name)}\n\`\`\`\n`);
 const intro =
   'The help of every command. Options of `start` can also come from the environment: `--member-dead-ms` from `SELFMAN_MEMBER_DEAD_MS`.';

@@ -16,6 +16,9 @@ const needed = [
   { program: 'faketime', debian: 'faketime' },
   { program: 'bwrap', debian: 'bubblewrap' },
   { program: 'pebble', debian: 'pebble' },
+  { program: 'systemd-analyze', debian: 'systemd' },
+  { program: 'zsh', debian: 'zsh' },
+  { program: 'fish', debian: 'fish' },
   { program: 'openssl', debian: 'openssl' },
   { file: '/usr/lib/python3/dist-packages/redis', debian: 'python3-redis' },
 ];

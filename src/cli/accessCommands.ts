@@ -1,4 +1,5 @@
 import type { Command, Option } from 'commander';
+import { isGivenTo, named, peerOptions } from './startOptions.ts';
 
 /** Adds the commands for systems with TLS and passwords. `ofPeers`: the options that select a peer. */
 export function addAccessCommands(program: Command, ofPeers: readonly [http: Option, data: Option]): void {
@@ -10,23 +11,7 @@ export function addAccessCommands(program: Command, ofPeers: readonly [http: Opt
     .addOption(dataOfPeers)
     .action(async (options) => (await import('./access/invite.ts')).invite(options));
 
-  program
-    .command('join')
-    .description('Join the system that an invitation names, and start the peer in the foreground.')
-    .argument('<line>', 'what selfman invite printed behind selfman join')
-    .option('--name <name>', 'name of the peer (default: the name of the machine)')
-    .option('--data <dir>', 'folder for its data (default: selfman-NAME)')
-    .option(
-      '--listen <host:port>',
-      'address for other peers (default: port 7401 of the address that reaches the system)',
-    )
-    .option('--redis <host:port>', 'address for Redis clients (default: port 6401 there)')
-    .option('--http <host:port>', 'address for its web page, status and metrics (default: port 8401 there)')
-    .option(
-      '--ingress <host:port,...>',
-      'addresses at which it serves applications (default: port 8080 of this machine)',
-    )
-    .action(async (line, options) => (await import('./access/join.ts')).join(line, options));
+  addJoinCommand(program);
 
   program
     .command('expel')
@@ -49,13 +34,38 @@ export function addAccessCommands(program: Command, ofPeers: readonly [http: Opt
 
   addRemoteCommands(program, ofPeers);
 
+  addAuthorityCommands(program, ofPeers);
+}
+
+function addJoinCommand(program: Command): void {
+  const join = program
+    .command('join')
+    .description('Join the system that an invitation names, and start the peer in the foreground.')
+    .argument('[line]', 'what selfman invite printed; without it the command asks, so that no shell history has it')
+    .addOption(named('--name <name>', 'name of the peer (default: the name of the machine)', 'SELFMAN_NAME'))
+    .addOption(named('--data <dir>', 'folder for its data (default: selfman-NAME)', 'SELFMAN_DATA'))
+    .action(async (line, options, command: Command) => {
+      // The peer runs for long, and every user can list the arguments of processes.
+      process.title = 'selfman join';
+      await (await import('./access/join.ts')).join(line, options, isGivenTo(command));
+    });
+  for (const option of peerOptions()) join.addOption(option);
+}
+
+function addAuthorityCommands(program: Command, [anyHttp, dataOfPeers]: readonly [http: Option, data: Option]): void {
   program
     .command('ca')
     .description('Print the certificate by which clients know the peers of a system with TLS.')
     .option('--new', 'print the key of a system that several peers create together, for --ca of selfman start')
     .option('--with-key', 'also print the secret key, to keep it apart: with it the system can be created again')
     .addOption(dataOfPeers)
-    .action(async (options) => (await import('./access/authority.ts')).authority(options));
+    .action(async (options) => (await import('./access/authority.ts')).authority(options))
+    .command('rotate')
+    .description('Replace the key of a running system. Clients that trust the old certificate keep working.')
+    .option('--ca <file>', 'the new key, from selfman ca --new (default: a peer makes one)')
+    .addOption(anyHttp)
+    .addOption(dataOfPeers)
+    .action(async (options) => (await import('./access/authority.ts')).rotate(options));
 }
 
 function addUserCommands(program: Command, [anyHttp, dataOfPeers]: readonly [http: Option, data: Option]): void {
@@ -79,6 +89,7 @@ function addUserCommands(program: Command, [anyHttp, dataOfPeers]: readonly [htt
   user
     .command('list')
     .description('List the users with their rules, as Redis writes them.')
+    .option('--json', 'print them as JSON')
     .addOption(anyHttp)
     .addOption(dataOfPeers)
     .action(async (options) => (await import('./access/user.ts')).listUsers(options));
@@ -89,12 +100,17 @@ function addRemoteCommands(program: Command, [anyHttp, dataOfPeers]: readonly [h
   program
     .command('login')
     .description('Use a system with passwords from this machine, with the line that selfman user add printed.')
-    .argument('<line>', 'what selfman user add printed behind selfman login')
-    .action(async (line) => (await import('./access/login.ts')).login(line));
+    .argument('[line]', 'what selfman user add printed; without it the command asks, so that no shell history has it')
+    .action(async (line) => {
+      process.title = 'selfman login';
+      await (await import('./access/login.ts')).login(line);
+    });
 
   program
     .command('page')
-    .description('Open the page of a peer at an address of this machine, without a certificate warning or a password.')
+    .description(
+      'Serve the page of a peer at a secret address on this machine, without a certificate warning or a password.',
+    )
     .option('--port <number>', 'port on this machine (default: a free one)', Number)
     .addOption(anyHttp)
     .addOption(dataOfPeers)

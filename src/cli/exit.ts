@@ -12,3 +12,12 @@ export class Exit extends Error {
 export function ignoreBrokenPipe(): void {
   process.stdout.removeAllListeners('error').on('error', () => {});
 }
+
+/**
+ * Keeps the program running after the signals of closed terminals and of log rotation. By default SIGHUP and SIGUSR2 end
+ * it, and SIGUSR1 opens the debugger of Node to all users of the machine.
+ */
+export function ignoreHangUps(onSignal: (signal: string) => void): void {
+  for (const signal of ['SIGHUP', 'SIGUSR1', 'SIGUSR2'] as const) process.on(signal, () => onSignal(signal));
+  process.stderr.on('error', () => {});
+}

@@ -1,12 +1,22 @@
 import { refusalIn } from '../httpApi/client/index.ts';
+import { otherSystemStatus, type StatusReport } from '../httpApi/index.ts';
 import { Exit } from './exit.ts';
+import { shellWord } from './format.ts';
 import { answerMsMax, workMsMax } from './limits.ts';
 import { dataDefault, type LocalPeer, localPeers } from './localPeers.ts';
-import { fetchPeer, learnLocalLogin, useLogin } from './peerLogin.ts';
+import { fetchPeer, learnLocalLogin, loginFor, useLogin, useSystem } from './peerLogin.ts';
+import {
+  causeOf,
+  hasTimedOut,
+  httpDefault,
+  majorityAdvice,
+  noteFailure,
+  noteOtherSystem,
+  unreachable,
+} from './silence.ts';
 import { readLogin } from './storedLogin.ts';
 
-/** Where `selfman start` serves HTTP by default. */
-export const httpDefault = 'http://127.0.0.1:8401';
+export { httpDefault, unreachable };
 
 /**
  * The HTTP addresses to try: `http`, else those of the peers found in `data`, else the default address if `data` is the
@@ -14,9 +24,18 @@ export const httpDefault = 'http://127.0.0.1:8401';
  */
 export function candidates(http: string | undefined, data: string): string[] {
   const found = presentPeers(data).filter((peer) => peer.http !== '');
+  const mayUseLogin = found.length === 0 || (http !== undefined && loginFor(new URL(urlOf(http)).host) === undefined);
+  const contacts = mayUseLogin ? contactsFromAfar() : undefined;
   if (http !== undefined) return [urlOf(http)];
-  if (found.length === 0 && data === dataDefault) return contactsFromAfar() ?? [httpDefault];
+  if (found.length === 0 && data === dataDefault) return contacts ?? [httpDefault];
+  // Another system may listen where a stopped peer did.
+  if (new Set(found.map(({ systemId }) => systemId)).size === 1) useSystem(found[0]!.systemId ?? '');
   return found.map((peer) => urlOf(peer.http));
+}
+
+/** The option by which another command finds the same peers, with a space before it; empty if it needs none. */
+export function dataWords({ data }: PeerFlags): string {
+  return data === dataDefault ? '' : ` --data ${shellWord(data)}`;
 }
 
 /** The addresses that came with the login on this machine; undefined if there is none. */
@@ -49,6 +68,13 @@ export function urlOf(address: string): string {
   throw new Exit(2, `Invalid address: ${address}. Use http://host:port or host:port.`);
 }
 
+let answering: string | undefined;
+
+/** The `host:port` from which the last successful response came. */
+export function lastAnswering(): string | undefined {
+  return answering;
+}
+
 type Method = 'GET' | 'POST' | 'PUT' | 'DELETE';
 
 /**
@@ -72,10 +98,13 @@ export async function fetchFirst(
         ...(headers && { headers }),
         signal: AbortSignal.timeout(timeoutMs),
       });
-      if (method === 'POST' || response.status !== 503) return response;
-      busy = response;
-    } catch {
-      // This peer is not reachable. The next one may be.
+      if (response.ok) answering = new URL(url).host;
+      if (response.status === otherSystemStatus) noteOtherSystem(url);
+      else if (method === 'POST' || response.status !== 503) return response;
+      else busy = response;
+    } catch (error) {
+      // The next peer may be reachable.
+      noteFailure(url, error);
     }
   }
   return busy;
@@ -83,7 +112,7 @@ export async function fetchFirst(
 
 /** For commands that only this one peer can execute. */
 export function noAnswerMessage(url: string): Exit {
-  return new Exit(3, `No peer answers at ${url}. Start it, or try again if it is busy.`);
+  return new Exit(3, causeOf(url) ?? `No peer answers at ${url}. Start it, or try again if it is busy.`);
 }
 
 /** Which peers get the requests: the one at `http`, or those with folders in `data`. */
@@ -105,19 +134,20 @@ export async function answerTo(
 ): Promise<Response> {
   const urls = candidates(flags.http, flags.data);
   const response = await fetchFirst(urls, path, method, body, headers);
-  if (response === undefined) throw new Exit(3, unreachable(urls, flags.data));
-  if (response.ok) return response;
+  if (response?.ok) return response;
+  const lost = path !== '/status' && (response?.status === 503 || hasTimedOut(urls)) ? await lostMajorities(urls) : [];
+  if (response === undefined) throw new Exit(3, lost.join('\n') || unreachable(urls, flags.data));
   const isBusy = response.status === 503 && method === 'GET';
-  throw new Exit(response.status === 400 ? 2 : isBusy ? 3 : 1, await refusalIn(response));
+  throw new Exit(response.status === 400 ? 2 : isBusy ? 3 : 1, [await refusalIn(response), ...lost].join('\n'));
+}
+
+/** A peer that runs does not answer requests that need a cell without a majority. */
+async function lostMajorities(urls: readonly string[]): Promise<readonly string[]> {
+  const response = await fetchFirst(urls, '/status');
+  return response?.ok ? majorityAdvice((await response.json()) as StatusReport) : [];
 }
 
 /** Sends a GET like `answerTo` and parses the JSON response. */
 export async function fetchJson<T>(path: string, flags: PeerFlags): Promise<T> {
   return (await answerTo(path, flags)).json() as Promise<T>;
-}
-
-export function unreachable(urls: readonly string[], data: string): string {
-  return urls.length === 0
-    ? `Found no running peer in ${data}. Start one with selfman start, or give the address of one with --http URL.`
-    : `No peer answers at ${urls.join(' or ')}. Start one, try again if it is busy, or give another address with --http URL.`;
 }

@@ -25,6 +25,15 @@ export const jsonDepthMax = 1_000;
 export const errorsShownMax = 10;
 /** Number of recent keys of an import whose types are kept for checks: at least this many, at most twice as many. */
 export const keysRememberedMax = 500_000;
+/** An import stops checking after this number of invalid rows: its input may be endless. */
+export const errorsCountedMax = 10_000;
+/** Bytes from which the format of a file is recognized. */
+export const headBytes = 4_096;
+/** Input from a pipe is kept in memory up to this size. */
+export const pipeMemoryBytesMax = 64 * 1024 * 1024;
+/** Keys in one step of a scan of a Redis server, and the most elements in one page of a collection. */
+export const scanKeys = 256;
+export const scanElementsMax = 1_000;
 /** Bytes of one read from a file. */
 export const chunkBytes = 1024 * 1024;
 /** Maximum size of one command, unless a single element is larger. Peers limit the size of commands. */

@@ -15,3 +15,21 @@ test('commands find peers in the folder that selfman start reads from the enviro
   }
   rmdirSync(folder);
 });
+
+function output(...words: string[]): string {
+  return spawnSync(process.execPath, [program, ...words], { encoding: 'utf8' }).stdout;
+}
+
+test('the help has groups, and one short line for each command', () => {
+  const help = output('--help');
+  const commands = help.slice(help.indexOf('Run peers:')).trim().split('\n');
+  expect(commands.filter((line) => line.endsWith(':')).length).toBeGreaterThan(5);
+  expect(commands.filter((line) => !/^$|^[A-Z].*:$|^ {2}[a-z]+ {2,}\S.{0,50}$/.test(line))).toEqual([]);
+});
+
+test('join has the options of start that describe a peer', () => {
+  const optionsOf = (command: string): string[] => output(command, '--help').match(/(?<=^ {2})--[a-z-]+/gm)!;
+  const ofJoin = optionsOf('join');
+  const missing = optionsOf('start').filter((option) => !ofJoin.includes(option));
+  expect(missing).toEqual(['--join', '--begin-with', '--new', '--insecure', '--ca', '--secure']);
+});

@@ -1,12 +1,14 @@
 #!/usr/bin/env node
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, InvalidArgumentError } from 'commander';
 import { version } from '../httpApi/index.ts';
 import { addAccessCommands } from './accessCommands.ts';
 import { addAppCommands } from './appCommands.ts';
 import { Exit } from './exit.ts';
 import { exitOfFile } from './fileError.ts';
-import { ingressDefault } from './limits.ts';
+import { groupHelp } from './helpGroups.ts';
 import { takeOuterOptions } from './outerOptions.ts';
+import { addSetupCommands } from './setup/setupCommands.ts';
+import { isGivenTo, named, peerOptions, systemOptions } from './startOptions.ts';
 import { readSwitches } from './switches.ts';
 import { wholeNumber } from './wholeNumber.ts';
 
@@ -20,7 +22,6 @@ const program = new Command('selfman')
   .version(version)
   .enablePositionalOptions()
   .showHelpAfterError('Run selfman --help or selfman COMMAND --help for the commands and options.')
-  .configureHelp({ sortSubcommands: false })
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2));
 
 /** Options of all commands that send requests to a peer. */
@@ -54,7 +55,7 @@ program
   .addHelpText('after', '\nCtrl-C stops the peers. Their data is kept for the next start.')
   .action(async (options) => (await import('./commands/cluster.ts')).cluster(options));
 
-program
+const startCommand = program
   .command('start')
   .description(
     'Start one peer in the foreground. With --join it joins a system. With --join and --begin-with several peers create one together. ' +
@@ -68,106 +69,15 @@ program
     ),
   )
   .addOption(named('--data <dir>', 'folder for its data', 'SELFMAN_DATA').makeOptionMandatory())
-  .addOption(
-    named(
-      '--seats <number>',
-      'number of peers in this process, one thread each; the second one listens on ports 100 higher (default: 1)',
-      'SELFMAN_SEATS',
-    ).argParser(wholeNumber),
-  )
-  .addOption(
-    named(
-      '--zone <name>',
-      'failure domain, such as a rack; members of a cell are placed in different zones',
-      'SELFMAN_ZONE',
-    ),
-  )
-  .addOption(named('--host <name>', 'name of the machine (default: its hostname)', 'SELFMAN_HOST'))
-  .addOption(named('--listen <host:port>', 'address for other peers', 'SELFMAN_LISTEN').default('127.0.0.1:7401'))
-  .addOption(
-    named(
-      '--redis <host:port>',
-      'address for Redis clients; in a system with TLS at the host in --listen',
-      'SELFMAN_REDIS',
-    ).default('127.0.0.1:6401'),
-  )
-  .addOption(
-    named(
-      '--http <host:port>',
-      'address for its web page, status and metrics; in a system with TLS at the host in --listen',
-      'SELFMAN_HTTP',
-    ).default('127.0.0.1:8401'),
-  )
-  .addOption(named('--join <host:port,...>', 'addresses of one or more peers of the system to join', 'SELFMAN_JOIN'))
-  .addOption(
-    named(
-      '--begin-with <number>',
-      'number of peers that create a system together if there is none; --join lists them all, this one included',
-      'SELFMAN_BEGIN_WITH',
-    ).argParser(wholeNumber),
-  )
-  .addOption(
-    named(
-      '--without-data',
-      'store no data and only send requests, for short-lived programs; the peer leaves the system when it stops',
-      'SELFMAN_WITHOUT_DATA',
-    ),
-  )
-  .option('--new', 'create a new system at once, without waiting 5 s for calls from peers of an existing one')
-  .addOption(
-    named(
-      '--member-dead-ms <ms>',
-      'replace a member of a cell after it has been dead for this time',
-      'SELFMAN_MEMBER_DEAD_MS',
-    ).argParser(wholeNumber),
-  )
-  .addOption(
-    named('--reads <way>', 'how leaders confirm linearizable reads', 'SELFMAN_READS').choices(['lease', 'quorum']),
-  )
-  .addOption(
-    named('--split-bytes <bytes>', 'split a cell with more bytes of keys and values', 'SELFMAN_SPLIT_BYTES').argParser(
-      wholeNumber,
-    ),
-  )
-  .addOption(
-    named(
-      '--split-commands <number>',
-      'split a cell that gets more commands per second',
-      'SELFMAN_SPLIT_COMMANDS',
-    ).argParser(wholeNumber),
-  )
-  .addOption(
-    named(
-      '--merge-bytes <bytes>',
-      'merge two neighbouring cells that have fewer bytes together',
-      'SELFMAN_MERGE_BYTES',
-    ).argParser(wholeNumber),
-  )
-  .addOption(
-    named(
-      '--scrub-hours <hours>',
-      'compare the rows of all members of a cell at this interval',
-      'SELFMAN_SCRUB_HOURS',
-    ).argParser(someHours),
-  )
-  .addOption(
-    named('--ingress <host:port,...>', 'addresses at which this peer serves applications', 'SELFMAN_INGRESS').default(
-      ingressDefault,
-    ),
-  )
-  .addOption(
-    named('--insecure', 'accept connections from other machines, without TLS and passwords', 'SELFMAN_INSECURE'),
-  )
-  .option('--ca <file>', 'the key of a system with TLS that this peer creates, from selfman ca --new')
-  .option('--secure', 'create a system with TLS and passwords although other machines cannot reach this peer')
   .action(async (options, command: Command) => {
-    const isGiven = (name: string): boolean => command.getOptionValueSource(name) !== 'default';
-    const { remembered, start } = await peerProgram();
-    await start(remembered(options, isGiven));
+    const { completed, start } = await peerProgram();
+    await start(completed(options, isGivenTo(command)));
   });
+for (const option of [...peerOptions(), ...systemOptions()]) startCommand.addOption(option);
 
 addAccessCommands(program, [anyHttp, dataOfPeers]);
 addAppCommands(program, [anyHttp, dataOfPeers]);
+addSetupCommands(program, dataOfPeers);
 
 program
   .command('leave')
@@ -203,6 +113,7 @@ program
     'Show the ring as a peer sees it: peers in order of position, their shares of the ring, and their cells.',
   )
   .option('--watch', 'refresh every second until Ctrl-C')
+  .option('--json', 'print the peers as JSON')
   .addOption(anyHttp)
   .addOption(dataOfPeers)
   .action(async (options) => (await import('./commands/ring.ts')).ring(options));
@@ -248,6 +159,7 @@ program
   .argument('[prefix]', 'prefix of the keys; "" for all keys')
   .argument('[number]', 'number of replicas, if there are enough peers', wholeNumber)
   .option('--default', 'remove the setting of the prefix')
+  .option('--json', 'print the settings as JSON')
   .addOption(anyHttp)
   .addOption(dataOfPeers)
   .action(async (prefix, number, options) =>
@@ -317,6 +229,7 @@ program
 program
   .command('loops')
   .description('List the feedback loops of a peer: what each aims for, and whether it acts.')
+  .option('--json', 'print them as JSON')
   .addOption(anyHttp)
   .addOption(dataOfPeers)
   .action(async (options) => (await import('./commands/loops.ts')).loops(options));
@@ -335,7 +248,7 @@ for (const [name, isHeld, description] of [
 }
 
 const fileOut = 'file to write, which must not exist yet; - for standard output';
-const fileIn = 'file to read; - for standard input, which is saved to a temporary file first';
+const fileIn = 'file to read; - for standard input';
 const intoFilled = [
   '--into-filled',
   'write into a store that already has keys; keys with the same names are overwritten',
@@ -351,7 +264,7 @@ program
 
 program
   .command('restore')
-  .description('Load a backup into a running system. Nothing is written if the backup is damaged or incomplete.')
+  .description('Load a backup into a running system. Nothing is written if the file is damaged or incomplete.')
   .argument('<file>', fileIn)
   .option(...intoFilled)
   .option('--with-system', 'also restore the records of the system: its policy, held loops, decisions')
@@ -372,8 +285,16 @@ program
 
 program
   .command('import')
-  .description('Write the keys and values of a JSON file into a running system, if every row is valid.')
-  .argument('<file>', fileIn)
+  .description(
+    'Write a JSON or CSV file into a running system, if every row is valid. Or copy all keys of a Redis server.',
+  )
+  .argument('<file>', `${fileIn}; or redis://[user:password@]host:port[/database]`)
+  .option('--key <column>', 'read CSV: each row becomes a hash, under the key in this column')
+  .option('--prefix <text>', 'put this before each key of a CSV file, such as user:')
+  .option(
+    '--separator <character>',
+    'separator of a CSV file (default: the comma, semicolon, tab or bar of its first line)',
+  )
   .option(...intoFilled)
   .addOption(anyHttp)
   .addOption(dataOfPeers)
@@ -434,8 +355,12 @@ anyComponents
 program
   .command('redis')
   .description('Send one command to the Redis address of a peer and print the reply.')
-  .option('-p, --port <port>', 'the port (default: 6401)', wholeNumber)
-  .option('-h, --host <host>', 'the host (default: 127.0.0.1, or a peer of the system after selfman login)')
+  .option('-p, --port <port>', 'the port (default: that of a peer in --data, else 6401)', wholeNumber)
+  .option(
+    '-h, --host <host>',
+    'the host (default: a peer in --data, else one of the system after selfman login, else 127.0.0.1)',
+  )
+  .addOption(dataOfPeers)
   .argument('<command...>', 'for example SET hello world')
   .helpOption('--help', 'display help for command')
   .passThroughOptions()
@@ -480,6 +405,8 @@ program
   .option('--replay <file>', 'run the steps in a file that --shrink wrote')
   .action(async (file, options) => (await import('./commands/trial.ts')).trial(file, options));
 
+groupHelp(program);
+
 /** `--data` on the command line takes precedence over an address in the environment. */
 function preferNamed(command: Command): void {
   const isOfPeers = command.options.includes(dataOfPeers);
@@ -490,15 +417,6 @@ function preferNamed(command: Command): void {
 /** Loads the program of a peer from the few files that the build bundles, not from hundreds (docs/decisions/0068). */
 function peerProgram(): Promise<typeof import('./commands/start.ts')> {
   return import(new URL('../program/start.js', import.meta.url).href);
-}
-
-function named(flags: string, description: string, variable: string): Option {
-  return new Option(flags, description).env(variable);
-}
-
-function someHours(text: string): number {
-  if (!/^\d{1,6}(\.\d{1,6})?$/.test(text)) throw new InvalidArgumentError(`${text} is not a number of hours.`);
-  return Number(text);
 }
 
 function atLeastOne(text: string): number {

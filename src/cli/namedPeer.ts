@@ -1,8 +1,17 @@
 import { refusalIn } from '../httpApi/client/index.ts';
 import type { StatusReport } from '../httpApi/index.ts';
 import { Exit } from './exit.ts';
-import { fetchFirst, httpDefault, noAnswerMessage, type PeerFlags, presentPeers, urlOf } from './httpClient.ts';
+import {
+  candidates,
+  fetchFirst,
+  httpDefault,
+  noAnswerMessage,
+  type PeerFlags,
+  presentPeers,
+  urlOf,
+} from './httpClient.ts';
 import { dataDefault } from './localPeers.ts';
+import { useSystem } from './peerLogin.ts';
 
 /** Which peer a command changes. */
 export interface NamedFlags extends PeerFlags {
@@ -11,7 +20,8 @@ export interface NamedFlags extends PeerFlags {
 
 /** The peer that the flags select. The command cannot be undone, so the peer's own name is checked first. */
 export async function namedPeer(flags: NamedFlags): Promise<{ readonly name: string; readonly url: string }> {
-  const { name, url } = flags.http === undefined ? found(flags) : { name: flags.name, url: urlOf(flags.http) };
+  const { name, url } =
+    flags.http === undefined ? found(flags) : { name: flags.name, url: candidates(flags.http, flags.data)[0]! };
   const response = await fetchFirst([url], '/status?all');
   if (response === undefined) throw noAnswerMessage(url);
   if (!response.ok) throw new Exit(1, await refusalIn(response));
@@ -37,5 +47,6 @@ function found({ name, data }: NamedFlags): { readonly name: string; readonly ur
   }
   const peer = name === undefined ? peers[0] : peers.find((one) => one.name === name);
   if (peer === undefined) throw new Exit(2, `There is no peer ${name} in ${data}. Choose from ${names.join(', ')}.`);
+  useSystem(peer.systemId ?? '');
   return { name: peer.name, url: urlOf(peer.http) };
 }

@@ -11,7 +11,7 @@ test('the command starts a peer with the same options of Node as a cluster, in a
   const [shebang, line] = readFileSync(command, 'utf8').split('\n');
   // Alpine's `env` has no -S, so the shebang line cannot pass options.
   expect(shebang).toBe('#!/bin/sh');
-  const start = `[ "$1" = start ] && exec node ${nodeFlags.join(' ')} "$0" "$@"`;
+  const start = `[ "$1" = start ] || [ "$1" = join ] && exec node ${nodeFlags.join(' ')} "$0" "$@"`;
   expect(line).toBe(`//usr/bin/env true; ${start}; exec node "$0" "$@"`);
 });
 

@@ -1,6 +1,7 @@
 import { must } from '../base/index.ts';
 import { type PeerLogin, type PeerRequest, securedFetch } from '../httpApi/client/index.ts';
-import { authorityHashOf, localPassword, localUser, readKeys } from '../security/index.ts';
+import { systemHeader } from '../httpApi/index.ts';
+import { authorityHashOf, localLogin, readKeys } from '../security/index.ts';
 import type { LocalPeer } from './localPeers.ts';
 
 /** The login for the system that commands use. */
@@ -18,37 +19,69 @@ export function learnLocalLogin(peers: readonly LocalPeer[]): void {
   for (const { folder, http, redis } of peers) {
     const keys = readKeys(folder);
     if (!keys.ok || keys.value === undefined) continue;
-    const { authority } = keys.value;
-    const login = { user: localUser, password: localPassword(keys.value), authority: authority.certificate };
+    const login = localLogin(keys.value);
     for (const address of [http, redis]) ownLogins.set(address, login);
     known ??= login;
   }
 }
+
+/** The id of the system that this command works with: that of the folders that it has found, or of the first response. */
+let systemId = '';
+
+export function useSystem(id: string): void {
+  systemId ||= id;
+}
+
+/** Empty if it is not known: peers before version 0.4.0 do not send it. */
+export function usedSystem(): string {
+  return systemId;
+}
+
+/** The peer has TLS, and this machine has no login for its system. */
+export class LoginNeeded extends Error {}
 
 /** The login for the peer at an address (`host:port`); undefined if this machine has none. */
 export function loginFor(address: string): PeerLogin | undefined {
   return ownLogins.get(address) ?? known;
 }
 
-/** Sends a request to a peer. The login goes only to peers that prove to belong to its system. */
+/**
+ * Sends a request to a peer. The login goes only to peers that prove to belong to its system, and peers of other systems
+ * refuse the request.
+ */
 export async function fetchPeer(address: string, asked: PeerRequest = {}): Promise<Response> {
-  const url = new URL(address);
+  const headers = { ...(systemId !== '' && { [systemHeader]: systemId }), ...asked.headers };
+  const response = await send(new URL(address), { ...asked, headers });
+  useSystem(response.headers.get(systemHeader) ?? '');
+  return response;
+}
+
+async function send(url: URL, asked: PeerRequest): Promise<Response> {
   const login = loginFor(url.host);
   if (login !== undefined) {
     try {
       return await securedFetch(url, login, asked);
     } catch (error) {
-      // The peer may belong to a system without TLS. Nothing was sent.
+      // The peer may belong to a system without TLS, or a proxy may have its own certificate. Nothing was sent.
       if (!isHandshakeError(error)) throw error;
     }
   }
-  return fetch(url, asked as RequestInit);
+  const response = await fetch(url, asked as RequestInit).catch((error: Error) => {
+    throw isCertificateError(error.cause) ? new LoginNeeded() : error;
+  });
+  const needsTls = response.status === 400 && (await response.clone().text()).startsWith('This port needs TLS');
+  if (needsTls || response.status === 401) throw new LoginNeeded();
+  return response;
+}
+
+function isCertificateError(error: unknown): boolean {
+  return /^(CERT_|DEPTH_ZERO|SELF_SIGNED|UNABLE_TO)/.test((error as NodeJS.ErrnoException | undefined)?.code ?? '');
 }
 
 /** Whether the other side has no TLS, or belongs to another system. */
 export function isHandshakeError(error: unknown): boolean {
   const { code = '' } = error as NodeJS.ErrnoException;
-  return /^(EPROTO|ERR_SSL|ERR_TLS|CERT_|DEPTH_ZERO|SELF_SIGNED|UNABLE_TO)/.test(code);
+  return /^(EPROTO|ERR_SSL|ERR_TLS)/.test(code) || isCertificateError(error);
 }
 
 /** The hash by which a login line names the system that commands use. */

@@ -115,3 +115,30 @@ export async function freePort(): Promise<number> {
   await new Promise((resolve) => probe.close(resolve));
   return port;
 }
+
+/** How a program ended. */
+export interface Outcome {
+  readonly code: number;
+  readonly out: string;
+  readonly errors: string;
+}
+
+interface RunOptions {
+  readonly cwd?: string;
+  readonly input?: string;
+  readonly env?: NodeJS.ProcessEnv;
+}
+
+/** Runs a program for at most two minutes, whatever its exit code is. */
+export function outcomeOf(
+  command: string,
+  words: readonly string[],
+  { input = '', ...options }: RunOptions = {},
+): Promise<Outcome> {
+  return new Promise((resolve) => {
+    const child = execFile(command, words, { timeout: 120_000, ...options }, (error, out, errors) =>
+      resolve({ code: error === null ? 0 : Number(error.code ?? -1), out, errors }),
+    );
+    child.stdin?.on('error', () => undefined).end(input);
+  });
+}

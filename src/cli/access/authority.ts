@@ -1,6 +1,11 @@
-import { newAuthority, type PeerKeys, readKeys } from '../../security/index.ts';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { RotationReport } from '../../httpApi/index.ts';
+import { type Authorities, createAuthority, readKeys, textOfAuthorities } from '../../security/index.ts';
+import { readAuthorityFile } from '../authorityFile.ts';
 import { Exit } from '../exit.ts';
-import { presentPeers } from '../httpClient.ts';
+import { answerTo, dataWords, fetchJson, type PeerFlags, presentPeers } from '../httpClient.ts';
+import { wholeLookMs, wholeMsMax } from '../limits.ts';
+import { makeOutputPrivate } from '../privateOutput.ts';
 
 interface AuthorityFlags {
   readonly data: string;
@@ -10,14 +15,64 @@ interface AuthorityFlags {
 
 /** Prints the certificate by which clients know the peers of the system, or a key for a new one. */
 export function authority({ data, new: isNew, withKey }: AuthorityFlags): void {
-  if (isNew) return print(newAuthority(Date.now()), true);
+  if (isNew) {
+    const made = createAuthority(Date.now());
+    if (!made.ok) throw new Exit(1, `No key was made: ${made.error}.`);
+    return printKeys({ authority: made.value });
+  }
   for (const { folder } of presentPeers(data)) {
     const keys = readKeys(folder);
-    if (keys.ok && keys.value !== undefined) return print(keys.value.authority, withKey === true);
+    if (!keys.ok) throw new Exit(1, `${keys.error}.`);
+    if (keys.value === undefined) continue;
+    return withKey ? printKeys(keys.value) : void process.stdout.write(keys.value.authority.certificate);
   }
-  throw new Exit(1, `Found no peer of a system with TLS in ${data}. Run this on a machine of the system.`);
+  throw new Exit(
+    1,
+    `Found no peer of a system with TLS in ${data}. Run this on a machine of the system, with the folder of its peer as --data.`,
+  );
 }
 
-function print({ key, certificate }: PeerKeys['authority'], withKey: boolean): void {
-  process.stdout.write(withKey ? key + certificate : certificate);
+/** Earlier keys follow the current one: they open the secrets in older backups. */
+function printKeys(authorities: Authorities): void {
+  makeOutputPrivate();
+  process.stdout.write(textOfAuthorities(authorities));
+}
+
+/** Replaces the key of the system, and waits until all running peers use the new one. */
+export async function rotate(flags: PeerFlags & { readonly ca?: string }): Promise<void> {
+  const given = flags.ca === undefined ? '' : readAuthorityFile(flags.ca);
+  if (flags.ca !== undefined && given.trim() === '')
+    throw new Exit(2, `${flags.ca} is empty. Use what selfman ca --new prints.`);
+  console.error((await (await answerTo('/authority', flags, 'POST', Buffer.from(given))).text()).trim());
+  await untilRotated(flags);
+  const where = dataWords(flags);
+  console.log(
+    'All running peers use the new key, and all secrets are sealed with it. Peers that are down get it when they return.',
+  );
+  console.log(`Give clients the new certificate, then take the old one from them: selfman ca${where} > selfman-ca.pem`);
+  console.log(`Save the new key apart from the backups: selfman ca --with-key${where} > saved.pem`);
+}
+
+async function untilRotated(flags: PeerFlags): Promise<void> {
+  const endMs = performance.now() + wholeMsMax;
+  for (let told = ''; performance.now() < endMs; await pause(wholeLookMs)) {
+    const report = await fetchJson<RotationReport>('/authority', flags).catch((error: unknown) => {
+      if (error instanceof Exit && error.code === 3) return error.message;
+      throw error;
+    });
+    if (typeof report !== 'string' && report.isDone) return;
+    const reason = typeof report === 'string' ? report : reasonOf(report);
+    if (reason !== told) console.error(`Waiting: ${reason}`);
+    told = reason;
+  }
+  throw new Exit(
+    1,
+    `The key is not replaced everywhere after ${wholeMsMax / 60_000} minutes. The peers continue by themselves.`,
+  );
+}
+
+function reasonOf({ waitingFor }: RotationReport): string {
+  return waitingFor.length > 0
+    ? `the key has not reached ${waitingFor.join(', ')} yet.`
+    : 'the secrets are being sealed again.';
 }

@@ -1,53 +1,59 @@
-import { mkdirSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { readNote } from '../../peer/folder/index.ts';
 import {
   authorityHashOf,
   type Invitation,
-  newKey,
+  joinKeyIn,
+  listOf,
   type PeerKeys,
   parseInvitation,
-  publicKeyHashOf,
   readKeys,
   redeemInvitation,
   writeKeys,
 } from '../../security/index.ts';
-import { type StartFlags, start } from '../commands/start.ts';
+import { completed, type StartFlags, start } from '../commands/start.ts';
 import { Exit } from '../exit.ts';
-import { ingressDefault } from '../limits.ts';
+import { secretLine } from './prompt.ts';
 
-type JoinFlags = Partial<Omit<StartFlags, 'join' | 'new' | 'beginWith' | 'insecure'>>;
-
-/** Default ports of a peer. */
-const ports = { listen: 7401, redis: 6401, http: 8401 } as const;
+type JoinFlags = Omit<StartFlags, 'data'> & { readonly data?: string };
 
 /** Joins the system that an invitation names, and runs the peer. The same command again starts it again. */
-export async function join(line: string, flags: JoinFlags): Promise<void> {
-  const name = flags.name ?? hostname().replaceAll(/[^A-Za-z0-9._-]/g, '-');
+export async function join(
+  line: string | undefined,
+  { name: given, ...flags }: JoinFlags,
+  isGiven: (name: string) => boolean,
+): Promise<void> {
+  const name = given ?? hostname().replaceAll(/[^A-Za-z0-9._-]/g, '-');
   const data = flags.data ?? `selfman-${name}`;
-  const invitation = parseInvitation(line);
+  const invitation = parseInvitation(await secretLine(line, 'selfman invite'));
   if (!invitation.ok) throw new Exit(2, `${invitation.error}.`);
   const known = readKeys(data);
   if (!known.ok) throw new Exit(1, `${known.error}.`);
+  const keys = known.value;
   const note = readNote(data);
+  const isOwn = keys !== undefined && isFor(invitation.value, keys);
+  const isAdmitted = isOwn && note !== undefined && note.systemId !== '';
+  const contacts = invitation.value.contacts.join(',');
   // The same line again starts the peer again, however old the invitation is.
-  if (note !== undefined && known.value !== undefined && isFor(invitation.value, known.value)) {
-    const { address: listen, redis, http, ingress = ingressDefault } = note;
-    return start({ listen, redis, http, ingress, ...flags, name: note.name, data });
-  }
-  const key = known.value?.key ?? newKey();
-  const found = await redeemInvitation(invitation.value, publicKeyHashOf(key));
+  if (isAdmitted) return start(completed({ ...flags, data, join: contacts }, isGiven));
+  if (note?.systemId && (keys !== undefined || note.isSecured === false))
+    throw new Exit(2, `${data} is the folder of a peer of another system. Choose another folder with --data.`);
+  const key = keys?.key ?? joinKeyIn(data);
+  const found = await redeemInvitation(invitation.value, key);
   if (!found.ok) throw new Exit(1, `${found.error}.`);
-  const { authority, contacts, ownHost } = found.value;
-  mkdirSync(data, { recursive: true });
-  writeKeys(data, { authority, key });
-  console.log(`Peer ${name} joins the system. The system has proved its identity.`);
-  const at = (port: number): string => `${ownHost.includes(':') ? `[${ownHost}]` : ownHost}:${port}`;
-  const addresses = { listen: at(ports.listen), redis: at(ports.redis), http: at(ports.http) };
-  await start({ ingress: ingressDefault, ...addresses, ...flags, name, data, join: contacts.join(',') });
+  const { contacts: peers, ownHost, ...authorities } = found.value;
+  writeKeys(data, { ...authorities, key });
+  console.log(`Peer ${note?.name ?? name} joins the system. The system has proved its identity.`);
+  const common = { ...flags, data, join: peers.join(',') };
+  // A peer that has lost its keys keeps its name and its addresses.
+  if (note !== undefined && note.systemId !== '') return start(completed(common, isGiven));
+  const listen = isGiven('listen')
+    ? flags.listen
+    : flags.listen.replace(/^.*:/, ownHost.includes(':') ? `[${ownHost}]:` : `${ownHost}:`);
+  await start(completed({ ...common, name, listen }, isGiven));
 }
 
 /** Whether the keys belong to the system that the invitation names. */
-function isFor({ authorityHash }: Invitation, { authority }: PeerKeys): boolean {
-  return Buffer.from(authorityHash).equals(authorityHashOf(authority).subarray(0, authorityHash.length));
+function isFor({ authorityHash }: Invitation, keys: PeerKeys): boolean {
+  return listOf(keys).some((one) => authorityHashOf(one).subarray(0, authorityHash.length).equals(authorityHash));
 }

@@ -3,10 +3,11 @@ import { Exit } from '../exit.ts';
 import { fetchFirst, urlOf } from '../httpClient.ts';
 import { useLogin } from '../peerLogin.ts';
 import { storeLogin } from '../storedLogin.ts';
+import { secretLine } from './prompt.ts';
 
 /** Keeps a login on this machine, so that all commands work from here. */
-export async function login(line: string): Promise<void> {
-  const parsed = parseLogin(line);
+export async function login(line: string | undefined): Promise<void> {
+  const parsed = parseLogin(await secretLine(line, 'selfman user add'));
   if (!parsed.ok) throw new Exit(2, `${parsed.error}.`);
   const { user, password, contacts, authorityHash } = parsed.value;
   const stored = { user, password, contacts, authority: await authorityOf(contacts, authorityHash) };

@@ -1,3 +1,4 @@
+import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Readable } from 'node:stream';
@@ -14,29 +15,73 @@ interface PageFlags extends PeerFlags {
 
 const own = { told: new Set(['localhost']), isOpen: false };
 
-/** Serves the page of a peer at an address of this machine until it is stopped. The login is added on the way. */
-export async function page(flags: PageFlags): Promise<void> {
-  const urls = candidates(flags.http, flags.data);
-  const answering = await fetchFirst(urls, '/health');
-  if (answering === undefined) throw new Exit(3, unreachable(urls, flags.data));
-  const server = createServer((request, response) => void pass(request, response, urls[0]!));
-  server.listen(flags.port ?? 0, '127.0.0.1', () => {
-    const { port } = server.address() as AddressInfo;
-    console.log(`The page is at http://127.0.0.1:${port}/ until you press Ctrl-C.`);
-  });
+/** What a browser must know to use the login of this command. */
+interface Access {
+  readonly secret: string;
+  /** The cookie is limited to this path. Browsers would otherwise send it to every port of this machine. */
+  readonly path: string;
 }
 
-async function pass(request: IncomingMessage, response: ServerResponse, url: string): Promise<void> {
-  const { method = 'GET', url: path = '/' } = request;
+/**
+ * Serves the page of a peer at an address of this machine until it is stopped. The login is added on the way, for
+ * browsers that have opened the printed address: other users and applications on this machine reach the port too.
+ */
+export async function page(flags: PageFlags): Promise<void> {
+  const url = await answeringPeer(flags);
+  const access = { secret: randomBytes(24).toString('hex'), path: `/${randomBytes(8).toString('hex')}` };
+  const server = createServer((request, response) => {
+    if (isAdmitted(request, response, access)) void pass(request, response, url, access);
+  });
+  await new Promise<void>((resolve, reject) => {
+    server.once('error', (error) =>
+      reject(new Exit(1, `Cannot serve the page: ${error.message}. Choose another --port.`)),
+    );
+    server.listen(flags.port ?? 0, '127.0.0.1', resolve);
+  });
+  const { port } = server.address() as AddressInfo;
+  console.log(`The page is at http://127.0.0.1:${port}/?secret=${access.secret} until you press Ctrl-C.`);
+}
+
+async function answeringPeer({ http, data }: PeerFlags): Promise<string> {
+  const urls = candidates(http, data);
+  for (const url of urls) if ((await fetchFirst([url], '/health')) !== undefined) return url;
+  throw new Exit(3, unreachable(urls, data));
+}
+
+/** Answers requests that may not pass. The printed address sets the cookie and leads to the page. */
+function isAdmitted(request: IncomingMessage, response: ServerResponse, { secret, path }: Access): boolean {
+  const isSecret = (text = ''): boolean =>
+    text.length === secret.length && timingSafeEqual(Buffer.from(text), Buffer.from(secret));
   // Other web sites must not use the login.
-  const problem = originProblem(method, (name) => request.headers[name]?.toString(), own);
-  if (problem !== undefined) return void response.writeHead(403).end(`${problem}\n`);
+  const problem = originProblem(request.method ?? 'GET', (name) => request.headers[name]?.toString(), own);
+  if (problem !== undefined) {
+    response.writeHead(403).end(`${problem}\n`);
+  } else if (isSecret(/^\/\?secret=([0-9a-f]+)$/.exec(request.url ?? '')?.[1])) {
+    const cookie = `selfman-page=${secret}; Path=${path}/; HttpOnly; SameSite=Lax`;
+    response.writeHead(303, { 'set-cookie': cookie, location: `${path}/` }).end();
+  } else if (
+    [...(request.headers.cookie ?? '').matchAll(/\bselfman-page=([0-9a-f]+)/g)].some(([, text]) => isSecret(text))
+  ) {
+    return true;
+  } else {
+    response.writeHead(403).end('Open the whole address that selfman page printed.\n');
+  }
+  return false;
+}
+
+async function pass(request: IncomingMessage, response: ServerResponse, url: string, access: Access): Promise<void> {
+  const { method = 'GET', url: target = '/' } = request;
+  const path = target.startsWith(`${access.path}/`) ? target.slice(access.path.length) : target;
+  if (!path.startsWith('/')) return void response.writeHead(400).end();
   const gone = new AbortController();
   response.once('close', () => gone.abort());
-  const body = method === 'GET' || method === 'HEAD' ? {} : { body: await buffer(request) };
   try {
+    const body = method === 'GET' || method === 'HEAD' ? {} : { body: await buffer(request) };
     const answer = await fetchPeer(`${url}${path}`, { method, ...body, signal: gone.signal });
-    response.writeHead(answer.status, { 'content-type': answer.headers.get('content-type') ?? 'text/plain' });
+    response.writeHead(answer.status, {
+      'content-type': answer.headers.get('content-type') ?? 'text/plain',
+      'referrer-policy': 'same-origin',
+    });
     if (answer.body === null) response.end();
     else
       Readable.fromWeb(answer.body as ReadableStream)

@@ -6,7 +6,8 @@ import { redisAddresses } from '../data/redisAddresses.ts';
 import { RedisConnection, type Words } from '../data/redisConnection.ts';
 import type { RedisReply } from '../data/redisReply.ts';
 import { Exit } from '../exit.ts';
-import { fetchJson, type PeerFlags } from '../httpClient.ts';
+import { printJson } from '../format.ts';
+import { dataWords, fetchJson, type PeerFlags } from '../httpClient.ts';
 import { contactsMax } from '../limits.ts';
 import { authorityHash } from '../peerLogin.ts';
 
@@ -35,7 +36,7 @@ export async function addUser(name: string, flags: AddFlags): Promise<void> {
   const which = flags.keys === undefined ? 'all keys' : `the keys ${flags.keys.replaceAll(',', ', ')}`;
   console.log(`User ${name} can ${deeds[role]} ${which}. The password is shown once:`);
   console.log(`rediss://${name}:${password}@${address}`);
-  console.log('Clients also need the certificate of the system: selfman ca > selfman-ca.pem');
+  console.log(`Clients also need the certificate of the system: selfman ca${dataWords(flags)} > selfman-ca.pem`);
   console.log(`For commands from another machine: selfman login ${loginLine(name, password, report)}`);
 }
 
@@ -47,18 +48,17 @@ export async function removeUser(name: string, flags: PeerFlags): Promise<void> 
 }
 
 /** Prints each user with its rules, as Redis writes them, but without hashes of passwords. */
-export async function listUsers(flags: PeerFlags): Promise<void> {
+export async function listUsers(flags: PeerFlags & { readonly json?: boolean }): Promise<void> {
   const report = await fetchJson<StatusReport>('/status', flags);
   const [, reply] = await asked(report, flags, ['ACL', 'LIST']);
-  if (reply.kind !== 'list') return;
-  for (const one of reply.items)
-    if (one.kind === 'bulk')
-      console.log(
-        one.bytes
-          .toString()
-          .replace(/^user /, '')
-          .replaceAll(/ #\w{64}/g, ''),
-      );
+  const lines =
+    reply.kind === 'list' ? reply.items.flatMap((one) => (one.kind === 'bulk' ? one.bytes.toString() : [])) : [];
+  const users = lines.map((line) => {
+    const [, name = '', ...rules] = line.replaceAll(/ #\w{64}/g, '').split(' ');
+    return { name, rules };
+  });
+  if (flags.json) printJson(users);
+  else for (const { name, rules } of users) console.log([name, ...rules].join(' '));
 }
 
 /** Sends a command to a peer as this machine's user. Returns the address too. */

@@ -3,7 +3,7 @@ import { networkInterfaces } from 'node:os';
 import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { StatusReport } from '../../httpApi/index.ts';
-import { Exit, ignoreBrokenPipe } from '../exit.ts';
+import { Exit, ignoreBrokenPipe, ignoreHangUps } from '../exit.ts';
 import { faultToleranceText, table } from '../format.ts';
 import { fetchFirst } from '../httpClient.ts';
 import {
@@ -46,6 +46,7 @@ interface Member {
 export async function cluster(flags: ClusterFlags): Promise<void> {
   const members = plan(flags);
   ignoreBrokenPipe();
+  ignoreHangUps((signal) => console.log(`Received ${signal}. The peers continue: SIGTERM stops them.`));
   const run = new ClusterRun(members, flags);
   const stopped = run.stopOnSignal();
   try {

@@ -73,7 +73,7 @@ function describe(report: FolderReport): string {
 
 function cellsTable({ cells }: FolderReport): string {
   if (cells.length === 0) return 'The peer has no cell.';
-  const rows = cells.map(({ checkpoint, from, to, isReserved, epoch, end, keys, bytes, damagedRows }) => [
+  const rows = cells.map(({ checkpoint, from, to, isReserved, epoch, end, members, keys, bytes, damagedRows }) => [
     checkpoint.config.cell,
     isReserved ? 'records of the system' : `${from || 'lowest'} .. ${to ?? 'highest'}`,
     String(epoch),
@@ -81,7 +81,7 @@ function cellsTable({ cells }: FolderReport): string {
     String(checkpoint.index),
     String(end),
     `${keys}, ${size(bytes)}`,
-    checkpoint.config.members.map(({ id }) => nameOfPeer(id)).join(' '),
+    members.map(({ id }) => nameOfPeer(id)).join(' '),
   ]);
   return table(['CELL', 'RANGE', 'EPOCH', 'STATE', 'CHECKPOINT AT', 'LOG UP TO', 'KEYS, SIZE', 'MEMBERS'], rows);
 }

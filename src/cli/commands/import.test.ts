@@ -56,8 +56,8 @@ test.each<[string, string | Buffer, RegExp]>([
     gzipSync(exported),
     /compressed with gzip\..* Run: gunzip < '.*some file' \| selfman import -$/,
   ],
-  ['CSV', 'key,value\nfruit,apple\n', /is CSV.* mlr --icsv --ojsonl --jvquoteall cat < '.*' \| selfman import -$/],
-  ['CSV with semicolons', '"key";"value"\n"a";"b"\n', /is CSV.* mlr --icsv --ifs ';' --ojsonl/],
+  ['CSV', 'key,value\nfruit,apple\n', /is CSV.* selfman import '.*' --key key$/],
+  ['CSV with semicolons', '"key";"value"\n"a";"b"\n', /is CSV.* --key key$/],
   ['a snapshot of Redis', 'REDIS0011', /is a snapshot of Redis/],
 ])('an import rejects %s and says what to do', async (_, content, words) => {
   await expect(importLines(fileWith(content), { data: folder })).rejects.toThrow(words);
@@ -65,7 +65,19 @@ test.each<[string, string | Buffer, RegExp]>([
 
 test.each<[string, string | Buffer, RegExp]>([
   ['an export', exported, /is an export, not a backup\..* Run: selfman import '.*some file'$/],
+  ['other JSON', '{"fruit":"apple"}', /is JSON, not a backup\..* Run: selfman import /],
   ['a compressed backup', gzipSync(backup), /with gzip\..* Run: gunzip < '.*some file' \| selfman restore -$/],
 ])('a restore rejects %s and names the right command', async (_, content, words) => {
   await expect(restore(fileWith(content), { data: folder })).rejects.toThrow(words);
+});
+
+test('an endless stream is refused by its first bytes', async () => {
+  await expect(restore('/dev/zero', { data: folder })).rejects.toThrow(
+    '/dev/zero is not a backup. Nothing was written.',
+  );
+});
+
+test('a CSV file with a key in two rows is rejected before anything is written', async () => {
+  const refused = expect(importLines(fileWith('id,name\n1,a\n2,b\n1,c\n'), { data: folder, key: 'id' })).rejects;
+  await refused.toThrow(/1 invalid row\..*\nline 4: an earlier row has the key "1" too/);
 });

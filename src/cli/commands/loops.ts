@@ -1,11 +1,12 @@
 import type { LoopsReport, StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
-import { table } from '../format.ts';
+import { printJson, table } from '../format.ts';
 import { answerTo, fetchJson, type PeerFlags } from '../httpClient.ts';
 
 /** Lists the loops of a peer: what each aims for, and whether it may act. */
-export async function loops(flags: PeerFlags): Promise<void> {
+export async function loops(flags: PeerFlags & { readonly json?: boolean }): Promise<void> {
   const { loops: all, held } = await fetchJson<LoopsReport>('/loops', flags);
+  if (flags.json) return printJson({ loops: all, held });
   const rows = all.map(({ name, axis, goal, restraint, actions }) => [
     name,
     axis,

@@ -1,8 +1,10 @@
 import { refusalIn } from '../../httpApi/client/index.ts';
+import type { CellReport, StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { noAnswerMessage } from '../httpClient.ts';
 import { type NamedFlags, namedPeer } from '../namedPeer.ts';
 import { fetchPeer } from '../peerLogin.ts';
+import { majorityAdvice } from '../silence.ts';
 
 interface RecoverFlags extends NamedFlags {
   readonly unsafe?: boolean;
@@ -28,6 +30,15 @@ export async function recover(cell: string, flags: RecoverFlags): Promise<void> 
     );
   }
   console.log(await asked(`${url}/recover?${query}&loss=${encodeURIComponent(flags.loss)}`, 'POST'));
+  const report = JSON.parse(await asked(`${url}/status`, 'GET')) as StatusReport;
+  // The status may not show the recovery yet.
+  const others = (one: CellReport | undefined): boolean => one?.cell !== cell;
+  const rest = {
+    ...report,
+    cells: report.cells.filter(others),
+    reservedCell: others(report.reservedCell) ? report.reservedCell : undefined,
+  };
+  for (const line of majorityAdvice(rest)) console.log(line);
 }
 
 interface Loss {

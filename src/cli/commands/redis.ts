@@ -2,7 +2,7 @@ import type { StatusReport } from '../../httpApi/index.ts';
 import { redisAddresses } from '../data/redisAddresses.ts';
 import { encodeCommand } from '../data/redisConnection.ts';
 import { bareReply, formatReply, type RedisReply, ReplyReader } from '../data/redisReply.ts';
-import { openRedisSocket } from '../data/redisSocket.ts';
+import { openRedisSocket, type RedisAddress, redisAddressOf } from '../data/redisSocket.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, presentPeers } from '../httpClient.ts';
 import { portMax, redisReplyMsMax } from '../limits.ts';
@@ -14,16 +14,14 @@ interface RedisFlags {
   /** Missing: a peer here, or one of the system for which this machine has a login. */
   readonly host?: string;
   readonly port?: number;
+  readonly data: string;
 }
 
 const usual = { host: '127.0.0.1', port: 6401 } as const;
 
 /** Sends one command and prints the reply as redis-cli does. */
 export async function redis(words: readonly string[], flags: RedisFlags): Promise<void> {
-  const login = presentPeers(dataDefault).length > 0 ? undefined : readLogin();
-  if (login !== undefined) useLogin(login);
-  const isGiven = flags.host !== undefined || flags.port !== undefined;
-  const { host, port } = { ...usual, ...(login === undefined || isGiven ? flags : await addressFromAfar()) };
+  const { host, port } = await addressFor(flags);
   if (port > portMax) throw new Exit(2, `Invalid port: -p ${port}. Use 1 to ${portMax}.`);
   const reply = await roundTrip(words, host, port);
   if (process.stdout.isTTY) console.log(formatReply(reply));
@@ -31,17 +29,22 @@ export async function redis(words: readonly string[], flags: RedisFlags): Promis
   if (reply.kind === 'error') process.exitCode = 1;
 }
 
-/** A Redis address of the system for which this machine has a login. */
-async function addressFromAfar(): Promise<RedisFlags> {
-  const peers = { data: dataDefault };
-  const [address = ''] = await redisAddresses(await fetchJson<StatusReport>('/status', peers), peers);
-  const at = address.lastIndexOf(':');
-  return { host: address.slice(0, at).replaceAll(/[[\]]/g, ''), port: Number(address.slice(at + 1)) };
+/** The address in the options, completed by a peer on this machine; without any, a peer of the system of the login. */
+async function addressFor({ host, port, data }: RedisFlags): Promise<RedisAddress> {
+  const here = presentPeers(data).filter(({ redis }) => redis !== '');
+  const login = here.length > 0 ? undefined : readLogin();
+  if (login !== undefined) useLogin(login);
+  if (host !== undefined) return { host, port: port ?? usual.port };
+  const addresses = here.map(({ redis }) => redisAddressOf(redis));
+  if (port !== undefined) return addresses.find((one) => one.port === port) ?? { ...usual, port };
+  if (here.length === 0 && login === undefined && data === dataDefault) return usual;
+  const report = await fetchJson<StatusReport>('/status', { data });
+  return redisAddressOf((await redisAddresses(report, { data }))[0]!);
 }
 
 async function roundTrip(words: readonly string[], host: string, port: number): Promise<RedisReply> {
   const address = `${host}:${port}`;
-  const advice = 'selfman status shows the Redis addresses of the peers.';
+  const advice = 'selfman status shows the Redis addresses of the peers; --data finds a peer on this machine.';
   const socket = await openRedisSocket({ host, port }).catch((error: NodeJS.ErrnoException) => {
     throw new Exit(3, `Cannot connect to ${address} (${error.code ?? error.message}). ${advice}`);
   });

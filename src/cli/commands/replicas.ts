@@ -1,13 +1,14 @@
 import { degreesAllowed } from '../../cell/index.ts';
 import type { DegreeReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
-import { table } from '../format.ts';
+import { printJson, table } from '../format.ts';
 import type { PeerFlags } from '../httpClient.ts';
 import { fetchJson } from '../httpClient.ts';
 import { request } from './cellAdmin.ts';
 
 interface ReplicaFlags extends PeerFlags {
   readonly default?: boolean;
+  readonly json?: boolean;
 }
 
 interface Listing {
@@ -39,6 +40,7 @@ export async function replicas(
 async function list(prefix: string | undefined, flags: ReplicaFlags): Promise<void> {
   const query = prefix === undefined ? '' : `?${new URLSearchParams({ prefix })}`;
   const { usual, prefixes } = await fetchJson<Listing>(`/replicas${query}`, flags);
+  if (flags.json) return printJson({ usual, prefixes });
   const rows = prefixes.map((one) => [quoted(one.prefix), String(one.replicas), one.cells.join(' ')]);
   if (rows.length > 0) console.log(table(['PREFIX', 'COPIES', 'CELLS'], rows));
   console.log(`${rows.length > 0 ? 'All other keys' : 'All keys'} have ${usual} replicas.`);

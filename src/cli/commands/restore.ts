@@ -1,4 +1,5 @@
-import { type Contents, recordsOf, verify } from '../data/backupFile.ts';
+import type { SystemRecord } from '../../backup/index.ts';
+import { type Contents, checkedRecords, checkHead, recordsOf, verify } from '../data/backupFile.ts';
 import { bulkWrite, type FillingFlags, filledWords } from '../data/bulkWrite.ts';
 import { FileSource } from '../data/fileSource.ts';
 import { refuseForeign } from '../data/foreignFile.ts';
@@ -11,27 +12,47 @@ interface RestoreFlags extends FillingFlags {
   readonly withSystem?: boolean;
 }
 
-/** Writes the rows of a backup into the store, after the whole backup was checked. */
-export async function restore(path: string, { withSystem = false, ...flags }: RestoreFlags): Promise<void> {
+/** What a restore has found out, and has put off, while it wrote the keys. */
+interface Rest {
+  contents?: Contents;
+  readonly policy: SystemRecord[];
+}
+
+const again =
+  'If an earlier restore of this backup was interrupted, run it again with --into-filled. It starts from the beginning.';
+
+/**
+ * Writes the rows of a backup into the store. A file is checked as a whole first. A pipe that is too long for memory is
+ * checked record by record while it is written, so that it needs no copy on the disk.
+ */
+export async function restore(path: string, flags: RestoreFlags): Promise<void> {
   const source = await FileSource.open(path);
   try {
     await refuseForeign(source, 'restore');
-    const contents = await verify(source);
-    console.error(`${source.name} is complete: ${words(contents)}.`);
-    const records = `${contents.records} ${contents.records === 1 ? 'record' : 'records'} of the system`;
-    if (withSystem) await sendRecords(source, flags, true);
-    else if (contents.records > 0)
-      console.error(`It also has ${records}, such as the policy. To restore them too, add --with-system.`);
-    const again =
-      'If an earlier restore of this backup was interrupted, run it again with --into-filled. It starts from the beginning.';
-    const bulkWriteResult = await bulkWrite(rowsOf(source), flags, { verb: 'Restored', again });
-    console.error(`Restored ${filledWords(bulkWriteResult)}`);
-    if (!withSystem) return;
+    await checkHead(source);
+    if (await source.isRepeatable()) await checkWhole(source, flags);
+    const rest: Rest = { policy: [] };
+    const written = await bulkWrite(rowsOf(source, flags, rest), flags, { verb: 'Restored', again });
+    console.error(`Restored ${filledWords(written)}`);
     // After the keys, because a policy may begin regular backups, which should have all of them.
-    await sendRecords(source, flags, false);
-    console.error(`Restored ${records}.`);
+    if (rest.policy.length > 0) await sendRecords(rest.policy, flags, false);
+    const count = rest.contents?.records ?? 0;
+    const records = `${count} ${count === 1 ? 'record' : 'records'} of the system`;
+    if (flags.withSystem) console.error(`Restored ${records}.`);
+    else if (count > 0)
+      console.error(`It also has ${records}, such as the policy. To restore them too, add --with-system.`);
   } finally {
     await source.close();
+  }
+}
+
+async function checkWhole(source: FileSource, flags: RestoreFlags): Promise<void> {
+  console.error(`${source.name} is complete: ${words(await verify(source))}.`);
+  if (!flags.withSystem) return;
+  for await (const piece of recordsOf(source)) {
+    // They come before the cells.
+    if (piece.kind === 'cell') return;
+    if (piece.kind === 'records') await sendRecords(piece.records, flags, true);
   }
 }
 
@@ -40,8 +61,21 @@ function words({ systemId, createdMs, cells, keys }: Contents): string {
   return `${amount}, saved from system ${systemId} at ${new Date(createdMs).toISOString()}`;
 }
 
-async function* rowsOf(source: FileSource): AsyncGenerator<Row> {
-  for await (const piece of recordsOf(source)) {
-    yield* rowsIn(piece);
+async function* rowsOf(source: FileSource, flags: RestoreFlags, rest: Rest): AsyncGenerator<Row> {
+  const pieces = checkedRecords(source, true);
+  for (;;) {
+    const { done, value } = await pieces.next();
+    if (done) {
+      rest.contents = value;
+      return;
+    }
+    yield* rowsIn(value);
+    if (value.kind !== 'records' || !flags.withSystem) continue;
+    rest.policy.push(...value.records.filter(({ name }) => name === 'policy'));
+    await sendRecords(
+      value.records.filter(({ name }) => name !== 'policy'),
+      flags,
+      false,
+    );
   }
 }

@@ -6,6 +6,7 @@ import { ringEveryMs } from '../limits.ts';
 
 interface RingFlags {
   readonly watch?: boolean;
+  readonly json?: boolean;
   readonly http?: string;
   readonly data: string;
 }
@@ -18,21 +19,42 @@ const clearScreen = '\x1b[2J\x1b[H';
 /** Prints the ring as one peer sees it: once, or repeatedly with `--watch`. */
 export async function ring(flags: RingFlags): Promise<void> {
   for (;;) {
-    const text = await fetchJson<StatusReport>('/status', flags).then(describe, (error: unknown) => {
-      // Code 2 is an invalid address: trying again does not help.
-      if (flags.watch && error instanceof Exit && error.code !== 2) return error.message;
-      throw error;
-    });
+    const text = await fetchJson<StatusReport>('/status', flags).then(
+      flags.json ? jsonOf : describe,
+      (error: unknown) => {
+        // Code 2 is an invalid address: trying again does not help.
+        if (flags.watch && error instanceof Exit && error.code !== 2) return error.message;
+        throw error;
+      },
+    );
     console.log(flags.watch && process.stdout.isTTY ? `${clearScreen}${text}` : text);
     if (!flags.watch) return;
     await new Promise((resolve) => setTimeout(resolve, ringEveryMs));
   }
 }
 
+function jsonOf({ peers, cells }: StatusReport): string {
+  const seats = seatsOf(peers);
+  const present = seats.filter(({ status }) => status !== 'dead');
+  const rows = seats.map((peer) => {
+    const { name, status, seat } = peer;
+    const own = cells.filter(({ members }) => members.includes(name));
+    const [memberOf, leads] = [own, own.filter(({ leader }) => leader === name)].map((some) =>
+      some.map(({ cell }) => cell),
+    );
+    return { name, status, seat, share: shareOf(peer, present), memberOf, leads };
+  });
+  return JSON.stringify(rows);
+}
+
+function seatsOf(peers: readonly PeerReport[]): readonly PeerReport[] {
+  return peers.filter(({ status }) => status !== 'left').sort((a, b) => (a.seat < b.seat ? -1 : 1));
+}
+
 function describe(report: StatusReport): string {
   const { peers, cells, self } = report;
   if (report.systemId === '') return `Peer ${self.name} has not joined a system yet.`;
-  const seats = peers.filter(({ status }) => status !== 'left').sort((a, b) => (a.seat < b.seat ? -1 : 1));
+  const seats = seatsOf(peers);
   const present = seats.filter(({ status }) => status !== 'dead');
   const rows = seats.map((peer) => {
     const share = shareOf(peer, present);

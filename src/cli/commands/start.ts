@@ -1,8 +1,8 @@
-import { readFileSync } from 'node:fs';
 import { isLoopback } from '../../base/index.ts';
 import { readNote } from '../../peer/folder/index.ts';
 import { Peer, type PeerOptions, StartError } from '../../peer/process/index.ts';
-import { Exit, ignoreBrokenPipe } from '../exit.ts';
+import { readAuthorityFile } from '../authorityFile.ts';
+import { Exit, ignoreBrokenPipe, ignoreHangUps } from '../exit.ts';
 
 export interface StartFlags {
   /** Missing if the peer in the folder is started again. */
@@ -12,6 +12,7 @@ export interface StartFlags {
   readonly zone?: string;
   readonly host?: string;
   readonly listen: string;
+  readonly advertise?: string;
   readonly redis: string;
   readonly http: string;
   readonly ingress?: string;
@@ -39,31 +40,53 @@ export type StartReport =
   | { readonly kind: 'progress'; readonly text: string }
   | { readonly kind: 'ready'; readonly address: string; readonly redis: string; readonly http: string };
 
-/** Without a name the peer in the folder starts again. What `isGiven` denies is as it was the last time. */
-export function remembered(flags: StartFlags, isGiven: (name: string) => boolean): StartFlags {
-  if (flags.name !== undefined) return reachable(flags, isGiven);
+/** The options with what follows from others. Without a name the peer in the folder starts again as it was. */
+export function completed(flags: StartFlags, isGiven: (name: string) => boolean): StartFlags {
+  return flags.name === undefined ? remembered(flags, isGiven) : reachable(flags, isGiven);
+}
+
+function remembered(flags: StartFlags, isGiven: (name: string) => boolean): StartFlags {
   const note = readNote(flags.data);
   if (note === undefined)
     throw new Exit(2, `There is no peer in ${flags.data} yet. Give the new one a name with --name.`);
-  const { name, address: listen, redis, http, ingress = '' } = note;
-  const known = Object.entries({ listen, redis, http, ingress }).filter(
-    ([option, at]) => at !== '' && !isGiven(option),
-  );
+  const { name, address, redis, http, ingress = '' } = note;
+  const before = { ...(note.options ?? { listen: address, redis, http }), ingress };
+  const [oldHost, newHost] = [hostIn(before.listen), hostIn(isGiven('listen') ? flags.listen : before.listen)];
+  // The machine has a new address: servers that listened at the old one move with it.
+  const moved = (list: string): string =>
+    list
+      .split(',')
+      .map((at) => (hostIn(at) === oldHost ? at.replace(oldHost, newHost) : at))
+      .join(',');
+  const mayMove = (option: string): boolean => ['redis', 'http', 'ingress'].includes(option) && !isLocal(oldHost);
+  const known = Object.entries(before)
+    .filter(([option, value]) => value !== '' && !isGiven(option))
+    .map(([option, value]) => [option, mayMove(option) ? moved(String(value)) : value]);
   return { ...flags, ...Object.fromEntries(known), name };
 }
 
 /** A peer with TLS on a network address serves clients at the same host, unless `--redis` or `--http` say otherwise. */
 function reachable(flags: StartFlags, isGiven: (name: string) => boolean): StartFlags {
-  const host = flags.listen.slice(0, flags.listen.lastIndexOf(':'));
-  if (flags.insecure || isLoopback(host.replaceAll(/[[\]]/g, ''))) return flags;
+  if (flags.insecure || isLocal(hostIn(flags.listen))) return flags;
+  // A server that listens on every address is announced with the advertised host.
+  const host = flags.advertise === undefined ? hostIn(flags.listen) : flags.listen.startsWith('[') ? '[::]' : '0.0.0.0';
   const there = (option: 'redis' | 'http'): string =>
-    isGiven(option) ? flags[option] : `${host}${flags[option].slice(flags[option].lastIndexOf(':'))}`;
+    isGiven(option) ? flags[option] : flags[option].replace(/^.*:/, `${host}:`);
   return { ...flags, redis: there('redis'), http: there('http') };
+}
+
+function hostIn(address: string): string {
+  return address.slice(0, address.lastIndexOf(':'));
+}
+
+function isLocal(host: string): boolean {
+  return isLoopback(host.replaceAll(/[[\]]/g, ''));
 }
 
 /** Runs one peer until it gets a signal. */
 export async function start(flags: StartFlags): Promise<void> {
   ignoreBrokenPipe();
+  ignoreHangUps((signal) => say(`Received ${signal}. The peer continues: SIGTERM stops it.`));
   const stopping = untilToldToStop();
   try {
     const peer = await Promise.race([startPeer(optionsFrom(flags)), stopping]);
@@ -83,6 +106,7 @@ async function serve(peer: Peer, stopping: Promise<'signal'>, { name, join, with
   if (peer.isSecured && !join) {
     say(`To add a machine:  selfman invite --data ${peer.data}`);
     say(`To add a client:   selfman user add NAME --role write --data ${peer.data}`);
+    say(`To start at boot:  selfman service --data ${peer.data} --install`);
   }
   if (name !== peer.name)
     say(`The peer keeps the name ${peer.name}, which its folder has. --name ${name} has no effect.`);
@@ -122,7 +146,7 @@ function optionsFrom({ name = '', join = '', withoutData = false, ca, ingress, .
     throw new Exit(2, `Invalid option --join: "${join}" has no address. Use the --listen addresses of other peers.`);
   // SELFMAN_HTTP may hold a URL, because other commands take one.
   const http = flags.http.replace(/^http:\/\/([^/]+)\/?$/, '$1');
-  const authority = ca === undefined ? undefined : readFileSync(ca, 'utf8');
+  const authority = ca === undefined ? undefined : readAuthorityFile(ca);
   const apps = ingress === undefined ? {} : { hosts: true, ingress: ingress.split(',').map((text) => text.trim()) };
   const others = contacts.filter((text) => text !== '');
   return { ...flags, ...apps, name, authority, http, holds: !withoutData, join: others };

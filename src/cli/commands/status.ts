@@ -1,6 +1,7 @@
-import type { PeerReport, StatusReport } from '../../httpApi/index.ts';
+import { allCells, type PeerReport, type StatusReport } from '../../httpApi/index.ts';
 import { faultToleranceText, size, table } from '../format.ts';
 import { fetchJson } from '../httpClient.ts';
+import { majorityAdvice } from '../silence.ts';
 import { whole } from './statusWait.ts';
 
 interface StatusFlags {
@@ -21,9 +22,9 @@ export async function status(flags: StatusFlags): Promise<void> {
 function describe(report: StatusReport): string {
   const { self } = report;
   const system = report.systemId === '' ? 'no system yet' : `system ${report.systemId}`;
-  const parts = [`${system}, as peer ${self.name} sees it; survives now: ${faultToleranceText(report.cells)}`];
+  const parts = [`${system}, as peer ${self.name} sees it; survives now: ${faultToleranceText(allCells(report))}`];
   if (self.isInsecure) parts.push('Insecure: other machines can connect to this peer without TLS and passwords.');
-  parts.push(...report.troubles, ...upgradeText(report));
+  parts.push(...report.troubles, ...(report.warnings ?? []), ...backupText(report), ...upgradeText(report));
   const { eventualLost } = report.figures;
   if (eventualLost > 0)
     parts.push(
@@ -36,25 +37,30 @@ function describe(report: StatusReport): string {
 }
 
 /** What to do about members that are away. */
-function adviceText({ self, peers, cells }: StatusReport): string[] {
-  const alive = peers.filter(({ status }) => status === 'alive').map(({ name }) => name);
-  const spare = peers
-    .filter(({ status, isWithoutData }) => status === 'alive' && !isWithoutData)
-    .map(({ name }) => name);
-  const awayFrom = (some: StatusReport['cells']): string =>
-    [...new Set(some.flatMap(({ members }) => members.filter((name) => !alive.includes(name))))].join(' and ');
-  const [unavailable] = cells.filter(({ survivesFailuresNow }) => survivesFailuresNow < 0);
-  if (unavailable !== undefined && awayFrom([unavailable]) !== '') {
-    const first = `Cell ${unavailable.cell} is unavailable until a majority of its members is back: start ${awayFrom([unavailable])}.`;
-    return [
-      `${first} If they are lost for good, run selfman recover ${unavailable.cell} --unsafe --http ${self.http || 'ADDRESS'} to see what a recovery would lose.`,
-    ];
-  }
-  const stuck = awayFrom(cells.filter(({ members }) => spare.every((name) => members.includes(name))));
-  if (stuck !== '') return [`No other peer can take the place of ${stuck}. Start ${stuck} again, or add a peer.`];
+function adviceText(report: StatusReport): string[] {
+  const { self, peers } = report;
+  const cells = allCells(report);
+  const lost = majorityAdvice(report);
+  if (lost.length > 0) return lost;
+  const alive = peers.filter(({ status }) => status === 'alive');
+  const spare = alive.filter(({ isWithoutData }) => !isWithoutData).map(({ name }) => name);
+  const full = cells.filter(({ members }) => spare.every((name) => members.includes(name)));
+  const away = [...new Set(full.flatMap(({ members }) => members))].filter(
+    (name) => !alive.some((peer) => peer.name === name),
+  );
+  const mayReturn = away.filter((name) => !peers.some((peer) => peer.name === name && peer.isExpelled));
+  const remedy =
+    mayReturn.length > 0 ? `Start ${mayReturn.join(' and ')} again, or add a peer.` : 'Add a peer with selfman invite.';
+  if (away.length > 0) return [`No other peer can take the place of ${away.join(' and ')}. ${remedy}`];
   const isFragile = cells.some(({ replicas, survivesFailuresNow }) => replicas > 1 && survivesFailuresNow === 0);
   if (isFragile && spare.length < 3) return ['To survive the failure of a peer, run at least three peers.'];
   return [`A member is replaced after it has been dead for ${self.memberDeadMs / 1000} s.`];
+}
+
+/** When the last regular backup began, unless a warning says so. */
+function backupText({ backups }: StatusReport): string[] {
+  if (backups?.savedAtMs === undefined || backups.failed !== undefined || backups.isOverdue) return [];
+  return [`Last regular backup: ${new Date(backups.savedAtMs).toISOString().slice(0, 16).replace('T', ' ')} UTC.`];
 }
 
 /** The versions of the peers, if they differ. */
@@ -83,7 +89,7 @@ function peersTable({ peers }: StatusReport): string {
       name,
       program,
       stateText(peer),
-      version,
+      version === '' ? 'unknown' : version,
       zone === '' ? '-' : zone,
       host === '' ? '-' : host,
       address,
@@ -95,15 +101,18 @@ function peersTable({ peers }: StatusReport): string {
   return table(['PEER', 'PROGRAM', 'STATE', 'VERSION', 'ZONE', 'HOST', 'PEERS AT', 'REDIS', 'HTTP', 'SEAT'], rows);
 }
 
-function stateText({ status, isReplaced, isWithoutData }: PeerReport): string {
+function stateText({ status, isReplaced, isWithoutData, isExpelled }: PeerReport): string {
+  if (isExpelled) return 'expelled';
   if (isReplaced) return `${status} (replaced)`;
   return isWithoutData ? `${status} (no data)` : status;
 }
 
-function cellsTable({ cells }: StatusReport): string {
-  const rows = cells.map((cell) => [
+function cellsTable(report: StatusReport): string {
+  const rows = allCells(report).map((cell) => [
     cell.cell,
-    `${cell.from === '' ? 'lowest' : cell.from} .. ${cell.to ?? 'highest'}`,
+    cell === report.reservedCell
+      ? 'records of the system'
+      : `${cell.from === '' ? 'lowest' : cell.from} .. ${cell.to ?? 'highest'}`,
     String(cell.epoch),
     cell.leader === '' ? 'none' : cell.leader,
     `${cell.members.length} of ${cell.replicas}`,

@@ -1,4 +1,4 @@
-import type { StatusReport } from '../../httpApi/index.ts';
+import { allCells, type StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { candidates, fetchFirst, type PeerFlags, unreachable, urlOf } from '../httpClient.ts';
 import { wholeLookMs, wholeMsMax, wholeSteadyMs } from '../limits.ts';
@@ -36,10 +36,11 @@ async function statusOf(urls: readonly string[], path = '/status'): Promise<Stat
  */
 async function lack(report: StatusReport): Promise<string> {
   if (report.cells.length === 0) return 'the peer does not know any cell yet.';
-  const leaders = new Set(report.cells.map(({ leader }) => leader));
+  const leaders = new Set(allCells(report).map(({ leader }) => leader));
   const reports = await Promise.all([...leaders].map((name) => reportOfLeader(report, name)));
-  for (const cell of report.cells) {
-    const own = reports.find((one) => one?.self.name === cell.leader)?.cells.find((one) => one.cell === cell.cell);
+  for (const cell of allCells(report)) {
+    const ofLeader = reports.find((one) => one?.self.name === cell.leader);
+    const own = ofLeader && allCells(ofLeader).find((one) => one.cell === cell.cell);
     const missing = lackOf(own ?? cell);
     if (missing !== '') return `cell ${cell.cell} ${missing}.`;
   }

@@ -1,8 +1,10 @@
+import { once } from 'node:events';
 import { refusalIn } from '../../httpApi/client/index.ts';
 import { Exit } from '../exit.ts';
 import { candidates, unreachable } from '../httpClient.ts';
 import { watchRestMs } from '../limits.ts';
 import { fetchPeer } from '../peerLogin.ts';
+import { noteFailure } from '../silence.ts';
 
 interface WatchFlags {
   readonly http?: string;
@@ -18,7 +20,7 @@ export async function watch(prefix: string | undefined, flags: WatchFlags): Prom
   let last = flags.resume;
   for (let failures = 0; failures < urls.length; ) {
     const url = urls[failures]!;
-    const response = await open(`${url}${path}`, last);
+    const response = await open(url, path, last);
     if (response === undefined) {
       failures++;
       continue;
@@ -27,12 +29,17 @@ export async function watch(prefix: string | undefined, flags: WatchFlags): Prom
     failures = 0;
     for await (const { id, event, data } of eventsOf(response)) {
       last = id;
-      if (event === '') console.log(lineOf({ ...JSON.parse(data), resume: id }));
+      if (event === '') await print(lineOf({ ...JSON.parse(data), resume: id }));
     }
     urls.push(urls.shift()!);
     await new Promise((resolve) => setTimeout(resolve, watchRestMs));
   }
   throw new Exit(3, unreachable(urls, flags.data));
+}
+
+/** Waits while the reader does not read. The peer then waits too, and reports `missed` if its history has moved on. */
+async function print(line: string): Promise<void> {
+  if (!process.stdout.write(`${line}\n`)) await once(process.stdout, 'drain');
 }
 
 /**
@@ -44,10 +51,11 @@ function lineOf(change: object): string {
 }
 
 /** Opens the event stream; undefined if the peer does not answer. */
-async function open(url: string, last: string | undefined): Promise<Response | undefined> {
+async function open(url: string, path: string, last: string | undefined): Promise<Response | undefined> {
   try {
-    return await fetchPeer(url, last === undefined ? {} : { headers: { 'last-event-id': last } });
-  } catch {
+    return await fetchPeer(`${url}${path}`, last === undefined ? {} : { headers: { 'last-event-id': last } });
+  } catch (error) {
+    noteFailure(url, error);
     return undefined;
   }
 }

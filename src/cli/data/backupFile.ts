@@ -16,12 +16,21 @@ export interface Contents {
 
 /** Reads a whole backup and returns its summary. Throws an `Exit` if it is damaged, incomplete or not a backup. */
 export async function verify(source: FileSource): Promise<Contents> {
+  const records = checkedRecords(source, false);
+  for (;;) {
+    const { done, value } = await records.next();
+    if (done) return value;
+  }
+}
+
+/** The records of a backup in order, each after its checksum was checked, and then the summary. Throws like `verify`. */
+export async function* checkedRecords(source: FileSource, isLast: boolean): AsyncGenerator<BackupRecord, Contents> {
   let system: Extract<BackupRecord, { kind: 'system' }> | undefined;
   let end: Extract<BackupRecord, { kind: 'end' }> | undefined;
   let keys = 0;
   let cells = 0;
   let records = 0;
-  for await (const piece of recordsOf(source)) {
+  for await (const piece of recordsOf(source, isLast)) {
     if (end !== undefined || (system === undefined) !== (piece.kind === 'system'))
       throw refusal(source, 'is not a backup');
     if (piece.kind === 'system') system = piece;
@@ -29,6 +38,7 @@ export async function verify(source: FileSource): Promise<Contents> {
     if (piece.kind === 'records') records += piece.records.length;
     keys += amountIn(piece).keys;
     if (piece.kind === 'end') end = piece;
+    yield piece;
   }
   if (system === undefined || end === undefined) throw refusal(source, 'is incomplete: its end is missing');
   if (end.keys !== keys || end.cells !== cells)
@@ -37,11 +47,16 @@ export async function verify(source: FileSource): Promise<Contents> {
   return { systemId, createdMs, cells, keys, records };
 }
 
+/** Throws an `Exit` unless the file begins like a backup that this version reads. */
+export async function checkHead(source: FileSource): Promise<void> {
+  checkMagic(source, await source.head());
+}
+
 /** The records of a backup in order. */
-export async function* recordsOf(source: FileSource): AsyncGenerator<BackupRecord> {
+export async function* recordsOf(source: FileSource, isLast = false): AsyncGenerator<BackupRecord> {
   const reader = new PieceReader();
   let head: Buffer | undefined = Buffer.alloc(0);
-  for await (const chunk of source.chunks()) {
+  for await (const chunk of source.chunks(isLast)) {
     if (head === undefined) reader.add(chunk);
     else {
       head = Buffer.concat([head, chunk]);
@@ -72,6 +87,16 @@ function checkMagic(source: FileSource, head: Buffer): void {
   );
 }
 
+/** A backup that cannot be restored. `problem` is the sentence that says why. */
+export class InvalidBackup extends Exit {
+  readonly problem: string;
+
+  constructor(problem: string) {
+    super(1, `${problem} Nothing was written. Use another backup.`);
+    this.problem = problem;
+  }
+}
+
 function refusal(source: FileSource, what: string): Exit {
-  return new Exit(1, `${source.name} ${what}. Nothing was written. Use another backup.`);
+  return new InvalidBackup(`${source.name} ${what}.`);
 }

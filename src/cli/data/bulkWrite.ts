@@ -2,6 +2,7 @@ import type { StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
 import { Progress } from '../progress.ts';
+import { InvalidBackup } from './backupFile.ts';
 import { bytesOfRow, isFirst, type Row } from './jsonLine.ts';
 import { redisAddresses } from './redisAddresses.ts';
 import { RedisWriter } from './redisWriter.ts';
@@ -44,7 +45,10 @@ export async function bulkWrite(
     if (!(thrown instanceof Exit) || !writer.hasBegun) throw thrown;
     const { written } = writer;
     const already = written === 0 ? 'Some keys may have been written.' : `At least ${written} keys have been written.`;
-    throw new Exit(thrown.code, `${thrown.message} ${already} ${again}`);
+    throw new Exit(
+      thrown.code,
+      `${thrown instanceof InvalidBackup ? thrown.problem : thrown.message} ${already} ${again}`,
+    );
   } finally {
     progress.end();
     writer.close();

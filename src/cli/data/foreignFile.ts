@@ -1,4 +1,5 @@
 import { Exit } from '../exit.ts';
+import { headBytes } from '../limits.ts';
 import type { FileSource } from './fileSource.ts';
 
 type Command = 'import' | 'restore';
@@ -9,19 +10,11 @@ interface Foreign {
   readonly advice: string;
 }
 
-const headBytes = 4_096;
 const compressions = [
   { name: 'gzip', begins: '\x1f\x8b', filter: 'gunzip' },
   { name: 'zstd', begins: '\x28\xb5\x2f\xfd', filter: 'zstd -d' },
   { name: 'xz', begins: '\xfd7zXZ\0', filter: 'unxz' },
   { name: 'bzip2', begins: 'BZh', filter: 'bunzip2' },
-] as const;
-
-/** Separators of CSV files, with the option of Miller for each. */
-const csvSeparators = [
-  { character: ',', option: '' },
-  { character: ';', option: "--ifs ';' " },
-  { character: '\t', option: '--ifs tab ' },
 ] as const;
 
 /** Throws an `Exit` if the first bytes of the file show another format. The message names the command that works. */
@@ -40,19 +33,18 @@ function compressed(source: FileSource, head: string, command: Command): Foreign
 }
 
 function notForRestore(source: FileSource, head: string): Foreign | undefined {
-  return /^\s*\{"key/.test(head) ? { is: 'an export, not a backup', advice: `Run: ${source.to('import')}` } : undefined;
+  const is = /^\s*\{"key/.test(head) ? 'an export' : /^\s*[[{]/.test(head) ? 'JSON' : undefined;
+  return is && { is: `${is}, not a backup`, advice: `Run: ${source.to('import')}` };
 }
 
 function notForImport(source: FileSource, head: string): Foreign | undefined {
   if (head.startsWith('selfman backup ')) return { is: 'a backup', advice: `Run: ${source.to('restore')}` };
   if (head.startsWith('REDIS'))
-    return { is: 'a snapshot of Redis', advice: 'See docs/operate/migrate.md for how to import it.' };
-  const [line = ''] = head.split('\n');
-  const separator = csvSeparators.find(({ character }) => line.includes(character));
-  if (separator === undefined || /^[^\w"]*[[{]/.test(line)) return undefined;
-  const convert = `mlr --icsv ${separator.option}--ojsonl --jvquoteall cat`;
-  return {
-    is: 'CSV',
-    advice: `An import reads JSON, such as {"key":"fruit","value":"apple"}. If its columns are key and value, convert it with Miller: ${source.through(convert, 'import')}`,
-  };
+    return {
+      is: 'a snapshot of Redis',
+      advice: 'Start a redis-server with it, and run: selfman import redis://127.0.0.1:6379',
+    };
+  return head.startsWith('PK\x03\x04')
+    ? { is: 'a ZIP archive or a spreadsheet', advice: 'Unpack it, or save it as CSV.' }
+    : undefined;
 }

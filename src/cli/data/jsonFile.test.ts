@@ -64,7 +64,7 @@ test('a file that is not valid JSON is rejected with a command that converts it'
     /not valid JSON .* write one a line: jq -c \. < .*rows\.json \| selfman import -$/,
   );
   await expect(readFrom(Buffer.from('[{"key":"café","value":"b"}]', 'latin1'))).rejects.toThrow(
-    /is not UTF-8.* iconv -f WINDOWS-1252 -t UTF-8 < .*rows\.json \| selfman import -$/,
+    /is not UTF-8.* iconv -f ENCODING -t UTF-8 < .*rows\.json \| selfman import -$/,
   );
   await expect(readFrom(Buffer.from('\ufeff{"key":"\ud800"}', 'utf16le'))).rejects.toThrow('is not valid UTF-16');
 });

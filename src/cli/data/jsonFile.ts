@@ -3,7 +3,7 @@ import type { Result } from '../../base/index.ts';
 import { Exit } from '../exit.ts';
 import { lineBytesMax } from '../limits.ts';
 import type { FileSource } from './fileSource.ts';
-import { notJson, parseJsonLine, parseRow, type Row, rowFields, toUtf8 } from './jsonLine.ts';
+import { encodingAdvice, notJson, parseJsonLine, parseRow, type Row, rowFields, toUtf8 } from './jsonLine.ts';
 import { utf8Of } from './utf8.ts';
 
 /** A place in a file, and its row or the reason why that is invalid. */
@@ -52,7 +52,8 @@ async function parseWhole(source: FileSource): Promise<unknown> {
     }
   }
   const whole = Buffer.concat(chunks);
-  if (!isUtf8(whole)) throw refusal(source, 'is not UTF-8', `Convert it: ${source.through(toUtf8, 'import')}`);
+  if (!isUtf8(whole))
+    throw refusal(source, 'is not UTF-8', `${encodingAdvice}. Convert it: ${source.through(toUtf8, 'import')}`);
   try {
     return JSON.parse(whole.toString());
   } catch (error) {
@@ -98,7 +99,7 @@ function isBlank(line: Buffer): boolean {
 }
 
 /** The file in UTF-8. */
-async function* textOf(source: FileSource): AsyncGenerator<Buffer> {
+export async function* textOf(source: FileSource): AsyncGenerator<Buffer> {
   try {
     yield* utf8Of(source.chunks());
   } catch (error) {
@@ -107,6 +108,6 @@ async function* textOf(source: FileSource): AsyncGenerator<Buffer> {
   }
 }
 
-function refusal(source: FileSource, what: string, advice = ''): Exit {
+export function refusal(source: FileSource, what: string, advice = ''): Exit {
   return new Exit(1, `${source.name} ${what}. Nothing was imported. ${advice}`.trimEnd());
 }

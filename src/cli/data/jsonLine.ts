@@ -9,7 +9,10 @@ import { elementFields, isBase64, isWhole, parseElements, spelledElements, textO
  * A key with its value or some of its elements. `expiresAtMs` is the expiry in milliseconds since 1970, if the key has
  * one.
  */
-export type Row = PlainRow | CollectionRow;
+export type Row = (PlainRow | CollectionRow) & {
+  /** An earlier row of the file has the same key. */
+  readonly isRepeated?: boolean;
+};
 
 export interface PlainRow {
   readonly key: Buffer;
@@ -24,12 +27,14 @@ export const rowFields: readonly string[] = [
 ];
 /** Smaller numbers are taken for seconds: as milliseconds they are before March 1973. */
 const earliestExpiryMs = 1e11;
-/** The shell command that converts most files that are not Unicode. */
-export const toUtf8 = 'iconv -f WINDOWS-1252 -t UTF-8';
+/** The shell command that converts a file. Its encoding cannot be told from its bytes, and a wrong guess garbles them. */
+export const toUtf8 = 'iconv -f ENCODING -t UTF-8';
+export const encodingAdvice =
+  'ENCODING is the one that it was saved in, such as CP1252 (western), CP1251 (Cyrillic) or CP932 (Japanese)';
 
 /** Whether this is the first row of its key. */
 export function isFirst(row: Row): boolean {
-  return !('of' in row) || row.at === 0;
+  return !row.isRepeated && (!('of' in row) || row.at === 0);
 }
 
 export function bytesOfRow(row: Row): number {
@@ -49,7 +54,8 @@ export function jsonLineOf(row: Row): string {
 /** Parses a line. The failure says why it is invalid. */
 export function parseJsonLine(line: Buffer): Result<Row, string> {
   // Decoding would replace invalid bytes, so that two keys could become one.
-  if (!isUtf8(line)) return failure(`it is not UTF-8. Convert the file first, for example with ${toUtf8}`);
+  if (!isUtf8(line))
+    return failure(`it is not UTF-8. Convert the file first, for example with ${toUtf8}. ${encodingAdvice}`);
   try {
     return parseRow(JSON.parse(line.toString('utf8').trim()));
   } catch (error) {

@@ -2,8 +2,9 @@ import { appendFile, fstatSync } from 'node:fs';
 import { FileSink, SavingError, type Sink, type Source, type SystemEntry } from '../../backup/writer/index.ts';
 import type { StatusReport } from '../../httpApi/index.ts';
 import { Exit, ignoreBrokenPipe } from '../exit.ts';
-import { fetchJson, type PeerFlags } from '../httpClient.ts';
+import { fetchJson, lastAnswering, type PeerFlags } from '../httpClient.ts';
 import { fetchPeer } from '../peerLogin.ts';
+import { makeOutputPrivate } from '../privateOutput.ts';
 import { Progress } from '../progress.ts';
 
 /** File descriptor of standard output. */
@@ -59,6 +60,7 @@ function entryOf(flags: PeerFlags): SystemEntry {
   return {
     http: flags.http,
     status: () => fetchJson<StatusReport>('/status', flags),
+    reachedAt: lastAnswering,
     fetch: fetchPeer,
     onWait: (reason) => console.error(`Waiting for all cells: ${reason}.`),
   };
@@ -67,6 +69,7 @@ function entryOf(flags: PeerFlags): SystemEntry {
 function standardOutput(): Sink {
   // A partial backup is useless, so the error of each write is reported.
   ignoreBrokenPipe();
+  makeOutputPrivate();
   return { write: writeOut, finish: () => Promise.resolve(undefined), abandon: () => Promise.resolve() };
 }
 

@@ -1,13 +1,19 @@
 import { reachablePeers } from '../../httpApi/client/index.ts';
 import type { StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
-import type { PeerFlags } from '../httpClient.ts';
+import { type PeerFlags, presentPeers } from '../httpClient.ts';
 
 /** The Redis addresses that this machine can reach, that of the peer which sent the report first. */
-export async function redisAddresses(report: StatusReport, { http }: PeerFlags): Promise<readonly string[]> {
+export async function redisAddresses(report: StatusReport, { http, data }: PeerFlags): Promise<readonly string[]> {
   const { self } = report;
   const alive = (await reachablePeers(http, report)).filter(({ status, redis }) => status === 'alive' && redis !== '');
   alive.sort((a, b) => Number(b.name === self.name) - Number(a.name === self.name));
-  if (alive.length > 0) return alive.map(({ redis }) => redis);
+  // Behind NAT this machine may not reach the address that its own peer announces.
+  const own = presentPeers(data).find(({ processId }) => http === undefined && processId === self.processId)?.redis;
+  const addresses = [
+    ...(own && own !== self.redis && !self.name.includes('/') ? [own] : []),
+    ...alive.map(({ redis }) => redis),
+  ];
+  if (addresses.length > 0) return addresses;
   throw new Exit(3, 'No peer of this system has a Redis address that this machine can reach. Start one with --redis.');
 }

@@ -1,7 +1,10 @@
 import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
+import { Exit } from '../exit.ts';
 import { replyMsMax } from '../limits.ts';
+import { usedSystem } from '../peerLogin.ts';
 import { type RedisReply, ReplyReader } from './redisReply.ts';
-import { openRedisSocket } from './redisSocket.ts';
+import { openRedisSocket, redisAddressOf } from './redisSocket.ts';
 
 /** A command with its arguments. */
 export type Words = readonly (string | Buffer)[];
@@ -11,6 +14,8 @@ export class RedisConnection {
   readonly #addresses: readonly string[];
   #at = 0;
   #socket: Socket | undefined;
+  /** Whether any peer has been reached. */
+  hasConnected = false;
 
   constructor(addresses: readonly string[]) {
     this.#addresses = addresses;
@@ -29,36 +34,56 @@ export class RedisConnection {
 
   /** The replies to all commands in order. Rejects if the connection fails or a reply takes too long. */
   async ask(commands: readonly Words[]): Promise<readonly RedisReply[]> {
-    const socket = await this.#connected();
-    return new Promise((resolve, reject) => {
-      const reader = new ReplyReader();
-      const replies: RedisReply[] = [];
-      const settle = (end: () => void): void => {
-        socket.removeAllListeners();
-        socket.on('error', () => socket.destroy());
-        end();
-      };
-      const fail = (reason: string): void => settle(() => reject(new Error(reason)));
-      socket.setTimeout(replyMsMax, () => fail('no reply in time'));
-      socket.on('error', (error) => fail(error.message));
-      socket.on('close', () => fail('the connection was closed'));
-      socket.on('data', (chunk) => {
-        reader.add(chunk);
-        for (let reply = reader.take(); reply !== undefined; reply = reader.take()) replies.push(reply);
-        if (replies.length >= commands.length) settle(() => resolve(replies));
-      });
-      for (const words of commands) socket.write(encodeCommand(words));
-    });
+    return exchange(await this.#connected(), commands);
   }
 
   async #connected(): Promise<Socket> {
     if (this.#socket !== undefined && !this.#socket.destroyed) return this.#socket;
-    const address = this.#addresses[this.#at % this.#addresses.length]!;
-    const colon = address.lastIndexOf(':');
-    const host = address.slice(0, colon).replace(/^\[|\]$/g, '');
-    this.#socket = await openRedisSocket({ host, port: Number(address.slice(colon + 1)) });
+    this.#socket = await openPeer(this.#addresses[this.#at % this.#addresses.length]!);
+    this.hasConnected = true;
     return this.#socket;
   }
+}
+
+/** Opens a connection to a peer of the system that the command works with. Throws an `Exit` at a peer of another one. */
+async function openPeer(address: string): Promise<Socket> {
+  const socket = await openRedisSocket(redisAddressOf(address));
+  const [reply] = await exchange(socket, [['INFO', 'selfman']]);
+  const info = reply?.kind === 'bulk' ? reply.bytes.toString() : '';
+  // Peers before version 0.4.0 do not name their system. With TLS the peer has proved it, and the user may lack INFO.
+  const system = /^selfman_system:(\w*)/m.exec(info)?.[1];
+  const isPeer = info.includes('selfman_peer:') || socket instanceof TLSSocket;
+  if (isPeer && (system === undefined || system === usedSystem() || usedSystem() === '')) return socket;
+  socket.destroy();
+  if (system === '') throw new Error('the peer is starting');
+  throw new Exit(
+    1,
+    `The system names ${address} as a Redis address, but from here that leads to another system. Nothing was sent there. ` +
+      'Run this on a machine of the system, or forward that port too.',
+  );
+}
+
+/** Sends commands and resolves with their replies. */
+export function exchange(socket: Socket, commands: readonly Words[]): Promise<readonly RedisReply[]> {
+  return new Promise((resolve, reject) => {
+    const reader = new ReplyReader();
+    const replies: RedisReply[] = [];
+    const settle = (end: () => void): void => {
+      for (const event of ['timeout', 'error', 'close', 'data']) socket.removeAllListeners(event);
+      socket.on('error', () => socket.destroy());
+      end();
+    };
+    const fail = (reason: string): void => settle(() => reject(new Error(reason)));
+    socket.setTimeout(replyMsMax, () => fail('no reply in time'));
+    socket.on('error', (error) => fail(error.message));
+    socket.on('close', () => fail('the connection was closed'));
+    socket.on('data', (chunk) => {
+      reader.add(chunk);
+      for (let reply = reader.take(); reply !== undefined; reply = reader.take()) replies.push(reply);
+      if (replies.length >= commands.length) settle(() => resolve(replies));
+    });
+    for (const words of commands) socket.write(encodeCommand(words));
+  });
 }
 
 export function encodeCommand(words: Words): Buffer {

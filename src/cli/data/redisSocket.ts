@@ -1,15 +1,19 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { PeerLogin } from '../../httpApi/client/index.ts';
+import { trusting } from '../../security/index.ts';
 import { connectMsMax } from '../limits.ts';
 import { isHandshakeError, loginFor } from '../peerLogin.ts';
 
-/** Every peer of a system with TLS proves this name, whatever its address is. */
-const peersName = 'peer.selfman';
-
-interface RedisAddress {
+export interface RedisAddress {
   readonly host: string;
   readonly port: number;
+}
+
+/** Parses `host:port`. */
+export function redisAddressOf(address: string): RedisAddress {
+  const colon = address.lastIndexOf(':');
+  return { host: address.slice(0, colon).replace(/^\[|\]$/g, ''), port: Number(address.slice(colon + 1)) };
 }
 
 /** Opens a connection to a Redis port. Where the system has passwords, this machine logs in as its peers do. */
@@ -26,8 +30,7 @@ export async function openRedisSocket(at: RedisAddress): Promise<Socket> {
 }
 
 async function loggedIn(at: RedisAddress, { user, password, authority }: PeerLogin): Promise<Socket> {
-  const trust = { ca: authority, servername: peersName, minVersion: 'TLSv1.3' } as const;
-  const socket = await opened(connectTls({ ...at, ...trust }), 'secureConnect');
+  const socket = await opened(connectTls({ ...at, ...trusting(authority) }), 'secureConnect');
   socket.write(`AUTH ${user} ${password}\r\n`);
   const reply = await new Promise<string>((resolve, reject) => {
     socket.once('data', (chunk: Buffer) => resolve(chunk.toString()));
@@ -39,7 +42,7 @@ async function loggedIn(at: RedisAddress, { user, password, authority }: PeerLog
   throw new Error(`the peer refused the login of this machine: ${reply.slice(1).trim()}`);
 }
 
-function opened(socket: Socket, event: 'connect' | 'secureConnect'): Promise<Socket> {
+export function opened(socket: Socket, event: 'connect' | 'secureConnect'): Promise<Socket> {
   return new Promise((resolve, reject) => {
     socket.setTimeout(connectMsMax, () => socket.destroy(new Error('no answer')));
     socket.once('error', reject);

@@ -32,13 +32,17 @@ export class RedisWriter {
   #lists = emptyBatch();
   /** Number of keys that peers have acknowledged. */
   written = 0;
-  /** Whether anything was sent: keys may have been written without an acknowledgement. */
-  hasBegun = false;
+  #hasFlushed = false;
   /** Keys that had another type and were deleted. */
   readonly #replaced = new Set<string>();
 
   constructor(addresses: readonly string[]) {
     this.#peers = new RedisConnection(addresses);
+  }
+
+  /** Whether anything was sent: keys may have been written without an acknowledgement. */
+  get hasBegun(): boolean {
+    return this.#hasFlushed && this.#peers.hasConnected;
   }
 
   /** The number of keys in the store. */
@@ -63,7 +67,7 @@ export class RedisWriter {
     const [plain, lists] = [this.#plain, this.#lists];
     this.#plain = emptyBatch();
     this.#lists = emptyBatch();
-    this.hasBegun ||= plain.commands.length + lists.commands.length > 0;
+    this.#hasFlushed ||= plain.commands.length + lists.commands.length > 0;
     if (plain.commands.length > 0) await this.#untilDone(plain.commands);
     this.written += plain.rows;
     if (lists.commands.length > 0) await this.#untilDone(lists.commands, this.#askOnce);
@@ -77,7 +81,10 @@ export class RedisWriter {
   async #untilDone(commands: readonly Words[], ask = this.#ask): Promise<readonly RedisReply[]> {
     const deadlineMs = performance.now() + writerPatienceMs;
     for (;;) {
-      const replies = await ask(commands).catch((error: Error) => error.message);
+      const replies = await ask(commands).catch((error: Error) => {
+        if (error instanceof Exit) throw error;
+        return error.message;
+      });
       const refused = typeof replies === 'string' ? -1 : replies.findIndex(isError);
       if (typeof replies !== 'string' && refused < 0) return replies;
       const trouble = typeof replies === 'string' ? replies : textOf(replies[refused]!);

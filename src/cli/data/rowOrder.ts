@@ -12,6 +12,12 @@ export class RowOrder {
   #known = new Map<string, Known>();
   #earlier = new Map<string, Known>();
 
+  /** Whether `problemOf` has seen the key of this row. */
+  has(row: Row): boolean {
+    const key = row.key.toString('latin1');
+    return this.#known.has(key) || this.#earlier.has(key);
+  }
+
   problemOf(row: Row): string | undefined {
     const key = row.key.toString('latin1');
     const before = this.#known.get(key) ?? this.#earlier.get(key);

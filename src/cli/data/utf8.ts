@@ -14,7 +14,7 @@ const utf8Mark = Buffer.from([0xef, 0xbb, 0xbf]);
 export async function* utf8Of(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   let isFirst = true;
   let decoder: TextDecoder | undefined;
-  for await (const chunk of chunks) {
+  for await (const chunk of withLongFirst(chunks)) {
     if (isFirst) {
       const found = encodings.find(({ isAt }) => isAt(chunk));
       if (found !== undefined) decoder = new TextDecoder(found.encoding, { fatal: true });
@@ -24,6 +24,22 @@ export async function* utf8Of(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buf
     isFirst = false;
   }
   if (decoder !== undefined) yield Buffer.from(decoder.decode());
+}
+
+/** A pipe may deliver the byte-order mark in pieces. */
+async function* withLongFirst(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  let first: Buffer | undefined = Buffer.alloc(0);
+  for await (const chunk of chunks) {
+    if (first === undefined) {
+      yield chunk;
+      continue;
+    }
+    first = Buffer.concat([first, chunk]);
+    if (first.length < utf8Mark.length) continue;
+    yield first;
+    first = undefined;
+  }
+  if (first !== undefined && first.length > 0) yield first;
 }
 
 /** The text of a file in UTF-8 or UTF-16, without a byte-order mark. Throws a TypeError if it is in neither. */

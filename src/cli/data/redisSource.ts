@@ -1,0 +1,229 @@
+import { connect, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import { bytesOfScore, type CollectionKind } from '../../command/index.ts';
+import { keyBytesMax, validateNamed, valueBytesMax } from '../../state/index.ts';
+import { Exit } from '../exit.ts';
+import { commandBytesGoal, scanElementsMax, scanKeys } from '../limits.ts';
+import { bytesOfElements, type CollectionRow } from './collectionRow.ts';
+import type { Row } from './jsonLine.ts';
+import { exchange, type Words } from './redisConnection.ts';
+import type { RedisReply } from './redisReply.ts';
+import { opened } from './redisSocket.ts';
+
+type Elements = CollectionRow['elements'];
+/** A key with its expiry in milliseconds since 1970. */
+type Head = Pick<CollectionRow, 'key' | 'expiresAtMs'>;
+
+const none = Buffer.alloc(0);
+const kindOfType: Readonly<Record<string, CollectionKind>> = {
+  hash: 'hash',
+  set: 'set',
+  zset: 'sortedSet',
+  list: 'list',
+};
+const scanOfKind = { hash: 'HSCAN', set: 'SSCAN', sortedSet: 'ZSCAN' } as const;
+
+/** Reads all keys of one database of a running Redis or Valkey. It changes nothing there. */
+export class RedisSource {
+  /** Its address without the password. */
+  readonly name: string;
+  readonly #socket: Socket;
+  /** Called with a sentence for each thing that does not arrive as it is. */
+  readonly #onLoss: (sentence: string) => void;
+  /** Redis has them from 7.4 on, Valkey from 9. */
+  #hasFieldExpiries = true;
+
+  private constructor(name: string, socket: Socket, onLoss: (sentence: string) => void) {
+    this.name = name;
+    this.#socket = socket;
+    this.#onLoss = onLoss;
+  }
+
+  /** Connects to `redis://[user:password@]host:port[/database]`, or with TLS to `rediss://`. */
+  static async open(address: string, onLoss: (sentence: string) => void): Promise<RedisSource> {
+    const url = URL.canParse(address) ? new URL(address) : undefined;
+    const database = url?.pathname.slice(1) || '0';
+    if (url === undefined || url.hostname === '' || !/^\d+$/.test(database))
+      throw new Exit(2, 'Invalid address. Use redis://[user:password@]host:port[/database].');
+    const at = { host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(url.port || 6379) };
+    const name = `${url.protocol}//${url.hostname}:${at.port}`;
+    const opening =
+      url.protocol === 'rediss:' ? opened(connectTls(at), 'secureConnect') : opened(connect(at), 'connect');
+    const socket = await opening.catch((error: NodeJS.ErrnoException) => {
+      throw new Exit(3, `Cannot connect to ${name} (${error.code ?? error.message}). Nothing was imported.`);
+    });
+    const source = new RedisSource(name, socket, onLoss);
+    const login = [url.username, url.password].filter((text) => text !== '').map(decodeURIComponent);
+    try {
+      if (login.length > 0) await source.#ask([['AUTH', ...login]]);
+      if (database !== '0') await source.#ask([['SELECT', database]]);
+      await source.#nameOthers(database);
+      return source;
+    } catch (error) {
+      source.close();
+      throw error;
+    }
+  }
+
+  async *rows(): AsyncGenerator<Row> {
+    let cursor = '0';
+    do {
+      const [next, keys] = pageOf((await this.#ask([['SCAN', cursor, 'COUNT', String(scanKeys)]]))[0]);
+      cursor = next;
+      yield* this.#rowsOfKeys(keys);
+    } while (cursor !== '0');
+  }
+
+  close(): void {
+    this.#socket.destroy();
+  }
+
+  /** Names the keys that a scan of this database does not find. */
+  async #nameOthers(database: string): Promise<void> {
+    const [reply] = await this.#send([['INFO']]);
+    const info = reply?.kind === 'bulk' ? reply.bytes.toString() : '';
+    for (const [, other, keys] of info.matchAll(/^db(\d+):keys=(\d+)/gm))
+      if (other !== database)
+        this.#onLoss(
+          `Database ${other} has ${keys} keys. To copy them too, import ${this.name}/${other} with --into-filled.`,
+        );
+    if (/^cluster_enabled:1/m.test(info))
+      this.#onLoss('The server is one node of a cluster. Import each other primary too, with --into-filled.');
+  }
+
+  async *#rowsOfKeys(keys: readonly Buffer[]): AsyncGenerator<Row> {
+    const facts = await this.#ask(
+      keys.flatMap((key) => [
+        ['TYPE', key],
+        ['PTTL', key],
+      ]),
+    );
+    const nowMs = Date.now();
+    const strings: Head[] = [];
+    for (const [i, key] of keys.entries()) {
+      const [type, leftMs] = [textOf(facts[2 * i]), Number(textOf(facts[2 * i + 1]))];
+      const head = { key, expiresAtMs: leftMs >= 0 ? nowMs + leftMs : undefined };
+      const kind = kindOfType[type];
+      if (type === 'none') continue;
+      if (key.length > keyBytesMax) this.#lose(key, `was not copied: it is longer than ${keyBytesMax} bytes`);
+      else if (type === 'string') strings.push(head);
+      else if (kind !== undefined) yield* this.#rowsOfCollection(head, kind);
+      else this.#lose(key, `was not copied: there is no type ${type} here`);
+    }
+    yield* this.#rowsOfStrings(strings);
+  }
+
+  /** Asks for the lengths first, so that one exchange holds about 1 MiB. */
+  async *#rowsOfStrings(heads: readonly Head[]): AsyncGenerator<Row> {
+    const lengths = (await this.#ask(heads.map(({ key }) => ['STRLEN', key]))).map((reply) => Number(textOf(reply)));
+    let batch: Head[] = [];
+    let bytes = 0;
+    for (const [i, head] of heads.entries()) {
+      if (lengths[i]! > valueBytesMax)
+        this.#lose(head.key, `was not copied: its value has more than ${valueBytesMax} bytes`);
+      else batch.push(head);
+      bytes += lengths[i]!;
+      if (bytes < commandBytesGoal && i < heads.length - 1) continue;
+      const values = await this.#ask(batch.map(({ key }) => ['GET', key]));
+      for (const [j, value] of values.entries()) if (value.kind === 'bulk') yield { ...batch[j]!, value: value.bytes };
+      [batch, bytes] = [[], 0];
+    }
+  }
+
+  async *#rowsOfCollection(head: Head, of: CollectionKind): AsyncGenerator<Row> {
+    let [at, tooLarge, expiring] = [0, 0, 0];
+    for await (const page of this.#pagesOf(head.key, of)) {
+      const key = head.key.toString('latin1');
+      const elements = page.filter(
+        ({ name, value }) => validateNamed(key, of, name.toString('latin1'), value.length)?.kind !== 'error',
+      );
+      tooLarge += page.length - elements.length;
+      if (elements.length === 0) continue;
+      if (of === 'hash') expiring += await this.#countExpiring(head.key, elements);
+      yield { ...head, of, at, elements };
+      at += elements.length;
+    }
+    if (tooLarge > 0) this.#lose(head.key, `lacks ${tooLarge} of its elements: they are too large`);
+    if (expiring > 0)
+      this.#lose(head.key, `has ${expiring} fields with an expiry: they were copied, and do not expire here`);
+  }
+
+  /** Pages grow or shrink to about 1 MiB. */
+  async *#pagesOf(key: Buffer, of: CollectionKind): AsyncGenerator<Elements> {
+    for (let [cursor, count] = ['0', 16]; ; ) {
+      const request =
+        of === 'list'
+          ? ['LRANGE', key, cursor, String(Number(cursor) + count - 1)]
+          : [scanOfKind[of], key, cursor, 'COUNT', String(count)];
+      const [reply] = await this.#ask([request]);
+      const [next, items] = of === 'list' ? listPageOf(reply, Number(cursor), count) : pageOf(reply);
+      const elements = elementsOf(of, items);
+      yield elements;
+      if (next === '0') return;
+      const fitting = Math.floor((commandBytesGoal * elements.length) / bytesOfElements({ key: 'x', elements }));
+      [cursor, count] = [next, Math.max(1, Math.min(scanElementsMax, 4 * count, fitting || count))];
+    }
+  }
+
+  async #countExpiring(key: Buffer, elements: Elements): Promise<number> {
+    if (!this.#hasFieldExpiries) return 0;
+    const [reply] = await this.#send([
+      ['HPTTL', key, 'FIELDS', String(elements.length), ...elements.map(({ name }) => name)],
+    ]);
+    if (reply?.kind === 'list') return reply.items.filter((item) => Number(textOf(item)) >= 0).length;
+    this.#hasFieldExpiries = false;
+    if (!textOf(reply).startsWith('ERR unknown command'))
+      this.#onLoss(`Expiries of hash fields cannot be read, and are not copied: ${textOf(reply)}.`);
+    return 0;
+  }
+
+  #lose(key: Buffer, what: string): void {
+    this.#onLoss(`Key ${JSON.stringify(key.toString('utf8', 0, keyBytesMax))} ${what}.`);
+  }
+
+  /** Throws an `Exit` if the server refuses a command. */
+  async #ask(commands: readonly Words[]): Promise<readonly RedisReply[]> {
+    const replies = await this.#send(commands);
+    const refused = replies.findIndex(({ kind }) => kind === 'error');
+    if (refused >= 0)
+      throw new Exit(
+        1,
+        `${this.name} refused ${commands[refused]![0]}: ${textOf(replies[refused]).replace(/\.$/, '')}.`,
+      );
+    return replies;
+  }
+
+  async #send(commands: readonly Words[]): Promise<readonly RedisReply[]> {
+    if (commands.length === 0) return [];
+    return exchange(this.#socket, commands).catch((error: Error) => {
+      throw new Exit(3, `${this.name} does not answer: ${error.message}.`);
+    });
+  }
+}
+
+function textOf(reply: RedisReply | undefined): string {
+  if (reply?.kind === 'bulk') return reply.bytes.toString();
+  return reply !== undefined && 'text' in reply ? reply.text : '';
+}
+
+function bytesIn(reply: RedisReply | undefined): Buffer[] {
+  return reply?.kind === 'list' ? reply.items.flatMap((item) => (item.kind === 'bulk' ? [item.bytes] : [])) : [];
+}
+
+/** The next cursor, which is 0 at the end, and the items of a step of a scan. */
+function pageOf(reply: RedisReply | undefined): readonly [string, Buffer[]] {
+  return reply?.kind === 'list' ? [textOf(reply.items[0]), bytesIn(reply.items[1])] : ['0', []];
+}
+
+function listPageOf(reply: RedisReply | undefined, from: number, count: number): readonly [string, Buffer[]] {
+  const items = bytesIn(reply);
+  return [items.length < count ? '0' : String(from + count), items];
+}
+
+function elementsOf(of: CollectionKind, items: readonly Buffer[]): Elements {
+  if (of === 'list') return items.map((value) => ({ name: none, value }));
+  if (of === 'set') return items.map((name) => ({ name, value: none }));
+  const stored = (given: Buffer): Buffer =>
+    of === 'hash' ? given : Buffer.from(bytesOfScore(Number(given.toString().replace('inf', 'Infinity'))));
+  return items.flatMap((name, i) => (i % 2 === 0 ? [{ name, value: stored(items[i + 1]!) }] : []));
+}

@@ -1,0 +1,84 @@
+import type { Command } from 'commander';
+
+/** The commands in the order of `selfman --help`, each with a short summary. `COMMAND --help` has the description. */
+const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  'Run peers:': {
+    cluster: 'start several peers on this machine',
+    start: 'start one peer',
+    invite: 'print the line that adds a machine',
+    join: 'join a system with that line',
+    service: 'start a peer at boot, with systemd',
+    leave: 'remove a peer after it has handed over its data',
+    expel: 'remove a peer without its help',
+  },
+  'Applications:': {
+    deploy: 'run a folder on the peers',
+    apps: 'list, start, stop or remove applications',
+    logs: 'show what an application prints',
+    open: 'open an application in the browser',
+    run: 'run a command beside an application',
+    scale: 'set the number of instances',
+    rollback: 'go back to an earlier release',
+    secrets: 'set values that only an application sees',
+    certificate: 'manage TLS for domains',
+  },
+  'Data:': {
+    redis: 'send one Redis command',
+    watch: 'print changes of keys',
+    backup: 'save all data to a file',
+    restore: 'load a backup',
+    export: 'write all keys as JSON or Redis commands',
+    import: 'load JSON, CSV or the keys of a Redis server',
+  },
+  'Observe:': {
+    status: 'show peers, cells and repairs',
+    page: 'open the web page of a peer',
+    decisions: 'show what the system did by itself',
+    why: 'explain a cell, a peer or an application',
+    loops: 'list the control loops',
+    ring: 'show the peers on the ring',
+    components: 'show the components of a peer',
+  },
+  'Steer:': {
+    policy: 'show or set the goals of the system',
+    hold: 'pause a control loop',
+    resume: 'let a control loop continue',
+    replicas: 'show or set the number of replicas',
+    split: 'split a cell at a key',
+    merge: 'merge two cells',
+    move: 'move a replica to another peer',
+    lead: 'make a peer the leader of a cell',
+  },
+  'Access:': {
+    user: 'add, list or remove users',
+    login: 'use a system from this machine',
+    ca: 'print or replace the certificate of the system',
+    audit: 'show who changed the system',
+  },
+  'Repair:': {
+    doctor: 'check the folder of a stopped peer',
+    recover: 'continue a cell that has lost its majority',
+    adopt: 'accept a folder that was moved',
+  },
+  'Develop:': {
+    simulate: 'run fault scenarios in the simulator',
+    trial: 'run your own program in the simulator',
+  },
+  'Help:': { completion: 'print completion for bash, zsh or fish' },
+};
+
+/** Sorts the commands into their groups. Throws for a command without one. */
+export function groupHelp(program: Command): void {
+  const rows = Object.entries(groups).flatMap(([group, all]) =>
+    Object.entries(all).map(([name, summary]) => ({ group, name, summary })),
+  );
+  const placeOf = (command: Command): number => rows.findIndex(({ name }) => name === command.name());
+  for (const command of program.commands) {
+    const row = rows[placeOf(command)];
+    if (row === undefined) throw new Error(`the command ${command.name()} has no group in the help`);
+    command.helpGroup(row.group).summary(row.summary);
+  }
+  (program.commands as Command[]).sort((a, b) => placeOf(a) - placeOf(b));
+  program.commandsGroup('Help:').helpCommand('help [command]', 'show the options of a command');
+  program.configureHelp({ subcommandTerm: (command) => command.name() });
+}

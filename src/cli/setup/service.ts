@@ -1,0 +1,85 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, statSync, writeFileSync } from 'node:fs';
+import { delimiter, dirname, isAbsolute, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { readNote } from '../../peer/folder/index.ts';
+import { readKeys } from '../../security/index.ts';
+import { Exit } from '../exit.ts';
+import { candidates, fetchFirst, presentPeers } from '../httpClient.ts';
+import type { LocalPeer } from '../localPeers.ts';
+import { nodeFlags } from '../nodeFlags.ts';
+import { unitFile } from './unitFile.ts';
+
+interface ServiceFlags {
+  readonly data: string;
+  readonly install?: boolean;
+}
+
+const unitFolder = '/etc/systemd/system';
+
+/** Prints or installs the unit of the peer in a folder. `words`: further options of its start. */
+export async function service(words: readonly string[], { data, install }: ServiceFlags): Promise<void> {
+  const peer = onlyPeerIn(data);
+  const text = unitOf(peer, words);
+  if (!install) return void process.stdout.write(text);
+  if (process.getuid?.() !== 0)
+    throw new Exit(1, `Only root can write to ${unitFolder}. Run the same command with sudo.`);
+  if (!existsSync('/run/systemd/system'))
+    throw new Exit(
+      1,
+      `This machine does not run systemd. Have its supervisor run: selfman start --data ${resolve(peer.folder)}`,
+    );
+  const unit = `selfman-${peer.name}.service`;
+  writeFileSync(`${unitFolder}/${unit}`, text, { mode: 0o644 });
+  systemctl('daemon-reload');
+  systemctl('enable', unit);
+  console.log(`${unitFolder}/${unit} starts peer ${peer.name} at boot. Its log: journalctl -u ${unit}`);
+  if ((await fetchFirst(candidates(undefined, peer.folder), '/health')) === undefined) return systemctl('start', unit);
+  console.log(`The peer is running now. If you started it by hand, stop it. Then run: systemctl restart ${unit}`);
+}
+
+function onlyPeerIn(data: string): LocalPeer {
+  const own = readNote(data);
+  const peers =
+    own === undefined ? presentPeers(data).filter(({ name }) => !name.includes('/')) : [{ ...own, folder: data }];
+  if (peers.length === 1) return peers[0]!;
+  if (peers.length === 0)
+    throw new Exit(
+      2,
+      `There is no peer in ${data}. Start it once with selfman start or selfman join, and give its folder with --data.`,
+    );
+  throw new Exit(
+    2,
+    `There are several peers. Choose one with --data: ${peers.map(({ folder }) => folder).join(', ')}.`,
+  );
+}
+
+function unitOf({ name, folder }: LocalPeer, words: readonly string[]): string {
+  const data = resolve(folder);
+  const keys = readKeys(data);
+  if (!keys.ok) throw new Exit(1, `${keys.error}.`);
+  // Without the option a lone peer at a network address would get TLS.
+  const insecure = keys.value === undefined && !readNote(data)?.isSecured ? ['--insecure'] : [];
+  const program = [process.execPath, ...nodeFlags, fileURLToPath(new URL('../main.js', import.meta.url))];
+  const folders = [dirname(process.execPath), ...(process.env['PATH'] ?? '').split(delimiter)];
+  const path = [...new Set(folders)].filter((one) => isAbsolute(one) && !one.includes('node_modules')).join(delimiter);
+  const { uid: user, gid: group } = statSync(`${data}/identity.json`);
+  try {
+    return unitFile({
+      name,
+      data,
+      command: [...program, 'start', '--data', data, ...insecure, ...words],
+      user,
+      group,
+      path,
+    });
+  } catch (error) {
+    throw new Exit(2, `No unit was made: ${(error as Error).message}.`);
+  }
+}
+
+function systemctl(...words: string[]): void {
+  const { status, error } = spawnSync('systemctl', words, { stdio: 'inherit' });
+  if (status !== 0)
+    throw new Exit(1, `systemctl ${words.join(' ')} failed${error === undefined ? '' : `: ${error.message}`}.`);
+}

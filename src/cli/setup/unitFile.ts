@@ -1,0 +1,51 @@
+/** What a systemd unit needs to run one peer. */
+export interface Unit {
+  readonly name: string;
+  /** The absolute path of the data folder. */
+  readonly data: string;
+  /** The program with its arguments. */
+  readonly command: readonly string[];
+  /** The owner of the folder, as numbers. */
+  readonly user: number;
+  readonly group: number;
+  /** Where applications find their programs. */
+  readonly path: string;
+}
+
+/** The text of the unit. Throws a TypeError for a text with control characters, which a unit cannot hold. */
+export function unitFile({ name, data, command, user, group, path }: Unit): string {
+  return `[Unit]
+Description=Selfman peer ${name}
+Wants=network-online.target
+After=network-online.target
+RequiresMountsFor=${quoted(data)}
+StartLimitIntervalSec=0
+
+[Service]
+ExecStart=${command.map((word) => quoted(word).replaceAll('$', '$$$$')).join(' ')}
+User=${user}
+Group=${group}
+Environment=${quoted(`PATH=${path}`)}
+Restart=on-failure
+RestartSec=2
+# Invalid options, or a peer that was expelled.
+RestartPreventExitStatus=2
+# Only the peer gets SIGTERM. It stops its applications after other peers have taken over their requests.
+KillMode=mixed
+TimeoutStopSec=180
+# An application that runs out of memory does not stop the peer, which limits each one by a cgroup.
+OOMPolicy=continue
+Delegate=yes
+LimitNOFILE=65536
+
+[Install]
+WantedBy=multi-user.target
+`;
+}
+
+/** One word, as systemd.syntax(7) reads it. */
+function quoted(word: string): string {
+  if (/\p{Cc}/u.test(word)) throw new TypeError(`${JSON.stringify(word)} has a control character`);
+  const escaped = word.replaceAll('%', '%%');
+  return /^[\w./:@%+=,-]+$/.test(word) ? escaped : `"${escaped.replaceAll(/["\\]/g, '\\$&')}"`;
+}
