@@ -34,6 +34,7 @@ export class AppTown {
   readonly #runners = new Map<string, SimulatedRunner>();
   readonly #leaving = new Set<string>();
   readonly #silent = new Set<string>();
+  readonly #suspected = new Set<string>();
   readonly #events: { readonly atMs: number; readonly run: () => void }[] = [];
   readonly #book = new TrafficBook(300_000);
   #duty = new AppDuty(this.nowMs, this.#book);
@@ -75,6 +76,12 @@ export class AppTown {
     else this.#silent.delete(peer);
   }
 
+  /** A peer that runs is suspected, or is not any more. */
+  suspect(peer: string, isSuspected: boolean): void {
+    if (isSuspected) this.#suspected.add(peer);
+    else this.#suspected.delete(peer);
+  }
+
   /** Another peer becomes the manager. */
   takeOver(): void {
     this.#duty = new AppDuty(this.nowMs, this.#book);
@@ -107,7 +114,7 @@ export class AppTown {
 
   #look(): void {
     const { nowMs } = this;
-    const hosts = this.hosts.filter(({ peer }) => !this.#silent.has(peer));
+    const hosts = this.hosts.filter(({ peer }) => !this.#silent.has(peer) && !this.#suspected.has(peer));
     const apps: PlacedApp[] = [{ app: this.app, placed: this.placed }];
     this.#book.learn(hosts, nowMs);
     const may = { mayPlace: true, mayScale: true, isWhole: true, allowed: this.allowed };

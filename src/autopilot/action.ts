@@ -34,7 +34,21 @@ export type Action =
   /** Instances run elsewhere, because their peer is gone. */
   | { readonly kind: 'replace'; readonly app: string; readonly instances: readonly string[]; readonly peer: string }
   /** Another release serves an application. */
-  | { readonly kind: 'release'; readonly app: string; readonly before: number; readonly after: number }
+  | {
+      readonly kind: 'release';
+      readonly app: string;
+      readonly before: number;
+      readonly after: number;
+      readonly rolledBackBy?: string;
+    }
+  /** Runs of a job are left out, because `run` has not ended. `lastSuccess`: a minute in UTC, or empty. */
+  | {
+      readonly kind: 'skip';
+      readonly app: string;
+      readonly job: string;
+      readonly run: string;
+      readonly lastSuccess: string;
+    }
   /** The policy gives a service less than is asked for. */
   | {
       readonly kind: 'limit';

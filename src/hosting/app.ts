@@ -30,6 +30,8 @@ export interface Service {
   readonly memoryBytes: number;
   /** Time for an instance to end after SIGTERM. */
   readonly stopMs: number;
+  /** Time for an instance to become ready; missing: the default. */
+  readonly startMs?: number | undefined;
   readonly isolation: 'any' | 'none';
   /** The file for paths that do not exist, of a service with files; empty: 404. */
   readonly fallback: string;
@@ -53,6 +55,10 @@ export interface AppPlan {
   readonly jobs: readonly Job[];
   /** Runs once before the new release gets requests, such as a migration; empty: nothing. */
   readonly prepare: string;
+  /** The shell of its commands; missing: `sh`. */
+  readonly shell?: 'bash' | undefined;
+  /** No file lists secrets, so each release gives its services all of them. */
+  readonly hasAllSecrets?: true | undefined;
 }
 
 /** Files, settings and secrets together: what runs, and what a rollback brings back. */
@@ -84,6 +90,8 @@ export interface Rollout {
   readonly beganMs: number;
   /** Why it went back, or fails. */
   readonly reason: string;
+  /** Who asked for it, if it is a rollback. */
+  readonly rolledBackBy?: string;
 }
 
 /** What an operator set with `selfman scale`, and the file's own number at that time. */

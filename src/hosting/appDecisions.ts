@@ -2,13 +2,29 @@ import type { DecisionLog } from '../autopilot/index.ts';
 import { askedOf, baseOf, countOf, isRollingOut, memoryOf, releaseOf, type Service, wantedOf } from './app.ts';
 import type { Change } from './appDuty.ts';
 import type { Host } from './instance.ts';
+import { jobStatusesOf } from './jobs/jobStatus.ts';
+import { minuteText } from './jobs/schedule.ts';
+import { jobDecisionLevel } from './limits.ts';
 
-/** Records why a change was made, where `selfman why` finds it. */
-export function noteChange(log: DecisionLog, change: Change, hosts: readonly Host[]): void {
+/** Records why a change was made, where `selfman why` finds it. `level`: the feature level of the system. */
+export function noteChange(log: DecisionLog, change: Change, hosts: readonly Host[], level: number): void {
   noteInstances(log, change);
   noteLosses(log, change, hosts);
   noteRelease(log, change);
   noteLimits(log, change);
+  if (level >= jobDecisionLevel) noteStuckJobs(log, change);
+}
+
+/** A stuck job is recorded when 1, 2, 4, 8 and so on of its runs have been left out. */
+function noteStuckJobs(log: DecisionLog, { before, app, placed }: Change): void {
+  for (const { name: job, stuck, succeededAtMs } of jobStatusesOf(app, placed)) {
+    if (stuck === undefined || !Number.isInteger(Math.log2(stuck.skipped))) continue;
+    if (before.placed.runs.some(({ id, skipped }) => id === stuck.id && skipped === stuck.skipped)) continue;
+    const lastSuccess = succeededAtMs === undefined ? '' : minuteText(succeededAtMs);
+    const action = { kind: 'skip', app: app.name, job, run: stuck.id, lastSuccess } as const;
+    const evidence = { skipped: stuck.skipped };
+    log.begin({ name: 'instances', axis: 'heal' }, { action, evidence, expected: {} }, 'done', () => undefined);
+  }
 }
 
 function noteInstances(log: DecisionLog, { before, app, choices }: Change): void {
@@ -38,7 +54,9 @@ function noteRelease(log: DecisionLog, { before, app }: Change): void {
   const { rollout } = app;
   if (rollout === null || rollout.phase === before.app.rollout?.phase) return;
   if (!['live', 'back', 'failing'].includes(rollout.phase)) return;
-  const action = { kind: 'release', app: app.name, before: before.app.live, after: rollout.to } as const;
+  const { rolledBackBy } = rollout;
+  const releases = { before: before.app.live, after: rollout.to };
+  const action = { kind: 'release', app: app.name, ...releases, ...(rolledBackBy && { rolledBackBy }) } as const;
   log.begin({ name: 'release', axis: 'configure' }, { action, evidence: {}, expected: {} }, 'begun', (open) => {
     if (rollout.phase === 'live') open?.update('done', { tookMs: rollout.sinceMs - rollout.beganMs });
     else open?.update('failed', { failure: rollout.reason });

@@ -5,6 +5,8 @@ import {
   avoidedMs,
   balanceMs,
   demandMs,
+  massSilenceCalmMs,
+  massSilenceMsMax,
   onceStopMs,
   peersKnownMs,
   restartsMax,
@@ -49,6 +51,8 @@ export class AppDuty {
   readonly #scalers = new Map<string, Scaler>();
   readonly #seenMs = new Map<string, number>();
   readonly #failedMs = new Map<string, number>();
+  readonly #leaving = new Set<string>();
+  #massSilenceMs = Number.NEGATIVE_INFINITY;
   #beganMs: number;
   #lookedMs: number;
   #balancedMs = Number.NEGATIVE_INFINITY;
@@ -70,12 +74,28 @@ export class AppDuty {
     this.#lookedMs = nowMs;
     for (const { peer } of hosts) this.#seenMs.set(peer, nowMs);
     this.#noteFailures(hosts, nowMs);
+    if (this.#mustWait(sight)) return [];
     const isScaleLook = nowMs - this.#scaledMs >= scaleMs;
     if (isScaleLook) this.#scaledMs = nowMs;
     return sight.apps.flatMap((before) => {
       const change = this.#decide(before, sight, isScaleLook);
       return change.app === before.app && change.placed === before.placed ? [] : [change];
     });
+  }
+
+  /** When most peers are silent at once, an overloaded machine or network is the likely cause. Replacements add load. */
+  #mustWait({ nowMs, hosts, apps }: DutySight): boolean {
+    for (const { peer, isLeaving } of hosts) {
+      if (isLeaving) this.#leaving.add(peer);
+      else this.#leaving.delete(peer);
+    }
+    const used = new Set(apps.flatMap(({ placed }) => placed.instances.map(({ peer }) => peer)));
+    const silent = [...new Set([...used, ...this.#seenMs.keys()])].filter((peer) => {
+      const goneMs = nowMs - (this.#seenMs.get(peer) ?? this.#beganMs);
+      return goneMs < massSilenceMsMax && !this.#leaving.has(peer) && hosts.every((host) => host.peer !== peer);
+    });
+    if (silent.length > Math.max(1, hosts.length)) this.#massSilenceMs = nowMs;
+    return nowMs - this.#massSilenceMs < massSilenceCalmMs && silent.some((peer) => used.has(peer));
   }
 
   #noteFailures(hosts: readonly Host[], nowMs: number): void {

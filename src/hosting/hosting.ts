@@ -10,6 +10,7 @@ import { AppDuty, type Change, type DutySight } from './appDuty.ts';
 import { AppRecords, type Stored, type StoredApp, type Written } from './appRecords.ts';
 import { HostBook, hostsIn, isAlive } from './hostBook.ts';
 import type { Host, HostReport } from './instance.ts';
+import { jobStatusesOf } from './jobs/jobStatus.ts';
 import { OwnRuns } from './jobs/ownRuns.ts';
 import {
   busyReportMs,
@@ -93,6 +94,9 @@ class HostingPeer {
       this.#look();
     });
     context.provides.apps.on.figures(({ reply }) => reply.tell(this.#figures()));
+    context.provides.apps.on.jobs(({ reply }) =>
+      reply.tell(this.#placedApps.flatMap(({ app, placed }) => jobStatusesOf(app, placed))),
+    );
     context.provides.apps.on.loops(({ reply }) =>
       reply.tell(appLoops(this.#governor.rules, this.#looks, this.#actions)),
     );
@@ -178,7 +182,7 @@ class HostingPeer {
       const order = orderFor(this.#name, this.#placedApps, this.#hosts(), this.#runs.names);
       runner.follow({ ...order, assignments: order.assignments.filter(({ isOnce }) => !(isOnce && isCut)) });
       this.#tell();
-    }
+    } else if (runner.report.relay !== '') runner.follow({ assignments: [], routes: [] });
     if (runner.report.instances.length === 0) this.#endLeaving();
   }
 
@@ -214,10 +218,19 @@ class HostingPeer {
 
   /** Reports after each change; what only grows, such as the number of requests, from time to time. */
   #tell(): void {
-    const { ingress, relay, freeBytes, hasRoom, instances, traffic } = this.#init.runner.report;
+    const { ingress, relay, freeBytes, hasRoom, instances, traffic, installed = [] } = this.#init.runner.report;
     if (relay === '' && ingress === '') return;
     const isLeaving = this.#leaving !== undefined;
-    const state = { peer: this.#name, life: this.#life, ingress, relay, isLeaving, hasRoom, instances };
+    const state = {
+      peer: this.#name,
+      life: this.#life,
+      ingress,
+      relay,
+      isLeaving,
+      hasRoom,
+      instances,
+      ...(installed.length > 0 && { installed }),
+    };
     const failures = traffic.reduce((sum, one) => sum + one.failures, 0);
     const text = JSON.stringify(this.#isJudging ? { ...state, failures } : state);
     const waitedMs = this.#nowMs - this.#toldMs;
@@ -230,8 +243,8 @@ class HostingPeer {
 
   /** Decides about all applications, if this peer leads the cell of the records. */
   #manage(cells: readonly CellReport[], done: () => void): void {
-    const isManager = cells.some((cell) => isReservedCell(cell) && cell.role === 'leader');
-    if (!isManager || this.#view === undefined) {
+    const led = cells.find((cell) => isReservedCell(cell) && cell.role === 'leader');
+    if (led === undefined || this.#view === undefined) {
       this.#duty = undefined;
       return done();
     }
@@ -252,17 +265,17 @@ class HostingPeer {
     if (changes.length + gone.length === 0) return done();
     this.#records.takeOver(this.#name, (isDone) => {
       if (!isDone) return done();
-      this.#write(changes, gone, done);
+      this.#write(changes, gone, led.level, done);
     });
   }
 
-  #note(change: Change): void {
-    noteChange(this.#log, change, this.#hosts());
+  #note(change: Change, level: number): void {
+    noteChange(this.#log, change, this.#hosts(), level);
     if (change.choices.size > 0) this.#actions.scale++;
     if (change.placed !== change.before.placed) this.#actions.instances++;
   }
 
-  #write(changes: readonly Change[], gone: readonly StoredApp[], done: () => void): void {
+  #write(changes: readonly Change[], gone: readonly StoredApp[], level: number, done: () => void): void {
     let open = changes.length + gone.length;
     const end = (written: Written): void => {
       if (written === 'done') this.#isLookDue = true;
@@ -272,7 +285,7 @@ class HostingPeer {
     for (const change of changes) {
       const stored = this.#stored.apps.find(({ name }) => name === change.app.name)!;
       this.#records.decide(stored, change.app, change.placed, (written) => {
-        if (written === 'done') this.#note(change);
+        if (written === 'done') this.#note(change, level);
         end(written);
       });
     }

@@ -37,7 +37,8 @@ export {
   type Run,
   type Traffic,
 } from './instance.ts';
-export { parseSchedule } from './jobs/schedule.ts';
+export { type JobStatus, jobStatusesOf } from './jobs/jobStatus.ts';
+export { minuteText, parseSchedule } from './jobs/schedule.ts';
 export { appsPrefix, deployKeyName, hostPrefix, keyOf, managerName, placedPrefix } from './keys.ts';
 export {
   appsMax,
@@ -47,6 +48,8 @@ export {
   partsMax,
   releaseBytesMax,
   releasesKept,
+  startMsDefault,
+  startMsMost,
   stopMsDefault,
   stopMsMost,
 } from './limits.ts';
@@ -55,3 +58,5 @@ export { Apps, type ServiceFigures } from './port.ts';
 export { type ReleaseContent, withRelease } from './rollout/newRelease.ts';
 export { freeBytesOn, roomFor } from './room.ts';
 export { bucketOf, latencyBuckets, quantile } from './scaling/latency.ts';
+export { shellWord } from './shellWord.ts';
+export { isPassable, unusedSecrets, unusedText, urlVariablesOf, variablePattern } from './variables.ts';

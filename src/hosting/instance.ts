@@ -24,6 +24,8 @@ export interface Run {
   readonly atMs: number;
   /** How it ended. */
   readonly problem: string;
+  /** Later runs of its job that were left out because it had not ended; missing: none. */
+  readonly skipped?: number;
 }
 
 /** What runs of an application, as its record has it. */
@@ -98,4 +100,6 @@ export interface HostReport {
   readonly hasRoom: boolean;
   readonly instances: readonly InstanceReport[];
   readonly traffic: readonly Traffic[];
+  /** The files of the releases that it has installed in advance. */
+  readonly installed?: readonly string[];
 }

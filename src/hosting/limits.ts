@@ -6,7 +6,7 @@ export const instancesMax = 100;
 /** The packed files of a release, and the parts in which they are stored. */
 export const releaseBytesMax = 64 * 1024 * 1024;
 export const partBytes = 256 * 1024;
-/** Releases of an application that are kept for a rollback. */
+/** How many of the last releases of an application are kept, and how many of the last ones that served. */
 export const releasesKept = 5;
 /** Runs of an application that are remembered after their end. */
 export const runsKept = 20;
@@ -15,6 +15,11 @@ export const memoryBytesDefault = 512 * 1024 * 1024;
 /** How long an instance may take to end, by default and at most. */
 export const stopMsDefault = 10_000;
 export const stopMsMost = 600_000;
+/** How long an instance may take to become ready, by default and at most. */
+export const startMsDefault = 300_000;
+export const startMsMost = 3_600_000;
+/** Peers without an instance of an application that install its release in advance. */
+export const standbyPeersMax = 2;
 
 /** How often a peer looks at the applications, and how often if there are none. */
 export const lookMs = 1_000;
@@ -32,6 +37,14 @@ export const silentMsMax = 15_000;
  */
 export const onceStopMs = 10_000;
 export const onceStartMs = 15_000;
+/**
+ * When most peers are silent at once, nothing is replaced until they have been gone for the first time, or back for the
+ * second one.
+ */
+export const massSilenceMsMax = 60_000;
+export const massSilenceCalmMs = 15_000;
+/** The feature level from which all peers can show a decision about a job. */
+export const jobDecisionLevel = 3;
 /** After the first deployment all peers begin to report within this time. */
 export const peersKnownMs = 5_000;
 

@@ -10,7 +10,7 @@ import {
   type Service,
 } from './app.ts';
 import type { AppPlacements, Host, InstanceReport, Run, Traffic } from './instance.ts';
-import { judgedShare } from './limits.ts';
+import { judgedShare, standbyPeersMax } from './limits.ts';
 import { isOnceIn } from './placement.ts';
 
 /** An instance or a run that the runner of a peer is to run. */
@@ -37,6 +37,8 @@ export interface Assignment {
   readonly uses: readonly { readonly service: string; readonly isStore: boolean }[];
   readonly memoryBytes: number;
   readonly stopMs: number;
+  readonly startMs?: Service['startMs'];
+  readonly shell?: Release['shell'];
   readonly isolation: Service['isolation'];
   /** It must not run while this peer cannot know whether it runs elsewhere. */
   readonly isOnce: boolean;
@@ -54,12 +56,18 @@ export interface Route {
   readonly trial: number;
   readonly trialShare: number;
   /** Other peers with ready instances, and the releases of those. */
-  readonly others: readonly { readonly relay: string; readonly releases: readonly number[] }[];
+  readonly others: readonly {
+    readonly relay: string;
+    readonly releases: readonly number[];
+    readonly instances?: readonly Pick<InstanceReport, 'id' | 'release'>[];
+  }[];
 }
 
 /** What a peer tells its runner: all of it each time. */
 export interface RunnerOrder {
   readonly assignments: readonly Assignment[];
+  /** Instances that this peer may have to take over: their releases are installed in advance. */
+  readonly standby?: readonly Assignment[];
   readonly routes: readonly Route[];
 }
 
@@ -73,6 +81,9 @@ export interface RunnerReport {
   readonly hasRoom: boolean;
   readonly instances: readonly InstanceReport[];
   readonly traffic: readonly Traffic[];
+  /** The files of the releases that are being installed, and of those that are installed in advance. */
+  readonly installing?: readonly string[];
+  readonly installed?: readonly string[];
 }
 
 /** Runs the instances of a peer: processes on a real machine, and models of them in the simulator. */
@@ -109,14 +120,27 @@ export function orderFor(
       return isOwn && release !== undefined ? [runOf(app, release, run)] : [];
     }),
   ]);
-  return { assignments, routes: apps.flatMap(({ app }) => routesOf(app, peer, hosts)) };
+  const standby = apps.flatMap((one) => standbyOf(one, peer, hosts));
+  return { assignments, standby, routes: apps.flatMap(({ app }) => routesOf(app, peer, hosts)) };
+}
+
+/** Each application has other standby peers: the first ones without an instance, from its own place in the list. */
+function standbyOf({ app, placed }: PlacedApp, peer: string, hosts: readonly Host[]): readonly Assignment[] {
+  const release = releaseOf(app, app.live);
+  const service = release?.services.find(({ kind }) => kind !== 'store');
+  if (app.isStopped || release === undefined || service === undefined) return [];
+  const free = hosts.filter((host) => host.hasRoom && placed.instances.every((one) => one.peer !== host.peer));
+  const names = free.map((host) => host.peer).sort();
+  const start = [...app.name].reduce((sum, letter) => sum + letter.charCodeAt(0), 0);
+  const isStandby = names.includes(peer) && (names.indexOf(peer) + start) % names.length < standbyPeersMax;
+  return isStandby ? [{ ...assignmentOf(app, release, service, 'standby'), secrets: {} }] : [];
 }
 
 function assignmentOf(app: App, release: Release, service: Service, id: string): Assignment {
-  const { kind, command, folder, fallback, path, check, stopMs, isolation } = service;
+  const { kind, command, folder, fallback, path, check, stopMs, startMs, isolation } = service;
   return {
     ...{ app: app.name, id, service: service.name, release: release.number, files: release.files },
-    ...{ kind: kind === 'files' ? kind : 'program', command, folder, fallback, path, stopMs, isolation },
+    ...{ kind: kind === 'files' ? kind : 'program', command, folder, fallback, path, stopMs, startMs, isolation },
     memoryBytes: memoryOf(app, service),
     check: isWorker(release, service) ? '' : check,
     ...surroundings(release, service),
@@ -126,6 +150,7 @@ function assignmentOf(app: App, release: Release, service: Service, id: string):
 
 function surroundings(release: Release, { environment, secrets, uses }: Pick<Job, 'environment' | 'secrets' | 'uses'>) {
   return {
+    shell: release.shell,
     environment,
     secrets: Object.fromEntries(secrets.map((name) => [name, entryOf(release.secrets, name) ?? ''])),
     uses: uses.map((service) => ({
@@ -162,17 +187,17 @@ function routesOf(app: App, peer: string, hosts: readonly Host[]): readonly Rout
     .map(({ name: service, path, domains }) => {
       const others = hosts
         .filter((host) => host.peer !== peer && host.relay !== '')
-        .map(({ relay, instances }) => ({
-          relay,
-          releases: readyReleases(instances, app.name, service).filter((one) => one !== takenBack),
-        }))
+        .map(({ relay, instances: all }) => {
+          const instances = readyIn(all, app.name, service).filter(({ release }) => release !== takenBack);
+          return { relay, releases: [...new Set(instances.map(({ release }) => release))], instances };
+        })
         .filter(({ releases }) => releases.length > 0);
       const common = { app: app.name, service, path, domains, release: base, others };
       return { ...common, trial, trialShare: trial === 0 ? 0 : judgedShare };
     });
 }
 
-function readyReleases(instances: readonly InstanceReport[], app: string, service: string): readonly number[] {
+function readyIn(instances: readonly InstanceReport[], app: string, service: string) {
   const own = instances.filter((one) => one.app === app && one.service === service && one.state === 'ready');
-  return [...new Set(own.map(({ release }) => release))];
+  return own.map(({ id, release }) => ({ id, release }));
 }

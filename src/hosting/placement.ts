@@ -122,7 +122,8 @@ class Drawing {
 
   /** Spreads over zones, then machines, then peers. A peer where the release has failed comes last. */
   bestFor({ name, release, memoryBytes }: Part, beside: readonly Placement[]): Host | undefined {
-    const { hosts, hasFailed } = this.sight;
+    const { app, hosts, hasFailed } = this.sight;
+    const files = releaseOf(app, release)?.files ?? '';
     const sharing = (host: Host, isSame: (other: Host) => boolean): number =>
       beside.filter(({ peer }) => peer === host.peer || hosts.some((other) => other.peer === peer && isSame(other)))
         .length;
@@ -132,6 +133,7 @@ class Drawing {
       sharing(host, ({ zone }) => zone !== '' && zone === host.zone),
       sharing(host, ({ machine }) => machine !== '' && machine === host.machine),
       beside.filter(({ peer }) => peer === host.peer).length,
+      Number(!host.installed?.includes(files)),
       host.instances.length + addedOn(host).length,
     ];
     return hosts

@@ -1,5 +1,6 @@
 import type { LoopReport } from '../autopilot/index.ts';
 import { event, port, type Ref } from '../component/index.ts';
+import type { JobStatus } from './jobs/jobStatus.ts';
 
 /** How a service does now, over all peers. */
 export interface ServiceFigures {
@@ -19,6 +20,8 @@ export const Apps = port('apps', {
     /** The peer is about to stop. Replies when its instances run elsewhere, or cannot. */
     leave: event<{ readonly reply: Ref<void> }>(),
     figures: event<{ readonly reply: Ref<readonly ServiceFigures[]> }>(),
+    /** The jobs of all applications, as this peer last read them. */
+    jobs: event<{ readonly reply: Ref<readonly JobStatus[]> }>(),
     /** The loops that decide about applications. */
     loops: event<{ readonly reply: Ref<readonly LoopReport[]> }>(),
   },

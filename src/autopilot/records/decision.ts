@@ -75,6 +75,8 @@ export function textOfAction(action: Action): string {
       return action.before === 0
         ? `application ${action.app}: v${action.after} starts`
         : `application ${action.app}: v${action.after} replaces v${action.before}`;
+    case 'skip':
+      return `application ${action.app}: runs of the job ${action.job} are left out`;
     case 'limit':
       return action.resource === 'instances'
         ? `application ${action.app}: ${action.service} gets at most ${action.allowed} instances`
@@ -122,7 +124,9 @@ function causeOf({ action, loop, evidence }: Pick<Decision, 'action' | 'loop' | 
     case 'replace':
       return 'the peer does not answer any more';
     case 'release':
-      return 'it was deployed';
+      return action.rolledBackBy === undefined ? 'it was deployed' : `${action.rolledBackBy} rolled back`;
+    case 'skip':
+      return `${action.run} is stuck (${of('skipped')} left out so far, last success: ${action.lastSuccess || 'none'})`;
     case 'limit':
       return action.resource === 'instances'
         ? `the policy allows no more (guardrails.instances), and up to ${of('asked')} are asked for`
@@ -210,6 +214,7 @@ export function concerns({ action, by }: Decision, subject: string): boolean {
       return action.user === subject || isNamed(by);
     case 'instances':
     case 'release':
+    case 'skip':
     case 'limit':
       return action.app === subject;
     case 'replace':

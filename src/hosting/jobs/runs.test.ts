@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { AppTown } from '../../../test/appTown.ts';
 import type { Job } from '../app.ts';
+import { jobStatusesOf } from './jobStatus.ts';
 import { lastDue, minuteText, parseSchedule } from './schedule.ts';
 
 const nightly: Job = {
@@ -41,6 +42,21 @@ test('a run is left out while the one before has not ended', () => {
   expect(town.stage.runs).toHaveLength(2);
 });
 
+test('a job whose run does not end is stuck, and keeps the time of its last success', () => {
+  const town = new AppTown('abc', { runMs: 10 ** 9 });
+  town.deploy({ jobs: [nightly] });
+  town.run(300);
+  const [run] = town.placed.runs;
+  expect(jobStatusesOf(town.app, town.placed)).toEqual([{ app: 'shop', name: 'nightly', hasFailed: false }]);
+  const earlier = Array.from({ length: 40 }, (_, i) => {
+    return { ...run!, id: `nightly@${i}`, atMs: i + 1, state: i === 0 ? 'done' : 'failed' } as const;
+  });
+  town.placed = { ...town.placed, runs: [...earlier, run!] };
+  town.run(900);
+  const stuck = { id: run!.id, sinceMs: run!.atMs, skipped: 3 };
+  expect(jobStatusesOf(town.app, town.placed)).toMatchObject([{ succeededAtMs: 1, hasFailed: true, stuck }]);
+});
+
 test('a run that takes long is remembered, however many others end meanwhile', () => {
   const town = new AppTown('abc', { runMs: 2_700_000 });
   town.deploy({ prepare: 'migrate' });
@@ -75,6 +91,11 @@ test.each([
   ['*/15 9-17 * * mon-fri', '2026-12-21T17:45Z'],
   ['30 4 1,15 * 5', '2026-12-18T04:30Z'],
   ['0 0 29 feb *', '2024-02-29T00:00Z'],
+  ['1 1 1-7 * */7', '2026-12-06T01:01Z'],
+  ['0 0 1-31 * mon', '2026-12-22T00:00Z'],
+  ['0 0 */2 * fri', '2026-12-11T00:00Z'],
+  ['0 0 * * sat-sun', '2026-12-20T00:00Z'],
+  ['@annually', '2026-01-01T00:00Z'],
   ['@daily', '2026-12-22T00:00Z'],
   ['5/20 * * * 7', '2026-12-20T23:45Z'],
 ])('%s was last due at %s', (text, expected) => {

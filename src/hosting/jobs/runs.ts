@@ -3,6 +3,7 @@ import type { AppPlacements, Host, Run } from '../instance.ts';
 import { onceStartMs, runLateMsMax, runsKept } from '../limits.ts';
 import type { AppSight } from '../placement.ts';
 import { preparationOf } from '../rollout/rollout.ts';
+import { hasEnded, isRunOf } from './jobStatus.ts';
 import { lastDue, minuteText, parseSchedule } from './schedule.ts';
 
 /**
@@ -12,9 +13,12 @@ import { lastDue, minuteText, parseSchedule } from './schedule.ts';
 export function placeRuns(sight: AppSight): AppPlacements {
   const { placed, app, nowMs } = sight;
   const host = hostFor(sight);
-  const known = placed.runs.map((run) => follow(run, sight, host));
   const due = host === undefined ? [] : [...preparation(app), ...jobs(app, placed, nowMs)];
-  const begun = due.filter(({ isSkipped, id }) => !isSkipped && known.every((run) => run.id !== id));
+  const known = placed.runs.map((run) => {
+    const isBlocking = due.some(({ id, blockedBy }) => blockedBy === run && id !== run.id);
+    return follow(isBlocking ? { ...run, skipped: (run.skipped ?? 0) + 1 } : run, sight, host);
+  });
+  const begun = due.filter(({ blockedBy, id }) => blockedBy === undefined && known.every((run) => run.id !== id));
   const runs = begun.map(({ id, release, command }) => ({
     id,
     release,
@@ -31,10 +35,13 @@ export function placeRuns(sight: AppSight): AppPlacements {
   return { ...placed, runs: remembered([...known, ...runs], releaseOf(app, baseOf(app))?.jobs ?? []), jobsUntilMs };
 }
 
-/** Only runs that have ended are forgotten: another one would begin again. The last one of each job says how that goes. */
+/** Only runs that have ended are forgotten: another one would begin again. Each job keeps its last run and its last success. */
 function remembered(runs: readonly Run[], jobs: readonly Job[]): readonly Run[] {
-  const ended = runs.filter(({ state }) => state !== 'placed' && state !== 'begun');
-  const last = jobs.map(({ name }) => ended.findLast(({ id }) => id.startsWith(`${name}@`)));
+  const ended = runs.filter(hasEnded);
+  const last = jobs.flatMap(({ name }) => {
+    const own = ended.filter((run) => isRunOf(name, run));
+    return [own.at(-1), own.findLast(({ state }) => state === 'done')];
+  });
   const forgotten = new Set(ended.slice(0, -runsKept).filter((run) => !last.includes(run)));
   return runs.filter((run) => !forgotten.has(run));
 }
@@ -43,34 +50,33 @@ const fresh = { state: 'placed', life: '', problem: '' } as const;
 
 interface Due extends Pick<Run, 'id' | 'release' | 'command'> {
   readonly isJob: boolean;
-  /** The run before has not ended yet, so this one is left out. */
-  readonly isSkipped: boolean;
+  /** The run before, if it has not ended yet. Then this one is left out. */
+  readonly blockedBy?: Run | undefined;
 }
 
 function preparation(app: App): readonly Due[] {
   if (app.isStopped || app.rollout?.phase !== 'preparing') return [];
   const { number, prepare: command } = releaseOf(app, app.rollout.to)!;
-  return [{ id: preparationOf(number), release: number, command, isJob: false, isSkipped: false }];
+  return [{ id: preparationOf(number), release: number, command, isJob: false }];
 }
 
 function jobs(app: App, { runs, jobsUntilMs }: AppPlacements, nowMs: number): readonly Due[] {
   const release = releaseOf(app, baseOf(app));
   if (app.isStopped || release === undefined) return [];
   const sinceMs = Math.max(jobsUntilMs, release.atMs, nowMs - runLateMsMax);
-  const isRunning = ({ name }: Job): boolean =>
-    runs.some(({ id, state }) => id.startsWith(`${name}@`) && (state === 'placed' || state === 'begun'));
   return release.jobs.flatMap((job) => {
     const schedule = parseSchedule(job.schedule);
     const dueMs = schedule.ok ? lastDue(schedule.value, sinceMs, nowMs) : undefined;
     if (dueMs === undefined) return [];
     const id = `${job.name}@${minuteText(dueMs)}`;
-    return [{ id, release: release.number, command: job.command, isJob: true, isSkipped: isRunning(job) }];
+    const blockedBy = runs.find((run) => isRunOf(job.name, run) && !hasEnded(run));
+    return [{ id, release: release.number, command: job.command, isJob: true, blockedBy }];
   });
 }
 
 /** A run that was only placed on a peer that is gone begins elsewhere. One that has begun there is lost. */
 function follow(run: Run, { hosts, goneMs }: AppSight, other: Host | undefined): Run {
-  if (run.state !== 'placed' && run.state !== 'begun') return run;
+  if (hasEnded(run)) return run;
   const host = hosts.find(({ peer }) => peer === run.peer);
   const isBegun = run.state === 'begun';
   // A peer that is cut off stops its runs before this time.

@@ -28,10 +28,16 @@ const shortcuts: Readonly<Record<string, string>> = {
   '@weekly': '0 0 * * 0',
   '@monthly': '0 0 1 * *',
   '@yearly': '0 0 1 1 *',
+  '@annually': '0 0 1 1 *',
 };
 
-/** The valid values of each of the five fields of a crontab. */
-export type Schedule = readonly ReadonlySet<number>[];
+/** When a job is due. */
+export interface Schedule {
+  /** The valid values of each of the five fields of a crontab. */
+  readonly values: readonly ReadonlySet<number>[];
+  /** Neither the day nor the weekday begins with `*`, so one of them is enough. */
+  readonly isEitherDay: boolean;
+}
 
 /** A schedule as in a crontab, such as `0 3 * * *`. A failure says what is invalid. */
 export function parseSchedule(text: string): Result<Schedule, string> {
@@ -45,7 +51,8 @@ export function parseSchedule(text: string): Result<Schedule, string> {
     schedule.push(values);
   }
   // Sunday has two numbers.
-  return success(schedule.map((values, i) => (i === 4 ? new Set([...values].map((one) => one % 7)) : values)));
+  const values = schedule.map((own, i) => (i === 4 ? new Set([...own].map((one) => one % 7)) : own));
+  return success({ values, isEitherDay: !parts[2]!.startsWith('*') && !parts[4]!.startsWith('*') });
 }
 
 /** The values of a field such as `*`, `5`, `1-5`, `0-59/15` or `mon,wed`. */
@@ -55,7 +62,14 @@ function valuesIn(text: string, { min, max, names }: Field): ReadonlySet<number>
     const [range = '', step = '1', more] = part.split('/');
     const [first = '', last] = range === '*' ? [String(min), String(max)] : range.split('-');
     const from = numberOf(first, min, names);
-    const to = last === undefined ? (part.includes('/') ? max : from) : numberOf(last, min, names);
+    const to =
+      last === undefined
+        ? part.includes('/')
+          ? max
+          : from
+        : last === 'sun' && names === weekdays && from > 0
+          ? max
+          : numberOf(last, min, names);
     const isValid = /^\d+$/.test(step) && Number(step) > 0 && more === undefined && from >= min && to <= max;
     if (!isValid || !(from <= to)) return undefined;
     for (let value = from; value <= to; value += Number(step)) values.add(value);
@@ -76,14 +90,13 @@ export function lastDue(schedule: Schedule, fromMs: number, toMs: number): numbe
   return undefined;
 }
 
-/** If both the day and the weekday are limited, one of them is enough, as in a crontab. */
-function isDue([minutes, hours, days, ofMonths, ofWeek]: Schedule, atMs: number): boolean {
+function isDue({ values: [minutes, hours, days, ofMonths, ofWeek], isEitherDay }: Schedule, atMs: number): boolean {
   const { month, day } = dateOf(atMs);
   const weekday = (Math.floor(atMs / dayMs) + 4) % 7;
   const isTime = minutes!.has(Math.floor(atMs / minuteMs) % 60) && hours!.has(Math.floor(atMs / 3_600_000) % 24);
   if (!isTime || !ofMonths!.has(month)) return false;
   const [isDay, isWeekday] = [days!.has(day), ofWeek!.has(weekday)];
-  return days!.size === 31 || ofWeek!.size === 7 ? isDay && isWeekday : isDay || isWeekday;
+  return isEitherDay ? isDay || isWeekday : isDay && isWeekday;
 }
 
 /** The date in UTC of a time since 1970. Years begin in March here, so that a leap day is the last one. */

@@ -105,3 +105,12 @@ test('a release is prepared once, before it gets requests; if that fails, the ol
   town.run(10);
   expect([town.app.live, town.stage.runs]).toEqual([1, ['shop prepare@v1']]);
 });
+
+test('releases that never start do not push out those that served', () => {
+  const town = new AppTown('abc', { fault: ({ release }) => (release > 2 ? 'exit code 1' : undefined) });
+  for (let i = 0; i < 10; i++) {
+    town.deploy();
+    town.run(30);
+  }
+  expect([town.app.live, town.app.releases.map(({ number }) => number)]).toEqual([2, [1, 2, 6, 7, 8, 9, 10]]);
+});

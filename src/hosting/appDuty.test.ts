@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest';
+import { AppTown, web } from '../../test/appTown.ts';
+import { orderFor } from './order.ts';
+import { place } from './placement.ts';
+
+function running(peers: string, instances: number): AppTown {
+  const town = new AppTown(peers);
+  town.deploy({ services: [{ ...web, instances: { min: instances, max: instances } }], files: 'hash' } as object);
+  town.run(10);
+  return town;
+}
+
+test('nothing is replaced while most peers are silent at once, and return one after the other', () => {
+  const town = running('abcde', 5);
+  const before = town.shown;
+  for (let round = 0; round < 4; round++) {
+    for (const peer of 'bcde') town.suspect(peer, true);
+    town.run(25);
+    for (const peer of 'bcde') {
+      town.suspect(peer, false);
+      town.run(3);
+    }
+  }
+  expect(town.shown).toBe(before);
+});
+
+test('peers that stay silent lose their instances after all, and a minority does at once', () => {
+  const town = running('abcde', 5);
+  const peers = () => new Set(town.placed.instances.map(({ peer }) => peer));
+  town.kill('e');
+  town.run(2);
+  expect(peers()).toEqual(new Set('abcd'));
+  for (const peer of 'bcd') town.kill(peer);
+  town.run(65);
+  expect([peers(), town.stage.ready('shop', 'web')]).toEqual([new Set('a'), 5]);
+});
+
+test('two peers without an instance install the release in advance, and such a peer takes over', () => {
+  const { app, placed, hosts, nowMs } = running('abcdef', 2);
+  const standby = hosts.filter(({ peer }) => orderFor(peer, [{ app, placed }], hosts, new Set()).standby?.length === 1);
+  expect(standby.map(({ instances }) => instances.length)).toEqual([0, 0]);
+  const left = hosts.slice(1).map((host) => (host.peer === 'f' ? { ...host, installed: ['hash'] } : host));
+  const next = place({ nowMs, app, placed, hosts: left, goneMs: () => 0, hasFailed: () => false, mayBalance: false });
+  expect(next.instances.map(({ peer }) => peer)).toEqual(['b', 'f']);
+});

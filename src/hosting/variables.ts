@@ -1,0 +1,39 @@
+import type { AppPlan } from './app.ts';
+
+/** The variables that tell an instance where it listens and what it is. */
+const ownVariables = ['PORT', 'HOST', 'APP_NAME', 'APP_SERVICE', 'APP_INSTANCE', 'APP_RELEASE', 'APP_START_ID'];
+
+export const variablePattern = /^[A-Za-z_][A-Za-z0-9_]*$/;
+
+/** Returns the variables that have the address of a service. */
+export function urlVariablesOf(service: string, isStore: boolean): readonly string[] {
+  return [`${service.toUpperCase().replaceAll('-', '_')}_URL`, ...(isStore ? ['REDIS_URL'] : [])];
+}
+
+/** Whether a secret reaches instances although no file lists it: it must not replace a variable that they get anyway. */
+export function isPassable(name: string, { services }: Pick<AppPlan, 'services'>): boolean {
+  const used = services.filter((service) => services.some(({ uses }) => uses.includes(service.name)));
+  const urls = used.flatMap((service) => urlVariablesOf(service.name, service.kind === 'store'));
+  return variablePattern.test(name) && !ownVariables.includes(name) && !urls.includes(name);
+}
+
+/** Returns the plan with the secrets of these names listed for each program, if it takes all of them. */
+export function withAllSecrets<T extends AppPlan>(plan: T, names: readonly string[]): T {
+  if (!plan.hasAllSecrets) return plan;
+  const secrets = names.filter((name) => isPassable(name, plan));
+  return { ...plan, services: plan.services.map((one) => (one.kind === 'program' ? { ...one, secrets } : one)) };
+}
+
+/** Returns those of `names` that reach no service and no job. */
+export function unusedSecrets(plan: AppPlan, names: readonly string[]): readonly string[] {
+  const { services, jobs } = withAllSecrets(plan, names);
+  const used = new Set([...services, ...jobs].flatMap(({ secrets }) => secrets));
+  return names.filter((name) => !used.has(name));
+}
+
+/** Returns the sentences that name secrets which reach no instance. */
+export function unusedText(names: readonly string[]): string {
+  const advice =
+    'With a selfman.yaml only the names under secrets pass, and without one all that Selfman does not set.';
+  return `Unused secrets: ${names.join(', ')}. ${advice}`;
+}
