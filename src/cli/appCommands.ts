@@ -25,7 +25,8 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
   add(program, 'logs <name>', 'Show what the instances and jobs of an application print, also after their end.')
     .argument('[part]', 'a service, a job or an instance, such as web, tick or web.3 (default: all)')
     .option('-f, --follow', 'show what they print from now on')
-    .option('-n, --lines <number>', 'how many of the last lines of each (default: 100, with --follow 0)', wholeNumber)
+    .option('-n, --lines <number>', 'how many of the last lines (default: 100, with --follow 0)', wholeNumber)
+    .option('--since <time>', 'only lines from this time on, such as 10m or 2026-12-21T03:00')
     .action(async (name, part, options) => (await import('./apps/apps.ts')).logs(name, part, options));
   add(program, 'open <name>', 'Open an application in the browser.').action(async (name, options) =>
     (await import('./apps/apps.ts')).open(name, options),
@@ -67,6 +68,9 @@ function addCertificateCommand(program: Command, add: Add): void {
     .requiredOption('--email <address>', 'where the authority reaches you')
     .option('--directory <url>', "the authority (default: that of Let's Encrypt)")
     .action(async (options) => (await import('./apps/certificates.ts')).requestCertificates(options));
+  add(certificate, 'remove <domain>', 'remove the certificate of a domain').action(async (domain, options) =>
+    (await import('./apps/certificates.ts')).removeCertificate(domain, options),
+  );
   add(certificate, 'list', 'show the certificates').action(async (options) =>
     (await import('./apps/certificates.ts')).listCertificates(options),
   );

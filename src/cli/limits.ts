@@ -71,12 +71,16 @@ export const wholeSteadyMs = 2_000;
 export const contactsMax = 3;
 /** How often a deployment looks whether it is done, and for how long. */
 export const deployLookMs = 300;
-export const deployMsMax = 300_000;
+export const deployMsMax = 7_200_000;
+/** A peer that has sent heartbeats during a build or a command counts as dead after this time without any. */
+export const heartbeatMsMax = 120_000;
+/** Maximum size of the list of files that git prints. */
+export const gitBytesMax = 256 * 1024 * 1024;
 /** All peers follow the end of a rollout within this time. */
 export const peersFollowMs = 2_000;
 /** Number of files that are named if all together are too large. */
 export const largestShownMax = 5;
-/** How many of the last lines of each log are shown by default. */
+/** How many of the last lines of the logs are shown by default. */
 export const logLinesDefault = 100;
 /** How often new lines of logs are asked for. */
 export const logLookMs = 500;

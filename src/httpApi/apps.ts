@@ -31,7 +31,14 @@ export interface AppReport {
     readonly failuresPerSecond: number;
     readonly latencyMs: number;
   }[];
-  readonly jobs: readonly { readonly name: string; readonly schedule: string }[];
+  readonly jobs: readonly {
+    readonly name: string;
+    readonly schedule: string;
+    /** When its last successful run began; missing if none is known. */
+    readonly succeededAtMs?: number;
+    /** The run that has not ended although later ones were due, and how many of those were left out. */
+    readonly stuck?: { readonly id: string; readonly sinceMs: number; readonly skipped: number };
+  }[];
   /** The last runs of commands, the newest last. */
   readonly runs: readonly {
     readonly id: string;
@@ -73,13 +80,18 @@ export interface LogReport {
 /** A certificate for the host name of an application. */
 export interface CertificateReport {
   readonly domain: string;
+  /** 0 if the domain has none yet. */
   readonly expiresMs: number;
   /** An operator renews it; otherwise the system does. */
   readonly isGiven: boolean;
+  /** Why the last order failed, and when the next one is due. */
+  readonly problem?: string;
+  readonly retryAtMs?: number;
 }
 
 /** A line of the answer to a deployment or a command: what it prints, and how it ended. */
 export type DeployLine =
+  /** An empty text only says that the peer is still there. */
   | { readonly kind: 'text'; readonly text: string }
   /** Output of a command, which may be binary. `bytes`: in base64. */
   | { readonly kind: 'output'; readonly bytes: string; readonly isError: boolean }

@@ -1,11 +1,31 @@
-import type { AppReport } from '../../httpApi/index.ts';
+import type { AppReport, CertificateReport } from '../../httpApi/index.ts';
+import { answerTo, type PeerFlags, presentPeers } from '../httpClient.ts';
 
-/** Where a browser reaches an application. */
-export function addressOf({ name, ingresses }: AppReport): string {
-  const port =
-    ingresses
-      .find(({ address }) => address !== '')
-      ?.address.split(':')
-      .at(-1) ?? '8080';
-  return `http://${name}.localhost:${port}`;
+const usualPorts = ['80', '443'];
+
+/** Returns where a browser reaches an application. The last address works on this machine. */
+export async function addressesOf(app: AppReport, flags: PeerFlags): Promise<readonly string[]> {
+  const hasDomains = app.services.some(({ domains }) => domains.length > 0);
+  // The address is still of use without its scheme being certain.
+  const response = hasDomains ? await answerTo('/certificates', flags).catch(() => undefined) : undefined;
+  const certificates = ((await response?.json()) ?? []) as readonly CertificateReport[];
+  return addressesWith(app, certificates, flags.http === undefined && presentPeers(flags.data).length > 0);
+}
+
+/** `isLocal`: a peer runs on this machine. */
+export function addressesWith(
+  { name, services, ingresses }: AppReport,
+  certificates: readonly Pick<CertificateReport, 'domain'>[],
+  isLocal: boolean,
+): readonly string[] {
+  const ingress = ingresses.find(({ address }) => address !== '')?.address ?? '127.0.0.1:8080';
+  const port = ingress.slice(ingress.lastIndexOf(':') + 1);
+  const local = `http://${name}.localhost:${port}`;
+  const service = services.filter(({ domains }) => domains.length > 0).sort((a, b) => a.path.length - b.path.length)[0];
+  if (service === undefined) return [local];
+  const domain = service.domains[0]!;
+  const scheme = port === '443' || certificates.some((one) => one.domain === domain) ? 'https' : 'http';
+  const own = `${scheme}://${domain}${usualPorts.includes(port) ? '' : `:${port}`}${service.path.replace(/\/$/, '')}`;
+  // A domain does not lead to an ingress on loopback.
+  return isLocal && /^(127\.|localhost:|\[?::1\b)/.test(ingress) ? [own, local] : [own];
 }

@@ -1,16 +1,20 @@
-import { execFileSync } from 'node:child_process';
-import { existsSync, lstatSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { basename, join, relative, resolve, sep } from 'node:path';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
 import {
   type AppFile,
   adviceIn,
   appNamePattern,
-  buildIn,
+  hasRedisClient,
+  type PlanFiles,
+  packageProblemIn,
   parseAppFile,
+  parseProcfile,
   planFrom,
+  withBuild,
 } from '../../hosting/document/index.ts';
 import { textOf } from '../data/utf8.ts';
 import { Exit } from '../exit.ts';
+import { filesIn, uncommittedIn } from './deployedFiles.ts';
 
 /** Names of an application file. The first one is written for new applications. */
 const appFileNames = ['selfman.yaml', 'selfman.yml'] as const;
@@ -28,17 +32,34 @@ export interface AppFolder {
   readonly secretFiles: readonly string[];
   /** Symbolic links that lead nowhere, which are left out. */
   readonly deadLinks: readonly string[];
+  /** Whether its packages include a Redis client. */
+  readonly usesRedis: boolean;
 }
 
-/** Finds out what is in a folder, and how to run it. */
-export function appIn(folder: string): AppFolder {
+/** Finds out what is in a folder, and how to run it. `givenName` replaces the name of its file or folder. */
+export function appIn(folder: string, givenName?: string): AppFolder {
   if (!existsSync(folder)) throw new Exit(2, `There is no folder ${folder}.`);
   const { files, deadLinks } = filesIn(folder);
   if (files.length === 0) throw new Exit(2, `${resolve(folder)} has no files.`);
-  const { file, source } = planIn(folder);
-  const name = file.name || nameFrom(folder);
-  const secretFiles = readdirSync(folder).filter((one) => /^\.env(\.|$)/.test(one) && !/example|sample/.test(one));
-  return { name, file, source, files, uncommitted: uncommittedIn(folder), secretFiles, deadLinks };
+  const places = {
+    has: (path: string) => existsSync(join(folder, path)),
+    read: (path: string) => textIn(join(folder, path)),
+  };
+  const { file, source } = planIn(folder, places);
+  const name = givenName ?? (file.name || nameFrom(folder));
+  const secretFiles = readdirSync(folder, { withFileTypes: true }).flatMap((one) =>
+    /^\.env(\.|$)/.test(one.name) && !/example|sample/.test(one.name) && !one.isDirectory() ? [one.name] : [],
+  );
+  return {
+    name,
+    file,
+    source,
+    files,
+    uncommitted: uncommittedIn(folder),
+    secretFiles,
+    deadLinks,
+    usesRedis: hasRedisClient(places),
+  };
 }
 
 function nameFrom(folder: string): string {
@@ -58,19 +79,20 @@ export function appFileIn(folder: string): { readonly path: string; readonly isT
   return { path: join(folder, found[0] ?? appFileNames[0]), isThere: found.length > 0 };
 }
 
-function planIn(folder: string): { readonly file: AppFile; readonly source: string } {
-  const read = (path: string): string => textIn(join(folder, path));
-  const places = { has: (path: string) => existsSync(join(folder, path)), read };
+function planIn(folder: string, places: PlanFiles): { readonly file: AppFile; readonly source: string } {
+  const problem = packageProblemIn(places);
+  if (problem !== undefined) throw new Exit(2, `${problem} Nothing was deployed.`);
   const { path, isThere } = appFileIn(folder);
   if (isThere) {
     const [source, text] = [basename(path), textIn(path)];
     const parsed = parseAppFile(text);
     if (!parsed.ok) throw new Exit(2, problemsIn(source, text, parsed.error));
-    const build = parsed.value.build || buildIn(places);
-    return { file: { ...parsed.value, build }, source };
+    return { file: withBuild(parsed.value, places), source };
   }
   const found = planFrom(places);
   if (found !== undefined) return found;
+  const procfile = places.has('Procfile') ? parseProcfile(places.read('Procfile')) : undefined;
+  if (procfile?.ok === false) throw new Exit(2, problemsIn('Procfile', places.read('Procfile'), procfile.error));
   throw new Exit(2, `Nothing says how to run ${resolve(folder)}. ${adviceIn(places)}`);
 }
 
@@ -96,40 +118,4 @@ function problemsIn(
     return `${source}:${line}:${column}: ${problem}${shown.trim() === '' ? '' : `\n${String(line).padStart(6)} | ${shown}`}`;
   });
   return `${said.join('\n')}\n${problems.length === 1 ? '1 problem' : `${problems.length} problems`}. Nothing was deployed.`;
-}
-
-/** The files of a folder without packages, secrets and what git ignores. */
-function filesIn(folder: string): Pick<AppFolder, 'files' | 'deadLinks'> {
-  const isLeftOut = /(^|\/)(\.env[^/]*|node_modules|\.git)(\/|$)/;
-  const all = gitIn(folder, 'ls-files', '-co', '--exclude-standard', '-z') ?? walk(folder, folder);
-  const kept = all.filter((file) => !isLeftOut.test(file));
-  const missing = new Set(kept.filter((file) => !existsSync(join(folder, file))));
-  // Git also lists files that were deleted.
-  const isLink = (file: string) => lstatSync(join(folder, file), { throwIfNoEntry: false })?.isSymbolicLink() ?? false;
-  return { files: kept.filter((file) => !missing.has(file)), deadLinks: [...missing].filter(isLink) };
-}
-
-function uncommittedIn(folder: string): number {
-  return gitIn(folder, 'status', '--porcelain', '-z', '.')?.length ?? 0;
-}
-
-/** The names that a git command prints; undefined outside of a repository. */
-function gitIn(folder: string, ...words: string[]): readonly string[] | undefined {
-  try {
-    const said = execFileSync('git', words, { cwd: folder, encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
-    return said.split('\0').filter((file) => file !== '');
-  } catch {
-    return undefined;
-  }
-}
-
-/** Links to folders are followed, but not to one that they are in. */
-function walk(root: string, folder: string): string[] {
-  const isAround = (path: string): boolean => `${realpathSync(folder)}${sep}`.startsWith(`${realpathSync(path)}${sep}`);
-  return readdirSync(folder).flatMap((name) => {
-    if (name === 'node_modules' || name === '.git') return [];
-    const path = join(folder, name);
-    const isFolder = existsSync(path) && statSync(path).isDirectory() && !isAround(path);
-    return isFolder ? walk(root, path) : [relative(root, path)];
-  });
 }

@@ -1,4 +1,5 @@
 import type { LogReport, PeerReport, StatusReport } from '../../httpApi/index.ts';
+import { Exit } from '../exit.ts';
 import { fetchJson, type PeerFlags, urlOf } from '../httpClient.ts';
 import { answerMsMax } from '../limits.ts';
 import { fetchPeer } from '../peerLogin.ts';
@@ -14,24 +15,45 @@ interface Line {
   readonly text: string;
 }
 
+/** Which of the lines that were printed before the first look are shown: the last ones, from a time on. */
+export interface LogWindow {
+  readonly lines: number;
+  readonly sinceMs: number;
+}
+
+const unitMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+
+/** Returns the time that `--since` names: one ago such as `10m` or `1h30m`, or one in UTC as the logs show it. */
+export function sinceMsOf(text: string, nowMs: number): number {
+  const parts = /^(\d+[smhd])+$/.test(text) ? [...text.matchAll(/(\d+)(\w)/g)] : [];
+  if (parts.length > 0) return parts.reduce((ms, [, count, unit]) => ms - Number(count) * unitMs[unit!]!, nowMs);
+  const [, day, time = '00:00', zone = 'Z'] =
+    /^(\d{4}-\d\d-\d\d)(?:[T ]([\d:.]+)(Z|[+-]\d\d:\d\d)?)?$/.exec(text) ?? [];
+  const atMs = day === undefined ? Number.NaN : Date.parse(`${day}T${time}${zone}`);
+  if (Number.isNaN(atMs))
+    throw new Exit(
+      2,
+      `Invalid option --since: ${text}. Use a duration such as 10m or 2h, or a time in UTC such as 2026-12-21T03:00.`,
+    );
+  return atMs;
+}
+
 /** What the instances and runs of an application have printed, also of those that have ended. */
 export class AppLogs {
   readonly #name: string;
   readonly #isWanted: (id: string) => boolean;
-  readonly #lines: number;
+  readonly #window: LogWindow;
+  #hasLooked = false;
   readonly #flags: PeerFlags;
   /** How many bytes of each log were shown, for each peer that has answered. */
   readonly #shown = new Map<string, Map<string, number>>();
 
-  /**
-   * `part`: a service, a job, or one instance or run of them; undefined: all. `lines`: how many are shown that each has
-   * printed before the first look.
-   */
-  constructor(name: string, part: string | undefined, lines: number, flags: PeerFlags) {
+  /** `part`: a service, a job, or one instance or run of them; undefined: all. */
+  constructor(name: string, part: string | undefined, window: LogWindow, flags: PeerFlags) {
     this.#name = name;
     const begins = [`${part}.`, `${part}@`];
     this.#isWanted = (id) => part === undefined || id === part || begins.some((begin) => id.startsWith(begin));
-    this.#lines = lines;
+    this.#window = window;
     this.#flags = flags;
   }
 
@@ -44,7 +66,10 @@ export class AppLogs {
     const logs = (await Promise.all(peers.map((peer) => this.#logsOf(peer)))).flat();
     const lines = (await Promise.all(logs.map((log) => this.#linesOf(log)))).flat();
     lines.sort((a, b) => (a.time < b.time ? -1 : a.time > b.time ? 1 : 0));
-    for (const { time, text } of lines) say(`${time.slice(0, -1).replace('T', ' ')} ${text}`);
+    const recent = lines.filter(({ time }) => !(Date.parse(time) < this.#window.sinceMs));
+    const shown = this.#hasLooked ? recent : recent.slice(Math.max(0, recent.length - this.#window.lines));
+    this.#hasLooked = true;
+    for (const { time, text } of shown) say(`${time.slice(0, -1).replace('T', ' ')} ${text}`);
     return logs.length > 0;
   }
 
@@ -53,11 +78,12 @@ export class AppLogs {
     if (status !== 'alive' || !http) return [];
     const shown = this.#shown.get(peer);
     const url = `${urlOf(http)}/apps/${this.#name}`;
-    const listed = await bytesAt(`${url}/logs?lines=${shown === undefined ? this.#lines : 0}`);
+    const listed = await bytesAt(`${url}/logs?lines=${shown === undefined ? this.#window.lines : 0}`);
     if (listed === undefined) return [];
     const all = (JSON.parse(String(listed)) as readonly LogReport[]).filter(({ id }) => this.#isWanted(id));
     const logs = all.map((log) => {
-      const from = shown === undefined ? log.from : (shown.get(log.id) ?? 0);
+      const start = log.atMs < this.#window.sinceMs ? log.bytes : log.from;
+      const from = shown === undefined ? start : (shown.get(log.id) ?? 0);
       // A log that has become too long begins anew.
       return { ...log, peer, url, from: from > log.bytes ? 0 : from };
     });

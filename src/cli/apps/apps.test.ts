@@ -1,10 +1,40 @@
 import { expect, test } from 'vitest';
 import type { AppReport } from '../../httpApi/index.ts';
-import { stateOf } from './apps.ts';
+import { addressesWith } from './appAddress.ts';
+import { sinceMsOf } from './appLogs.ts';
+import { stateOf, troubledJobRows } from './apps.ts';
 
 test('a release that replaces another one does not look as if it had done so', () => {
   const rollout = { to: 2, phase: 'judging', tookMs: 0, reason: '' } as const;
   const app = { isStopped: false, rollout } as AppReport;
   expect(stateOf(app, [], 0)).toBe('v2 is being rolled out');
   expect(stateOf({ ...app, rollout: { ...rollout, phase: 'live' } }, [], 0)).toBe('ok');
+});
+
+test('a stuck job is shown with the time of its last success', () => {
+  const stuck = { id: 'tick@1', sinceMs: Date.parse('2026-12-21T03:00Z'), skipped: 2 };
+  const jobs = [{ name: 'sound' }, { name: 'tick', succeededAtMs: Date.parse('2026-12-21T02:00Z'), stuck }];
+  const rows = troubledJobRows({ name: 'shop', release: 1, jobs, runs: [] } as unknown as AppReport);
+  expect(rows.map((row) => row.at(-1))).toEqual([
+    'stuck since 2026-12-21T03:00Z, runs left out: 2. See selfman logs shop tick. Last success: 2026-12-21T02:00Z',
+  ]);
+});
+
+test('an application with a domain has its public address', () => {
+  const domain = 'shop.example.org';
+  const app = (address: string, domains: string[]) =>
+    ({ name: 'shop', services: [{ path: '/', domains }], ingresses: [{ address }] }) as unknown as AppReport;
+  expect(addressesWith(app('0.0.0.0:80', [domain]), [], true)).toEqual([`http://${domain}`]);
+  expect(addressesWith(app('0.0.0.0:80', [domain]), [{ domain }], false)).toEqual([`https://${domain}`]);
+  const local = 'http://shop.localhost:8080';
+  expect(addressesWith(app('127.0.0.1:8080', [domain]), [], true)).toEqual([`http://${domain}:8080`, local]);
+  expect(addressesWith(app('127.0.0.1:8080', []), [], true)).toEqual([local]);
+});
+
+test('--since takes a duration or a time in UTC', () => {
+  const nowMs = Date.parse('2026-12-21T03:00Z');
+  for (const text of ['90m', '1h30m', '2026-12-21T01:30', '2026-12-21 01:30:00.000', '2026-12-21T02:30+01:00'])
+    expect(sinceMsOf(text, nowMs)).toBe(nowMs - 5_400_000);
+  for (const text of ['', '5', 'yesterday', '2026-13-01'])
+    expect(() => sinceMsOf(text, nowMs)).toThrow(/Invalid option --since/);
 });

@@ -1,13 +1,14 @@
 import { spawn } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
+import { minuteText, shellWord } from '../../hosting/index.ts';
 import type { AppReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { table } from '../format.ts';
 import { answerTo, fetchJson, type PeerFlags } from '../httpClient.ts';
 import { logLinesDefault, logLookMs } from '../limits.ts';
 import { fetchPeer } from '../peerLogin.ts';
-import { addressOf } from './appAddress.ts';
-import { AppLogs } from './appLogs.ts';
+import { addressesOf } from './appAddress.ts';
+import { AppLogs, sinceMsOf } from './appLogs.ts';
 import { deployKeyIn } from './deployKey.ts';
 import { followLines } from './deployLines.ts';
 import { followRollout } from './rollout.ts';
@@ -35,17 +36,30 @@ function serviceRows(app: AppReport): string[][] {
       ...[msText(goalMs), kind === 'store' ? 'ok' : stateOf(app, own, wanted)],
     ];
   });
-  const rows = [...services, ...failedJobRows(app)];
+  const rows = [...services, ...troubledJobRows(app)];
   return rows.length > 0 ? rows : [[app.name, '-', '', '', '', '', '', 'not deployed yet']];
 }
 
-/** The jobs whose last run failed. */
-function failedJobRows({ name: app, release, jobs, runs }: AppReport): string[][] {
-  return jobs.flatMap(({ name }) => {
+/** Returns the jobs that are stuck, or whose last run failed. */
+export function troubledJobRows({ name: app, release, jobs, runs }: AppReport): string[][] {
+  return jobs.flatMap(({ name, stuck, succeededAtMs }) => {
     const last = runs.findLast(({ id, state }) => id.startsWith(`${name}@`) && !['placed', 'begun'].includes(state));
-    if (last === undefined || last.state === 'done') return [];
-    const state = `${last.state}: ${last.problem}. See selfman logs ${app} ${name}`;
-    return [[app, `v${release}`, name, 'job', '', '', '', state]];
+    const failure = last === undefined || last.state === 'done' ? undefined : `${last.state}: ${last.problem}`;
+    const trouble = stuck ? `stuck since ${minuteText(stuck.sinceMs)}, runs left out: ${stuck.skipped}` : failure;
+    if (trouble === undefined) return [];
+    const success = succeededAtMs === undefined ? 'none' : minuteText(succeededAtMs);
+    return [
+      [
+        app,
+        `v${release}`,
+        name,
+        'job',
+        '',
+        '',
+        '',
+        `${trouble}. See selfman logs ${app} ${name}. Last success: ${success}`,
+      ],
+    ];
   });
 }
 
@@ -79,7 +93,11 @@ const done = { start: 'starts', stop: 'stops', restart: 'restarts, one instance 
 export async function change(path: string, flags: PeerFlags, body?: string, method: 'POST' | 'DELETE' = 'POST') {
   const bytes = body === undefined ? undefined : new TextEncoder().encode(body);
   const answer = await answerTo(path, flags, method, bytes, deployKeyIn(flags.data));
-  return (await answer.json()) as { readonly release?: number; readonly instances?: Range };
+  return (await answer.json()) as {
+    readonly release?: number;
+    readonly instances?: Range;
+    readonly unused?: readonly string[];
+  };
 }
 
 export async function changeApp(what: keyof typeof done, name: string, flags: PeerFlags): Promise<void> {
@@ -116,7 +134,7 @@ export async function scale(name: string, wishes: readonly string[], flags: Peer
 /** Runs a command with the files and settings of an application, and passes on input, output and the exit code. */
 export async function run(name: string, given: readonly string[], flags: PeerFlags): Promise<void> {
   const words = given[0] === '--' ? given.slice(1) : given;
-  const command = words.length === 1 ? words[0]! : words.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(' ');
+  const command = words.length === 1 ? words[0]! : words.map(shellWord).join(' ');
   const path = `/apps/${name}/run?${new URLSearchParams({ command, input: '' })}`;
   const begun = (id: string, url: string): void =>
     void passInput(`${url}/apps/${name}/input?id=${id}`, deployKeyIn(flags.data));
@@ -128,12 +146,17 @@ export async function run(name: string, given: readonly string[], flags: PeerFla
 
 /** Sends standard input to a command, until the input or the command ends. */
 async function passInput(url: string, headers: Readonly<Record<string, string>>): Promise<void> {
-  const send = (body: Uint8Array): Promise<Response> => fetchPeer(url, { method: 'POST', headers, body });
+  const send = (body: Uint8Array): Promise<boolean> =>
+    fetchPeer(url, { method: 'POST', headers, body }).then(
+      ({ ok }) => ok,
+      // The peer has the input, but the command has not read it for five minutes.
+      ({ cause }: { readonly cause?: NodeJS.ErrnoException }) => cause?.code === 'UND_ERR_HEADERS_TIMEOUT',
+    );
   try {
-    for await (const chunk of process.stdin) if (!(await send(chunk)).ok) return;
+    for await (const chunk of process.stdin) if (!(await send(chunk))) return;
     await send(new Uint8Array());
   } catch {
-    // The command or its peer has ended. The response of the run says how.
+    // The command has ended, and standard input was closed.
   }
 }
 
@@ -148,9 +171,16 @@ export async function appNamed(name: string, flags: PeerFlags): Promise<AppRepor
 export async function logs(
   name: string,
   part: string | undefined,
-  { follow, lines, ...flags }: PeerFlags & { readonly follow?: boolean; readonly lines?: number },
+  {
+    follow,
+    lines,
+    since,
+    ...flags
+  }: PeerFlags & { readonly follow?: boolean; readonly lines?: number; readonly since?: string },
 ): Promise<void> {
-  const all = new AppLogs(name, part, lines ?? (follow ? 0 : logLinesDefault), flags);
+  const byDefault = since !== undefined ? Number.POSITIVE_INFINITY : follow ? 0 : logLinesDefault;
+  const sinceMs = since === undefined ? 0 : sinceMsOf(since, Date.now());
+  const all = new AppLogs(name, part, { lines: lines ?? byDefault, sinceMs }, flags);
   const hasLogs = await all.look(console.log);
   // Logs stay for some time after their application was removed.
   if (!hasLogs) await appNamed(name, flags);
@@ -163,9 +193,9 @@ export async function logs(
 
 /** Opens an application in the browser, where there is one. */
 export async function open(name: string, flags: PeerFlags): Promise<void> {
-  const address = addressOf(await appNamed(name, flags));
-  console.log(address);
+  const addresses = await addressesOf(await appNamed(name, flags), flags);
+  console.log(addresses.join('\n'));
   const program = process.platform === 'darwin' ? 'open' : 'xdg-open';
-  const browser = spawn(program, [address], { stdio: 'ignore', detached: true });
+  const browser = spawn(program, addresses.slice(-1), { stdio: 'ignore', detached: true });
   browser.on('error', () => undefined).unref();
 }

@@ -1,3 +1,4 @@
+import { minuteText } from '../../hosting/index.ts';
 import type { CertificateReport } from '../../httpApi/index.ts';
 import { table } from '../format.ts';
 import { answerTo, fetchJson, type PeerFlags } from '../httpClient.ts';
@@ -20,6 +21,13 @@ export async function setCertificate(
   console.log(`${domain} has TLS in a few seconds.`);
 }
 
+export async function removeCertificate(domain: string, flags: PeerFlags): Promise<void> {
+  await answerTo(`/certificates/${encodeURIComponent(domain)}`, flags, 'DELETE', undefined, deployKeyIn(flags.data));
+  console.log(
+    `The certificate of ${domain} is removed. After certificate request, a domain of a service gets a new one.`,
+  );
+}
+
 export async function requestCertificates({
   email,
   directory = letsEncrypt,
@@ -31,12 +39,13 @@ export async function requestCertificates({
 }
 
 export async function listCertificates(flags: PeerFlags): Promise<void> {
-  const found = await fetchJson<readonly CertificateReport[]>('/certificates', flags);
+  const found = await fetchJson<readonly CertificateReport[]>('/certificates?missing', flags);
   if (found.length === 0) return console.log('There are no certificates.');
-  const rows = found.map(({ domain, expiresMs, isGiven }) => [
+  const rows = found.map(({ domain, expiresMs, isGiven, problem, retryAtMs = 0 }) => [
     domain,
-    new Date(expiresMs).toISOString().slice(0, 10),
+    expiresMs === 0 ? '-' : new Date(expiresMs).toISOString().slice(0, 10),
     isGiven ? 'by hand' : 'by itself',
+    problem === undefined ? '' : `${problem} (next try: ${minuteText(retryAtMs)})`,
   ]);
-  console.log(table(['DOMAIN', 'EXPIRES', 'RENEWED'], rows));
+  console.log(table(['DOMAIN', 'EXPIRES', 'RENEWED', 'PROBLEM'], rows));
 }

@@ -33,3 +33,14 @@ test('a folder that is too large is refused before anything is sent, with its la
   const said = await deploy(folder, { data: folder }).catch(String);
   expect(said).toMatch(/have 66\.\d MB of at most 64 MB\..*\n +65\.0 MB {2}video\.mp4\n +1\.0 MB {2}picture\.png/);
 });
+
+test('the written file lists the secrets of .env, and a store for a Redis client', async () => {
+  const manifest = JSON.stringify({ dependencies: { ioredis: '^5.0.0' } });
+  write({ 'server.js': '', 'package.json': manifest, '.env': 'PORT=3000\nREDIS_URL=redis://localhost\nTOKEN=hush' });
+  await deploy(folder, { init: true, data: folder });
+  expect(readFileSync(join(folder, 'selfman.yaml'), 'utf8')).not.toContain('hush');
+  expect(appIn(folder).file.services).toMatchObject([
+    { name: 'web', secrets: ['TOKEN'], uses: ['data'] },
+    { name: 'data', kind: 'store' },
+  ]);
+});

@@ -1,10 +1,9 @@
-import { writeFileSync } from 'node:fs';
-import { stringify } from 'yaml';
 import type { AppFile } from '../../hosting/document/index.ts';
 import { Exit } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';
-import { type AppFolder, appFileIn, appIn } from './appFolder.ts';
+import { appFileIn, appIn } from './appFolder.ts';
 import { type Form, followLines } from './deployLines.ts';
+import { writeAppFile } from './initialFile.ts';
 import { megabytes, packed } from './packedFiles.ts';
 import { followRollout } from './rollout.ts';
 
@@ -16,17 +15,20 @@ interface DeployFlags extends PeerFlags {
 
 /** Runs what is in a folder on the peers, and waits until it serves. */
 export async function deploy(folder: string, flags: DeployFlags): Promise<void> {
-  const found = appIn(folder);
-  if (flags.init) return writeFile(folder, found);
-  const { name = found.name } = flags;
+  const found = appIn(folder, flags.name);
+  if (flags.init) return writeAppFile(folder, found, flags);
+  const { name } = found;
+  const hasFile = appFileIn(folder).isThere;
   const files = await packed(folder, found.files);
   console.log(`${name}: ${found.source}, ${filesText(found.files.length)}, ${megabytes(files.length)}`);
   if (found.uncommitted > 0)
     console.log(`${filesText(found.uncommitted)} ${found.uncommitted === 1 ? 'is' : 'are'} not committed`);
   for (const file of found.secretFiles)
-    console.log(`${file} stays here. To pass on its values: selfman secrets set ${name} --file ${file}`);
+    console.log(
+      `${file} stays here. To pass on its values: selfman secrets set ${name} --file ${file}${hasFile ? `, and list their names under secrets in ${found.source}` : ''}`,
+    );
   for (const link of found.deadLinks) console.log(`${link} is left out: it is a link that leads nowhere`);
-  const form = await formOf(found.file, files);
+  const form = await formOf({ ...found.file, ...(!hasFile && { hasAllSecrets: true }) }, files);
   const done = await followLines(`/apps/${name}`, 'PUT', flags, form);
   if (done.kind !== 'release')
     throw new Exit(1, `Nothing was deployed: ${done.kind === 'error' ? done.error : done.code}.`);
@@ -44,22 +46,4 @@ async function formOf({ build, name: _name, ...plan }: AppFile, files: Buffer): 
   form.set('files', new Blob([new Uint8Array(files)]), 'files.tgz');
   const response = new Response(form);
   return { body: new Uint8Array(await response.arrayBuffer()), type: response.headers.get('content-type')! };
-}
-
-/** Writes an application file with what was found, for people to change. */
-function writeFile(folder: string, { name, file }: AppFolder): void {
-  const { path, isThere } = appFileIn(folder);
-  if (isThere) throw new Exit(1, `${path} exists already.`);
-  const services = file.services.map(({ name: service, kind, command, folder: files, instances }) => [
-    service,
-    { ...(kind === 'files' ? { static: files } : { command }), instances: countText(instances) },
-  ]);
-  const { build, prepare } = file;
-  const extra = { ...(build && { build }), ...(prepare && { release: prepare }) };
-  writeFileSync(path, stringify({ name, services: Object.fromEntries(services), ...extra }));
-  console.log(`Wrote ${path}. selfman deploy follows it.`);
-}
-
-function countText({ min, max }: { readonly min: number; readonly max: number }): string | number {
-  return min === max ? min : `${min}-${max}`;
 }

@@ -2,6 +2,7 @@ import { refusalIn } from '../../httpApi/client/index.ts';
 import type { DeployLine } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { candidates, type PeerFlags, unreachable } from '../httpClient.ts';
+import { heartbeatMsMax } from '../limits.ts';
 import { fetchPeer } from '../peerLogin.ts';
 import { deployKeyIn } from './deployKey.ts';
 
@@ -24,20 +25,39 @@ export async function followLines(
 ): Promise<Extract<DeployLine, { readonly kind: 'release' | 'exit' | 'error' }>> {
   const { response, url } = await firstAnswer(path, method, flags, form);
   if (!response.ok) throw new Exit(response.status === 400 ? 2 : 1, await refusalIn(response));
-  let rest = '';
-  for await (const chunk of response.body!.pipeThrough(new TextDecoderStream())) {
-    const lines = (rest + chunk).split('\n');
-    rest = lines.pop() ?? '';
-    for (const line of lines) {
-      const told = JSON.parse(line) as DeployLine;
-      if (told.kind === 'text') process.stdout.write(told.text);
-      else if (told.kind === 'output')
-        (told.isError ? process.stderr : process.stdout).write(Buffer.from(told.bytes, 'base64'));
-      else if (told.kind === 'begun') begun?.(told.id, url);
-      else return told;
-    }
+  for await (const line of linesOf(response)) {
+    if (line.kind === 'text') process.stdout.write(line.text);
+    else if (line.kind === 'output')
+      (line.isError ? process.stderr : process.stdout).write(Buffer.from(line.bytes, 'base64'));
+    else if (line.kind === 'begun') begun?.(line.id, url);
+    else return line;
   }
-  throw new Exit(1, 'The peer stopped before it was done. Run the same command again.');
+  const advice = method === 'PUT' ? 'run the same command again' : 'the command may have run in part';
+  throw new Exit(1, `The peer stopped before it was done: ${advice}.`);
+}
+
+/** Yields the lines until the response ends or breaks, or its heartbeats stop for `silentMsMax`. */
+export async function* linesOf(response: Response, silentMsMax = heartbeatMsMax): AsyncGenerator<DeployLine> {
+  const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
+  const cancel = (): void => void reader.cancel().catch(() => undefined);
+  let timeout: NodeJS.Timeout | undefined;
+  let rest = '';
+  try {
+    for (;;) {
+      const { value } = await reader.read().catch(() => ({ value: undefined }));
+      if (value === undefined) return;
+      const texts = (rest + value).split('\n');
+      rest = texts.pop() ?? '';
+      const lines = texts.map((text) => JSON.parse(text) as DeployLine);
+      // Peers of version 0.3 send no heartbeats.
+      if (lines.some((line) => line.kind === 'text' && line.text === '')) timeout ??= setTimeout(cancel, silentMsMax);
+      yield* lines;
+      timeout?.refresh();
+    }
+  } finally {
+    clearTimeout(timeout);
+    cancel();
+  }
 }
 
 async function firstAnswer(

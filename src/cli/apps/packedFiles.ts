@@ -9,8 +9,10 @@ import { largestShownMax } from '../limits.ts';
 export async function packed(folder: string, files: readonly string[]): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let bytes = 0;
-  const options = { cwd: folder, gzip: true, portable: true, mtime: new Date(0) };
-  for await (const chunk of create(options, [...files].sort())) {
+  const options = { cwd: folder, gzip: true, portable: true, noDirRecurse: true, mtime: new Date(0) };
+  // To tar a name that begins with @ is another archive.
+  const paths = files.toSorted().map((file) => file.replace(/^@/, './@'));
+  for await (const chunk of create(options, paths)) {
     bytes += chunk.length;
     // What is too large is only counted: it may be larger than the memory.
     if (bytes <= releaseBytesMax) chunks.push(Buffer.from(chunk));

@@ -3,9 +3,12 @@ import type { AppReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
 import { deployLookMs, deployMsMax, peersFollowMs } from '../limits.ts';
-import { addressOf } from './appAddress.ts';
+import { addressesOf } from './appAddress.ts';
 
 type Rollout = NonNullable<AppReport['rollout']>;
+
+/** The exit code that shells give a program ended by SIGINT. */
+const interruptedCode = 130;
 
 /** What each phase of a rollout does, for those that take time. */
 const phases: Readonly<Partial<Record<Rollout['phase'], (app: AppReport, to: number) => string>>> = {
@@ -17,6 +20,17 @@ const phases: Readonly<Partial<Record<Rollout['phase'], (app: AppReport, to: num
 
 /** Says how a release replaces the one before, and ends when it serves. Throws if it was taken back, or does not start. */
 export async function followRollout(name: string, release: number, flags: PeerFlags): Promise<void> {
+  const onInterrupt = (): void => {
+    console.error(
+      `\nv${release} is still being rolled out. selfman apps shows it, and selfman rollback ${name} takes it back.`,
+    );
+    process.exit(interruptedCode);
+  };
+  process.once('SIGINT', onInterrupt);
+  await waitUntilLive(name, release, flags).finally(() => process.off('SIGINT', onInterrupt));
+}
+
+async function waitUntilLive(name: string, release: number, flags: PeerFlags): Promise<void> {
   const endMs = performance.now() + deployMsMax;
   let said = '';
   for (; performance.now() < endMs; await pause(deployLookMs)) {
@@ -29,7 +43,7 @@ export async function followRollout(name: string, release: number, flags: PeerFl
     said = text ?? said;
     // Until then other peers may still send requests to the release that ends.
     if (rollout.phase === 'live' || rollout.phase === 'back') await pause(peersFollowMs);
-    if (rollout.phase === 'live') return console.log(liveText(app));
+    if (rollout.phase === 'live') return console.log(liveText(app, await addressesOf(app, flags)));
     if (rollout.phase === 'back')
       throw new Exit(1, `v${release} was taken back: ${rollout.reason}.\nv${app.release} serves all requests.`);
     if (rollout.phase === 'failing') throw new Exit(1, `v${release}: ${rollout.reason}. It is tried again and again.`);
@@ -37,10 +51,10 @@ export async function followRollout(name: string, release: number, flags: PeerFl
   throw new Exit(1, `v${release} is not live after ${deployMsMax / 60_000} minutes. selfman apps shows more.`);
 }
 
-function liveText(app: AppReport): string {
+function liveText(app: AppReport, addresses: readonly string[]): string {
   const { name, release, releases, services } = app;
   const before = releases.findLast(({ number, wasLive }) => wasLive && number < release);
   const isPublic = services.some(({ path }) => path !== '');
   const back = before === undefined ? '' : `    Back to v${before.number}: selfman rollback ${name}`;
-  return `v${release} is live${isPublic ? `: ${addressOf(app)}` : ''}${back}`;
+  return `v${release} is live${isPublic ? `: ${addresses.join(' and ')}` : ''}${back}`;
 }

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { unusedText } from '../../hosting/index.ts';
 import { textOf } from '../data/utf8.ts';
 import { Exit } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';
@@ -16,8 +17,7 @@ export async function setSecrets(name: string, secret: string | undefined, flags
   if ((secret === undefined) === (flags.file === undefined))
     throw new Exit(2, 'Name one secret, and give its value on standard input, or use --file FILE.');
   const values = flags.file === undefined ? { [secret!]: secretIn(readFileSync(0)) } : valuesIn(flags.file);
-  await useSecrets(name, values, flags);
-  console.log(`${Object.keys(values).join(', ')} changed.`);
+  await useSecrets(name, values, `${Object.keys(values).join(', ')} changed.`, flags);
 }
 
 /** The value of a secret from standard input, without the line end. */
@@ -30,12 +30,18 @@ export function secretIn(given: Buffer): string {
 }
 
 export async function removeSecret(name: string, secret: string, flags: PeerFlags): Promise<void> {
-  await useSecrets(name, { [secret]: null }, flags);
-  console.log(`${secret} is removed.`);
+  await useSecrets(name, { [secret]: null }, `${secret} is removed.`, flags);
 }
 
-async function useSecrets(name: string, values: Record<string, string | null>, flags: PeerFlags): Promise<void> {
-  const { release } = await change(`/apps/${name}/secrets`, flags, JSON.stringify(values));
+async function useSecrets(
+  name: string,
+  values: Record<string, string | null>,
+  done: string,
+  flags: PeerFlags,
+): Promise<void> {
+  const { release, unused } = await change(`/apps/${name}/secrets`, flags, JSON.stringify(values));
+  console.log(done);
+  if (unused !== undefined) console.log(unusedText(unused));
   if (release !== undefined) await followRollout(name, release, flags);
 }
 

@@ -1,6 +1,6 @@
 import { isAlias, isMap, isScalar, isSeq, LineCounter, type Node, parseDocument } from 'yaml';
 import { isMisread, type Problem, quoted, similarTo, syntaxProblem } from '../../autopilot/document/index.ts';
-import { problemsMax } from './limits.ts';
+import { mergeDepthMax, problemsMax } from './limits.ts';
 
 /** How the value of one name is read. Returns why it is invalid; undefined if it is valid. */
 export type ReadValue = (value: Value) => string | undefined;
@@ -10,6 +10,8 @@ export interface Field {
   readonly read: ReadValue;
   readonly alsoCalled?: readonly string[];
 }
+
+type Entry = readonly [name: string, value: Value, at: number];
 
 /** A value of an application file, with its place. */
 export class Value {
@@ -25,7 +27,12 @@ export class Value {
 
   /** Its text; undefined if it is no single value. */
   get text(): string | undefined {
-    return isScalar(this.#node) ? String(this.#node.value).trim() : undefined;
+    return this.exactText?.trim();
+  }
+
+  /** Its text with the spaces and line ends that quotes or a block keep. */
+  get exactText(): string | undefined {
+    return isScalar(this.#node) ? String(this.#node.value) : undefined;
   }
 
   /** The value as an error names it. */
@@ -37,19 +44,40 @@ export class Value {
   /** The texts of a list, or of a single value; undefined if there is anything else in it. */
   get list(): readonly string[] | undefined {
     if (this.text !== undefined) return this.text === '' ? [] : this.text.split(/\s*,\s*/);
-    if (!isSeq<Node>(this.#node)) return undefined;
-    const texts = this.#node.items.map((item) => (isScalar(item) ? String(item.value).trim() : undefined));
-    return texts.every((text) => text !== undefined) ? texts : undefined;
+    const texts = this.items?.map(({ text }) => text);
+    return texts?.every((text) => text !== undefined) ? texts : undefined;
   }
 
-  /** The names with their values; undefined if it has none. */
-  get entries(): readonly (readonly [name: string, value: Value, at: number])[] | undefined {
-    if (this.#node === null || this.text === '') return [];
-    if (!isMap<Node | null, Node | null>(this.#node)) return undefined;
-    return this.#node.items.map(({ key, value }) => {
+  /** The values of a list; undefined if it is none. */
+  get items(): readonly Value[] | undefined {
+    return isSeq<Node>(this.#node) ? this.#node.items.map((item) => new Value(item, this.#file, this.at)) : undefined;
+  }
+
+  /** The names with their values, also those that `<<` merges in; undefined if it has none. */
+  get entries(): readonly Entry[] | undefined {
+    return this.#entries(new Set(), 0);
+  }
+
+  /** `merged`: the groups that were read already. A second time they add nothing, and a cycle would not end. */
+  #entries(merged: Set<Node>, depth: number): readonly Entry[] | undefined {
+    if (this.#node === null || this.text === '' || merged.has(this.#node)) return [];
+    if (!isMap<Node | null, Node | null>(this.#node) || depth > mergeDepthMax) return undefined;
+    merged.add(this.#node);
+    const all = this.#node.items.map(({ key, value }): Entry => {
       const at = key?.range?.[0] ?? this.at;
-      return [isScalar(key) ? String(key.value) : '', new Value(value, this.#file, at), at] as const;
+      return [isScalar(key) ? String(key.value) : '', new Value(value, this.#file, at), at];
     });
+    const entries = all.filter(([name]) => name !== '<<');
+    const names = new Set(entries.map(([name]) => name));
+    // Own names come first, then those of the earlier groups.
+    for (const source of all.flatMap(([name, value]) => (name === '<<' ? (value.items ?? [value]) : []))) {
+      const inherited = source.#entries(merged, depth + 1);
+      if (inherited === undefined)
+        source.report(`Cannot merge ${source.shown}. Write <<: *NAME with the anchor of a group.`);
+      for (const entry of inherited ?? []) if (!names.has(entry[0])) entries.push(entry);
+      for (const [name] of inherited ?? []) names.add(name);
+    }
+    return entries;
   }
 
   report(text: string, at = this.at): void {
@@ -109,7 +137,9 @@ export class AppDocument {
     }
     const seen = new Set<string>();
     for (const [name, value, at] of entries) {
-      const field = fields[name];
+      // As in Compose files, such a name only holds an anchor.
+      if (name.startsWith('x-')) continue;
+      const field = Object.hasOwn(fields, name) ? fields[name] : undefined;
       if (seen.has(name)) value.report(`${quoted(name)} is there twice${where}. Remove one of them.`, at);
       seen.add(name);
       if (field === undefined) {
@@ -128,7 +158,7 @@ function adviceFor(
   fields: Readonly<Record<string, Field>>,
   hints: Readonly<Record<string, string>>,
 ): string {
-  const hint = hints[name.toLowerCase()];
+  const hint = Object.hasOwn(hints, name.toLowerCase()) ? hints[name.toLowerCase()] : undefined;
   if (hint !== undefined) return hint;
   const spellings = Object.entries(fields).flatMap(([known, { alsoCalled = [] }]) =>
     [known, ...alsoCalled].map((spelling) => [known, spelling] as const),

@@ -92,7 +92,7 @@ test('a service or a job that is not indented is told where it belongs', () => {
   ]);
   expect(read('services:\nweb:\ncommand: npm start\n')).toEqual([
     'line 2, column 1: Unknown field web. Indent it below services.',
-    'line 3, column 1: Unknown field command. Use name, services, jobs, build, release.',
+    'line 3, column 1: Unknown field command. Use name, services, jobs, build, release, shell.',
   ]);
 });
 
@@ -118,4 +118,35 @@ test('a program that deploys cannot name folders outside of the application eith
   expect(['public', 'a/../..', '../../..', '/etc'].map((folder) => planSchema.safeParse(plan(folder)).success)).toEqual(
     [...[true, false, false, false]],
   );
+});
+
+test('merge keys work as in Compose files: own names win, then earlier groups', () => {
+  const text = `
+x-worker: &worker { command: node work.js, instances: 1, environment: &common { LEVEL: info, QUEUE: mail } }
+x-large: &large { memory: 1G, instances: 4 }
+services:
+  mailer: *worker
+  printer:
+    environment: { QUEUE: print, <<: *common }
+    <<: [*worker, *large]
+`;
+  const printer = { instances: { max: 1 }, memoryBytes: 2 ** 30, environment: { LEVEL: 'info', QUEUE: 'print' } };
+  expect(read(text)).toMatchObject({ services: [{ environment: { QUEUE: 'mail' } }, printer] });
+  expect(read('services: { web: &web { command: x, <<: *web } }')).toMatchObject({ services: [{ command: 'x' }] });
+  expect(String(read('services: { web: { command: x, <<: text } }'))).toContain('Cannot merge text');
+});
+
+test('variables keep the spaces that YAML keeps', () => {
+  const environmentOf = (text: string) => read(`services:\n  web:\n    command: x\n    environment: ${text}`);
+  for (const text of ['{ SEPARATOR: " " }', '["SEPARATOR= "]'])
+    expect(environmentOf(text)).toMatchObject({ services: [{ environment: { SEPARATOR: ' ' } }] });
+  expect(environmentOf('\n      PEM: |\n        key\n')).toMatchObject({
+    services: [{ environment: { PEM: 'key\n' } }],
+  });
+});
+
+test('a service may take long to start, and a schedule is stored in a form that all versions know', () => {
+  const text =
+    'services: { web: { command: x, start_timeout: 10m } }\njobs: { a: { command: x, schedule: "@annually" } }';
+  expect(read(text)).toMatchObject({ services: [{ startMs: 600_000 }], jobs: [{ schedule: '@yearly' }] });
 });

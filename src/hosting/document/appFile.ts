@@ -8,8 +8,10 @@ import {
   memoryBytesDefault,
   parseSchedule,
   type Service,
+  startMsMost,
   stopMsDefault,
   stopMsMost,
+  variablePattern,
 } from '../index.ts';
 import { AppDocument, type Field, type ReadValue, type Value } from './appDocument.ts';
 import {
@@ -32,10 +34,10 @@ export interface AppFile extends AppPlan {
 
 export const appNamePattern = /^[a-z][a-z0-9-]{0,40}$/;
 const domainPattern = /^([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)*[a-z0-9]([a-z0-9-]*[a-z0-9])?$/;
-const variablePattern = /^[A-Za-z_][A-Za-z0-9_]*$/;
 const memory = size({ min: memoryBytesMin, max: memoryBytesMax });
 const goal = duration({ min: goalMsMin, max: goalMsMax }, 's');
 const grace = duration({ min: 0, max: stopMsMost }, 's');
+const startTimeout = duration({ min: 1_000, max: startMsMost }, 's');
 
 /** Names of compose files and of other hosts, and what to write here. */
 const hints: Readonly<Record<string, string>> = {
@@ -62,13 +64,14 @@ interface Reading {
 export function parseAppFile(text: string): Result<AppFile, readonly Problem[]> {
   const document = new AppDocument(text);
   const reading: Reading = { document, services: [], jobs: [], later: [] };
-  const file = { name: '', build: '', prepare: '' };
+  const file: Open<Omit<AppFile, 'services' | 'jobs'>> = { name: '', build: '', prepare: '' };
   const fields: Record<string, Field> = {
     name: { read: take((name) => (appNamePattern.test(name) ? void (file.name = name) : namesAdvice)) },
     services: { read: (value) => readNamed(value, (name, group) => readService(reading, name, group)) },
     jobs: { read: (value) => readNamed(value, (name, group) => readJob(reading, name, group)) },
     build: { read: command((build) => (file.build = build)) },
     release: { read: command((prepare) => (file.prepare = prepare)), alsoCalled: ['migrate', 'prepare'] },
+    shell: { read: take((text) => (text === 'bash' ? void (file.shell = text) : 'Use bash, or remove the line.')) },
   };
   document.readFields(document.root, '', fields, hintsBelow(document.root));
   for (const check of reading.later) check();
@@ -100,6 +103,13 @@ function command(use: (text: string) => void): ReadValue {
   return take((text) =>
     text.length <= commandLengthMax ? void use(text) : `Use at most ${commandLengthMax} characters.`,
   );
+}
+
+function time({ parse, allowed }: typeof grace, use: (ms: number) => void): ReadValue {
+  return take((text) => {
+    const ms = parse(text);
+    return ms === undefined ? `Use ${allowed}.` : void use(Number(ms));
+  });
 }
 
 /** A group whose names people choose. */
@@ -160,9 +170,8 @@ function commonFields(
 
 /** A group of names and values, or a list of lines such as `NAME=value`. */
 function readEnvironment(value: Value, use: (all: Record<string, string>) => void): string | undefined {
-  const lines =
-    value.text === undefined ? value.list?.map((line) => line.split(/=(.*)/s) as [string, string?]) : undefined;
-  const pairs = lines ?? value.entries?.map(([name, one]) => [name, one.text] as const);
+  const lines = value.items?.map(({ exactText = '' }) => exactText.split(/=(.*)/s) as [string, string?]);
+  const pairs = lines ?? value.entries?.map(([name, one]) => [name, one.exactText] as const);
   if (pairs === undefined) return 'Write names with their values.';
   for (const [name, text] of pairs) {
     if (!variablePattern.test(name)) return `${name} is no name of a variable.`;
@@ -213,11 +222,10 @@ function readService(reading: Reading, name: string, group: Value): void {
       alsoCalled: ['healthcheck', 'health', 'healthz'],
       read: take((text) => (/^\/\S*$/.test(text) ? void (service.check = text) : 'Use a path such as /healthz.')),
     },
-    stop_grace_period: {
-      read: take((text) => {
-        const ms = grace.parse(text);
-        return ms === undefined ? `Use ${grace.allowed}.` : void (service.stopMs = Number(ms));
-      }),
+    stop_grace_period: { read: time(grace, (ms) => (service.stopMs = ms)) },
+    start_timeout: {
+      alsoCalled: ['start_period', 'boot_timeout'],
+      read: time(startTimeout, (ms) => (service.startMs = ms)),
     },
     isolation: {
       read: take((text) => (text === 'none' ? void (service.isolation = 'none') : 'Use none, or remove the line.')),
@@ -307,7 +315,8 @@ function readJob(reading: Reading, name: string, group: Value): void {
         read: take((text) => {
           const parsed = parseSchedule(text);
           if (!parsed.ok) return `${parsed.error.charAt(0).toUpperCase()}${parsed.error.slice(1)}.`;
-          job.schedule = text;
+          // Peers of version 0.3 know only the other name.
+          job.schedule = text.replace(/^@annually$/i, '@yearly');
           return undefined;
         }),
       },

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { planFrom } from './folderPlan.ts';
+import { packageProblemIn } from './packageJson.ts';
 
 const folder = (files: Record<string, string>) => ({
   has: (path: string) => path in files,
@@ -64,4 +65,43 @@ test('a program that a tool builds is run as its authors do in production', () =
 
 test('pages of a tool that is not known are served from where it has built them', () => {
   expect(found(['webpack'], { build: 'webpack' }, { 'dist/index.html': '' })).toEqual(['dist', 'npm run build']);
+});
+
+test.each([
+  [{ scripts: { prepare: 'husky' } }, { 'package-lock.json': '{}' }],
+  [{ scripts: { postinstall: 'patch-package' } }, { 'package-lock.json': '{}' }],
+  [{ workspaces: ['packages/*'] }, { 'package-lock.json': '{}' }],
+  [{}, { 'yarn.lock': '__metadata:\n  version: 8' }],
+  [{}, { 'pnpm-lock.yaml': '' }],
+  [{}, { 'yarn.lock': '', Procfile: 'web: yarn start' }],
+])('%j with %j is built although it has no build script', (manifest, others) => {
+  const files = { 'package.json': JSON.stringify(manifest), 'index.html': '', ...others };
+  expect(planFrom(folder(files as Record<string, string>))?.file.build).toBe('npm install');
+});
+
+test('Angular, exported Next.js pages and a main file that the build makes are found', () => {
+  const angular = (builder: string, options: object) => {
+    const projects = { shop: { projectType: 'application', architect: { build: { builder, options } } } };
+    return found([], { start: 'ng serve', build: 'ng build' }, { 'angular.json': JSON.stringify({ projects }) })[0];
+  };
+  expect(angular('@angular/build:application', {})).toBe('dist/shop/browser');
+  expect(angular('@angular-devkit/build-angular:browser', { outputPath: 'www' })).toBe('www');
+  expect(angular('@angular/build:application', { ssr: { entry: 'server.ts' } })).toBe(
+    'node dist/shop/server/server.mjs',
+  );
+  const next = (settings: string) =>
+    found(['next'], { start: 'next start', build: 'next build' }, { 'next.config.ts': settings })[0];
+  expect([next('export default { output: "export" }'), next('// output: "export"')]).toEqual(['out', 'npm start']);
+  const built = { 'package.json': '{"main":"dist/my app.js","scripts":{"build":"tsc"}}', 'public/index.html': '' };
+  expect(planFrom(folder(built))?.file.services[0]?.command).toBe("node 'dist/my app.js'");
+});
+
+test('packages that cannot be installed are explained before anything is sent', () => {
+  const problemOf = (manifest: object, others = {}) =>
+    packageProblemIn(folder({ 'package.json': JSON.stringify(manifest), ...others }));
+  const dependencies = { shared: 'workspace:*' };
+  expect(problemOf({ dependencies })).toContain('Deploy the root of the repository');
+  expect(problemOf({ dependencies, workspaces: ['*'] })).toContain('Add the lock file of pnpm or Yarn');
+  expect(problemOf({ dependencies }, { 'pnpm-workspace.yaml': '', 'pnpm-lock.yaml': '' })).toBeUndefined();
+  expect(packageProblemIn(folder({ 'package.json': '{,}' }))).toContain('not valid JSON');
 });

@@ -1,5 +1,7 @@
 /** How people write down an application: `selfman.yaml`, a `Procfile`, or the files that its language has anyway. */
 
-export { type AppFile, appNamePattern, countAdvice, parseAppFile, parseCount } from './appFile.ts';
-export { adviceIn, buildIn, type FoundPlan, type PlanFiles, planFrom } from './folderPlan.ts';
+export { type AppFile, appNamePattern, countAdvice, newService, parseAppFile, parseCount } from './appFile.ts';
+export { adviceIn, commandsOf, type FoundPlan, planFrom, withBuild } from './folderPlan.ts';
+export { hasRedisClient, type PlanFiles, packageProblemIn } from './packageJson.ts';
 export { planSchema } from './planSchema.ts';
+export { parseProcfile } from './procfile.ts';

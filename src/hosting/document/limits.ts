@@ -9,3 +9,7 @@ export const goalMsMax = 600_000;
 export const commandLengthMax = 4_096;
 export const pathLengthMax = 256;
 export const valueLengthMax = 32_768;
+/** Maximum number of secrets of a service or a job. */
+export const secretsMax = 1_000;
+/** Maximum nesting of groups that merge others. */
+export const mergeDepthMax = 20;

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { instancesMax, partsMax } from '../index.ts';
+import { instancesMax, partsMax, startMsMost } from '../index.ts';
 import { appNamePattern, isWithin } from './appFile.ts';
-import { commandLengthMax, pathLengthMax, valueLengthMax } from './limits.ts';
+import { commandLengthMax, pathLengthMax, secretsMax, valueLengthMax } from './limits.ts';
 
 const name = z.string().regex(appNamePattern);
 const command = z.string().max(commandLengthMax);
@@ -10,7 +10,7 @@ const count = z.number().int().min(1).max(instancesMax);
 const surroundings = {
   uses: z.array(name).max(partsMax),
   environment: z.record(z.string(), z.string().max(valueLengthMax)),
-  secrets: z.array(z.string().max(pathLengthMax)).max(partsMax),
+  secrets: z.array(z.string().max(pathLengthMax)).max(secretsMax),
   memoryBytes: z.number().int().min(0),
 };
 
@@ -27,6 +27,7 @@ export const planSchema = z.object({
         instances: z.object({ min: count, max: count }),
         goalMs: z.number().min(0),
         stopMs: z.number().min(0),
+        startMs: z.number().min(0).max(startMsMost).optional(),
         isolation: z.enum(['any', 'none']),
         ...surroundings,
       }),
@@ -34,4 +35,6 @@ export const planSchema = z.object({
     .max(partsMax),
   jobs: z.array(z.object({ name, command, schedule: z.string().max(pathLengthMax), ...surroundings })).max(partsMax),
   prepare: command,
+  shell: z.literal('bash').optional(),
+  hasAllSecrets: z.literal(true).optional(),
 });

@@ -1,16 +1,13 @@
-/** What a `package.json` says of a program or of pages. */
-export interface Package {
-  readonly main?: string;
-  readonly scripts?: Readonly<Record<string, string>>;
-  readonly dependencies?: Readonly<Record<string, string>>;
-  readonly devDependencies?: Readonly<Record<string, string>>;
-}
+import { shellWord } from '../index.ts';
+import { jsonIn, type Package, type PlanFiles, packageIn, packagesOf } from './packageJson.ts';
 
 /** A tool that builds pages. */
 export interface SiteTool {
   readonly command: string;
   /** Where it puts them unless it is told otherwise. */
   readonly folder: string;
+  /** The page for the routes that the pages handle themselves. */
+  readonly fallback?: string;
 }
 
 /** Their packages, commands and folders. Those that use another one of them stand before it. */
@@ -38,7 +35,10 @@ const programs: readonly (readonly [name: string, command: string])[] = [
 ];
 
 /** The command that runs the program that the script `build` makes; undefined if its tool is not known. */
-export function builtProgramIn(found: Package): string | undefined {
+export function builtProgramIn(files: PlanFiles): string | undefined {
+  const found = packageIn(files);
+  const server = angularOutputIn(files)?.server;
+  if (server !== undefined) return `node ${shellWord(server)}`;
   const packages = packagesOf(found);
   return found.scripts?.['build'] && programs.find(([name]) => packages.has(name))?.[1];
 }
@@ -50,13 +50,49 @@ export function adviceFor(found: Package): string {
     : 'Add a server.js, a package.json with a start script, an index.html, a Procfile or a selfman.yaml.';
 }
 
-function packagesOf({ dependencies, devDependencies }: Package): ReadonlySet<string> {
-  return new Set(Object.keys({ ...dependencies, ...devDependencies }));
+/** What `angular.json` says of the build of a project. */
+interface AngularBuild {
+  readonly builder?: string;
+  readonly options?: {
+    readonly outputPath?: string | { readonly base?: string; readonly browser?: string; readonly server?: string };
+    readonly ssr?: unknown;
+    readonly outputMode?: string;
+  };
+}
+
+interface AngularProject {
+  readonly projectType?: string;
+  readonly architect?: { readonly build?: AngularBuild };
+}
+
+/** Returns where Angular puts the pages of its first application, and its server if it builds one. */
+function angularOutputIn(files: PlanFiles): { readonly folder: string; readonly server?: string } | undefined {
+  const { projects = {} } = jsonIn<{ projects?: Record<string, AngularProject> }>(files, 'angular.json') ?? {};
+  const [name, project] = Object.entries(projects).find(([, one]) => one.projectType !== 'library') ?? [];
+  if (project === undefined) return undefined;
+  const { builder = '', options: { outputPath = {}, ssr, outputMode } = {} } = project.architect?.build ?? {};
+  const paths = typeof outputPath === 'string' ? { base: outputPath } : outputPath;
+  const { base = `dist/${name}`, browser = 'browser', server = 'server' } = paths;
+  if (!builder.endsWith(':application')) return { folder: base };
+  const folder = browser === '' ? base : `${base}/${browser}`;
+  return ssr && outputMode !== 'static' ? { folder, server: `${base}/${server}/server.mjs` } : { folder };
+}
+
+/** Returns the folder of the pages if Next.js is set to export them. `next start` refuses to run then. */
+function nextExportIn(files: PlanFiles): string | undefined {
+  const path = ['js', 'mjs', 'ts', 'mts'].map((end) => `next.config.${end}`).find((one) => files.has(one));
+  const settings = path === undefined ? '' : files.read(path).replaceAll(/^\s*\/\/.*$|^\s*\/\*[\s\S]*?\*\//gm, '');
+  if (!/\boutput['"]?\s*:\s*['"`]export['"`]/.test(settings)) return undefined;
+  return /\bdistDir['"]?\s*:\s*['"`]([\w./-]+)['"`]/.exec(settings)?.[1] ?? 'out';
 }
 
 /** The tool whose pages the script `build` makes; undefined if there is none that is known. */
-export function siteToolIn(all: Package): SiteTool | undefined {
+export function siteToolIn(files: PlanFiles): SiteTool | undefined {
+  const all = packageIn(files);
   if (all.scripts?.['build'] === undefined) return undefined;
+  const [angular, next] = [angularOutputIn(files), nextExportIn(files)];
+  if (angular !== undefined) return { command: 'ng', folder: angular.folder, fallback: 'index.html' };
+  if (next !== undefined) return { command: 'next', folder: next };
   const packages = packagesOf(all);
   const found = tools.find(([name]) => packages.has(name));
   if (found === undefined || (packages.has(programTool) && found[0] === 'vite')) return undefined;
