@@ -34,6 +34,12 @@ function dial(to: number): Promise<Socket> {
   return new Promise((resolve) => tcp.once('connect', () => resolve(tcp)));
 }
 
+test('a request that never completes its head loses its connection to the HTTP port', async () => {
+  const socket = await dial(port + 2);
+  socket.write('GET /health HTTP/1.1\r\nHost: loc');
+  expect(String(Buffer.concat(await socket.toArray()))).toMatch(/^HTTP\/1\.1 408 /);
+});
+
 /** The CPU time of a process so far, in seconds. */
 function cpuSeconds(pid: number): number {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]!.split(' ');

@@ -44,7 +44,8 @@ export async function serveHttp(
   };
   // TCP keep-alive detects clients of a watch that have disappeared.
   const alive = { keepAlive: true, keepAliveInitialDelay: httpAliveMs };
-  const server = createServer({ ...alive, maxHeaderSize: httpHeaderBytesMax }, async (request, response) => {
+  const limits = { maxHeaderSize: httpHeaderBytesMax, connectionsCheckingInterval: httpHeadersMs / 10 };
+  const server = createServer({ ...alive, ...limits }, async (request, response) => {
     const answer = await load();
     if (answer !== undefined) return answer(request, response);
     response.writeHead(503).end(notLoaded);
@@ -53,6 +54,11 @@ export async function serveHttp(
   const secured = credential && secureDoor(server, credential);
   const door = secured?.door ?? server;
   door.maxConnections = Math.min(httpConnectionsMax, connectionsMax);
+  if (door !== server) {
+    // Node enforces the header timeout only on a server that listens.
+    server.emit('listening');
+    door.once('close', () => server.close());
+  }
   const listening = await listen(door, at);
   if (!listening.ok) return listening;
   // The server reports an error when it cannot accept more connections, and continues.
