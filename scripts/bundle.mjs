@@ -25,6 +25,7 @@ const findsPage = {
   transform: (code, id) => {
     if (id.endsWith('/httpRoutes.js')) return code.replace("'../../../web/dashboard/'", "'../web/dashboard/'");
     if (id.endsWith('/runnerProcess.js')) return code.replace("'../../../runner/main.js'", "'../runner/main.js'");
+    if (id.endsWith('/buildCommand.js')) return code.replace("'../../../dist/runner/build'", "'../runner/build'");
     return null;
   },
 };

@@ -1,7 +1,9 @@
 /** The process beside a peer that runs the instances of applications, and passes requests on to them. */
 
-export { withPackages } from './instance/packages.ts';
+export type { BuildInput } from './build/layout.ts';
+export { isNetwork } from './ingress/trustedProxies.ts';
 export { remove, removedName } from './instance/removal.ts';
+export { makePassage, makePrivate, privateFileMode, restrictAppsFolder } from './isolation/permissions.ts';
 export type {
   ClientNews,
   CommandOrder,
@@ -13,3 +15,5 @@ export type {
   Task,
   TaskOrder,
 } from './messages.ts';
+export { pack, unpack } from './release/archive.ts';
+export { buildCommand } from './release/buildCommand.ts';

@@ -5,8 +5,7 @@ export const portTo = 31_999;
 export const startLookMs = 200;
 export const lookMs = 2_000;
 export const answerMsMax = 2_000;
-/** An instance that does not answer after this time has failed to start; one that answers wrongly after the second. */
-export const startMsMax = 60_000;
+/** An instance that answers wrongly for this time has failed to start. */
 export const faultyMsMax = 4_000;
 /** An instance that no request reaches is ready when it has run for so long. */
 export const workerMs = 5_000;
@@ -44,6 +43,24 @@ export const lastWordsMax = 200;
 
 /** Browsers open connections before they need them. One that says nothing is closed after this time. */
 export const silentMsMax = 60_000;
+/** Timeout for the head of a request, and how often it is checked. */
+export const headersMsMax = 30_000;
+export const headersLookMs = 1_000;
+/** An idle connection of a client stays open longer than the 60 s of common load balancers. */
+export const keepAliveMs = 65_000;
+/** Idle time after which TCP keep-alive probes a connection. */
+export const tcpProbeMs = 60_000;
+/** Maximum size of the head of a request and of a response. */
+export const requestHeaderBytesMax = 64 * 1024;
+export const responseHeaderBytesMax = 128 * 1024;
+/** HTTP/2: flow-control windows for uploads, parallel requests, and the memory of a connection in MB. */
+export const streamWindowBytes = 4 * 1024 * 1024;
+export const connectionWindowBytes = 16 * 1024 * 1024;
+export const streamsMax = 128;
+export const connectionMegabytesMax = 64;
+/** Socket.IO sessions that an ingress remembers, and how much of a handshake is searched for the session ID. */
+export const sessionsMax = 100_000;
+export const handshakeBytesMax = 1_024;
 /** How long a request waits for an instance that is ready. */
 export const readyMsMax = 10_000;
 export const readyLookMs = 50;
@@ -69,9 +86,22 @@ export const measureMs = 2_000;
 export const failureLookMs = 250;
 /** An instance that uses more memory than it asked for is restarted after so many measurements. */
 export const measuresMax = 5;
+/** An instance that uses this multiple of its memory is killed at once. */
+export const hardMemoryFactor = 1.5;
 /** A peer whose disk has less room gets no instances. */
 export const roomBytesMin = 1024 * 1024 * 1024;
 /** How often a peer that runs applications looks at its memory and disk. */
 export const roomLookMs = 5_000;
 /** Shorter files are not compressed: they fit into one packet. */
 export const compressedBytesMin = 1_024;
+
+/** How often it is checked whether processes have ended, and how often SIGKILL is repeated for those that fork. */
+export const endLookMs = 50;
+export const killRoundsMax = 20;
+/** Timeout of a program that finds out what the machine can do. */
+export const probeMsMax = 30_000;
+/** The `nice` value of builds and installations. */
+export const buildNiceness = 10;
+/** Timeout of an installation, and how much of its output an error quotes. */
+export const installMsMax = 1_800_000;
+export const installErrorLengthMax = 500;

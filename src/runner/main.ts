@@ -1,12 +1,15 @@
-import { closeSync, fstatSync, mkdirSync, readdirSync } from 'node:fs';
+import { closeSync, fstatSync, readdirSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { idOfAuthority, PeerCredential, readKeys, SecureAcceptor, welcomePeer } from '../security/index.ts';
 import { Ingress } from './ingress/ingress.ts';
 import { PeerLinks } from './ingress/peerLinks.ts';
+import { tcpOptions } from './ingress/port.ts';
 import { listen } from './ingress/reception.ts';
 import { RequestLog } from './ingress/requestLog.ts';
+import { TrustedProxies } from './ingress/trustedProxies.ts';
 import { Machine } from './instance/machine.ts';
+import { orphanMsMax } from './limits.ts';
 import type { RunnerMessage, RunnerNews, RunnerSettings, Task, TaskOrder } from './messages.ts';
 import { TaskList } from './taskList.ts';
 
@@ -31,7 +34,6 @@ closeInheritedFiles();
 const tlsPort = 443;
 const settings = JSON.parse(process.argv[2]!) as RunnerSettings;
 const folder = join(settings.folder, 'run');
-mkdirSync(folder, { recursive: true });
 const keys = settings.keys === '' ? undefined : readKeys(settings.keys);
 const credential = keys?.ok && keys.value !== undefined ? new PeerCredential(keys.value, []) : undefined;
 
@@ -75,7 +77,12 @@ const machine = new Machine(
 const tasks = new TaskList(folder, machine);
 /** The log of an application is removed after a day without requests. */
 const requests = new RequestLog((app, lines) => machine.logIn(join(folder, `${app}.requests`)).add(Buffer.from(lines)));
-const ingress = new Ingress(() => tasks.backends, new PeerLinks(credential), requests);
+const ingress = new Ingress(
+  () => tasks.backends,
+  new PeerLinks(credential),
+  requests,
+  new TrustedProxies(settings.trustedProxies),
+);
 const { reception } = ingress;
 
 /** Takes requests from other peers; in a system with TLS only from those. */
@@ -92,7 +99,7 @@ async function openRelay(): Promise<string> {
     },
     () => undefined,
   );
-  const server = createServer({ noDelay: true }, (tcp) => {
+  const server = createServer(tcpOptions, (tcp) => {
     tcp.on('error', () => tcp.destroy());
     acceptor.accept(tcp);
   });
@@ -116,11 +123,11 @@ function followPeers({ admission, authority }: TaskOrder): void {
 
 function follow(order: RunnerNews): void {
   if (order.kind === 'order') {
-    ingress.follow(order.routes);
+    if (order.routes !== undefined) ingress.follow(order.routes);
     ingress.certificates.follow(order.certificates, order.challenges);
     followPeers(order);
     followed = order.tasks;
-    return tasks.follow(followed);
+    return tasks.follow(followed, order.standby);
   }
   if (order.kind === 'input')
     return void tasks.read(order).then(() => send({ kind: 'command', id: order.id, hasRead: true }));
@@ -132,12 +139,18 @@ function follow(order: RunnerNews): void {
 }
 
 /**
- * The peer is gone. The clients still get their answers, then the guard ends the instances. Workers answer nobody: they end
+ * The peer is gone. The clients still get their answers, then the instances end. Workers answer nobody: they end
  * at once, since others may start soon.
  */
 function end(): void {
   tasks.follow(followed.filter(({ check }) => check !== ''));
-  void reception.close().finally(() => process.exit());
+  void reception
+    .close()
+    .then(() => {
+      tasks.follow([]);
+      return machine.endAll(orphanMsMax);
+    })
+    .finally(() => process.exit());
 }
 
 process.on('message', (order) => follow(order as RunnerNews));

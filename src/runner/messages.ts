@@ -15,7 +15,10 @@ export interface Task extends Omit<Assignment, 'secrets'> {
 export interface TaskOrder {
   readonly kind: 'order';
   readonly tasks: readonly Task[];
-  readonly routes: readonly Route[];
+  /** Tasks whose releases are installed, but not started. */
+  readonly standby: readonly Task[];
+  /** Missing until the peer has read them. */
+  readonly routes?: readonly Route[];
   readonly certificates: readonly HostCertificate[];
   /** What the authority for certificates is answered, by the names that it asks for. */
   readonly challenges: Readonly<Record<string, string>>;
@@ -81,6 +84,8 @@ export interface RunnerSettings {
   readonly folder: string;
   /** Where it serves applications. */
   readonly ingress: readonly { readonly host: string; readonly port: number }[];
+  /** Addresses and networks of proxies whose `X-Forwarded-*` headers are believed. */
+  readonly trustedProxies?: readonly string[];
   /** Where it takes requests from other peers. */
   readonly relayHost: string;
   /** The folder with the keys of the peer; empty in a system without TLS. */

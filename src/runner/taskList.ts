@@ -1,5 +1,4 @@
 import { readdirSync, statfsSync } from 'node:fs';
-import { freemem, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import type { RunnerReport, Traffic } from '../hosting/index.ts';
@@ -8,11 +7,13 @@ import { Command } from './instance/command.ts';
 import { Files } from './instance/files.ts';
 import { KeptLogs } from './instance/keptLogs.ts';
 import type { Machine } from './instance/machine.ts';
-import { processes, usageOf } from './instance/processTable.ts';
+import { machineMemory } from './instance/memoryUse.ts';
+import { processes } from './instance/processTable.ts';
 import { Program } from './instance/program.ts';
 import { remove } from './instance/removal.ts';
 import { failureLookMs, keptLookMs, measureMs, roomBytesMin } from './limits.ts';
 import type { ClientNews, CommandInput, CommandOrder, Task } from './messages.ts';
+import { Standby } from './release/standby.ts';
 
 type Instance = Program | Files | Command;
 
@@ -35,11 +36,13 @@ export class TaskList {
   readonly #commands = new Map<string, ClientCommand>();
   /** Processor time and requests of instances that have ended: counts never fall. */
   readonly #past = new Map<string, Traffic>();
+  readonly #standby: Standby;
   #failures = 0;
 
   constructor(folder: string, machine: Machine) {
     this.#folder = folder;
     this.#machine = machine;
+    this.#standby = new Standby((task) => machine.releases.folderOf(task), machine.changed);
     this.#logs = new KeptLogs(folder, (name) => this.#instances.has(name));
     void this.#clear(readdirSync(folder));
     setInterval(() => this.#logs.removeOld(), keptLookMs).unref();
@@ -59,7 +62,9 @@ export class TaskList {
     return [...this.#instances.values()].filter((one) => !(one instanceof Command)) as (Program | Files)[];
   }
 
-  follow(tasks: readonly Task[]): void {
+  /** `standby`: tasks whose releases are installed, but not started. */
+  follow(tasks: readonly Task[], standby: readonly Task[] = []): void {
+    this.#standby.follow(standby);
     this.#wanted = new Map(tasks.map((task) => [`${task.app}.${task.id}`, task]));
     for (const [name, instance] of this.#instances) {
       if (this.#wanted.has(name) || this.#stopping.has(name)) continue;
@@ -142,15 +147,15 @@ export class TaskList {
   }
 
   #measure(): void {
-    const running = [...this.#instances.values()].filter(({ group }) => group !== 0);
+    const running = [...this.#instances.values()].filter((one) => one instanceof Program);
     if (running.length === 0) return;
     const all = processes();
-    for (const one of running) one.measured(usageOf(all, one.group));
+    for (const one of running) one.measure(all);
     this.#machine.changed();
   }
 
   /** What is reported of all of them. */
-  get report(): Pick<RunnerReport, 'instances' | 'traffic' | 'freeBytes' | 'hasRoom'> {
+  get report(): Pick<RunnerReport, 'instances' | 'traffic' | 'freeBytes' | 'hasRoom' | 'installing' | 'installed'> {
     const all = [...this.#instances.values()];
     const traffic = new Map(this.#past);
     for (const one of this.backends as readonly (Program | Files)[]) {
@@ -160,10 +165,13 @@ export class TaskList {
     const releases = new Set(all.map(({ task }) => `${task.app} ${task.service} ${task.release}`));
     for (const name of this.#past.keys()) if (!releases.has(name)) this.#past.delete(name);
     const asked = all.reduce((bytes, { task }) => bytes + task.memoryBytes, 0);
+    const { total, free } = machineMemory();
     return {
+      installing: this.#machine.releases.installing,
+      installed: this.#standby.installed,
       instances: all.map((one) => one.report),
       traffic: [...traffic.values()],
-      freeBytes: Math.round(Math.max(freemem() / 2, totalmem() * promisedShare - asked)),
+      freeBytes: Math.round(Math.max(free / 2, total * promisedShare - asked)),
       hasRoom: this.#hasRoom,
     };
   }

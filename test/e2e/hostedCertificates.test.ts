@@ -77,7 +77,7 @@ test('a domain has TLS with a certificate from a file, by HTTP/1.1 and HTTP/2; o
   await until('TLS', async () => (await curl(domain, 'shop.pem')) === 'https' || undefined);
   for (const version of ['--http1.1', '--http2']) expect(await curl(domain, 'shop.pem', version)).toBe('https');
   const { ingresses } = (await apps.app('shop'))!;
-  expect(await (await fetch(`http://${ingresses[0]!.address}`)).text()).toContain('There are http://shop.localhost');
+  expect(await (await fetch(`http://${ingresses[0]!.address}`)).text()).not.toContain('shop');
 });
 
 test('an authority makes certificates for the domains that have none', async () => {
@@ -98,4 +98,14 @@ test('an authority makes certificates for the domains that have none', async () 
   );
   expect(found).toMatchObject({ isGiven: false });
   await until('TLS', async () => (await curl(`www.${domain}`, 'shop.pem', '-k')) === 'https' || undefined);
+});
+
+test('a domain whose order fails is listed with the reason, and a certificate can be removed', async () => {
+  const directory = `https://localhost:${await freePort()}/dir`;
+  await apps.selfman('certificate', 'request', '--email', 'ada@example.org', '--directory', directory);
+  await apps.selfman('certificate', 'remove', domain);
+  await expect(apps.selfman('certificate', 'remove', domain)).rejects.toThrow(/has no certificate/);
+  const reason = /^shop\.example\.org +- .*the authority cannot be reached: .*ECONNREFUSED.*next try/m;
+  await expect.poll(() => apps.selfman('certificate', 'list'), { timeout: 30_000, interval: 1_000 }).toMatch(reason);
+  await until('no TLS', async () => (await curl(domain, 'shop.pem')) === '' || undefined);
 });

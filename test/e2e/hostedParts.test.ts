@@ -1,9 +1,10 @@
 import { fork, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ask, HostedApps, processesWith, program } from './hostedApps.ts';
 import { portOf, run, until } from './processes.ts';
@@ -28,6 +29,7 @@ services:
 release: echo prepared by $APP_NAME
 jobs:
   tick: { command: echo ticked, schedule: "* * * * *" }
+  hang: { command: sleep 9999, schedule: "* * * * *" }
   print: { command: "echo 'Error: no paper'; exit 2", schedule: "* * * * *" }
 `;
 
@@ -172,6 +174,7 @@ test('an operator sets numbers, goes back to an earlier release, and sees why', 
   const ingress = await apps.ingress('shop');
   expect(await ask(ingress, 'shop', '/api')).toBe('second api of shop');
   expect(await apps.selfman('rollback', 'shop')).toContain('v1 is live');
+  expect(await apps.selfman('why', 'shop')).toContain('v1 replaces v2, because an operator at 127.0.0.1 rolled back');
   expect(await ask(ingress, 'shop', '/api')).toBe('api of shop');
 });
 
@@ -192,9 +195,10 @@ test('what has ended can still be read', async () => {
   expect(await apps.selfman('logs', 'shop', 'prepare@v1')).toMatch(
     /^\S+ [\d:.]+ prepare@v1 \S+ {2}prepared by shop\n$/,
   );
-  expect(await apps.selfman('logs', 'shop', 'worker', '-n', '1')).toMatch(
-    / worker\.\d+ \S+ {2}The instance was stopped\.$/m,
-  );
+  expect(await apps.selfman('logs', 'shop', 'worker')).toMatch(/ worker\.\d+ \S+ {2}The instance was stopped\.$/m);
+  expect((await apps.selfman('logs', 'shop', '-n', '5')).trimEnd().split('\n')).toHaveLength(5);
+  expect(await apps.selfman('logs', 'shop', 'prepare', '--since', '1s')).toBe('');
+  expect(await apps.selfman('logs', 'shop', 'prepare', '--since', '1h')).toContain('prepared by shop');
   expect(await apps.selfman('logs', 'shop', 'requests')).toMatch(/ requests \S+ {2}web GET \/\S* 200 \d+ ms$/m);
   const all = await apps.selfman('logs', 'shop');
   for (const one of ['ticked', 'no paper', 'prepared by shop', 'working']) expect(all).toContain(one);
@@ -206,4 +210,59 @@ test('the shop of the guide sells an apple, which all its instances know', async
   const { ingresses } = (await apps.app('fruit'))!;
   expect(await ask(ingresses[0]!.address, 'fruit', '/', 'POST', 'fruit=apple')).toBe('status 303');
   for (const { address } of ingresses) expect(await ask(address, 'fruit')).toContain('apple<td>0.40 €<td>1 sold');
+});
+
+test('without a file, the values of .env reach a program that starts from a Procfile in bash', async () => {
+  const server =
+    "require('http').createServer((a, b) => b.end(process.env.MODE + process.env.GREETING)).listen(process.env.PORT);";
+  const files = {
+    'server.js': server,
+    'settings.sh': 'export MODE=live',
+    Procfile: 'release : echo migrated\nweb: source ./settings.sh && node server.js',
+  };
+  const folder = mkdtempSync(join(tmpdir(), 'selfman-env-'));
+  writeFileSync(join(folder, '.env'), 'PORT=3000\nGREETING=" and well"');
+  await apps.selfman('secrets', 'set', 'plain', '--file', join(folder, '.env'));
+  rmSync(folder, { recursive: true });
+  expect(await apps.deploy('plain', files)).toContain('Unused secrets: PORT.');
+  expect(await ask(await apps.ingress('plain'), 'plain')).toBe('live and well');
+  expect(await apps.selfman('logs', 'plain', 'prepare')).toContain('migrated');
+});
+
+test('a job that hangs is shown in apps, why and the metrics', async () => {
+  await expect.poll(() => apps.selfman('apps'), { timeout: 90_000, interval: 2_000 }).toMatch(/hang +job +stuck since/);
+  const why = /runs of the job hang are left out, because hang@\S+ is stuck .*last success: none/;
+  await expect.poll(() => apps.selfman('why', 'shop'), { timeout: 10_000 }).toMatch(why);
+  const metrics = async () => (await fetch(`http://${apps.processes.peers[0]!.http}/metrics`)).text();
+  await expect
+    .poll(metrics, { timeout: 10_000 })
+    .toMatch(/^selfman_app_job_skipped_runs\{app="shop",name="hang"\} [1-9]/m);
+  expect(await metrics()).toMatch(/^selfman_app_job_last_success_timestamp_seconds\{app="shop",name="tick"\} \d{10}/m);
+});
+
+test('after Ctrl-C an operator is told that the rollout goes on', async () => {
+  const client = spawn(process.execPath, [program, 'secrets', 'set', '--data', apps.processes.folder, 'plain', 'MORE']);
+  client.stdin.end('value');
+  client.stdout.on('data', (chunk) => String(chunk).includes('v2') && !client.killed && client.kill('SIGINT'));
+  expect(await text(client.stderr)).toContain('v2 is still being rolled out');
+});
+
+test('while the store is unreachable, a secret is not called missing, and a command whose peer dies says so', async () => {
+  const [first, ...others] = apps.processes.peers;
+  const words = [
+    program,
+    'run',
+    '--data',
+    apps.processes.folder,
+    '--http',
+    others[0]!.http,
+    'plain',
+    'echo; sleep 600',
+  ];
+  const client = spawn(process.execPath, words, { stdio: ['ignore', 'pipe', 'pipe'] });
+  await once(client.stdout, 'data');
+  for (const peer of others) peer.kill();
+  expect(await text(client.stderr)).toBe('The peer stopped before it was done: the command may have run in part.\n');
+  await until('no majority', async () => !(await fetch(`http://${first!.http}/ready`)).ok || undefined);
+  await expect(apps.deploy('shop', files)).rejects.toThrow(/the store is unreachable/);
 });

@@ -1,9 +1,11 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { unpack } from '../../runner/index.ts';
 import { appIn } from './appFolder.ts';
+import { packed } from './packedFiles.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -12,6 +14,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 function write(name: string, text = ''): void {
+  mkdirSync(dirname(join(folder, name)), { recursive: true });
   writeFileSync(join(folder, name), text);
 }
 
@@ -44,4 +47,37 @@ test('links that lead nowhere are left out, and those to a folder around them ar
 test('a folder that says nothing is named, whatever the command calls it', () => {
   write('notes.txt');
   expect(() => appIn(relative(process.cwd(), folder))).toThrow(`Nothing says how to run ${folder}. Add`);
+});
+
+test('nested repositories and submodules are deployed without what git ignores in them', async () => {
+  const git = (path: string, ...words: string[]) =>
+    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...words], {
+      cwd: join(folder, path),
+      stdio: 'ignore',
+    });
+  for (const name of ['server.js', '@types/a.d.ts']) write(name);
+  for (const inner of ['nested', 'module']) {
+    for (const name of ['a.js', '.env', 'key.pem', 'node_modules/b/b.js']) write(`${inner}/${name}`);
+    write(`${inner}/.gitignore`, '*.pem');
+    for (const words of [['init'], ['add', 'a.js'], ['commit', '-m', 'first']]) git(inner, ...words);
+  }
+  const expected = [
+    '@types/a.d.ts',
+    'module/.gitignore',
+    'module/a.js',
+    'nested/.gitignore',
+    'nested/a.js',
+    'server.js',
+  ];
+  expect(appIn(folder).files.toSorted()).toEqual(expected);
+  git('.', 'init');
+  git('.', 'add', 'module');
+  await unpack(await packed(folder, appIn(folder).files), join(folder, 'unpacked'));
+  const unpacked = readdirSync(join(folder, 'unpacked'), { recursive: true }).map(String);
+  expect(unpacked.filter((name) => name.includes('.')).sort()).toEqual(expected);
+});
+
+test('a line of a Procfile that cannot run is refused with its number', () => {
+  write('Procfile', 'web: node server.js\nnode migrate.js\n');
+  expect(() => appIn(folder)).toThrow(/^Procfile:2:1: Write NAME: COMMAND.*\n +2 \| node migrate\.js\n1 problem/);
 });

@@ -121,11 +121,23 @@ export const filesPauseMs = 20;
 export const logPieceBytes = 65_536;
 /** Files of a release that could not be fetched are fetched again after this time. */
 export const filesAgainMs = 5_000;
-/** How often a peer reads the certificates of applications, and how long before their end they are renewed. */
+/** How often the response to a build or a command says that the peer is still there. */
+export const heartbeatMs = 15_000;
+/** How often a peer reads the certificates of applications, and how often until it has done so once. */
 export const certificateLookMs = 5_000;
-export const certificateRenewMs = 30 * 86_400_000;
-/** An authority that has refused a certificate is asked again after this time. */
-export const certificateFailedMs = 600_000;
+export const certificateFirstLookMs = 250;
+/** A domain whose order has failed is ordered again after this time, doubled with each failure up to the second one. */
+export const acmeRetryFirstMs = 300_000;
+export const acmeRetryMsMax = 86_400_000;
+/** Orders at the same time, and the timeouts of an order and of one of its requests. */
+export const acmeOrdersMax = 8;
+export const acmeOrderMsMax = 180_000;
+export const acmeRequestMsMax = 30_000;
+/** How often the state of an order is polled, at first and at last. */
+export const acmePollMs = 1_000;
+export const acmePollMsMax = 15_000;
+/** Maximum length of the stored reason of a failed order. */
+export const problemLengthMax = 500;
 /** After this time all peers know the answer to a challenge; it is kept for the second one. */
 export const challengeSpreadMs = 7_000;
 export const challengeKeptMs = 600_000;

@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import { z } from 'zod';
 import { failure, type Result, success } from '../../base/index.ts';
 import { memberDeadMsMin } from '../../cell/index.ts';
+import { isNetwork } from '../../runner/index.ts';
 import { formatAddress, type HostAndPort, isWildcard, parseAddress } from '../../world/real/index.ts';
 import { namesLengthMax, scrubHoursMin, seatsMax, splitBytesMin } from './limits.ts';
 import { sentence } from './startup.ts';
@@ -61,6 +62,8 @@ export interface PeerOptions {
   hosts?: boolean | undefined;
   /** Addresses at which it serves them. Default: `127.0.0.1:8080`. */
   ingress?: string[] | undefined;
+  /** Addresses or networks of proxies in front of the ingress, whose `X-Forwarded-*` headers are believed. */
+  trustedProxies?: string[] | undefined;
   /** Allow addresses that other machines can reach, although there are no TLS and no passwords yet. Default: false. */
   insecure?: boolean | undefined;
   /**
@@ -112,6 +115,9 @@ const schema = z.strictObject({
   http: address.optional(),
   hosts: z.boolean().default(false),
   ingress: z.array(address).default([{ host: '127.0.0.1', port: 8_080 }]),
+  trustedProxies: z
+    .array(z.string().refine(isNetwork, 'use IP addresses or networks, such as 203.0.113.0/24'))
+    .default([]),
   insecure: z.boolean().default(false),
   secure: z.boolean().default(false),
   authority: z.string().optional(),

@@ -5,7 +5,7 @@ import type { CellPolicy, DataLoss, PinReply } from '../../cell/index.ts';
 import { BridgeComponent, type PeerBridge } from '../../client/index.ts';
 import { type Context, component, type InsideRequired, type Ref, type System } from '../../component/index.ts';
 import type { Figures, StoreUsers, UserDirectory } from '../../gateway/index.ts';
-import type { Apps, Runner, ServiceFigures } from '../../hosting/index.ts';
+import type { Apps, JobStatus, Runner, ServiceFigures } from '../../hosting/index.ts';
 import { version } from '../../httpApi/index.ts';
 import { featureLevel } from '../../membership/index.ts';
 import type { EventualFigures } from '../../router/index.ts';
@@ -166,6 +166,7 @@ export interface AppHands {
   /** Resolves when the instances of this peer run elsewhere, or cannot. */
   leave(): Promise<void>;
   figures(): Promise<readonly ServiceFigures[]>;
+  jobs(): Promise<readonly JobStatus[]>;
   /** The state of the loops that decide about applications. */
   loops(): Promise<readonly LoopReport[]>;
 }
@@ -179,6 +180,7 @@ function appHands(
   const figures = context.ref((done: (all: readonly ServiceFigures[]) => void) =>
     emit.figures({ reply: context.ref(done) }),
   );
+  const jobs = context.ref((done: (all: readonly JobStatus[]) => void) => emit.jobs({ reply: context.ref(done) }));
   const loops = context.ref((done: (reports: readonly LoopReport[]) => void) =>
     emit.loops({ reply: context.ref(done) }),
   );
@@ -187,6 +189,7 @@ function appHands(
     look: () => look.tell(),
     leave: () => new Promise((done) => leave.tell(done)),
     figures: () => new Promise((done) => figures.tell(done)),
+    jobs: () => new Promise((done) => jobs.tell(done)),
   };
 }
 

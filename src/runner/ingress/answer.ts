@@ -1,5 +1,6 @@
-import type { ServerResponse } from 'node:http';
+import { type IncomingHttpHeaders, type ServerResponse, STATUS_CODES } from 'node:http';
 import { constants, type Http2ServerResponse } from 'node:http2';
+import { headOf } from './headers.ts';
 
 /** Answers in HTTP/2 look like those in HTTP/1.1, but know less: their stream has the rest. */
 function streamOf(answer: ServerResponse): Http2ServerResponse['stream'] | undefined {
@@ -23,4 +24,31 @@ export function makeLast(answer: ServerResponse): void {
   const stream = streamOf(answer);
   if (stream === undefined) answer.shouldKeepAlive = false;
   else stream.session?.close();
+}
+
+/** Sends the status and the headers at once. Their values are bytes, and stay as they are. */
+export function sendHead(response: ServerResponse, status: number, headers: IncomingHttpHeaders): void {
+  if (streamOf(response) !== undefined) return void response.writeHead(status, combined(headers));
+  // After a length Node recodes `Content-Disposition`, and `flushHeaders` encodes all values as UTF-8.
+  const { 'content-length': length, ...others } = headers;
+  response.writeHead(status, { ...others, ...(length !== undefined && { 'content-length': length }) });
+  response.write('', 'latin1');
+}
+
+/** Sends an interim response, such as 103. A client of HTTP/1.0 gets none (RFC 9110, 15.2). */
+export function sendInterim(response: ServerResponse, status: number, headers: IncomingHttpHeaders): void {
+  const stream = streamOf(response);
+  if (stream !== undefined) stream.additionalHeaders({ ...combined(headers), ':status': status });
+  else if (response.req.httpVersion === '1.1')
+    response.socket?.write(headOf(`${status} ${STATUS_CODES[status]}`, headers));
+}
+
+/** In HTTP/2 Node refuses some headers more than once. One line with all values means the same (RFC 9110, 5.3). */
+function combined(headers: IncomingHttpHeaders): IncomingHttpHeaders {
+  return Object.fromEntries(
+    Object.entries(headers).map(([name, value]) => [
+      name,
+      Array.isArray(value) && name !== 'set-cookie' ? [...new Set(value)].join(', ') : value,
+    ]),
+  );
 }

@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { Desk } from './desk.ts';
+import type { ResponseObserver } from './forward.ts';
 
 /** `again`: nothing of the request was sent. `broken`: the connection broke before an answer began. */
 export type Outcome = 'done' | 'again' | 'broken';
@@ -10,6 +11,8 @@ export interface Backend {
   readonly app: string;
   readonly service: string;
   readonly release: number;
+  /** The value of the cookie that leads to it; empty: clients get none. */
+  readonly affinityKey: string;
   /** New clients may come. */
   readonly isReady: boolean;
   /** It ends soon, and only completes pages that it has begun. */
@@ -17,7 +20,12 @@ export interface Backend {
   readonly desk: Desk;
   /** For requests that leave HTTP. */
   readonly headers: IncomingHttpHeaders;
-  serve(asked: IncomingMessage, answer: ServerResponse, headers: IncomingHttpHeaders): Promise<Outcome>;
+  serve(
+    asked: IncomingMessage,
+    answer: ServerResponse,
+    headers: IncomingHttpHeaders,
+    observer?: ResponseObserver,
+  ): Promise<Outcome>;
   /** A connection for a request that leaves HTTP; undefined if the instance has none. */
   connect(): Promise<Duplex | undefined>;
 }

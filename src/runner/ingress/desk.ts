@@ -14,7 +14,7 @@ export class Desk {
   inFlight = 0;
 
   /** A request begins. Call the result when the answer begins, and that one's when it is complete. */
-  begin(): (isFailure: boolean) => void {
+  begin(isTimed = true): (isFailure: boolean) => void {
     const beganMs = performance.now();
     const wasIdle = this.inFlight === 0;
     this.#lastMs = beganMs;
@@ -24,7 +24,7 @@ export class Desk {
     return (isFailure) => {
       if (isFailure) this.#failures++;
       // The first requests of an instance take longer than all others.
-      if (!isWarm) return;
+      if (!isWarm || !isTimed) return;
       const bucket = bucketOf(performance.now() - beganMs);
       this.#latencies[bucket]!++;
       if (wasIdle) this.#idleLatencies[bucket]!++;

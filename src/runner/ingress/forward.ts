@@ -1,13 +1,30 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import type { Http2ServerRequest } from 'node:http2';
 import type { Readable } from 'node:stream';
-import type { Dispatcher, Pool } from 'undici';
-import { breakOff, isOver } from './answer.ts';
+import { type Dispatcher, errors, Pool } from 'undici';
+import { idleMsMax, responseHeaderBytesMax } from '../limits.ts';
+import { breakOff, isOver, sendHead, sendInterim } from './answer.ts';
 import type { Outcome } from './backend.ts';
 import type { Desk } from './desk.ts';
 import { withoutConnection } from './headers.ts';
 
 const repeatable = new Set(['GET', 'HEAD', 'OPTIONS']);
+
+/** What affinity adds to a response, and learns from it. */
+export interface ResponseObserver {
+  /** The response waits for an event, so its time says nothing about the instance. */
+  readonly isLongPoll: boolean;
+  /** Returns a cookie to add to a response with these headers. */
+  cookieFor(headers: IncomingHttpHeaders): string | undefined;
+  /** Called before the client gets the chunk. */
+  onData?(chunk: Buffer): void;
+}
+
+/** Returns connections to `host:port`. Responses may take any time. */
+export function newPool(address: string, options: Pool.Options = {}): Pool {
+  const timeouts = { keepAliveTimeout: idleMsMax, keepAliveMaxTimeout: idleMsMax, headersTimeout: 0, bodyTimeout: 0 };
+  return new Pool(`http://${address}`, { ...timeouts, maxHeaderSize: responseHeaderBytesMax, ...options });
+}
 
 /** In HTTP/2 a body needs no header. */
 export function hasBody(asked: IncomingMessage): boolean {
@@ -40,12 +57,13 @@ export function forward(
   answer: ServerResponse,
   headers: IncomingHttpHeaders,
   desk?: Desk,
+  observer?: ResponseObserver,
 ): Promise<Outcome> {
   const { method = 'GET', url: path = '/' } = asked;
   // The types of undici do not know that it takes generators.
   const body = hasBody(asked) ? (bodyOf(asked) as unknown as Readable) : null;
   return new Promise((resolve) => {
-    pool.dispatch({ method: method as 'GET', path, headers, body }, new Exchange(answer, desk, resolve));
+    pool.dispatch({ method: method as 'GET', path, headers, body }, new Exchange(answer, desk, observer, resolve));
   });
 }
 
@@ -53,6 +71,7 @@ export function forward(
 class Exchange implements Dispatcher.DispatchHandler {
   readonly #answer: ServerResponse;
   readonly #desk: Desk | undefined;
+  readonly #observer: ResponseObserver | undefined;
   readonly #resolve: (outcome: Outcome) => void;
   readonly #answered: ((isFailure: boolean) => void) | undefined;
   /** Missing until there is a connection. */
@@ -60,11 +79,17 @@ class Exchange implements Dispatcher.DispatchHandler {
   #isAnswered = false;
   #endStream = (): void => undefined;
 
-  constructor(answer: ServerResponse, desk: Desk | undefined, resolve: (outcome: Outcome) => void) {
+  constructor(
+    answer: ServerResponse,
+    desk: Desk | undefined,
+    observer: ResponseObserver | undefined,
+    resolve: (outcome: Outcome) => void,
+  ) {
     this.#answer = answer;
     this.#desk = desk;
     this.#resolve = resolve;
-    this.#answered = desk?.begin();
+    this.#answered = desk?.begin(!observer?.isLongPoll);
+    this.#observer = observer;
     answer.on('close', this.#leave).on('drain', this.#goOn);
   }
 
@@ -77,19 +102,20 @@ class Exchange implements Dispatcher.DispatchHandler {
   }
 
   onResponseStart(_controller: Dispatcher.DispatchController, status: number, replied: IncomingHttpHeaders): void {
-    if (status < 200) return;
+    if (status < 200) return sendInterim(this.#answer, status, withoutConnection(replied));
     this.#isAnswered = true;
     this.#answered?.(status >= 500);
     const answer = this.#answer;
-    const cookies = [answer.getHeader('set-cookie') ?? [], replied['set-cookie'] ?? []].flat().map(String);
-    answer.writeHead(status, { ...withoutConnection(replied), ...(cookies.length > 0 && { 'set-cookie': cookies }) });
-    answer.flushHeaders();
+    const all = [answer.getHeader('set-cookie'), replied['set-cookie'], this.#observer?.cookieFor(replied)];
+    const cookies = all.flatMap((one) => one ?? []).map(String);
+    sendHead(answer, status, { ...withoutConnection(replied), ...(cookies.length > 0 && { 'set-cookie': cookies }) });
     if (isStream(replied)) this.#endStream = this.#desk?.stream(() => breakOff(answer)) ?? this.#endStream;
     // It may have the length of the page that the client knows, for which undici would wait.
     if (status === 304) answer.end();
   }
 
   onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
+    this.#observer?.onData?.(chunk);
     if (!this.#answer.write(chunk)) controller.pause();
   }
 
@@ -98,8 +124,10 @@ class Exchange implements Dispatcher.DispatchHandler {
     this.#end('done');
   }
 
-  onResponseError(): void {
+  onResponseError(_controller: Dispatcher.DispatchController, error: Error): void {
     const answer = this.#answer;
+    if (error instanceof errors.HeadersOverflowError && !answer.headersSent && !isOver(answer))
+      answer.writeHead(502).end(`The headers of the response are larger than ${responseHeaderBytesMax / 1_024} KB.\n`);
     const isDone = isOver(answer) || answer.headersSent;
     if (!this.#isAnswered) this.#answered?.(!isOver(answer));
     if (isDone && !answer.writableEnded) breakOff(answer);

@@ -1,156 +1,28 @@
 import { once } from 'node:events';
-import {
-  Agent,
-  createServer,
-  type IncomingHttpHeaders,
-  type IncomingMessage,
-  type RequestListener,
-  type RequestOptions,
-  request,
-  type Server,
-  type ServerResponse,
-} from 'node:http';
-import { type ClientHttp2Session, connect as connectHttp2, constants } from 'node:http2';
+import { Agent, createServer, type RequestListener, request } from 'node:http';
+import { constants } from 'node:http2';
 import { connect, createServer as createTcpServer, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
-import { Pool } from 'undici';
-import { afterEach, expect, test } from 'vitest';
-import type { Route } from '../../hosting/index.ts';
+import { expect, test } from 'vitest';
+import {
+  ask,
+  certificate,
+  crash,
+  echo,
+  ends,
+  hello,
+  http2To,
+  Instance,
+  Place,
+  route,
+  say,
+  serve,
+  toShop,
+} from '../../../test/ingressRig.ts';
 import { newAuthority, newKey, PeerCredential, SecureAcceptor, welcomePeer } from '../../security/index.ts';
-import type { Backend } from './backend.ts';
-import { Desk } from './desk.ts';
-import { forward } from './forward.ts';
-import { Ingress } from './ingress.ts';
 import { PeerLinks } from './peerLinks.ts';
 import { listen } from './reception.ts';
-import { RequestLog } from './requestLog.ts';
-
-const ends: (() => unknown)[] = [];
-afterEach(async () => {
-  for (const end of ends.splice(0)) await end();
-});
-
-const portOf = (address: string): number => Number(address.split(':')[1]);
-
-/** A server on this machine, to which the ingress passes requests on. */
-class Instance implements Backend {
-  readonly desk = new Desk();
-  readonly headers = {};
-  readonly isReady = true;
-  readonly isEnding = false;
-  readonly app: string;
-  readonly service = 'web';
-  readonly release: number;
-  readonly server: Server;
-  readonly #port: number;
-  readonly #pool: Pool;
-
-  private constructor(server: Server, port: number, release: number, app: string) {
-    [this.server, this.#port, this.release, this.app] = [server, port, release, app];
-    this.#pool = new Pool(`http://127.0.0.1:${port}`);
-    ends.push(() => this.stop());
-  }
-
-  static async start(answer: RequestListener, release = 1, app = 'shop'): Promise<Instance> {
-    const server = createServer(answer);
-    return new Instance(server, portOf(await listen(server, '127.0.0.1', 0)), release, app);
-  }
-
-  serve(asked: IncomingMessage, answer: ServerResponse, headers: IncomingHttpHeaders): ReturnType<Backend['serve']> {
-    return forward(this.#pool, asked, answer, headers, this.desk);
-  }
-
-  connect(): Promise<Socket> {
-    return Promise.resolve(connect({ port: this.#port, host: '127.0.0.1' }));
-  }
-
-  async stop(): Promise<void> {
-    if (!this.server.listening) return;
-    this.server.close().closeAllConnections();
-    await once(this.server, 'close');
-  }
-}
-
-const route: Route = {
-  ...{ app: 'shop', service: 'web', path: '/', domains: [], release: 1, trial: 0, trialShare: 0, others: [] },
-};
-
-/** The ingress of a peer with these instances. */
-class Place {
-  readonly instances: readonly Instance[];
-  readonly ingress: Ingress;
-  /** The lines of its log. */
-  asked = '';
-  port = 0;
-  relay = '';
-
-  private constructor(instances: readonly Instance[], links: PeerLinks) {
-    this.instances = instances;
-    this.ingress = new Ingress(() => instances, links, new RequestLog((app, lines) => this.#note(app, lines)));
-  }
-
-  #note(app: string, lines: string): void {
-    this.asked += lines.replaceAll(/^\S+Z /gm, `${app} `).replaceAll(/\d+ ms$/gm, 'ms');
-  }
-
-  static async start(
-    instances: readonly Instance[],
-    routes: readonly Partial<Route>[] = [route],
-    links = new PeerLinks(undefined),
-  ): Promise<Place> {
-    const place = new Place(instances, links);
-    place.ingress.follow(routes.map((one) => ({ ...route, ...one })));
-    const servers = [place.ingress.open(false), place.ingress.openRelay()];
-    const [outer, relay] = await Promise.all(servers.map((one) => place.ingress.reception.open(one, '127.0.0.1', 0)));
-    [place.port, place.relay] = [portOf(outer!), relay!];
-    ends.push(() => servers.map((one) => one.close()));
-    return place;
-  }
-}
-
-/** An ingress with an instance for each of these servers. */
-async function serve(...servers: readonly RequestListener[]): Promise<Place> {
-  return Place.start(await Promise.all(servers.map((one) => Instance.start(one))));
-}
-
-interface Answer {
-  readonly status: number;
-  readonly headers: IncomingMessage['headers'];
-  readonly text: string;
-}
-
-async function ask(port: number, options: RequestOptions = {}, body?: string | Buffer): Promise<Answer> {
-  const asked = request({ host: '127.0.0.1', port, ...options, headers: { host: 'shop.test', ...options.headers } });
-  asked.end(body);
-  const [answer] = (await once(asked, 'response')) as [IncomingMessage];
-  return { status: answer.statusCode!, headers: answer.headers, text: await text(answer) };
-}
-
-/** Sends words as they are, and returns all that comes back until the connection ends. */
-function say(port: number, ...lines: readonly string[]): Promise<string> {
-  const socket = connect({ port, host: '127.0.0.1' });
-  socket.write([...lines, '', ''].join('\r\n'));
-  return text(socket);
-}
-
-const hello: RequestListener = (_asked, answer) => answer.end('hello');
-/** As if its process ended. */
-const crash: RequestListener = (asked) => asked.socket.destroy();
-const echo: RequestListener = (asked, answer) => asked.pipe(answer);
-const certificate = { domain: 'shop.test', ...newAuthority(Date.now()) };
-
-async function http2To(place: Place): Promise<ClientHttp2Session> {
-  place.ingress.certificates.follow([certificate], {});
-  const session = connectHttp2(`https://127.0.0.1:${place.port}`, {
-    servername: 'shop.test',
-    rejectUnauthorized: false,
-  });
-  ends.push(() => session.destroy());
-  await once(session, 'connect');
-  return session;
-}
-const toShop = { ':authority': 'shop.test' };
 
 test('a name that every object has is no challenge of an authority', async () => {
   const { port } = await serve(hello);
@@ -407,4 +279,30 @@ test('what a peer has begun is asked for elsewhere when the peer has lost its po
   isAlive = false;
   place.ingress.follow([{ ...route, release: 2 }]);
   expect(await answer).toMatchObject({ status: 200 });
+});
+
+test('an ingress that does not know the routes yet answers 503, and later names no other application', async () => {
+  const place = await Place.start([await Instance.start(hello)], 'unknown');
+  expect(await ask(place.port)).toMatchObject({ status: 503, headers: { 'retry-after': '2' } });
+  expect(await say(place.port, 'GET / HTTP/1.1', ...upgrade)).toMatch(/^HTTP\/1\.1 503 /);
+  place.ingress.follow([route]);
+  expect(await ask(place.port)).toMatchObject({ text: 'hello' });
+  const unknown = { status: 404, text: 'There is no application for other.test.\n' };
+  expect(await ask(place.port, { headers: { host: 'other.test' } })).toMatchObject(unknown);
+});
+
+test('a peer that does not know a route yet leaves the request to another one', async () => {
+  const starting = await Place.start([], []);
+  const others = [{ relay: starting.relay, releases: [1] }];
+  const { port } = await Place.start([await Instance.start(hello, 2)], [{ release: 2, others }]);
+  expect(await ask(port, { headers: first })).toMatchObject({ text: 'hello' });
+});
+
+test('www leads to the domain, unless it is a domain itself', async () => {
+  const domains = ['example.org', 'shop.example.org', 'www.shop.example.org'];
+  const { port } = await Place.start([await Instance.start(hello)], [{ domains }]);
+  const at = (host: string) => ask(port, { path: '/cart?a=1', headers: { host } });
+  const location = 'http://example.org:8080/cart?a=1';
+  expect(await at('WWW.example.org:8080')).toMatchObject({ status: 308, headers: { location } });
+  expect([(await at('www.shop.example.org')).text, (await at('www.other.example.org')).status]).toEqual(['hello', 404]);
 });

@@ -1,207 +1,231 @@
-import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { AddressInfo, Server } from 'node:net';
+import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
+import type { Server } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
-import { isLoopback } from '../../base/index.ts';
 import type { Route } from '../../hosting/index.ts';
 import { readyLookMs, readyMsMax } from '../limits.ts';
+import { Affinity, SessionTable } from './affinity.ts';
 import { breakOff, isOver } from './answer.ts';
 import type { Backend, Outcome } from './backend.ts';
+import { Certificates } from './certificates.ts';
 import { isRepeatable } from './forward.ts';
-import { passedHeaders, releaseHeader } from './headers.ts';
-import type { PeerLinks, RemoteBackend } from './peerLinks.ts';
-import { Certificates, type Handlers, openPlainPort, openPort } from './port.ts';
+import { passedHeaders, releaseHeader, sessionHeader } from './headers.ts';
+import type { PeerLinks } from './peerLinks.ts';
+import { type Handlers, openPlainPort, openPort, type Timeouts } from './port.ts';
 import { Reception } from './reception.ts';
 import type { RequestLog } from './requestLog.ts';
-import { RouteTable } from './routeTable.ts';
-import { cookieFor, type Meeting, meet } from './stickiness.ts';
+import { hostNameOf, RouteTable } from './routeTable.ts';
+import { cookieFor } from './stickiness.ts';
+import { type Choice, choose, chooseHere, isRemote, type Target } from './targetChoice.ts';
+import { TrustedProxies } from './trustedProxies.ts';
 import { passUpgrade, refuseUpgrade } from './upgrade.ts';
 
-/** Where a request goes: an instance here, or the ingress of another peer for one of its instances. */
-type Target = Backend | RemoteBackend;
-
-interface Found {
-  readonly target: Target;
-  readonly meeting: Meeting;
+/** A request on its way to an instance. */
+interface Passage {
+  readonly request: IncomingMessage;
+  readonly route: Route;
+  /** Another ingress has sent it. */
+  readonly isRelayed: boolean;
+  readonly affinity: Affinity;
+  readonly headers: IncomingHttpHeaders;
+  isLeft(): boolean;
 }
+
+/** Who sends the requests to a port: clients, other services of an application, or other ingresses. */
+type Sender = 'client' | 'service' | 'ingress';
+
+const retrySoon = { 'retry-after': '2' };
+const plainText = { 'content-type': 'text/plain; charset=utf-8' };
 
 /** Passes requests on to the instances of applications, here and on other peers. */
 export class Ingress {
   readonly #backends: () => readonly Backend[];
   readonly #links: PeerLinks;
   readonly #log: RequestLog;
+  readonly #proxies: TrustedProxies;
   readonly #table = new RouteTable();
+  readonly #sessions = new SessionTable<Target>();
+  #hasRoutes = false;
   readonly certificates = new Certificates();
   readonly reception = new Reception();
 
-  constructor(backends: () => readonly Backend[], links: PeerLinks, log: RequestLog) {
+  constructor(backends: () => readonly Backend[], links: PeerLinks, log: RequestLog, proxies = new TrustedProxies()) {
     this.#backends = backends;
     this.#links = links;
     this.#log = log;
+    this.#proxies = proxies;
   }
 
+  /** Until the first call every request gets 503. */
   follow(routes: readonly Route[]): void {
+    this.#hasRoutes = true;
     this.#table.follow(routes);
     this.#links.follow(routes);
   }
 
-  /** Serves clients: the host and the path of a request say which service they want. */
-  open(isRedirected: boolean): Server {
-    const routeOf = ({ headers, url }: IncomingMessage): Route | undefined =>
-      this.#table.find(String(headers.host ?? headers[':authority'] ?? ''), url ?? '/');
-    return openPort(this.#handlers(routeOf), this.certificates, isRedirected);
+  /**
+   * Serves clients: the host and the path of a request say which service they want. `isRedirected`: plain requests to a
+   * host name with a certificate are sent to the port for TLS.
+   */
+  open(isRedirected: boolean, timeouts?: Timeouts): Server {
+    const handlers = this.#handlers((request) => this.#table.find(hostOf(request), request.url ?? '/'), 'client');
+    const onRequest: Handlers['request'] = (request, response) => {
+      const challenge = this.certificates.answerTo(request.url);
+      const location = this.#redirectOf(request, isRedirected);
+      if (challenge !== undefined) response.end(challenge);
+      else if (location !== undefined) response.writeHead(308, { location }).end();
+      else handlers.request(request, response);
+    };
+    return openPort({ ...handlers, request: onRequest }, this.certificates, timeouts);
   }
 
   /** Serves other services of an application. */
   openFor(app: string, service: string): Server {
-    return openPlainPort(this.#handlers(() => this.#table.of(app, service)));
+    return openPlainPort(this.#handlers(() => this.#table.of(app, service), 'service'));
   }
 
   /** Serves the ingresses of other peers, which say what they want. Their requests are not passed on again. */
   openRelay(): Server {
-    const routeOf = ({ headers }: IncomingMessage): Route | undefined => {
-      const [app = '', service = ''] = String(headers[releaseHeader] ?? '').split(' ');
-      return this.#table.of(app, service);
+    const handlers = this.#handlers(({ headers }) => this.#routeNamed(headers[releaseHeader]), 'ingress');
+    const onRequest: Handlers['request'] = (request, response) => {
+      const name = request.headers[sessionHeader];
+      if (name === undefined || request.headers[releaseHeader] !== undefined)
+        return handlers.request(request, response);
+      const route = this.#routeNamed(name);
+      const owner = route && this.#sessions.get(route, String(name).split(' ')[2] ?? '');
+      if (owner === undefined || isRemote(owner)) response.writeHead(404).end();
+      else response.end(String(owner.release));
     };
-    return openPlainPort(this.#handlers(routeOf, true));
+    return openPlainPort({ ...handlers, request: onRequest });
   }
 
-  #handlers(routeOf: (asked: IncomingMessage) => Route | undefined, isRelayed = false): Handlers {
+  /** `header` begins with the application and the service. */
+  #routeNamed(header: IncomingHttpHeaders[string]): Route | undefined {
+    const [app = '', service = ''] = String(header ?? '').split(' ');
+    return this.#table.of(app, service);
+  }
+
+  /** Returns where a request for `www.` of a domain, or one without TLS, is sent instead. */
+  #redirectOf(request: IncomingMessage, isRedirected: boolean): string | undefined {
+    const [host, url = ''] = [hostOf(request), request.url];
+    const domain = this.#table.domainBehindWww(host);
+    const name = domain ?? hostNameOf(host);
+    const hasTls = isRedirected && this.certificates.contextFor(name) !== undefined;
+    if (!url.startsWith('/') || (domain === undefined && !hasTls)) return undefined;
+    const { scheme } = this.#proxies.originOf(request);
+    if (hasTls && scheme === 'http') return `https://${name}${url}`;
+    return domain && `${scheme}://${domain}${/:\d+$/.exec(host)?.[0] ?? ''}${url}`;
+  }
+
+  #handlers(routeOf: (request: IncomingMessage) => Route | undefined, sender: Sender): Handlers {
+    const isRelayed = sender === 'ingress';
+    // Other senders know of a route that this ingress will soon know too.
+    const isUnknown = (): boolean => this.#hasRoutes && sender === 'client';
+    const passageOf = (request: IncomingMessage, route: Route, isLeft: () => boolean): Passage => {
+      const affinity = new Affinity(request, route);
+      const headers = passedHeaders(request, isRelayed ? undefined : this.#proxies.originOf(request));
+      // The session ID is read from the response.
+      if (affinity.isHandshake) delete headers['accept-encoding'];
+      return { request, route, isRelayed, affinity, headers, isLeft };
+    };
     return {
-      request: (asked, answer) => {
-        this.reception.begin(answer, isRelayed && isRepeatable(asked));
-        const route = routeOf(asked);
-        if (route === undefined) return this.#refuse(asked, answer);
-        if (!isRelayed) this.#log.begin(route, asked, answer);
+      request: (request, response) => {
+        const isRepeated = isRelayed && isRepeatable(request);
+        this.reception.begin(response, isRepeated);
+        const route = routeOf(request);
+        if (route === undefined) return isRepeated ? breakOff(response) : refuse(request, response, isUnknown());
+        if (!isRelayed) this.#log.begin(route, request, response);
+        const passage = passageOf(request, route, () => isOver(response));
         // What serves files throws at some requests, such as one for a range that ends before it begins.
-        this.#pass(asked, answer, route, isRelayed).catch(() => breakOff(answer));
+        this.#pass(passage, response).catch(() => breakOff(response));
       },
-      upgrade: (asked, client, head) => {
+      upgrade: (request, client, head) => {
         client.on('error', () => client.destroy());
-        const route = routeOf(asked);
-        if (route === undefined) refuseUpgrade(client, '404 Not Found');
-        else void this.#upgrade(asked, client, head, route, isRelayed);
+        const route = routeOf(request);
+        if (route === undefined)
+          return refuseUpgrade(client, isUnknown() ? '404 Not Found' : '503 Service Unavailable');
+        const passage = passageOf(request, route, () => client.destroyed);
+        this.#upgrade(passage, client, head).catch(() => client.destroy());
       },
     };
   }
 
-  /** Only people on this machine learn which applications there are. */
-  #refuse({ headers, socket }: IncomingMessage, answer: ServerResponse): void {
-    const { port } = socket.address() as AddressInfo;
-    const known = this.#table.apps.map((name) => `http://${name}.localhost:${port}`).join(', ');
-    const list = isLoopback(socket.remoteAddress ?? '') && known !== '' ? ` There are ${known}.` : '';
-    answer
-      .writeHead(404)
-      .end(
-        `There is no application for ${headers.host ?? headers[':authority'] ?? 'a request without a host'}.${list}\n`,
-      );
-  }
-
-  async #pass(asked: IncomingMessage, answer: ServerResponse, route: Route, isRelayed: boolean): Promise<void> {
-    const headers = passedHeaders(asked, isRelayed);
-    const isLeft = (): boolean => isOver(answer);
-    const outcome = await this.#try(asked, route, isRelayed, isLeft, ({ target, meeting }) => {
-      answer.removeHeader('set-cookie');
-      if (meeting.isNew) answer.setHeader('set-cookie', cookieFor(target.release, route));
-      return target.serve(asked, answer, headers);
+  async #pass(passage: Passage, response: ServerResponse): Promise<void> {
+    const { request, route, isRelayed, affinity, headers } = passage;
+    const outcome = await this.#try(passage, ({ target, meeting }) => {
+      response.removeHeader('set-cookie');
+      if (meeting.isNew) response.setHeader('set-cookie', cookieFor(target.release, route));
+      const key = isRemote(target) ? '' : target.affinityKey;
+      const observer = affinity.observer(key, (session) => this.#sessions.set(route, session, target));
+      return target.serve(request, response, headers, observer);
     });
-    if (outcome === 'done' || isLeft()) return;
+    if (outcome === 'done' || passage.isLeft()) return;
     // The ingress that passed it on finds another instance sooner.
-    if (isRelayed && isRepeatable(asked)) breakOff(answer);
-    else if (outcome === 'broken') answer.writeHead(502).end('The application ended before it answered.\n');
-    else answer.writeHead(503, { 'retry-after': '2' }).end(`No instance of ${route.app} is ready.\n`);
+    if (isRelayed && isRepeatable(request)) breakOff(response);
+    else if (outcome === 'broken') response.writeHead(502).end('The application ended before it answered.\n');
+    else response.writeHead(503, retrySoon).end(`No instance of ${route.app} is ready.\n`);
   }
 
-  async #upgrade(
-    asked: IncomingMessage,
-    client: Duplex,
-    head: Buffer,
-    route: Route,
-    isRelayed: boolean,
-  ): Promise<void> {
-    const headers = passedHeaders(asked, isRelayed);
-    const isLeft = (): boolean => client.destroyed;
-    const outcome = await this.#try(asked, route, isRelayed, isLeft, ({ target }) =>
-      passUpgrade(asked, client, head, { ...headers, ...target.headers }, target),
+  async #upgrade(passage: Passage, client: Duplex, head: Buffer): Promise<void> {
+    const outcome = await this.#try(passage, ({ target }) =>
+      passUpgrade(passage.request, client, head, { ...passage.headers, ...target.headers }, target),
     );
     if (outcome === 'done') return;
-    if (isRelayed) client.destroy();
+    if (passage.isRelayed) client.destroy();
     else refuseUpgrade(client, outcome === 'broken' ? '502 Bad Gateway' : '503 Service Unavailable');
   }
 
   /** Tries one target after the other until one has taken the request. */
-  async #try(
-    asked: IncomingMessage,
-    route: Route,
-    isRelayed: boolean,
-    isLeft: () => boolean,
-    attempt: (found: Found) => Promise<Outcome>,
-  ): Promise<Outcome> {
+  async #try(passage: Passage, attempt: (choice: Choice) => Promise<Outcome>): Promise<Outcome> {
+    const owner = passage.affinity.session === '' ? undefined : await this.#ownerOf(passage);
     const tried = new Set<Target>();
     // A page at which its instance ends must not end all of them.
-    let repeats = isRelayed || !isRepeatable(asked) ? 0 : 1;
+    let repeats = passage.isRelayed || !isRepeatable(passage.request) ? 0 : 1;
     for (;;) {
-      const found = await this.#find(asked, route, isRelayed, tried, isLeft);
-      if (found === undefined) return 'again';
-      const outcome = await attempt(found);
+      const choice = await this.#find(passage, owner, tried);
+      if (choice === undefined) return 'again';
+      const outcome = await attempt(choice);
       if (outcome === 'done' || (outcome === 'broken' && repeats-- === 0)) return outcome;
-      tried.add(found.target);
+      tried.add(choice.target);
     }
   }
 
+  /** Returns where a Socket.IO session lives. Its handshake may have come through another ingress. */
+  async #ownerOf({ route, isRelayed, affinity: { session } }: Passage): Promise<Target | undefined> {
+    const known = this.#sessions.get(route, session);
+    const isCurrent = known !== undefined && (!isRemote(known) || this.#links.to(route).includes(known));
+    if (isCurrent || isRelayed) return known;
+    const found = await this.#links.findSession(route, session);
+    if (found !== undefined) this.#sessions.set(route, session, found);
+    return found;
+  }
+
   /** Waits for an instance that can take the request. */
-  async #find(
-    asked: IncomingMessage,
-    route: Route,
-    isRelayed: boolean,
-    tried: ReadonlySet<Target>,
-    isLeft: () => boolean,
-  ): Promise<Found | undefined> {
-    const endMs = performance.now() + (isRelayed && isRepeatable(asked) ? 0 : readyMsMax);
-    while (!isLeft()) {
-      const found = isRelayed ? this.#findHere(asked, route, tried) : this.#choose(asked, route, tried);
-      if (found !== undefined || performance.now() > endMs) return found;
+  async #find(passage: Passage, owner: Target | undefined, tried: ReadonlySet<Target>): Promise<Choice | undefined> {
+    const { request, route, isRelayed, affinity } = passage;
+    const endMs = performance.now() + (isRelayed && isRepeatable(request) ? 0 : readyMsMax);
+    const isOwn = (one: Backend): boolean => one.app === route.app && one.service === route.service;
+    while (!passage.isLeft()) {
+      const here = this.#backends().filter((one) => isOwn(one) && !tried.has(one));
+      const others = this.#links.to(route).filter((one) => !tried.has(one));
+      const candidates = { here, others, affinity, owner };
+      const choice = isRelayed
+        ? chooseHere(Number(String(request.headers[releaseHeader]).split(' ')[2]), candidates)
+        : choose(request, route, candidates);
+      if (choice !== undefined || performance.now() > endMs) return choice;
       await pause(readyLookMs);
     }
     return undefined;
   }
-
-  #here({ app, service }: Route, tried: ReadonlySet<Target>): readonly Backend[] {
-    return this.#backends().filter((one) => one.app === app && one.service === service && !tried.has(one));
-  }
-
-  /** The other ingress may not know yet that an instance ends. */
-  #findHere({ headers }: IncomingMessage, route: Route, tried: ReadonlySet<Target>) {
-    const release = Number(String(headers[releaseHeader]).split(' ')[2]);
-    const all = this.#here(route, tried).filter(({ isReady, isEnding }) => isReady || isEnding);
-    const own = all.filter((one) => one.release === release);
-    const ready = own.filter(({ isReady }) => isReady);
-    const target = lighter(ready.length > 0 ? ready : own.length > 0 ? own : all);
-    return target && { target, meeting: { release, isPartOfPage: false, isNew: false } };
-  }
-
-  /** Of the instances here the one with the fewest requests, unless one elsewhere has fewer. */
-  #choose(asked: IncomingMessage, route: Route, tried: ReadonlySet<Target>) {
-    const here = this.#here(route, tried);
-    const others = this.#links.to(route).filter((one) => !tried.has(one));
-    const ready = here.filter(({ isReady }) => isReady);
-    const meeting = meet(asked, route, new Set([...ready, ...others].map(({ release }) => release)));
-    const isWanted = ({ release }: Target): boolean => meeting.release === 0 || release === meeting.release;
-    const ending = meeting.isPartOfPage ? here.filter((one) => one.isEnding && isWanted(one)) : [];
-    const wanted = [...ready.filter(isWanted), ...others.filter(isWanted)];
-    const target = lighter(wanted.length > 0 ? wanted : ending.length > 0 ? ending : [...ready, ...others]);
-    return target && { target, meeting };
-  }
 }
 
-/** Of two at random the one with fewer requests in progress, unless an instance here has no more. */
-function lighter<T extends Target>(all: readonly T[]): T | undefined {
-  const [a, b] = [drawn(all), drawn(all)];
-  if (a === undefined || b === undefined) return undefined;
-  const best = b.desk.inFlight < a.desk.inFlight ? b : a;
-  return drawn(all.filter((one) => !('relay' in one) && one.desk.inFlight <= best.desk.inFlight)) ?? best;
+function hostOf({ headers }: IncomingMessage): string {
+  return String(headers.host ?? headers[':authority'] ?? '');
 }
 
-function drawn<T>(all: readonly T[]): T | undefined {
-  return all[Math.floor(Math.random() * all.length)];
+/** `isUnknown`: there is no such application. Otherwise this ingress does not know its routes yet. */
+function refuse(request: IncomingMessage, response: ServerResponse, isUnknown: boolean): void {
+  const host = hostOf(request) || 'a request without a host';
+  if (isUnknown) response.writeHead(404, plainText).end(`There is no application for ${host}.\n`);
+  else response.writeHead(503, { ...plainText, ...retrySoon }).end('This peer is starting.\n');
 }

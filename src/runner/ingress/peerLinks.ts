@@ -1,22 +1,31 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { type buildConnector, Pool } from 'undici';
+import type { buildConnector, Pool } from 'undici';
 import type { Route } from '../../hosting/index.ts';
 import { dialSecured, type PeerCredential } from '../../security/index.ts';
-import { connectMsMax, idleMsMax } from '../limits.ts';
+import { connectMsMax, responseHeaderBytesMax } from '../limits.ts';
+import { affinityKeyOf } from './affinity.ts';
 import type { Outcome } from './backend.ts';
 import { Desk } from './desk.ts';
-import { forward } from './forward.ts';
-import { releaseHeader } from './headers.ts';
+import { forward, newPool, type ResponseObserver } from './forward.ts';
+import { releaseHeader, sessionHeader } from './headers.ts';
+import { tcpOptions } from './port.ts';
 
 /** An instance on another peer, which the ingress there chooses. */
 export interface RemoteBackend {
   readonly relay: string;
   readonly release: number;
+  /** Those of the instances of the release that are ready there. */
+  affinityKeys: readonly string[];
   readonly headers: IncomingHttpHeaders;
   readonly desk: Desk;
-  serve(asked: IncomingMessage, answer: ServerResponse, headers: IncomingHttpHeaders): Promise<Outcome>;
+  serve(
+    asked: IncomingMessage,
+    answer: ServerResponse,
+    headers: IncomingHttpHeaders,
+    observer?: ResponseObserver,
+  ): Promise<Outcome>;
   connect(): Promise<Duplex | undefined>;
 }
 
@@ -43,7 +52,15 @@ export class PeerLinks {
           const at = known.findIndex((one) => one.relay === relay && one.release === release);
           return at < 0 ? this.#backend(relay, `${name} ${release}`, release) : known.splice(at, 1)[0]!;
         };
-        return [name, route.others.flatMap(({ relay, releases }) => releases.map((one) => take(relay, one)))];
+        const targets = route.others.flatMap(({ relay, releases, instances = [] }) =>
+          releases.map((release) => {
+            const own = instances.filter((one) => one.release === release);
+            return Object.assign(take(relay, release), {
+              affinityKeys: own.map(({ id }) => affinityKeyOf(route.app, id)),
+            });
+          }),
+        );
+        return [name, targets];
       }),
     );
     const used = new Set(routes.flatMap(({ others }) => others.map(({ relay }) => relay)));
@@ -69,12 +86,28 @@ export class PeerLinks {
     return this.#targets.get(`${app} ${service}`) ?? [];
   }
 
+  /** Asks the other peers with instances of a service where a Socket.IO session lives. Undefined: none knows it. */
+  findSession(route: Route, session: string): Promise<RemoteBackend | undefined> {
+    const targets = this.to(route);
+    const headers = { [sessionHeader]: `${route.app} ${route.service} ${session}` };
+    const timeouts = { headersTimeout: this.#waitMsMax, bodyTimeout: this.#waitMsMax };
+    const findAt = async (relay: string): Promise<RemoteBackend> => {
+      const { body } = await this.#poolTo(relay).request({ method: 'GET', path: '/', headers, ...timeouts });
+      const release = Number(await body.text());
+      const found = targets.find((one) => one.relay === relay && one.release === release);
+      if (found === undefined) throw new Error(`${relay} does not have the session`);
+      return found;
+    };
+    return Promise.any([...new Set(targets.map(({ relay }) => relay))].map(findAt)).catch(() => undefined);
+  }
+
   #backend(relay: string, wish: string, release: number): RemoteBackend {
     const desk = new Desk();
     const wished = { [releaseHeader]: wish };
     return {
-      ...{ relay, release, desk, headers: wished },
-      serve: (asked, answer, headers) => forward(this.#poolTo(relay), asked, answer, { ...headers, ...wished }, desk),
+      ...{ relay, release, desk, headers: wished, affinityKeys: [] },
+      serve: (asked, answer, headers, observer) =>
+        forward(this.#poolTo(relay), asked, answer, { ...headers, ...wished }, desk, observer),
       connect: () => this.#connect(relay),
     };
   }
@@ -88,20 +121,15 @@ export class PeerLinks {
         (error: Error) => done(error, null),
       );
     };
-    const pool = new Pool(`http://${relay}`, {
-      connect: connector,
-      keepAliveTimeout: idleMsMax,
-      keepAliveMaxTimeout: idleMsMax,
-      headersTimeout: 0,
-      bodyTimeout: 0,
-    });
+    // The other ingress adds headers.
+    const pool = newPool(relay, { connect: connector, maxHeaderSize: 2 * responseHeaderBytesMax });
     this.#pools.set(relay, pool);
     return pool;
   }
 
   #connect(relay: string): Promise<Duplex> {
     const at = relay.lastIndexOf(':');
-    const tcp = connect({ host: relay.slice(0, at), port: Number(relay.slice(at + 1)), noDelay: true });
+    const tcp = connect({ host: relay.slice(0, at), port: Number(relay.slice(at + 1)), ...tcpOptions });
     return new Promise((resolve, reject) => {
       const done = (socket: Socket): void => {
         tcp.setTimeout(0);

@@ -1,78 +1,114 @@
-import { createServer as createPlainServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import { createSecureServer, type SecureServerOptions } from 'node:http2';
-import { createServer, type Server } from 'node:net';
+import { createServer as createHttp1Server, type IncomingMessage, type ServerResponse } from 'node:http';
+import { createServer as createHttp2Server, type ServerHttp2Session } from 'node:http2';
+import { createServer, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { createSecureContext, type SecureContext } from 'node:tls';
+import { createServer as createTlsServer, type TlsOptions } from 'node:tls';
 import { SortedConnections } from '../../security/index.ts';
-import { silentMsMax } from '../limits.ts';
-import type { HostCertificate } from '../messages.ts';
+import {
+  connectionMegabytesMax,
+  connectionWindowBytes,
+  headersLookMs,
+  headersMsMax,
+  keepAliveMs,
+  requestHeaderBytesMax,
+  responseHeaderBytesMax,
+  silentMsMax,
+  streamsMax,
+  streamWindowBytes,
+  tcpProbeMs,
+} from '../limits.ts';
+import type { Certificates } from './certificates.ts';
 import { hasBody } from './forward.ts';
 
-const challengePath = '/.well-known/acme-challenge/';
-
-/** The certificates of host names, and answers to the authority that makes them. */
-export class Certificates {
-  #contexts = new Map<string, SecureContext>();
-  #challenges: Readonly<Record<string, string>> = {};
-
-  follow(certificates: readonly HostCertificate[], challenges: Readonly<Record<string, string>>): void {
-    this.#challenges = challenges;
-    this.#contexts = new Map(
-      certificates.flatMap((one) => {
-        const context = contextOf(one);
-        return context === undefined ? [] : [[one.domain, context] as const];
-      }),
-    );
-  }
-
-  contextFor(domain: string): SecureContext | undefined {
-    return this.#contexts.get(domain.toLowerCase());
-  }
-
-  /** The answer to a request of the authority; undefined for other requests. */
-  answerTo(path = ''): string | undefined {
-    const token = path.startsWith(challengePath) ? path.slice(challengePath.length) : '';
-    return Object.hasOwn(this.#challenges, token) ? this.#challenges[token] : undefined;
-  }
-}
-
-/** Undefined for a damaged certificate: the other host names are served all the same. */
-function contextOf({ certificate, key }: HostCertificate): SecureContext | undefined {
-  try {
-    return createSecureContext({ cert: certificate, key });
-  } catch {
-    return undefined;
-  }
-}
+/** TCP keep-alive finds clients of websockets and event streams that have disappeared. */
+export const tcpOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: tcpProbeMs } as const;
+/** How a connection begins that speaks HTTP/2 without TLS (RFC 9113, 3.4). */
+const http2Preface = 'PRI * HTTP/2.0';
 
 /** What is done with requests. */
 export interface Handlers {
-  readonly request: (asked: IncomingMessage, answer: ServerResponse) => void;
+  readonly request: (request: IncomingMessage, response: ServerResponse) => void;
   /** For requests that leave HTTP. */
-  readonly upgrade: (asked: IncomingMessage, client: Duplex, head: Buffer) => void;
+  readonly upgrade: (request: IncomingMessage, client: Duplex, head: Buffer) => void;
 }
 
-/** A port for plain HTTP/1.1. */
-export function openPlainPort({ request, upgrade }: Handlers): Server {
-  const plain = createPlainServer({ requestTimeout: 0 }, request).on('connection', leaveUpgradeBodyUnread);
-  plain.on(
-    'upgrade',
-    unlessHttp(upgrade, (client) => plain.emit('connection', client)),
-  );
-  return createServer({ noDelay: true }, (tcp) => plain.emit('connection', tcp));
+/** How long the head of a request may take, and how long a connection may stay idle. */
+export interface Timeouts {
+  readonly headersMs: number;
+  readonly idleMs: number;
 }
 
-/**
- * Java asks with each first request whether it may go on with HTTP/2. Such a request gets its answer in HTTP/1.1, and so
- * do those with a body: `serve` reads them again, now without the question.
- */
-function unlessHttp(upgrade: Handlers['upgrade'], serve: (client: Duplex) => void): Handlers['upgrade'] {
-  return (asked, client, head) => {
-    if (!hasBody(asked) && !/\bh2c\b/i.test(asked.headers.upgrade ?? '')) return upgrade(asked, client, head);
-    client.unshift(Buffer.concat([headWithoutUpgrade(asked), head]));
-    serve(client);
-    client.resume();
+const defaultTimeouts: Timeouts = { headersMs: headersMsMax, idleMs: keepAliveMs };
+
+type Accept = (socket: Duplex) => void;
+
+/** A port for plain HTTP/1.1. Its requests have the headers that an ingress has added. */
+export function openPlainPort(handlers: Handlers): Server {
+  const port = createServer(tcpOptions);
+  return port.on('connection', serveHttp1(port, handlers, defaultTimeouts, 2 * requestHeaderBytesMax));
+}
+
+/** One port for HTTP/1.1 and HTTP/2, each plain and with TLS. */
+export function openPort(handlers: Handlers, certificates: Certificates, timeouts = defaultTimeouts): Server {
+  const port = createServer(tcpOptions);
+  const http1 = serveHttp1(port, handlers, timeouts, requestHeaderBytesMax);
+  const http2 = serveHttp2(handlers, timeouts);
+  const options: TlsOptions = {
+    ALPNProtocols: ['h2', 'http/1.1', 'http/1.0'],
+    handshakeTimeout: timeouts.headersMs,
+    SNICallback: (domain, done) => {
+      const context = certificates.contextFor(domain);
+      if (context === undefined) done(new Error(`there is no certificate for ${domain}`));
+      else done(null, context);
+    },
   };
+  const tls = createTlsServer(options, (socket) => (socket.alpnProtocol === 'h2' ? http2 : http1)(socket));
+  tls.on('tlsClientError', (_error, socket) => socket.destroy());
+  const connections = new SortedConnections();
+  return port.on('connection', (tcp) => {
+    tcp.on('error', () => tcp.destroy());
+    const onSorted = (isTls: boolean): void => {
+      if (isTls) tls.emit('connection', tcp);
+      else findVersion(tcp, timeouts, (isHttp2) => (isHttp2 ? http2 : http1)(tcp));
+    };
+    connections.sort(tcp, onSorted, silentMsMax);
+  });
+}
+
+/** Reads until the first bytes tell the version, and leaves them on the connection. */
+function findVersion(tcp: Socket, { headersMs }: Timeouts, onFound: (isHttp2: boolean) => void): void {
+  const timeout = setTimeout(() => tcp.destroy(), headersMs).unref();
+  let read = Buffer.alloc(0);
+  const onData = (chunk: Buffer): void => {
+    read = Buffer.concat([read, chunk]);
+    const start = read.toString('latin1', 0, http2Preface.length);
+    if (start !== http2Preface && http2Preface.startsWith(start)) return;
+    clearTimeout(timeout);
+    tcp.off('data', onData).pause().unshift(read);
+    onFound(start === http2Preface);
+  };
+  tcp.on('data', onData).resume();
+}
+
+function serveHttp1(port: Server, handlers: Handlers, timeouts: Timeouts, maxHeaderSize: number): Accept {
+  const limits = { requestTimeout: 0, headersTimeout: timeouts.headersMs, connectionsCheckingInterval: headersLookMs };
+  const server = createHttp1Server({ ...limits, keepAliveTimeout: timeouts.idleMs, maxHeaderSize }, handlers.request);
+  // Node enforces the header timeout only on a server that listens.
+  server.emit('listening');
+  port.once('close', () => server.close());
+  const accept: Accept = (socket) => {
+    server.emit('connection', socket);
+    leaveUpgradeBodyUnread(socket);
+    socket.resume();
+  };
+  // Java offers HTTP/2 with each first request. That one, and those with a body, are read again without the offer.
+  server.on('upgrade', (request, client, head) => {
+    if (!hasBody(request) && !/\bh2c\b/i.test(request.headers.upgrade ?? ''))
+      return handlers.upgrade(request, client, head);
+    client.unshift(Buffer.concat([headWithoutUpgrade(request), head]));
+    accept(client);
+  });
+  return accept;
 }
 
 /** The parser of a connection. `onIncoming` gets each request head, and returns how to go on. */
@@ -99,50 +135,30 @@ function headWithoutUpgrade({ method, url, httpVersion, rawHeaders }: IncomingMe
   return Buffer.from([`${method} ${url} HTTP/${httpVersion}`, ...lines, '', ''].join('\r\n'), 'latin1');
 }
 
-/**
- * One port for plain HTTP and for TLS with HTTP/1.1 and HTTP/2. `isRedirected`: plain requests to a host name with a
- * certificate are sent to the port for TLS.
- */
-export function openPort({ request, upgrade }: Handlers, certificates: Certificates, isRedirected: boolean): Server {
-  const plain = createPlainServer({ requestTimeout: 0 }, (asked, answer) => {
-    const known = certificates.answerTo(asked.url);
-    const host = (asked.headers.host ?? '').replace(/:\d+$/, '');
-    if (known !== undefined) answer.end(known);
-    else if (isRedirected && certificates.contextFor(host) !== undefined)
-      answer.writeHead(308, { location: `https://${host}${asked.url}` }).end();
-    else request(asked, answer);
-  });
-  const options: SecureServerOptions = {
-    allowHTTP1: true,
-    SNICallback: (domain, done) => {
-      const context = certificates.contextFor(domain);
-      if (context === undefined) done(new Error(`there is no certificate for ${domain}`));
-      else done(null, context);
-    },
+function serveHttp2({ request }: Handlers, { idleMs }: Timeouts): Accept {
+  const options = {
+    settings: { initialWindowSize: streamWindowBytes, maxConcurrentStreams: streamsMax },
+    maxSessionMemory: connectionMegabytesMax,
+    maxSendHeaderBlockLength: 2 * responseHeaderBytesMax,
   };
-  const secure = createSecureServer(options, (asked, answer) =>
-    request(asked as unknown as IncomingMessage, answer as unknown as ServerResponse),
+  const server = createHttp2Server(options, (incoming, response) =>
+    request(incoming as unknown as IncomingMessage, response as unknown as ServerResponse),
   );
-  plain.on('connection', leaveUpgradeBodyUnread);
-  secure.on('secureConnection', leaveUpgradeBodyUnread);
-  plain.on(
-    'upgrade',
-    unlessHttp(upgrade, (client) => plain.emit('connection', client)),
-  );
-  secure.on(
-    'upgrade',
-    unlessHttp(upgrade, (client) => secure.emit('secureConnection', client)),
-  );
-  secure.on('sessionError', () => undefined);
-  secure.on('tlsClientError', (_error, socket) => socket.destroy());
-  const connections = new SortedConnections();
-  return createServer({ noDelay: true }, (tcp) => {
-    tcp.on('error', () => tcp.destroy());
-    const sorted = (isTls: boolean): void => {
-      if (isTls) return void secure.emit('connection', tcp);
-      plain.emit('connection', tcp);
-      tcp.resume();
-    };
-    connections.sort(tcp, sorted, silentMsMax);
+  server.on('sessionError', () => undefined);
+  server.on('session', (session) => {
+    session.setLocalWindowSize(connectionWindowBytes);
+    closeWhenIdle(session, idleMs);
+  });
+  return (socket) => void server.emit('connection', socket);
+}
+
+/** A stream counts from the end of its headers, so this also ends a connection that never completes them. */
+function closeWhenIdle(session: ServerHttp2Session, idleMs: number): void {
+  let streams = 0;
+  const timeout = setTimeout(() => streams === 0 && session.destroy(), idleMs).unref();
+  session.once('close', () => clearTimeout(timeout));
+  session.on('stream', (stream) => {
+    streams++;
+    stream.once('close', () => --streams === 0 && timeout.refresh());
   });
 }

@@ -10,7 +10,7 @@ export class RouteTable {
 
   /** `host`: as in the request. It is a domain of a service, or its first part is the name of the application. */
   find(host: string, path: string): Route | undefined {
-    const name = host.toLowerCase().replace(/:\d+$/, '');
+    const name = hostNameOf(host);
     const owner = this.#routes.find(({ domains }) => domains.includes(name))?.app;
     const isMeant = ({ app, domains }: Route): boolean =>
       owner === undefined
@@ -23,9 +23,18 @@ export class RouteTable {
     return this.#routes.find((route) => route.app === app && route.service === service);
   }
 
-  get apps(): readonly string[] {
-    return [...new Set(this.#routes.flatMap(({ app, path }) => (path === '' ? [] : [app])))];
+  /** Returns the domain of a service if `host` is `www.` of it, and no domain itself. */
+  domainBehindWww(host: string): string | undefined {
+    const name = hostNameOf(host);
+    const isDomain = (one: string): boolean => this.#routes.some(({ domains }) => domains.includes(one));
+    const domain = name.slice('www.'.length);
+    return name.startsWith('www.') && isDomain(domain) && !isDomain(name) ? domain : undefined;
   }
+}
+
+/** Returns the name in a `Host` header, without the port and a final dot. */
+export function hostNameOf(host: string): string {
+  return host.toLowerCase().replace(/\.?(:\d+)?$/, '');
 }
 
 function isBelow(path: string, prefix: string): boolean {

@@ -1,9 +1,10 @@
 import { type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http';
 import type { Socket } from 'node:net';
 import { type Duplex, pipeline } from 'node:stream';
+import { responseHeaderBytesMax } from '../limits.ts';
 import type { Backend, Outcome } from './backend.ts';
 import type { Desk } from './desk.ts';
-import { withoutConnection } from './headers.ts';
+import { headOf, withoutConnection } from './headers.ts';
 
 /** Answers a request that nobody takes. */
 export function refuseUpgrade(client: Duplex, status: string): void {
@@ -29,20 +30,21 @@ export async function passUpgrade(
   }
   const { method = 'GET', url = '/' } = asked;
   const all = { ...headers, upgrade: asked.headers.upgrade, connection: 'Upgrade' };
-  const sent = request({ method, path: url, headers: all, createConnection: () => target as Socket }).end();
+  const options = { method, path: url, headers: all, maxHeaderSize: responseHeaderBytesMax };
+  const sent = request({ ...options, createConnection: () => target as Socket }).end();
   const leave = (): void => void sent.destroy();
   client.once('close', leave);
   const outcome = new Promise<Outcome>((resolve) => {
     sent.on('error', ({ code }: NodeJS.ErrnoException) => resolve(code === 'ECONNREFUSED' ? 'again' : 'broken'));
     sent.once('upgrade', (answer, _socket, first) => {
-      client.write(headOf(answer, answer.headers));
+      client.write(headOf(statusOf(answer), answer.headers));
       client.write(first);
       target.write(head);
       join(client, target, backend.desk);
       resolve('done');
     });
     sent.once('response', (answer) => {
-      client.write(headOf(answer, { ...withoutConnection(answer.headers), connection: 'close' }));
+      client.write(headOf(statusOf(answer), { ...withoutConnection(answer.headers), connection: 'close' }));
       pipeline(answer, client, () => client.destroy());
       resolve('done');
     });
@@ -50,11 +52,8 @@ export async function passUpgrade(
   return outcome.finally(() => client.off('close', leave));
 }
 
-function headOf({ statusCode, statusMessage }: IncomingMessage, headers: IncomingHttpHeaders): Buffer {
-  const lines = Object.entries(headers).flatMap(([name, value]) =>
-    [value ?? []].flat().map((one) => `${name}: ${one}`),
-  );
-  return Buffer.from([`HTTP/1.1 ${statusCode} ${statusMessage}`, ...lines, '', ''].join('\r\n'), 'latin1');
+function statusOf({ statusCode, statusMessage }: IncomingMessage): string {
+  return `${statusCode} ${statusMessage}`;
 }
 
 /** When one side ends, the other one still gets what it has said. */

@@ -1,5 +1,3 @@
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { InstanceReport, InstanceState } from '../../hosting/index.ts';
 import type { Task } from '../messages.ts';
@@ -11,7 +9,7 @@ import type { Print, ProcessGroup } from './processGroup.ts';
 /** A command that runs once: a job, the preparation of a release, or what an operator asked for. */
 export class Command {
   readonly task: Task;
-  readonly #home: string;
+  readonly #folder: string;
   readonly #machine: Machine;
   readonly #words = new LastWords();
   readonly #sinceMs = Date.now();
@@ -25,16 +23,12 @@ export class Command {
   /** `input`: standard input; undefined: it is empty. */
   constructor(task: Task, folder: string, machine: Machine, print: Print, input?: Readable) {
     this.task = task;
-    this.#home = join(folder, 'home');
+    this.#folder = folder;
     this.#machine = machine;
     this.code = this.#run(print, input).catch((error: Error) => {
       void print(Buffer.from(`${error.message}\n`), true);
       return this.#end(1, error.message);
     });
-  }
-
-  get group(): number {
-    return this.#group?.id ?? 0;
   }
 
   get report(): InstanceReport {
@@ -53,30 +47,39 @@ export class Command {
     };
   }
 
-  measured(): void {}
-
   async stop(): Promise<void> {
     this.#isStopping = true;
     await this.#group?.end(this.task.stopMs);
   }
 
   async #run(print: Print, input: Readable | undefined): Promise<number> {
-    const { buildIn } = this.task;
-    const release = buildIn === '' ? await this.#machine.releaseOf(this.task) : buildIn;
+    const { task } = this;
+    const execute = (release: string) => this.#execute(release, print, input);
+    const { code, problem } = await (task.buildIn === ''
+      ? execute(await this.#machine.releases.folderOf(task))
+      : this.#machine.lend(task, task.buildIn, () => execute(task.buildIn)));
+    return this.#end(code, problem);
+  }
+
+  async #execute(
+    release: string,
+    print: Print,
+    input: Readable | undefined,
+  ): Promise<{ readonly code: number; readonly problem: string }> {
     const services = await this.#machine.servicesFor(this.task);
-    if (this.#isStopping) return this.#end(1, 'it was stopped before it began');
-    mkdirSync(this.#home, { recursive: true });
-    const env = environmentOf(this.task, { port: 0, home: this.#home, services });
-    const places = { release, isBuilding: buildIn !== '', own: this.#home };
+    if (this.#isStopping) return { code: 1, problem: 'it was stopped before it began' };
+    const isBuilding = this.task.buildIn !== '';
+    const home = this.#machine.makeHome(this.task, this.#folder, isBuilding);
+    const env = environmentOf(this.task, { port: 0, release, home, services });
     const heard: Print = (chunk, isError) => {
       this.#words.hear(chunk);
       return print(chunk, isError);
     };
-    this.#group = this.#machine.start(this.task, places, env, heard, input);
+    this.#group = this.#machine.start(this.task, { release, home, env, input, isBuilding }, heard);
     this.#become('ready');
     const { code, text } = await this.#group.ended;
     await this.#group.end(this.task.stopMs);
-    return this.#end(code, code === 0 ? '' : this.#words.after(text));
+    return { code, problem: code === 0 ? '' : this.#words.after(text) };
   }
 
   #end(code: number, problem: string): number {

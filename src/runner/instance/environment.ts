@@ -1,32 +1,35 @@
+import { delimiter, dirname, join } from 'node:path';
+import { urlVariablesOf } from '../../hosting/index.ts';
+import { binFolder } from '../build/layout.ts';
 import type { Task } from '../messages.ts';
 
 /** Where an instance finds what it uses. */
 export interface Surroundings {
   readonly port: number;
+  /** The folder of its release. */
+  readonly release: string;
   /** A folder of its own. */
   readonly home: string;
   /** Addresses of the services that it uses, by their names. */
   readonly services: ReadonlyMap<string, string>;
 }
 
-/** Programs that report to their makers do so only if they are told to. */
-export const quiet = { DO_NOT_TRACK: '1', NEXT_TELEMETRY_DISABLED: '1' };
+/** Returns the variables of all commands, also of installations. Tools do not report to their makers. */
+export function baseEnvironment(release: string, home: string): Record<string, string> {
+  const system = process.env['PATH'] || '/usr/bin:/bin';
+  const path = [join(release, binFolder), system, dirname(process.execPath), join(release, 'node_modules/.bin')];
+  return { PATH: path.join(delimiter), HOME: home, TMPDIR: home, DO_NOT_TRACK: '1', NEXT_TELEMETRY_DISABLED: '1' };
+}
 
 /** The environment variables of an instance: nothing of its peer's environment is among them. */
-export function environmentOf(task: Task, { port, home, services }: Surroundings): Record<string, string> {
-  const urls = task.uses.flatMap(({ service, isStore }): readonly (readonly [string, string])[] => {
-    const name = `${service.toUpperCase().replaceAll('-', '_')}_URL`;
-    if (!isStore) return [[name, services.get(service) ?? '']];
-    const url = task.stores[service] ?? '';
-    return [
-      [name, url],
-      ['REDIS_URL', url],
-    ];
+export function environmentOf(task: Task, { port, release, home, services }: Surroundings): Record<string, string> {
+  const urls = task.uses.flatMap(({ service, isStore }) => {
+    const url = (isStore ? task.stores[service] : services.get(service)) ?? '';
+    return urlVariablesOf(service, isStore).map((name) => [name, url] as const);
   });
   const heapMb = Math.floor((0.75 * task.memoryBytes) / 1_048_576);
   return {
-    ...{ PATH: process.env['PATH'] ?? '', HOME: home, TMPDIR: home, LANG: 'C.UTF-8', TZ: 'UTC' },
-    ...quiet,
+    ...{ ...baseEnvironment(release, home), LANG: 'C.UTF-8', TZ: 'UTC' },
     // Otherwise Python keeps what it prints until it ends.
     PYTHONUNBUFFERED: '1',
     ...{ NODE_ENV: 'production', NODE_OPTIONS: `--max-old-space-size=${heapMb}` },

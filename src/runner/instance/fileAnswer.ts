@@ -27,9 +27,12 @@ export async function send(found: FoundFile, asked: IncomingMessage, answer: Ser
   const { bytes, etag } = found;
   // Clients ask each time whether there is a new release.
   const headers = { etag, 'cache-control': 'no-cache', ...typeOf(found) };
+  const { 'if-match': required, 'if-none-match': known } = asked.headers;
+  if (required !== undefined && required !== '*' && !required.split(/\s*,\s*/).includes(etag))
+    return void answer.writeHead(412).end();
   // The client may list several, and that of a compressed response is weak.
-  if (asked.headers['if-none-match']?.includes(etag)) return void answer.writeHead(304, headers).end();
-  const range = rangeOf(asked.headers, bytes);
+  if (known === '*' || known?.includes(etag)) return void answer.writeHead(304, headers).end();
+  const range = rangeOf(asked.headers, found);
   if (range === undefined) return sendWhole(found, 200, headers, asked, answer);
   if (range.start >= bytes) return void answer.writeHead(416, { 'content-range': `bytes */${bytes}` }).end();
   answer.writeHead(206, {
@@ -84,10 +87,10 @@ function takesGzip({ headers }: IncomingMessage): boolean {
 }
 
 /** Undefined: the client gets the whole file, also if it asks for no valid range, or for several (RFC 9110, 14.2). */
-function rangeOf(headers: IncomingMessage['headers'], bytes: number): Range | undefined {
+function rangeOf(headers: IncomingMessage['headers'], { bytes, etag }: FoundFile): Range | undefined {
   const [, first = '', last = ''] = /^bytes=(\d*)-(\d*)$/.exec(headers.range ?? '') ?? [];
   // What it has may be of another release.
-  if (headers['if-range'] !== undefined || (first === '' && last === '')) return undefined;
+  if ((headers['if-range'] ?? etag) !== etag || (first === '' && last === '')) return undefined;
   if (first === '') return { start: Math.max(0, bytes - Number(last)), end: bytes - 1 };
   const end = last === '' ? bytes - 1 : Math.min(Number(last), bytes - 1);
   return last !== '' && Number(last) < Number(first) ? undefined : { start: Number(first), end };

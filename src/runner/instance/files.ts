@@ -14,7 +14,8 @@ export class Files implements Backend {
   readonly desk = new Desk();
   readonly headers = {};
   readonly cpuMs = 0;
-  readonly group = 0;
+  /** Files are the same everywhere, so no client needs to come back. */
+  readonly affinityKey = '';
   readonly #machine: Machine;
   #state: InstanceState = 'preparing';
   #sinceMs = Date.now();
@@ -32,7 +33,7 @@ export class Files implements Backend {
   async #begin(): Promise<void> {
     while (this.#site === undefined && !this.#isStopping) {
       try {
-        this.#site = await Site.open(await this.#machine.releaseOf(this.task), this.task);
+        this.#site = await Site.open(await this.#machine.releases.folderOf(this.task), this.task);
         if (!this.#isStopping) this.#become('ready');
       } catch (error) {
         if (this.#isStopping) return;
@@ -90,8 +91,6 @@ export class Files implements Backend {
   connect(): Promise<undefined> {
     return Promise.resolve(undefined);
   }
-
-  measured(): void {}
 
   async stop(): Promise<void> {
     this.#become('stopping');

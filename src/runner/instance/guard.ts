@@ -1,12 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import { orphanLookMs, orphanMsMax } from '../limits.ts';
-import { isAlive, processes } from './processTable.ts';
+import { killRoundsMax, orphanLookMs, orphanMsMax } from '../limits.ts';
+import { isAlive, type Mark, markVariable, processes, readProcFile } from './processTable.ts';
 
 /**
- * Reads the numbers of process groups, and ends them all when its input ends: then the runner is gone, however it ended.
- * Debian's shell takes no `kill -TERM --`.
+ * Reads process groups as `GROUP:KIND:MARK`, and ends them all when its input ends: then the runner is gone, however it
+ * ended. Debian's shell takes no `kill -TERM --`.
  */
 const script = `g=
 while read -r op id; do
@@ -15,11 +14,23 @@ while read -r op id; do
     del) n=; for x in $g; do [ "$x" = "$id" ] || n="$n $x"; done; g=$n ;;
   esac
 done
-lives() { for x in $g; do kill -s 0 -- "-$x" && return; done; return 1; }
-for x in $g; do kill -s TERM -- "-$x"; done
-looks=${orphanMsMax / orphanLookMs}
-while [ $looks -gt 0 ] && lives; do sleep ${orphanLookMs / 1_000}; looks=$((looks - 1)); done
-for x in $g; do kill -s KILL -- "-$x"; done`;
+members() {
+  for x in $g; do
+    case $x in
+      *:group:*) grep -ls "^Groups:[[:space:]]*\${x##*:} *$" /proc/[0-9]*/status | cut -d/ -f3 ;;
+      *:variable:*) grep -ls "${markVariable}=\${x##*:}" /proc/[0-9]*/environ | cut -d/ -f3 ;;
+      *) echo "-\${x%%:*}" ;;
+    esac
+  done
+}
+send() { found=1; for p in $(members); do kill -s $1 -- "$p" && found=0; done; return $found; }
+repeat() { looks=$2; while [ $looks -gt 0 ] && send $1; do sleep ${orphanLookMs / 1_000}; looks=$((looks - 1)); done; }
+send TERM
+sleep ${orphanMsMax / 1_000} & timer=$!
+while kill -s 0 $timer && send 0; do sleep ${orphanLookMs / 1_000}; done
+kill $timer
+for x in $g; do kill -s KILL -- "-\${x%%:*}"; done
+repeat KILL ${killRoundsMax}`;
 
 /** A small process that outlives the runner, so that no instance does. */
 export class Guard {
@@ -35,30 +46,25 @@ export class Guard {
     this.#process.stdin?.on('error', () => undefined);
   }
 
-  add(group: number): void {
-    this.#process.stdin?.write(`add ${group}\n`);
+  add(group: number, mark?: Mark): void {
+    this.#process.stdin?.write(`add ${entryOf(group, mark)}\n`);
   }
 
-  remove(group: number): void {
-    this.#process.stdin?.write(`del ${group}\n`);
+  remove(group: number, mark?: Mark): void {
+    this.#process.stdin?.write(`del ${entryOf(group, mark)}\n`);
   }
+}
+
+function entryOf(group: number, mark: Mark | undefined): string {
+  return `${group}:${mark?.kind ?? ''}:${mark?.id ?? ''}`;
 }
 
 /** Its first words and its last one tell a guard, also that of another version. */
 function guardsOf(folder: string): readonly number[] {
   return processes().flatMap(({ pid }) => {
-    const command = commandOf(pid);
+    const command = readProcFile(pid, 'cmdline');
     return command.startsWith('sh\0-c\0') && command.endsWith(`\0${folder}\0`) ? [pid] : [];
   });
-}
-
-function commandOf(pid: number): string {
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, 'utf8');
-  } catch {
-    // It has just ended.
-    return '';
-  }
 }
 
 /** A guard leads a group of its own. It ends soon after its runner, so this needs no limit. */

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -29,5 +29,14 @@ test('each line has the time when it began, whatever the pieces in which it arri
   expect(lines.map((line) => line.replace(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z /, '@'))).toEqual([
     ...['@größer', '@', '@lastgrößer', '@', '@last', '@The instance was stopped.', ''],
   ]);
+  rmSync(folder, { recursive: true });
+});
+
+test('a log that is a link writes to no other file', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'selfman-log-'));
+  writeFileSync(join(folder, 'other'), 'unchanged');
+  symlinkSync('other', join(folder, 'log'));
+  new InstanceLog(join(folder, 'log')).note('a line');
+  expect(readFileSync(join(folder, 'other'), 'utf8')).toBe('unchanged');
   rmSync(folder, { recursive: true });
 });

@@ -1,5 +1,6 @@
-import { appendFileSync, existsSync, mkdirSync, renameSync, statSync } from 'node:fs';
+import { appendFileSync, closeSync, constants, existsSync, mkdirSync, openSync, renameSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { privateDirectoryMode, privateFileMode } from '../isolation/permissions.ts';
 import { logBytesMax, logFilesMax } from '../limits.ts';
 
 /** The output of an instance, each line with its time, in a few files of limited size. */
@@ -13,7 +14,7 @@ export class InstanceLog {
   constructor(file: string) {
     this.#file = file;
     this.#try(() => {
-      mkdirSync(dirname(file), { recursive: true });
+      mkdirSync(dirname(file), { recursive: true, mode: privateDirectoryMode });
       this.#bytes = existsSync(file) ? statSync(file).size : 0;
     });
   }
@@ -31,12 +32,21 @@ export class InstanceLog {
   add(chunk: Buffer): void {
     this.#try(() => {
       if (this.#bytes + chunk.length > logBytesMax) this.#begin();
-      if (this.#gap !== '')
-        appendFileSync(this.#file, `${new Date().toISOString()} Output is missing here: ${this.#gap}\n`);
+      if (this.#gap !== '') this.#append(`${new Date().toISOString()} Output is missing here: ${this.#gap}\n`);
       this.#gap = '';
-      appendFileSync(this.#file, chunk);
+      this.#append(chunk);
       this.#bytes += chunk.length;
     });
+  }
+
+  #append(data: string | Buffer): void {
+    const { O_WRONLY, O_APPEND, O_CREAT, O_NOFOLLOW } = constants;
+    const descriptor = openSync(this.#file, O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW, privateFileMode);
+    try {
+      appendFileSync(descriptor, data);
+    } finally {
+      closeSync(descriptor);
+    }
   }
 
   /** Works on bytes: the output may have any encoding, and a chunk may end within a character. */

@@ -17,3 +17,15 @@ test.each([
   // What was said before an earlier end does not explain the next one.
   expect(words.after('exit code 1')).toBe('exit code 1');
 });
+
+test.each([
+  ['Error: listen EADDRINUSE: address already in use :::3000', 'listen on the port in PORT'],
+  ['OSError: [Errno 98] Address already in use', 'listen on the port in PORT'],
+  ["Error: ENOENT: no such file or directory, mkdir 'uploads'", 'read-only'],
+  ["[Error: EROFS: read-only file system, open 'a.log'] {\n  errno: -30\n}", 'read-only'],
+  ['SqliteError: unable to open database file', 'read-only'],
+])('%j comes with what to change', (printed, advice) => {
+  const words = new LastWords();
+  words.hear(Buffer.from(printed));
+  expect(words.after('exit code 1')).toContain(advice);
+});

@@ -1,43 +1,61 @@
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { copyFileSync, existsSync, lchownSync, mkdirSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { dirname, join } from 'node:path';
 import type { Isolation } from '../../hosting/index.ts';
+import { Launcher } from '../isolation/launcher.ts';
+import { type MemoryGroup, MemoryGroups } from '../isolation/memoryGroups.ts';
+import { handOver, makePrivate, privateDirectoryMode, restrictAppsFolder, takeBack } from '../isolation/permissions.ts';
+import { installErrorLengthMax, installMsMax } from '../limits.ts';
 import type { Task } from '../messages.ts';
-import { quiet } from './environment.ts';
+import { installCommand } from '../release/installCommand.ts';
+import { ReleaseFolders, type ReleaseFoldersHost } from '../release/releaseFolders.ts';
+import { baseEnvironment } from './environment.ts';
 import { Guard } from './guard.ts';
 import { InstanceLog } from './instanceLog.ts';
-import { isolationIn, launch, npmSettings, type Places } from './isolation.ts';
 import { logName } from './keptLogs.ts';
 import { type Print, ProcessGroup, type StartOptions } from './processGroup.ts';
-import { releaseFolder } from './releaseFolder.ts';
-import { remove } from './removal.ts';
 
-/** The end of what a failed installation says. */
-const saidMax = 500;
+/** How and where a task starts. */
+export interface StartRequest extends Pick<StartOptions, 'env' | 'input'> {
+  readonly release: string;
+  /** From `makeHome`. */
+  readonly home: string;
+  /** It may change the release, gets the cache and the settings of npm, and runs at low priority. */
+  readonly isBuilding?: boolean;
+  readonly memoryGroup?: MemoryGroup | undefined;
+}
+
+/** Settings of the peer's user for npm: they may name another registry. */
+const npmSettings = join(homedir(), '.npmrc');
 
 /** What instances need of the machine that they run on. */
-export class Machine {
-  readonly isolation: Isolation;
+export class Machine implements ReleaseFoldersHost {
   /** Called when the state of an instance has changed. */
   readonly changed: () => void;
   /** The addresses of the services that an instance uses. */
   readonly servicesFor: (task: Task) => Promise<ReadonlyMap<string, string>>;
+  readonly releases = new ReleaseFolders(this);
+  /** Undefined if the machine gives the peer none. */
+  readonly memoryGroups = MemoryGroups.open();
+  readonly #launcher: Launcher;
   readonly #guard: Guard;
+  readonly #groups = new Set<ProcessGroup>();
   readonly #isSecured: boolean;
-  readonly #packages: string;
+  readonly #apps: string;
 
-  /** `data`: the folder of the peer, `folder`: the one for applications in it. */
+  /** `data`: the folder of the peer, `folder`: the one for instances, in that for applications. */
   constructor(
     { data, folder, isSecured }: { readonly data: string; readonly folder: string; readonly isSecured: boolean },
     changed: () => void,
     servicesFor: Machine['servicesFor'],
   ) {
-    this.isolation = isolationIn(data, folder);
+    this.#apps = dirname(folder);
+    restrictAppsFolder(this.#apps);
+    this.#launcher = new Launcher(data, this.#apps);
     this.#guard = new Guard(folder);
     this.changed = changed;
     this.servicesFor = servicesFor;
     this.#isSecured = isSecured;
-    this.#packages = join(folder, '..', 'npm');
-    mkdirSync(this.#packages, { recursive: true });
   }
 
   /** Resolves when nothing is left of a runner that was here before. */
@@ -49,56 +67,97 @@ export class Machine {
     return new InstanceLog(join(folder, logName));
   }
 
-  /** The folder with the files and packages of a release. */
-  releaseOf(task: Task): Promise<string> {
-    return releaseFolder(task.archive, (folder, command) => this.#install(task, folder, command));
+  /** How a task is kept apart, for people. */
+  shownIsolation({ isolation }: Pick<Task, 'isolation'>): Isolation {
+    return isolation === 'none' ? 'none' : this.#launcher.isolation;
+  }
+
+  uidOf(task: Task): number | undefined {
+    return this.#launcher.uidOf(task.app, this.shownIsolation(task));
+  }
+
+  /** Creates the folder `home` in `folder`, which only this task can reach. Returns its path. */
+  makeHome(task: Task, folder: string, isBuilding = false): string {
+    const [home, uid] = [join(folder, 'home'), this.uidOf(task)];
+    if (!existsSync(home)) {
+      mkdirSync(home, { recursive: true, mode: privateDirectoryMode });
+      const settings = isBuilding && existsSync(npmSettings) ? [join(home, '.npmrc')] : [];
+      for (const copy of settings) copyFileSync(npmSettings, copy);
+      if (uid !== undefined) for (const path of [...settings, home]) lchownSync(path, uid, uid);
+    }
+    makePrivate(folder, uid);
+    return home;
+  }
+
+  /** Lets a task write to a new folder while `change` runs. The folder around it must belong to the peer. */
+  async lend<T>(task: Task, folder: string, change: () => Promise<T>): Promise<T> {
+    const uid = this.uidOf(task);
+    if (uid !== undefined) await handOver(folder, uid);
+    makePrivate(dirname(folder), uid);
+    const result = await change();
+    await takeBack(folder, uid);
+    return result;
   }
 
   /** Packages may run programs when they are installed: those are kept apart too. */
-  async #install(task: Task, release: string, command: string): Promise<void> {
-    const own = `${release}.home`;
-    mkdirSync(own, { recursive: true });
-    let said = '';
-    const places = { release, isBuilding: true, own };
-    const env = { PATH: process.env['PATH'] ?? '', HOME: own, TMPDIR: own, ...quiet };
-    const group = this.start({ ...task, command }, places, env, (chunk) => {
-      said = (said + String(chunk)).slice(-saidMax);
+  install(task: Task, release: string, scratch: string): Promise<void> {
+    const command = installCommand(release);
+    return this.lend(task, release, async () => {
+      if (command === '') return;
+      const home = this.makeHome(task, scratch, true);
+      let output = '';
+      const request = { release, home, env: baseEnvironment(release, home), isBuilding: true };
+      const group = this.start({ ...task, command }, request, (chunk) => {
+        output = (output + String(chunk)).slice(-installErrorLengthMax);
+      });
+      const timeout = setTimeout(() => {
+        output = `it took more than ${installMsMax / 60_000} minutes`;
+        void group.end(0);
+      }, installMsMax);
+      const { code } = await group.ended;
+      clearTimeout(timeout);
+      await group.end(0);
+      if (code !== 0) throw new Error(`its packages cannot be installed: ${output.trim()}`);
     });
-    const { code } = await group.ended;
-    await group.end(0);
-    await remove(own);
-    if (code !== 0) throw new Error(`its packages cannot be installed: ${said.trim()}`);
   }
 
-  /** How a task is kept apart, for people. */
-  shownIsolation({ isolation }: Pick<Task, 'isolation'>): Isolation {
-    return isolation === 'none' ? 'none' : this.isolation;
-  }
-
-  /** How a task is kept apart. In a system with TLS its file must say so if it is not. */
-  isolationOf({ isolation }: Pick<Task, 'isolation'>): Isolation {
-    if (isolation !== 'none' && this.isolation === 'none' && this.#isSecured)
+  /** Throws if a system with TLS cannot keep the task apart, and its file does not allow that. */
+  start(task: Task, { release, home, env, input, isBuilding, memoryGroup }: StartRequest, print: Print): ProcessGroup {
+    const { app, command, shell } = task;
+    const isolation = this.shownIsolation(task);
+    if (isolation === 'none' && task.isolation !== 'none' && this.#isSecured)
       throw new Error(
-        'this machine cannot keep it apart from its peer: install bubblewrap, or write isolation: none in selfman.yaml',
+        `this machine cannot keep it apart from its peer: ${this.#launcher.advice}, or write isolation: none in selfman.yaml`,
       );
-    return this.shownIsolation({ isolation });
+    const packages = isBuilding ? this.#cacheOf(task) : undefined;
+    const { env: launchEnv, ...launch } = this.#launcher.launch({
+      ...{ app, isolation, command, shell, memoryGroup },
+      places: { release, own: home, ...(packages && { packages }) },
+      env: {
+        ...(isolation === 'user' && { USER: app }),
+        ...env,
+        ...(packages && { npm_config_cache: packages, npm_config_update_notifier: 'false' }),
+      },
+    });
+    const group = new ProcessGroup(launch, { cwd: release, env: launchEnv, input }, this.#guard, print);
+    if (isBuilding) group.lowerPriority();
+    this.#groups.add(group);
+    void group.isGone.then(() => this.#groups.delete(group));
+    return group;
   }
 
-  start(
-    task: Task,
-    places: Omit<Places, 'packages'>,
-    env: Record<string, string>,
-    print: Print,
-    input?: StartOptions['input'],
-  ): ProcessGroup {
-    const all = { ...places, packages: this.#packages };
-    const how = launch(this.isolationOf(task), ['sh', '-c', task.command], all);
-    const npm = {
-      npm_config_cache: this.#packages,
-      npm_config_userconfig: npmSettings,
-      npm_config_update_notifier: 'false',
-    };
-    const own = places.isBuilding ? { ...env, ...npm } : env;
-    return new ProcessGroup(how, { cwd: places.release, env: own, input }, this.#guard, print);
+  /** Ends all processes, each with at most this time after SIGTERM. */
+  async endAll(graceMs: number): Promise<void> {
+    await Promise.all([...this.#groups].map((group) => group.end(graceMs)));
+  }
+
+  /** Returns the folder for downloaded packages. A user cannot share one. */
+  #cacheOf(task: Task): string {
+    const uid = this.uidOf(task);
+    if (uid === undefined) return join(this.#apps, 'npm');
+    const cache = join(this.#apps, `npm-${uid}`);
+    mkdirSync(cache, { recursive: true, mode: privateDirectoryMode });
+    lchownSync(cache, uid, uid);
+    return cache;
   }
 }

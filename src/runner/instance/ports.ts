@@ -1,27 +1,32 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { portFrom, portTo } from '../limits.ts';
+import type { ProcessGroup } from './processGroup.ts';
 import { processes } from './processTable.ts';
+
+/** Where an instance may listen. `localhost` is the second one on many machines. */
+export const loopbackHosts: readonly string[] = ['127.0.0.1', '::1'];
 
 /** A port on loopback that nobody uses. */
 export async function freePort(): Promise<number> {
   for (;;) {
     const port = portFrom + Math.floor(Math.random() * (portTo - portFrom));
-    if (await isFree(port)) return port;
+    if ((await Promise.all(loopbackHosts.map((host) => isFree(host, port)))).every(Boolean)) return port;
   }
 }
 
-function isFree(port: number): Promise<boolean> {
+function isFree(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const probe = createServer();
-    probe.once('error', () => resolve(false));
-    probe.listen(port, '127.0.0.1', () => probe.close(() => resolve(true)));
+    // Other errors mean that the machine has no such address.
+    probe.once('error', ({ code }: NodeJS.ErrnoException) => resolve(code !== 'EADDRINUSE'));
+    probe.listen(port, host, () => probe.close(() => resolve(true)));
   });
 }
 
 /** The ports on which the processes of a group listen. */
-export function listeningPorts(group: number): readonly number[] {
-  const own = processes().filter((one) => one.group === group);
+export function listeningPorts(group: ProcessGroup): readonly number[] {
+  const own = group.membersIn(processes());
   if (own.length === 0) return [];
   const sockets = new Set(own.flatMap(({ pid }) => socketsOf(pid)));
   const tables = ['tcp', 'tcp6'].flatMap((name) => tableOf(name).split('\n').slice(1));

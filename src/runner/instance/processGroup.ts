@@ -1,10 +1,20 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { writeFile } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
-import { outputLookMs, outputMsMax } from '../limits.ts';
+import type { Launch } from '../isolation/launcher.ts';
+import { buildNiceness, endLookMs, killRoundsMax, outputLookMs, outputMsMax } from '../limits.ts';
 import type { Guard } from './guard.ts';
-import type { Launch } from './isolation.ts';
-import { askToEnd, isAlive, kill } from './processTable.ts';
+import {
+  hasMark,
+  type Mark,
+  type Process,
+  processes,
+  processWith,
+  readProcFile,
+  signal,
+  withDescendants,
+} from './processTable.ts';
 
 /** Takes what a command prints. It gets the next piece when the result resolves. */
 export type Print = (chunk: Buffer, isError: boolean) => void | Promise<void>;
@@ -17,17 +27,30 @@ export interface StartOptions {
   readonly input?: Readable | undefined;
 }
 
+/** A package manager passes SIGTERM on to its script. A second signal would end many programs at once. */
+const packageManagerPattern = /^(?:[^\0]*node\0)?(?:[^\0]*\/)?(?:npm|npx|pnpm|yarn)(?:-[\w.]+)?(?:\.[cm]?js)?[ \0]/;
+
 /** A command and all processes that it starts. It has ended when none of them is left. */
 export class ProcessGroup {
   readonly #guard: Guard;
   readonly #child: ChildProcess;
+  readonly #mark: Mark | undefined;
+  readonly #isJailed: boolean;
+  readonly #startTicks: number;
+  #isTerminating = false;
+  #isOver = false;
+  #onGone = (): void => undefined;
+  /** Resolves when `end` has left no process. */
+  readonly isGone = new Promise<void>((resolve) => {
+    this.#onGone = resolve;
+  });
   /** Chunks of output that the client has not received yet. */
   #untaken = 0;
   /** How the first process ended, after all that it has printed. */
   readonly ended: Promise<{ readonly code: number; readonly text: string }>;
 
   constructor(
-    { words: [program, ...words], uid }: Launch,
+    { words: [program, ...words], uid, mark, isJailed = false }: Launch,
     { input, ...options }: StartOptions,
     guard: Guard,
     print: Print,
@@ -37,7 +60,12 @@ export class ProcessGroup {
     const child = spawn(program!, words, { ...options, ...user, detached: true, stdio: [read, 'pipe', 'pipe'] });
     this.#guard = guard;
     this.#child = child;
-    if (child.pid !== undefined) guard.add(child.pid);
+    this.#isJailed = isJailed;
+    const first = processWith(this.id);
+    this.#startTicks = first?.startTicks ?? 0;
+    // Marks are read from the process table.
+    this.#mark = first && mark;
+    if (child.pid !== undefined) guard.add(child.pid, this.#mark);
     // Both are missing if this process cannot open more files.
     for (const stream of [child.stdout, child.stderr])
       stream?.on('data', (chunk: Buffer) => {
@@ -77,14 +105,57 @@ export class ProcessGroup {
     return this.#child.exitCode !== null || this.#child.signalCode !== null;
   }
 
-  /** Ends all processes: with SIGTERM, and after some time with SIGKILL. */
-  async end(patienceMs: number): Promise<void> {
-    const { id } = this;
-    if (id === 0) return;
-    const endMs = performance.now() + patienceMs;
-    if (isAlive(id)) askToEnd(id);
-    while (isAlive(id) && performance.now() < endMs) await pause(50);
-    kill(id);
-    this.#guard.remove(id);
+  /** Returns its processes in a table, also those that have started a group or a session of their own. */
+  membersIn(all: readonly Process[]): readonly Process[] {
+    const mark = this.#mark;
+    const isMember = (one: Process): boolean =>
+      one.group === this.id || (mark !== undefined && one.startTicks >= this.#startTicks && hasMark(one, mark));
+    return this.id === 0 || this.#isOver ? [] : withDescendants(all, isMember);
+  }
+
+  /** Linux may schedule each session as one unit, and then `nice` counts only within it. */
+  lowerPriority(): void {
+    // Kernels without that feature have no such file.
+    writeFile(`/proc/${this.id}/autogroup`, String(buildNiceness)).catch(() => undefined);
+  }
+
+  /** Ends all processes: with SIGTERM, and after `graceMs` with SIGKILL. */
+  async end(graceMs: number): Promise<void> {
+    const endMs = performance.now() + graceMs;
+    if (!this.#isTerminating) this.#terminate();
+    while (this.#programs().length > 0 && performance.now() < endMs) await pause(endLookMs);
+    // A process may fork between the reading of the table and the signal.
+    for (let round = 0; round < killRoundsMax && this.#kill(); round++) await pause(endLookMs);
+    this.#isOver = true;
+    this.#guard.remove(this.id, this.#mark);
+    this.#onGone();
+  }
+
+  /** Returns the IDs of its live processes without the jail; that of the group if there is no process table. */
+  #programs(all = processes()): readonly number[] {
+    if (this.id === 0 || this.#isOver) return [];
+    if (all.length === 0) return signal(-this.id, 0) ? [-this.id] : [];
+    const isJail = ({ pid, parent }: Process): boolean => this.#isJailed && (pid === this.id || parent === this.id);
+    return this.membersIn(all).flatMap((one) => (one.isDead || isJail(one) ? [] : [one.pid]));
+  }
+
+  #terminate(): void {
+    this.#isTerminating = true;
+    const all = processes();
+    const programs = this.#programs(all);
+    // The jail would end with its first program, such as a shell, and kill the others.
+    if (this.#isJailed && programs.length > 0 && !this.hasEnded) signal(this.id, 'SIGSTOP');
+    const isPassingOn = (pid: number): boolean =>
+      all.some(({ parent }) => parent === pid) && packageManagerPattern.test(readProcFile(pid, 'cmdline'));
+    for (const pid of programs.filter((one) => !isPassingOn(one))) signal(pid, 'SIGTERM');
+  }
+
+  /** Returns whether a process was left. */
+  #kill(): boolean {
+    if (this.id === 0 || this.#isOver) return false;
+    const left = this.membersIn(processes()).filter(({ isDead }) => !isDead);
+    signal(-this.id, 'SIGKILL');
+    for (const { pid } of left) signal(pid, 'SIGKILL');
+    return left.length > 0;
   }
 }

@@ -1,35 +1,29 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
 /** A process of this machine. */
-interface Process {
+export interface Process {
   readonly pid: number;
   readonly name: string;
+  readonly parent: number;
   readonly group: number;
   readonly isDead: boolean;
   readonly cpuMs: number;
-  readonly bytes: number;
+  /** Clock ticks from the boot to its start. */
+  readonly startTicks: number;
 }
 
-/** What the processes of a group use together. */
-export interface Usage {
-  readonly cpuMs: number;
-  readonly bytes: number;
+/** What all descendants of a command inherit: a supplementary group, or the value of `markVariable`. */
+export interface Mark {
+  readonly kind: 'group' | 'variable';
+  readonly id: number;
 }
 
+export const markVariable = 'APP_START_ID';
 const ticksPerSecond = 100;
-const pageBytes = 4_096;
 
 /** All processes, from `/proc`; none on other systems than Linux, and while this process cannot open more files. */
 export function processes(): readonly Process[] {
-  return entries().flatMap((name) => {
-    if (!/^\d+$/.test(name)) return [];
-    try {
-      return [processIn(readFileSync(`/proc/${name}/stat`, 'utf8'))];
-    } catch {
-      // It has just ended.
-      return [];
-    }
-  });
+  return entries().flatMap((name) => (/^\d+$/.test(name) ? (processWith(Number(name)) ?? []) : []));
 }
 
 function entries(): readonly string[] {
@@ -40,25 +34,57 @@ function entries(): readonly string[] {
   }
 }
 
-/** The name of the program is in parentheses, and may contain some itself. */
-function processIn(stat: string): Process {
+/** Returns an empty text if the process has ended, or is closed to this one. */
+export function readProcFile(pid: number | 'self', name: string): string {
+  try {
+    return readFileSync(`/proc/${pid}/${name}`, 'utf8');
+  } catch {
+    return '';
+  }
+}
+
+/** Returns undefined if there is no such process. */
+export function processWith(pid: number): Process | undefined {
+  const stat = readProcFile(pid, 'stat');
+  if (stat === '') return undefined;
+  // The name of the program is in parentheses, and may contain some itself.
   const end = stat.lastIndexOf(')');
   const fields = stat.slice(end + 2).split(' ');
   const ticks = [11, 12, 13, 14].reduce((sum, at) => sum + Number(fields[at]), 0);
   return {
-    pid: Number.parseInt(stat, 10),
+    pid,
     name: stat.slice(stat.indexOf('(') + 1, end),
+    parent: Number(fields[1]),
     group: Number(fields[2]),
-    isDead: fields[0] === 'Z' || fields[0] === 'X',
+    // The first thread of a process may end before the others.
+    isDead: (fields[0] === 'Z' || fields[0] === 'X') && Number(fields[17]) <= 1,
     cpuMs: (ticks * 1_000) / ticksPerSecond,
-    bytes: Number(fields[21]) * pageBytes,
+    startTicks: Number(fields[19]),
   };
 }
 
-export function usageOf(all: readonly Process[], group: number): Usage {
-  const own = all.filter((one) => one.group === group);
-  const sum = (of: (one: Process) => number): number => own.reduce((total, one) => total + of(one), 0);
-  return { cpuMs: sum(({ cpuMs }) => cpuMs), bytes: sum(({ bytes }) => bytes) };
+/** Returns the processes that `isRoot` selects, and all their descendants. */
+export function withDescendants(all: readonly Process[], isRoot: (one: Process) => boolean): readonly Process[] {
+  const found = new Set(all.filter(isRoot));
+  for (const { pid } of found) for (const one of all) if (one.parent === pid) found.add(one);
+  return [...found];
+}
+
+/** The marks that were read for an entry of the table, which all instances search. */
+const marks = { group: new WeakMap<Process, number>(), variable: new WeakMap<Process, number>() };
+const markSources = {
+  group: { file: 'status', pattern: /^Groups:\s*(\d+) *$/m },
+  variable: { file: 'environ', pattern: new RegExp(`(?:^|\0)${markVariable}=(\\d+)`) },
+};
+
+export function hasMark(one: Process, { kind, id }: Mark): boolean {
+  const { file, pattern } = markSources[kind];
+  if (!marks[kind].has(one)) marks[kind].set(one, Number(pattern.exec(readProcFile(one.pid, file))?.[1]));
+  return marks[kind].get(one) === id;
+}
+
+export function isMarkInUse(mark: Mark): boolean {
+  return processes().some((one) => hasMark(one, mark));
 }
 
 /** Whether a group still has a process that runs. Without the table it may be one that has ended. */
@@ -68,20 +94,8 @@ export function isAlive(group: number): boolean {
   return all.length === 0 || all.some((one) => one.group === group && !one.isDead);
 }
 
-/** Asks the programs of a group to end. The jail around them would end at once, and cut what they do. */
-export function askToEnd(group: number): void {
-  const all = processes();
-  if (all.length === 0) return void signal(-group, 'SIGTERM');
-  const own = all.filter((one) => one.group === group && one.name !== 'bwrap');
-  for (const { pid } of own) signal(pid, 'SIGTERM');
-}
-
-export function kill(group: number): void {
-  signal(-group, 'SIGKILL');
-}
-
-/** False if there is no such process any more. */
-function signal(pid: number, name: NodeJS.Signals | 0): boolean {
+/** Returns false if there is no such process any more. A negative `pid` is a process group. */
+export function signal(pid: number, name: NodeJS.Signals | 0): boolean {
   try {
     return process.kill(pid, name);
   } catch {

@@ -1,23 +1,32 @@
-import { mkdirSync } from 'node:fs';
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { connect } from 'node:net';
-import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
-import { Pool } from 'undici';
-import type { InstanceReport, InstanceState } from '../../hosting/index.ts';
+import type { Pool } from 'undici';
+import { type InstanceReport, type InstanceState, startMsDefault } from '../../hosting/index.ts';
+import { affinityKeyOf } from '../ingress/affinity.ts';
 import type { Backend, Outcome } from '../ingress/backend.ts';
 import { Desk } from '../ingress/desk.ts';
-import { forward } from '../ingress/forward.ts';
-import { hungMsMax, idleMsMax, measuresMax, outputMsMax, restartFirstMs, restartMsMax, soundMs } from '../limits.ts';
+import { forward, newPool, type ResponseObserver } from '../ingress/forward.ts';
+import type { MemoryGroup } from '../isolation/memoryGroups.ts';
+import {
+  hardMemoryFactor,
+  hungMsMax,
+  measuresMax,
+  outputMsMax,
+  restartFirstMs,
+  restartMsMax,
+  soundMs,
+} from '../limits.ts';
 import type { Task } from '../messages.ts';
 import { environmentOf } from './environment.ts';
 import type { InstanceLog } from './instanceLog.ts';
 import { LastWords } from './lastWords.ts';
 import type { Machine } from './machine.ts';
+import { memoryUseOf } from './memoryUse.ts';
 import { freePort } from './ports.ts';
 import type { ProcessGroup } from './processGroup.ts';
-import type { Usage } from './processTable.ts';
+import type { Process } from './processTable.ts';
 import { readiness } from './readiness.ts';
 
 /** An instance of a program: its processes, whether it answers, and its restarts. */
@@ -25,6 +34,7 @@ export class Program implements Backend {
   readonly task: Task;
   readonly desk = new Desk();
   readonly headers = {};
+  readonly affinityKey: string;
   readonly #folder: string;
   readonly #machine: Machine;
   readonly #log: InstanceLog;
@@ -38,6 +48,8 @@ export class Program implements Backend {
   #isStopping = false;
   #group: ProcessGroup | undefined;
   #pool: Pool | undefined;
+  #memoryGroup: MemoryGroup | undefined;
+  #host = '';
   #port = 0;
   /** Processor time of the processes before this start, and of those that run. */
   #cpuMsBefore = 0;
@@ -49,6 +61,7 @@ export class Program implements Backend {
   /** `folder`: for its log and its temporary files. */
   constructor(task: Task, folder: string, machine: Machine) {
     this.task = task;
+    this.affinityKey = affinityKeyOf(task.app, task.id);
     this.#folder = folder;
     this.#machine = machine;
     this.#log = machine.logIn(folder);
@@ -79,10 +92,6 @@ export class Program implements Backend {
     return this.#cpuMsBefore + this.#cpuMs;
   }
 
-  get group(): number {
-    return this.#group?.id ?? 0;
-  }
-
   get report(): InstanceReport {
     const { app, id, service, release } = this.task;
     const [state, sinceMs, restarts] = [this.#state, this.#sinceMs, this.#restarts];
@@ -99,23 +108,41 @@ export class Program implements Backend {
     };
   }
 
-  serve(asked: IncomingMessage, answer: ServerResponse, headers: IncomingHttpHeaders): Promise<Outcome> {
-    return this.#pool === undefined ? Promise.resolve('again') : forward(this.#pool, asked, answer, headers, this.desk);
+  serve(
+    request: IncomingMessage,
+    response: ServerResponse,
+    headers: IncomingHttpHeaders,
+    observer?: ResponseObserver,
+  ): Promise<Outcome> {
+    if (this.#pool === undefined) return Promise.resolve('again');
+    return forward(this.#pool, request, response, headers, this.desk, observer);
   }
 
   connect(): Promise<Duplex | undefined> {
-    return Promise.resolve(connect({ host: '127.0.0.1', port: this.#port, noDelay: true }));
+    return Promise.resolve(connect({ host: this.#host, port: this.#port, noDelay: true }));
   }
 
-  /** An instance that needs more memory than it asked for is restarted. */
-  measured({ cpuMs, bytes }: Usage): void {
+  /** An instance that uses more memory than it asked for is restarted after some time, at the hard limit at once. */
+  measure(all: readonly Process[]): void {
+    const members = this.#group?.membersIn(all) ?? [];
+    const cpuMs = members.reduce((sum, one) => sum + one.cpuMs, 0);
     this.#cpuMs = Math.max(this.#cpuMs, cpuMs);
+    const bytes = memoryUseOf(members, this.task.memoryBytes);
     this.#largeMeasures = bytes > this.task.memoryBytes ? this.#largeMeasures + 1 : 0;
-    if (this.#largeMeasures < measuresMax) return;
+    const mustKill = bytes > this.#hardLimitBytes;
+    if (this.#largeMeasures < measuresMax && !mustKill) return;
     this.#largeMeasures = 0;
+    this.#endedFor = this.#memoryProblem(bytes);
+    void this.#group?.end(mustKill ? 0 : this.task.stopMs);
+  }
+
+  get #hardLimitBytes(): number {
+    return hardMemoryFactor * this.task.memoryBytes;
+  }
+
+  #memoryProblem(bytes: number): string {
     const [used, most] = [bytes, this.task.memoryBytes].map((one) => Math.round(one / 1_048_576));
-    this.#endedFor = `it used ${used} MB of memory, and may use ${most} MB`;
-    void this.#group?.end(this.task.stopMs);
+    return `it used ${used} MB of memory, and may use ${most} MB`;
   }
 
   /** It gets no new clients, answers those that it has, and ends. */
@@ -133,10 +160,6 @@ export class Program implements Backend {
     // What it printed last arrives a moment later.
     await Promise.race([group.ended, pause(outputMsMax)]);
     this.#log.note('The instance was stopped.');
-  }
-
-  get #home(): string {
-    return join(this.#folder, 'home');
   }
 
   #become(state: InstanceState, problem = this.#problem): void {
@@ -166,7 +189,7 @@ export class Program implements Backend {
 
   /** Runs it once. Returns how it ended. */
   async #run(): Promise<string> {
-    const release = await this.#machine.releaseOf(this.task);
+    const release = await this.#machine.releases.folderOf(this.task);
     const services = await this.#machine.servicesFor(this.task);
     this.#port = await freePort();
     if (this.task.isOnce) await this.#machine.isAlone;
@@ -177,7 +200,8 @@ export class Program implements Backend {
     this.#become('starting', '');
     const failure = await this.#failureOf(group);
     if (this.#isStopping) return '';
-    const problem = this.#endedFor || failure;
+    const wasKilled = this.#memoryGroup?.wasExceeded ?? false;
+    const problem = this.#endedFor || (wasKilled ? this.#memoryProblem(this.#hardLimitBytes) : failure);
     this.#become('failing', problem);
     await group.end(this.task.stopMs);
     this.#cpuMsBefore += this.#cpuMs;
@@ -188,27 +212,39 @@ export class Program implements Backend {
 
   #start(release: string, services: ReadonlyMap<string, string>): ProcessGroup {
     this.#endedFor = '';
-    mkdirSync(this.#home, { recursive: true });
-    this.#pool = new Pool(`http://127.0.0.1:${this.#port}`, {
-      ...{ keepAliveTimeout: idleMsMax, keepAliveMaxTimeout: idleMsMax, headersTimeout: 0, bodyTimeout: 0 },
-    });
-    const places = { release, isBuilding: false, own: this.#home };
-    const env = environmentOf(this.task, { port: this.#port, home: this.#home, services });
-    return this.#machine.start(this.task, places, env, (chunk) => {
+    const home = this.#machine.makeHome(this.task, this.#folder);
+    this.#reachAt('127.0.0.1');
+    const env = environmentOf(this.task, { port: this.#port, release, home, services });
+    this.#memoryGroup?.remove();
+    const memoryGroup = this.#machine.memoryGroups?.create(this.#hardLimitBytes);
+    this.#memoryGroup = memoryGroup;
+    const group = this.#machine.start(this.task, { release, home, env, memoryGroup }, (chunk) => {
       this.#words.hear(chunk);
       this.#log.write(chunk);
     });
+    void group.isGone.then(() => this.#isStopping && memoryGroup?.remove());
+    return group;
+  }
+
+  #reachAt(host: string): void {
+    void this.#pool?.destroy();
+    this.#host = host;
+    this.#pool = newPool(`${host.includes(':') ? `[${host}]` : host}:${this.#port}`);
   }
 
   /** Resolves when it has ended, or must be ended: with the reason. */
   #failureOf(group: ProcessGroup): Promise<string> {
-    const asked = { path: this.task.check, port: this.#port, group, hungMsMax };
-    const tell = (isReady: boolean, problem: string): void => {
-      if (!this.#isStopping) this.#become(isReady ? 'ready' : 'starting', problem);
+    const { check: path, startMs: startMsMax = startMsDefault } = this.task;
+    const onResult = (isReady: boolean, problem: string, host: string): void => {
+      if (this.#isStopping) return;
+      if (host !== this.#host) this.#reachAt(host);
+      this.#become(isReady ? 'ready' : 'starting', problem);
     };
     return Promise.race([
       group.ended.then(({ text }) => this.#words.after(text)),
-      readiness(asked, tell).catch((error: Error) => error.message),
+      readiness({ path, port: this.#port, group, startMsMax, hungMsMax }, onResult).catch(
+        (error: Error) => error.message,
+      ),
     ]);
   }
 }

@@ -17,8 +17,20 @@ test('an instance that was ready and does not answer any more has failed, though
   const launch = { words: [process.execPath, '-e', program], uid: undefined };
   const group = new ProcessGroup(launch, { cwd: folder, env: { PORT: `${port}` } }, new Guard(folder), () => undefined);
   const told: string[] = [];
-  const failure = await readiness({ path: '/', port, group, hungMsMax: 1_000 }, (isReady) => told.push(`${isReady}`));
+  const failure = await readiness({ path: '/', port, group, startMsMax: 60_000, hungMsMax: 1_000 }, (isReady) =>
+    told.push(`${isReady}`),
+  );
   expect([failure, told[0], group.hasEnded]).toEqual(['it did not answer / for 1 s', 'true', false]);
+  await group.end(0);
+  rmSync(folder, { recursive: true });
+});
+
+test('an instance that is not ready in time is told which setting gives it more', async () => {
+  const folder = mkdtempSync(`${tmpdir()}/selfman-ready-`);
+  const launch = { words: ['/bin/sleep', '600'], uid: undefined };
+  const group = new ProcessGroup(launch, { cwd: folder, env: {} }, new Guard(folder), () => undefined);
+  const check = { path: '/', port: await freePort(), group, startMsMax: 100, hungMsMax: 1_000 };
+  expect(await readiness(check, () => undefined)).toMatch(/within 0.1 s.* set start_timeout/);
   await group.end(0);
   rmSync(folder, { recursive: true });
 });

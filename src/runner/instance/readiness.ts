@@ -1,7 +1,15 @@
 import { get } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
-import { answerMsMax, failuresMax, faultyMsMax, lookMs, startLookMs, startMsMax, workerMs } from '../limits.ts';
-import { listeningPorts } from './ports.ts';
+import {
+  answerMsMax,
+  failuresMax,
+  faultyMsMax,
+  lookMs,
+  responseHeaderBytesMax,
+  startLookMs,
+  workerMs,
+} from '../limits.ts';
+import { listeningPorts, loopbackHosts } from './ports.ts';
 import type { ProcessGroup } from './processGroup.ts';
 
 /** An instance that is asked whether it answers. */
@@ -10,6 +18,8 @@ export interface Asked {
   readonly path: string;
   readonly port: number;
   readonly group: ProcessGroup;
+  /** One that is not ready after this time has failed to start. */
+  readonly startMsMax: number;
   /** One that was ready, and then does not answer at all for so long, hangs. */
   readonly hungMsMax: number;
 }
@@ -19,19 +29,23 @@ export interface Asked {
  * with the reason. A wrong or slow answer later takes it out of the routes, and does not end it.
  */
 export async function readiness(
-  { path, port, group, hungMsMax }: Asked,
-  tell: (isReady: boolean, problem: string) => void,
+  { path, port, group, startMsMax, hungMsMax }: Asked,
+  tell: (isReady: boolean, problem: string, host: string) => void,
 ): Promise<string> {
   const beganMs = performance.now();
   let [wasReady, failures, answeredMs] = [false, 0, beganMs];
-  const start = new Start(path, port, group);
+  const start = new Start(path, port, group, startMsMax);
+  let hosts = loopbackHosts;
   while (!group.hasEnded) {
-    const status = path === '' ? (performance.now() - beganMs > workerMs ? 200 : 0) : await statusOf(port, path);
+    const workerStatus = performance.now() - beganMs > workerMs ? 200 : 0;
+    const { status, host } =
+      path === '' ? { status: workerStatus, host: hosts[0]! } : await firstStatus(hosts, port, path);
+    if (status > 0) hosts = [host];
     const isReady = status > 0 && status < 500;
     failures = isReady ? 0 : failures + 1;
     if (status > 0) answeredMs = performance.now();
-    if (isReady) tell(true, '');
-    else if (wasReady && failures >= failuresMax) tell(false, `it does not answer ${path}`);
+    if (isReady) tell(true, '', host);
+    else if (wasReady && failures >= failuresMax) tell(false, `it does not answer ${path}`, host);
     wasReady ||= isReady;
     const problem = wasReady ? undefined : start.problem(status);
     if (problem !== undefined) return problem;
@@ -48,10 +62,12 @@ class Start {
   readonly #path: string;
   readonly #port: number;
   readonly #group: ProcessGroup;
+  readonly #msMax: number;
   readonly #beganMs = performance.now();
   #faultyMs = Number.POSITIVE_INFINITY;
 
-  constructor(path: string, port: number, group: ProcessGroup) {
+  constructor(path: string, port: number, group: ProcessGroup, msMax: number) {
+    this.#msMax = msMax;
     this.#path = path;
     this.#port = port;
     this.#group = group;
@@ -60,24 +76,34 @@ class Start {
   /** Why it will not become ready. `status`: that of its last answer; 0 without one. 503 means that it needs time. */
   problem(status: number): string | undefined {
     const nowMs = performance.now();
-    const others = listeningPorts(this.#group.id).filter((port) => port !== this.#port);
-    const isFaulty = status === 0 ? others.length > 0 : status !== 503;
+    const others = listeningPorts(this.#group);
+    const isFaulty = status === 0 ? others.length > 0 && !others.includes(this.#port) : status !== 503;
     this.#faultyMs = isFaulty ? Math.min(this.#faultyMs, nowMs) : Number.POSITIVE_INFINITY;
     if (nowMs - this.#faultyMs > faultyMsMax)
       return status === 0
         ? `it listens on port ${others.join(' and ')}, and not on PORT, which is ${this.#port}`
         : `it answers ${this.#path} with status ${status}`;
-    return nowMs - this.#beganMs > startMsMax
-      ? `it did not answer ${this.#path} within ${startMsMax / 1_000} s`
+    return nowMs - this.#beganMs > this.#msMax
+      ? `it did not answer ${this.#path} within ${this.#msMax / 1_000} s. If it needs longer, set start_timeout in selfman.yaml`
       : undefined;
   }
 }
 
+/** Returns the status at the first of the hosts that answers. */
+async function firstStatus(hosts: readonly string[], port: number, path: string) {
+  for (const host of hosts) {
+    const status = await statusOf(host, port, path);
+    if (status > 0) return { status, host };
+  }
+  return { status: 0, host: hosts[0]! };
+}
+
 /** The status with which an instance answers; 0 if it does not. */
-function statusOf(port: number, path: string): Promise<number> {
+function statusOf(host: string, port: number, path: string): Promise<number> {
   return new Promise((resolve) => {
     const headers = { 'x-forwarded-proto': 'https' };
-    const asked = get({ host: '127.0.0.1', port, path, headers, timeout: answerMsMax }, (answer) => {
+    const limits = { timeout: answerMsMax, maxHeaderSize: responseHeaderBytesMax };
+    const asked = get({ host, port, path, headers, ...limits }, (answer) => {
       answer.destroy();
       resolve(answer.statusCode ?? 500);
     });

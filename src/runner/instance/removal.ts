@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { renameSync } from 'node:fs';
-import { chmod, readdir, rm } from 'node:fs/promises';
+import { chmod, lchown, lstat, readdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
 /** What is being deleted has a name that begins so. It is left if its process ends meanwhile. */
@@ -18,14 +18,21 @@ export async function remove(path: string): Promise<void> {
     // There is none.
     return;
   }
-  await rm(removed, { recursive: true, force: true })
-    .catch(() => openFolders(removed).then(() => rm(removed, { recursive: true, force: true })))
+  await claimFolders(removed)
+    .catch(() => undefined)
+    .then(() => rm(removed, { recursive: true, force: true }))
     .catch(() => undefined);
 }
 
-/** Programs make folders read-only, such as Go's module cache. Only root can delete what is in them. */
-async function openFolders(folder: string): Promise<void> {
-  await chmod(folder, 0o700);
-  for (const entry of await readdir(folder, { withFileTypes: true }))
-    if (entry.isDirectory()) await openFolders(join(folder, entry.name));
+/**
+ * Gives the folders of a tree to the peer, from the top down. Programs make folders read-only, such as Go's module
+ * cache, and one that still runs could swap a folder for a link to other files.
+ */
+async function claimFolders(path: string): Promise<void> {
+  const stats = await lstat(path);
+  if (!stats.isDirectory()) return;
+  if (process.geteuid?.() === 0 && stats.uid !== 0) await lchown(path, 0, 0);
+  await chmod(path, 0o700);
+  for (const entry of await readdir(path, { withFileTypes: true }))
+    if (entry.isDirectory()) await claimFolders(join(path, entry.name));
 }

@@ -192,3 +192,12 @@ test('a download that is aborted leaves no file open', async () => {
   });
   await expect.poll(isOpen).toBe(false);
 });
+
+test('a download resumes if the file is the same, and a page takes no other method than those that read', async () => {
+  const etag = (await fetch(`${address}/digits.txt`)).headers.get('etag')!;
+  const resume = (known: string) => ask('/digits.txt', { range: 'bytes=7-', 'if-range': known });
+  expect([await resume(etag), await resume(`W/${etag}`)]).toEqual(['206 789', '200 0123456789']);
+  expect(await ask('/digits.txt', { 'if-match': '"other"' })).toBe('412 ');
+  const posted = await fetch(`${address}/docs/`, { method: 'POST', body: 'form' });
+  expect([posted.status, posted.headers.get('allow')]).toEqual([405, 'GET, HEAD, OPTIONS']);
+});

@@ -52,7 +52,10 @@ export class Site {
     try {
       const isOfFolder = page !== undefined && posix.dirname(page.name) === path;
       const location = isOfFolder ? withSlash(asked) : undefined;
-      if (location !== undefined) answer.writeHead(302, { location }).end();
+      const isRead = asked.method === 'GET' || asked.method === 'HEAD';
+      if (page !== undefined && !isRead)
+        answer.writeHead(asked.method === 'OPTIONS' ? 204 : 405, { allow: 'GET, HEAD, OPTIONS' }).end();
+      else if (location !== undefined) answer.writeHead(302, { location }).end();
       else if (page !== undefined) await send(page, asked, answer);
       else await sendMissing(found, asked, answer);
     } finally {

@@ -38,3 +38,19 @@ test('a service gets no more instances than the policy allows and the peers have
     'the policy allows 4 instances of a service (guardrails.instances), and web was to get 5',
   );
 });
+
+test('without a file, a release gets all secrets but those that Selfman sets, also one that does not start', async () => {
+  const store = new AppStore(records.records, async () => (await records.report()).view);
+  const admin = new AppAdmin(store, new SecretSeal(undefined), () => undefined);
+  const plan = { services: [web], jobs: [], prepare: '' };
+  const passed = async () =>
+    (await store.apps())?.find(({ name }) => name === 'chat')?.releases.at(-1)?.services[0]?.secrets;
+  await expect.poll(async () => (await admin.setSecrets('chat', { FIRST: '1' })).ok, { timeout: 20_000 }).toBe(true);
+  await admin.deploy('chat', { plan: { ...plan, hasAllSecrets: true }, packed: Buffer.from('x') });
+  expect(await passed()).toEqual(['FIRST']);
+  const values = { FIRST: undefined, APP_KEY: 'key', REDIS_URL: 'url', PORT: '3000', APP_NAME: 'other' };
+  expect(await admin.setSecrets('chat', values)).toMatchObject({ value: { release: 2, unused: ['PORT', 'APP_NAME'] } });
+  expect(await passed()).toEqual(['APP_KEY', 'REDIS_URL']);
+  const listed = { ...plan, services: [{ ...web, secrets: ['APP_KEY'] }] };
+  expect(await admin.checkSecrets('chat', listed)).toMatchObject({ value: ['REDIS_URL', 'PORT', 'APP_NAME'] });
+});

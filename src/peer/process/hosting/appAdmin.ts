@@ -20,9 +20,11 @@ import {
   roomFor,
   runOf,
   type Service,
+  unusedSecrets,
   withRelease,
 } from '../../../hosting/index.ts';
 import type { AppStore } from './appStore.ts';
+import { unreachable } from './recordScan.ts';
 import type { SecretSeal } from './secretSeal.ts';
 
 /** What an operator deploys. */
@@ -37,6 +39,8 @@ export interface Changed {
   readonly release?: number;
   /** How many instances a service may have now. */
   readonly instances?: Count;
+  /** Those of the secrets just set that reach no service and no job. */
+  readonly unused?: readonly string[];
 }
 
 export type AppChange = 'start' | 'stop' | 'restart';
@@ -64,8 +68,8 @@ export class AppAdmin {
       return failure(`the files are larger than ${releaseBytesMax / 1_048_576} MB when they are packed`);
     // Beside the thread of the store.
     const files = Buffer.from(await subtle.digest('SHA-256', packed)).toString('hex');
-    const missing = await this.#missingSecrets(name, plan);
-    if (missing !== undefined) return failure(missing);
+    const checked = await this.checkSecrets(name, plan);
+    if (!checked.ok) return checked;
     const saved = await this.#store.saveFiles(files, packed);
     const released = saved.ok
       ? await this.#release(name, (app) => ({ ...plan, files, bytes: packed.length, secrets: app.secrets }))
@@ -74,13 +78,18 @@ export class AppAdmin {
     return released;
   }
 
-  async #missingSecrets(name: string, { services, jobs }: AppPlan): Promise<string | undefined> {
+  /** Fails if the plan lists a secret without a value. Returns the secrets that it does not use. */
+  async checkSecrets(name: string, plan: AppPlan): Promise<Result<readonly string[], string>> {
     const apps = await this.#store.apps();
-    const known = apps?.find((app) => app.name === name)?.secrets ?? {};
-    const missing = [...services, ...jobs]
-      .flatMap(({ secrets }) => secrets)
-      .find((secret) => entryOf(known, secret) === undefined);
-    return missing && `the secret ${missing} has no value yet. Run: selfman secrets set ${name} ${missing} < FILE`;
+    if (apps === undefined) return failure(unreachable);
+    const known = Object.keys(apps.find((app) => app.name === name)?.secrets ?? {});
+    const missing = listedSecrets(plan).filter((secret) => !known.includes(secret));
+    if (missing.length === 0) return success(unusedSecrets(plan, known));
+    return failure(
+      missing.length === 1
+        ? `the secret ${missing[0]} has no value yet. Run: selfman secrets set ${name} ${missing[0]} < FILE`
+        : `the secrets ${missing.join(', ')} have no value yet. Run: selfman secrets set ${name} --file FILE`,
+    );
   }
 
   /** Adds a release, and begins to replace the one that serves. Returns its number. */
@@ -99,8 +108,8 @@ export class AppAdmin {
     return success(done.value!.rollout!.to);
   }
 
-  /** Back to an earlier release, with its files, settings and secrets. */
-  async rollback(name: string, to: number | undefined): Promise<Result<Changed, string>> {
+  /** Back to an earlier release, with its files, settings and secrets. `rolledBackBy`: who asks for it. */
+  async rollback(name: string, to: number | undefined, rolledBackBy: string): Promise<Result<Changed, string>> {
     const done = await this.#store.change(name, (app) => {
       if (app === undefined) throw new Error(unknown(name));
       // During a rollout the release before is the one that still serves.
@@ -115,7 +124,7 @@ export class AppAdmin {
         );
       const nowMs = Date.now();
       const rollout = { to: target.number, phase: 'replacing', sinceMs: nowMs, beganMs: nowMs, reason: '' } as const;
-      return { ...app, rollout, secrets: target.secrets };
+      return { ...app, rollout: { ...rollout, rolledBackBy }, secrets: target.secrets };
     });
     this.#changed();
     return done.ok ? success({ release: done.value!.rollout!.to }) : done;
@@ -159,18 +168,21 @@ export class AppAdmin {
     const done = await this.#store.change(name, (known) => {
       const app = known ?? newApp(name);
       const last = app.releases.at(-1);
-      const used = [...(last?.services ?? []), ...(last?.jobs ?? [])].flatMap(({ secrets }) => secrets);
+      const used = last === undefined || last.hasAllSecrets ? [] : listedSecrets(last);
       const secrets = changed(app);
       const lost = used.find((secret) => entryOf(secrets, secret) === undefined);
       if (lost !== undefined) throw new Error(`${name} uses the secret ${lost}. Deploy it without that first`);
       return { ...app, secrets };
     });
     if (!done.ok) return done;
-    const last = releaseOf(done.value!, done.value!.live);
+    // A release that does not start may be waiting for just this secret.
+    const app = done.value!;
+    const last = releaseOf(app, isRollingOut(app) ? app.rollout!.to : app.live);
     if (last === undefined) return success({});
     const { number: _number, atMs: _at, wasLive: _was, ...same } = last;
     const released = await this.#release(name, ({ secrets }) => ({ ...same, secrets }));
-    return released.ok ? success({ release: released.value }) : released;
+    const unused = unusedSecrets(last, Object.keys(values)).filter((secret) => values[secret] !== undefined);
+    return released.ok ? success({ release: released.value, ...(unused.length > 0 && { unused }) }) : released;
   }
 
   async #change(name: string, change: (app: App) => App): Promise<Result<Changed, string>> {
@@ -197,13 +209,19 @@ export class AppAdmin {
 
   /** A command with the files and settings of the release that serves. */
   async commandFor(name: string, command: string): Promise<Result<Assignment, string>> {
-    const app = (await this.#store.apps())?.find((one) => one.name === name);
+    const apps = await this.#store.apps();
+    if (apps === undefined) return failure(unreachable);
+    const app = apps.find((one) => one.name === name);
     const release = app && releaseOf(app, app.live);
     if (app === undefined || release === undefined)
       return failure(app === undefined ? unknown(name) : `${name} does not run`);
     const id = `run-${randomBytes(idBytes).toString('hex')}`;
     return success(runOf(app, release, { id, command }));
   }
+}
+
+function listedSecrets({ services, jobs }: AppPlan): readonly string[] {
+  return [...new Set([...services, ...jobs].flatMap(({ secrets }) => secrets))];
 }
 
 /** Why a service cannot have as many instances as an operator wants. */

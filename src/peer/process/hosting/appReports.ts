@@ -4,6 +4,7 @@ import {
   baseOf,
   countOf,
   type HostReport,
+  jobStatusesOf,
   noPlacements,
   releaseOf,
   type ServiceFigures,
@@ -23,7 +24,8 @@ export function appReports({ apps, placements, hosts, figures }: Known): readonl
   return apps.map((app) => {
     const { name, isStopped, live, rollout, releases, secrets } = app;
     const release = releaseOf(app, baseOf(app)) ?? releases.at(-1);
-    const { runs } = placements.get(name) ?? noPlacements;
+    const placed = placements.get(name) ?? noPlacements;
+    const statuses = jobStatusesOf(app, placed);
     return {
       ...{ name, isStopped, release: live, deployedAtMs: release?.atMs ?? 0 },
       ...(rollout !== null && {
@@ -31,8 +33,16 @@ export function appReports({ apps, placements, hosts, figures }: Known): readonl
       }),
       releases: releases.map(({ number, atMs, wasLive }) => ({ number, atMs, wasLive })),
       services: (release?.services ?? []).map((service) => serviceReport(app, service, figures)),
-      jobs: (release?.jobs ?? []).map((job) => ({ name: job.name, schedule: job.schedule })),
-      runs: runs.map(({ id, peer, state, atMs, problem }) => ({ id, peer, state, atMs, problem })),
+      jobs: (release?.jobs ?? []).map((job) => {
+        const { succeededAtMs, stuck } = statuses.find((one) => one.name === job.name) ?? {};
+        return {
+          name: job.name,
+          schedule: job.schedule,
+          ...(succeededAtMs && { succeededAtMs }),
+          ...(stuck && { stuck }),
+        };
+      }),
+      runs: placed.runs.map(({ id, peer, state, atMs, problem }) => ({ id, peer, state, atMs, problem })),
       secrets: Object.keys(secrets),
       ingresses: hosts.map(({ peer, ingress }) => ({ peer, address: ingress })),
       instances: hosts.flatMap(({ peer, instances }) =>

@@ -16,6 +16,7 @@ import {
 import type { View } from '../../../membership/index.ts';
 import { filesPauseMs } from '../limits.ts';
 import { type RecordStore, recordName } from '../records/recordStore.ts';
+import { readAll } from './recordScan.ts';
 
 const deployKeyBytes = 24;
 const digits = 6;
@@ -52,27 +53,18 @@ export class AppStore {
 
   /** Undefined while they cannot be read; the same below. */
   async apps(): Promise<readonly App[] | undefined> {
-    const found = await this.#all<App>(appsPrefix);
+    const found = await readAll<App>(this.#records, appsPrefix);
     return found && [...found.values()];
   }
 
   placements(): Promise<ReadonlyMap<string, AppPlacements> | undefined> {
-    return this.#all(placedPrefix);
+    return readAll(this.#records, placedPrefix);
   }
 
   /** What the peers report that are alive. */
   async hosts(): Promise<readonly Host[] | undefined> {
-    const [found, view] = await Promise.all([this.#all<HostReport>(hostPrefix), this.#view()]);
+    const [found, view] = await Promise.all([readAll<HostReport>(this.#records, hostPrefix), this.#view()]);
     return found && hostsIn([...found.values()], view);
-  }
-
-  async #all<T>(prefix: string): Promise<ReadonlyMap<string, T> | undefined> {
-    const found = new Map<string, T>();
-    for await (const row of this.#records.as(recordName, json<T>()).scan({ prefix })) {
-      if (!row.ok) return undefined;
-      found.set(row.value.key.slice(prefix.length), row.value.value);
-    }
-    return found;
   }
 
   /** Changes an application in one transaction with reading it. `change` may throw a sentence. */
@@ -84,8 +76,9 @@ export class AppStore {
     const key = appsPrefix + name;
     const done = await this.#apps.transact(async (tx) => {
       refusal = '';
+      const known = await tx.get(key);
       try {
-        const app = change(await tx.get(key));
+        const app = change(known);
         if (app === undefined) tx.delete(key);
         else tx.put(key, app);
         return app;

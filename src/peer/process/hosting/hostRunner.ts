@@ -7,7 +7,14 @@ import {
   type RunnerOrder,
   type RunnerReport,
 } from '../../../hosting/index.ts';
-import { type RunnerSettings, remove, removedName, type Task, type TaskOrder } from '../../../runner/index.ts';
+import {
+  type RunnerSettings,
+  remove,
+  removedName,
+  restrictAppsFolder,
+  type Task,
+  type TaskOrder,
+} from '../../../runner/index.ts';
 import type { Log } from '../../../world/index.ts';
 import { filesAgainMs } from '../limits.ts';
 import type { AppStore } from './appStore.ts';
@@ -46,7 +53,8 @@ export class HostRunner implements Runner {
   /** The files of instances that run, by their names, and of commands of operators. */
   #inUse = new Map<string, string>();
   readonly #commands = new Set<Assignment>();
-  #followed: RunnerOrder = { assignments: [], routes: [] };
+  /** Undefined until the peer has read the records. */
+  #followed: RunnerOrder | undefined;
   #secured: Secured = { certificates: [], challenges: {} };
 
   constructor(init: HostRunnerInit) {
@@ -65,12 +73,13 @@ export class HostRunner implements Runner {
   /** A peer that crashed leaves what it was building, and what it was deleting. */
   #removeLeft(): void {
     const { folder } = this.#init.settings;
+    if (!existsSync(folder)) return;
+    restrictAppsFolder(folder);
     for (const place of [folder, join(folder, 'releases')])
-      for (const name of existsSync(place) ? readdirSync(place) : [])
+      for (const name of readdirSync(place))
         if (name.startsWith(buildName) || name.startsWith(removedName)) void remove(join(place, name));
     // The runner removes old logs, also those of applications that are gone.
-    const run = join(folder, 'run');
-    if (existsSync(run) && readdirSync(run).length > 0) this.#running();
+    if (readdirSync(join(folder, 'run')).length > 0) this.#running();
   }
 
   get report(): RunnerReport {
@@ -81,34 +90,40 @@ export class HostRunner implements Runner {
     this.#changed = changed;
   }
 
-  follow({ assignments, routes }: RunnerOrder): void {
+  follow(order: RunnerOrder): void {
     if (this.#isOver) return;
-    // An instance whose files are still being fetched follows later.
-    const tasks = assignments.flatMap((one) => {
+    const { assignments, standby = [], routes } = order;
+    this.#followed = order;
+    const tasks = { tasks: this.#tasksOf(assignments), standby: this.#tasksOf(standby) };
+    this.#running().follow({ kind: 'order', ...tasks, routes, ...this.#secured });
+    this.#removeUnused(order);
+  }
+
+  /** An instance whose files are still being fetched follows later. */
+  #tasksOf(assignments: readonly Assignment[]): readonly Task[] {
+    return assignments.flatMap((one) => {
       const archive = this.#archives.find(one.files);
       if (archive !== undefined) return [this.#taskOf(one, archive)];
       void this.#fetch(one.files);
       return [];
     });
-    this.#followed = { assignments, routes };
-    this.#running().follow({ kind: 'order', tasks, routes, ...this.#secured });
-    this.#removeUnused(assignments);
   }
 
   /** Instances that end need their files until the runner does not report them any more. */
-  #removeUnused(assignments: readonly Assignment[]): void {
+  #removeUnused({ assignments, standby = [] }: RunnerOrder): void {
     const ending = this.report.instances.flatMap((one) => {
       const files = this.#inUse.get(nameOf(one));
       return files === undefined ? [] : [[nameOf(one), files] as const];
     });
     this.#inUse = new Map([...ending, ...assignments.map((one) => [nameOf(one), one.files] as const)]);
-    this.#archives.removeUnused(new Set([...this.#inUse.values(), ...[...this.#commands].map(({ files }) => files)]));
+    const others = [...this.#commands, ...standby].map(({ files }) => files);
+    this.#archives.removeUnused(new Set([...this.#inUse.values(), ...others, ...(this.report.installing ?? [])]));
   }
 
   /** What changes of the certificates that the ingress has, and of the peers that may reach it. */
   secure(changed: Partial<Secured>): void {
     this.#secured = { ...this.#secured, ...changed };
-    if (this.#process !== undefined) this.follow(this.#followed);
+    if (this.#followed !== undefined) this.follow(this.#followed);
   }
 
   /** Runs a command of an operator beside the instances. Returns its exit code. */
@@ -130,9 +145,9 @@ export class HostRunner implements Runner {
   }
 
   /** Runs a command in a folder, which it may change. */
-  build(command: string, folder: string, client: Client): Promise<number> {
+  build(app: string, command: string, folder: string, client: Client): Promise<number> {
     const id = `build-${Math.random().toString(36).slice(2)}`;
-    const nothing = { app: 'build', service: '', release: 0, files: '', folder: '', fallback: '', path: '', check: '' };
+    const nothing = { app, service: '', release: 0, files: '', folder: '', fallback: '', path: '', check: '' };
     const task: Task = {
       ...{ ...nothing, id, kind: 'run', command, archive: '', buildIn: folder, uses: [], stores: {}, secrets: {} },
       ...{ environment: {}, memoryBytes: 8 * memoryBytesDefault, stopMs: 0, isolation: 'any', isOnce: true },

@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { failure, type Result, success } from '../../../base/index.ts';
 import { isReservedCell } from '../../../cell/index.ts';
 import type { StoreUsers } from '../../../gateway/index.ts';
-import type { Runner, RunnerReport } from '../../../hosting/index.ts';
+import { type JobStatus, type Runner, type RunnerReport, unusedText } from '../../../hosting/index.ts';
 import type { AppReport } from '../../../httpApi/index.ts';
 import { idOfAuthority, type PeerCredential } from '../../../security/index.ts';
 import type { Log } from '../../../world/index.ts';
@@ -20,6 +20,7 @@ import { CertificateDuty } from './certificates/certificateDuty.ts';
 import { CertificateRecords } from './certificates/certificateRecords.ts';
 import { HostRunner } from './hostRunner.ts';
 import type { InstanceLogs } from './instanceLogs.ts';
+import { unreachable } from './recordScan.ts';
 import { buildRelease } from './releaseBuild.ts';
 import type { Client } from './runnerProcess.ts';
 import { SecretSeal } from './secretSeal.ts';
@@ -43,7 +44,10 @@ export class HostedApps {
   #redis = '';
 
   /** `credential`: undefined in a system without TLS. */
-  constructor({ data, hosts, ingress, listen }: CheckedOptions, credential: PeerCredential | undefined) {
+  constructor(
+    { data, hosts, ingress, trustedProxies, listen }: CheckedOptions,
+    credential: PeerCredential | undefined,
+  ) {
     this.#folder = resolve(data, 'apps');
     this.#isSecured = credential !== undefined;
     this.#seal = new SecretSeal(credential);
@@ -51,6 +55,7 @@ export class HostedApps {
     const settings = {
       folder: this.#folder,
       ingress,
+      trustedProxies,
       relayHost: listen.host,
       keys: credential === undefined ? '' : resolve(data),
     };
@@ -98,9 +103,10 @@ export class HostedApps {
     });
   }
 
-  /** What this peer runs. */
-  get here(): Pick<RunnerReport, 'instances' | 'traffic'> | undefined {
-    return this.#runner?.report;
+  /** Returns what this peer runs, and the jobs of all applications as it last read them. */
+  async metrics(): Promise<Pick<RunnerReport, 'instances' | 'traffic'> & { readonly jobs: readonly JobStatus[] }> {
+    if (this.#runner === undefined) return { instances: [], traffic: [], jobs: [] };
+    return { ...this.#runner.report, jobs: (await this.#hands?.apps.jobs()) ?? [] };
   }
 
   /** Missing while the peer starts. */
@@ -120,8 +126,7 @@ export class HostedApps {
       ...([this.#store.apps(), this.#store.placements(), this.#store.hosts()] as const),
       this.#runner === undefined ? [] : this.#hands!.apps.figures(),
     ]);
-    if (apps === undefined || placements === undefined || hosts === undefined)
-      return failure('the records cannot be read now');
+    if (apps === undefined || placements === undefined || hosts === undefined) return failure(unreachable);
     return success(appReports({ apps, placements, hosts, figures }));
   }
 
@@ -132,10 +137,17 @@ export class HostedApps {
     client: Client,
   ): Promise<Result<number, string>> {
     if (this.#admin === undefined) return failure(absent);
+    const unused = await this.#admin.checkSecrets(name, deployment.plan);
+    if (!unused.ok) return unused;
+    if (unused.value.length > 0) {
+      const line = `${unusedText(unused.value)}\n`;
+      await client.print({ bytes: Buffer.from(line).toString('base64'), isError: false });
+    }
     if (build === '') return this.#admin.deploy(name, deployment);
     if (this.#runner === undefined) return failure('this peer runs no applications: deploy through another one');
     try {
-      const packed = await buildRelease(this.#runner, this.#folder, deployment.packed, build, client);
+      const packed = await buildRelease(this.#runner, this.#folder, { ...deployment, app: name, build }, client);
+      if (client.left.aborted) return failure('the client has left');
       return await this.#admin.deploy(name, { ...deployment, packed });
     } catch (error) {
       return failure((error as Error).message);

@@ -1,4 +1,4 @@
-import { lstatSync, readFileSync } from 'node:fs';
+import { constants, lstatSync, readFileSync } from 'node:fs';
 import { type FileHandle, lstat, open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { appNamePattern } from '../../../hosting/document/index.ts';
@@ -8,6 +8,7 @@ import { logPieceBytes } from '../limits.ts';
 /** Names of instances and runs, as in the names of their folders. */
 const idPattern = /^[\w@:.-]+$/;
 const lineFeed = 10;
+const readFlags = constants.O_RDONLY | constants.O_NOFOLLOW;
 
 /** The logs on this machine: of instances and runs that go on, and of those that have ended. */
 export class InstanceLogs {
@@ -42,7 +43,7 @@ export class InstanceLogs {
     const path = this.#fileOf(app, id);
     const found = await lstat(path);
     if (!found.isFile()) return undefined;
-    const file = await open(path);
+    const file = await open(path, readFlags);
     try {
       return { id, bytes: found.size, atMs: found.mtimeMs, from: await beginOf(file, found.size, lines) };
     } finally {

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { mkdir, rename, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { rename, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { releasesKept } from '../../../hosting/index.ts';
-import { remove } from '../../../runner/index.ts';
+import { makePassage, privateFileMode, remove } from '../../../runner/index.ts';
 
 const hashPattern = /^[0-9a-f]{64}/;
 
@@ -22,9 +22,9 @@ export class ReleaseArchives {
 
   /** An archive is whole or missing. */
   async keep(hash: string, packed: Uint8Array): Promise<void> {
-    await mkdir(this.#folder, { recursive: true });
+    for (const path of [dirname(this.#folder), this.#folder]) makePassage(path);
     const archive = this.#archiveOf(hash);
-    await writeFile(`${archive}.new`, packed);
+    await writeFile(`${archive}.new`, packed, { mode: privateFileMode });
     await rename(`${archive}.new`, archive);
   }
 

@@ -1,49 +1,44 @@
 import { randomBytes } from 'node:crypto';
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { create, x as unpack } from 'tar';
+import { commandsOf } from '../../../hosting/document/index.ts';
 import { releaseBytesMax } from '../../../hosting/index.ts';
-import { remove, withPackages } from '../../../runner/index.ts';
+import { buildCommand, makePassage, makePrivate, pack, remove, unpack } from '../../../runner/index.ts';
+import type { Deployment } from './appAdmin.ts';
 import type { HostRunner } from './hostRunner.ts';
 import type { Client } from './runnerProcess.ts';
 
 /** Builds run in folders whose names begin so. They are left if the peer ends meanwhile. */
 export const buildName = 'build-';
-/** Not part of a release: packages are installed where it runs, and caches belong to one machine. */
-const leftOut = /^(\.\/)?(node_modules|\.next\/cache|\.git)(\/|$)/;
+
+/** A deployment whose files are built first. */
+export interface Build extends Deployment {
+  readonly app: string;
+  /** The command. */
+  readonly build: string;
+}
 
 /**
  * Builds an application once, so that all its instances have the same files: installs its packages, runs its command, and
- * packs what is there then. Throws with the reason if that fails.
+ * packs what is there then. Throws with the reason if that fails. `folder`: that for applications.
  */
 export async function buildRelease(
   runner: HostRunner,
   folder: string,
-  packed: Uint8Array,
-  command: string,
+  { app, plan, packed, build }: Build,
   client: Client,
 ): Promise<Uint8Array> {
-  const place = join(folder, buildName + randomBytes(8).toString('hex'));
-  mkdirSync(place, { recursive: true });
+  // The build may change the mode of its own folder, but not that of the one around it.
+  const outer = join(folder, buildName + randomBytes(8).toString('hex'));
+  const place = join(outer, 'app');
+  makePassage(folder);
+  makePrivate(outer);
   try {
-    await new Promise<void>((resolve, reject) => {
-      const into = unpack({ cwd: place });
-      into.once('close', resolve).once('error', reject);
-      into.end(Buffer.from(packed));
-    });
-    const code = await runner.build(withPackages(place, 'build', command), place, client);
+    await unpack(packed, place);
+    const command = await buildCommand(place, { build, commands: commandsOf(plan) });
+    const code = await runner.build(app, command, place, client);
     if (code !== 0) throw new Error(`the build ended with exit code ${code}`);
-    const chunks: Buffer[] = [];
-    const isKept = (path: string): boolean => !leftOut.test(path);
-    let bytes = 0;
-    for await (const chunk of create({ cwd: place, gzip: true, portable: true, filter: isKept }, ['.'])) {
-      chunks.push(Buffer.from(chunk));
-      bytes += chunk.length;
-      // It is too large to be deployed, and may be larger than the memory.
-      if (bytes > releaseBytesMax) break;
-    }
-    return Buffer.concat(chunks);
+    return await pack(place, releaseBytesMax);
   } finally {
-    void remove(place);
+    void remove(outer);
   }
 }

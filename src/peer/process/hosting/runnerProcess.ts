@@ -37,7 +37,7 @@ export class RunnerProcess {
   /** Runs that ended with the process before: they must not begin again. */
   readonly #lostRuns = new Map<string, InstanceReport>();
   #process: ChildProcess;
-  #order: TaskOrder = { kind: 'order', tasks: [], routes: [], certificates: [], challenges: {} };
+  #order: TaskOrder = { kind: 'order', tasks: [], standby: [], certificates: [], challenges: {} };
   #report = nothing;
   #isOver = false;
   #hasFailed = false;

@@ -102,7 +102,7 @@ export function routes(reporter: Reporter, own: AllowedHosts): Hono {
     return reason === undefined ? context.text('ready\n') : context.text(`not ready: ${reason}\n`, 503);
   });
   app.get('/metrics', async (context) => {
-    const { type, text } = await metricsOf(withoutHidden(await shared.get()), reporter.apps.here);
+    const { type, text } = await metricsOf(withoutHidden(await shared.get()), await reporter.apps.metrics());
     return context.body(text, 200, { 'content-type': type });
   });
   app.post('/leave', async (context) => {

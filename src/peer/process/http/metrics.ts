@@ -1,6 +1,7 @@
 import { Counter, Gauge, Registry } from 'prom-client';
-import { quantile, type RunnerReport } from '../../../hosting/index.ts';
+import { type JobStatus, quantile, type RunnerReport } from '../../../hosting/index.ts';
 import { type CopyReport, type StatusReport, unavailableCells } from '../../../httpApi/index.ts';
+import { addJobMetrics } from './apps/jobMetrics.ts';
 
 type CopyFigure = Exclude<keyof CopyReport, 'role'>;
 
@@ -32,10 +33,14 @@ const countsOfCopies: Readonly<Record<Exclude<CopyFigure, keyof typeof levelsOfC
  */
 export async function metricsOf(
   report: StatusReport,
-  apps: Pick<RunnerReport, 'instances' | 'traffic'> = { instances: [], traffic: [] },
+  apps: Pick<RunnerReport, 'instances' | 'traffic'> & { readonly jobs?: readonly JobStatus[] } = {
+    instances: [],
+    traffic: [],
+  },
 ): Promise<{ readonly type: string; readonly text: string }> {
   const registry = new Registry();
   addApps(registry, apps);
+  addJobMetrics(registry, apps.jobs ?? []);
   addFigures(registry, report);
   addCells(registry, report);
   addBackups(registry, report);

@@ -1,9 +1,12 @@
-import { Client, crypto } from 'acme-client';
-import type { App } from '../../../../hosting/index.ts';
+import { setTimeout as pause } from 'node:timers/promises';
+import { failure, type Result } from '../../../../base/index.ts';
+import { type App, releaseOf } from '../../../../hosting/index.ts';
 import type { HostCertificate } from '../../../../runner/index.ts';
 import type { Log } from '../../../../world/index.ts';
-import { certificateFailedMs, certificateLookMs, certificateRenewMs, challengeSpreadMs } from '../../limits.ts';
-import type { CertificateRecords } from './certificateRecords.ts';
+import { acmeOrdersMax, certificateFirstLookMs, certificateLookMs, challengeSpreadMs } from '../../limits.ts';
+import { type OrderFailure, orderCertificate } from './acmeOrder.ts';
+import type { AcmeAccount, CertificateRecords } from './certificateRecords.ts';
+import { type FailedOrders, withFailure } from './renewal.ts';
 
 /** What the duty needs of its peer. */
 export interface CertificateHost {
@@ -19,88 +22,86 @@ export interface CertificateHost {
 /** Gives the ingress of this peer its certificates. The manager asks the authority for those that are missing. */
 export class CertificateDuty {
   readonly #host: CertificateHost;
-  readonly #timer: NodeJS.Timeout;
-  readonly #failedMs = new Map<string, number>();
-  #isLooking = false;
+  /** The domains whose order is under way. */
+  readonly #ordering = new Set<string>();
+  #timer: NodeJS.Timeout | undefined;
+  #hasRead = false;
+  #isOver = false;
 
   constructor(host: CertificateHost) {
     this.#host = host;
-    this.#timer = setInterval(() => void this.look(), certificateLookMs).unref();
+    this.#schedule();
   }
 
   stop(): void {
-    clearInterval(this.#timer);
+    this.#isOver = true;
+    clearTimeout(this.#timer);
   }
 
+  #schedule(): void {
+    if (this.#isOver) return;
+    const onTimeout = (): void => {
+      this.look()
+        .catch((error: Error) => this.#warn(`certificates cannot be ordered: ${error.message}`))
+        .finally(() => this.#schedule());
+    };
+    this.#timer = setTimeout(onTimeout, this.#hasRead ? certificateLookMs : certificateFirstLookMs).unref();
+  }
+
+  /** While the store is unreachable the ingress keeps what it has, and nothing is ordered. */
   async look(): Promise<void> {
-    if (this.#isLooking) return;
-    this.#isLooking = true;
     const { records, use, isManager } = this.#host;
-    try {
-      const [certificates, challenges] = await Promise.all([records.forIngress(), records.challenges()]);
-      use(certificates, challenges);
-      if (await isManager()) void this.#request();
-    } finally {
-      this.#isLooking = false;
-    }
+    const [certificates, challenges] = await Promise.all([records.forIngress(), records.challenges()]);
+    if (certificates === undefined || challenges === undefined) return;
+    this.#hasRead = true;
+    use(certificates, challenges);
+    if (await isManager()) await this.#orderDue();
   }
 
-  #isRequesting = false;
-
-  /** One after the other: authorities limit how much is asked at once. */
-  async #request(): Promise<void> {
-    if (this.#isRequesting) return;
-    this.#isRequesting = true;
-    try {
-      for (const domain of await this.#missing()) {
-        const problem = await this.#order(domain).catch((error: Error) => error.message);
-        if (problem === undefined) continue;
-        this.#failedMs.set(domain, Date.now());
-        this.#host.log.note('warn', 'certificates', () => `there is no certificate for ${domain} yet: ${problem}`);
-      }
-    } finally {
-      this.#isRequesting = false;
-    }
-  }
-
-  /** Host names of applications without a certificate that holds for some time. */
-  async #missing(): Promise<readonly string[]> {
-    const [apps, known] = await Promise.all([this.#host.apps(), this.#host.records.list()]);
-    const sound = new Set(
-      known
-        .filter(({ expiresMs, isGiven }) => isGiven || expiresMs > Date.now() + certificateRenewMs)
-        .map(({ domain }) => domain),
-    );
-    const domains = (apps ?? []).flatMap(
-      ({ releases }) => releases.at(-1)?.services.flatMap((one) => one.domains) ?? [],
-    );
-    return [...new Set(domains)].filter(
-      (domain) => !sound.has(domain) && Date.now() - (this.#failedMs.get(domain) ?? 0) > certificateFailedMs,
-    );
-  }
-
-  /** Returns what went wrong; undefined if the certificate is stored, or there is no account. */
-  async #order(domain: string): Promise<string | undefined> {
+  async #orderDue(): Promise<void> {
     const { records } = this.#host;
     const account = await records.account();
-    if (account === undefined) return undefined;
-    const client = new Client({ directoryUrl: account.directory, accountKey: account.key });
-    const [key, csr] = await crypto.createCsr({ commonName: domain, altNames: [domain] });
-    const certificate = await client.auto({
-      csr,
-      email: account.email,
-      termsOfServiceAgreed: true,
-      // The name may lead to the peers only from outside.
-      skipChallengeVerification: true,
-      challengePriority: ['http-01'],
-      challengeCreateFn: async (_authorization, { token }, answer) => {
-        await records.setChallenge(token, answer);
-        // The authority may ask any peer.
-        await new Promise((resolve) => setTimeout(resolve, challengeSpreadMs));
-      },
-      challengeRemoveFn: async () => undefined,
-    });
-    const stored = await records.set(domain, certificate, key.toString(), false);
-    return stored.ok ? undefined : stored.error;
+    if (account === undefined) return;
+    // An order that ends during the reads may be missing from them.
+    const busy = new Set(this.#ordering);
+    const [apps, renewals, failed] = await Promise.all([this.#host.apps(), records.renewals(), records.failedOrders()]);
+    if (apps === undefined || renewals === undefined || failed === undefined) return;
+    const domains = domainsOf(apps);
+    for (const domain of failed.keys()) if (!domains.has(domain)) await records.setFailedOrders(domain, undefined);
+    for (const domain of domains) {
+      const dueMs = Math.max(renewals.get(domain) ?? 0, failed.get(domain)?.retryAtMs ?? 0);
+      if (dueMs > Date.now() || busy.has(domain) || this.#ordering.size >= acmeOrdersMax) continue;
+      this.#ordering.add(domain);
+      void this.#order(account, domain, failed.get(domain)).finally(() => this.#ordering.delete(domain));
+    }
   }
+
+  async #order(account: AcmeAccount, domain: string, before: FailedOrders | undefined): Promise<void> {
+    const done = await this.#fetch(account, domain);
+    if (done.ok) return;
+    await this.#host.records.setFailedOrders(domain, withFailure(before, done.error, Date.now()));
+    this.#warn(`there is no new certificate for ${domain} yet: ${done.error.problem}`);
+  }
+
+  async #fetch(account: AcmeAccount, domain: string): Promise<Result<undefined, OrderFailure>> {
+    const { records } = this.#host;
+    const ordered = await orderCertificate(account, domain, async (token, answer) => {
+      await records.setChallenge(token, answer);
+      // The authority may ask any peer.
+      await pause(challengeSpreadMs, undefined, { ref: false });
+    });
+    if (!ordered.ok) return ordered;
+    const stored = await records.set(domain, ordered.value.certificate, ordered.value.key, false);
+    return stored.ok ? stored : failure({ problem: stored.error, retryAfterMs: 0 });
+  }
+
+  #warn(text: string): void {
+    this.#host.log.note('warn', 'certificates', () => text);
+  }
+}
+
+/** Returns the domains of the releases that serve, and of the newest ones. */
+function domainsOf(apps: readonly App[]): ReadonlySet<string> {
+  const releases = apps.flatMap((app) => [releaseOf(app, app.live), app.releases.at(-1)]);
+  return new Set(releases.flatMap((release) => release?.services.flatMap(({ domains }) => domains) ?? []));
 }

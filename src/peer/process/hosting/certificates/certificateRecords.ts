@@ -6,7 +6,9 @@ import type { CertificateReport } from '../../../../httpApi/index.ts';
 import type { HostCertificate } from '../../../../runner/index.ts';
 import { challengeKeptMs } from '../../limits.ts';
 import { type RecordStore, recordName } from '../../records/recordStore.ts';
+import { readAll, unreachable } from '../recordScan.ts';
 import type { SecretSeal } from '../secretSeal.ts';
+import { type FailedOrders, renewalMsOf } from './renewal.ts';
 
 /** A certificate for a host name, as its record has it. */
 interface CertificateRecord {
@@ -15,6 +17,8 @@ interface CertificateRecord {
   /** Sealed. */
   readonly key: string;
   readonly expiresMs: number;
+  /** When it was stored; missing in records of version 0.3. */
+  readonly receivedMs?: number;
   /** An operator renews it; otherwise the system does. */
   readonly isGiven: boolean;
 }
@@ -31,6 +35,7 @@ const prefix = 'certificate/';
 const accountName = 'acme/account';
 /** These are not in backups. */
 const challengePrefix = 'hosting/challenge/';
+const failedPrefix = 'hosting/failed-orders/';
 
 /** The certificates of the host names of applications. */
 export class CertificateRecords {
@@ -49,22 +54,68 @@ export class CertificateRecords {
     const checked = expiryOf(domain, certificate, key);
     if (!checked.ok) return checked;
     const record = { domain, certificate, key: this.#seal.seal(key), expiresMs: checked.value, isGiven };
-    const stored = await this.#certificates.put(prefix + domain, record);
+    const stored = await this.#certificates.put(prefix + domain, { ...record, receivedMs: Date.now() });
+    if (stored.ok) await this.setFailedOrders(domain, undefined);
     return stored.ok ? success(undefined) : failure(stored.error.message);
   }
 
-  async #all(): Promise<readonly CertificateRecord[]> {
-    const found: CertificateRecord[] = [];
-    for await (const row of this.#certificates.scan({ prefix })) if (row.ok) found.push(row.value.value);
-    return found;
+  /** Fails if the domain has none. */
+  async remove(domain: string): Promise<Result<undefined, string>> {
+    const found = await this.#certificates.get(prefix + domain);
+    if (found.ok && found.value === undefined) return failure(`${domain} has no certificate`);
+    return found.ok && (await this.#certificates.delete(prefix + domain)).ok
+      ? success(undefined)
+      : failure(unreachable);
   }
 
-  async list(): Promise<readonly CertificateReport[]> {
-    return (await this.#all()).map(({ domain, expiresMs, isGiven }) => ({ domain, expiresMs, isGiven }));
+  /** Undefined while the store is unreachable; the same below. */
+  async #all(): Promise<readonly CertificateRecord[] | undefined> {
+    const found = await readAll<CertificateRecord>(this.#records, prefix);
+    return found && [...found.values()];
   }
 
-  async forIngress(): Promise<readonly HostCertificate[]> {
-    return (await this.#all()).flatMap(({ domain, certificate, key }) => {
+  /** `withMissing`: also the domains that have none because their orders fail. */
+  async list(withMissing: boolean): Promise<readonly CertificateReport[] | undefined> {
+    const [all, failed] = await Promise.all([this.#all(), this.failedOrders()]);
+    if (all === undefined || failed === undefined) return undefined;
+    const missing = [...failed.keys()].filter((domain) => withMissing && all.every((one) => one.domain !== domain));
+    return [...all, ...missing.map((domain) => ({ domain, expiresMs: 0, isGiven: false }))].map(
+      ({ domain, expiresMs, isGiven }) => {
+        const failure = isGiven ? undefined : failed.get(domain);
+        return {
+          domain,
+          expiresMs,
+          isGiven,
+          ...(failure && { problem: failure.problem, retryAtMs: failure.retryAtMs }),
+        };
+      },
+    );
+  }
+
+  /** Returns when the certificate of each domain is to be ordered again. */
+  async renewals(): Promise<ReadonlyMap<string, number> | undefined> {
+    const times = (await this.#all())?.map(({ domain, certificate, receivedMs = 0, expiresMs, isGiven }) => {
+      if (isGiven) return [domain, Number.POSITIVE_INFINITY] as const;
+      return [
+        domain,
+        renewalMsOf(Date.parse(new X509Certificate(certificate).validFrom), receivedMs, expiresMs),
+      ] as const;
+    });
+    return times && new Map(times);
+  }
+
+  failedOrders(): Promise<ReadonlyMap<string, FailedOrders> | undefined> {
+    return readAll(this.#records, failedPrefix);
+  }
+
+  /** In the store, so that the pause outlasts a change of the manager. */
+  async setFailedOrders(domain: string, failed: FailedOrders | undefined): Promise<void> {
+    const records = this.#records.as(recordName, json<FailedOrders>());
+    await (failed === undefined ? records.delete(failedPrefix + domain) : records.put(failedPrefix + domain, failed));
+  }
+
+  async forIngress(): Promise<readonly HostCertificate[] | undefined> {
+    return (await this.#all())?.flatMap(({ domain, certificate, key }) => {
       try {
         return [{ domain, certificate, key: this.#seal.open(key) }];
       } catch {
@@ -81,18 +132,18 @@ export class CertificateRecords {
     return { ...account, key: this.#seal.open(key) };
   }
 
+  /** Domains whose orders have failed are tried again at once. */
   async setAccount({ key, ...account }: AcmeAccount): Promise<Result<undefined, string>> {
     const record = { ...account, key: this.#seal.seal(key) };
     const stored = await this.#records.as(recordName, json<AcmeAccount>()).put(accountName, record);
+    for (const domain of (await this.failedOrders())?.keys() ?? []) await this.setFailedOrders(domain, undefined);
     return stored.ok ? success(undefined) : failure(stored.error.message);
   }
 
   /** What every ingress answers to the certificate authority, by the names that this asks for. */
-  async challenges(): Promise<Readonly<Record<string, string>>> {
-    const found: Record<string, string> = {};
-    const rows = this.#records.as(recordName, json<string>()).scan({ prefix: challengePrefix });
-    for await (const row of rows) if (row.ok) found[row.value.key.slice(challengePrefix.length)] = row.value.value;
-    return found;
+  async challenges(): Promise<Readonly<Record<string, string>> | undefined> {
+    const found = await readAll<string>(this.#records, challengePrefix);
+    return found && Object.fromEntries(found);
   }
 
   async setChallenge(token: string, answer: string): Promise<void> {

@@ -90,6 +90,12 @@ function deedOf({ req }: Context): string {
   return `${req.method} ${req.path}${peer === undefined ? '' : ` ${peer}`}`;
 }
 
+/** Returns who sent a request, for a sentence: its user, or without passwords its address. */
+export function requesterOf(context: Context): string {
+  const isChecked = (context as Accessed).get('rights') !== undefined;
+  return isChecked ? `user ${loginIn(context.req.header('authorization'))?.name}` : `an operator at ${hostOf(context)}`;
+}
+
 /** The address from which a request comes. */
 function hostOf({ env }: Context): string {
   return (env as HttpBindings).incoming.socket.remoteAddress ?? '';

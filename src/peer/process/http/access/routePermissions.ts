@@ -47,6 +47,7 @@ export const routeRules: Readonly<Record<string, Rule | 'open'>> = {
   'POST /apps/:name/scale': operate,
   'PUT /certificates': operate,
   'PUT /certificates/:domain': operate,
+  'DELETE /certificates/:domain': operate,
   'POST /hold': operate,
   'POST /resume': operate,
   'POST /leave': operate,

@@ -1,16 +1,15 @@
 import type { Context, Hono } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
-import { stream } from 'hono/streaming';
 import { z } from 'zod';
 import type { Result } from '../../../../base/index.ts';
 import { appNamePattern, countAdvice, parseCount, planSchema } from '../../../../hosting/document/index.ts';
 import { releaseBytesMax } from '../../../../hosting/index.ts';
-import type { DeployLine } from '../../../../httpApi/index.ts';
 import type { Output } from '../../../../runner/index.ts';
 import type { AppAdmin, AppChange, Changed } from '../../hosting/appAdmin.ts';
 import type { HostedApps } from '../../hosting/hostedApps.ts';
-import { isAdmin } from '../access/httpAccess.ts';
+import { isAdmin, requesterOf } from '../access/httpAccess.ts';
 import { addCertificateRoutes } from './certificateRoutes.ts';
+import { lines } from './lineStream.ts';
 import { uploadFormIn } from './uploadForm.ts';
 
 /** What the routes for applications need of their peer. */
@@ -79,13 +78,16 @@ function addChangeRoutes(app: Hono, apps: HostedApps): void {
     app.post(`/apps/:name/${path}`, async (context) => answerTo(context, apps, change));
   };
   for (const what of changes) route(what, (admin, name) => admin.change(name, what));
-  route('rollback', (admin, name, { req }) =>
-    admin.rollback(name, req.query('to') ? Number(req.query('to')) : undefined),
-  );
+  route('rollback', (admin, name, context) => {
+    const to = context.req.query('to');
+    return admin.rollback(name, to ? Number(to) : undefined, requesterOf(context));
+  });
   app.use('/apps/:name/secrets', bodyLimit({ maxSize: secretsBytesMax }));
   route('secrets', async (admin, name, { req }) => {
     const values = secretsSchema.safeParse(valueIn(await req.text()));
     if (!values.success) return { ok: false, error: 'the body is no JSON object with a text or null for each name' };
+    const binary = Object.keys(values.data).find((secret) => values.data[secret]?.includes('\0'));
+    if (binary !== undefined) return { ok: false, error: `${binary} has a zero byte, which no variable can hold` };
     return admin.setSecrets(name, values.data);
   });
   route('scale', async (admin, name, { req }) => {
@@ -147,19 +149,5 @@ async function run(context: Context, apps: HostedApps): Promise<Response> {
     const begun = (id: string): void => void say({ kind: 'begun', id });
     const done = await apps.run(name, command, { print, left, ...(hasInput && { begun }) });
     await say(done.ok ? { kind: 'exit', code: done.value } : { kind: 'error', error: done.error });
-  });
-}
-
-/** An answer that arrives line by line, while something goes on. What its client does not take waits where it began. */
-function lines(
-  context: Context,
-  act: (say: (line: DeployLine) => Promise<void>, left: AbortSignal) => Promise<void>,
-): Response {
-  context.header('content-type', 'application/x-ndjson');
-  return stream(context, async (out) => {
-    const left = new AbortController();
-    out.onAbort(() => left.abort());
-    const say = async (line: DeployLine): Promise<void> => void (await out.write(`${JSON.stringify(line)}\n`));
-    await act(say, left.signal);
   });
 }

@@ -2,20 +2,31 @@ import { generateKeyPairSync } from 'node:crypto';
 import type { Hono } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
 import type { HostedApps } from '../../hosting/hostedApps.ts';
+import { unreachable } from '../../hosting/recordScan.ts';
 
 const bytesMax = 256 * 1024;
 
 /**
  * `GET /certificates` lists those for host names of applications. `PUT /certificates/DOMAIN` stores one, from JSON with
  * `certificate` and `key`. `PUT /certificates` lets the system get them from an authority: JSON with `email` and
- * `directory`.
+ * `directory`. `GET /certificates?missing` also lists the domains that have none because their orders fail. `DELETE
+ * /certificates/DOMAIN` removes one.
  */
 export function addCertificateRoutes(app: Hono, { apps }: { readonly apps: HostedApps }): void {
-  app.get('/certificates', async (context) => context.json((await apps.certificates?.list()) ?? []));
+  app.get('/certificates', async (context) => {
+    const found = await apps.certificates?.list(context.req.query('missing') !== undefined);
+    return found ? context.json(found) : context.text(`Cannot list the certificates: ${unreachable}.\n`, 503);
+  });
+  app.delete('/certificates/:domain', async (context) => {
+    if (!(await apps.mayDeploy(context.req.header('x-deploy-key')))) return context.text(`${apps.noKey}\n`, 403);
+    const removed = await apps.certificates?.remove(context.req.param('domain').toLowerCase());
+    if (removed?.ok) return context.json({});
+    return context.text(`Nothing has changed: ${removed?.error ?? 'the peer is starting'}.\n`, 400);
+  });
   app.put('/certificates/:domain', bodyLimit({ maxSize: bytesMax }), async (context) => {
     if (!(await apps.mayDeploy(context.req.header('x-deploy-key')))) return context.text(`${apps.noKey}\n`, 403);
     const { certificate = '', key = '' } = await context.req.json<Partial<Record<string, string>>>();
-    const stored = await apps.certificates?.set(context.req.param('domain'), certificate, key, true);
+    const stored = await apps.certificates?.set(context.req.param('domain').toLowerCase(), certificate, key, true);
     if (stored?.ok) return context.json({});
     return context.text(`Nothing has changed: ${stored?.error ?? 'the peer is starting'}.\n`, 400);
   });

@@ -1,0 +1,80 @@
+import type { IncomingMessage } from 'node:http';
+import type { Route } from '../../hosting/index.ts';
+import type { Affinity } from './affinity.ts';
+import type { Backend } from './backend.ts';
+import type { RemoteBackend } from './peerLinks.ts';
+import { type Meeting, meet } from './stickiness.ts';
+
+/** Where a request goes: an instance here, or the ingress of another peer for one of its instances. */
+export type Target = Backend | RemoteBackend;
+
+export interface Choice {
+  readonly target: Target;
+  readonly meeting: Meeting;
+}
+
+/** The targets that a request has not tried yet. */
+export interface Candidates {
+  readonly here: readonly Backend[];
+  readonly others: readonly RemoteBackend[];
+  readonly affinity: Affinity;
+  /** Where its Socket.IO session lives, if that is known. */
+  readonly owner: Target | undefined;
+}
+
+export function isRemote(target: Target): target is RemoteBackend {
+  return 'relay' in target;
+}
+
+/** Chooses for a client: first the release, then the instance that the client is tied to, else one with little load. */
+export function choose(request: IncomingMessage, route: Route, candidates: Candidates): Choice | undefined {
+  const { here, others, affinity, owner } = candidates;
+  const ready: readonly Target[] = [...here.filter(({ isReady }) => isReady), ...others];
+  if (owner !== undefined && ready.includes(owner)) return { target: owner, meeting: meetingOf(owner.release) };
+  const meeting = meet(request, route, new Set(ready.map(({ release }) => release)));
+  const isWanted = ({ release }: Target): boolean => meeting.release === 0 || release === meeting.release;
+  const ending = meeting.isPartOfPage ? here.filter((one) => one.isEnding && isWanted(one)) : [];
+  const target = pick([ready.filter(isWanted), ending, ready], affinity);
+  return target && { target, meeting };
+}
+
+/** Chooses for another ingress, which may not know yet that an instance ends. */
+export function chooseHere(release: number, { here, affinity, owner }: Candidates): Choice | undefined {
+  const all = here.filter(({ isReady, isEnding }) => isReady || isEnding);
+  const own = all.filter((one) => one.release === release);
+  const ready = own.filter(({ isReady }) => isReady);
+  const target = ready.find((one) => one === owner) ?? pick([ready, own, all], affinity);
+  return target && { target, meeting: meetingOf(release) };
+}
+
+function meetingOf(release: number): Meeting {
+  return { release, isPartOfPage: false, isNew: false };
+}
+
+/** Picks from the first of the lists that is not empty. */
+function pick(lists: readonly (readonly Target[])[], affinity: Affinity): Target | undefined {
+  const all = lists.find((list) => list.length > 0);
+  if (all === undefined) return undefined;
+  if (!affinity.isSticky) return nearOrLighter(all);
+  const keysOf = (one: Target): readonly string[] => (isRemote(one) ? one.affinityKeys : [one.affinityKey]);
+  const tied = affinity.key === '' ? undefined : all.find((one) => keysOf(one).includes(affinity.key));
+  // A client that stays counts for all its later requests, so each instance gets the same chance, here or elsewhere.
+  const slots = all.flatMap((one) => Array.from({ length: Math.max(1, keysOf(one).length) }, () => one));
+  return tied ?? lighter(slots, (one) => one.desk.inFlight / Math.max(1, keysOf(one).length));
+}
+
+/** Of two at random the one with fewer requests in progress, unless an instance here has no more. */
+function nearOrLighter(all: readonly Target[]): Target {
+  const best = lighter(all, ({ desk }) => desk.inFlight);
+  const near = all.filter((one) => !isRemote(one) && one.desk.inFlight <= best.desk.inFlight);
+  return near.length > 0 ? drawn(near) : best;
+}
+
+function lighter(all: readonly Target[], loadOf: (one: Target) => number): Target {
+  const [a, b] = [drawn(all), drawn(all)];
+  return loadOf(b) < loadOf(a) ? b : a;
+}
+
+function drawn(all: readonly Target[]): Target {
+  return all[Math.floor(Math.random() * all.length)]!;
+}

@@ -1,0 +1,75 @@
+import type { IncomingMessage } from 'node:http';
+import { BlockList, isIP } from 'node:net';
+
+/** Where a request comes from, and how the client addressed it. */
+export interface Origin {
+  readonly address: string;
+  readonly scheme: 'http' | 'https';
+  /** With the port; undefined if the request names none. */
+  readonly host: string | undefined;
+  /** Whether a trusted proxy sent it. */
+  readonly isProxied: boolean;
+}
+
+const networkPattern = /^([^/%]+)(?:\/(\d{1,3}))?$/;
+
+/** Whether a text is an IP address, or a network such as `203.0.113.0/24`. */
+export function isNetwork(text: string): boolean {
+  const [, address = '', bits = '0'] = networkPattern.exec(text) ?? [];
+  return isIP(address) !== 0 && Number(bits) <= bitsOf(address);
+}
+
+function bitsOf(address: string): number {
+  return isIP(address) === 4 ? 32 : 128;
+}
+
+function familyOf(address: string): 'ipv4' | 'ipv6' {
+  return isIP(address) === 4 ? 'ipv4' : 'ipv6';
+}
+
+/** The proxies in front of the ingress whose `X-Forwarded-*` headers are believed. */
+export class TrustedProxies {
+  readonly #list: BlockList | undefined;
+
+  /** Each of `networks` passes `isNetwork`. */
+  constructor(networks: readonly string[] = []) {
+    this.#list = networks.length === 0 ? undefined : new BlockList();
+    for (const network of networks) {
+      const [, address = '', bits] = networkPattern.exec(network) ?? [];
+      this.#list?.addSubnet(address, Number(bits ?? bitsOf(address)), familyOf(address));
+    }
+  }
+
+  originOf({ headers, socket }: IncomingMessage): Origin {
+    const sender = socket.remoteAddress ?? '';
+    const host = headers.host ?? (headers[':authority'] as string | undefined);
+    const scheme = 'encrypted' in socket ? 'https' : 'http';
+    if (!this.#isTrusted(sender)) return { address: sender, scheme, host, isProxied: false };
+    // Each proxy appends its sender. What stands before the last one that is not trusted may be made up.
+    const chain = listIn(headers['x-forwarded-for'] ?? headers['x-real-ip']).map(withoutPort);
+    const client = chain.findLast((address) => !this.#isTrusted(address)) ?? chain[0] ?? '';
+    const named = listIn(headers['x-forwarded-proto'])[0]?.toLowerCase();
+    return {
+      address: isIP(client) === 0 ? sender : client,
+      scheme: named === 'http' || named === 'https' ? named : scheme,
+      host: listIn(headers['x-forwarded-host']).at(-1) ?? host,
+      isProxied: true,
+    };
+  }
+
+  #isTrusted(address: string): boolean {
+    return this.#list !== undefined && isIP(address) !== 0 && this.#list.check(address, familyOf(address));
+  }
+}
+
+function listIn(header: string | readonly string[] = ''): readonly string[] {
+  return String(header)
+    .split(',')
+    .map((item) => item.trim())
+    .filter((item) => item !== '');
+}
+
+/** Some proxies write `203.0.113.7:51234` or `[2001:db8::7]:51234`. */
+function withoutPort(address: string): string {
+  return address.replace(/^\[(.+)\](?::\d+)?$|^([\d.]+):\d+$/, '$1$2');
+}

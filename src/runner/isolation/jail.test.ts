@@ -1,0 +1,36 @@
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { jailAdvice, jailArguments } from './jail.ts';
+
+test('a jail gets the trusted certificates of Debian and Fedora, no private key, and the npm settings only to build', () => {
+  const etc = mkdtempSync(join(tmpdir(), 'selfman-etc-'));
+  onTestFinished(() => rmSync(etc, { recursive: true }));
+  for (const name of [
+    'ssl/certs/a.pem',
+    'ssl/private/a.key',
+    'pki/tls/certs/own.pem',
+    'pki/tls/private/a.key',
+    'npmrc',
+  ]) {
+    mkdirSync(dirname(join(etc, name)), { recursive: true });
+    chmodSync(dirname(join(etc, name)), 0o755);
+    writeFileSync(join(etc, name), '');
+    chmodSync(join(etc, name), name.includes('own') ? 0o600 : 0o644);
+  }
+  const bound = (packages?: string): readonly string[] => {
+    const words = jailArguments({ release: '/release', own: '/home', ...(packages && { packages }) }, etc);
+    const targets = words.flatMap((word, i) => (/^--(ro|dev)-bind/.test(word) ? [`${words[i + 1]} ${words[i + 2]}`] : []));
+    return targets.filter((pair) => pair.includes(etc)).map((pair) => pair.replaceAll(`${etc}/`, ''));
+  };
+  expect(bound()).toEqual(['ssl/certs ssl/certs', 'pki/tls/certs pki/tls/certs', '/dev/null pki/tls/certs/own.pem']);
+  expect(bound(join(etc, 'cache'))).toContain('npmrc npmrc');
+});
+
+test('a jail that does not start is explained by what bwrap said', () => {
+  expect(jailAdvice(undefined)).toBe('install bubblewrap');
+  expect(jailAdvice('bwrap: setting up uid map: Permission denied')).toMatch(
+    /"bwrap: setting up uid map: Permission denied".*AppArmor profile \S+bwrap-userns-restrict/,
+  );
+});

@@ -1,0 +1,110 @@
+import { lstatSync, mkdirSync, readdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { privateDirectoryMode } from './permissions.ts';
+
+/** Where a command may read and write. */
+export interface Places {
+  /** The files of the release: read-only, unless it is being built. */
+  readonly release: string;
+  /** A folder of its own, for temporary files. */
+  readonly own: string;
+  /** For a build or an installation: the folder with downloaded packages. */
+  readonly packages?: string;
+}
+
+/** The parts of `/etc` that programs need to find hosts, users, libraries, fonts and trusted certificates. */
+const settings = [
+  ...['resolv.conf', 'hosts', 'host.conf', 'gai.conf', 'nsswitch.conf', 'services', 'protocols', 'passwd', 'group'],
+  ...['localtime', 'alternatives', 'ld.so.cache', 'os-release', 'mime.types', 'fonts'],
+  ...['ssl/certs', 'ssl/cert.pem', 'ssl/ca-bundle.pem', 'ssl/openssl.cnf', 'ca-certificates', 'crypto-policies'],
+  ...['pki/ca-trust', 'pki/java', 'pki/tls/certs', 'pki/tls/cert.pem', 'pki/tls/openssl.cnf'],
+];
+/** The folders of package managers in the cache. The cache itself stays outside, so no build can open it to others. */
+const caches = ['_cacache', '_npx', 'pnpm', 'yarn'];
+
+/**
+ * Returns the arguments of `bwrap`. In the jail a program sees the system read-only, its release and its own folder, and
+ * no other process. `etc`: the settings of the machine.
+ */
+export function jailArguments({ release, own, packages }: Places, etc = '/etc'): readonly string[] {
+  const prefix = dirname(dirname(process.execPath));
+  const node = prefix.startsWith('/usr') ? [] : ['bin', 'lib', 'include', 'ssl'].map((name) => join(prefix, name));
+  // They may have the token of a registry.
+  const npmSettings = [join(etc, 'npmrc'), join(prefix, 'etc/npmrc')];
+  return [
+    ...['--unshare-user', '--uid', '1000', '--gid', '1000', '--unshare-pid', '--unshare-ipc', '--unshare-uts'],
+    ...['--die-with-parent', '--proc', '/proc', '--dev', '/dev', '--tmpfs', '/tmp', '--ro-bind', '/usr', '/usr'],
+    ...['bin', 'sbin', 'lib', 'lib64'].flatMap((name) => ['--symlink', `usr/${name}`, `/${name}`]),
+    ...settings.flatMap((name) => bindPublic(join(etc, name))),
+    ...[process.execPath, ...node].filter((path) => !path.startsWith('/usr')).flatMap(bindReadOnly),
+    ...(packages === undefined
+      ? npmSettings.filter((path) => path.startsWith('/usr') && statsOf(path)?.isFile()).flatMap(hideFile)
+      : [...npmSettings.filter((path) => !path.startsWith('/usr')).flatMap(bindReadOnly), ...bindCaches(packages)]),
+    ...[
+      packages === undefined ? '--ro-bind' : '--bind',
+      release,
+      release,
+      '--bind',
+      own,
+      own,
+      '--chdir',
+      release,
+      '--',
+    ],
+  ];
+}
+
+function statsOf(path: string): ReturnType<typeof lstatSync> {
+  try {
+    return lstatSync(path);
+  } catch {
+    // It is missing, or closed to the peer.
+    return undefined;
+  }
+}
+
+function bindReadOnly(path: string): readonly string[] {
+  return ['--ro-bind-try', path, path];
+}
+
+function hideFile(path: string): readonly string[] {
+  return ['--dev-bind', '/dev/null', path];
+}
+
+/** The jail of a root peer can read files of root, so what other users cannot read is left out. */
+function bindPublic(path: string): readonly string[] {
+  return isPublic(path) ? [...bindReadOnly(path), ...hidePrivate(path)] : [];
+}
+
+function isPublic(path: string): boolean {
+  return (Number(statsOf(path)?.mode ?? 0) & 0o004) !== 0;
+}
+
+function hidePrivate(path: string): readonly string[] {
+  if (!statsOf(path)?.isDirectory()) return [];
+  return readdirSync(path, { withFileTypes: true }).flatMap((entry) => {
+    const inner = join(path, entry.name);
+    if (entry.isSymbolicLink()) return [];
+    if (isPublic(inner)) return hidePrivate(inner);
+    return entry.isDirectory() ? ['--tmpfs', inner] : hideFile(inner);
+  });
+}
+
+function bindCaches(packages: string): readonly string[] {
+  return caches.flatMap((name) => {
+    const path = join(packages, name);
+    mkdirSync(path, { recursive: true, mode: privateDirectoryMode });
+    return ['--bind', path, path];
+  });
+}
+
+/** Returns what an operator can do about a jail that does not start. `error`: from `bwrap`; undefined: it is missing. */
+export function jailAdvice(error: string | undefined): string {
+  if (error === undefined) return 'install bubblewrap';
+  const quoted = `bubblewrap fails with "${error}"`;
+  if (!/uid map|namespace|RTM_NEWADDR|Permission denied|not permitted/.test(error)) return `${quoted}. Fix that`;
+  return (
+    `${quoted}. Allow it to create user namespaces (on Ubuntu 24.04, install apparmor-profiles and load the AppArmor ` +
+    'profile /usr/share/apparmor/extra-profiles/bwrap-userns-restrict) and restart the peer'
+  );
+}

@@ -1,0 +1,147 @@
+import { spawnSync } from 'node:child_process';
+import { randomInt } from 'node:crypto';
+import { existsSync, lchownSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { delimiter, isAbsolute, join } from 'node:path';
+import type { Isolation } from '../../hosting/index.ts';
+import { type Mark, markVariable } from '../instance/processTable.ts';
+import { buildNiceness, probeMsMax } from '../limits.ts';
+import { AppUsers } from './appUsers.ts';
+import { jailAdvice, jailArguments, type Places } from './jail.ts';
+import type { MemoryGroup } from './memoryGroups.ts';
+import { closeToOthers } from './permissions.ts';
+
+/** How a command is started. */
+export interface Launch {
+  readonly words: readonly string[];
+  /** The user that the first process runs as; undefined: that of the peer. */
+  readonly uid: number | undefined;
+  /** Finds processes that have left the process group. A jail needs none. */
+  readonly mark?: Mark;
+  readonly isJailed?: boolean;
+}
+
+/** A command of an application. */
+export interface LaunchRequest {
+  readonly app: string;
+  readonly isolation: Isolation;
+  readonly command: string;
+  readonly shell?: 'bash' | undefined;
+  readonly env: Readonly<Record<string, string>>;
+  readonly places: Places;
+  readonly memoryGroup?: MemoryGroup | undefined;
+}
+
+const systemFolders = ['/usr/bin', '/bin'];
+const hiddenPrefix = 'SELFMAN_ENV_';
+/** No application has this name. */
+const probeApp = '_probe';
+
+/** Starts commands apart from their peer and from other applications, as far as this machine can. */
+export class Launcher {
+  /** The best that this machine can do. */
+  readonly isolation: Isolation;
+  /** What would give this machine a jail. */
+  readonly advice: string;
+  readonly #users: AppUsers;
+  readonly #bwrap = findProgram('bwrap');
+  readonly #setpriv = findProgram('setpriv', systemFolders);
+  /** That of BusyBox only sets no-new-privileges. */
+  readonly #canSetGroups = this.#setpriv !== undefined && /--groups/.test(helpOf(this.#setpriv));
+
+  /** `data`: the folder of the peer, `apps`: the one for applications in it. */
+  constructor(data: string, apps: string) {
+    this.#users = new AppUsers(join(apps, 'users'));
+    const others = readdirSync(data)
+      .map((name) => join(data, name))
+      .filter((path) => path !== apps);
+    const jailError = this.#bwrap === undefined ? undefined : this.#probe('jail', apps, others);
+    this.advice = jailAdvice(jailError);
+    if (jailError === '') this.isolation = 'jail';
+    else if (process.getuid?.() !== 0) this.isolation = 'none';
+    else {
+      for (const path of others) closeToOthers(path);
+      this.isolation = this.#probe('user', apps, others) === '' ? 'user' : 'none';
+    }
+  }
+
+  /** Returns the user of an application; undefined if it runs as the user of the peer. */
+  uidOf(app: string, isolation: Isolation): number | undefined {
+    return isolation === 'user' ? this.#users.uidOf(app) : undefined;
+  }
+
+  /**
+   * Returns the launch and its environment. The first programs have the rights of the peer, so variables such as
+   * `LD_PRELOAD` pass them under other names. Values never appear among the arguments, which every user can read.
+   */
+  launch(request: LaunchRequest): Launch & { readonly env: Record<string, string> } {
+    const { command, shell, places, memoryGroup } = request;
+    const { words: isolating, ...launch } = this.#isolate(request);
+    const variables = Object.entries(request.env).filter(([name]) => /^[A-Za-z_]\w*$/.test(name));
+    const restore = variables.map(
+      ([name]) => `command export ${name}="$${hiddenPrefix}${name}"; unset ${hiddenPrefix}${name}; `,
+    );
+    const bash = shell === 'bash' ? findProgram('bash', systemFolders, '') : undefined;
+    const nice = places.packages === undefined ? undefined : findProgram('nice', systemFolders);
+    const words = [
+      ...(memoryGroup === undefined ? [] : ['/bin/sh', '-c', 'echo $$ > "$0"; exec "$@"', memoryGroup.processesFile]),
+      ...(nice === undefined ? [] : [nice, '-n', String(buildNiceness)]),
+      ...isolating,
+      ...['/bin/sh', '-c', `umask 077; ${restore.join('')}exec "$@"`, 'sh'],
+      ...(bash === undefined ? ['/bin/sh'] : [bash, '--norc']),
+      ...['-c', command],
+    ];
+    const env = Object.fromEntries(variables.map(([name, value]) => [hiddenPrefix + name, value]));
+    if (launch.mark?.kind === 'variable') env[markVariable] = String(launch.mark.id);
+    return { ...launch, words, env };
+  }
+
+  #isolate({ app, isolation, places }: LaunchRequest): Launch {
+    if (isolation === 'jail')
+      return { words: [this.#bwrap!, ...jailArguments(places)], uid: undefined, isJailed: true };
+    const uid = this.uidOf(app, isolation);
+    const mark: Mark = { kind: 'variable', id: randomInt(10 ** 13, 10 ** 14) };
+    if (uid === undefined || this.#setpriv === undefined) return { words: [], uid, mark };
+    const setpriv = [this.#setpriv, '--no-new-privs'];
+    if (!this.#canSetGroups) return { words: setpriv, uid, mark };
+    // A process cannot drop a supplementary group.
+    const id = this.#users.newGroup();
+    const words = [...setpriv, `--reuid=${uid}`, `--regid=${uid}`, `--groups=${id}`, '--'];
+    return { words, uid: undefined, mark: { kind: 'group', id } };
+  }
+
+  /** Returns why Node does not start, or can read one of `others`; empty if the isolation works. */
+  #probe(isolation: Isolation, apps: string, others: readonly string[]): string {
+    let place = '';
+    try {
+      place = mkdtempSync(join(apps, 'run', 'probe-'));
+      const owner = this.uidOf(probeApp, isolation);
+      if (owner !== undefined) lchownSync(place, owner, owner);
+      const paths = Object.fromEntries(others.map((path, i) => [`OTHER${i}`, path]));
+      const checks = Object.keys(paths).map((name) => `[ ! -r "$${name}" ] && `);
+      const { words, uid, env } = this.launch({
+        ...{ app: probeApp, isolation, places: { release: place, own: place } },
+        ...{
+          command: `cd "$PLACE" && ${checks.join('')}"$NODE" -v`,
+          env: { ...paths, PLACE: place, NODE: process.execPath },
+        },
+      });
+      const options = { timeout: probeMsMax, env, ...(uid !== undefined && { uid, gid: uid }) };
+      const { status, stderr, error } = spawnSync(words[0]!, words.slice(1), options);
+      return status === 0 ? '' : (error?.message ?? (String(stderr).trim().split('\n')[0] || `exit code ${status}`));
+    } catch (error) {
+      return (error as Error).message;
+    } finally {
+      if (place !== '') rmSync(place, { recursive: true, force: true });
+    }
+  }
+}
+
+/** Relative folders of `PATH` are skipped: they would lead into a release. */
+function findProgram(name: string, more: readonly string[] = [], path = process.env['PATH'] ?? ''): string | undefined {
+  const folders = [...path.split(delimiter).filter(isAbsolute), ...more];
+  return folders.map((folder) => join(folder, name)).find(existsSync);
+}
+
+function helpOf(program: string): string {
+  return String(spawnSync(program, ['--help'], { timeout: probeMsMax }).stdout);
+}

@@ -1,0 +1,96 @@
+import { randomBytes } from 'node:crypto';
+import { mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { processes, readProcFile, withDescendants } from '../instance/processTable.ts';
+
+const peerName = 'selfman-peer';
+const instancePrefix = 'selfman-instance-';
+
+/** A cgroup that limits the memory of one instance. */
+export class MemoryGroup {
+  readonly #path: string;
+
+  constructor(path: string) {
+    this.#path = path;
+  }
+
+  /** A process joins by writing its ID to this file. */
+  get processesFile(): string {
+    return join(this.#path, 'cgroup.procs');
+  }
+
+  /** Whether the kernel has killed a process at the limit. */
+  get wasExceeded(): boolean {
+    return /^oom_kill [1-9]/m.test(attempt(() => readFileSync(join(this.#path, 'memory.events'), 'utf8')) ?? '');
+  }
+
+  /** One that still has processes stays until the next runner starts. */
+  remove(): void {
+    attempt(() => rmdirSync(this.#path));
+  }
+}
+
+/** The cgroups (version 2) for instances, below that of the peer. */
+export class MemoryGroups {
+  readonly #path: string;
+
+  private constructor(path: string) {
+    this.#path = path;
+  }
+
+  /**
+   * Returns undefined unless the peer has a cgroup to itself that it may change, as systemd's `Delegate=yes` gives it.
+   * A cgroup with limits below it cannot hold processes, so those of the peer move into a leaf.
+   */
+  static open(own = ownCgroup()): MemoryGroups | undefined {
+    if (own === undefined) return undefined;
+    const path = basename(own) === peerName ? dirname(own) : own;
+    const read = (name: string): string => readFileSync(join(path, name), 'utf8').trim();
+    return attempt(() => {
+      const members = read('cgroup.procs').split('\n').filter(Boolean);
+      if (!read('cgroup.controllers').split(' ').includes('memory') || !members.every(isOfPeer())) return undefined;
+      const limit = read('memory.max');
+      mkdirSync(join(path, peerName), { recursive: true });
+      for (const pid of members) writeFileSync(join(path, peerName, 'cgroup.procs'), pid);
+      writeFileSync(join(path, 'cgroup.subtree_control'), '+memory');
+      // `process.constrainedMemory()` reads the leaf.
+      writeFileSync(join(path, peerName, 'memory.max'), limit);
+      for (const name of readdirSync(path))
+        if (name.startsWith(instancePrefix)) new MemoryGroup(join(path, name)).remove();
+      return new MemoryGroups(path);
+    });
+  }
+
+  /** Returns undefined if the kernel refuses. */
+  create(limitBytes: number): MemoryGroup | undefined {
+    const path = join(this.#path, instancePrefix + randomBytes(8).toString('hex'));
+    return attempt(() => {
+      mkdirSync(path);
+      writeFileSync(join(path, 'memory.max'), String(Math.round(limitBytes)));
+      writeFileSync(join(path, 'memory.oom.group'), '1');
+      // Missing on machines without swap.
+      attempt(() => writeFileSync(join(path, 'memory.swap.max'), '0'));
+      return new MemoryGroup(path);
+    });
+  }
+}
+
+function ownCgroup(): string | undefined {
+  const path = /^0::(.*)$/m.exec(readProcFile('self', 'cgroup'))?.[1];
+  return path === undefined ? undefined : join('/sys/fs/cgroup', path);
+}
+
+/** The peer is the parent of the runner. */
+function isOfPeer(): (pid: string) => boolean {
+  const own = withDescendants(processes(), ({ pid }) => pid === process.ppid);
+  return (member) => own.some(({ pid }) => String(pid) === member);
+}
+
+/** Without a cgroup the runner measures memory itself, so a refusal is no error. */
+function attempt<T>(act: () => T): T | undefined {
+  try {
+    return act();
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,90 @@
+import { chmodSync, lchownSync, lstatSync, mkdirSync, readdirSync } from 'node:fs';
+import { chmod, lchown, lstat, readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { remove } from '../instance/removal.ts';
+
+/** Modes of what only the peer uses, and of directories on the way to what applications use. */
+export const privateFileMode = 0o600;
+export const privateDirectoryMode = 0o700;
+const passageMode = 0o711;
+
+const ownUid = process.getuid?.() ?? 0;
+const ownGid = process.getgid?.() ?? 0;
+
+/** Creates a directory that others can pass through but not list. */
+export function makePassage(path: string): void {
+  mkdirSync(path, { recursive: true, mode: passageMode });
+  claim(path, passageMode);
+}
+
+/** Creates a directory of the peer. The application with `uid` can pass through it; undefined: no other user can. */
+export function makePrivate(path: string, uid?: number): void {
+  mkdirSync(path, { recursive: true, mode: privateDirectoryMode });
+  claim(path, uid === undefined ? privateDirectoryMode : 0o710, uid);
+}
+
+function claim(path: string, mode: number, gid = ownGid): void {
+  if (ownUid === 0) lchownSync(path, ownUid, gid);
+  chmodSync(path, mode);
+}
+
+/** Creates the directories for applications, and closes what an earlier version left open to other users. */
+export function restrictAppsFolder(folder: string): void {
+  const [releases, run] = [join(folder, 'releases'), join(folder, 'run')];
+  for (const path of [folder, releases, run]) makePassage(path);
+  makePrivate(join(folder, 'npm'));
+  for (const path of pathsIn(releases)) closeToOthers(path);
+  for (const path of pathsIn(run)) {
+    const stats = lstatSync(path, { throwIfNoEntry: false });
+    // Programs could write here once, and may have left links.
+    if (!stats?.isDirectory() || stats.uid !== ownUid) void remove(path);
+    else for (const one of [path, ...pathsIn(path)]) closeToOthers(one);
+  }
+}
+
+function pathsIn(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder).map((name) => join(folder, name));
+  } catch {
+    // It was removed meanwhile.
+    return [];
+  }
+}
+
+/** Takes all rights from other users, if they have any. */
+export function closeToOthers(path: string): void {
+  try {
+    const stats = lstatSync(path);
+    if (!stats.isSymbolicLink() && (stats.mode & 0o007) !== 0) claim(path, stats.mode & privateDirectoryMode);
+  } catch {
+    // It was removed meanwhile.
+  }
+}
+
+/** Gives a tree to the user of an application. No other user may be able to write to it yet. */
+export async function handOver(path: string, uid: number): Promise<void> {
+  if ((await lstat(path)).isDirectory()) await forEntries(path, (inner) => handOver(inner, uid));
+  await lchown(path, uid, uid);
+}
+
+/**
+ * Takes a tree back from a program that could write to it, and strips special mode bits. The application with `uid` can
+ * still read it. Each directory is closed before its entries are read, so none can be swapped for a link meanwhile.
+ */
+export async function takeBack(path: string, uid: number | undefined): Promise<void> {
+  const stats = await lstat(path);
+  // A hard link may lead to the file of another user.
+  if (stats.uid !== (uid ?? ownUid)) return;
+  if (uid !== undefined) await lchown(path, ownUid, uid);
+  if (stats.isSymbolicLink()) return;
+  const mode = stats.isDirectory() || (stats.mode & 0o111) !== 0 ? 0o750 : 0o640;
+  await chmod(path, uid === undefined ? mode & privateDirectoryMode : mode);
+  if (stats.isDirectory()) await forEntries(path, (inner) => takeBack(inner, uid));
+}
+
+/** One directory at a time, so that static files do not wait behind a whole tree. */
+async function forEntries(folder: string, act: (path: string) => Promise<void>): Promise<void> {
+  const entries = await readdir(folder, { withFileTypes: true });
+  await Promise.all(entries.filter((entry) => !entry.isDirectory()).map(({ name }) => act(join(folder, name))));
+  for (const entry of entries) if (entry.isDirectory()) await act(join(folder, entry.name));
+}

@@ -1,0 +1,24 @@
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { create, list } from 'tar';
+import { expect, onTestFinished, test } from 'vitest';
+import { pack, unpack } from './archive.ts';
+
+test('unpacked files are private and lose special mode bits, and packed ones are readable for older peers', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'selfman-archive-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const [file, release] = [join(folder, 'files.tgz'), join(folder, 'release')];
+  mkdirSync(join(folder, 'bin'));
+  for (const name of ['bin/id', 'text']) writeFileSync(join(folder, name), 'content');
+  chmodSync(join(folder, 'bin/id'), 0o6777);
+  await create({ file, cwd: folder, gzip: true }, ['bin/id', 'text']);
+  await unpack(file, release);
+  const modes = ['.', 'bin', 'bin/id', 'text'].map((name) => statSync(join(release, name)).mode & 0o7777);
+  expect(modes).toEqual([0o700, 0o700, 0o700, 0o600]);
+  writeFileSync(file, await pack(release, 2 ** 20));
+  const packed: Record<string, number | undefined> = {};
+  await list({ file, onReadEntry: ({ path, mode }) => void (packed[path] = mode) });
+  expect(packed).toEqual({ './': 0o755, './bin/': 0o755, './bin/id': 0o755, './text': 0o644 });
+  await expect(unpack(Buffer.from('no archive'.repeat(200)), release)).rejects.toThrow();
+});

@@ -1,0 +1,49 @@
+import { createReadStream } from 'node:fs';
+import { Readable } from 'node:stream';
+import { create, extract, type ReadEntry } from 'tar';
+import { makePrivate, privateDirectoryMode, privateFileMode } from '../isolation/permissions.ts';
+
+/** Not part of a release: packages are installed where it runs, and caches belong to one machine. */
+const leftOut = /^(\.\/)?(node_modules|\.next\/cache|\.git)(\/|$)/;
+
+function isExecutable(mode = 0): boolean {
+  return (mode & 0o111) !== 0;
+}
+
+/** Unpacks an archive, given as its path or its bytes. Its owners and special mode bits are dropped. */
+export function unpack(archive: string | Uint8Array, folder: string): Promise<void> {
+  makePrivate(folder);
+  const filter = (_path: string, entry: unknown): boolean => {
+    const read = entry as ReadEntry;
+    read.mode = read.type === 'Directory' || isExecutable(read.mode) ? privateDirectoryMode : privateFileMode;
+    return true;
+  };
+  const source = typeof archive === 'string' ? createReadStream(archive) : Readable.from([Buffer.from(archive)]);
+  return new Promise((resolve, reject) => {
+    const target = extract({ cwd: folder, preserveOwner: false, dmode: privateDirectoryMode, filter });
+    target.once('close', resolve).on('error', reject);
+    source.on('error', reject).pipe(target as unknown as NodeJS.WritableStream);
+  });
+}
+
+/** Packs a built release. Stops after more than `bytesMax`: the rest may be larger than the memory. */
+export async function pack(folder: string, bytesMax: number): Promise<Uint8Array> {
+  const archive = create(
+    {
+      ...{ cwd: folder, gzip: true, portable: true, filter: (path) => !leftOut.test(path) },
+      // Peers of version 0.3 keep the modes, and run the program as another user.
+      onWriteEntry: ({ stat }) => {
+        if (stat !== undefined) stat.mode |= isExecutable(stat.mode) ? 0o755 : 0o644;
+      },
+    },
+    ['.'],
+  );
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of archive) {
+    chunks.push(Buffer.from(chunk));
+    bytes += chunk.length;
+    if (bytes > bytesMax) break;
+  }
+  return Buffer.concat(chunks);
+}

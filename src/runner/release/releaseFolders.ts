@@ -1,0 +1,66 @@
+import { existsSync, renameSync } from 'node:fs';
+import { join } from 'node:path';
+import { remove } from '../instance/removal.ts';
+import { makePrivate } from '../isolation/permissions.ts';
+import type { Task } from '../messages.ts';
+import { unpack } from './archive.ts';
+
+/** What the folders of releases need of their machine. */
+export interface ReleaseFoldersHost {
+  /** Resolves when no installation of a former runner goes on. */
+  readonly isAlone: Promise<void>;
+  /** Returns the user of a task; undefined: that of the peer. */
+  uidOf(task: Task): number | undefined;
+  /** Installs the packages of an unpacked release, and makes it read-only. `scratch`: for temporary files. */
+  install(task: Task, release: string, scratch: string): Promise<void>;
+  changed(): void;
+}
+
+/** The folders with the files and packages of releases. Each is whole or missing. */
+export class ReleaseFolders {
+  readonly #host: ReleaseFoldersHost;
+  /** By folder, so that two instances of a release install it once. */
+  readonly #installing = new Map<string, { readonly files: string; readonly done: Promise<string> }>();
+
+  constructor(host: ReleaseFoldersHost) {
+    this.#host = host;
+  }
+
+  /** The hashes of the releases that are being installed. */
+  get installing(): readonly string[] {
+    return [...this.#installing.values()].map(({ files }) => files);
+  }
+
+  /** Returns the folder of a release. An application with a user of its own has a folder of its own. */
+  async folderOf(task: Task): Promise<string> {
+    const uid = this.#host.uidOf(task);
+    const folder = task.archive.replace(/\.tgz$/, uid === undefined ? '' : `.${uid}`);
+    const known = this.#installing.get(folder);
+    if (known !== undefined) return known.done;
+    if (existsSync(folder)) return folder;
+    const done = this.#install(task, folder).finally(() => {
+      this.#installing.delete(folder);
+      this.#host.changed();
+    });
+    this.#installing.set(folder, { files: task.files, done });
+    this.#host.changed();
+    return done;
+  }
+
+  async #install(task: Task, folder: string): Promise<string> {
+    const scratch = `${folder}.new`;
+    const release = join(scratch, 'app');
+    await this.#host.isAlone;
+    // A runner that crashed may have left one.
+    await remove(scratch);
+    makePrivate(scratch);
+    try {
+      await unpack(task.archive, release);
+      await this.#host.install(task, release, scratch);
+      renameSync(release, folder);
+      return folder;
+    } finally {
+      await remove(scratch);
+    }
+  }
+}

@@ -1,0 +1,160 @@
+import { once } from 'node:events';
+import {
+  createServer,
+  type IncomingMessage,
+  type RequestListener,
+  type RequestOptions,
+  request,
+  type Server,
+} from 'node:http';
+import { type ClientHttp2Session, connect as connectHttp2 } from 'node:http2';
+import { connect, type Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
+import type { Pool } from 'undici';
+import { afterEach } from 'vitest';
+import type { Route } from '../src/hosting/index.ts';
+import type { Backend } from '../src/runner/ingress/backend.ts';
+import { Desk } from '../src/runner/ingress/desk.ts';
+import { forward, newPool } from '../src/runner/ingress/forward.ts';
+import { Ingress } from '../src/runner/ingress/ingress.ts';
+import { PeerLinks } from '../src/runner/ingress/peerLinks.ts';
+import type { Timeouts } from '../src/runner/ingress/port.ts';
+import { listen } from '../src/runner/ingress/reception.ts';
+import { RequestLog } from '../src/runner/ingress/requestLog.ts';
+import { TrustedProxies } from '../src/runner/ingress/trustedProxies.ts';
+import { newAuthority } from '../src/security/index.ts';
+
+export const ends: (() => unknown)[] = [];
+afterEach(async () => {
+  for (const end of ends.splice(0)) await end();
+});
+
+export const portOf = (address: string): number => Number(address.split(':')[1]);
+
+/** A server on this machine, to which the ingress passes requests on. */
+export class Instance implements Backend {
+  readonly desk = new Desk();
+  readonly headers = {};
+  affinityKey = '';
+  isReady = true;
+  isEnding = false;
+  readonly app: string;
+  readonly service = 'web';
+  readonly release: number;
+  readonly server: Server;
+  readonly #port: number;
+  readonly #pool: Pool;
+
+  private constructor(server: Server, port: number, release: number, app: string) {
+    [this.server, this.#port, this.release, this.app] = [server, port, release, app];
+    this.#pool = newPool(`127.0.0.1:${port}`);
+    ends.push(() => this.stop());
+  }
+
+  static async start(answer: RequestListener, release = 1, app = 'shop'): Promise<Instance> {
+    const server = createServer({ maxHeaderSize: 2 ** 20 }, answer);
+    return new Instance(server, portOf(await listen(server, '127.0.0.1', 0)), release, app);
+  }
+
+  serve(...[asked, answer, headers, observer]: Parameters<Backend['serve']>): ReturnType<Backend['serve']> {
+    return forward(this.#pool, asked, answer, headers, this.desk, observer);
+  }
+
+  connect(): Promise<Socket> {
+    return Promise.resolve(connect({ port: this.#port, host: '127.0.0.1' }));
+  }
+
+  async stop(): Promise<void> {
+    if (!this.server.listening) return;
+    this.server.close().closeAllConnections();
+    await once(this.server, 'close');
+  }
+}
+
+export const route: Route = {
+  ...{ app: 'shop', service: 'web', path: '/', domains: [], release: 1, trial: 0, trialShare: 0, others: [] },
+};
+
+interface PlaceOptions {
+  readonly proxies?: readonly string[];
+  readonly isRedirected?: boolean;
+  readonly timeouts?: Timeouts;
+}
+
+/** The ingress of a peer with these instances. */
+export class Place {
+  readonly instances: readonly Instance[];
+  readonly ingress: Ingress;
+  /** The lines of its log. */
+  asked = '';
+  port = 0;
+  relay = '';
+
+  private constructor(instances: readonly Instance[], links: PeerLinks, proxies: readonly string[]) {
+    this.instances = instances;
+    const log = new RequestLog((app, lines) => this.#note(app, lines));
+    this.ingress = new Ingress(() => instances, links, log, new TrustedProxies(proxies));
+  }
+
+  #note(app: string, lines: string): void {
+    this.asked += lines.replaceAll(/^\S+Z /gm, `${app} `).replaceAll(/\d+ ms$/gm, 'ms');
+  }
+
+  static async start(
+    instances: readonly Instance[],
+    routes: readonly Partial<Route>[] | 'unknown' = [route],
+    links = new PeerLinks(undefined),
+    { proxies = [], isRedirected = false, timeouts }: PlaceOptions = {},
+  ): Promise<Place> {
+    const place = new Place(instances, links, proxies);
+    if (routes !== 'unknown') place.ingress.follow(routes.map((one) => ({ ...route, ...one })));
+    const servers = [place.ingress.open(isRedirected, timeouts), place.ingress.openRelay()];
+    const [outer, relay] = await Promise.all(servers.map((one) => place.ingress.reception.open(one, '127.0.0.1', 0)));
+    [place.port, place.relay] = [portOf(outer!), relay!];
+    ends.push(() => servers.map((one) => one.close()));
+    return place;
+  }
+}
+
+/** An ingress with an instance for each of these servers. */
+export async function serve(...servers: readonly RequestListener[]): Promise<Place> {
+  return Place.start(await Promise.all(servers.map((one) => Instance.start(one))));
+}
+
+export interface Answer {
+  readonly status: number;
+  readonly headers: IncomingMessage['headers'];
+  readonly text: string;
+}
+
+export async function ask(port: number, options: RequestOptions = {}, body?: string | Buffer): Promise<Answer> {
+  const asked = request({ host: '127.0.0.1', port, ...options, headers: { host: 'shop.test', ...options.headers } });
+  asked.end(body);
+  const [answer] = (await once(asked, 'response')) as [IncomingMessage];
+  return { status: answer.statusCode!, headers: answer.headers, text: await text(answer) };
+}
+
+/** Sends words as they are, and returns all that comes back until the connection ends. */
+export function say(port: number, ...lines: readonly string[]): Promise<string> {
+  const socket = connect({ port, host: '127.0.0.1' });
+  socket.write([...lines, '', ''].join('\r\n'));
+  return text(socket);
+}
+
+export const hello: RequestListener = (_asked, answer) => answer.end('hello');
+/** As if its process ended. */
+export const crash: RequestListener = (asked) => asked.socket.destroy();
+export const echo: RequestListener = (asked, answer) => asked.pipe(answer);
+export const certificate = { domain: 'shop.test', ...newAuthority(Date.now()) };
+
+export async function http2To(place: Place): Promise<ClientHttp2Session> {
+  place.ingress.certificates.follow([certificate], {});
+  const session = connectHttp2(`https://127.0.0.1:${place.port}`, {
+    servername: 'shop.test',
+    rejectUnauthorized: false,
+  });
+  ends.push(() => session.destroy());
+  await once(session, 'connect');
+  return session;
+}
+export const toShop = { ':authority': 'shop.test' };
