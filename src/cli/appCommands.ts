@@ -44,6 +44,7 @@ type Add = (parent: Command, line: string, about: string) => Command;
 function addAppsCommand(program: Command, add: Add): void {
   const apps = add(program, 'apps', 'Show the applications, or change one.')
     .option('--long', 'show each instance')
+    .option('--json', 'print them as JSON')
     .action(async (options) => (await import('./apps/apps.ts')).listApps(options));
   for (const what of ['start', 'stop', 'restart'] as const)
     add(apps, `${what} <name>`, `${what} an application`).action(async (name, options) =>
@@ -71,9 +72,9 @@ function addCertificateCommand(program: Command, add: Add): void {
   add(certificate, 'remove <domain>', 'remove the certificate of a domain').action(async (domain, options) =>
     (await import('./apps/certificates.ts')).removeCertificate(domain, options),
   );
-  add(certificate, 'list', 'show the certificates').action(async (options) =>
-    (await import('./apps/certificates.ts')).listCertificates(options),
-  );
+  add(certificate, 'list', 'show the certificates')
+    .option('--json', 'print them as JSON')
+    .action(async (options) => (await import('./apps/certificates.ts')).listCertificates(options));
 }
 
 function addSecretsCommand(program: Command, add: Add): void {
@@ -84,7 +85,7 @@ function addSecretsCommand(program: Command, add: Add): void {
   add(secrets, 'remove <name> <secret>', 'remove a secret').action(async (name, secret, options) =>
     (await import('./apps/secrets.ts')).removeSecret(name, secret, options),
   );
-  add(secrets, 'list <name>', 'show the names of the secrets').action(async (name, options) =>
-    (await import('./apps/secrets.ts')).listSecrets(name, options),
-  );
+  add(secrets, 'list <name>', 'show the names of the secrets')
+    .option('--json', 'print them as JSON')
+    .action(async (name, options) => (await import('./apps/secrets.ts')).listSecrets(name, options));
 }

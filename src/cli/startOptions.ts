@@ -46,6 +46,10 @@ export function peerOptions(): readonly Option[] {
     ).default('127.0.0.1:8401'),
     option('--ingress <host:port,...>', 'addresses at which this peer serves applications').default(ingressDefault),
     option(
+      '--trusted-proxies <network,...>',
+      'proxies in front of the ingress whose X-Forwarded headers are believed',
+    ).argParser((text) => text.split(/[\s,]+/).filter((one) => one !== '')),
+    option(
       '--without-data',
       'store no data and only send requests, for short-lived programs; the peer leaves the system when it stops',
     ),

@@ -71,6 +71,9 @@ test('services find each other and their store, have their secrets, and one serv
   await expect(apps.deploy('shop', files)).rejects.toThrow(/the secret TOKEN has no value yet/);
   await apps.selfmanWith('hush', 'secrets', 'set', 'shop', 'TOKEN');
   await apps.deploy('shop', files);
+  expect(JSON.parse(await apps.selfman('apps', '--json'))).toMatchObject([{ name: 'shop', release: 1 }]);
+  expect(JSON.parse(await apps.selfman('secrets', 'list', 'shop', '--json'))).toEqual(['TOKEN']);
+  expect(JSON.parse(await apps.selfman('certificate', 'list', '--json'))).toEqual([]);
   const ingress = await apps.ingress('shop');
   expect(await ask(ingress, 'shop', '/api')).toBe('api of shop');
   expect(await ask(ingress, 'shop', '/token')).toBe('hush');

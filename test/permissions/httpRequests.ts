@@ -31,6 +31,7 @@ export const httpRequests: Readonly<Record<string, Entry>> = {
   'POST /apps/:name/scale': ['operate', 'none', '', 400],
   'PUT /certificates': ['operate', 'none', '', 400],
   'PUT /certificates/:domain': ['operate', 'none', '', 400],
+  'DELETE /certificates/:domain': ['operate', 'none', '', 400],
   'POST /hold': ['operate', 'none', '', 200],
   'POST /resume': ['operate', 'none', 'loop=lead', 200],
   'POST /leave': ['operate', 'none', '', 409],

@@ -14,8 +14,13 @@ import { followLines } from './deployLines.ts';
 import { followRollout } from './rollout.ts';
 
 /** Shows all applications: each service, or with `long` each instance. */
-export async function listApps({ long, ...flags }: PeerFlags & { readonly long?: boolean }): Promise<void> {
+export async function listApps({
+  long,
+  json,
+  ...flags
+}: PeerFlags & { readonly long?: boolean; readonly json?: boolean }): Promise<void> {
   const apps = await fetchJson<readonly AppReport[]>('/apps', flags);
+  if (json) return console.log(JSON.stringify(apps, null, 2));
   if (apps.length === 0) return console.log('There are no applications. selfman deploy runs what is in a folder.');
   if (long) return console.log(table(longTitles, apps.flatMap(instanceRows)));
   console.log(table(titles, apps.flatMap(serviceRows)));

@@ -38,8 +38,9 @@ export async function requestCertificates({
   console.log('The authority must reach a peer at port 80 of each domain. selfman certificate list shows them.');
 }
 
-export async function listCertificates(flags: PeerFlags): Promise<void> {
+export async function listCertificates({ json, ...flags }: PeerFlags & { readonly json?: boolean }): Promise<void> {
   const found = await fetchJson<readonly CertificateReport[]>('/certificates?missing', flags);
+  if (json) return console.log(JSON.stringify(found, null, 2));
   if (found.length === 0) return console.log('There are no certificates.');
   const rows = found.map(({ domain, expiresMs, isGiven, problem, retryAtMs = 0 }) => [
     domain,

@@ -3,7 +3,8 @@ import { existsSync, lstatSync, readdirSync, realpathSync, statSync } from 'node
 import { join, sep } from 'node:path';
 import { gitBytesMax } from '../limits.ts';
 
-const leftOut = /(^|\/)(\.env[^/]*|node_modules|\.git)(\/|$)/;
+/** `.selfman` is the default folder of a peer. */
+const leftOut = /(^|\/)(\.env[^/]*|node_modules|\.git|\.selfman)(\/|$)/;
 
 /** Returns the files of a folder without packages, secrets and what git ignores, and its links that lead nowhere. */
 export function filesIn(folder: string): { readonly files: readonly string[]; readonly deadLinks: readonly string[] } {

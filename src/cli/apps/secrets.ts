@@ -56,7 +56,11 @@ export function valuesIn(path: string): Readonly<Record<string, string>> {
   return values;
 }
 
-export async function listSecrets(name: string, flags: PeerFlags): Promise<void> {
+export async function listSecrets(
+  name: string,
+  { json, ...flags }: PeerFlags & { readonly json?: boolean },
+): Promise<void> {
   const { secrets } = await appNamed(name, flags);
+  if (json) return console.log(JSON.stringify(secrets));
   console.log(secrets.length === 0 ? `${name} has no secrets.` : secrets.join('\n'));
 }

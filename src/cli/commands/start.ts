@@ -16,6 +16,7 @@ export interface StartFlags {
   readonly redis: string;
   readonly http: string;
   readonly ingress?: string;
+  readonly trustedProxies?: string[];
   readonly join?: string;
   readonly beginWith?: number;
   readonly new?: boolean;

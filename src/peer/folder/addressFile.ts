@@ -34,6 +34,7 @@ export interface RememberedOptions {
   readonly zone?: string;
   readonly host?: string;
   readonly seats?: number;
+  readonly trustedProxies?: readonly string[];
 }
 
 /**

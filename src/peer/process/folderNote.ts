@@ -11,7 +11,7 @@ export function folderNote(
   options: CheckedOptions,
   { name, address, redis, http, isSecured }: Announced,
 ): Omit<FolderNote, 'hasLeft'> {
-  const { hosts, ingress, listen, advertise, zone, host, seats } = options;
+  const { hosts, ingress, listen, advertise, zone, host, seats, trustedProxies } = options;
   const remembered: RememberedOptions = {
     listen: listen.port === 0 && !advertise?.port ? bound(listen, address) : formatAddress(listen),
     ...(advertise && { advertise: formatAddress(advertise) }),
@@ -20,6 +20,7 @@ export function folderNote(
     ...(zone !== '' && { zone }),
     ...(host !== hostname() && { host }),
     ...(seats > 1 && { seats }),
+    ...(trustedProxies.length > 0 && { trustedProxies }),
   };
   return {
     ...{ name, processId: process.pid, address },

@@ -21,7 +21,9 @@ test('a jail gets the trusted certificates of Debian and Fedora, no private key,
   }
   const bound = (packages?: string): readonly string[] => {
     const words = jailArguments({ release: '/release', own: '/home', ...(packages && { packages }) }, etc);
-    const targets = words.flatMap((word, i) => (/^--(ro|dev)-bind/.test(word) ? [`${words[i + 1]} ${words[i + 2]}`] : []));
+    const targets = words.flatMap((word, i) =>
+      /^--(ro|dev)-bind/.test(word) ? [`${words[i + 1]} ${words[i + 2]}`] : [],
+    );
     return targets.filter((pair) => pair.includes(etc)).map((pair) => pair.replaceAll(`${etc}/`, ''));
   };
   expect(bound()).toEqual(['ssl/certs ssl/certs', 'pki/tls/certs pki/tls/certs', '/dev/null pki/tls/certs/own.pem']);
