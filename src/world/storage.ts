@@ -80,6 +80,11 @@ export interface Storage {
    * check this number before you accept more work.
    */
   readonly waitingBytes: number;
+  /**
+   * The disk is full but for the space that was reserved for deletes: appends and commits still succeed, and should
+   * only remove data. Missing if a storage reserves nothing.
+   */
+  readonly isOnReserve?: boolean;
   /** Declares that records that end at or before this position are no longer needed. Their space may be freed. */
   trim(upTo: JournalPosition): void;
   /** Returns the content of the journal at opening. A second call returns no records. */

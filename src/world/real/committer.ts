@@ -1,5 +1,6 @@
 import type { Range } from '../../base/index.ts';
 import type { Batch, DiskReport } from '../index.ts';
+import { Pacer } from './disk/pacer.ts';
 import { checkBatch, type Database, EngineView, rowPrefix, sealRow } from './engine.ts';
 import { type DiskRoom, isDiskFullError } from './freeSpace.ts';
 import { commitSliceRows, diskRetryMs } from './limits.ts';
@@ -30,6 +31,7 @@ export class Committer {
   readonly #room: DiskRoom;
   readonly #report: (report: DiskReport) => void;
   readonly #queue: Commit[] = [];
+  readonly #pacer = new Pacer();
   #lastTicket = 0;
   /** The batch that is being written, until it is reported. */
   #running: Promise<void> | undefined;
@@ -115,7 +117,7 @@ export class Committer {
   async #write({ clear, rows }: Batch): Promise<void> {
     if (clear.length > 0) await this.#clear(clear);
     for (let at = 0; at < rows.length; at += commitSliceRows) {
-      if (at > 0) await breathe();
+      if (at > 0) await this.#pacer.yield();
       const end = Math.min(rows.length, at + commitSliceRows);
       for (let i = at; i < end; i++) this.#put(rows[i]!);
     }
@@ -123,13 +125,17 @@ export class Committer {
 
   async #clear(ranges: readonly Range[]): Promise<void> {
     const view = EngineView.latest(this.#reader);
+    let sliceRows = 0;
     for (const { from, to } of ranges) {
       let next: string | undefined = from;
       while (next !== undefined) {
         const keys = view.keys({ from: next, to }, commitSliceRows);
         for (const key of keys) this.#writer.remove(key);
         next = keys.length < commitSliceRows ? undefined : `${keys.at(-1)!.slice(rowPrefix.length)}\0`;
-        if (next !== undefined) await breathe();
+        sliceRows += keys.length;
+        if (sliceRows < commitSliceRows) continue;
+        sliceRows = 0;
+        await this.#pacer.yield();
       }
     }
     view.close();
@@ -143,9 +149,4 @@ export class Committer {
 
 function sizeOf(batch: Batch): number {
   return batch.rows.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0);
-}
-
-/** Lets the event loop handle other events. */
-function breathe(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
 }

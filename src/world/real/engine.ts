@@ -39,6 +39,15 @@ export function openDatabase(path: string, { readOnly } = { readOnly: false }): 
   return open<Bytes, string>(options);
 }
 
+/** The bytes of the pages that hold rows. The other pages of the engine's file are free. */
+export function usedBytesOf(database: Database): number {
+  const stats = database.getStats() as Record<
+    'pageSize' | 'treeBranchPageCount' | 'treeLeafPageCount' | 'overflowPages',
+    number
+  >;
+  return stats.pageSize * (stats.treeBranchPageCount + stats.treeLeafPageCount + stats.overflowPages);
+}
+
 /** The error for a folder in which only the engine's file is missing. */
 export function engineMissing(folder: string): string {
   return (

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { open, rm, statfs } from 'node:fs/promises';
+import { statfsSync } from 'node:fs';
+import { type FileHandle, open, rename, rm, statfs } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 
@@ -15,15 +16,44 @@ export interface DiskRoom {
   isGiven(bytes: number): Promise<boolean>;
 }
 
-export function freeSpaceIn(folder: string): DiskRoom {
+/** The space of a disk as `df` shows it. Blocks that are reserved for root are neither used nor free. */
+export interface DiskSpace {
+  readonly totalBytes: number;
+  readonly freeBytes: number;
+}
+
+/** Throws the platform's errors. */
+export function diskSpaceOf(folder: string): DiskSpace {
+  const { blocks, bfree, bavail, bsize } = statfsSync(folder);
+  return { totalBytes: (blocks - bfree + bavail) * bsize, freeBytes: bavail * bsize };
+}
+
+/** Creates a file that takes this much space, whole or not at all. False if there is no room; throws other errors. */
+export async function writeFiller(path: string, bytes: number): Promise<boolean> {
+  const partial = `${path}.new`;
+  try {
+    const file = await open(partial, 'w', 0o600);
+    await fill(file, bytes).finally(() => file.close());
+    await rename(partial, path);
+    return true;
+  } catch (error) {
+    await rm(partial, { force: true });
+    if (isDiskFullError(error)) return false;
+    throw error;
+  }
+}
+
+/** `reusable`: bytes within existing files that can be written again. They count for all but the last MiB. */
+export function freeSpaceIn(folder: string, reusable: () => number = () => 0): DiskRoom {
+  const beyond = (bytes: number): number => Math.max(Math.min(bytes, trialBytes), bytes - reusable());
   return {
     isFree: async (bytes) => {
       const { bavail, bsize } = await statfs(folder);
-      return bavail * bsize > bytes;
+      return bavail * bsize > bytes || bavail * bsize > beyond(bytes);
     },
     isGiven: async (bytes) => {
       try {
-        await tryOut(join(folder, trialName), bytes);
+        await tryOut(join(folder, trialName), beyond(bytes));
         return true;
       } catch (error) {
         return !isDiskFullError(error);
@@ -41,18 +71,20 @@ export function isDiskFullError(error: unknown): boolean {
   return number === ENOSPC || number === EDQUOT;
 }
 
-/**
- * The file is removed from its folder at once, so that nothing remains after a crash. Its content is random, because
- * zeros need no space on disks that compress.
- */
+/** The file is removed from its folder at once, so that nothing remains after a crash. */
 async function tryOut(path: string, bytes: number): Promise<void> {
   const file = await open(path, 'w');
   try {
     await rm(path);
-    const piece = randomBytes(trialBytes);
-    for (let written = 0; written < bytes; written += piece.length) await file.appendFile(piece);
-    await file.sync();
+    await fill(file, bytes);
   } finally {
     await file.close();
   }
+}
+
+/** The content is random, because zeros need no space on disks that compress. */
+async function fill(file: FileHandle, bytes: number): Promise<void> {
+  const piece = randomBytes(trialBytes);
+  for (let written = 0; written < bytes; written += piece.length) await file.appendFile(piece);
+  await file.sync();
 }

@@ -1,5 +1,6 @@
 import { assert, type Bytes } from '../../base/index.ts';
 import { type DiskReport, type JournalPosition, type Recovery, recordBytesMax } from '../index.ts';
+import { SyncTime } from './disk/syncTime.ts';
 import type { DiskFile, DiskFiles } from './diskFiles.ts';
 import { endMarkBytes, recordHeaderBytes, writeRecord } from './journalFormat.ts';
 import {
@@ -12,7 +13,6 @@ import {
   type Segment,
 } from './journalRecovery.ts';
 import { diskRetryMs, segmentBytes, sparesMax } from './limits.ts';
-import { SyncTime } from './syncTime.ts';
 
 const gatherBytesFirst = 256 * 1024;
 /** A buffer that grew beyond this for a large record is not reused. */

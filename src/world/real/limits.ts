@@ -2,6 +2,11 @@
 export const segmentBytes = 8 * 1024 * 1024;
 /** Maximum number of old segments that are kept to be overwritten: as many as a checkpoint frees. */
 export const sparesMax = 4;
+/** Space that is reserved for deletes: at most this much and this share of the disk, once the engine has half of it. */
+export const reserveBytesMax = 32 * 1024 * 1024;
+export const reserveShareMax = 1 / 8;
+/** How often the reserve is checked. */
+export const reserveCheckMs = 500;
 /** Time between retries on a full disk. */
 export const diskRetryMs = 250;
 /**
@@ -9,6 +14,8 @@ export const diskRetryMs = 250;
  * for them.
  */
 export const commitSliceRows = 1000;
+/** Longest time for which a commit writes slice after slice while the peer is busy. */
+export const commitTurnMsMax = 40;
 /** Timeout for a connection to a peer. The platform tries twice in this time. */
 export const connectTimeoutMs = 2000;
 /**

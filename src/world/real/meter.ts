@@ -1,11 +1,17 @@
-import { statfsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import type { Measured, Meter } from '../index.ts';
+import { diskSpaceOf } from './freeSpace.ts';
 import { diskLookMs } from './limits.ts';
 
-/** Measures this thread, the machine, and the disk of a folder. `syncMs` returns how long the disk takes for a sync. */
-export function meterOf(folder: string, syncMs: () => number): Meter {
+/** What the storage knows about its disk. */
+interface StorageFigures {
+  readonly syncMs: number;
+  readonly freePageBytes: number;
+}
+
+/** Measures this thread, the machine, and the disk of a folder. Free pages of the engine count as free space. */
+export function meterOf(folder: string, storage: StorageFigures): Meter {
   let disk = { diskBytes: 0, diskUsedBytes: 0 };
   let lookedMs = Number.NEGATIVE_INFINITY;
   return {
@@ -13,19 +19,19 @@ export function meterOf(folder: string, syncMs: () => number): Meter {
       const nowMs = performance.now();
       if (nowMs - lookedMs >= diskLookMs) {
         lookedMs = nowMs;
-        disk = diskOf(folder) ?? disk;
+        disk = diskOf(folder, storage) ?? disk;
       }
       const busyMs = performance.eventLoopUtilization().active;
-      return { busyMs, cores: availableParallelism(), ...disk, syncMs: syncMs() };
+      return { busyMs, cores: availableParallelism(), ...disk, syncMs: storage.syncMs };
     },
   };
 }
 
 /** Undefined if the folder cannot be read now, for example because too many files are open. */
-function diskOf(folder: string): Pick<Measured, 'diskBytes' | 'diskUsedBytes'> | undefined {
+function diskOf(folder: string, storage: StorageFigures): Pick<Measured, 'diskBytes' | 'diskUsedBytes'> | undefined {
   try {
-    const { blocks, bavail, bsize } = statfsSync(folder);
-    return { diskBytes: blocks * bsize, diskUsedBytes: (blocks - bavail) * bsize };
+    const { totalBytes, freeBytes } = diskSpaceOf(folder);
+    return { diskBytes: totalBytes, diskUsedBytes: Math.max(0, totalBytes - freeBytes - storage.freePageBytes) };
   } catch {
     return undefined;
   }

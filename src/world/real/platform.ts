@@ -98,7 +98,7 @@ export async function openPlatform(options: PlatformOptions): Promise<Result<Rea
     listener: listenerOver(streams.value),
     durability: durabilityOver(storage.value),
     scheduler,
-    meter: meterOf(options.data, () => storage.value.syncMs),
+    meter: meterOf(options.data, storage.value),
     get framesDropped() {
       return wire.value.dropped;
     },

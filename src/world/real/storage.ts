@@ -15,8 +15,9 @@ import type {
 } from '../index.ts';
 import { Committer } from './committer.ts';
 import { syncNames } from './dataFolder/names.ts';
+import { DiskReserve, type EngineSpace } from './disk/diskReserve.ts';
 import { type DiskFiles, platformFiles } from './diskFiles.ts';
-import { type Database, EngineView, engineMissing, openDatabase } from './engine.ts';
+import { type Database, EngineView, engineMissing, openDatabase, usedBytesOf } from './engine.ts';
 import { freeSpaceIn } from './freeSpace.ts';
 import { Journal } from './journal.ts';
 
@@ -27,6 +28,7 @@ export class RealStorage implements Storage, ReportingDisk {
   readonly #reader: Database;
   readonly #stateFile: string;
   readonly #committer: Committer;
+  readonly #reserve: DiskReserve;
   #view: EngineView;
   #reports: Ref<DiskReport> | undefined;
   /** Reports from the time before `listen` was called. */
@@ -37,7 +39,9 @@ export class RealStorage implements Storage, ReportingDisk {
     this.#stateFile = join(stateFolder, 'data.mdb');
     this.#writer = openDatabase(stateFolder);
     this.#reader = openDatabase(stateFolder);
-    this.#committer = new Committer(this.#writer, this.#reader, freeSpaceIn(stateFolder), report);
+    this.#reserve = new DiskReserve(stateFolder, () => this.#engineSpace());
+    const room = freeSpaceIn(stateFolder, () => this.freePageBytes);
+    this.#committer = new Committer(this.#writer, this.#reader, room, report);
     this.#view = EngineView.latest(this.#reader);
   }
 
@@ -67,6 +71,20 @@ export class RealStorage implements Storage, ReportingDisk {
   /** How long the disk takes for a sync, in milliseconds. */
   get syncMs(): number {
     return this.#journal.syncTime.ms;
+  }
+
+  /** @internal The space within the engine's file that holds no rows. */
+  get freePageBytes(): number {
+    return this.#engineSpace().freeBytes;
+  }
+
+  #engineSpace(): EngineSpace {
+    const fileBytes = statSync(this.#stateFile).size;
+    return { fileBytes, freeBytes: Math.max(0, fileBytes - usedBytesOf(this.#reader)) };
+  }
+
+  get isOnReserve(): boolean {
+    return this.#reserve.isInUse;
   }
 
   get end(): JournalPosition {
@@ -126,11 +144,13 @@ export class RealStorage implements Storage, ReportingDisk {
   }
 
   report(report: DiskReport): void {
+    if (report.kind === 'full') this.#reserve.release();
     if (this.#reports === undefined) this.#unheard.push(report);
     else this.#reports.tell(report);
   }
 
   async close(): Promise<void> {
+    await this.#reserve.close();
     await this.#journal.close();
     await this.#committer.close();
     this.#view.close();

@@ -23,6 +23,8 @@ export class SimulatedDisk {
   #engine = new SimulatedEngine();
   /** The disk is full: appends and commits wait. */
   isFull = false;
+  /** The disk is full but for the space that is reserved for deletes. */
+  isOnReserve = false;
   /** The next sync fails, which ends the run of the peer. */
   doSyncsFail = false;
   /** Number of crashes during a write. Only a part of it, or nothing, is on the disk. */
@@ -121,6 +123,7 @@ export class SimulatedDisk {
   /** Ends lasting faults: the disk has space, syncs work, and its speed is normal. Damaged data stays damaged. */
   heal(): void {
     this.isFull = false;
+    this.isOnReserve = false;
     this.doSyncsFail = false;
     this.slowness = 1;
   }

@@ -69,6 +69,10 @@ export class SimulatedStorage implements Storage, ReportingDisk {
     return this.#end - this.#disk.end;
   }
 
+  get isOnReserve(): boolean {
+    return this.#disk.isOnReserve;
+  }
+
   append(record: Bytes): JournalPosition {
     assert(record.length <= recordBytesMax, () => `a record of ${record.length} bytes is too long`);
     this.#end += record.length + recordOverheadBytes;

@@ -1,7 +1,7 @@
 import { access } from 'node:fs/promises';
 import { setTimeout } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { syncSampleMs, syncSamplesKept } from './limits.ts';
+import { syncSampleMs, syncSamplesKept } from '../limits.ts';
 import { SyncTime } from './syncTime.ts';
 
 async function measured(write: () => Promise<void>): Promise<number> {

@@ -1,5 +1,5 @@
 import { randomFill } from 'node:crypto';
-import { syncSampleMs, syncSamplesKept } from './limits.ts';
+import { syncSampleMs, syncSamplesKept } from '../limits.ts';
 
 /**
  * Measures how long the disk takes for a sync. The time until a write is reported also contains the wait for a core and
