@@ -59,7 +59,9 @@ export const idleCellShare = 0.02;
 export const idleKnownMs = 1_800_000;
 /** How long the cells of a peer are not tuned after it was away. */
 export const calmMs = 120_000;
-/** A peer that has been away again and again for this long holds its cells only while it is away. */
+/** No copy is moved for load while one in this many peers has just been away. */
+export const unsettledShare = 10;
+/** A peer that has been away again and again for this long, with shorter gaps, holds its cells only while it is away. */
 export const crashLoopMs = 300_000;
 /** A peer moves copies away from this use of its disk on, until it is below the second value. */
 export const diskFullShare = 0.9;

@@ -1,5 +1,5 @@
 import type { PeerId, View } from '../membership/index.ts';
-import { calmMs } from './limits.ts';
+import { crashLoopMs } from './limits.ts';
 import { slownessOf } from './loops/rules.ts';
 import { diskUsedWith } from './peerLoads.ts';
 import type { PeerSight } from './sight.ts';
@@ -10,7 +10,7 @@ export type PeerNow = Omit<PeerSight, 'awayAgoMs' | 'unsteadyForMs' | 'slowAgoMs
 interface Past {
   generation: number | undefined;
   awayMs: number;
-  /** When the absences began that have followed each other without a calm time. */
+  /** When the absences began that have followed each other closely. */
   unsteadySinceMs: number;
   slowMs: number;
   fullSinceMs: number | undefined;
@@ -42,7 +42,7 @@ export class PeerHistory {
       past.fullSinceMs = isFull ? (past.fullSinceMs ?? nowMs) : undefined;
       const fullForMs = nowMs - (past.fullSinceMs ?? nowMs);
       const awayAgoMs = nowMs - past.awayMs;
-      const unsteadyForMs = awayAgoMs < calmMs ? past.awayMs - past.unsteadySinceMs : 0;
+      const unsteadyForMs = awayAgoMs < crashLoopMs ? past.awayMs - past.unsteadySinceMs : 0;
       return { ...peer, awayAgoMs, unsteadyForMs, slowAgoMs: nowMs - past.slowMs, fullForMs };
     });
   }
@@ -62,6 +62,6 @@ export class PeerHistory {
 }
 
 function noteAway(past: Past, nowMs: number): void {
-  if (nowMs - past.awayMs >= calmMs) past.unsteadySinceMs = nowMs;
+  if (nowMs - past.awayMs >= crashLoopMs) past.unsteadySinceMs = nowMs;
   past.awayMs = nowMs;
 }

@@ -16,6 +16,8 @@ export const reasons = {
   demoted: () => 'this loop moved leaders back and forth, so it only advises for an hour',
   trouble: ({ agoMs = 0, calmMs = 0 }: Figures) =>
     `a member of the cell or the other peer was away or started ${seconds(agoMs)} ago, and the cell waits ${seconds(calmMs)} after that`,
+  unsettled: ({ away = 0, calmMs = 0 }: Figures) =>
+    `${away} of the peers came back or left within ${seconds(calmMs)}, so load is moved by leaders only`,
   balanced: ({ own = 0, mean = 0 }: Figures) =>
     `its peer uses ${percent(own)} of a core, and the mean of all peers is ${percent(mean)}`,
   idle: ({ own = 0, least = 0 }: Figures) =>

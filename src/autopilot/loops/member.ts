@@ -3,12 +3,14 @@ import type { ActionOf } from '../action.ts';
 import {
   bandLeast,
   busyShare,
+  calmMs,
   copyBytesPerMs,
   gainMs,
   gainShareMin,
   leadRestMs,
   movePauseMs,
   moveRestMs,
+  unsettledShare,
 } from '../limits.ts';
 import type { Loop, Rule } from '../loop.ts';
 import { diskUsedWith } from '../peerLoads.ts';
@@ -26,6 +28,7 @@ import {
   ifTargetIsThere,
   ifTooMuchLoad,
   ifUnrestricted,
+  isBackInCrashLoop,
 } from './rules.ts';
 
 type Move = ActionOf<'move'>;
@@ -87,6 +90,13 @@ const ifLastMoveShows: Rule<Move> = (sight, { to }) => {
   return leftMs > 0 && !hasFewer(sight, to) ? held('pauses', { leftMs }) : undefined;
 };
 
+/** The leaders of a peer that was away are with others for a while. Handing them back is cheaper than moving copies. */
+const ifLoadsAreSettled: Rule<Move> = (sight, { to }) => {
+  const away = sight.peers.filter((peer) => peer.awayAgoMs < calmMs && !isBackInCrashLoop(peer)).length;
+  const isUnsettled = away * unsettledShare >= sight.peers.length;
+  return isUnsettled && !hasFewer(sight, to) ? held('unsettled', { away, calmMs }) : undefined;
+};
+
 const ifTargetStaysLower: Rule<Move> = (sight, { cell, to }) =>
   hasFewer(sight, to) ? undefined : holdUnlessLower(sight, to, loadOf(sight, cellIn(sight, cell)!.load));
 
@@ -124,6 +134,7 @@ export const memberLoop: Loop<Move> = {
     ifNotFailed,
     ifUnrestricted('movedAway'),
     ifLastMoveShows,
+    ifLoadsAreSettled,
   ],
   weigh: (sight, { cell, to }) => {
     const { own, mean } = balanceOf(sight);

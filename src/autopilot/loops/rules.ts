@@ -27,18 +27,18 @@ export function nameOfAction(action: object): string {
  */
 export const ifPeersAreSteady: Rule = (sight, action) => {
   const members = cellIn(sight, cellOf(action) ?? '')?.members ?? [];
-  const isInCrashLoop = (id: string): boolean => {
-    const peer = peerIn(sight, id);
-    return peer?.isAlive === true && peer.unsteadyForMs >= crashLoopMs;
-  };
   const involved = [
     sight.self.id,
-    ...members.filter((id) => !isInCrashLoop(id)),
+    ...members.filter((id) => !isBackInCrashLoop(peerIn(sight, id))),
     ...('to' in action ? [action.to] : []),
   ];
   const agoMs = Math.min(...involved.map((id) => peerIn(sight, id)?.awayAgoMs ?? 0));
   return agoMs < calmMs ? held('trouble', { agoMs, calmMs }) : undefined;
 };
+
+export function isBackInCrashLoop(peer: PeerSight | undefined): boolean {
+  return peer?.isAlive === true && peer.unsteadyForMs >= crashLoopMs;
+}
 
 export const ifTooMuchLoad: Rule = (sight) => {
   const { own, mean, isHigh, isPulled } = balanceOf(sight);
