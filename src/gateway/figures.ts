@@ -1,3 +1,15 @@
+const statistics = [
+  'clientsEver',
+  'clientsRefused',
+  'commands',
+  'errors',
+  'busy',
+  'unknown',
+  'bytesIn',
+  'bytesOut',
+] as const;
+type Statistic = (typeof statistics)[number];
+
 /** Counters of a gateway, for `status` and INFO. Only the gateway writes them. They can be read at any time. */
 export class Figures {
   clients = 0;
@@ -17,6 +29,17 @@ export class Figures {
   bytesOut = 0;
   /** When the gateway started, by the monotonic clock. */
   startedMs = 0;
+
+  /** The counters at the last CONFIG RESETSTAT. Only INFO subtracts them: counters of metrics must never go down. */
+  #atReset: Partial<Record<Statistic, number>> = {};
+
+  resetStatistics(): void {
+    this.#atReset = Object.fromEntries(statistics.map((name) => [name, this[name]]));
+  }
+
+  sinceReset(name: Statistic): number {
+    return this[name] - (this.#atReset[name] ?? 0);
+  }
 
   uptimeMs(nowMs: number): number {
     return nowMs - this.startedMs;

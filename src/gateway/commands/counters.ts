@@ -58,10 +58,10 @@ export const counterCommands: readonly CommandEntry[] = [
   },
 ];
 
-/** Plans the addition of a decimal argument, which is exact. */
-export function planDecimal(request: Request, at: number, plan: (by: string) => Plan): Plan {
+/** Plans the addition of a decimal argument, which is exact. `infinite`: the error for an infinite one. */
+export function planDecimal(request: Request, at: number, plan: (by: string) => Plan, infinite = notFinite): Plan {
   const by = request.key(at);
-  if (/^[+-]?inf(inity)?$/i.test(by)) return fail(notFinite);
+  if (/^[+-]?inf(inity)?$/i.test(by)) return fail(infinite);
   return isDecimal(by) ? plan(by) : notAFloat;
 }
 

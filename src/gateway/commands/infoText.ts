@@ -56,12 +56,12 @@ function sectionsOf(commandContext: CommandContext, keys: number | undefined): r
     [
       'Stats',
       [
-        ['total_connections_received', figures.clientsEver],
-        ['total_commands_processed', figures.commands],
-        ['total_net_input_bytes', figures.bytesIn],
-        ['total_net_output_bytes', figures.bytesOut],
-        ['rejected_connections', figures.clientsRefused],
-        ['total_error_replies', figures.errors],
+        ['total_connections_received', figures.sinceReset('clientsEver')],
+        ['total_commands_processed', figures.sinceReset('commands')],
+        ['total_net_input_bytes', figures.sinceReset('bytesIn')],
+        ['total_net_output_bytes', figures.sinceReset('bytesOut')],
+        ['rejected_connections', figures.sinceReset('clientsRefused')],
+        ['total_error_replies', figures.sinceReset('errors')],
       ],
     ],
     [
@@ -86,8 +86,8 @@ function ownFacts({ identity, figures, peersAlive, systemId }: CommandContext): 
     ['selfman_peer', identity.name],
     ['selfman_peers_alive', peersAlive()],
     ['selfman_commands_under_way', figures.asked],
-    ['selfman_commands_refused_busy', figures.busy],
-    ['selfman_outcomes_unknown', figures.unknown],
+    ['selfman_commands_refused_busy', figures.sinceReset('busy')],
+    ['selfman_outcomes_unknown', figures.sinceReset('unknown')],
   ];
 }
 

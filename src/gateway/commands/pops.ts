@@ -8,7 +8,7 @@ import type { Request } from '../protocol/request.ts';
 import { entriesOf } from './collections/collectionEntry.ts';
 import { sayScored } from './collections/memberRender.ts';
 import { number } from './collections/scores.ts';
-import { numberAt } from './numbers.ts';
+import { integerAt, numberAt } from './numbers.ts';
 import { renderAnswer } from './render.ts';
 
 type Kind = Ask['command'] & { readonly kind: 'popFirst' };
@@ -20,8 +20,9 @@ const one = [1, 1, 1] as const;
 const two = [1, 2, 1] as const;
 const noKeys = [0, 0, 0] as const;
 const noNumber = fail('ERR timeout is not a float or out of range');
-/** Some centuries. A longer timeout is refused. */
-const timeoutMsMax = 1e13;
+/** Redis refuses a timeout whose end does not fit 64 bits. One of more than some centuries never ends. */
+const timeoutMsMax = 2 ** 63 - 2 ** 41;
+const endlessMs = 1e13;
 
 /** Commands that take from one of several keys, move elements between keys, or block until there is an element. */
 export const popCommands: readonly CommandEntry[] = [
@@ -153,10 +154,16 @@ function waiting(entry: CommandEntry): CommandEntry {
 function patiently(plan: Plan, request: Request, at: number): Plan {
   const text = request.text(at);
   const seconds = number.test(text) ? Number(text) : undefined;
-  if (seconds === undefined || seconds * 1000 > timeoutMsMax) return noNumber;
+  if (/^\+?inf(inity)?$/i.test(text) || (seconds ?? 0) * 1000 > timeoutMsMax)
+    return fail('ERR timeout is out of range');
+  if (/^-inf(inity)?$/i.test(text)) return fail('ERR timeout is negative');
+  if (seconds === undefined) return noNumber;
   if (seconds < 0) return fail('ERR timeout is negative');
   if (plan.kind !== 'ask') return plan;
-  return { ...plan, waitMs: seconds === 0 ? Number.POSITIVE_INFINITY : Math.ceil(seconds * 1000) };
+  return {
+    ...plan,
+    waitMs: seconds === 0 || seconds * 1000 > endlessMs ? Number.POSITIVE_INFINITY : Math.ceil(seconds * 1000),
+  };
 }
 
 /** Arguments: key ..., timeout. */
@@ -225,6 +232,7 @@ function planPositions(request: Request): Plan {
     if (i + 1 >= request.count || !['rank', 'count', 'maxlen'].includes(name)) return syntaxError;
     const value = numberAt(request, i + 1);
     if (value === undefined) return fail('ERR value is not an integer or out of range');
+    if (name === 'rank' && integerAt(request, i + 1) === -(2n ** 63n)) return fail(rankOutOfRange);
     if (name === 'rank' && value === 0) return fail(rankOfZero);
     if (name !== 'rank' && value < 0) return fail(`ERR ${name.toUpperCase()} can't be negative`);
     options.set(name, value);
@@ -242,6 +250,7 @@ function planPositions(request: Request): Plan {
   return { kind: 'ask', command: { kind: 'collectionRead', key: request.key(1), of: 'list', at }, renderReply };
 }
 
+const rankOutOfRange = 'ERR value is out of range, value must between -9223372036854775807 and 9223372036854775807';
 const rankOfZero =
   "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... " +
   'or use negative to start from the end of the list';

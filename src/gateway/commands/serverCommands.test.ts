@@ -18,3 +18,13 @@ test('the total length of the patterns of one CONFIG GET is limited', () => {
   expect(configGet(...Array<string>(5).fill(pattern))).toBe('*0\r\n');
   expect(configGet(...Array<string>(6).fill(pattern))).toBe('-ERR patterns are longer than 16384 bytes in total\r\n');
 });
+
+test('CONFIG RESETSTAT resets the statistics of INFO, and leaves the counters of metrics', () => {
+  const gateway = new TestGateway();
+  const client = gateway.connect();
+  client.send('PING\r\nNONSENSE\r\nCONFIG RESETSTAT\r\n');
+  client.replies();
+  client.send('INFO stats\r\n');
+  expect(client.replies()).toMatch(/connections_received:0\r\ntotal_commands_processed:1\r\n[\s\S]*error_replies:0/);
+  expect(gateway.figures.commands).toBe(4);
+});

@@ -90,8 +90,15 @@ const settingsOf = ({ clientsMax }: CommandContext): ReadonlyMap<string, string>
 const subcommands = new Map([
   ['get', { arity: -3, plan: planConfigGet }],
   ['set', { arity: -4, plan: planConfigSet }],
-  ['resetstat', { arity: 2, plan: () => sayOk }],
+  ['resetstat', { arity: 2, plan: planResetStatistics }],
 ]);
+
+function planResetStatistics(_request: Request, _client: Client, { figures }: CommandContext): Plan {
+  return replyWith((reply) => {
+    figures.resetStatistics();
+    reply.ok();
+  });
+}
 
 const longPatterns = fail(`ERR patterns are longer than ${patternBytesMax} bytes in total`);
 

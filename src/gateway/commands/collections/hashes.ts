@@ -67,8 +67,11 @@ export const hashCommands: readonly CommandEntry[] = [
     '2.6.0',
     'Increments the decimal value of a field of a hash.',
     (request) =>
-      planDecimal(request, 3, (by) =>
-        edit(request, { kind: 'incrementDecimal', name: request.key(2), by }, renderDecimal),
+      planDecimal(
+        request,
+        3,
+        (by) => edit(request, { kind: 'incrementDecimal', name: request.key(2), by }, renderDecimal),
+        'ERR value is NaN or Infinity',
       ),
   ),
   entry('hgetall', 2, 'readonly', '2.0.0', 'Returns all fields and values of a hash.', (request) =>
