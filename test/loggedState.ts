@@ -49,6 +49,11 @@ export class LoggedState {
     this.run({ kind: 'openSession', openedMs: startMs });
   }
 
+  raise(level: number): this {
+    this.state.raise({ epoch: 1, index: ++this.index }, level);
+    return this;
+  }
+
   /** Splits off a cell, whose rows are in the storage when it is settled. */
   split(cell: string, from: Key): History {
     const { past, ...rows } = this.state.split({ epoch: 1, index: ++this.index }, { cell, from });

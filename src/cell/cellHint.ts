@@ -15,7 +15,7 @@ export const cellHint = record({
   /** The id and the address of the leader. */
   leader: text,
   leaderAddress: text,
-  /** The leader's disk is full: it accepts no writes. */
+  /** The disk of the leader is full, or those of a majority are: the cell accepts only deletes. */
   isFull: bool,
 });
 export type CellHint = Infer<typeof cellHint>;

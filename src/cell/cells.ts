@@ -314,11 +314,14 @@ class CellHost {
       readTime: this.#readTime,
       levels: this.#levels,
       commonLevel: () => this.#commonLevel(),
-      get takesNoWrites() {
+      get takesNoEntries() {
         return hosting.#isDiskFull || hosting.#isDiskBehind;
       },
+      get takesNoWrites() {
+        return this.takesNoEntries || this.isDiskFull;
+      },
       get isDiskFull() {
-        return hosting.#isDiskFull;
+        return hosting.#isDiskFull || world.storage.isOnReserve === true;
       },
       addressOf: (member) => this.#addressOf(member),
       send: (to, message) => network.emit.send({ to: this.#addressOf(to), message }),

@@ -230,7 +230,8 @@ export class Replica
     const isHeard = (peer: PeerId): boolean => this.heartbeat.lastOf(peer) !== undefined;
     const { bytes } = this.applier.state.size;
     const { level } = this.applier.state;
-    if (this.isLeading) this.#reconfigurer.tick(this.leadership!, { isHeld, isHeard, bytes, level });
+    const isMajorityFull = (): boolean => this.heartbeat.isMajorityFull;
+    if (this.isLeading) this.#reconfigurer.tick(this.leadership!, { isHeld, isHeard, bytes, level, isMajorityFull });
     const isSound = this.#reconfigurer.repairs === '' && !isHeld;
     if (this.isLeading && isSound) this.#splitter.tick(this.leadership!);
     if (this.isLeading) this.#borderSearch.tick();

@@ -94,8 +94,10 @@ export interface ReplicaContext {
   /** The current address of a member. */
   addressOf(member: Member): Address;
   /** Whether the disk is full or far behind: nothing is proposed until that changes. */
+  readonly takesNoEntries: boolean;
+  /** The same, or only its reserve is left: then only deletes are proposed. */
   readonly takesNoWrites: boolean;
-  /** Whether the disk is full. That may last, so others are told. */
+  /** Whether the disk is full or on its reserve. That may last, so others are told. */
   readonly isDiskFull: boolean;
   send(to: Member, message: CellMessage): void;
   /** Answers at the address from which the message came. */

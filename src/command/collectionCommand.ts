@@ -8,6 +8,7 @@ import {
   oneOf,
   optional,
   record,
+  text,
   u32,
   union,
   variant,
@@ -144,4 +145,11 @@ export const moveWrites = {
    * are empty.
    */
   popFirst: variant(105, { keys: list(key), of: oneOf(['list', 'sortedSet']), count: varint, atEnd: bool }),
+  /**
+   * Registers a blocked client for a key, for `leaseMs` of log time; 0 ends that. While the key has elements for it,
+   * other commands wait. A transaction with this command passes them, and an element that it takes ends the registration.
+   * `target` is the list to which the client will move the element. Answers `ok`, or `notDone` if the client was not
+   * registered. Needs feature level 3.
+   */
+  wait: variant(106, { key, of: oneOf(['list', 'sortedSet']), waiter: text, leaseMs: f64, target: optional(key) }),
 };

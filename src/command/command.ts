@@ -308,6 +308,7 @@ export function rangeOf(command: Command): Range | undefined {
     case 'replace':
     case 'reserve':
     case 'renew':
+    case 'wait':
     case 'release':
       return { from: command.key, to: keyAfter(command.key) };
     default:

@@ -9,19 +9,22 @@ interface Decimal {
   readonly behind: number;
 }
 
+type Halves = 'even' | 'up';
+
 const spelling = /^([+-]?)(\d*)(?:\.(\d*))?(?:e([+-]?\d{1,4}))?$/i;
 
 /**
  * The exact sum of two decimal numbers, as text without an exponent. Undefined if one is not a number, 'tooLarge' if
- * the sum has too many digits. Doubles would give 0.30000000000000004 for 0.1 + 0.2.
+ * the sum has too many digits. Doubles would give 0.30000000000000004 for 0.1 + 0.2. `halves`: how half of the last
+ * digit is rounded. Only rounding to the even digit lets a number and its negative add up to 0.
  */
-export function addDecimals(a: string, b: string): string | undefined | 'tooLarge' {
+export function addDecimals(a: string, b: string, halves: Halves = 'even'): string | undefined | 'tooLarge' {
   const [one, other] = [parse(a), parse(b)];
   if (one === undefined || other === undefined) return undefined;
   const behind = Math.max(one.behind, other.behind);
   if ([one, other].some((each) => behind - each.behind > digitsMax)) return 'tooLarge';
   const sum = scaled(one, behind) + scaled(other, behind);
-  const text = spelled(sum, behind);
+  const text = spelled(sum, behind, halves);
   return text.length > digitsMax ? 'tooLarge' : text;
 }
 
@@ -45,13 +48,14 @@ function scaled({ digits, behind }: Decimal, to: number): bigint {
   return digits * 10n ** BigInt(to - behind);
 }
 
-function spelled(sum: bigint, behind: number): string {
+function spelled(sum: bigint, behind: number, halves: Halves): string {
   const isNegative = sum < 0n;
   let digits = isNegative ? -sum : sum;
   let left = behind;
   if (left > fractionDigits) {
     const unit = 10n ** BigInt(left - fractionDigits);
-    digits = (digits + unit / 2n) / unit;
+    const staysEven = halves === 'even' && digits % (2n * unit) === unit / 2n;
+    digits = (staysEven ? digits : digits + unit / 2n) / unit;
     left = fractionDigits;
   }
   const text = String(digits).padStart(left + 1, '0');

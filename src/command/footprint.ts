@@ -93,6 +93,7 @@ function footprintOfSimple(command: Exclude<SimpleCommand, { kind: 'count' | 'cl
     case 'typeOf':
     case 'contents':
     case 'renew':
+    case 'wait':
       return { ...nothing, reads: [command.key] };
     case 'getMany':
     case 'exists':

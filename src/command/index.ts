@@ -50,6 +50,7 @@ export { type ReservationHolder, type ReservationRow, reservationRow } from './r
 export { behindScore, bytesOfScore, scoreBefore, scoreOf, spelledScore } from './score.ts';
 export { cellOfSession, sessionNameOf } from './sessionName.ts';
 export type { Aggregate, Selection, Span } from './sortedSetCommand.ts';
+export { needsNoSpace, needsNoSpaceIn } from './spaceNeed.ts';
 export { splitMessage } from './splitMessage.ts';
 export { areWithin, coordinatorOf, type TransactionName, twoPhaseId, within } from './transactionName.ts';
 export {

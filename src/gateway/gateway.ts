@@ -1,8 +1,9 @@
 import { bytesOfText, IntMap } from '../base/index.ts';
 import { type Command, isRead } from '../command/index.ts';
 import { type Context, component } from '../component/index.ts';
-import { Membership } from '../membership/index.ts';
+import { Membership, PeerVersions } from '../membership/index.ts';
 import { type Call, type Reply, StorePort } from '../router/index.ts';
+import { levelWithWaiters } from '../state/index.ts';
 import { type ConnectionId, Listener, type Timeout, type World } from '../world/index.ts';
 import { rightsOf } from './access/accessCheck.ts';
 import type { StoreUsers } from './access/storeSpace.ts';
@@ -15,6 +16,7 @@ import { AdmissionQueue } from './connection/admissionQueue.ts';
 import { BlockedClients } from './connection/blockedClients.ts';
 import { Connection, type ConnectionHost } from './connection/connection.ts';
 import type { ReplySlot } from './connection/replySlot.ts';
+import { replyToTaking } from './connection/waitRegistration.ts';
 import type { Figures } from './figures.ts';
 import {
   admissionPolicy,
@@ -61,6 +63,7 @@ export const Gateway = component('gateway', {
     listener.on.drained(({ connection }) => clientRegistry.drained(connection));
     listener.on.ended(({ connection }) => clientRegistry.end(connection));
     listener.on.closed(({ connection }) => clientRegistry.onClosed(connection));
+    membership.on.hint((fact) => clientRegistry.versions.learn(fact));
     membership.on.view(({ peers, systemId }) => {
       clientRegistry.systemId = systemId;
       clientRegistry.peersAlive = peers.filter(({ status }) => status === 'alive').length;
@@ -81,6 +84,7 @@ const exact: ReadonlySet<Command['kind']> = new Set(['versions', 'changes', 'tra
 class ClientRegistry implements ConnectionHost {
   peersAlive = 1;
   systemId = '';
+  readonly versions = new PeerVersions();
   readonly #context: GatewayContext;
   readonly #figures: Figures;
   readonly #commandContext: CommandContext;
@@ -290,12 +294,17 @@ class ClientRegistry implements ConnectionHost {
   #makeWaiters(): BlockedClients {
     const review = this.#context.ref<void>(() => this.#blockedClients.review());
     const nowMs = (): number => this.#nowMs;
+    const ignored = this.#context.ref<Reply>(() => undefined);
     return new BlockedClients({
       get nowMs() {
         return nowMs();
       },
       call: (command, replySlot) => this.call(command, replySlot),
       reply: (replySlot, reply) => replySlot.connection.onReply(replySlot, reply),
+      waiterName: () =>
+        this.versions.level < levelWithWaiters ? undefined : this.#commandContext.world.entropy.hex(16),
+      send: (command, connectionOrder) =>
+        this.#context.requires.access.emit.call({ command, timeoutMs, reply: ignored, tag: 0, connectionOrder }),
       ask: (command, then) => {
         const reply = this.#context.ref<Reply>(then);
         this.#context.requires.access.emit.call({ command, timeoutMs, reply, tag: 0, connectionOrder: 0 });
@@ -401,7 +410,8 @@ class ClientRegistry implements ConnectionHost {
     if (this.#admissionQueue.waiting > 0) this.#serveAtTurnEnd();
     this.#figures.asked = this.#asked.size;
     if (reply.kind === 'unknown') this.#figures.unknown++;
-    replySlot.connection.onReply(replySlot, reply);
+    replySlot.tookMs = now - replySlot.calledMs;
+    replySlot.connection.onReply(replySlot, replySlot.hasWaited ? replyToTaking(reply) : reply);
   }
 
   #serveAtTurnEnd(): void {

@@ -55,6 +55,12 @@ export const requestBytesMax = 16 * 1024 * 1024;
 export const windowInitial = 8;
 /** Target for the bytes of replies in progress for one connection. */
 export const repliesBytesMax = 16 * 1024 * 1024;
+/** Bytes of requests that a connection may have with the store at first, and at least. One request always may. */
+export const windowBytesMin = 64 * 1024;
+/** That number is halved when a response takes this much longer than twice the fastest one of the connection. */
+export const queueingMsMax = 100;
+/** The number of commands is halved too when a response takes this much longer: a quarter of their timeout. */
+export const stallMsMax = 1_000;
 /** If more bytes than this are not parsed yet, the gateway stops reading from the client. */
 export const pauseBytes = 256 * 1024;
 /** Bytes of replies that may wait for a slow reader. Above this the client is disconnected. */
@@ -83,6 +89,8 @@ export const timeoutMs = 4_000;
 /** Blocked clients of a peer, and the keys that they wait for. */
 export const waitersMax = 4_096;
 export const awaitedKeysMax = 8_192;
+/** How long a blocked client is registered with the cells of its keys. It is renewed after half of that time. */
+export const registrationMs = 60_000;
 /** Changes of such a key that one answer contains. */
 export const awaitedRowsMax = 1_024;
 export const awaitedBytesMax = 64 * 1024;

@@ -73,3 +73,22 @@ test('if the clock of the leader jumps by an hour, no write is delayed and nothi
   expect(timeOf(subject, put('k', '2'), 'a')).toBeLessThan(1_000);
   expect(problems(subject)).toEqual([]);
 });
+
+test.each([1, 2])('a lifetime is counted in log time, whichever clock is two hours wrong (seed %i)', (seed) => {
+  const subject = servingSystem(seed);
+  ask(subject, putShortLived('kept', 3 * hourMs));
+  for (const name of ['a', 'b', 'c']) {
+    for (const byMs of [2 * hourMs, -2 * hourMs]) {
+      setClocks(subject, byMs, [name]);
+      subject.universe.runFor(1_000);
+      const hours: number[] = [];
+      const note = (reply: Parameters<typeof answerOf>[0]): void =>
+        void hours.push(Math.round((answerOf(reply) as { remainingMs: number }).remainingMs / hourMs));
+      for (const how of [{}, { maxStalenessMs: 1_000 }])
+        subject.ask({ kind: 'lifetime', key: 'kept' }, 1_000, note, name, how);
+      subject.universe.runFor(500);
+      expect(hours).toEqual([3, 3]);
+      setClocks(subject, -byMs, [name]);
+    }
+  }
+});

@@ -6,6 +6,7 @@ import type { ChangeRecord } from './workloads/watchClients.ts';
 export type Deed = { readonly cell: string; readonly position: LogPosition } & (
   | { readonly kind: 'apply'; readonly batch: Bytes }
   | { readonly kind: 'skip'; readonly now: MergeStage | undefined }
+  | { readonly kind: 'raise'; readonly level: number }
   | { readonly kind: 'split'; readonly upper: SplitOff }
   | { readonly kind: 'unite'; readonly upper: string }
 );
@@ -101,6 +102,7 @@ function deedsOf(
       state.skip(position, now);
     },
     raise: (position, level) => {
+      log.did({ kind: 'raise', cell, position, level });
       log.note(cell, peer, position, -1 - level);
       state.raise(position, level);
     },

@@ -51,6 +51,8 @@ export interface RunOptions {
   readonly until?: Moment | undefined;
   /** All peers run the program of the first release until this time. Default: as the scenario says. */
   readonly upgradesFromMs?: number | undefined;
+  /** The feature level of that program instead. Default: 0. */
+  readonly releasedLevel?: number | undefined;
   /** Called once for each entry that a cell applies. */
   readonly onDeed?: ((deed: Deed) => void) | undefined;
 }

@@ -60,6 +60,8 @@ export interface SubjectOptions {
   readonly admission?: AdmissionPolicy;
   /** Peers that start before this time run the program of the first release. Later starts may get the new program. */
   readonly upgradesFromMs?: number | undefined;
+  /** The feature level of that program instead. Default: 0. */
+  readonly releasedLevel?: number | undefined;
   /** All peers get the same list of addresses and found the system together. The caller starts them. */
   readonly beginsTogether?: boolean | undefined;
   /** Runs the applications of the peers. Default: there are none. */
@@ -486,10 +488,10 @@ export class SimulatedSystem implements Subject, FaultTarget {
    * program, as long as the data folder allows it.
    */
   #levelOf({ host, holds, level }: Resident): number {
-    const { upgradesFromMs } = this.#options;
-    if (upgradesFromMs === undefined || host.disk.format > 1 || !holds) return featureLevel;
-    if (this.universe.nowMs < upgradesFromMs) return 0;
-    return this.universe.random.chance(level === 0 ? 0.6 : 0.9) ? featureLevel : 0;
+    const { upgradesFromMs, releasedLevel = 0 } = this.#options;
+    if (upgradesFromMs === undefined || host.disk.format > releasedLevel + 1 || !holds) return featureLevel;
+    if (this.universe.nowMs < upgradesFromMs) return releasedLevel;
+    return this.universe.random.chance(level < featureLevel ? 0.6 : 0.9) ? featureLevel : releasedLevel;
   }
 
   /**

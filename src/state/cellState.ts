@@ -1,6 +1,5 @@
 import type { Bytes, Key, Range } from '../base/index.ts';
 import type { Answer, Command, Get, TransactionName } from '../command/index.ts';
-import type { Clock } from '../world/index.ts';
 import type { TransactionFigures } from './figures.ts';
 import type { History } from './history.ts';
 import type { LoadSampler } from './loadSampler.ts';
@@ -109,10 +108,10 @@ export interface CellState {
    * The answer to a `get`. It stays valid as long as it is kept. Undefined if `read` must be used instead. The leader's
    * clock is read only for keys with an expiry, because that costs more than everything else here.
    */
-  find(asked: Get, clock: Pick<Clock, 'wallMs'>): Answer | undefined;
+  find(asked: Get, nowMs: () => number): Answer | undefined;
   /**
-   * Calls `run` whenever an operation has delivered outcomes of transactions. Their keys are unlocked until the next
-   * operation.
+   * Calls `run` whenever an operation has delivered outcomes of transactions or ended a claim. Their keys are unlocked
+   * until the next operation.
    */
   whenSettled(run: () => void): void;
   /** Whether an undecided transaction or a reservation blocks an encoded command. */

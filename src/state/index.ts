@@ -5,6 +5,7 @@ export { locked as lockedResult } from './commands/cachedResults.ts';
 export type { TransactionFigures } from './figures.ts';
 export { History } from './history.ts';
 export { itemCodec, noExpiry } from './item.ts';
+export { levelWithWaiters } from './levels.ts';
 export {
   answerBytesMax,
   keyBytesMax,

@@ -24,6 +24,8 @@ export const combinedElementsMax = 2 ** 24;
 /** Ranges without a key that a table remembers. One is remembered after a read has passed `passedMin` removed keys. */
 export const rememberedGapsMax = 1_024;
 export const passedMin = 32;
+/** From this many rows on a collection is removed as a range: the next checkpoint deletes its rows in steps. */
+export const bulkRemovalRowsMin = 128;
 /** Elements of one page of a collection. */
 export const pagedElementsMax = 10_000;
 /**
@@ -37,7 +39,9 @@ export const drawsInVainMax = 128;
 /** Rows that one range command looks at. */
 export const rangeRowsMax = 10_000;
 // Sessions, which ensure that no operation is executed twice.
-export const sessionsMax = 1024;
+/** From this number on idle sessions are removed. Each start of a peer opens one, so many more may be in use. */
+export const sessionsKept = 1024;
+export const sessionsMax = 65_536;
 /** A session is kept at least this long after its last operation. */
 export const sessionIdleMsMin = 3_600_000;
 /**
@@ -76,6 +80,13 @@ export const sharersMax = 64;
 /** The longest lease, and the maximum length of holder names in characters. */
 export const leaseMsMax = 600_000;
 export const reservationLabelMax = 128;
+// Blocked clients.
+/** Keys of a cell that blocked clients wait for, the clients that are registered for one, and the length of their names. */
+export const awaitedKeysMax = 16_384;
+export const keyWaitersMax = 64;
+export const waiterNameMax = 64;
+/** How long other commands wait for a blocked client to take its element. After that its peer counts as gone. */
+export const claimMs = 500;
 // Memory of a cell's state.
 /**
  * Expired keys that one batch removes. The number is higher if the batch adds more expiries, so that keys never expire

@@ -1,24 +1,25 @@
 import { expect, test } from 'vitest';
 import { bytesOfText } from '../base/index.ts';
 import { forgotten } from './commands/cachedResults.ts';
-import { sessionIdleMsMin, sessionResultBytesMax, sessionResultsMax, sessionsMax } from './limits.ts';
+import { levelWithManySessions } from './levels.ts';
+import { sessionIdleMsMin, sessionResultBytesMax, sessionResultsMax, sessionsKept } from './limits.ts';
 import { Sessions } from './sessions.ts';
 
 const result = bytesOfText('a result');
 
 test('if there are too many sessions, the one that was idle longest is removed, if it was idle long enough', () => {
   const sessions = new Sessions();
-  for (let i = 0; i < sessionsMax; i++) sessions.open(`s${i}`, i);
-  expect(sessions.open('one too many', sessionsMax)).toBeUndefined();
+  for (let i = 0; i < sessionsKept; i++) sessions.open(`s${i}`, i, 2);
+  expect(sessions.open('one too many', sessionsKept, 2)).toBeUndefined();
   sessions.touch(sessions.get('s0')!, 5000);
-  expect(sessions.open('later', 1 + sessionIdleMsMin)).toBeDefined();
+  expect(sessions.open('later', 1 + sessionIdleMsMin, 2)).toBeDefined();
   expect(sessions.get('s0')).toBeDefined();
   expect(sessions.get('s1')).toBeUndefined();
 });
 
 test('an acknowledgement drops all results below it, however far it jumps', () => {
   const sessions = new Sessions();
-  const session = sessions.open('s', 0)!;
+  const session = sessions.open('s', 0, 2)!;
   for (const sequence of [3, 1, 7, 2]) sessions.keep(session, sequence, result);
   sessions.acknowledge(session, 3);
   expect([...session.results.keys()]).toEqual([3, 7]);
@@ -31,7 +32,7 @@ test('an acknowledgement drops all results below it, however far it jumps', () =
 
 test('too many results drop the oldest ones and raise the floor', () => {
   const sessions = new Sessions();
-  const many = sessions.open('many', 0)!;
+  const many = sessions.open('many', 0, 2)!;
   for (let sequence = 0; sequence <= sessionResultsMax; sequence++) sessions.keep(many, sequence, result);
   expect(many.results.size).toBeLessThanOrEqual(sessionResultsMax / 2 + 1);
   expect(many.floor).toBe(Math.min(...many.results.keys()));
@@ -39,7 +40,7 @@ test('too many results drop the oldest ones and raise the floor', () => {
 
 test('with too large results only the fact of execution is kept for older operations, and waiting ones can still be executed', () => {
   const sessions = new Sessions();
-  const session = sessions.open('large', 0)!;
+  const session = sessions.open('large', 0, 2)!;
   sessions.keep(session, 0, result);
   sessions.keep(session, 1, new Uint8Array(100));
   sessions.keep(session, 3, new Uint8Array(sessionResultBytesMax + 1));
@@ -56,7 +57,7 @@ test('with too large results only the fact of execution is kept for older operat
 
 test('a session is restored from its row unchanged', () => {
   const sessions = new Sessions();
-  const session = sessions.open('s', 7)!;
+  const session = sessions.open('s', 7, 2)!;
   sessions.keep(session, 9, result);
   sessions.acknowledge(session, 4);
   const rows: { key: string; value: Uint8Array | undefined }[] = [];
@@ -66,4 +67,12 @@ test('a session is restored from its row unchanged', () => {
   expect(restored.restore('s', rows[0]!.value!)).toBe(true);
   expect(restored.get('s')).toEqual(session);
   expect(restored.restore('t', bytesOfText('no row'))).toBe(false);
+});
+
+test('from feature level 3 on thousands of starts within an hour all get a session, and idle ones are removed', () => {
+  const sessions = new Sessions();
+  for (let i = 0; i < 3 * sessionsKept; i++) expect(sessions.open(`s${i}`, i, levelWithManySessions)).toBeDefined();
+  expect(sessions.get('s0')).toBeDefined();
+  sessions.open('later', 2 * sessionIdleMsMin, levelWithManySessions);
+  expect([...sessions.rows('')]).toHaveLength(sessionsKept);
 });

@@ -13,7 +13,15 @@ import {
   varint,
 } from '../base/index.ts';
 import { forgotten } from './commands/cachedResults.ts';
-import { sessionIdleMsMin, sessionResultBytesMax, sessionResultsMax, sessionsMax, shortResultBytes } from './limits.ts';
+import { levelWithManySessions } from './levels.ts';
+import {
+  sessionIdleMsMin,
+  sessionResultBytesMax,
+  sessionResultsMax,
+  sessionsKept,
+  sessionsMax,
+  shortResultBytes,
+} from './limits.ts';
 import type { CellRow } from './storage/cellRow.ts';
 
 /** The state of one session. */
@@ -51,10 +59,11 @@ export class Sessions {
   }
 
   /** Opens a session. Undefined if there are too many sessions in recent use, or if the name is invalid. */
-  open(id: string, timeMs: number): Session | undefined {
+  open(id: string, timeMs: number, level: number): Session | undefined {
     if (!sessionName.test(id)) return undefined;
     // After a merge there can be more sessions than the limit. The unused ones are removed here.
-    if (this.#sessions.size >= sessionsMax && !this.#makeRoom(timeMs)) return undefined;
+    const hasRoom = this.#sessions.size < sessionsKept || this.#makeRoom(timeMs);
+    if (!hasRoom && (level < levelWithManySessions || this.#sessions.size >= sessionsMax)) return undefined;
     const session: Session = { id, floor: 0, lastUsedMs: timeMs, results: new IntMap(), resultBytes: 0 };
     this.#sessions.set(id, session);
     this.#changed.add(id);
@@ -162,7 +171,7 @@ export class Sessions {
    */
   #makeRoom(timeMs: number): boolean {
     const idle = [...this.#sessions.values()].filter(({ lastUsedMs }) => timeMs - lastUsedMs >= sessionIdleMsMin);
-    const tooMany = this.#sessions.size - sessionsMax + 1;
+    const tooMany = this.#sessions.size - sessionsKept + 1;
     for (const { id } of idle.sort(byLastUse).slice(0, tooMany)) {
       this.#sessions.delete(id);
       this.#changed.add(id);

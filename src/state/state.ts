@@ -25,7 +25,6 @@ import {
   movedResult,
   type TransactionName,
 } from '../command/index.ts';
-import type { Clock } from '../world/index.ts';
 import type { AppliedGroup, CellState, LogPosition, MergedRows, ReadResult, SplitOff } from './cellState.ts';
 import { done, doneBytes, early, forgotten, keptBytes, malformed } from './commands/cachedResults.ts';
 import { isWithinClockSkew, type OpenSession, refusalOf } from './commands/openSession.ts';
@@ -41,7 +40,7 @@ import { LoadSampler } from './loadSampler.ts';
 import type { MergeStage } from './mergeStage.ts';
 import { type Session, Sessions } from './sessions.ts';
 import { StateData } from './stateData.ts';
-import { metaPrefix, reservationPrefix, sessionPrefix, transactionPrefix } from './stateRanges.ts';
+import { metaPrefix, reservationPrefix, sessionPrefix, transactionPrefix, waiterPrefix } from './stateRanges.ts';
 import type { CellRow } from './storage/cellRow.ts';
 import {
   aheadRows,
@@ -88,7 +87,6 @@ class State implements CellState {
   /** The engine may contain the row about uncounted keys. */
   #hasUncounted = false;
   #stage: MergeStage | undefined;
-  #level = 0;
   /** The engine may contain the row of the merge stage. */
   #hasStage = false;
 
@@ -131,7 +129,7 @@ class State implements CellState {
   }
 
   get level(): number {
-    return this.#level;
+    return this.#data.level;
   }
 
   get isCounted(): boolean {
@@ -173,6 +171,7 @@ class State implements CellState {
     assert(parsed.ok, () => `the entry ${position.index} is no batch: ${parsed.ok ? '' : parsed.error}`);
     this.#data.timeMs = Math.max(this.#data.timeMs, parsed.value.timeMs);
     endLeases(this.#data);
+    this.#data.waiters.endClaims(this.#data.timeMs);
     const groups: AppliedGroup[] = [];
     for (const group of parsed.value.groups) groups.push(this.#applyGroup(group));
     this.#data.purge();
@@ -187,7 +186,7 @@ class State implements CellState {
 
   raise(position: LogPosition, level: number): void {
     this.#moveTo(position);
-    this.#level = Math.max(this.#level, level);
+    this.#data.level = Math.max(this.#data.level, level);
   }
 
   examine(upper: CellState): void {
@@ -202,7 +201,7 @@ class State implements CellState {
   #side({ itself }: CellState): MergeSide {
     assert(itself instanceof State, 'CELL-18: cells of different kinds are merged');
     const freeze = () => itself.freeze();
-    return { data: itself.#data, sessions: itself.#sessions, range: itself.#range, level: itself.#level, freeze };
+    return { data: itself.#data, sessions: itself.#sessions, range: itself.#range, level: itself.#data.level, freeze };
   }
 
   closing(bytes: Bytes): AppliedGroup | undefined {
@@ -223,7 +222,7 @@ class State implements CellState {
     this.#hasUncounted = true;
     this.loadSampler.forget();
     rows.push(...metaRows(upper.cell, position, figures), ...aheadRows(upper.cell, past.offset));
-    rows.push(...levelRows(upper.cell, this.#level));
+    rows.push(...levelRows(upper.cell, this.#data.level));
     return { clear, rows, past };
   }
 
@@ -252,11 +251,11 @@ class State implements CellState {
     return encoded;
   }
 
-  find(asked: Get, clock: Pick<Clock, 'wallMs'>): Answer | undefined {
+  find(asked: Get, nowMs: () => number): Answer | undefined {
     if (!contains(this.#served, asked.key) || lockConflictOf(this.#data, asked) !== undefined) return undefined;
     this.loadSampler.note(asked);
     const item = this.#data.find(asked.key);
-    this.#data.beginRead((item?.expiresAtMs ?? noExpiry) === noExpiry ? 0 : clock.wallMs());
+    this.#data.beginRead((item?.expiresAtMs ?? noExpiry) === noExpiry ? 0 : nowMs());
     const answer = valueOrMissing(this.#data, item !== undefined && this.#data.isLive(item) ? item : undefined);
     return this.isDamaged || this.#data.needsTime ? undefined : answer;
   }
@@ -303,9 +302,10 @@ class State implements CellState {
     this.#data.freeze(clear, rows);
     this.#data.intents.freeze(transactionPrefix(this.#cell), rows);
     this.#data.reservations.freeze(reservationPrefix(this.#cell), rows);
+    this.#data.waiters.freeze(waiterPrefix(this.#cell), rows);
     this.#sessions.freeze(sessionPrefix(this.#cell), rows);
     const [meta, uncounted] = metaRows(this.#cell, this.#applied, this.#data.figures());
-    rows.push(meta, ...aheadRows(this.#cell, this.history.offset), ...levelRows(this.#cell, this.#level));
+    rows.push(meta, ...aheadRows(this.#cell, this.history.offset), ...levelRows(this.#cell, this.#data.level));
     if (this.#stage !== undefined || this.#hasStage) rows.push(stageRow(this.#cell, this.#stage));
     this.#hasStage = this.#stage !== undefined;
     if (this.#hasUncounted) rows.push(uncounted);
@@ -331,13 +331,13 @@ class State implements CellState {
     if (uncounted === 'damaged') this.#data.isDamaged = true;
     if (parsed !== undefined && !parsed.ok) this.#data.isDamaged = true;
     this.#sessions.clear();
-    const { intents, reservations } = this.#data;
-    intents.clear();
-    reservations.clear();
+    const { intents, reservations, waiters } = this.#data;
+    for (const part of [intents, reservations, waiters]) part.clear();
     const areWhole = [
       restoreRows(this.#storage, sessionPrefix(this.#cell), (id, row) => this.#sessions.restore(id, row)),
       restoreRows(this.#storage, transactionPrefix(this.#cell), (id, row) => intents.restore(id, row)),
       restoreRows(this.#storage, reservationPrefix(this.#cell), (key, row) => reservations.restore(key, row)),
+      restoreRows(this.#storage, waiterPrefix(this.#cell), (key, row) => waiters.restore(key, row)),
     ];
     if (!areWhole.every(Boolean) || !this.#loadCourse(meta.index)) this.#data.isDamaged = true;
   }
@@ -350,7 +350,7 @@ class State implements CellState {
     const rows = [stageSuffix, aheadSuffix].map((suffix) => this.#storage.get(metaPrefix(this.#cell) + suffix));
     const [now, ahead] = [stageIn(rows[0]), numberIn(rows[1])];
     const level = numberIn(this.#storage.get(levelKey(this.#cell)));
-    this.#level = level === 'damaged' ? 0 : level;
+    this.#data.level = level === 'damaged' ? 0 : level;
     this.#stage = now === 'damaged' ? undefined : now;
     this.#hasStage = rows[0] !== undefined;
     // The old history may be in use by another cell.
@@ -426,21 +426,22 @@ class State implements CellState {
   #knows(asked: Command): boolean {
     if (asked.kind !== 'prepare' || asked.how.steps.length === 0) return true;
     const count = asked.how.steps.reduce((sum, one) => sum + one, 0);
-    return this.#level > 0 && count === asked.commands.length;
+    return this.#data.level > 0 && count === asked.commands.length;
   }
 
   /** `bytes`: the length of the encoded command. */
   #execute(asked: Command, bytes: number): Bytes {
     this.loadSampler.note(asked, bytes, true);
     this.#data.beginOperation();
+    const { claims } = this.#data.waiters;
     const answer = keptBytes(dispatch(this.#data, this.#sessions, asked));
-    if (asked.kind === 'settle') this.#onSettled?.();
+    if (asked.kind === 'settle' || this.#data.waiters.claims < claims) this.#onSettled?.();
     return answer;
   }
 
   #open(id: string, opening: OpenSession): Session | undefined {
-    const { timeMs } = this.#data;
-    return isWithinClockSkew(opening, timeMs) ? this.#sessions.open(id, timeMs) : undefined;
+    const { timeMs, level } = this.#data;
+    return isWithinClockSkew(opening, timeMs) ? this.#sessions.open(id, timeMs, level) : undefined;
   }
 }
 

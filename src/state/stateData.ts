@@ -2,7 +2,7 @@ import {
   assert,
   type Bytes,
   bytesOfText,
-  copyBytes,
+  contains,
   intersection,
   type Key,
   keyAfter,
@@ -20,9 +20,11 @@ import {
 } from '../command/index.ts';
 import type { SplitOff } from './cellState.ts';
 import { Elements } from './collections/elements.ts';
+import { Waiters } from './collections/waiters.ts';
 import type { StateFigures } from './figures.ts';
 import { type ChangeKind, History } from './history.ts';
 import { type Item, itemCodec, makeItem, noExpiry } from './item.ts';
+import { levelWithBulkRemoval } from './levels.ts';
 import { answerBytesMax, purgedPerBatchMin } from './limits.ts';
 import { expiryPrefix, itemPrefix, reservationPrefix } from './stateRanges.ts';
 import type { CellRow } from './storage/cellRow.ts';
@@ -55,6 +57,8 @@ export class StateData {
   timeMs = 0;
   /** The version that the current operation gives to its writes. The highest one so far. */
   version = 0;
+  /** The feature level of the cell. */
+  level = 0;
   keys = 0;
   bytes = 0;
   /** Set by a read that found a key which has expired by the reader's clock, but not by log time yet. */
@@ -65,6 +69,7 @@ export class StateData {
   /** Transactions over several cells, and their locks in this cell. */
   readonly intents = new Intents();
   readonly reservations = new Reservations();
+  readonly waiters = new Waiters();
   /**
    * Lock holders whose reservations the current operation may ignore. Undefined if this was already checked when it was
    * voted on.
@@ -101,6 +106,15 @@ export class StateData {
     return this.#range.from >= reservedFrom;
   }
 
+  get isInTrial(): boolean {
+    return this.#trial !== undefined;
+  }
+
+  /** Whether the key is in the range of the cell. */
+  holds(key: Key): boolean {
+    return contains(this.#range, key);
+  }
+
   get pendingBytes(): number {
     return this.#items.pendingBytes + this.#expiries.pendingBytes + this.elements.pendingBytes;
   }
@@ -111,6 +125,7 @@ export class StateData {
     assert(version > this.version, 'TX-5: a version does not grow');
     this.version = version;
     this.holders = nobody;
+    this.waiters.current = undefined;
     this.#begin(this.timeMs);
   }
 
@@ -227,6 +242,11 @@ export class StateData {
     this.#note('delete', key);
   }
 
+  /** Elements were taken from a key. If a blocked client took them, it waits no more. */
+  noteTaken(key: Key): void {
+    if (this.waiters.current !== undefined) this.waiters.onTaken(key, this.find(key)?.kind, this.timeMs);
+  }
+
   /** Reports to change feeds who has reserved the key for writing. */
   noteLock(key: Key, label: string): void {
     this.history.add('lock', key, this.version, makeItem(bytesOfText(label), this.version, noExpiry, 'plain'));
@@ -238,7 +258,10 @@ export class StateData {
 
   /** Writes of a trial are not reported, because they are reverted. */
   #note(kind: ChangeKind, key: Key, item?: Item): void {
-    if (this.#trial === undefined) this.history.add(kind, key, this.version, item);
+    if (this.#trial !== undefined) return;
+    this.history.add(kind, key, this.version, item);
+    if (kind === 'clear') this.waiters.onClear(this.timeMs);
+    else this.waiters.onChange(key, item?.kind, this.timeMs);
   }
 
   #beginWrite(key: Key, old: Item | undefined): void {
@@ -295,7 +318,7 @@ export class StateData {
     if (hasSteps) this.#step = new Set();
     this.deferredLookups.resolveAll();
     this.#trial = new Map();
-    this.elements.beginTrial();
+    this.elements.beginTrial(this.level >= levelWithBulkRemoval);
   }
 
   /**
@@ -334,10 +357,7 @@ export class StateData {
     let highest = Math.max(this.version, version);
     this.holders = undefined;
     this.version = version;
-    for (const { owner, name, value } of elements) {
-      if (value === undefined) this.elements.delete(owner, name);
-      else this.elements.set(owner, name, copyBytes(value));
-    }
+    for (const element of elements) this.elements.fulfil(element);
     for (const { key, value, expiresAtMs, kind, step = 0 } of writes) {
       this.version = version + step;
       highest = Math.max(highest, this.version);
@@ -356,10 +376,11 @@ export class StateData {
     this.#items.set(key, item);
   }
 
-  /** When the next key expires, or the next lease may end. */
+  /** When the next key expires, or the next lease or claim may end. */
   nextExpiryMs(): number | undefined {
-    const [expiryMs, endMs] = [this.#expiries.earliestMs, this.reservations.nextEndMs];
-    return expiryMs === undefined || endMs === undefined ? (expiryMs ?? endMs) : Math.min(expiryMs, endMs);
+    const { earliestMs = noExpiry } = this.#expiries;
+    const nextMs = Math.min(earliestMs, this.reservations.nextEndMs ?? noExpiry, this.waiters.nextEndMs);
+    return nextMs === noExpiry ? undefined : nextMs;
   }
 
   /**
@@ -371,6 +392,7 @@ export class StateData {
     this.elements.splitAt(from, clear, rows);
     this.intents.splitAt({ cell, from }, this.#range, rows);
     this.reservations.splitAt(from, reservationPrefix(cell), rows);
+    this.waiters.dropAll();
     this.#expiries.splitAt(from, expiryPrefix(cell), rows);
     this.keys = 0;
     this.bytes = 0;

@@ -32,6 +32,11 @@ export function reservationPrefix(cell: string): Key {
   return `${metaPrefix(cell)}r`;
 }
 
+/** Keys that blocked clients wait for: one row for each. */
+export function waiterPrefix(cell: string): Key {
+  return `${metaPrefix(cell)}w`;
+}
+
 /** The rows of a cell's state, for snapshots. */
 export const stateRanges: StateRanges = (cell, range) => [
   rowRange(itemPrefix, range),

@@ -3,29 +3,29 @@ import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { builtCommit } from '../../bench/builtCommit.mjs';
 import { type Bytes, fullRange, type Key, type Range } from '../../src/base/index.ts';
-import type { Command } from '../../src/command/index.ts';
+import { type Command, type Edit, type SimpleCommand, sessionNameOf } from '../../src/command/index.ts';
 import type { Deed } from '../../src/simulator/observedState.ts';
 import { runSeed } from '../../src/simulator/run.ts';
 import { scenarios } from '../../src/simulator/scenario.ts';
 import { type CellState, makeState, stateRanges } from '../../src/state/index.ts';
+import { bulkRemovalRowsMin, sessionsKept } from '../../src/state/limits.ts';
 import { isLaidOutByKey } from '../../src/state/storage/slotLayout.ts';
 import { anyCollectionCommand } from '../anyCollectionCommand.ts';
 import { anyCommand } from '../anyCommand.ts';
 import { anyListCommand } from '../anyListCommand.ts';
 import { anySortedCommand } from '../anySortedCommand.ts';
-import { LoggedState } from '../loggedState.ts';
+import { LoggedState, startMs } from '../loggedState.ts';
 import { MemoryStorage } from '../memoryStorage.ts';
 
 /** Entries after which both builds write a checkpoint. */
 const checkpointEvery = 40;
 
 type MakeState = typeof makeState;
-let makeReleased: MakeState;
 
-beforeAll(async () => {
-  const { makeState: made } = await import(join(builtCommit('0e9e201'), 'dist/state/index.js'));
-  makeReleased = made;
-}, 240_000);
+const releases = [
+  { commit: '0e9e201', level: 0 },
+  { commit: '1c2f2605', level: 2 },
+];
 
 /** All cells of a system as one build computes them from their logs, over one engine. */
 class Replay {
@@ -46,6 +46,8 @@ class Replay {
         return state.apply(deed.position, deed.batch);
       case 'skip':
         return state.skip(deed.position, deed.now);
+      case 'raise':
+        return state.raise(deed.position, deed.level);
       case 'split':
         return this.#split(deed);
       case 'unite':
@@ -100,12 +102,19 @@ function hex(bytes: Bytes): string {
   return Buffer.from(bytes).toString('hex');
 }
 
-describe('below feature level 1 this build computes from an entry what the released one does:', () => {
+describe.each(releases)('at feature level $level this build computes what $commit does:', ({ commit, level }) => {
+  let makeReleased: MakeState;
+  beforeAll(async () => {
+    makeReleased = (await import(join(builtCommit(commit), 'dist/state/index.js'))).makeState;
+  }, 240_000);
+
   test.each(['cells', 'transfers', 'eager'])('logs of simulated systems, scenario %s', (name) => {
     const scenario = scenarios.find((one) => one.name === name)!;
     for (const seed of [1, 2]) {
       const deeds: Deed[] = [];
-      runSeed(scenario, seed, { upgradesFromMs: Number.POSITIVE_INFINITY, onDeed: (deed) => deeds.push(deed) });
+      const program = { upgradesFromMs: Number.POSITIVE_INFINITY, releasedLevel: level };
+      runSeed(scenario, seed, { ...program, onDeed: (deed) => deeds.push(deed) });
+      expect(Math.max(0, ...deeds.map((deed) => (deed.kind === 'raise' ? deed.level : 0)))).toBe(level);
       expect(deeds.length).toBeGreaterThan(100);
       const [released, current] = [new Replay(makeReleased), new Replay(makeState)];
       deeds.forEach((deed, i) => {
@@ -116,32 +125,77 @@ describe('below feature level 1 this build computes from an entry what the relea
     }
   });
 
-  const anyRequest: fc.Arbitrary<Command> = fc.oneof(
-    anyCommand,
-    anyCollectionCommand,
-    anyListCommand,
-    anySortedCommand,
-  ) as fc.Arbitrary<Command>;
-  const anyStep = fc.record({ command: anyRequest, laterMs: fc.nat(30), hasCheckpoint: fc.boolean() });
-
   test('random commands on strings, hashes, sets, lists and sorted sets', () => {
+    const anyCommands = fc.oneof(anyCommand, anyCollectionCommand, anyListCommand, anySortedCommand);
+    const anyStep = fc.record({ command: anyCommands, laterMs: fc.nat(30), hasCheckpoint: fc.boolean() });
+    const anySteps = fc.array(anyStep, { minLength: 20, maxLength: 80 }) as fc.Arbitrary<Step[]>;
     fc.assert(
-      fc.property(fc.array(anyStep, { minLength: 20, maxLength: 80 }), (steps) => {
-        const builds = [makeReleased, makeState].map((make) => new LoggedState(undefined, { make }));
-        const [released, current] = builds as [LoggedState, LoggedState];
-        for (const { command, laterMs, hasCheckpoint } of steps) {
-          const results = builds.map((state) => {
-            state.timeMs += laterMs;
-            if (hasCheckpoint) state.checkpoint();
-            return state.apply([{ sequence: state.sequence++, command }]);
-          });
-          expect(results[1]).toEqual(results[0]);
-        }
-        for (const state of builds) state.checkpoint();
-        const rows = (state: LoggedState) => [...state.storage.rows.entries('', undefined)];
-        expect(rows(current)).toEqual(rows(released));
-      }),
+      fc.property(anySteps, (steps) => compare(makeReleased, level, steps)),
       { numRuns: 300 },
     );
   });
+
+  test('commands whose results change at feature level 3', () => {
+    for (const hasCheckpoint of [false, true])
+      compare(
+        makeReleased,
+        level,
+        changedLater().map((command) => ({ command, laterMs: 1, hasCheckpoint })),
+      );
+  });
+
+  test('more sessions within an hour than the released build accepts', () => {
+    const [released, current] = [makeReleased, makeState].map((make) => {
+      const state = new LoggedState(undefined, { make });
+      if (level > 0) state.raise(level);
+      const opening = [{ sequence: 0, command: { kind: 'openSession', openedMs: state.timeMs } as const }];
+      return Array.from({ length: sessionsKept + 1 }, (_, i) => state.apply(opening, 0, sessionNameOf('1', `s${i}`)));
+    });
+    expect(current).toEqual(released);
+  });
 });
+
+interface Step {
+  readonly command: Command;
+  readonly laterMs: number;
+  readonly hasCheckpoint: boolean;
+}
+
+/** Expects the same results and the same rows from both builds. */
+function compare(makeReleased: MakeState, level: number, steps: readonly Step[]): void {
+  const builds = [makeReleased, makeState].map((make) => new LoggedState(undefined, { make }));
+  if (level > 0) for (const state of builds) state.raise(level);
+  const rowsOf = (state: LoggedState) =>
+    [...state.storage.rows.entries('', undefined)].map(([key, row]) => key + hex(row));
+  for (const { command, laterMs, hasCheckpoint } of steps) {
+    const [released, current] = builds.map((state) => {
+      state.timeMs += laterMs;
+      if (hasCheckpoint) state.checkpoint();
+      return [state.apply([{ sequence: state.sequence++, command }]), hasCheckpoint && rowsOf(state)];
+    });
+    expect(current).toEqual(released);
+  }
+  for (const state of builds) state.checkpoint();
+  expect(rowsOf(builds[1]!)).toEqual(rowsOf(builds[0]!));
+}
+
+/** A decimal that is rounded, and a large list that is removed: alone, and within a vote that fills it again. */
+function changedLater(): Command[] {
+  const values = Array.from({ length: 2 * bulkRemovalRowsMin }, () => new Uint8Array(1));
+  const edit = (does: Edit): SimpleCommand => ({ kind: 'collectionEdit', key: 'list', of: 'list', does });
+  const fill = edit({ kind: 'push', values, atEnd: true, whenPresent: false });
+  const removals: SimpleCommand[] = [{ kind: 'delete', keys: ['list'] }, edit({ kind: 'trim', first: 1, last: 0 })];
+  const removed = removals.flatMap((removal, i): Command[] => {
+    const name = { id: `t${i}`, beganMs: startMs, participants: [fullRange] };
+    const work = { checks: [], ranges: [], commands: [removal, fill], how: { waits: false, steps: [] } };
+    const outcomes = [{ id: name.id, version: (startMs + 5 + 5 * i) * 2048 }];
+    return [
+      fill,
+      removal,
+      fill,
+      { kind: 'prepare', name, pieces: [fullRange], ...work },
+      { kind: 'settle', within: fullRange, outcomes },
+    ];
+  });
+  return [...removed, { kind: 'incrementDecimal', key: 'f', by: '0.024390243902439025' }];
+}

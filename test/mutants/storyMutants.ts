@@ -10,6 +10,22 @@ export interface StoryMutant extends Mutation {
 
 export const storyMutants: readonly StoryMutant[] = [
   {
+    name: 'a claim that a restart forgets',
+    about: 'Blocked clients are missing in checkpoints, so a restarted member executes what the others delay (TX-26).',
+    file: 'state/state.ts',
+    find: 'this.#data.waiters.freeze(waiterPrefix(this.#cell), rows);',
+    replace: 'this.#data.waiters.freeze(waiterPrefix(this.#cell), []);',
+    story: 'state/collections/waiters.test.ts',
+  },
+  {
+    name: 'a removed range that stays in the engine',
+    about: 'A checkpoint leaves the rows of a large collection that was removed (TX-17).',
+    file: 'state/storage/table.ts',
+    find: 'of frozen.clearedRanges.entries()) clear.push',
+    replace: "of frozen.clearedRanges.entries('', '')) clear.push",
+    story: 'state/collections/elements.test.ts',
+  },
+  {
     name: 'what was removed counts on',
     about: 'The head of a collection says more elements than there are (TX-17).',
     file: 'state/collections/collection.ts',

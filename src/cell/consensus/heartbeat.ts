@@ -1,7 +1,7 @@
 import type { PeerId } from '../../membership/index.ts';
 import type { Address } from '../../world/index.ts';
 import type { Applier } from '../applier.ts';
-import { isMember } from '../cellConfig.ts';
+import { isMember, majorityOf } from '../cellConfig.ts';
 import type { Beat } from '../cellMessages.ts';
 import { hearingMs } from '../limits.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
@@ -10,6 +10,7 @@ import { compareBallots, noBallot, sameBallot } from './ballot.ts';
 import type { Election } from './election.ts';
 import type { Leadership } from './leadership.ts';
 import type { LeaseGranter, Moment } from './lease.ts';
+import { LogClock } from './logClock.ts';
 import { StalenessBound } from './staleness.ts';
 
 /** The parts of a replica that change with the epoch. */
@@ -91,6 +92,22 @@ export class Heartbeat {
     const { leadership } = this.#host;
     if (leadership?.isLeading !== true || leadership.stopSign !== undefined) return false;
     return this.#applier.chosen >= leadership.adoptedEnd && leadership.lease.isValid();
+  }
+
+  /** The log time that an entry would get now, as far as this replica can tell. Reads count lifetimes from it. */
+  get logNowMs(): number {
+    const { leadership } = this.#host;
+    if (leadership !== undefined) return leadership.clock.nowMs;
+    const { config } = this.#acceptor;
+    const clock = new LogClock(this.#context.world.clock, majorityOf(config));
+    for (const [peer, { beat, atMs }] of this.#heard) if (isMember(config, peer)) clock.hear(peer, beat.wallMs, atMs);
+    return clock.nowMs;
+  }
+
+  /** Whether too many members report that their disks take no writes to choose an entry without them. */
+  get isMajorityFull(): boolean {
+    const { config } = this.#acceptor;
+    return config.members.filter(({ id }) => this.lastOf(id)?.takesWrites === false).length >= majorityOf(config);
   }
 
   /** The recent report of a peer about its copy; undefined if there is none. */

@@ -28,9 +28,9 @@ export class LogClock {
     this.#majority = majority;
   }
 
-  /** Stores the time that the clock of another member shows now, or showed shortly before. */
-  hear(member: PeerId, wallMs: number): void {
-    this.#others.set(member, { timeMs: wallMs, atMs: this.#clock.monotonicMs() });
+  /** Stores the time that the clock of another member showed at `atMs` of the monotonic clock, or shortly before. */
+  hear(member: PeerId, wallMs: number, atMs = this.#clock.monotonicMs()): void {
+    this.#others.set(member, { timeMs: wallMs, atMs });
   }
 
   /** The log has an entry of this time. */

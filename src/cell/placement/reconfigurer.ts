@@ -30,6 +30,7 @@ interface CellNow {
   readonly isHeard: (peer: PeerId) => boolean;
   readonly bytes: number;
   readonly level: number;
+  readonly isMajorityFull: () => boolean;
 }
 
 /**
@@ -57,6 +58,7 @@ export class Reconfigurer {
   #publishedEpoch = 0;
   #addresses = '';
   #isFull = false;
+  #isMajorityFull = false;
   #changes = 0;
 
   constructor(context: ReplicaContext, acceptor: Acceptor) {
@@ -120,13 +122,15 @@ export class Reconfigurer {
     this.#learners.clear();
     this.#wanted = undefined;
     this.#hasPlan = false;
+    this.#isMajorityFull = false;
     this.#leadsSinceMs = this.#now();
     this.publish(ballot);
   }
 
   /** Publishes the members and the leader of the cell. */
   publish(ballot: Ballot): void {
-    const { self, address, isDiskFull } = this.#context;
+    const { self, address } = this.#context;
+    const isDiskFull = this.#context.isDiskFull || this.#isMajorityFull;
     const { config } = this.#acceptor;
     const isSame = sameBallot(ballot, this.#published) && config.epoch === this.#publishedEpoch;
     this.#changes = isSame ? this.#changes + 1 : 0;
@@ -162,7 +166,7 @@ export class Reconfigurer {
    * Plans the members periodically. While `isHeld`, during a merge, they stay the same. A member that `isHeard` is not
    * dead, whatever the overlay still reports. `bytes`: the size of the cell.
    */
-  tick(leadership: Leadership, { isHeld, isHeard, bytes, level }: CellNow): void {
+  tick(leadership: Leadership, { isHeld, isHeard, bytes, level, isMajorityFull }: CellNow): void {
     const now = this.#now();
     const view = this.#context.view();
     if (view === undefined || now - this.#planMs < planMs) return;
@@ -179,7 +183,8 @@ export class Reconfigurer {
       !addsSpares(config, wanted, view) || this.#context.spareCopies.claim({ cell: config.cell, bytes }, now);
     const plan = isTurn ? wanted : { members: config.members, learners: [], awaited: [] };
     const isNews = this.#setLearners(plan.learners) || this.#addresses !== textOf(this.#placed(config.members));
-    if (isNews || this.#isFull !== this.#context.isDiskFull) this.publish(leadership.ballot);
+    this.#isMajorityFull = isMajorityFull();
+    if (isNews || this.#isFull !== (this.#context.isDiskFull || this.#isMajorityFull)) this.publish(leadership.ballot);
     // Copies from an earlier leader's plan may stay until it is known whether they are wanted.
     this.#hasPlan = isTurn && !(hasRecords && replicaTarget.isAwaited);
     this.#awaited = plan.awaited;

@@ -9,7 +9,7 @@ import type { ReplicaContext } from '../replicaContext.ts';
 /** What follower reads need from the replica. */
 export interface FollowerReadsHost {
   readonly applier: Pick<Applier, 'applyChosen' | 'mayLead'>;
-  readonly heartbeat: Pick<Heartbeat, 'stalenessBound'>;
+  readonly heartbeat: Pick<Heartbeat, 'stalenessBound' | 'logNowMs'>;
   /** Whether this replica may answer as the leader now, without asking others. */
   isLeading(): boolean;
   /** A row is damaged: this replica cannot answer any more. */
@@ -34,7 +34,7 @@ export class FollowerReads {
 
   read(message: RequestMessage & { readonly kind: 'followerRead' }, from: Address): void {
     const { cell, reader, reads, ageMaxMs } = message;
-    const nowMs = this.#context.world.clock.wallMs();
+    const nowMs = this.#host.heartbeat.logNowMs;
     const answers: { id: number; result: Bytes | undefined }[] = [];
     const mayAnswer = this.#mayAnswer(ageMaxMs);
     for (const { id, command } of reads) {

@@ -55,12 +55,12 @@ export class LockWaits {
   }
 
   /**
-   * A transaction was decided, in the middle of an entry. The rest of the entry may lock the same keys again, so the
+   * A lock has ended, in the middle of an entry. The rest of the entry may lock the same keys again, so the
    * reads are answered now. `mayRead` is called after the state was read (CELL-6).
    */
-  settled(mayRead: () => boolean): void {
+  settled(logNowMs: () => number, mayRead: () => boolean): void {
     if (this.#reads.length === 0) return;
-    const nowMs = this.#context.world.clock.wallMs();
+    const nowMs = logNowMs();
     const found = this.#reads.map((read) => ({ read, result: this.#state.read(read.command, nowMs) }));
     if (!mayRead()) return;
     this.#reads = [];

@@ -23,6 +23,8 @@ interface Read {
 export interface QuorumReadsHost {
   /** Asks the members whether this replica still leads. */
   confirm(round: number): void;
+  /** The log time that an entry would get now. */
+  logNowMs(): number;
   /** Advances log time. Returns the index of the entry that does it, or undefined if none can be proposed now. */
   moveTime(): number | undefined;
   /** Carries out an encoded admin request. */
@@ -81,7 +83,7 @@ export class QuorumReads {
     state: CellState,
     isStillValid: () => boolean,
   ): void {
-    const nowMs = this.#context.world.clock.wallMs();
+    const nowMs = this.#host.logNowMs();
     const answers: { id: number; result: Bytes }[] = [];
     const postponed: { id: number; command: Bytes }[] = [];
     const waiting: { id: number; command: Bytes }[] = [];
@@ -187,7 +189,7 @@ export class QuorumReads {
     this.#isUnderWay = false;
     const reads = this.#inRound;
     this.#inRound = [];
-    const nowMs = this.#context.world.clock.wallMs();
+    const nowMs = this.#host.logNowMs();
     for (const [i, read] of reads.entries()) {
       if (this.#context.readTime.isOver()) {
         this.#next = [...reads.slice(i), ...this.#next];

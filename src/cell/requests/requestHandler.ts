@@ -6,6 +6,7 @@ import {
   command,
   type Get,
   movedResult,
+  needsNoSpaceIn,
   type RequestMessage,
 } from '../../command/index.ts';
 import type { AppliedGroup, CellState } from '../../state/index.ts';
@@ -58,6 +59,7 @@ export class RequestHandler {
   readonly #watchers: Watchers;
   readonly #lockWaits: LockWaits;
   readonly #overdue: Overdue;
+  readonly #logNowMs = (): number => this.#host.heartbeat.logNowMs;
 
   constructor(context: ReplicaContext, acceptor: Acceptor, state: CellState, host: RequestHandlerHost) {
     const { cell } = acceptor.config;
@@ -68,7 +70,7 @@ export class RequestHandler {
     this.proposalQueue = new ProposalQueue(context, cell);
     this.#lockWaits = new LockWaits(context, cell, state);
     this.#overdue = new Overdue(context, cell);
-    state.whenSettled(() => this.#lockWaits.settled(() => this.#mayReadNow(this.#host.leadership)));
+    state.whenSettled(() => this.#lockWaits.settled(this.#logNowMs, () => this.#mayReadNow(this.#host.leadership)));
     this.#watchers = new Watchers(({ address, reader }, id, result) =>
       context.answer(address, { kind: 'answers', cell, reader, index: state.applied.index, answers: [{ id, result }] }),
     );
@@ -80,6 +82,7 @@ export class RequestHandler {
     });
     this.quorumReads = new QuorumReads(context, cell, {
       confirm: (round) => this.#confirm(round),
+      logNowMs: this.#logNowMs,
       moveTime: () => this.#moveTime(),
       grant: (wish) => host.grant(wish),
       watch: (id, asked, from) => this.#watch(id, asked, from),
@@ -114,7 +117,7 @@ export class RequestHandler {
   /** Runs at the end of a turn: proposes the queued writes, and starts a round for waiting reads. */
   flush(): void {
     const { leadership } = this.#host;
-    const room = this.#context.takesNoWrites ? undefined : leadership;
+    const room = this.#context.takesNoEntries ? undefined : leadership;
     this.proposalQueue.flush(room, this.#acceptor);
     if (leadership !== undefined && this.#canRead(leadership)) {
       this.quorumReads.beginRound(leadership.majority - 1, this.#state);
@@ -166,7 +169,7 @@ export class RequestHandler {
   #expire(leadership: Leadership, batches: number): void {
     const expiryMs = this.#state.nextExpiryMs();
     const isDue = expiryMs !== undefined && expiryMs <= leadership.clock.nowMs;
-    if (!isDue || this.#context.takesNoWrites) return;
+    if (!isDue || this.#context.takesNoEntries) return;
     this.#expiring = { batches, keys: this.#state.size.keys };
     for (let i = 0; i < batches; i++) this.proposalQueue.proposeTime(leadership);
   }
@@ -224,7 +227,8 @@ export class RequestHandler {
   #onWrites({ group, timeoutMs }: ForwardMessage, from: Address): void {
     const { expectsToLead, leader } = this.#host;
     if (!expectsToLead) return this.proposalQueue.redirect(group, from, leader);
-    const isStuck = this.#context.takesNoWrites || !this.#host.hearsMajority;
+    const { takesNoEntries, takesNoWrites } = this.#context;
+    const isStuck = takesNoEntries || (takesNoWrites && !needsNoSpaceIn(group)) || !this.#host.hearsMajority;
     if (isStuck) return this.proposalQueue.redirect(group, from, '');
     if (!this.proposalQueue.enqueue(group, from, timeoutMs))
       return this.proposalQueue.redirect(group, from, this.#context.address);
@@ -250,7 +254,7 @@ export class RequestHandler {
   find(asked: Get): Answer | undefined {
     const { leadership, isSealed } = this.#host;
     if (leadership === undefined || isSealed || this.#context.policy.reads !== 'lease') return undefined;
-    const answer = this.#canRead(leadership) ? this.#state.find(asked, this.#context.world.clock) : undefined;
+    const answer = this.#canRead(leadership) ? this.#state.find(asked, this.#logNowMs) : undefined;
     // The state was read before this check: if the lease is valid now, it was valid then (CELL-6).
     if (answer === undefined || !leadership.lease.isValid()) return undefined;
     this.quorumReads.byLease++;

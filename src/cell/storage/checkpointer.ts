@@ -126,6 +126,8 @@ export class Checkpointer {
 
   get #isDue(): boolean {
     if (!this.#pendingSplits.isEmpty || this.#demands.length > 0) return true;
+    // Deleted rows become free space only by a checkpoint, and a small one needs little space itself.
+    if (this.#context.world.storage.isOnReserve && this.#state.pendingBytes > 0) return true;
     const { checkpointBytes } = this.#context.policy;
     const journaledBytes = this.#context.world.storage.end - this.#lastEnd;
     const changedBytes = Math.max(this.#state.pendingBytes, journaledBytes / journalTimes);

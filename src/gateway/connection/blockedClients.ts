@@ -4,6 +4,7 @@ import type { Reply } from '../../router/index.ts';
 import type { ConnectionId, Timeout } from '../../world/index.ts';
 import { awaitedBytesMax, awaitedKeysMax, awaitedRowsMax, lookAgainMs, waitersMax } from '../limits.ts';
 import type { ReplySlot, ReplyTarget } from './replySlot.ts';
+import { type Taking, WaitRegistration } from './waitRegistration.ts';
 
 /** What `BlockedClients` needs of its gateway. */
 export interface BlockedClientsHost {
@@ -12,6 +13,10 @@ export interface BlockedClientsHost {
   call(command: Command, replySlot: ReplySlot): void;
   /** Delivers a reply for a slot, as if the store had sent it. */
   reply(replySlot: ReplySlot, reply: Reply): void;
+  /** A new name for a blocked client; undefined while the feature level has no registrations. */
+  waiterName(): string | undefined;
+  /** Sends a command after the earlier ones of a client, and ignores the reply. */
+  send(command: Command, client: ConnectionId): void;
   /** Sends a command to the store that belongs to no client. */
   ask(command: Command, then: (reply: Reply) => void): void;
   /** Calls `BlockedClients.review` once after the delay, unless it is cancelled. */
@@ -25,8 +30,9 @@ interface Waiter {
   untilMs: number;
   /** The error that the client gets instead of an empty reply when its wait ends. */
   error: string | undefined;
-  /** Its command is with the store. */
-  isTrying: boolean;
+  /** The key for which its command is with the store. */
+  tried: AwaitedKey | undefined;
+  readonly registration: WaitRegistration | undefined;
   /** Keys that changed since the last attempt. */
   readonly news: Set<AwaitedKey>;
 }
@@ -45,13 +51,12 @@ interface AwaitedKey {
   againMs: number | undefined;
 }
 
-type Waiting = Command & { readonly kind: 'popFirst' | 'moveElement' };
-
 /**
  * Clients of this peer that are blocked until there is an element to take (BLPOP and similar commands). The cell
  * reports a change of an awaited key as in any change feed. Then the client that has waited longest tries again, and
  * the next one after it succeeded. Taking is a command in the log, so each element goes to exactly one client,
- * whichever peers they are connected to.
+ * whichever peers they are connected to. The clients are registered with the cell, which keeps other commands from
+ * an element until they have tried.
  */
 export class BlockedClients {
   readonly #host: BlockedClientsHost;
@@ -77,7 +82,7 @@ export class BlockedClients {
     waiter.untilMs = Number.NEGATIVE_INFINITY;
     waiter.error = error;
     // An attempt in progress may still succeed. The client is answered when its result is known.
-    if (!waiter.isTrying) this.#giveUp(waiter);
+    if (waiter.tried === undefined) this.#giveUp(waiter);
     return true;
   }
 
@@ -86,14 +91,16 @@ export class BlockedClients {
     const waiter = this.#waiters.get(replySlot.connection);
     const isNothing = reply.kind === 'done' && reply.answer.kind === 'missing';
     if (waiter === undefined) return isNothing && !replySlot.hasWaited && this.#begin(replySlot);
-    waiter.isTrying = false;
+    const isServed = reply.kind === 'done' && (reply.answer.kind === 'popped' || reply.answer.kind === 'value');
+    const served = isServed ? waiter.tried : undefined;
+    waiter.tried = undefined;
     // If the key now holds another type, there is nothing to take from it.
     const isOther = isPop(replySlot) && reply.kind === 'done' && isWrongType(reply.answer);
     const goesOn = (isNothing || isOther) && waiter.untilMs > this.#host.nowMs;
     if (!goesOn && (isNothing || isOther)) replySlot.failure = waiter.error;
-    if (!goesOn) this.#leave(waiter);
+    if (!goesOn) this.#leave(waiter, served);
     else if (waiter.news.size > 0) this.#try(waiter);
-    else this.#planReview(waiter.untilMs);
+    else this.#planReview(dueMsOf(waiter));
     return goesOn;
   }
 
@@ -111,11 +118,13 @@ export class BlockedClients {
     this.#reviewMs = Number.POSITIVE_INFINITY;
     const now = this.#host.nowMs;
     for (const waiter of [...this.#waiters.values()]) {
-      if (waiter.untilMs <= now && !waiter.isTrying) this.#giveUp(waiter);
+      if (waiter.tried !== undefined || dueMsOf(waiter) > now) continue;
+      if (waiter.untilMs <= now) this.#giveUp(waiter);
+      else this.#register(waiter);
     }
     for (const awaitedKey of this.#awaitedKeys.values())
       if (awaitedKey.againMs !== undefined && awaitedKey.againMs <= now) this.#watch(awaitedKey);
-    for (const { untilMs, isTrying } of this.#waiters.values()) if (!isTrying) this.#planReview(untilMs);
+    for (const waiter of this.#waiters.values()) if (waiter.tried === undefined) this.#planReview(dueMsOf(waiter));
     for (const { againMs } of this.#awaitedKeys.values()) if (againMs !== undefined) this.#planReview(againMs);
   }
 
@@ -123,7 +132,7 @@ export class BlockedClients {
     const { plan } = replySlot;
     // A client that has ended its side of the stream does not block.
     if (plan.kind !== 'ask' || plan.waitMs === undefined || replySlot.connection.hasEnded) return false;
-    const command = plan.command as Waiting;
+    const command = plan.command as Taking;
     const keys = command.kind === 'popFirst' ? command.keys : [command.key];
     const of = command.kind === 'popFirst' ? command.of : 'list';
     const names = new Map(keys.map((key) => [`${of} ${key}`, key]));
@@ -133,24 +142,33 @@ export class BlockedClients {
     }
     const awaitedKeys = [...names].map(([name, key]) => this.#postOf(name, key));
     const untilMs = this.#host.nowMs + plan.waitMs;
+    const name = this.#host.waiterName();
     const waiter: Waiter = {
       replySlot,
       awaitedKeys,
       untilMs,
       error: undefined,
-      isTrying: false,
+      tried: undefined,
+      registration: name === undefined ? undefined : new WaitRegistration(name, command, untilMs),
       news: new Set(),
     };
     this.#waiters.set(replySlot.connection, waiter);
     replySlot.hasWaited = true;
+    this.#register(waiter);
     for (const awaitedKey of awaitedKeys) awaitedKey.waiters.add(waiter);
     // If the key is being watched already, an element may have arrived since the command was executed.
     for (const awaitedKey of awaitedKeys)
       if (awaitedKey.isAsking && awaitedKey.place !== undefined) this.#serve(awaitedKey);
     for (const awaitedKey of awaitedKeys)
       if (!awaitedKey.isAsking && awaitedKey.againMs === undefined) this.#watch(awaitedKey);
-    this.#planReview(untilMs);
+    this.#planReview(dueMsOf(waiter));
     return true;
+  }
+
+  #register({ registration, awaitedKeys, replySlot }: Waiter): void {
+    const keys = awaitedKeys.map(({ key }) => key);
+    for (const command of registration?.renew(keys, this.#host.nowMs) ?? [])
+      this.#host.send(command, replySlot.connection.client.id);
   }
 
   #postOf(name: string, key: Key): AwaitedKey {
@@ -211,7 +229,7 @@ export class BlockedClients {
     const [first] = awaitedKey.waiters;
     if (first === undefined) return;
     first.news.add(awaitedKey);
-    if (!first.isTrying) this.#try(first);
+    if (first.tried === undefined) this.#try(first);
   }
 
   /** Tries only the key that changed. What another key holds by now must not interfere. */
@@ -220,9 +238,11 @@ export class BlockedClients {
     const { plan } = waiter.replySlot;
     if (awaitedKey === undefined || plan.kind !== 'ask') return;
     waiter.news.delete(awaitedKey);
-    waiter.isTrying = true;
-    const { command } = plan;
-    this.#host.call(command.kind === 'popFirst' ? { ...command, keys: [awaitedKey.key] } : command, waiter.replySlot);
+    waiter.tried = awaitedKey;
+    const { key } = awaitedKey;
+    const command = plan.command as Taking;
+    const taking = command.kind === 'popFirst' ? { ...command, keys: [key] } : command;
+    this.#host.call(waiter.registration?.attempt(key, taking, this.#host.nowMs) ?? taking, waiter.replySlot);
   }
 
   /** Tells the client that there was nothing to take. */
@@ -232,15 +252,18 @@ export class BlockedClients {
     this.#host.reply(waiter.replySlot, { kind: 'done', tag: 0, answer: { kind: 'missing' } });
   }
 
-  /** Unblocks a client, and lets the next ones try. */
-  #leave(waiter: Waiter): void {
-    this.#end(waiter);
+  /** Unblocks a client, and lets the next ones try. `served`: the key from which it took, where it is not registered any more. */
+  #leave(waiter: Waiter, served?: AwaitedKey): void {
+    this.#end(waiter, served);
     for (const awaitedKey of waiter.awaitedKeys) this.#serve(awaitedKey);
   }
 
-  #end(waiter: Waiter): void {
-    this.#waiters.delete(waiter.replySlot.connection);
+  #end(waiter: Waiter, served?: AwaitedKey): void {
+    const { registration, replySlot } = waiter;
+    this.#waiters.delete(replySlot.connection);
     for (const awaitedKey of waiter.awaitedKeys) {
+      if (registration !== undefined && awaitedKey !== served)
+        this.#host.send(registration.end(awaitedKey.key), replySlot.connection.client.id);
       awaitedKey.waiters.delete(waiter);
       if (awaitedKey.waiters.size === 0 && !awaitedKey.isAsking) this.#awaitedKeys.delete(awaitedKey.name);
     }
@@ -252,6 +275,11 @@ export class BlockedClients {
     this.#reviewMs = atMs;
     this.#review = this.#host.reviewAfter(Math.max(0, atMs - this.#host.nowMs));
   }
+}
+
+/** When a client times out, or its registration must be renewed. */
+function dueMsOf({ untilMs, registration }: Waiter): number {
+  return Math.min(untilMs, registration?.renewMs ?? untilMs);
 }
 
 function isPop({ plan }: ReplySlot): boolean {

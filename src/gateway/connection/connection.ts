@@ -18,9 +18,7 @@ import {
   pauseBytes,
   queryBytesMax,
   repliesBytesMax,
-  requestBytesMax,
   requestsMax,
-  windowInitial,
   writerBytesMax,
 } from '../limits.ts';
 import { type Failure, fail, noCommand, wrongArity } from '../plan.ts';
@@ -31,6 +29,7 @@ import { Arrivals } from './arrivals.ts';
 import { errorReplyFor } from './errorReply.ts';
 import { BusyReplies, type ParsedCommand, ReplySlot } from './replySlot.ts';
 import { refuseSize } from './requestSize.ts';
+import { RequestWindow } from './requestWindow.ts';
 import { SlowReaderCheck } from './slowReaderCheck.ts';
 
 /** What a connection needs of its gateway. */
@@ -77,10 +76,7 @@ export class Connection {
   #meanBytes = 0;
   /** If more bytes of requests than this are waiting for admission, the excess is refused. */
   #keptBytes = Number.POSITIVE_INFINITY;
-  #asked = 0;
-  #askedBytes = 0;
-  /** How many commands may be with the store. It grows while replies are small and shrinks when they are large. */
-  #window = windowInitial;
+  readonly #window = new RequestWindow();
   #isAlone = false;
   #isPaused = false;
   /** The client broke the protocol. It gets the replies to its earlier requests, then the connection is closed. */
@@ -156,8 +152,7 @@ export class Connection {
       this.#commandContext.figures.errors++;
     }
     replySlot.isReady = true;
-    this.#asked--;
-    this.#askedBytes -= replySlot.size;
+    this.#window.leave(replySlot);
     this.#host.flushAtTurnEnd(this);
   }
 
@@ -212,13 +207,7 @@ export class Connection {
       writer.raw(replySlot.reply);
     }
     // Suppressed replies count too: they took memory until now.
-    if (replySlot.plan.kind === 'ask') this.#adapt(writer.renderedBytes - before);
-  }
-
-  /** Keeps the replies in progress for one client within a memory limit, whatever their size. */
-  #adapt(replyBytes: number): void {
-    const fitting = Math.max(1, Math.floor(repliesBytesMax / (replyBytes + 1)));
-    this.#window = Math.min(requestsMax, fitting, this.#window + 1);
+    if (replySlot.plan.kind === 'ask') this.#window.onReply(writer.renderedBytes - before);
   }
 
   #render(writer: ReplyWriter, { plan, answer, failure }: ReplySlot): void {
@@ -280,7 +269,7 @@ export class Connection {
     if (this.#waiting === undefined && this.#isEnding) return false;
     if (this.#isAlone || this.#reading.isCongested || this.client.isClosing) return false;
     if (this.#replySlots.length > 0 && this.#host.isSparing) return false;
-    return this.#replySlots.length < requestsMax && this.#asked < this.#window && this.#askedBytes < requestBytesMax;
+    return this.#replySlots.length < requestsMax && this.#window.hasRoom;
   }
 
   #isAdmitted({ plan }: ParsedCommand): boolean {
@@ -365,8 +354,7 @@ export class Connection {
       this.#host.flushAtTurnEnd(this);
       return;
     }
-    this.#asked++;
-    this.#askedBytes += parsedCommand.size;
+    this.#window.enter(parsedCommand.size);
     this.#host.call(parsedCommand.plan.command, replySlot);
   }
 

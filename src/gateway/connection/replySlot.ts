@@ -34,8 +34,9 @@ export class ReplySlot {
   hasWaited = false;
   /** How long the command waited for admission. */
   readonly waitedMs: number;
-  /** When its command went to the store. */
+  /** When its command went to the store, and how long the response took. */
   calledMs = 0;
+  tookMs = 0;
   answer: Answer | undefined;
   /** The error reply, if the store gave no answer. */
   failure: string | undefined;

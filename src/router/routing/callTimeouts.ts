@@ -1,8 +1,8 @@
 import { must } from '../../base/index.ts';
-import type { Command } from '../../command/index.ts';
+import { type Command, needsNoSpace } from '../../command/index.ts';
 import { isAcknowledged, type Pending, refuse, tellUnknown, timedOut } from '../pending.ts';
 import type { Reply } from '../storePort.ts';
-import { type BlockedResult, cancelWrite, reasonOf } from './cancelWrite.ts';
+import { type BlockedResult, cancelWrite, fullDisk, reasonOf, type WriteObstacle } from './cancelWrite.ts';
 import type { Route } from './route.ts';
 
 /** What `CallTimeouts` needs from the router. */
@@ -29,7 +29,7 @@ export class CallTimeouts {
     }
     for (const [sequence, pending] of route.writes) {
       if (pending.deadlineMs > nowMs || pending.isForwarded) continue;
-      const obstacle = obstacleOf(route, sequence);
+      const obstacle = obstacleOf(route, sequence) ?? lackOfSpace(route, pending);
       if (obstacle === undefined) this.#giveUp(route, sequence, pending, nowMs);
       else this.#bar(route, sequence, obstacle, nowMs);
     }
@@ -44,7 +44,7 @@ export class CallTimeouts {
   }
 
   /** The call keeps its place until the outcome is known, like one that another cell executes. */
-  #bar(route: Route, sequence: number, obstacle: BlockedResult, nowMs: number): void {
+  #bar(route: Route, sequence: number, obstacle: WriteObstacle, nowMs: number): void {
     const pending = must(route.writes.get(sequence), 'a write that is given up is not open');
     pending.isMoved = true;
     pending.isForwarded = true;
@@ -71,4 +71,10 @@ function obstacleOf(route: Route, sequence: number): BlockedResult | undefined {
     if (obstacle !== undefined) return obstacle;
   }
   return undefined;
+}
+
+/** A cell whose disk became full while a write was on its way still executes the cancellation. */
+function lackOfSpace({ hint }: Route, { call, isMoved, isPart }: Pending): WriteObstacle | undefined {
+  const isKeptOut = hint.isFull && !isMoved && !isPart && !needsNoSpace(call.command);
+  return isKeptOut ? { kind: 'full', reason: fullDisk(hint) } : undefined;
 }

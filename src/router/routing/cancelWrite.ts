@@ -1,9 +1,13 @@
+import type { CellHint } from '../../cell/index.ts';
 import type { Command, OperationId, OperationResult } from '../../command/index.ts';
 import { barPatienceMs } from '../limits.ts';
 import type { Call, Reply } from '../storePort.ts';
 
 /** What blocks the keys of a call: an undecided transaction, or a reservation. */
 export type BlockedResult = OperationResult & { readonly kind: 'locked' | 'reserved' };
+
+/** Why a write is not executed: its keys are blocked, or its cell has a full disk. */
+export type WriteObstacle = BlockedResult | { readonly kind: 'full'; readonly reason: string };
 
 /** What cancelling a write needs from the router. */
 export interface BarringHost {
@@ -12,12 +16,12 @@ export interface BarringHost {
 }
 
 /**
- * Cancels a write that met a lock until its timeout, so that it is never executed, even if a copy of it is still in
+ * Cancels a write that met an obstacle until its timeout, so that it is never executed, even if a copy of it is still in
  * flight. Then the caller can be told so, and what blocked the keys. If the cancellation fails, the outcome is unknown.
  */
 export function cancelWrite(
   { nowMs, ask }: BarringHost,
-  { call, obstacle }: { readonly call: Call; readonly obstacle: BlockedResult },
+  { call, obstacle }: { readonly call: Call; readonly obstacle: WriteObstacle },
   operation: OperationId,
   then: (reply: Reply) => void,
 ): void {
@@ -26,9 +30,10 @@ export function cancelWrite(
   );
 }
 
-function replyOf({ tag }: Call, obstacle: BlockedResult, operation: OperationId, reply: Reply): Reply {
+function replyOf({ tag }: Call, obstacle: WriteObstacle, operation: OperationId, reply: Reply): Reply {
   const outcome = reply.kind === 'done' && reply.answer.kind === 'outcome' ? reply.answer : undefined;
   if (outcome?.state === 'never') {
+    if (obstacle.kind === 'full') return { kind: 'refused', tag, reason: obstacle.reason };
     return { kind: 'refused', tag, reason: reasonOf(obstacle), blockedBy: obstacle.kind };
   }
   if (outcome?.state === 'executed' && outcome.answer !== undefined)
@@ -43,4 +48,9 @@ export function reasonOf(obstacle: BlockedResult): string {
   }
   const seconds = Math.max(0, obstacle.remainingMs / 1000).toFixed(1);
   return `${obstacle.label} has reserved the key for another ${seconds} s, or longer if renewed. The command was not executed: try again later`;
+}
+
+/** The same for a cell with a full disk. */
+export function fullDisk({ leaderAddress }: CellHint): string {
+  return `the disk of the leader, the peer at ${leaderAddress}, is full, or those of most members are. The command was not executed: delete keys or free some space there`;
 }

@@ -1,9 +1,9 @@
 import { must, type Range } from '../../base/index.ts';
-import type { CellHint } from '../../cell/index.ts';
-import { type Command, cellOfSession, movedAnswer, rangeOf } from '../../command/index.ts';
+import { type Command, cellOfSession, movedAnswer, needsNoSpace, rangeOf } from '../../command/index.ts';
 import { OrderedCallQueues } from '../ordering/orderedCalls.ts';
 import type { Destination, Pending, Shunned } from '../pending.ts';
 import type { Reply, ReplyBody } from '../storePort.ts';
+import { fullDisk } from './cancelWrite.ts';
 import { CellByCell, runsCellByCell, type TourCommand } from './cellByCell.ts';
 import { OutcomeSearch } from './outcomeSearch.ts';
 import type { Route } from './route.ts';
@@ -25,10 +25,6 @@ export interface DispatcherHost {
 
 const unknownCell = 'this peer has not found the cell of the key yet. The command was not executed: try again';
 const lateBefore = 'earlier commands took too long. The command was not executed: try again';
-
-function fullDisk({ leaderAddress }: CellHint): string {
-  return `the disk of the leader, the peer at ${leaderAddress}, is full. The command was not executed: free some space there`;
-}
 
 /** Finds the cell of each call, and keeps calls that cannot be sent yet. */
 export class Dispatcher {
@@ -117,8 +113,9 @@ export class Dispatcher {
     if (destination === 'none yet') return void this.#homeless.push(pending);
     if (destination === 'many cells') return this.#spread(pending);
     const route = must(this.#routes.get(destination.cell), 'a call is for a cell without a route');
-    // A cell with a full disk still serves reads, and writes that were sent before may still be executed.
-    if (route.hint.isFull && !pending.isRead) return this.#host.refuse(pending, fullDisk(route.hint));
+    // A cell with a full disk still serves reads and deletes. Other writes that were sent before may still be executed.
+    if (route.hint.isFull && !needsNoSpace(pending.call.command))
+      return this.#host.refuse(pending, fullDisk(route.hint));
     this.#host.send(route, pending);
   }
 

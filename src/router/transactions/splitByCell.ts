@@ -230,6 +230,7 @@ function commandIn(command: SimpleCommand, span: Range): SimpleCommand | undefin
     case 'getAndExpire':
     case 'persist':
     case 'renew':
+    case 'wait':
       return contains(span, command.key) ? command : undefined;
     default:
       return unreachable(command);

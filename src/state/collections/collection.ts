@@ -16,6 +16,8 @@ import {
   type ValueKind,
 } from '../../command/index.ts';
 import { type Item, noExpiry } from '../item.ts';
+import { levelWithBulkRemoval } from '../levels.ts';
+import { bulkRemovalRowsMin } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
 import { orderPrefix } from './elements.ts';
 
@@ -93,6 +95,16 @@ export class Collection {
     this.#count--;
     this.#bytes -= row.length + old.length;
     this.#data.elements.delete(this.#key, this.#prefix + row);
+    return true;
+  }
+
+  /** Removes all elements in bulk, if there are many and the feature level allows it. Returns false otherwise. */
+  tryRemoveAll(): boolean {
+    if (this.#count < bulkRemovalRowsMin || this.#data.level < levelWithBulkRemoval) return false;
+    this.#beginChange();
+    this.#data.elements.clearOf(this.#key);
+    this.#count = 0;
+    this.#bytes = 0;
     return true;
   }
 

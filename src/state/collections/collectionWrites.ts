@@ -101,7 +101,7 @@ function change(data: StateData, collection: Collection, { of, does }: Only<'col
       return increment(collection, does);
     case 'incrementDecimal': {
       const row = rowOfName(does.name);
-      const sum = decimalSum(collection.get(row), does.by);
+      const sum = decimalSum(collection.get(row), does.by, data.level);
       if (sum.kind === 'value') collection.set(row, sum.value);
       return sum;
     }

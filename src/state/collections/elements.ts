@@ -1,5 +1,6 @@
-import { assert, type Bytes, copyBytes, type Key, prefixRange, type Range } from '../../base/index.ts';
+import { assert, type Bytes, contains, copyBytes, type Key, prefixRange, type Range } from '../../base/index.ts';
 import { elementPrefix, type IntendedElement, namesIn, rowOf, spelled, spelledRange } from '../../command/index.ts';
+import { bulkRemovalRowsMin } from '../limits.ts';
 import type { CellRow } from '../storage/cellRow.ts';
 import type { RowReader } from '../storage/rowSlots.ts';
 import { type RowCodec, Table } from '../storage/table.ts';
@@ -13,6 +14,8 @@ const elementCodec: RowCodec<Bytes> = {
 /** Besides the rows of its members, a sorted set has rows that define their order. Those begin with this prefix. */
 export const orderPrefix: Key = 'o';
 const orderEnd = prefixRange(orderPrefix).to!;
+/** In a write intent, the deletion of this name removes all elements. No element has it. */
+const allElements: Key = '';
 
 /**
  * The elements of all collections in a cell: one row for each, stored after the key of its collection and in the order
@@ -22,6 +25,8 @@ export class Elements {
   readonly #rows: Table<Bytes>;
   /** The previous content of the rows that were written during a trial. Undefined if there is no trial. */
   #trial: Map<Key, Bytes | undefined> | undefined;
+  /** The collections that the trial has removed in bulk, and how to revert that. Undefined if it may not. */
+  #bulkRemovals: Map<Key, () => void> | undefined;
 
   constructor(storage: RowReader, range: Range, onDamage: () => void) {
     this.#rows = new Table({
@@ -67,16 +72,38 @@ export class Elements {
     for (const [row] of this.entries(owner, asked, isDown)) yield row.slice(orderPrefix.length);
   }
 
-  /** Removes all elements of a collection. */
+  /** Removes all elements of a collection. The time for a large one does not depend on its size in the engine. */
   clearOf(owner: Key): void {
-    const before = rowOf(owner, '');
+    const range = prefixRange(rowOf(owner, ''));
+    const mayBulk = this.#trial === undefined || this.#bulkRemovals !== undefined;
     // Nothing may change while rows are read, and all their values together may not fit in memory.
     const rows: Key[] = [];
-    for (const [row] of this.#rows.entries(prefixRange(before))) rows.push(row);
+    for (const [row] of this.#rows.entries(range)) {
+      rows.push(row);
+      if (mayBulk && rows.length === bulkRemovalRowsMin) return this.#removeInBulk(owner, range);
+    }
     for (const row of rows) {
       this.#remember(row);
       this.#rows.delete(row);
     }
+  }
+
+  #removeInBulk(owner: Key, range: Range): void {
+    // The end of the trial returns to the state at the removal, which must not contain earlier writes of the trial.
+    for (const [row, old] of this.#trial ?? []) {
+      if (!contains(range, row)) continue;
+      this.#restore(row, old);
+      this.#trial!.delete(row);
+    }
+    const revert = this.#rows.clearRange(range);
+    if (this.#bulkRemovals?.has(owner) === false) this.#bulkRemovals.set(owner, revert);
+  }
+
+  /** Executes a write that `endTrial` returned. */
+  fulfil({ owner, name, value }: IntendedElement): void {
+    if (value !== undefined) this.set(owner, name, copyBytes(value));
+    else if (name === allElements) this.clearOf(owner);
+    else this.delete(owner, name);
   }
 
   clear(): void {
@@ -84,8 +111,10 @@ export class Elements {
     this.#rows.clear();
   }
 
-  beginTrial(): void {
+  /** `mayBulk`: the removal of a large collection may be returned as one write. */
+  beginTrial(mayBulk: boolean): void {
     this.#trial = new Map();
+    this.#bulkRemovals = mayBulk ? new Map() : undefined;
   }
 
   /** Ends the trial: reverts its writes and returns them. */
@@ -93,13 +122,20 @@ export class Elements {
     const before = this.#trial;
     assert(before !== undefined, 'a trial ends that did not begin');
     this.#trial = undefined;
-    const writes: IntendedElement[] = [];
+    const removals = [...(this.#bulkRemovals ?? [])];
+    this.#bulkRemovals = undefined;
+    const writes: IntendedElement[] = removals.map(([owner]) => ({ owner, name: allElements, value: undefined }));
     for (const [row, old] of before) {
       writes.push({ ...namesIn(row), value: this.#rows.get(row) });
-      if (old === undefined) this.#rows.delete(row);
-      else this.#rows.set(row, old);
+      this.#restore(row, old);
     }
+    for (const [, revert] of removals) revert();
     return writes;
+  }
+
+  #restore(row: Key, old: Bytes | undefined): void {
+    if (old === undefined) this.#rows.delete(row);
+    else this.#rows.set(row, old);
   }
 
   splitAt(from: Key, clear: Range[], rows: CellRow[]): void {

@@ -121,7 +121,7 @@ function assign(data: StateData, list: Collection, { index, value }: Only<'assig
 function trim(list: Collection, { first, last }: Only<'trim'>): void {
   const { count } = list;
   const [from, to] = bounds(list, first, last);
-  if (from > to) return cut(list, count, true);
+  if (from > to) return list.tryRemoveAll() ? undefined : cut(list, count, true);
   cut(list, count - 1 - to, true);
   cut(list, from, false);
 }

@@ -23,6 +23,7 @@ export function moveElement(data: StateData, { key, to, fromEnd, toEnd }: Only<'
   editList(data, target, { kind: 'push', values: [value], atEnd: toEnd, whenPresent: false });
   from.close();
   if (target !== from) target.close();
+  data.noteTaken(key);
   return { kind: 'value', value, version: data.version, expiresAtMs: undefined };
 }
 
@@ -35,6 +36,7 @@ export function popFirst(data: StateData, { keys, of, count, atEnd }: Only<'popF
     const taken = of === 'list' ? editList(data, held, does) : editSortedSet(data, held, does);
     held.close();
     if (taken?.kind !== 'elements') return taken ?? wrongType;
+    data.noteTaken(key);
     return { kind: 'popped', key, elements: taken.elements };
   }
   return { kind: 'missing' };

@@ -1,4 +1,5 @@
-import type { Edit, SimpleAnswer } from '../../command/index.ts';
+import type { Edit, SimpleAnswer, Span } from '../../command/index.ts';
+import { bulkRemovalRowsMin } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
 import type { Collection } from './collection.ts';
 import { elementsAnswer } from './elementsAnswer.ts';
@@ -7,6 +8,7 @@ import { elementOfMember, SortedSet } from './sortedSet.ts';
 type Only<K extends Edit['kind']> = Edit & { readonly kind: K };
 type Scoring = Only<'score'>;
 
+const everyPlace: Span = { kind: 'places', first: 0, last: -1 };
 const notANumber: SimpleAnswer = { kind: 'error', problem: 'notANumber', text: 'the score would be no number' };
 
 /** Changes a sorted set. Undefined for a change that sorted sets do not support. */
@@ -18,6 +20,8 @@ export function editSortedSet(data: StateData, rows: Collection, does: Edit): Si
     case 'remove':
       return { kind: 'integer', value: does.names.filter((name) => sorted.remove(name)).length };
     case 'removeIn': {
+      const { count } = sorted;
+      if (spansAll(sorted, does.span) && rows.tryRemoveAll()) return { kind: 'integer', value: count };
       const all = { span: does.span, isDown: false, skip: 0, countMax: undefined };
       const gone = [...sorted.selected(all)];
       for (const { name } of gone) sorted.remove(name);
@@ -28,6 +32,16 @@ export function editSortedSet(data: StateData, rows: Collection, does: Edit): Si
     default:
       return undefined;
   }
+}
+
+/** Whether a span of places or scores contains the first and the last member, and so all of them. */
+function spansAll(sorted: SortedSet, span: Span): boolean {
+  if (sorted.count < bulkRemovalRowsMin || span.kind === 'names') return false;
+  const endOf = (of: Span, isDown: boolean) =>
+    [...sorted.selected({ span: of, isDown, skip: 0, countMax: 1 })][0]?.name;
+  if (span.kind === 'places')
+    return (span.first === 0 || span.first <= -sorted.count) && (span.last === -1 || span.last >= sorted.count - 1);
+  return [false, true].every((isDown) => endOf(span, isDown) === endOf(everyPlace, isDown));
 }
 
 function scoreAll(sorted: SortedSet, does: Scoring): SimpleAnswer {
@@ -55,8 +69,9 @@ function isLeftAlone(old: number | undefined, score: number, { when, than }: Sco
 }
 
 function pop(data: StateData, sorted: SortedSet, { count, atEnd }: Only<'pop'>): SimpleAnswer {
-  const span = { kind: 'places', first: 0, last: -1 } as const;
-  const taken = [...sorted.selected({ span, isDown: atEnd, skip: 0, countMax: Math.min(count, sorted.count) })];
+  const taken = [
+    ...sorted.selected({ span: everyPlace, isDown: atEnd, skip: 0, countMax: Math.min(count, sorted.count) }),
+  ];
   const answer = elementsAnswer(data, taken.map(elementOfMember));
   if (answer.kind === 'elements') for (const { name } of taken) sorted.remove(name);
   return answer;

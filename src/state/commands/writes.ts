@@ -13,6 +13,7 @@ import { wrongType } from '../collections/collectionReads.ts';
 import { duplicate, writeCollection } from '../collections/collectionWrites.ts';
 import { decimalSum } from '../collections/decimalSum.ts';
 import { moveElement, popFirst } from '../collections/moves.ts';
+import { wait } from '../collections/waiters.ts';
 import { type Item, noExpiry } from '../item.ts';
 import type { StateData } from '../stateData.ts';
 import { renew } from '../transactions/reservationCommands.ts';
@@ -67,6 +68,8 @@ export function executeWrite(data: StateData, asked: SimpleCommand): SimpleAnswe
     case 'clear':
       data.clear();
       return done(data);
+    case 'wait':
+      return wait(data, asked);
     case 'renew':
       return renew(data, asked);
     default:
@@ -145,7 +148,7 @@ function incrementDecimal(data: StateData, { key, by }: Only<'incrementDecimal'>
   const old = data.find(key);
   const current = old !== undefined && data.isLive(old) ? old : undefined;
   if (current?.isPlain === false) return wrongType;
-  const sum = decimalSum(current?.value, by);
+  const sum = decimalSum(current?.value, by, data.level);
   if (sum.kind === 'value') data.put(key, old, sum.value, current?.expiresAtMs ?? noExpiry);
   return sum;
 }

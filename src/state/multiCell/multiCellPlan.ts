@@ -15,6 +15,9 @@ import type { MultiCellCommand } from './multiCellCommand.ts';
 export function planMultiCell(asked: Command): MultiCellCommand | undefined {
   switch (asked.kind) {
     case 'transaction':
+      // The attempt of a blocked client to move an element to another cell. Such a client is not registered.
+      if (asked.commands[0]?.kind === 'wait' && asked.commands[1]?.kind === 'moveElement')
+        return moveElementTask(asked.commands[1]);
       return {
         work: asked,
         isRead: isRead(asked),

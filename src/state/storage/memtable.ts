@@ -1,5 +1,8 @@
-import { type Key, SortedMap } from '../../base/index.ts';
-import { rowOverheadBytes } from '../limits.ts';
+import { contains, type Key, type Range, SortedMap } from '../../base/index.ts';
+import { bulkRemovalRowsMin, rowOverheadBytes } from '../limits.ts';
+
+/** A cleared range counts like the fewest rows that it removes, so that many of them bring a checkpoint. */
+const clearedRangeBytes = bulkRemovalRowsMin * rowOverheadBytes;
 
 /**
  * The changes of a table between two checkpoints: a value for each key that was set, null for each that was deleted.
@@ -9,6 +12,8 @@ export class Memtable<V> {
   readonly changes = new Map<Key, V | null>();
   /** The table was cleared: all older layers are obsolete. */
   isCleared = false;
+  /** Ranges in which all older layers are obsolete, by their first key. They do not overlap. */
+  readonly clearedRanges = new SortedMap<Range>();
   bytes = 0;
   readonly #lengthOf: (value: V) => number;
   readonly #order = new SortedMap<true>();
@@ -49,8 +54,37 @@ export class Memtable<V> {
     this.#order.clear();
     this.#unordered.clear();
     this.#own.clear();
+    this.clearedRanges.clear();
     this.bytes = 0;
     this.isCleared = true;
+  }
+
+  /** Whether older layers are obsolete for the key. */
+  hides(key: Key): boolean {
+    if (this.isCleared || this.clearedRanges.size === 0) return this.isCleared;
+    const [nearest] = this.clearedRanges.entriesDown('', `${key}\0`);
+    return nearest !== undefined && contains(nearest[1], key);
+  }
+
+  /** Removes all keys of a range, in older layers too. Returns a function that reverts this and later changes there. */
+  clearRange(range: Range): () => void {
+    const wasCleared = this.clearedRanges.has(range.from);
+    const removed = this.#take(range);
+    if (!wasCleared) this.bytes += clearedRangeBytes;
+    this.clearedRanges.set(range.from, range);
+    return () => {
+      this.#take(range);
+      for (const { key, value, isOwn } of removed) this.set(key, value, isOwn);
+      if (wasCleared) return;
+      this.clearedRanges.delete(range.from);
+      this.bytes -= clearedRangeBytes;
+    };
+  }
+
+  #take({ from, to }: Range): { readonly key: Key; readonly value: V | null; readonly isOwn: boolean }[] {
+    const taken = [...this.entries(from, to, false)].map(([key, value]) => ({ key, value, isOwn: this.#own.has(key) }));
+    for (const { key, value } of taken) this.#drop(key, value);
+    return taken;
   }
 
   /** Removes and returns the changes of the keys from `from` on. */
@@ -58,6 +92,7 @@ export class Memtable<V> {
     const taken: (readonly [Key, V | null])[] = [];
     for (const [key, value] of this.changes) if (key >= from) taken.push([key, value]);
     for (const [key, value] of taken) this.#drop(key, value);
+    for (const [first] of [...this.clearedRanges.entries(from)]) this.clearedRanges.delete(first);
     return taken;
   }
 

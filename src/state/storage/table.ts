@@ -78,11 +78,11 @@ export class Table<V> {
   get(key: Key): V | undefined {
     const changed = this.#changes.get(key);
     if (changed !== undefined) return changed ?? undefined;
-    if (this.#changes.isCleared) return undefined;
+    if (this.#changes.hides(key)) return undefined;
     if (this.#frozen !== undefined) {
       const frozen = this.#frozen.get(key);
       if (frozen !== undefined) return frozen ?? undefined;
-      if (this.#frozen.isCleared) return undefined;
+      if (this.#frozen.hides(key)) return undefined;
     }
     // A user may ask for a key that is too long, and the rows of the system's records may be on the same disk.
     if (key.length > userKeyBytesMax && !contains(this.#range, key)) return undefined;
@@ -131,6 +131,18 @@ export class Table<V> {
     this.#changes.clear();
     this.#written = undefined;
     this.#clearCache();
+  }
+
+  /**
+   * Removes all keys of a range without reading them from the engine. Later ranges, also those of `entries` and splits,
+   * must not cross its borders. Returns a function that reverts it before the next freeze.
+   */
+  clearRange(range: Range): () => void {
+    const revert = this.#changes.clearRange(range);
+    return () => {
+      revert();
+      this.#deletedRanges.forget();
+    };
   }
 
   /** Drops everything in memory. The engine has the current content for this range. */
@@ -186,11 +198,13 @@ export class Table<V> {
     const frozen = this.#frozen;
     const isCleared = this.#changes.isCleared;
     if (isCleared || frozen?.isCleared) clear.push(rowRange(prefix, given));
+    for (const layer of [frozen, this.#changes])
+      for (const [, range] of layer?.clearedRanges.entries(from, given.to) ?? []) clear.push(rowRange(prefix, range));
     const latest = new Map<Key, V | null>();
     // Changes that are being committed stay here too: they reach the engine before these rows. An earlier split may
     // have handed some of them to another cell that has newer versions, so only this range is included.
-    if (frozen !== undefined && !isCleared)
-      for (const [key, value] of frozen.changes) if (contains(given, key)) latest.set(key, value);
+    for (const [key, value] of frozen?.changes ?? [])
+      if (contains(given, key) && !this.#changes.hides(key)) latest.set(key, value);
     for (const [key, value] of this.#changes.takeFrom(from)) latest.set(key, value);
     for (const [key, value] of latest)
       rows.push({ key: prefix + key, value: value === null ? undefined : codec.encode(value) });
@@ -207,12 +221,15 @@ export class Table<V> {
     this.#frozen = frozen;
     this.#changes = new Memtable(codec.lengthOf);
     if (frozen.isCleared) clear.push(rowRange(prefix, this.#range));
+    for (const [, range] of frozen.clearedRanges.entries()) clear.push(rowRange(prefix, range));
     for (const [key, value] of frozen.changes) {
       rows.push({ key: prefix + key, value: value === null ? undefined : codec.encode(value) });
     }
   }
 
   committed(): void {
+    // The cache may hold rows of the ranges that the engine has just cleared.
+    if (this.#frozen !== undefined && this.#frozen.clearedRanges.size > 0) this.#clearCache();
     this.#written = this.#frozen;
     this.#frozen = undefined;
     // There may be more cells now than when these rows were read.
@@ -221,10 +238,10 @@ export class Table<V> {
 
   #layers(range: Range, isDown: boolean): Iterator<readonly [Key, V | null]>[] {
     const layers: Iterator<readonly [Key, V | null]>[] = [this.#changes.entries(range.from, range.to, isDown)];
-    if (this.#changes.isCleared) return layers;
+    if (this.#changes.hides(range.from)) return layers;
     if (this.#frozen !== undefined) {
       layers.push(this.#frozen.entries(range.from, range.to, isDown));
-      if (this.#frozen.isCleared) return layers;
+      if (this.#frozen.hides(range.from)) return layers;
     }
     layers.push(this.#engineEntries(range, isDown));
     return layers;

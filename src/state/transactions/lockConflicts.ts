@@ -6,12 +6,17 @@ import { holdersIn } from './reservationCommands.ts';
 
 /**
  * The answer to a command that is blocked and can be retried. Undefined if nothing blocks it. The locks of an undecided
- * transaction block conflicting reads and writes (TX-10). A reservation blocks writes by others (TX-20).
+ * transaction block conflicting reads and writes (TX-10). A reservation blocks writes by others (TX-20). A claim of
+ * a blocked client counts as a lock (TX-26).
  */
-export function lockConflictOf({ intents, reservations, timeMs }: StateData, asked: Command): Bytes | undefined {
-  if (intents.isFree && reservations.isFree) return undefined;
+export function lockConflictOf(
+  { intents, reservations, waiters, timeMs }: StateData,
+  asked: Command,
+): Bytes | undefined {
+  if (intents.isFree && reservations.isFree && waiters.claims === 0) return undefined;
   // A vote does not wait, unless the command says so.
   if (asked.kind === 'prepare' && !asked.how.waits) return undefined;
+  if (waiters.blocks(asked)) return locked;
   const footprint = footprintOf(asked);
   if (intents.blocking(footprint) !== undefined) return locked;
   const rival = reservations.rivalOf(footprint, holdersIn(asked));

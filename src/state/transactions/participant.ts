@@ -57,7 +57,7 @@ function prepare(data: StateData, asked: Only<'prepare'>): Answer {
   const footprint = footprintOfWork(asked);
   data.holders = holdersIn(asked);
   const isBlocked = intents.blocking(footprint) ?? data.reservations.rivalOf(footprint, data.holders);
-  if (isFull || isBlocked !== undefined) return voted(name, 'busy');
+  if (isFull || isBlocked !== undefined || data.waiters.blocks(asked)) return voted(name, 'busy');
   if (!checksHold(data, asked)) return voted(name, 'no');
   const { sharedKeys, ownKeys } = locksOf(data, footprint);
   const { version, timeMs: sinceMs } = data;

@@ -1,0 +1,8 @@
+/**
+ * The feature levels from which a cell computes something in another way (docs/internals/upgrade.md). Below them its
+ * results are those of the released programs (UP-3).
+ */
+export const levelWithWaiters = 3;
+export const levelWithManySessions = 3;
+export const levelWithEvenRounding = 3;
+export const levelWithBulkRemoval = 3;
