@@ -18,6 +18,10 @@ export const beatMs = 100;
 export const hearingMs = 550;
 /** If a round ends this late, this peer itself was stalled. */
 export const roundLateMs = 300;
+/** A peer with this many such stalls within this time waits twice the longest one more for others, up to a maximum. */
+export const stallsMin = 3;
+export const stallsKeptMs = 60_000;
+export const stallPatienceMsMax = 2_000;
 /** How long a member that grants a lease promises no other leader. */
 export const leaseMs = 500;
 /** The maximum drift between two clocks during a lease: a tenth, far more than real clocks have. */

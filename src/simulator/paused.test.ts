@@ -38,3 +38,19 @@ test('a paused leader reads old values until it hears from another member, but n
   expect(oldReadsMs(servingSystem(1))).toBeLessThan(beatMs + 20);
   expect(oldReadsMs(servingSystem(2))).toBe(0);
 });
+
+test('peers that all stall again and again keep their leaders, and still replace a dead one', () => {
+  const subject = servingSystem(3);
+  const leaders = new Set<string>();
+  for (let round = 0; round < 40; round++) {
+    subject.hosts[round % 3]!.stall(subject.universe.random.between(500, 1_200));
+    subject.universe.runFor(1_500);
+    if (round >= 10)
+      for (const { cell, leader, ballot } of subject.allLeaders()) leaders.add(`${cell} ${leader} ${ballot.n}`);
+  }
+  expect(leaders.size).toBe(subject.allLeaders().length);
+  subject.crash(subject.hosts.find(({ name }) => subject.leaders()[0]!.leader.startsWith(`${name}#`))!);
+  const crashedMs = subject.nowMs;
+  expect(answerOf(ask(subject, put('k', 'v')))).toMatchObject({ kind: 'ok' });
+  expect(subject.nowMs - crashedMs).toBeLessThan(4_000);
+});

@@ -5,6 +5,7 @@ import type { Beat, CellMessage, MessageOf } from '../cellMessages.ts';
 import { beatMs, roundsKept, tickMs } from '../limits.ts';
 import type { Replica } from '../replica.ts';
 import { type Moment, momentOf } from './lease.ts';
+import { StallHistory } from './stallHistory.ts';
 
 /** What this class needs from the peer that hosts the replicas. */
 export interface HeartbeatRoundsHost {
@@ -20,6 +21,7 @@ export class HeartbeatRounds {
   readonly #replicas: ReadonlyMap<string, Replica>;
   /** When each recent round began. */
   readonly #begun = new Map<number, Moment>();
+  readonly #stalls = new StallHistory();
   #round = 0;
   #roundMs = Number.NEGATIVE_INFINITY;
 
@@ -46,6 +48,11 @@ export class HeartbeatRounds {
     const askedAt = this.#begun.get(round);
     if (askedAt === undefined) return;
     for (const beat of beats) this.#replicas.get(beat.cell)?.heartbeat.onPong(from, peer, beat, askedAt);
+    const { patienceMs } = this.#stalls;
+    if (patienceMs > 0) {
+      const nowMs = this.#world.clock.monotonicMs();
+      for (const { cell } of beats) this.#replicas.get(cell)?.election?.expectLate(peer, patienceMs, nowMs);
+    }
     const answered = new Set(beats.map(({ cell }) => cell));
     for (const [cell, replica] of this.#replicas) if (!answered.has(cell)) this.#inviteMember(replica, from, peer);
   }
@@ -75,6 +82,7 @@ export class HeartbeatRounds {
     for (const replica of this.#replicas.values()) replica.endRound();
     const now = momentOf(this.#world.clock);
     this.#roundMs = now.monotonicMs;
+    this.#stalls.onRound(now.monotonicMs);
     this.#begun.set(++this.#round, now);
     this.#begun.delete(this.#round - roundsKept);
     const beats = new Map<PeerId, { to: Member; beats: Beat[] }>();
