@@ -49,3 +49,11 @@ test('a leader on its reserve hands over to a member with room', () => {
   system.universe.runFor(5_000);
   expect(answerOf(ask(system, put('a', '1')))).toMatchObject({ kind: 'ok' });
 });
+
+test('the space of deleted keys is freed without further writes', () => {
+  const system = servingSystem(7);
+  for (const key of 'abcd') ask(system, put(key, 'x'.repeat(1_000_000)));
+  ask(system, { kind: 'clear' });
+  system.universe.runFor(1_000);
+  for (const { disk } of system.hosts) expect(disk.engine.sizeBytes).toBeLessThan(1_000_000);
+});

@@ -28,6 +28,8 @@ export class Checkpointer {
   #index: number;
   #trimmable: JournalPosition = 0;
   #lastEnd: JournalPosition;
+  /** The largest size of the cell since the last checkpoint. */
+  #peakBytes = 0;
   /** Until this time, restoring service has priority over checkpoints. */
   #restsUntilMs = 0;
   /** The log must be kept from this index on, because a snapshot of it is being fetched. */
@@ -90,7 +92,9 @@ export class Checkpointer {
 
   /** Takes a checkpoint if enough was written since the last one. False if the state turns out to be damaged. */
   maybe(): boolean {
+    this.#peakBytes = Math.max(this.#peakBytes, this.#state.size.bytes);
     if (this.#isUnderWay || this.#state.isDamaged || !this.#acceptor.isSettled || !this.#isDue) return true;
+    this.#peakBytes = 0;
     this.#state.seeAll();
     if (this.#state.isDamaged) return false;
     if (this.#isCurrent) this.#renew();
@@ -130,7 +134,8 @@ export class Checkpointer {
     if (this.#context.world.storage.isOnReserve && this.#state.pendingBytes > 0) return true;
     const { checkpointBytes } = this.#context.policy;
     const journaledBytes = this.#context.world.storage.end - this.#lastEnd;
-    const changedBytes = Math.max(this.#state.pendingBytes, journaledBytes / journalTimes);
+    const deletedBytes = this.#peakBytes - this.#state.size.bytes;
+    const changedBytes = Math.max(this.#state.pendingBytes, journaledBytes / journalTimes, deletedBytes);
     return changedBytes >= (this.isResting || !this.#state.isSeen() ? restTimes : 1) * checkpointBytes;
   }
 

@@ -55,7 +55,7 @@ export class Memtable<V> {
     this.#unordered.clear();
     this.#own.clear();
     this.clearedRanges.clear();
-    this.bytes = 0;
+    this.bytes = clearedRangeBytes;
     this.isCleared = true;
   }
 

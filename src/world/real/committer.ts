@@ -20,6 +20,9 @@ interface CommitError extends Error {
  * time.
  */
 const spareBytes = 1024 * 1024;
+/** By how many times its size a batch may enlarge the engine. On a full disk it is tried as soon as it could fit. */
+const growth = 4;
+const growthOnFullDisk = 1.25;
 
 /**
  * Writes batches to the engine, one after the other. It has its own database handle: a long batch is written in slices
@@ -109,7 +112,7 @@ export class Committer {
 
   /** Checks whether there is space for a batch. In doubt it writes test data, which costs as much as the commit. */
   async #hasRoom(batch: Batch, isDoubtful: boolean): Promise<boolean> {
-    const bytes = sizeOf(batch) * 4 + spareBytes;
+    const bytes = sizeOf(batch) * (this.#isFull ? growthOnFullDisk : growth) + spareBytes;
     return (await this.#room.isFree(bytes)) && (!isDoubtful || (await this.#room.isGiven(bytes)));
   }
 

@@ -3,8 +3,8 @@ export const segmentBytes = 8 * 1024 * 1024;
 /** Maximum number of old segments that are kept to be overwritten: as many as a checkpoint frees. */
 export const sparesMax = 4;
 /** Space that is reserved for deletes: at most this much and this share of the disk, once the engine has half of it. */
-export const reserveBytesMax = 32 * 1024 * 1024;
-export const reserveShareMax = 1 / 8;
+export const reserveBytesMax = 64 * 1024 * 1024;
+export const reserveShareMax = 1 / 5;
 /** How often the reserve is checked. */
 export const reserveCheckMs = 500;
 /** Time between retries on a full disk. */

@@ -78,13 +78,13 @@ export class DiskReserve {
     // Deleting the keys of a smaller engine would free too little to matter.
     if (!this.#isTight && this.#engine().fileBytes < bytes / 2) return;
     this.#isTight = !(await this.#create(disk, bytes));
-    const pagesMin = this.isInUse ? bytes : bytes / 2;
-    this.isInUse = this.#isTight && (disk.freeBytes < bytes / 4 || this.#engine().freeBytes < pagesMin);
+    const pagesMin = this.isInUse ? bytes / 2 : bytes / 4;
+    this.isInUse = this.#isTight && (disk.freeBytes < bytes / 8 || this.#engine().freeBytes < pagesMin);
   }
 
-  /** Creates the file if twice as much stays free. A quota may allow less than the file system reports. */
+  /** Creates the file if more than its size stays free. A quota may allow less than the file system reports. */
   async #create({ freeBytes }: DiskSpace, bytes: number): Promise<boolean> {
-    if (freeBytes < 3 * bytes) return false;
+    if (freeBytes < 2.5 * bytes) return false;
     if (this.#isTight && !(await freeSpaceIn(this.#folder).isGiven(2 * bytes))) return false;
     this.#isHeld = await writeFiller(this.#path, bytes);
     return this.#isHeld;
