@@ -1,6 +1,7 @@
 // Makes the checkout ready: the right Node, the packages of the lockfile, the built program. Free of dependencies.
-import { spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
+import { once } from 'node:events';
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -10,6 +11,7 @@ const isQuiet = process.argv.includes('--quiet');
 const forceBuild = process.argv.includes('--build');
 /** npm runs this itself after `npm install`, before `npm pack`, and where another project installs this one from git or a folder. */
 const isForNpm = process.argv.includes('--for-npm');
+const progressMs = 3_000;
 const cache = join(root, '.cache');
 
 /** What `npm pack --json` prints on standard output is read by programs. */
@@ -56,23 +58,38 @@ function remember(name, mark) {
   writeFileSync(join(cache, name), mark);
 }
 
-function run(what, command, args) {
-  const outcome = spawnSync(command, args, { cwd: root, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
-  if (outcome.status === 0) return;
-  process.stderr.write(`${outcome.stdout ?? ''}${outcome.stderr ?? ''}`);
-  if (outcome.error !== undefined) stop(`${what} failed: ${outcome.error.message}`);
-  if (outcome.signal !== null) stop(`${what} was stopped from outside (${outcome.signal}): try again.`);
+/** Runs a step, and shows every few seconds that it goes on. Its output appears only if it fails. */
+async function run(what, command, args) {
+  const beganMs = performance.now();
+  const progress = setInterval(
+    () => say(`${what}: ${Math.round((performance.now() - beganMs) / 1000)} s ...`),
+    progressMs,
+  );
+  const child = spawn(command, args, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'] });
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += chunk));
+  const [status, signal] = await once(child, 'close').catch((error) => stop(`${what} failed: ${error.message}`));
+  clearInterval(progress);
+  if (status === 0) return;
+  process.stderr.write(output);
+  if (signal !== null) stop(`${what} was stopped from outside (${signal}): try again.`);
   stop(`${what} failed: read the lines above, fix the cause and try again.`);
 }
 
-function install() {
+async function install() {
   const mark = fingerprint(['package.json', 'package-lock.json']);
   if (existsSync(join(root, 'node_modules')) && !changed('installed', mark)) return;
-  say('Installing packages ...');
+  say('Installing packages, which takes about half a minute the first time ...');
   forget('installed');
   // An npm around this one passes its options on: the last three are of use to that one alone.
   const words = ['--include=dev', '--no-audit', '--no-fund', '--loglevel=error'];
-  run('Installing the packages', 'npm', ['ci', ...words, '--no-global', '--no-dry-run', '--no-package-lock-only']);
+  await run('Installing the packages', 'npm', [
+    'ci',
+    ...words,
+    '--no-global',
+    '--no-dry-run',
+    '--no-package-lock-only',
+  ]);
   remember('installed', mark);
 }
 
@@ -96,14 +113,14 @@ function isBuilt() {
   return existsSync(join(root, 'dist/cli/main.js')) && !changed('built', buildMark());
 }
 
-function build() {
+async function build() {
   const mark = buildMark();
   say('Building ...');
   forget('built');
   removeStale();
-  run('Building', process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-b']);
+  await run('Building', process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-b']);
   for (const page of ['web', 'web/dashboard', 'web/simulator']) copyPage(page);
-  run('Bundling', process.execPath, [join(root, 'scripts/bundle.mjs')]);
+  await run('Bundling', process.execPath, [join(root, 'scripts/bundle.mjs')]);
   // The command was this file once, and npx remembers its links.
   chmodSync(join(root, 'dist/cli/main.js'), 0o755);
   remember('built', mark);
@@ -140,10 +157,10 @@ checkNode();
 if (isForNpm) {
   if (!isBuilt()) {
     // Where npm has just installed the packages, they are there.
-    if (!existsSync(join(root, 'node_modules/typescript'))) install();
-    build();
+    if (!existsSync(join(root, 'node_modules/typescript'))) await install();
+    await build();
   }
 } else {
-  install();
-  if (forceBuild || !isBuilt()) build();
+  await install();
+  if (forceBuild || !isBuilt()) await build();
 }

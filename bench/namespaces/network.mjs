@@ -26,18 +26,24 @@ export class Namespaces {
   #count;
   #prefix;
   #nets;
+  #isApart;
 
-  /** Two runs on one machine take different prefixes and nets. */
-  constructor(count, { prefix, nets } = usual) {
+  /**
+   * Two runs on one machine take different prefixes and nets. With `isApart` this machine has no route to the nets:
+   * their bridges are in one more namespace, host 0.
+   */
+  constructor(count, { prefix, nets, isApart = false } = usual) {
+    this.#isApart = isApart;
     this.#count = count;
     this.#prefix = prefix;
     this.#nets = nets;
     this.remove();
+    if (isApart) ip('netns', 'add', `${prefix}0`);
     for (const [k, net] of nets.entries()) {
       const bridge = `${prefix}${k}`;
-      ip('link', 'add', bridge, 'type', 'bridge');
-      ip('addr', 'add', `${net}.254/24`, 'dev', bridge);
-      ip('link', 'set', bridge, 'up');
+      this.#atBridges('link', 'add', bridge, 'type', 'bridge');
+      this.#atBridges('addr', 'add', `${net}.254/24`, 'dev', bridge);
+      this.#atBridges('link', 'set', bridge, 'up');
     }
     for (let i = 1; i <= count; i++) this.#add(i);
   }
@@ -47,12 +53,16 @@ export class Namespaces {
     ip('netns', 'add', `${prefix}${i}`);
     for (const [k, net] of this.#nets.entries()) {
       const [outside, inside] = [`${prefix}${i}-${k}`, `eth${k}`];
-      ip('link', 'add', outside, 'type', 'veth', 'peer', 'name', inside, 'netns', `${prefix}${i}`);
-      ip('link', 'set', outside, 'master', `${prefix}${k}`, 'up');
+      this.#atBridges('link', 'add', outside, 'type', 'veth', 'peer', 'name', inside, 'netns', `${prefix}${i}`);
+      this.#atBridges('link', 'set', outside, 'master', `${prefix}${k}`, 'up');
       this.#within(i, 'ip', 'addr', 'add', `${net}.${i}/24`, 'dev', inside);
       this.#within(i, 'ip', 'link', 'set', inside, 'up');
     }
     this.#within(i, 'ip', 'link', 'set', 'lo', 'up');
+  }
+
+  #atBridges(...words) {
+    ip(...(this.#isApart ? ['-n', `${this.#prefix}0`] : []), ...words);
   }
 
   #within(i, ...words) {
@@ -98,7 +108,7 @@ export class Namespaces {
   /** Leaves nothing behind, also not what an earlier run left. */
   remove() {
     const prefix = this.#prefix;
-    for (let i = 1; i <= this.#count; i++) spawnSync('ip', ['netns', 'del', `${prefix}${i}`]);
+    for (let i = 0; i <= this.#count; i++) spawnSync('ip', ['netns', 'del', `${prefix}${i}`]);
     for (let i = 1; i <= this.#count; i++) {
       for (const k of [0, 1]) spawnSync('ip', ['link', 'del', `${prefix}${i}-${k}`]);
     }

@@ -2,7 +2,7 @@ import { fork } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
-/** The program beside the library: what `npx selfman` runs. */
+/** The program beside the library: what `selfman` runs. */
 const program = fileURLToPath(new URL('../../cli/main.js', import.meta.resolve('selfman')));
 
 /** Starts three peers, each a process of its own, and waits until all three hold a copy. */

@@ -58,5 +58,5 @@ export function registerTrial(options) {
   };
 }
 
-/** What `npx selfman trial` runs: seeds over all cores, from the command line. */
+/** What `selfman trial` runs: seeds over all cores, from the command line. */
 export const trial = registerTrial();

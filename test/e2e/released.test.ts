@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { until } from './processes.ts';
 
 /*
- * Programs, command lines and requests that were written for version 0.1.0, and what they gave there. They change only where a release says
+ * Programs, command lines and requests that were written for the released versions, and what they gave there. They change only where a release says
  * that something goes.
  */
 const root = resolve(import.meta.dirname, '../..');

@@ -24,6 +24,8 @@ import { nodeFlags } from '../nodeFlags.ts';
 import type { StartReport } from './start.ts';
 
 const peersDefault = 3;
+/** `npm start` runs in a clone. Anywhere else `npx` would fetch whatever package has this name. */
+const ownCommand = process.env['npm_package_name'] === 'selfman' ? 'npx selfman' : 'selfman';
 
 interface ClusterFlags {
   readonly peers?: number;
@@ -69,7 +71,7 @@ function plan({ peers, port, data }: ClusterFlags): Member[] {
   if (port < 1 || port > portsMax) throw new Exit(2, `Invalid --port ${port}. Use 1 to ${portsMax}.`);
   if (wanted < existing.length) {
     const where = data === dataDefault ? '' : ` --data ${data}`;
-    const surplus = existing.slice(wanted).map((name) => `npx selfman leave --name ${name}${where}`);
+    const surplus = existing.slice(wanted).map((name) => `${ownCommand} leave --name ${name}${where}`);
     throw new Exit(
       2,
       `${data} has ${existing.length} peers, more than --peers ${wanted}. Start them all, then remove the surplus ones, ` +
@@ -150,11 +152,11 @@ class ClusterRun {
     console.log(`\n${table(['PEER', 'PROCESS', 'REDIS', 'HTTP', 'DATA', 'STATE'], rows)}`);
     console.log(`\nSurvives now: ${faultToleranceText(report?.cells ?? [])}.`);
     const port = this.#members[0]?.report?.redis.split(':').at(-1);
-    console.log(`Try: npx selfman redis -p ${port} SET hello world      Stop with Ctrl-C.`);
+    console.log(`Try: ${ownCommand} redis -p ${port} SET hello world      Stop with Ctrl-C.`);
     console.log(
       'This system is for this machine alone. One for several machines, with TLS and passwords, begins with:',
     );
-    console.log(`npx selfman start --name a --data ./a --listen ${ownAddress()}:7401`);
+    console.log(`${ownCommand} start --name a --data ./a --listen ${ownAddress()}:7401`);
   }
 
   /** Resolves once all peers were stopped by a signal. */

@@ -14,7 +14,7 @@ interface RestoreFlags extends FillingFlags {
 
 /** What a restore has found out, and has put off, while it wrote the keys. */
 interface Rest {
-  contents?: Contents;
+  records: number;
   readonly policy: SystemRecord[];
 }
 
@@ -31,16 +31,12 @@ export async function restore(path: string, flags: RestoreFlags): Promise<void> 
     await refuseForeign(source, 'restore');
     await checkHead(source);
     if (await source.isRepeatable()) await checkWhole(source, flags);
-    const rest: Rest = { policy: [] };
+    const rest: Rest = { records: 0, policy: [] };
     const written = await bulkWrite(rowsOf(source, flags, rest), flags, { verb: 'Restored', again });
     console.error(`Restored ${filledWords(written)}`);
     // After the keys, because a policy may begin regular backups, which should have all of them.
     if (rest.policy.length > 0) await sendRecords(rest.policy, flags, false);
-    const count = rest.contents?.records ?? 0;
-    const records = `${count} ${count === 1 ? 'record' : 'records'} of the system`;
-    if (flags.withSystem) console.error(`Restored ${records}.`);
-    else if (count > 0)
-      console.error(`It also has ${records}, such as the policy. To restore them too, add --with-system.`);
+    if (flags.withSystem) console.error(`Restored ${recordWords(rest)}.`);
   } finally {
     await source.close();
   }
@@ -61,21 +57,19 @@ function words({ systemId, createdMs, cells, keys }: Contents): string {
   return `${amount}, saved from system ${systemId} at ${new Date(createdMs).toISOString()}`;
 }
 
+function recordWords({ records }: Rest): string {
+  return `${records} ${records === 1 ? 'record' : 'records'} of the system`;
+}
+
 async function* rowsOf(source: FileSource, flags: RestoreFlags, rest: Rest): AsyncGenerator<Row> {
-  const pieces = checkedRecords(source, true);
-  for (;;) {
-    const { done, value } = await pieces.next();
-    if (done) {
-      rest.contents = value;
-      return;
-    }
-    yield* rowsIn(value);
-    if (value.kind !== 'records' || !flags.withSystem) continue;
-    rest.policy.push(...value.records.filter(({ name }) => name === 'policy'));
-    await sendRecords(
-      value.records.filter(({ name }) => name !== 'policy'),
-      flags,
-      false,
-    );
+  for await (const piece of checkedRecords(source, true)) {
+    yield* rowsIn(piece);
+    if (piece.kind === 'end' && rest.records > 0 && !flags.withSystem)
+      console.error(`It also has ${recordWords(rest)}, such as the policy. To restore them too, add --with-system.`);
+    if (piece.kind !== 'records') continue;
+    rest.records += piece.records.length;
+    if (!flags.withSystem) continue;
+    rest.policy.push(...piece.records.filter(({ name }) => name === 'policy'));
+    await sendRecords(piece.records.filter(({ name }) => name !== 'policy'), flags, false);
   }
 }

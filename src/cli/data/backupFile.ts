@@ -10,8 +10,6 @@ export interface Contents {
   readonly createdMs: number;
   readonly cells: number;
   readonly keys: number;
-  /** The system's own records. */
-  readonly records: number;
 }
 
 /** Reads a whole backup and returns its summary. Throws an `Exit` if it is damaged, incomplete or not a backup. */
@@ -29,13 +27,11 @@ export async function* checkedRecords(source: FileSource, isLast: boolean): Asyn
   let end: Extract<BackupRecord, { kind: 'end' }> | undefined;
   let keys = 0;
   let cells = 0;
-  let records = 0;
   for await (const piece of recordsOf(source, isLast)) {
     if (end !== undefined || (system === undefined) !== (piece.kind === 'system'))
       throw refusal(source, 'is not a backup');
     if (piece.kind === 'system') system = piece;
     if (piece.kind === 'cellEnd') cells++;
-    if (piece.kind === 'records') records += piece.records.length;
     keys += amountIn(piece).keys;
     if (piece.kind === 'end') end = piece;
     yield piece;
@@ -44,7 +40,7 @@ export async function* checkedRecords(source: FileSource, isLast: boolean): Asyn
   if (end.keys !== keys || end.cells !== cells)
     throw refusal(source, 'is damaged: the number of its keys or cells is wrong');
   const { systemId, createdMs } = system;
-  return { systemId, createdMs, cells, keys, records };
+  return { systemId, createdMs, cells, keys };
 }
 
 /** Throws an `Exit` unless the file begins like a backup that this version reads. */

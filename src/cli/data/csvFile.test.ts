@@ -44,6 +44,10 @@ test.each<[string, string | Buffer]>([
   expect(await rowsIn(content)).toEqual([['007', { id: '007', name: 'Müller' }]]);
 });
 
+test('the column of the keys is found in capital letters too', async () => {
+  expect(await rowsIn('ID\n7\n')).toEqual([['7', { ID: '7' }]]);
+});
+
 test('invalid rows are named by their lines, also after a field of several lines', async () => {
   expect(await rowsIn('id,name\n1,"a\r\nb"\n2,a,b\n,c\n3\n', { key: 'id', prefix: 'user:' })).toEqual([
     ['user:1', { id: '1', name: 'a\r\nb' }],

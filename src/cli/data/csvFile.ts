@@ -53,12 +53,17 @@ function columnsOf(source: FileSource, texts: readonly string[], key: string): r
   const twice = names.find((name, i) => name !== '' && names.indexOf(name) !== i);
   if (twice !== undefined)
     throw refusal(source, `has two columns named ${JSON.stringify(twice)}`, 'Rename one of them.');
-  if (names.includes(key)) return names;
+  if (keyColumnIn(names, key) >= 0) return names;
   const known = names.map((name) => JSON.stringify(name)).join(', ');
   throw new Exit(
     2,
     `${source.name} has no column ${JSON.stringify(key)}. Nothing was imported. Its first line names ${known}.`,
   );
+}
+
+/** The index of the column with the keys. Capital letters do not matter, unless they tell two columns apart. */
+function keyColumnIn(columns: readonly string[], key: string): number {
+  return columns.includes(key) ? columns.indexOf(key) : columns.findIndex((name) => name.toLowerCase() === key.toLowerCase());
 }
 
 function rowOf(
@@ -74,7 +79,7 @@ function rowOf(
     return failure(
       `it has ${texts.length} fields, and the first line names ${columns.filter((name) => name !== '').length}: put a field that contains the separator in quotes`,
     );
-  const id = texts[columns.indexOf(key)]!;
+  const id = texts[keyColumnIn(columns, key)]!;
   if (id.trim() === '') return failure(`its ${key} is empty`);
   return parseRow({ key: prefix + id, hash: columns.flatMap((name, i) => (name === '' ? [] : [[name, texts[i]]])) });
 }
