@@ -161,6 +161,9 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGUSR1', 'SIGUSR2'] as co
   process.on(signal, () => undefined);
 begin()
   .catch((error: Error) => {
-    problem = error.message;
+    problem =
+      'code' in error && error.code === 'EADDRINUSE'
+        ? `${error.message}. Give this peer another address with --ingress`
+        : error.message;
   })
   .finally(tell);

@@ -70,6 +70,10 @@ async function* rowsOf(source: FileSource, flags: RestoreFlags, rest: Rest): Asy
     rest.records += piece.records.length;
     if (!flags.withSystem) continue;
     rest.policy.push(...piece.records.filter(({ name }) => name === 'policy'));
-    await sendRecords(piece.records.filter(({ name }) => name !== 'policy'), flags, false);
+    await sendRecords(
+      piece.records.filter(({ name }) => name !== 'policy'),
+      flags,
+      false,
+    );
   }
 }

@@ -63,7 +63,9 @@ function columnsOf(source: FileSource, texts: readonly string[], key: string): r
 
 /** The index of the column with the keys. Capital letters do not matter, unless they tell two columns apart. */
 function keyColumnIn(columns: readonly string[], key: string): number {
-  return columns.includes(key) ? columns.indexOf(key) : columns.findIndex((name) => name.toLowerCase() === key.toLowerCase());
+  return columns.includes(key)
+    ? columns.indexOf(key)
+    : columns.findIndex((name) => name.toLowerCase() === key.toLowerCase());
 }
 
 function rowOf(

@@ -104,3 +104,12 @@ test('a peer that was removed sends no more requests to the applications here', 
   removed.close();
   secured.stop();
 });
+
+test('an instance whose secret cannot be opened does not start, and says why', () => {
+  fetched(1);
+  const sealed = new SecretSeal({ keys: { authority: newAuthority(Date.now()), key: '' } }).seal('value');
+  follow([{ ...worker('sleep 100'), secrets: { TOKEN: sealed } }]);
+  expect(runner.report.instances).toMatchObject([
+    { id: 'work.1', problem: expect.stringContaining('sealed by another system') },
+  ]);
+});

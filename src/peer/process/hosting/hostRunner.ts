@@ -2,6 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   type Assignment,
+  type InstanceReport,
   memoryBytesDefault,
   type Runner,
   type RunnerOrder,
@@ -22,7 +23,7 @@ import { InstanceLogs } from './instanceLogs.ts';
 import { ReleaseArchives } from './releaseArchives.ts';
 import { buildName } from './releaseBuild.ts';
 import { type Client, RunnerProcess } from './runnerProcess.ts';
-import type { SecretSeal } from './secretSeal.ts';
+import { foreignSecret, type SecretSeal } from './secretSeal.ts';
 
 const idle: RunnerReport = {
   ...{ ingress: '', relay: '', problem: '', freeBytes: 0, hasRoom: false, instances: [], traffic: [] },
@@ -35,6 +36,8 @@ type Secured = Pick<TaskOrder, 'certificates' | 'challenges' | 'admission' | 'au
 export interface HostRunnerInit {
   readonly settings: RunnerSettings;
   readonly seal: SecretSeal;
+  /** The host at which others reach this peer, if that is not the one at which it listens. */
+  readonly advertisedHost?: string | undefined;
   /** The address of a store for an application, with its password. */
   readonly storeUrl: (app: string, service: string) => string;
 }
@@ -53,6 +56,10 @@ export class HostRunner implements Runner {
   /** The files of instances that run, by their names, and of commands of operators. */
   #inUse = new Map<string, string>();
   readonly #commands = new Set<Assignment>();
+  /** The tasks of the last order, by their names. */
+  #tasks = new Map<string, Task>();
+  /** Instances that do not start, because their secrets cannot be opened. */
+  #withheld: readonly InstanceReport[] = [];
   /** Undefined until the peer has read the records. */
   #followed: RunnerOrder | undefined;
   #secured: Secured = { certificates: [], challenges: {} };
@@ -83,7 +90,13 @@ export class HostRunner implements Runner {
   }
 
   get report(): RunnerReport {
-    return this.#process?.report ?? idle;
+    const { relay, instances, ...report } = this.#process?.report ?? idle;
+    const { advertisedHost } = this.#init;
+    return {
+      ...report,
+      relay: advertisedHost === undefined ? relay : relay.replace(/^.*:/, `${advertisedHost}:`),
+      instances: [...instances, ...this.#withheld],
+    };
   }
 
   watch(changed: () => void): void {
@@ -95,6 +108,8 @@ export class HostRunner implements Runner {
     const { assignments, standby = [], routes } = order;
     this.#followed = order;
     const tasks = { tasks: this.#tasksOf(assignments), standby: this.#tasksOf(standby) };
+    this.#tasks = new Map(tasks.tasks.map((task) => [nameOf(task), task]));
+    this.#withhold(assignments.filter((one) => !this.#tasks.has(nameOf(one)) && !this.#canOpen(one)));
     this.#running().follow({ kind: 'order', ...tasks, routes, ...this.#secured });
     this.#removeUnused(order);
   }
@@ -103,10 +118,32 @@ export class HostRunner implements Runner {
   #tasksOf(assignments: readonly Assignment[]): readonly Task[] {
     return assignments.flatMap((one) => {
       const archive = this.#archives.find(one.files);
-      if (archive !== undefined) return [this.#taskOf(one, archive)];
+      // One that runs has its secrets already (ROT-3).
+      if (archive !== undefined)
+        return this.#canOpen(one) ? this.#taskOf(one, archive) : (this.#tasks.get(nameOf(one)) ?? []);
       void this.#fetch(one.files);
       return [];
     });
+  }
+
+  #canOpen({ secrets }: Assignment): boolean {
+    return Object.values(secrets).every((sealed) => sealed === '' || this.#init.seal.canOpen(sealed));
+  }
+
+  #withhold(assignments: readonly Assignment[]): void {
+    const before = this.#withheld;
+    this.#withheld = assignments.map(({ app, id, service, release }) => {
+      const known = before.find((one) => nameOf(one) === nameOf({ app, id }));
+      const waiting = {
+        state: 'starting',
+        sinceMs: Date.now(),
+        restarts: 0,
+        problem: foreignSecret,
+        isolation: 'none',
+      } as const;
+      return known ?? { app, id, service, release, ...waiting };
+    });
+    if (this.#withheld.map(nameOf).join() !== before.map(nameOf).join()) setImmediate(() => this.#changed());
   }
 
   /** Instances that end need their files until the runner does not report them any more. */
@@ -169,21 +206,15 @@ export class HostRunner implements Runner {
 
   #taskOf(assignment: Assignment, archive: string): Task {
     const { app, uses } = assignment;
-    const secrets = Object.entries(assignment.secrets).map(([name, value]) => [name, this.#open(value)] as const);
+    const secrets = Object.entries(assignment.secrets).map(
+      ([name, value]) => [name, value && this.#init.seal.open(value)] as const,
+    );
     const stores = uses.filter(({ isStore }) => isStore);
     return {
       ...{ ...assignment, archive, buildIn: '' },
       secrets: Object.fromEntries(secrets),
       stores: Object.fromEntries(stores.map(({ service }) => [service, this.#init.storeUrl(app, service)])),
     };
-  }
-
-  #open(sealed: string): string {
-    try {
-      return this.#init.seal.open(sealed);
-    } catch {
-      return '';
-    }
   }
 
   /** Files are fetched once; after a failure again with some later order. */

@@ -45,7 +45,7 @@ export class HostedApps {
 
   /** `credential`: undefined in a system without TLS. */
   constructor(
-    { data, hosts, ingress, trustedProxies, listen }: CheckedOptions,
+    { data, hosts, ingress, trustedProxies, listen, advertise }: CheckedOptions,
     credential: PeerCredential | undefined,
   ) {
     this.#folder = resolve(data, 'apps');
@@ -63,7 +63,7 @@ export class HostedApps {
       const user = `${app}.${service}`;
       return `redis://${user}:${this.#passwordOf(user)}@${this.#redis}`;
     };
-    const runner = new HostRunner({ settings, seal: this.#seal, storeUrl });
+    const runner = new HostRunner({ settings, seal: this.#seal, advertisedHost: advertise?.host, storeUrl });
     if (credential !== undefined)
       credential.onChange = (admission) =>
         runner.secure({ admission, authority: idOfAuthority(credential.keys.authority) });

@@ -8,6 +8,8 @@ const sealed = 'sealed:';
 const plain = 'plain:';
 const sealedInJson = /"(sealed:[A-Za-z0-9+/=]+)"/g;
 
+export const foreignSecret = 'a secret was sealed by another system: set it again with selfman secrets set';
+
 /**
  * Seals the secrets of applications in the records, and so in backups. The key comes from that of the system, which its
  * peers have and the store has not. A system without TLS has no such key: there the records have the values themselves.
@@ -31,9 +33,12 @@ export class SecretSeal {
   open(text: string): string {
     if (text.startsWith(plain)) return text.slice(plain.length);
     const value = openedBy(this.#keys, text);
-    if (value === undefined)
-      throw new Error('a secret was sealed by another system: set it again with selfman secrets set');
+    if (value === undefined) throw new Error(foreignSecret);
     return value;
+  }
+
+  canOpen(text: string): boolean {
+    return text.startsWith(plain) || openedBy(this.#keys, text) !== undefined;
   }
 
   /** A record in JSON, with the values that an earlier key of the system has sealed now sealed by the current one. */
