@@ -80,18 +80,22 @@ export class Eviction {
     const cut = this.#detector.detect(now);
     for (const generation of cut.stuck) this.#effects.reinforce(generation);
     const buried = this.#table.buriedBefore(now - buriedMs);
-    this.#vote([...(cut.isOpen ? [] : cut.generations), ...buried]);
+    this.#settle(cut.isOpen ? [] : cut.generations, buried, now);
     const isOverdue = this.#wait.isOver(cut.lost, this.#table.doubtedLives, this.#table.changes, now);
     if (isOverdue) for (const generation of cut.lost) this.#bury(generation, now);
     if (generations.length > 0 || cut.lost.length > 0 || this.#table.hasGraves) this.#tickSoon();
   }
 
-  /** Votes for a removal that has been the same for two ticks. */
-  #vote(generations: readonly number[]): void {
-    const wanted = [...new Set(generations)].sort((a, b) => a - b);
+  /** Votes for a removal that has been the same for two ticks. Without a quorum no agreement is worth waiting for. */
+  #settle(generations: readonly number[], buried: readonly number[], now: number): void {
+    const wanted = [...new Set([...generations, ...buried])].sort((a, b) => a - b);
     const isStable = wanted.join() === this.#last;
     this.#last = wanted.join();
-    if (!isStable || wanted.length === 0 || !this.#isQuorate(wanted)) return;
+    if (!isStable || wanted.length === 0) return;
+    if (!this.#isQuorate(wanted)) {
+      for (const generation of generations) this.#bury(generation, now);
+      return;
+    }
     // Peers that are present only by their own announcement are marked dead locally. There is no vote on them.
     const electors = new Set(this.#table.electors());
     const voted = wanted.filter((generation) => electors.has(generation));
