@@ -115,16 +115,6 @@ export const mutants: readonly Mutant[] = [
     seeds: 80,
   },
   {
-    name: 'serve before caught up',
-    about: 'A new leader answers reads before what it took over is applied (CELL-8).',
-    file: 'cell/requests/requestHandler.ts',
-    find: 'return isLeading && stopSign === undefined && this.#state.applied.index >= adoptedEnd;',
-    replace: 'return isLeading && stopSign === undefined && adoptedEnd >= 0;',
-    scenario: 'churn',
-    firstSeed: 77,
-    seeds: 5,
-  },
-  {
     name: 'append over a gap',
     about: 'A member appends entries although it missed those before them (CELL-3).',
     file: 'cell/consensus/voter.ts',
@@ -206,16 +196,6 @@ export const mutants: readonly Mutant[] = [
     scenario: 'churn',
     firstSeed: 1,
     seeds: 10,
-  },
-  {
-    name: 'expire by local clock',
-    about: 'A leader says that a value expired because its own clock says so; the next one still sees it.',
-    file: 'state/stateData.ts',
-    find: 'if (item.expiresAtMs <= this.#readerMs) this.needsTime = true;',
-    replace: 'if (item.expiresAtMs <= this.#readerMs) return false;',
-    scenario: 'clock',
-    firstSeed: 34,
-    seeds: 60,
   },
   {
     name: 'truncate at corruption',

@@ -10,6 +10,22 @@ export interface StoryMutant extends Mutation {
 
 export const storyMutants: readonly StoryMutant[] = [
   {
+    name: 'serve before caught up',
+    about: 'A new leader answers reads before what it took over is applied (CELL-8).',
+    file: 'cell/requests/requestHandler.ts',
+    find: 'return isLeading && stopSign === undefined && this.#state.applied.index >= adoptedEnd;',
+    replace: 'return isLeading && stopSign === undefined && adoptedEnd >= 0;',
+    story: 'simulator/newLeader.test.ts',
+  },
+  {
+    name: 'expire by local clock',
+    about: 'A leader says that a value expired because its own clock says so; the next one still sees it.',
+    file: 'state/stateData.ts',
+    find: 'if (item.expiresAtMs <= this.#readerMs) this.needsTime = true;',
+    replace: 'if (item.expiresAtMs <= this.#readerMs) return false;',
+    story: 'state/state.test.ts',
+  },
+  {
     name: 'a claim that a restart forgets',
     about: 'Blocked clients are missing in checkpoints, so a restarted member executes what the others delay (TX-26).',
     file: 'state/state.ts',
