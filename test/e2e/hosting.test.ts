@@ -90,11 +90,14 @@ test('what does not start is said with its last words, and what is removed ends'
 test('who cannot read the folder of a peer cannot change applications', async () => {
   const { http } = apps.processes.peers.find(({ isRunning }) => isRunning)!;
   for (const [method, path] of [
-    ['PUT', 'evil'],
-    ['POST', 'evil/run?command=true'],
-    ['DELETE', 'evil'],
+    ['PUT', 'apps/evil'],
+    ['POST', 'apps/evil/run?command=true'],
+    ['DELETE', 'apps/evil'],
+    ['PUT', 'certificates'],
+    ['PUT', 'certificates/example.org'],
+    ['DELETE', 'certificates/example.org'],
   ]) {
-    const answer = await fetch(`http://${http}/apps/${path}`, { method: method! });
+    const answer = await fetch(`http://${http}/${path}`, { method: method! });
     expect([answer.status, await answer.text()]).toEqual([403, expect.stringContaining('Nothing was changed')]);
   }
 });

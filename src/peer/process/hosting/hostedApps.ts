@@ -183,15 +183,13 @@ export class HostedApps {
     return this.#runner?.logs;
   }
 
-  /** What a program is told that may not. */
-  readonly noKey =
-    'Nothing was changed: run this on the machine of a peer, as the user of that peer, with its folder as --data.';
-
-  /** Whether a program may deploy, in a system without passwords. */
-  async mayDeploy(key: string | undefined): Promise<boolean> {
-    if (this.#isSecured) return true;
+  /** Returns why a program with this deploy key may change nothing; undefined if it may, as with passwords. */
+  async refusalOf(key: string | undefined): Promise<{ readonly text: string; readonly status: 403 | 503 } | undefined> {
+    if (this.#isSecured) return undefined;
     const known = this.#key || (await this.#store?.deployKey());
-    return known !== undefined && key === known;
+    if (known === undefined) return { text: `Nothing was changed: ${unreachable}.\n`, status: 503 };
+    const advice = 'run this on the machine of a peer, as the user of that peer, with its folder as --data';
+    return key === known ? undefined : { text: `Nothing was changed: ${advice}.\n`, status: 403 };
   }
 
   /** The instances of this peer run elsewhere first, if others can take them. */

@@ -1,4 +1,4 @@
-import type { Context, Hono } from 'hono';
+import type { Context, Hono, MiddlewareHandler } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
 import { z } from 'zod';
 import type { Result } from '../../../../base/index.ts';
@@ -43,6 +43,13 @@ const secretsSchema = z.record(
  */
 export function addAppRoutes(app: Hono, peer: AppPeer): void {
   const { apps } = peer;
+  // What runs on the peers can read more than most programs that reach this port may.
+  const checkKey: MiddlewareHandler = async (context, next) => {
+    const isChange = !['GET', 'HEAD'].includes(context.req.method);
+    const refusal = isChange ? await apps.refusalOf(context.req.header('x-deploy-key')) : undefined;
+    return refusal === undefined ? next() : context.text(refusal.text, refusal.status);
+  };
+  app.use('/certificates/*', checkKey);
   addCertificateRoutes(app, peer);
   app.get('/apps', async (context) => {
     const found = await apps.list();
@@ -57,13 +64,7 @@ export function addAppRoutes(app: Hono, peer: AppPeer): void {
     if (log === undefined) return context.text('There is no such log here.\n', 404);
     return context.body(new Uint8Array(log.subarray(Number(context.req.query('from') ?? '0'))));
   });
-  // What runs on the peers can read more than most programs that reach this port may.
-  app.use('/apps/:name/*', async (context, next) => {
-    const isChange = context.req.method !== 'GET';
-    return !isChange || (await apps.mayDeploy(context.req.header('x-deploy-key')))
-      ? next()
-      : context.text(`${apps.noKey}\n`, 403);
-  });
+  app.use('/apps/:name/*', checkKey);
   app.put('/apps/:name', bodyLimit({ maxSize: formBytesMax }), (context) => deploy(context, apps));
   addChangeRoutes(app, apps);
   app.post('/apps/:name/run', (context) => run(context, apps));

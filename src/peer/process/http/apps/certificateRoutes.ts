@@ -18,20 +18,17 @@ export function addCertificateRoutes(app: Hono, { apps }: { readonly apps: Hoste
     return found ? context.json(found) : context.text(`Cannot list the certificates: ${unreachable}.\n`, 503);
   });
   app.delete('/certificates/:domain', async (context) => {
-    if (!(await apps.mayDeploy(context.req.header('x-deploy-key')))) return context.text(`${apps.noKey}\n`, 403);
     const removed = await apps.certificates?.remove(context.req.param('domain').toLowerCase());
     if (removed?.ok) return context.json({});
     return context.text(`Nothing has changed: ${removed?.error ?? 'the peer is starting'}.\n`, 400);
   });
   app.put('/certificates/:domain', bodyLimit({ maxSize: bytesMax }), async (context) => {
-    if (!(await apps.mayDeploy(context.req.header('x-deploy-key')))) return context.text(`${apps.noKey}\n`, 403);
     const { certificate = '', key = '' } = await context.req.json<Partial<Record<string, string>>>();
     const stored = await apps.certificates?.set(context.req.param('domain').toLowerCase(), certificate, key, true);
     if (stored?.ok) return context.json({});
     return context.text(`Nothing has changed: ${stored?.error ?? 'the peer is starting'}.\n`, 400);
   });
   app.put('/certificates', bodyLimit({ maxSize: bytesMax }), async (context) => {
-    if (!(await apps.mayDeploy(context.req.header('x-deploy-key')))) return context.text(`${apps.noKey}\n`, 403);
     const { email = '', directory = '' } = await context.req.json<Partial<Record<string, string>>>();
     if (!email.includes('@') || !URL.canParse(directory))
       return context.text('Nothing has changed: an email address and the URL of a directory are needed.\n', 400);
