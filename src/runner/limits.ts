@@ -100,8 +100,8 @@ export const endLookMs = 50;
 export const killRoundsMax = 20;
 /** Timeout of a program that finds out what the machine can do. */
 export const probeMsMax = 30_000;
-/** The `nice` value of builds and installations. */
-export const buildNiceness = 10;
+/** The `nice` value of builds and installations: a third of the usual share. With less they starve on a busy machine. */
+export const buildNiceness = 5;
 /** Timeout of an installation, and how much of its output an error quotes. */
 export const installMsMax = 1_800_000;
 export const installErrorLengthMax = 500;

@@ -1,6 +1,9 @@
 import { execFileSync } from 'node:child_process';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { releasesKept } from '../../src/hosting/index.ts';
+import { installScript } from '../../src/runner/build/layout.ts';
 import { type Files, RunnerRig } from './runnerRig.ts';
 
 describe.each(['jail', 'user'] as const)('with isolation %s', (isolation) => {
@@ -62,6 +65,18 @@ describe.each(['jail', 'user'] as const)('with isolation %s', (isolation) => {
     const output = await rig.run(files, 'cat source/made node_modules/.client/code; find . -perm /6000; nice');
     const [built, generated, running] = output.split('\n');
     expect([Number(built) > Number(running), generated]).toEqual([true, 'generated']);
+  });
+
+  test('a release is not removed while its packages are installed, although its instance is gone', async () => {
+    const files = await rig.release(rig.write({ 'server.js': '', 'package.json': '{}', [installScript]: 'sleep 600' }));
+    rig.follow(rig.instance(files, 'node server.js'));
+    await expect.poll(() => rig.runner.report.installing, { timeout: 20_000 }).toEqual([files]);
+    rig.follow();
+    await expect.poll(() => rig.runner.report.instances, { timeout: 20_000 }).toEqual([]);
+    const archiveOf = (hash: string): string => join(rig.data, `apps/releases/${hash}.tgz`);
+    for (let i = 0; i <= releasesKept; i++) writeFileSync(archiveOf(String(i).repeat(64)), '');
+    rig.follow();
+    expect(existsSync(archiveOf(files))).toBe(true);
   });
 
   test('a release is installed in advance', async () => {

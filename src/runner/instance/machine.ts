@@ -1,10 +1,17 @@
-import { copyFileSync, existsSync, lchownSync, mkdirSync } from 'node:fs';
+import { existsSync, lchownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Isolation } from '../../hosting/index.ts';
 import { Launcher } from '../isolation/launcher.ts';
 import { type MemoryGroup, MemoryGroups } from '../isolation/memoryGroups.ts';
-import { handOver, makePrivate, privateDirectoryMode, restrictAppsFolder, takeBack } from '../isolation/permissions.ts';
+import {
+  handOver,
+  makePrivate,
+  privateDirectoryMode,
+  privateFileMode,
+  restrictAppsFolder,
+  takeBack,
+} from '../isolation/permissions.ts';
 import { installErrorLengthMax, installMsMax } from '../limits.ts';
 import type { Task } from '../messages.ts';
 import { installCommand } from '../release/installCommand.ts';
@@ -25,8 +32,12 @@ export interface StartRequest extends Pick<StartOptions, 'env' | 'input'> {
   readonly memoryGroup?: MemoryGroup | undefined;
 }
 
-/** Settings of the peer's user for npm: they may name another registry. */
-const npmSettings = join(homedir(), '.npmrc');
+/** What a build needs to reach another registry: the peer's settings for npm, and the authorities that it trusts. */
+const authoritiesName = '.extra-ca.pem';
+const registryFiles = [
+  ['.npmrc', join(homedir(), '.npmrc')],
+  [authoritiesName, process.env['NODE_EXTRA_CA_CERTS'] ?? ''],
+] as const;
 
 /** What instances need of the machine that they run on. */
 export class Machine implements ReleaseFoldersHost {
@@ -81,9 +92,11 @@ export class Machine implements ReleaseFoldersHost {
     const [home, uid] = [join(folder, 'home'), this.uidOf(task)];
     if (!existsSync(home)) {
       mkdirSync(home, { recursive: true, mode: privateDirectoryMode });
-      const settings = isBuilding && existsSync(npmSettings) ? [join(home, '.npmrc')] : [];
-      for (const copy of settings) copyFileSync(npmSettings, copy);
-      if (uid !== undefined) for (const path of [...settings, home]) lchownSync(path, uid, uid);
+      const files = registryFiles.filter(([, source]) => isBuilding && existsSync(source));
+      for (const [name, source] of files)
+        writeFileSync(join(home, name), readFileSync(source), { mode: privateFileMode });
+      if (uid !== undefined)
+        for (const path of [...files.map(([name]) => join(home, name)), home]) lchownSync(path, uid, uid);
     }
     makePrivate(folder, uid);
     return home;
@@ -130,6 +143,7 @@ export class Machine implements ReleaseFoldersHost {
         `this machine cannot keep it apart from its peer: ${this.#launcher.advice}, or write isolation: none in selfman.yaml`,
       );
     const packages = isBuilding ? this.#cacheOf(task) : undefined;
+    const authorities = join(home, authoritiesName);
     const { env: launchEnv, ...launch } = this.#launcher.launch({
       ...{ app, isolation, command, shell, memoryGroup },
       places: { release, own: home, ...(packages && { packages }) },
@@ -137,6 +151,7 @@ export class Machine implements ReleaseFoldersHost {
         ...(isolation === 'user' && { USER: app }),
         ...env,
         ...(packages && { npm_config_cache: packages, npm_config_update_notifier: 'false' }),
+        ...(isBuilding && existsSync(authorities) && { NODE_EXTRA_CA_CERTS: authorities }),
       },
     });
     const group = new ProcessGroup(launch, { cwd: release, env: launchEnv, input }, this.#guard, print);
