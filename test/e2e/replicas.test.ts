@@ -78,3 +78,15 @@ test('a member that is named leads, and one that is named gives way for a new pe
   expect(await selfman('lead', 'apple', heir).catch(String)).toContain(`${heir} is not a member`);
   expect(fourth.isRunning).toBe(true);
 });
+
+test('why not move gives the answer of each member, because each decides on its own copy', async () => {
+  await until(
+    'an answer for each member',
+    async () => {
+      const { cell, members } = (await processes.status())!.cells[0]!;
+      const lines = await selfman('why', 'not', 'move', cell);
+      return members.every((member) => lines.includes(`becomes a member instead of ${member}`)) || undefined;
+    },
+    60_000,
+  );
+});

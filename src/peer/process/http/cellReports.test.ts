@@ -72,3 +72,11 @@ test('checking only a few peers finds the same shared failure domains as checkin
     }),
   );
 });
+
+test('the replicas of a cell are the target of the system, and no fewer than its members while that is unknown', () => {
+  const known = { versions: new PeerVersions(), absences: new Absences(), withoutData: new PeersWithoutData() };
+  const state = { view: viewOf('a b c d e'), replicas: [], ...known };
+  const replicasOf = (members: string, replicaTarget?: number): number =>
+    cellReports({ ...state, cells: [hintOf(members, 'a')], replicaTarget }).cells[0]!.replicas;
+  expect([replicasOf('a b c', 5), replicasOf('a', 1), replicasOf('a b c d e')]).toEqual([5, 1, 5]);
+});

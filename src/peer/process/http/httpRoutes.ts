@@ -111,7 +111,7 @@ export function routes(reporter: Reporter, own: AllowedHosts): Hono {
   });
   addBorderRoutes(app, reporter);
   addCellRoutes(app, reporter);
-  addDegreeRoutes(app, reporter);
+  addDegreeRoutes(app, reporter, () => reporter.loopAdmin.replicas());
   addPolicyRoutes(app, reporter);
   addRecordRoutes(app, reporter);
   addArrangementRoutes(app, reporter);

@@ -13,8 +13,8 @@ test.each([
   const prefixes = [text, 'other'].map((one) => textOfKey(keyOfBytes(Buffer.from(one))));
   const degrees = prefixes.map((prefix) => ({ prefix, replicas: 5, cells: ['1'] }));
   const app = new Hono();
-  addDegreeRoutes(app, { degrees: async () => degrees, setDegree: async () => success(undefined) });
+  addDegreeRoutes(app, { degrees: async () => degrees, setDegree: async () => success(undefined) }, async () => 7);
   const found = await app.request(`/replicas?${new URLSearchParams({ prefix: typed })}`);
-  expect(await found.json()).toEqual({ usual: 3, prefixes: [degrees[0]] });
+  expect(await found.json()).toEqual({ usual: 7, prefixes: [degrees[0]] });
   expect(await (await app.request('/replicas')).json()).toMatchObject({ prefixes: degrees });
 });

@@ -1,6 +1,6 @@
 import type { Hono } from 'hono';
 import type { Key, Result } from '../../../base/index.ts';
-import { degreesAllowed, usualReplicas } from '../../../cell/index.ts';
+import { degreesAllowed } from '../../../cell/index.ts';
 import type { DegreeReport } from '../../../httpApi/index.ts';
 import { keyBytesMax } from '../../../state/index.ts';
 import { usableKeys } from './access/httpAccess.ts';
@@ -15,16 +15,16 @@ export interface ReplicationAdmin {
 
 /**
  * `GET /replicas` lists the replication factors of all prefixes, `GET /replicas?prefix=PREFIX` that of one.
- * `POST /replicas?prefix=PREFIX&n=N` sets it, and 0 removes it.
+ * `POST /replicas?prefix=PREFIX&n=N` sets it, and 0 removes it. `usual` returns the number for all other keys.
  */
-export function addDegreeRoutes(app: Hono, keeper: ReplicationAdmin): void {
+export function addDegreeRoutes(app: Hono, keeper: ReplicationAdmin, usual: () => Promise<number>): void {
   app.get('/replicas', async (context) => {
     const wanted = context.req.query('prefix');
     const isUsable = usableKeys(context);
     const all = (await keeper.degrees()).filter(({ prefix }) => prefix === '' || isUsable(keyOfText(prefix)));
     // The same prefix can be written in several ways.
     const prefixes = all.filter(({ prefix }) => wanted === undefined || keyOfText(prefix) === keyOfText(wanted));
-    return context.json({ usual: usualReplicas, prefixes });
+    return context.json({ usual: await usual(), prefixes });
   });
   app.post('/replicas', async (context) => {
     const { prefix = '', n = '' } = context.req.query();
