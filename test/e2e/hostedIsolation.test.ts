@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, lstatSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { removedName } from '../../src/runner/index.ts';
 import { processesWith } from './hostedApps.ts';
 import { RunnerRig } from './runnerRig.ts';
 
@@ -46,9 +47,11 @@ describe.each(['jail', 'user', 'none'] as const)('with isolation %s', (isolation
     for (const id of ids) expect(rig.log(id)).toMatch(/saved\n.*The instance was stopped/s);
   });
 
-  test('only the peer and the application can read its files, and none has a special mode bit', () => {
+  test('only the peer and the application can read its files, and none has a special mode bit', async () => {
     const apps = join(rig.data, 'apps');
-    const open = ['.', ...readdirSync(apps, { recursive: true }).map(String)].flatMap((name) => {
+    const names = (): readonly string[] => ['.', ...readdirSync(apps, { recursive: true }).map(String)];
+    await expect.poll(() => names().filter((name) => name.includes(removedName)), soon).toEqual([]);
+    const open = names().flatMap((name) => {
       const stats = lstatSync(join(apps, name));
       const forbidden = stats.gid === 0 ? 0o7077 : 0o7027;
       return stats.isSymbolicLink() || (stats.mode & forbidden) === 0
