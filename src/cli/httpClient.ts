@@ -25,7 +25,7 @@ export { httpDefault, unreachable };
 export function candidates(http: string | undefined, data: string): string[] {
   const found = presentPeers(data).filter((peer) => peer.http !== '');
   const mayUseLogin = found.length === 0 || (http !== undefined && loginFor(new URL(urlOf(http)).host) === undefined);
-  const contacts = mayUseLogin ? contactsFromAfar() : undefined;
+  const contacts = mayUseLogin ? contactsFromAfar(http === undefined && data === dataDefault) : undefined;
   if (http !== undefined) return [urlOf(http)];
   if (found.length === 0 && data === dataDefault) return contacts ?? [httpDefault];
   // Another system may listen where a stopped peer did.
@@ -38,11 +38,11 @@ export function dataWords({ data }: PeerFlags): string {
   return data === dataDefault ? '' : ` --data ${shellWord(data)}`;
 }
 
-/** The addresses that came with the login on this machine; undefined if there is none. */
-function contactsFromAfar(): string[] | undefined {
+/** The addresses that came with the login on this machine; undefined if there is none. `areUsed`: requests go there. */
+function contactsFromAfar(areUsed: boolean): string[] | undefined {
   const login = readLogin();
   if (login === undefined) return undefined;
-  useLogin(login);
+  useLogin(login, areUsed ? login.contacts : []);
   return login.contacts.map(urlOf);
 }
 

@@ -7,11 +7,19 @@ import type { LocalPeer } from './localPeers.ts';
 /** The login for the system that commands use. */
 let known: PeerLogin | undefined;
 
-export function useLogin(login: PeerLogin): void {
+/** `addresses`: those that belong to its system for certain. */
+export function useLogin(login: PeerLogin, addresses: readonly string[] = []): void {
   known = login;
+  for (const address of addresses) ownLogins.set(address, login);
 }
 
-/** Those of peers on this machine, by their addresses: other peers may not know a new one yet. */
+/** The system that was named has answered without TLS, so the login is not for it. */
+let isPlain = false;
+
+/**
+ * Logins by address. Peers on this machine have their own, which other peers may not know yet. Nothing goes to these
+ * addresses without TLS.
+ */
 const ownLogins = new Map<string, PeerLogin>();
 
 /** Commands on the machine of a peer may do everything: they can read its keys. */
@@ -42,7 +50,7 @@ export class LoginNeeded extends Error {}
 
 /** The login for the peer at an address (`host:port`); undefined if this machine has none. */
 export function loginFor(address: string): PeerLogin | undefined {
-  return ownLogins.get(address) ?? known;
+  return ownLogins.get(address) ?? (isPlain ? undefined : known);
 }
 
 /**
@@ -64,6 +72,7 @@ async function send(url: URL, asked: PeerRequest): Promise<Response> {
     } catch (error) {
       // The peer may belong to a system without TLS, or a proxy may have its own certificate. Nothing was sent.
       if (!isHandshakeError(error)) throw error;
+      if (ownLogins.has(url.host)) throw new LoginNeeded();
     }
   }
   const response = await fetch(url, asked as RequestInit).catch((error: Error) => {
@@ -71,6 +80,7 @@ async function send(url: URL, asked: PeerRequest): Promise<Response> {
   });
   const needsTls = response.status === 400 && (await response.clone().text()).startsWith('This port needs TLS');
   if (needsTls || response.status === 401) throw new LoginNeeded();
+  isPlain ||= response.ok && url.protocol === 'http:' && systemId === '';
   return response;
 }
 

@@ -173,6 +173,10 @@ describe('a mistake is named:', () => {
       /another system than the login of this machine/,
     );
     await peers.end('other');
+    // A system without TLS can still be named.
+    await peers.begin('plain', 'start', '--name', 'p', '--data', 'p', '--new', ...at(7));
+    expect(await shell(`echo '{"a":1}' | selfman import - --http 127.0.0.7:${port + 2}`)).toMatchObject({ code: 0 });
+    await peers.end('plain');
   });
 });
 

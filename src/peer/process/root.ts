@@ -87,7 +87,8 @@ export function machineRoot(system: System, init: RootInit): Hands {
   let rescue: Ref<RescueCall> | undefined;
   let pin: Ref<{ cell: string; done: (reply: PinReply) => void }> | undefined;
   const state = (): Promise<PeerState> => new Promise((done) => report!.tell(done));
-  const systemId = (): Promise<string> => systemIdOf(state(), bridge!);
+  let knownId = '';
+  const systemId = async (): Promise<string> => (knownId ||= await systemIdOf(state(), bridge!));
   const root = component('root', {
     setup: (context) => {
       const peer = context.create(PeerComponent, peerInit(init));

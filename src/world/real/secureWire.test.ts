@@ -1,8 +1,10 @@
 import { type AddressInfo, connect, createServer } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { afterEach, expect, test } from 'vitest';
 import type { Ref } from '../../component/index.ts';
 import { newAuthority, newKey, PeerCredential } from '../../security/index.ts';
 import { bytes as bytesSchema, FrameWriter, frameStart, noSystemId, type WireReport, wireSystem } from '../index.ts';
+import { redisProbe } from './protocol.ts';
 import { TcpWire } from './tcpWire.ts';
 
 const authority = newAuthority(Date.now());
@@ -86,4 +88,12 @@ test('a peer of another system, or of one without TLS, never counts as connected
   await until(() => own.reports.length > 0);
   expect(received(own.reports)).toBe(0);
   expect(own.reports[0]).toMatchObject({ kind: 'down', address: strangers[0]!.wire.address });
+});
+
+test('the probe of a peer that waits for others causes no warning, and a Redis client is told which port to use', async () => {
+  const own = await wire();
+  const replyTo = (request: string): Promise<string> => text(connect(Number(own.wire.address.split(':')[1]), '127.0.0.1').end(request));
+  expect(await replyTo(redisProbe)).toBe('');
+  expect(await replyTo('*1\r\n$4\r\nPING\r\n')).toMatch(/^-ERR this port is for other peers/);
+  expect(own.notes).toEqual([]);
 });

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { CellHint } from '../../../cell/index.ts';
 import type { StatusReport } from '../../../httpApi/index.ts';
 import {
+  levelHint,
   type PeerInfo,
   type PeerStatus,
   PeersWithoutData,
@@ -27,11 +28,12 @@ function seen(
   views: readonly (readonly [atMs: number, peers: Parameters<typeof viewOf>[0]])[],
   members: string[],
   withoutData = new PeersWithoutData(),
+  versions = new PeerVersions(),
 ) {
   const absences = new Absences();
   for (const [atMs, peers] of views) absences.update(viewOf(peers), atMs);
   const cell = { members: members.map((id) => ({ id, address: '' })), learners: [] } as unknown as CellHint;
-  const facts = { versions: new PeerVersions(), withoutData, absences };
+  const facts = { versions, withoutData, absences };
   const state = { view: viewOf(views.at(-1)![1]), cells: [cell], replicas: [], ...facts };
   return (nowMs: number) => peerReports(state, nowMs);
 }
@@ -80,4 +82,12 @@ test('of several peers with the same name all but the newest are marked as repla
     [],
   );
   expect(replaced(bothDead)).toEqual(['b#1']);
+});
+
+test('a dead peer that announced no version is not shown as 0.1.0 in a system that has no such peers', () => {
+  const versions = new PeerVersions();
+  const versionOfDead = () => seen([[0, { 'a#1': 'alive', 'b#1': 'dead' }]], [], undefined, versions)(0)[1]!.version;
+  expect(versionOfDead()).toBe('0.1.0');
+  versions.learn(levelHint(2));
+  expect(versionOfDead()).toBe('');
 });
