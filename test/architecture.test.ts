@@ -87,3 +87,10 @@ describe('the tools refuse what the table cannot see', () => {
     });
   });
 });
+
+test('no unit test sets a time limit of its own, which a slow machine would exceed', () => {
+  const files = [...sourceFiles(), ...readdirSync('test').map((name) => `test/${name}`)];
+  const limit = /[{,] timeout: \d|^\}, [\d_]+\);$/m;
+  const limited = files.filter((file) => file.endsWith('.test.ts') && limit.test(readFileSync(file, 'utf8')));
+  expect(limited).toEqual([]);
+});

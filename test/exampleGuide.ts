@@ -2,13 +2,14 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { blocksIn } from './guideBlock.ts';
+import { hangMs } from './hangLimit.ts';
 
 const root = resolve(import.meta.dirname, '..');
 
 /** Runs an example as a user would: what it printed, line by line. */
 export function runExample(path: string): string[] {
   const words = [join(root, 'examples', path)];
-  return execFileSync(process.execPath, words, { encoding: 'utf8', timeout: 50_000 }).trimEnd().split('\n');
+  return execFileSync(process.execPath, words, { encoding: 'utf8', timeout: hangMs }).trimEnd().split('\n');
 }
 
 /**

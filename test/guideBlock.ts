@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { transformSync } from 'rolldown/utils';
+import { hangMs } from './hangLimit.ts';
 
 const root = resolve(import.meta.dirname, '..');
 
@@ -54,7 +55,7 @@ export function runBlock(guide: string, name: string): string {
   mkdirSync(folder, { recursive: true });
   try {
     writeFileSync(join(folder, 'block.mjs'), scriptIn(`docs/${guide}.md`, name));
-    return execFileSync(process.execPath, ['block.mjs'], { cwd: folder, encoding: 'utf8', timeout: 50_000 });
+    return execFileSync(process.execPath, ['block.mjs'], { cwd: folder, encoding: 'utf8', timeout: hangMs });
   } finally {
     rmSync(folder, { recursive: true });
   }

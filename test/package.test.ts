@@ -5,6 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { rolldown } from 'rolldown';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { scriptIn } from './guideBlock.ts';
+import { hangMs } from './hangLimit.ts';
 
 const root = resolve(import.meta.dirname, '..');
 let folder: string;
@@ -35,7 +36,7 @@ afterAll(() => {
 });
 
 function runNode(words: readonly string[]): string {
-  return execFileSync(process.execPath, words, { cwd: folder, encoding: 'utf8', timeout: 50_000 });
+  return execFileSync(process.execPath, words, { cwd: folder, encoding: 'utf8', timeout: hangMs });
 }
 
 test('the ten lines of the README run in an empty folder, and again over what they left', () => {

@@ -13,6 +13,7 @@ import { routeRules } from '../src/peer/process/http/access/routePermissions.ts'
 import { type Reporter, routes } from '../src/peer/process/http/httpRoutes.ts';
 import { ChangeFeed } from '../src/router/index.ts';
 import { localPassword } from '../src/security/index.ts';
+import { hangMs } from './hangLimit.ts';
 import { httpRequests } from './permissions/httpRequests.ts';
 import { redisRequests } from './permissions/redisRequests.ts';
 
@@ -33,7 +34,7 @@ const users: readonly TestUser[] = [
 /** In the name and the value of a key of others, and in a bound of a cell. No response to a limited user may have it. */
 const marker = 'classified';
 const data = mkdtempSync(join(tmpdir(), 'selfman-permissions-'));
-const wait = { timeout: 50_000 };
+const wait = { timeout: hangMs };
 let peer: Peer;
 let ownLogin: readonly [string, string];
 

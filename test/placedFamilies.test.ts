@@ -1,6 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { component, type Fault, System } from '../dist/component/index.js';
 import { type Placement, place } from '../dist/component/worker/index.js';
+import { hangMs } from './hangLimit.ts';
 // @ts-expect-error: a worker loads plain JavaScript, and what it loads is loaded here too.
 import { Echo as AnyEcho, Ping as AnyPing } from './placed/mail.mjs';
 import type { EchoDefinition, PingType } from './placed/types.ts';
@@ -36,7 +37,7 @@ test.each([{ placement: worker }, { placement: { in: 'here' } as const }])(
     const handle = system.create(root);
     handle.start();
     running = handle;
-    await vi.waitFor(() => expect(heard).toHaveLength(4), { timeout: 30_000, interval: 5 });
+    await vi.waitFor(() => expect(heard).toHaveLength(4), { timeout: hangMs, interval: 5 });
     expect(heard).toEqual(['message from a', 'ping 8 b', 'message b', 'message from b']);
     expect(faults).toEqual([]);
   },

@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { component, type Fault, type Supervision, System } from '../dist/component/index.js';
 import { type Placement, place } from '../dist/component/worker/index.js';
+import { hangMs } from './hangLimit.ts';
 // @ts-expect-error: a worker loads plain JavaScript, and what it loads is loaded here too.
 import { Names as AnyNames, Summer as AnySummer } from './placed/sums.mjs';
 import type { NamesPort, SummerDefinition } from './placed/types.ts';
@@ -55,7 +56,7 @@ function start(placement: Placement, supervise: Supervision = { on: 'escalate' }
 }
 
 function patiently(check: () => void): Promise<void> {
-  return vi.waitFor(check, { timeout: 30_000, interval: 5 });
+  return vi.waitFor(check, { timeout: hangMs, interval: 5 });
 }
 
 const often: Supervision = { on: 'restart', restartsMax: 3, withinMs: 60_000 };

@@ -12,7 +12,7 @@ let peer: Peer;
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'selfman-policy-command-'));
   peer = await Peer.start({ name: 'a', data: join(folder, 'a'), listen: anywhere, redis: anywhere, http: anywhere });
-}, 60_000);
+});
 
 afterAll(async () => {
   await peer?.stop();

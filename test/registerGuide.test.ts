@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { hangMs } from './hangLimit.ts';
 
 const root = resolve(import.meta.dirname, '..');
 const example = join(root, 'examples/register');
@@ -26,7 +27,7 @@ function blocks(): Block[] {
 /** Runs a program beside the files of the example: what it printed, line by line. */
 function run(file: string, code?: string): string[] {
   if (code !== undefined) writeFileSync(join(folder, file), code);
-  const printed = execFileSync(process.execPath, [join(folder, file)], { encoding: 'utf8', timeout: 55_000 });
+  const printed = execFileSync(process.execPath, [join(folder, file)], { encoding: 'utf8', timeout: hangMs });
   return printed.trimEnd().split('\n');
 }
 

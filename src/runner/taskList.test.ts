@@ -37,7 +37,7 @@ beforeEach(() => {
 
 afterEach(async () => {
   tasks.follow([]);
-  await expect.poll(() => tasks.report.instances, { timeout: 20_000 }).toEqual([]);
+  await expect.poll(() => tasks.report.instances).toEqual([]);
   rmSync(data, { recursive: true });
 });
 
@@ -72,7 +72,7 @@ test('a worker that is wanted again while it ends begins again, and not before',
   tasks.follow([]);
   tasks.follow([worker]);
   expect(states()).toEqual(['work.1 stopping']);
-  await expect.poll(states, { timeout: 10_000 }).toEqual(['work.1 starting']);
+  await expect.poll(states).toEqual(['work.1 starting']);
   await expect.poll(() => logOf('work.1')).toMatch(/end\nThe instance was stopped.\nbegin\n$/);
 });
 
@@ -115,15 +115,15 @@ test('an instance that was started again still says how it ended', async () => {
   const restarted = (): unknown =>
     tasks.report.instances.find(({ restarts, state }) => restarts > 0 && state !== 'failing');
   const problem = 'exit code 1, Error: no table';
-  await expect.poll(restarted, { timeout: 10_000 }).toMatchObject({ state: 'starting', problem });
-  await expect.poll(restarted, { timeout: 10_000 }).toMatchObject({ state: 'ready', problem });
+  await expect.poll(restarted).toMatchObject({ state: 'starting', problem });
+  await expect.poll(restarted).toMatchObject({ state: 'ready', problem });
 });
 
 test('a run that fails says why', async () => {
   tellServices();
   tasks.follow([task('prepare@v1', 'echo "Error: no table"; exit 2', { kind: 'run', service: '' })]);
   const ended = { state: 'ended', problem: 'exit code 2, Error: no table' };
-  await expect.poll(() => tasks.report.instances[0], { timeout: 10_000 }).toMatchObject(ended);
+  await expect.poll(() => tasks.report.instances[0]).toMatchObject(ended);
 });
 
 /** Sends an answer that never ends. */
@@ -142,9 +142,9 @@ test('a download does not keep an instance from ending', async () => {
   }).listen(0, '127.0.0.1');
   await expect.poll(() => front.listening).toBe(true);
   const address = `http://127.0.0.1:${(front.address() as AddressInfo).port}`;
-  await expect.poll(async () => (await fetch(address)).status, { timeout: 20_000 }).toBe(200);
+  await expect.poll(async () => (await fetch(address)).status).toBe(200);
   tasks.follow([]);
-  await expect.poll(states, { timeout: 5_000 }).toEqual([]);
+  await expect.poll(states).toEqual([]);
   front.closeAllConnections();
   front.close();
 });

@@ -117,7 +117,7 @@ test('a peer that was removed is cut off at once and let in no more, and so is a
   expect(onExpelled).toHaveBeenCalled();
   expect(await say(port, credential())).not.toBe('HELLO');
   expect(await say(port, other)).toBe('HELLO');
-}, 10_000);
+});
 
 test('a connection that breaks below ends above, and one that is reset above ends below', async () => {
   const port = await listen(credential());
@@ -178,6 +178,6 @@ test('a peer that started in 1970 names its clock, and gets in as soon as the cl
   expect(early.obstacle).toMatch(/^the clock of this machine says 1970-01-01/);
   expect(await say(port, credential())).not.toBe('HELLO');
   clockMs = nowMs;
-  await expect.poll(() => say(port, credential()), { timeout: 30_000, interval: 200 }).toBe('HELLO');
+  await expect.poll(() => say(port, credential()), { interval: 200 }).toBe('HELLO');
   expect(early.obstacle).toBeUndefined();
 });

@@ -102,7 +102,7 @@ test('dropped changes use no memory, however large the values were', async () =>
     history.add('put', 'a', index, makeItem(new Uint8Array(1024 * 1024), index, noExpiry));
   }
   // Buffers are freed in another thread, a moment later.
-  await expect.poll(() => bytesAt() - before, { timeout: 4_000 }).toBeLessThan(3 * historyBytesMax);
+  await expect.poll(() => bytesAt() - before).toBeLessThan(3 * historyBytesMax);
   expect(history.end.index).toBe(201);
 });
 

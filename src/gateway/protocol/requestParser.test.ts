@@ -29,6 +29,6 @@ test('an idle connection keeps no bytes of its last request, even if it came in 
     parser.release();
   }
   // Buffers are freed in another thread, a moment later. The last one may still be referenced from the stack.
-  await expect.poll(() => bytesNow() - before, { timeout: 4_000 }).toBeLessThan(5 * valueBytes);
+  await expect.poll(() => bytesNow() - before).toBeLessThan(5 * valueBytes);
   expect(parsers.map(({ waitingBytes }) => waitingBytes)).toEqual(parsers.map(() => 0));
 });

@@ -100,10 +100,10 @@ test('admin requests take a binary key in the form that the status shows', async
   };
   const borders = async (): Promise<string[]> => (await peer.status()).cells.map(({ from }) => from);
   expect(await ask('/split')).toBe(`A cell begins at ${border}.\n`);
-  await expect.poll(borders, { timeout: 10_000 }).toEqual(['', border]);
+  await expect.poll(borders).toEqual(['', border]);
   expect(await ask('/lead')).toBe(`a leads the cell with the key ${border}.\n`);
   expect(await ask('/merge')).toBe(`The keys before and after ${border} are in one cell now.\n`);
-  await expect.poll(borders, { timeout: 10_000 }).toEqual(['']);
+  await expect.poll(borders).toEqual(['']);
   await peer.stop();
 });
 
@@ -112,7 +112,7 @@ test('of two peers the one without a vote knows the leader too, and accepts clie
   const http = '127.0.0.1:0';
   const second = await Peer.start({ name: 'b', data: join(data, 'b'), http, join: [first.address] });
   const role = async () => (await second.status()).cells[0]?.copy?.role;
-  await expect.poll(role, { timeout: 20_000 }).toBe('learner');
+  await expect.poll(role).toBe('learner');
   expect((await second.status()).cells).toMatchObject([{ leader: 'a', survivesFailuresNow: 0 }]);
   expect((await fetch(`http://${second.http}/ready`)).status).toBe(200);
   await second.stop();

@@ -46,12 +46,12 @@ test('a policy holds for the cells of a running peer and after its restart, and 
     200,
     expect.stringMatching(/^Nothing was changed: version 1 /),
   ]);
-  await expect.poll(memberDeadMs, { timeout: 20_000 }).toBe(90_000);
+  await expect.poll(memberDeadMs).toBe(90_000);
   await first.stop();
 
   const said: string[] = [];
   const again = await start('a', options, said);
-  await expect.poll(() => said.at(-1), { timeout: 20_000 }).toMatch(/so the option memberDeadMs is ignored/);
+  await expect.poll(() => said.at(-1)).toMatch(/so the option memberDeadMs is ignored/);
   expect(await settingsOf(again)).toMatchObject({
     'guardrails.member-dead': '90 s, policy',
     'guardrails.split-size': '1 GB, option',
@@ -81,7 +81,7 @@ test('without a majority the policy can be neither read nor set, and the answer 
   const first = await start('a');
   const second = await start('b', { join: [first.address] });
   const known = async () => (await second.status()).reservedCell?.copy?.role;
-  await expect.poll(known, { timeout: 20_000 }).toBe('learner');
+  await expect.poll(known).toBe('learner');
   await first.stop();
   expect(await ask(second, '/policy')).toEqual([503, expect.stringMatching(/^The policy is not available: /)]);
   expect(await ask(second, '/policy', 'scrub: 1 h')).toEqual([503, expect.stringMatching(/Try again later\.\n$/)]);

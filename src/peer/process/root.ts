@@ -87,8 +87,7 @@ export function machineRoot(system: System, init: RootInit): Hands {
   let rescue: Ref<RescueCall> | undefined;
   let pin: Ref<{ cell: string; done: (reply: PinReply) => void }> | undefined;
   const state = (): Promise<PeerState> => new Promise((done) => report!.tell(done));
-  let knownId = '';
-  const systemId = async (): Promise<string> => (knownId ||= await systemIdOf(state(), bridge!));
+  const systemId = systemIdReader(state, () => bridge!.sleep(reportMsMax));
   const root = component('root', {
     setup: (context) => {
       const peer = context.create(PeerComponent, peerInit(init));
@@ -139,9 +138,13 @@ export function machineRoot(system: System, init: RootInit): Hands {
 }
 
 /** The id for resume tokens. A peer that stops reports no state any more, and ends the pause of its bridge. */
-async function systemIdOf(state: Promise<PeerState>, bridge: PeerBridge): Promise<string> {
-  const known = await Promise.race([state, bridge.sleep(reportMsMax)]);
-  return known && known.versions.level >= levelOfBoundIds ? (known.view?.systemId ?? '') : '';
+function systemIdReader(read: () => Promise<PeerState>, pause: () => Promise<void>): () => Promise<string> {
+  let id = '';
+  return async () => {
+    const state = id === '' ? await Promise.race([read(), pause()]) : undefined;
+    if (state && state.versions.level >= levelOfBoundIds) id = state.view?.systemId ?? '';
+    return id;
+  };
 }
 
 type LoopRefs = ReturnType<typeof loopRefs>;

@@ -105,7 +105,7 @@ test('a connection that never completes its request head is closed, with and wit
       .on('error', () => undefined)
       .resume()
       .write(bytes);
-  await expect.poll(() => attempts.filter(([socket]) => !socket.destroyed).length, { timeout: 30_000 }).toBe(0);
+  await expect.poll(() => attempts.filter(([socket]) => !socket.destroyed).length).toBe(0);
 });
 
 test('the connection of a client has TCP keep-alive', async () => {
@@ -118,5 +118,5 @@ test('the connection of a client has TCP keep-alive', async () => {
       .map((line) => line.trim().split(/\s+/));
   // State 01 is an open connection, and timer 02 that of keep-alive.
   const timer = () => sockets().find(([, local, , state]) => local?.endsWith(own) && state === '01')?.[5];
-  await expect.poll(timer, { timeout: 4_000 }).toMatch(/^02:/);
+  await expect.poll(timer).toMatch(/^02:/);
 });

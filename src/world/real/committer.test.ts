@@ -56,6 +56,7 @@ test.each([
 ])('waits while a quota is exhausted, though the disk has space and the engine reports %s', async (_, number) => {
   const { quota, reports, committer } = underQuota(number);
   committer.commit(batch);
+  await expect.poll(() => reports).not.toEqual([]);
   await pause(300);
   expect(reports.map(({ kind }) => kind)).toEqual(['full']);
   expect(quota.tries).toBe(1);

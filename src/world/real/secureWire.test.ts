@@ -41,13 +41,7 @@ function transmit(from: TcpWire, to: string, length: number): void {
 const received = (reports: readonly WireReport[]) =>
   reports.reduce((sum, report) => sum + (report.kind === 'frame' ? report.bytes.length : 0), 0);
 
-async function until(holds: () => boolean): Promise<void> {
-  const end = Date.now() + 5000;
-  while (!holds()) {
-    if (Date.now() > end) throw new Error('it did not happen within five seconds');
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
-}
+const until = (holds: () => boolean) => expect.poll(holds, { interval: 2 }).toBe(true);
 
 test('peers of a secured system exchange small and large frames', async () => {
   const [a, b] = [await wire(), await wire()];
@@ -92,7 +86,8 @@ test('a peer of another system, or of one without TLS, never counts as connected
 
 test('the probe of a peer that waits for others causes no warning, and a Redis client is told which port to use', async () => {
   const own = await wire();
-  const replyTo = (request: string): Promise<string> => text(connect(Number(own.wire.address.split(':')[1]), '127.0.0.1').end(request));
+  const replyTo = (request: string): Promise<string> =>
+    text(connect(Number(own.wire.address.split(':')[1]), '127.0.0.1').end(request));
   expect(await replyTo(redisProbe)).toBe('');
   expect(await replyTo('*1\r\n$4\r\nPING\r\n')).toMatch(/^-ERR this port is for other peers/);
   expect(own.notes).toEqual([]);

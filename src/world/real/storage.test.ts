@@ -169,20 +169,19 @@ test.each(['ENOSPC', 'EMFILE'] as const)('writes wait for a full disk (%s), a fa
   const { storage, reports } = await open(folder, files);
   files.failure = full;
   const end = storage.append(bytesOfText('waits'));
-  await pause(20);
+  const kinds = () => reports.map(({ kind }) => kind);
+  await expect.poll(kinds).toEqual(['full']);
   expect(storage.waitingBytes).toBe(end);
-  expect(reports.map(({ kind }) => kind)).toEqual(['full']);
   files.failure = undefined;
-  await pause(500);
-  expect(reports.map(({ kind }) => kind)).toEqual(['full', 'resumed', 'durable']);
+  await expect.poll(kinds).toEqual(['full', 'resumed', 'durable']);
   expect(durableOf(reports)).toBe(end);
   files.failure = 'EIO';
   storage.append(bytesOfText('fails'));
-  await pause(20);
+  await expect.poll(kinds).toContain('failed');
   files.failure = undefined;
   storage.append(bytesOfText('never'));
   await pause(20);
-  expect(reports.map(({ kind }) => kind)).toEqual(['full', 'resumed', 'durable', 'failed']);
+  expect(kinds()).toEqual(['full', 'resumed', 'durable', 'failed']);
   await storage.close();
 });
 
@@ -214,14 +213,14 @@ test('trimming waits if the disk is too full to remove a file', async () => {
     await pause(5);
   }
   while (durableOf(reports) < end) await pause(5);
-  const before = (await files.list()).filter((name) => name.endsWith('.journal')).length;
+  const segments = async () => (await files.list()).filter((name) => name.endsWith('.journal'));
+  const before = (await segments()).length;
   files.failure = 'ENOSPC';
   storage.trim(end);
   await pause(20);
-  expect((await files.list()).filter((name) => name.endsWith('.journal'))).toHaveLength(before);
+  expect(await segments()).toHaveLength(before);
   files.failure = undefined;
-  await pause(500);
-  expect((await files.list()).filter((name) => name.endsWith('.journal'))).toHaveLength(1);
+  await expect.poll(segments).toHaveLength(1);
   expect(reports.filter(({ kind }) => kind !== 'durable')).toEqual([]);
   await storage.close();
 });

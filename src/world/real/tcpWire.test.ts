@@ -62,13 +62,7 @@ async function dial(address: string): Promise<Socket> {
   return socket;
 }
 
-async function until(holds: () => boolean): Promise<void> {
-  const end = Date.now() + 5000;
-  while (!holds()) {
-    if (Date.now() > end) throw new Error('it did not happen within five seconds');
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
-}
+const until = (holds: () => boolean) => expect.poll(holds, { interval: 2 }).toBe(true);
 
 const frames = (reports: readonly WireReport[]) => reports.filter((report) => report.kind === 'frame');
 
@@ -165,12 +159,11 @@ test('a silent peer keeps its connection while it can be reached, and is dialled
   expect([accepted, reports.map(({ kind }) => kind)]).toEqual([1, ['up']]);
   // The connection is open, but no new one is accepted: this is how a machine without power looks from here.
   server.close();
-  await speakFor(silentMs + 500);
-  expect(reports.map(({ kind }) => kind)).toContain('down');
+  const stateAfterSpeaking = () => speakFor(20).then(() => [accepted, reports.at(-1)?.kind]);
+  await expect.poll(stateAfterSpeaking).toEqual([1, 'down']);
   await listenAt(port);
-  await speakFor(3_000);
-  expect([accepted, reports.at(-1)?.kind]).toEqual([2, 'up']);
-}, 15_000);
+  await expect.poll(stateAfterSpeaking).toEqual([2, 'up']);
+});
 
 test('addresses on which listening fails are refused with an error, and nothing stays open', async () => {
   const { wire: taken } = await wire();

@@ -30,13 +30,7 @@ const frameOf = (from: string): Bytes => new FrameWriter().takeWhole(beginning(f
 const transmit = (wire: TcpWire, to: string, from: string): void =>
   wire.transmit(to, beginning(from), new FrameWriter());
 
-async function until(holds: () => boolean): Promise<void> {
-  const end = Date.now() + 5_000;
-  while (!holds()) {
-    if (Date.now() > end) throw new Error('it did not happen within five seconds');
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
-}
+const until = (holds: () => boolean) => expect.poll(holds, { interval: 2 }).toBe(true);
 
 const kinds = (reports: readonly WireReport[]) => reports.map(({ kind }) => kind);
 

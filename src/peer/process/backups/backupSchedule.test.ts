@@ -41,7 +41,7 @@ function begin(settings: Partial<BackupSettings>, status: BackupHost['status'] =
 
 test('the last backups are kept', async () => {
   const told = begin({ everyMs: 1_000 });
-  await expect.poll(() => told.length, { timeout: 20_000 }).toBeGreaterThan(2);
+  await expect.poll(() => told.length).toBeGreaterThan(2);
   await schedules[0]!.stop();
   const names = readdirSync(folder).sort();
   expect(names).toHaveLength(2);
@@ -50,7 +50,7 @@ test('the last backups are kept', async () => {
 
 test('a peer that takes over the duty continues the schedule', async () => {
   const first = begin({});
-  await expect.poll(() => first, { timeout: 20_000 }).toHaveLength(1);
+  await expect.poll(() => first).toHaveLength(1);
   const second = begin({});
   await new Promise((resolve) => setTimeout(resolve, 500));
   expect([first, second]).toEqual([[expect.anything()], []]);
@@ -59,23 +59,28 @@ test('a peer that takes over the duty continues the schedule', async () => {
 test('a missing folder is reported once, and used as soon as it is there', async () => {
   const later = join(folder, 'later');
   const told = begin({ folder: later });
+  await expect.poll(() => told).not.toEqual([]);
   await new Promise((resolve) => setTimeout(resolve, 500));
   expect(told).toEqual([expect.stringMatching(/^There is no folder/)]);
   mkdirSync(later);
-  await expect.poll(() => told, { timeout: 20_000 }).toHaveLength(2);
+  await expect.poll(() => told).toHaveLength(2);
   expect(readdirSync(later)).toHaveLength(1);
 });
 
 test('a backup that fails leaves no file, and is tried again at the next time', async () => {
   const told = begin({ everyMs: 1_000 }, () => Promise.reject(new Error('The disk is full.')));
-  await expect.poll(() => told, { timeout: 20_000 }).toHaveLength(2);
-  expect(told).toEqual(['The disk is full.', 'The disk is full.']);
+  await expect.poll(() => told.slice(0, 2)).toEqual(['The disk is full.', 'The disk is full.']);
+  await schedules[0]!.stop();
   expect(readdirSync(folder)).toEqual([]);
 });
 
 test('a peer that stops removes what it has written', async () => {
-  const told = begin({}, () => new Promise((resolve) => setTimeout(() => resolve(peer.status()), 200)));
+  let resume = (): void => undefined;
+  const paused = new Promise<void>((resolve) => (resume = resolve));
+  const told = begin({}, () => paused.then(() => peer.status()));
   await expect.poll(() => readdirSync(folder)).toHaveLength(1);
-  await schedules[0]!.stop();
+  const stopped = schedules[0]!.stop();
+  resume();
+  await stopped;
   expect([readdirSync(folder), told]).toEqual([[], []]);
 });

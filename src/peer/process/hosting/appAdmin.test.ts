@@ -22,7 +22,7 @@ test('a service gets no more instances than the policy allows and the peers have
   const admin = new AppAdmin(store, new SecretSeal(undefined), () => undefined);
   const services = [{ ...web, memoryBytes: 2 ** 29 }];
   const deploy = () => admin.deploy('shop', { plan: { services, jobs: [], prepare: '' }, packed: Buffer.from('x') });
-  await expect.poll(async () => (await deploy()).ok, { timeout: 20_000 }).toBe(true);
+  await expect.poll(async () => (await deploy()).ok).toBe(true);
   await records.records.put(`${hostPrefix}a`, host);
   const scale = async (min: number, max: number) => {
     const done = await admin.scale('shop', 'web', { min, max });
@@ -45,7 +45,7 @@ test('without a file, a release gets all secrets but those that Selfman sets, al
   const plan = { services: [web], jobs: [], prepare: '' };
   const passed = async () =>
     (await store.apps())?.find(({ name }) => name === 'chat')?.releases.at(-1)?.services[0]?.secrets;
-  await expect.poll(async () => (await admin.setSecrets('chat', { FIRST: '1' })).ok, { timeout: 20_000 }).toBe(true);
+  await expect.poll(async () => (await admin.setSecrets('chat', { FIRST: '1' })).ok).toBe(true);
   await admin.deploy('chat', { plan: { ...plan, hasAllSecrets: true }, packed: Buffer.from('x') });
   expect(await passed()).toEqual(['FIRST']);
   const values = { FIRST: undefined, APP_KEY: 'key', REDIS_URL: 'url', PORT: '3000', APP_NAME: 'other' };

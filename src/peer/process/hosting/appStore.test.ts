@@ -11,7 +11,7 @@ test('the files of a release are read as a whole, or not at all', async () => {
   const store = new AppStore(records, async () => (await report()).view);
   const packed = randomBytes(2 * partBytes + 1);
   const hash = createHash('sha256').update(packed).digest('hex');
-  await expect.poll(async () => (await store.saveFiles(hash, packed)).ok, { timeout: 20_000 }).toBe(true);
+  await expect.poll(async () => (await store.saveFiles(hash, packed)).ok).toBe(true);
   expect(packed.equals((await store.readFiles(hash))!)).toBe(true);
   await records.as(recordName, bytes).delete(`files/${hash}/000001`);
   expect(await store.readFiles(hash)).toBeUndefined();

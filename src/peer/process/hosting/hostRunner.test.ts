@@ -24,7 +24,7 @@ beforeEach(() => {
 
 afterEach(async () => {
   follow([]);
-  await expect.poll(() => runner.report.instances, { timeout: 20_000 }).toEqual([]);
+  await expect.poll(() => runner.report.instances).toEqual([]);
   runner.stop();
   rmSync(data, { recursive: true, force: true, maxRetries: 5 });
 });
@@ -61,13 +61,13 @@ const log = (id = 'work.1', app = 'shop'): string | undefined =>
 test('a release stays until the last instance of it has ended', async () => {
   fetched(1);
   follow([worker('trap "sleep 1; exit" TERM; echo begun; while :; do sleep 0.1; done')]);
-  await expect.poll(log, { timeout: 20_000 }).toBe('begun\n');
+  await expect.poll(log).toBe('begun\n');
   for (let newer = 2; newer <= releasesKept + 1; newer++) fetched(newer);
   follow([]);
   await expect.poll(() => runner.report.instances[0]?.state).toBe('stopping');
   follow([]);
   expect(existsSync(archiveOf(1))).toBe(true);
-  await expect.poll(() => runner.report.instances, { timeout: 10_000 }).toEqual([]);
+  await expect.poll(() => runner.report.instances).toEqual([]);
   follow([]);
   expect([existsSync(archiveOf(1)), existsSync(archiveOf(2))]).toEqual([false, true]);
 });
@@ -76,7 +76,7 @@ test('the log of an instance leads to no other file', async () => {
   writeFileSync(join(data, 'deploy-key'), 'secret');
   fetched(1);
   follow([worker(`mkdir $HOME/x; ln -s ${data}/deploy-key $HOME/x/log; echo linked; exec sleep 60`)]);
-  await expect.poll(log, { timeout: 20_000 }).toBe('linked\n');
+  await expect.poll(log).toBe('linked\n');
   expect([log('work.1/home/x'), log('1/home/x', 'shop.work'), log('../..')]).toEqual([undefined, undefined, undefined]);
 });
 
@@ -97,10 +97,10 @@ test('a peer that was removed sends no more requests to the applications here', 
     return answer;
   };
   secured.follow({ assignments: [], routes: [] });
-  await expect.poll(() => secured.report.relay, { timeout: 20_000 }).not.toBe('');
+  await expect.poll(() => secured.report.relay).not.toBe('');
   expect(await reach()).toBe('reached');
   secured.secure({ admission: { present: [], expelled: [], isClosed: true } });
-  await expect.poll(reach, { timeout: 5_000 }).not.toBe('reached');
+  await expect.poll(reach).not.toBe('reached');
   removed.close();
   secured.stop();
 });

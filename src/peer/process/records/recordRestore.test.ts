@@ -25,7 +25,7 @@ afterEach(async () => {
 async function start(name: string): Promise<Peer> {
   const peer = await Peer.start({ name, data: join(data, name), http: '127.0.0.1:0', new: true });
   running.push(peer);
-  await expect.poll(async () => (await peer.status()).reservedCell?.leader, { timeout: 20_000 }).toBe(name);
+  await expect.poll(async () => (await peer.status()).reservedCell?.leader).toBe(name);
   return peer;
 }
 

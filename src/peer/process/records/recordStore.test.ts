@@ -16,7 +16,7 @@ test('records are written in transactions and listed by name, and users do not s
       const version = ((await tx.get('policy')) as number | undefined) ?? 0;
       tx.put('policy', version + 1);
     });
-  await expect.poll(async () => (await raise()).ok, { timeout: 20_000 }).toBe(true);
+  await expect.poll(async () => (await raise()).ok).toBe(true);
   await records.put('decisions/1', 'moved');
   await records.put('decisions/2', 'split');
   const named = async (prefix: string) => orThrow(await records.range({ prefix })).entries.map(({ key }) => key);

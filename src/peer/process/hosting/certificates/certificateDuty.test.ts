@@ -42,7 +42,7 @@ test('an order that hangs holds up no other, and a rate limit is listed and kept
     generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }),
   );
   const account = { directory: `http://${await listen(authority, '127.0.0.1', 0)}`, email: 'ada@example.org', key };
-  await expect.poll(async () => (await records.setAccount(account)).ok, { timeout: 20_000 }).toBe(true);
+  await expect.poll(async () => (await records.setAccount(account)).ok).toBe(true);
   const look = async (domains: readonly string[]): Promise<void> => {
     const content = { services: [{ ...web, domains }], jobs: [], prepare: '', files: '', bytes: 0, secrets: {} };
     const apps = async () => [withRelease(newApp('shop'), content, 0)];
@@ -57,11 +57,11 @@ test('an order that hangs holds up no other, and a rate limit is listed and kept
     await duty.look();
   };
   await look(['a.example.org', 'b.example.org']);
-  await expect.poll(() => records.list(true), { timeout: 25_000 }).toHaveLength(1);
+  await expect.poll(() => records.list(true)).toHaveLength(1);
   const [limited] = (await records.list(true))!;
   expect(limited!.problem).toBe('the authority answered with status 429: too many certificates');
   expect(limited!.retryAtMs).toBeGreaterThan(Date.now() + hourMs);
   await look([limited!.domain, 'c.example.org']);
-  await expect.poll(() => records.list(true), { timeout: 25_000 }).toHaveLength(2);
+  await expect.poll(() => records.list(true)).toHaveLength(2);
   expect([requests, await records.list(false)]).toEqual([3, []]);
 });
