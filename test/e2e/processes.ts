@@ -127,9 +127,11 @@ interface RunOptions {
   readonly cwd?: string;
   readonly input?: string;
   readonly env?: NodeJS.ProcessEnv;
+  /** In milliseconds; two minutes by default. */
+  readonly timeout?: number;
 }
 
-/** Runs a program for at most two minutes, whatever its exit code is. */
+/** Runs a program, whatever its exit code is. */
 export function outcomeOf(
   command: string,
   words: readonly string[],

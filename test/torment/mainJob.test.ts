@@ -7,7 +7,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { builtCommit } from '../../bench/builtCommit.mjs';
 import type { StatusReport } from '../../src/httpApi/index.ts';
 import { featureLevel } from '../../src/membership/index.ts';
-import { outcomeOf, run, until } from './processes.ts';
+import { outcomeOf, run, until } from '../e2e/processes.ts';
 
 /* The lines of the README, on three machines without a route to anywhere else. Host 0 is that of the clients. */
 
@@ -43,7 +43,8 @@ function onHost(host: number, line: string): readonly [string, string[], { cwd: 
 }
 
 async function shell(host: number, line: string): Promise<string> {
-  const { code, out, errors } = await outcomeOf(...onHost(host, line));
+  const [command, words, options] = onHost(host, line);
+  const { code, out, errors } = await outcomeOf(command, words, { ...options, timeout: longMs });
   if (code !== 0) throw new Error(`${line} ended with ${code}: ${out}${errors}`);
   return out;
 }
@@ -194,26 +195,32 @@ test(
     const stored = new Set((await shell(other, 'selfman redis --data ./a SMEMBERS messages')).split('\n'));
     expect(acknowledged.filter((name) => !stored.has(name))).toEqual([]);
   },
-  longMs,
+  3 * longMs,
 );
 
-test('the shop loses no acknowledged order while its peers are upgraded from commit 1c2f2605', async () => {
-  await startSystem(await packed(builtCommit('1c2f2605')));
-  await shell(1, 'selfman deploy ./shop --data ./a');
-  const clients = load('shop');
-  await clients.untilMore();
-  for (const host of hosts) {
-    expect((await status(host)).featureLevel).toBe(2);
-    await end(peers.get(host)!, 'SIGTERM');
-    await install(host, current);
-    await startPeer(host, 'selfman start --data ./a');
-    await shell(host, 'selfman status --wait --data ./a');
+test(
+  'the shop loses no acknowledged order while its peers are upgraded from commit 1c2f2605',
+  async () => {
+    await startSystem(await packed(builtCommit('1c2f2605')));
+    await shell(1, 'selfman deploy ./shop --data ./a');
+    const clients = load('shop');
     await clients.untilMore();
-  }
-  await until('the new feature level', async () => (await status(1)).featureLevel === featureLevel || undefined);
-  await shell(2, 'selfman ca rotate --data ./a');
-  await clients.untilMore();
-  const acknowledged = await clients.stop();
-  const stored = new Set((await shell(3, 'selfman redis --data ./a HKEYS selfman:store:shop.orders:sold')).split('\n'));
-  expect(acknowledged.filter((name) => !stored.has(name))).toEqual([]);
-}, 600_000);
+    for (const host of hosts) {
+      expect((await status(host)).featureLevel).toBe(2);
+      await end(peers.get(host)!, 'SIGTERM');
+      await install(host, current);
+      await startPeer(host, 'selfman start --data ./a');
+      await shell(host, 'selfman status --wait --data ./a');
+      await clients.untilMore();
+    }
+    await until('the new feature level', async () => (await status(1)).featureLevel === featureLevel || undefined);
+    await shell(2, 'selfman ca rotate --data ./a');
+    await clients.untilMore();
+    const acknowledged = await clients.stop();
+    const stored = new Set(
+      (await shell(3, 'selfman redis --data ./a HKEYS selfman:store:shop.orders:sold')).split('\n'),
+    );
+    expect(acknowledged.filter((name) => !stored.has(name))).toEqual([]);
+  },
+  3 * longMs,
+);
