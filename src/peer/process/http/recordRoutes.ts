@@ -1,5 +1,4 @@
 import type { Hono } from 'hono';
-import { bodyLimit } from 'hono/body-limit';
 import { parsePolicy, textOfProblem } from '../../../autopilot/document/index.ts';
 import { policyJson, policyName } from '../../../autopilot/index.ts';
 import { PieceReader, type SystemRecord } from '../../../backup/index.ts';
@@ -7,6 +6,7 @@ import type { Result } from '../../../base/index.ts';
 import { recordsBytesMax } from '../limits.ts';
 import { problemOf } from '../records/savedRecord.ts';
 import type { PolicyAdmin } from '../records/systemPolicy.ts';
+import { bodyLimit } from './access/bodyLimit.ts';
 
 export interface RecordPeer {
   readonly policy: PolicyAdmin;

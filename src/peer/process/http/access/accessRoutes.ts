@@ -1,9 +1,9 @@
 import type { Context, Hono } from 'hono';
-import { bodyLimit } from 'hono/body-limit';
 import type { Result } from '../../../../base/index.ts';
 import type { AuditReport, RotationReport } from '../../../../httpApi/index.ts';
 import { authoritiesIn, type Credential } from '../../../../security/index.ts';
 import { auditShownMax, authorityBytesMax, decisionsShown } from '../../limits.ts';
+import { bodyLimit } from './bodyLimit.ts';
 import type { HttpUsers } from './httpAccess.ts';
 
 /** What the HTTP server needs of a peer with TLS and passwords. */

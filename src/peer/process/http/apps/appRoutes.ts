@@ -1,5 +1,4 @@
 import type { Context, Hono, MiddlewareHandler } from 'hono';
-import { bodyLimit } from 'hono/body-limit';
 import { z } from 'zod';
 import type { Result } from '../../../../base/index.ts';
 import { appNamePattern, countAdvice, parseCount, planSchema } from '../../../../hosting/document/index.ts';
@@ -7,6 +6,7 @@ import { releaseBytesMax } from '../../../../hosting/index.ts';
 import type { Output } from '../../../../runner/index.ts';
 import type { AppAdmin, AppChange, Changed } from '../../hosting/appAdmin.ts';
 import type { HostedApps } from '../../hosting/hostedApps.ts';
+import { bodyLimit } from '../access/bodyLimit.ts';
 import { isAdmin, requesterOf } from '../access/httpAccess.ts';
 import { addCertificateRoutes } from './certificateRoutes.ts';
 import { lines } from './lineStream.ts';

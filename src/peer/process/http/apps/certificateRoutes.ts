@@ -1,8 +1,8 @@
 import { generateKeyPairSync } from 'node:crypto';
 import type { Hono } from 'hono';
-import { bodyLimit } from 'hono/body-limit';
 import type { HostedApps } from '../../hosting/hostedApps.ts';
 import { unreachable } from '../../hosting/recordScan.ts';
+import { bodyLimit } from '../access/bodyLimit.ts';
 
 const bytesMax = 256 * 1024;
 
