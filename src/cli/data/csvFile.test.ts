@@ -53,7 +53,7 @@ test('invalid rows are named by their lines, also after a field of several lines
     ['user:1', { id: '1', name: 'a\r\nb' }],
     expect.stringMatching(/^line 4: it has 3 fields, and the first line names 2/),
     'line 5: its id is empty',
-    expect.stringMatching(/^line 6: it has 1 fields/),
+    'line 6: it has 1 field, and the first line names 2',
   ]);
 });
 
@@ -61,6 +61,7 @@ test.each<[string, string | Buffer, RegExp]>([
   ['without the column', 'number,name\n1,a\n', /has no column "id".* names "number", "name"/],
   ['with a column twice', 'id,a,a\n1,2,3\n', /two columns named "a"/],
   ['with an open quote', 'id,a\n1,"2\n', /is not valid CSV/],
+  ['whose open quote ends at a later row', 'id,a\n1,"b\n2,c\n3,"d"\n', /a quote in line 2 that is not closed/],
   ['in an old code page', Buffer.from(plain, 'latin1'), /is not UTF-8 in line 2.* iconv -f ENCODING .* --key id$/],
 ])('a file %s is refused', async (_, content, words) => {
   await expect(rowsIn(content)).rejects.toThrow(words);
@@ -74,4 +75,19 @@ test('any text in quotes arrives unchanged, with each separator', async () => {
     expect(await rowsIn([`id${separator}value`, ...lines].join('\r\n'))).toEqual(expected);
   };
   await fc.assert(fc.asyncProperty(fc.array(text), fc.constantFrom(...',;\t|'), arrives), { seed: 1, numRuns: 100 });
+});
+
+test('quotes that do not enclose a field of one line are text', async () => {
+  expect(await rowsIn('id,a,b\n1,5" disk,"Al" Smith\n')).toEqual([['1', { id: '1', a: '5" disk', b: '"Al" Smith' }]]);
+});
+
+test('the column without a name that pandas writes is named as the cause', async () => {
+  expect(await rowsIn(',id\n0,7\n')).toEqual(['line 2: column 1 has a value but no name: name it in the first line']);
+});
+
+test('the advice for an old code page keeps all options', async () => {
+  const refused = expect(
+    rowsIn(Buffer.from('Nr. 1;name\n7;Müller\n', 'latin1'), { key: 'Nr. 1', prefix: 'user:', separator: ';' }),
+  );
+  await refused.rejects.toThrow(/import - --key 'Nr. 1' --prefix user: --separator ';'$/);
 });

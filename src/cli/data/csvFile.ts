@@ -3,6 +3,7 @@ import { pipeline, Readable } from 'node:stream';
 import { CsvError, parse } from 'csv-parse';
 import { failure, type Result } from '../../base/index.ts';
 import { Exit } from '../exit.ts';
+import { shellWord } from '../format.ts';
 import { lineBytesMax } from '../limits.ts';
 import type { FileSource } from './fileSource.ts';
 import { type Entry, refusal, textOf } from './jsonFile.ts';
@@ -26,7 +27,7 @@ export async function* csvEntriesOf(source: FileSource, options: CsvOptions): As
   let columns: readonly string[] | undefined;
   for await (const { fields, line } of recordsIn(source, options.separator)) {
     if (!fields.every((field) => isUtf8(field))) {
-      const advice = `${encodingAdvice}. Convert it: ${source.through(toUtf8, 'import')} --key ${options.key}`;
+      const advice = `${encodingAdvice}. Convert it: ${source.through(toUtf8, 'import')} ${flagsOf(options)}`;
       throw refusal(source, `is not UTF-8 in line ${line}`, advice);
     }
     const texts = fields.map(String);
@@ -35,6 +36,13 @@ export async function* csvEntriesOf(source: FileSource, options: CsvOptions): As
     if (columns === undefined) columns = columnsOf(source, texts, options.key);
     else yield { place: `line ${line}`, row: rowOf(columns, texts, options) };
   }
+}
+
+/** The options as words of a shell command. */
+function flagsOf({ key, prefix, separator }: CsvOptions): string {
+  return Object.entries({ key, prefix, separator })
+    .flatMap(([name, value]) => (value === undefined ? [] : [`--${name} ${shellWord(value)}`]))
+    .join(' ');
 }
 
 /** The names in the first line, if the file looks like CSV and not like JSON. */
@@ -74,13 +82,14 @@ function rowOf(
   { key, prefix = '' }: CsvOptions,
 ): Result<Row, string> {
   // A separator at the end of each line makes a column without a name and without values.
-  if (
-    texts.length <= columns.findLastIndex((name) => name !== '') ||
-    texts.some((text, i) => text !== '' && !columns[i])
-  )
-    return failure(
-      `it has ${texts.length} fields, and the first line names ${columns.filter((name) => name !== '').length}: put a field that contains the separator in quotes`,
-    );
+  const count = columns.findLastIndex((name) => name !== '') + 1;
+  const counts = `it has ${texts.length} ${texts.length === 1 ? 'field' : 'fields'}, and the first line names ${count}`;
+  if (texts.length < count) return failure(counts);
+  if (texts.slice(count).some((text) => text !== ''))
+    return failure(`${counts}: put a field that contains the separator in quotes`);
+  // pandas and R write the numbers of the rows into a first column without a name.
+  const unnamed = texts.findIndex((text, i) => text !== '' && columns[i] === '');
+  if (unnamed >= 0) return failure(`column ${unnamed + 1} has a value but no name: name it in the first line`);
   const id = texts[keyColumnIn(columns, key)]!;
   if (id.trim() === '') return failure(`its ${key} is empty`);
   return parseRow({ key: prefix + id, hash: columns.flatMap((name, i) => (name === '' ? [] : [[name, texts[i]]])) });
@@ -92,26 +101,39 @@ async function* recordsIn(
 ): AsyncGenerator<{ fields: Buffer[]; line: number }> {
   const head = await headOf(source);
   const parser = parse({
-    delimiter: (given === '\\t' || given === 'tab' ? '\t' : given) ?? separatorIn(head) ?? ',',
+    delimiter: Buffer.from((given === '\\t' || given === 'tab' ? '\t' : given) ?? separatorIn(head) ?? ','),
     record_delimiter: ['\r\n', '\n', '\r'],
-    // As bytes: decoding would replace invalid ones.
-    encoding: null,
+    // One character for each byte: UTF-8 would replace invalid ones.
+    encoding: 'latin1',
     relax_column_count: true,
     // A quote inside a field without quotes is text, as in 5" disk.
     relax_quotes: true,
+    raw: true,
     max_record_size: lineBytesMax,
   });
   // An error of either stream ends the loop below.
   pipeline(Readable.from(textOf(source)), parser, () => undefined);
   let line = 1;
   try {
-    for await (const fields of parser as AsyncIterable<Buffer[]>) {
+    for await (const { record, raw } of parser as AsyncIterable<{ record: string[]; raw: string }>) {
+      if (record.some((field) => hasSwallowedLines(field, raw)))
+        throw refusal(
+          source,
+          `has a quote in line ${line} that is not closed`,
+          'Close it, and double quotes in a field.',
+        );
+      const fields = record.map((field) => Buffer.from(field, 'latin1'));
       if (line > 1 || !separatorLine.test(head)) yield { fields, line };
-      line += 1 + fields.reduce((sum, field) => sum + (field.toString('latin1').match(/\r\n|\r|\n/g)?.length ?? 0), 0);
+      line += 1 + record.reduce((sum, field) => sum + (field.match(/\r\n|\r|\n/g)?.length ?? 0), 0);
     }
   } catch (error) {
     throw error instanceof CsvError ? refusal(source, `is not valid CSV (${error.message})`) : error;
   }
+}
+
+/** Whether a stray opening quote has made one field of several rows. The parser leaves that quote in the field. */
+function hasSwallowedLines(field: string, raw: string): boolean {
+  return field.startsWith('"') && /[\r\n]/.test(field) && !raw.includes(`"${field.replaceAll('"', '""')}"`);
 }
 
 async function headOf(source: FileSource): Promise<string> {
