@@ -81,3 +81,8 @@ test('a CSV file with a key in two rows is rejected before anything is written',
   const refused = expect(importLines(fileWith('id,name\n1,a\n2,b\n1,c\n'), { data: folder, key: 'id' })).rejects;
   await refused.toThrow(/1 invalid row\..*\nline 4: an earlier row has the key "1" too/);
 });
+
+test('a prefix for the keys of a Redis server is refused, not ignored', async () => {
+  const refused = expect(importLines('redis://', { data: folder, key: 'id', prefix: 'old:' })).rejects;
+  await refused.toThrow('Keys of Redis keep their names.');
+});

@@ -26,13 +26,16 @@ const words = {
 /** Writes the rows of a JSON or CSV file into the store, after all of them were checked. Or copies a Redis server. */
 export async function importLines(path: string, flags: ImportFlags): Promise<void> {
   const { key, prefix, separator } = flags;
+  const isServer = /^rediss?:\/\//i.test(path);
+  if (isServer && (key ?? prefix ?? separator) !== undefined)
+    throw new Exit(2, 'The options --key, --prefix and --separator are for CSV files. Keys of Redis keep their names.');
   if (key === undefined && (prefix ?? separator) !== undefined)
     throw new Exit(
       2,
       'The options --prefix and --separator are for CSV files. Name the column with the keys in --key.',
     );
   if (separator === '') throw new Exit(2, 'The option --separator is empty. Use a character, or tab.');
-  if (/^rediss?:\/\//.test(path)) return importRedis(path, flags);
+  if (isServer) return importRedis(path, flags);
   const source = await FileSource.open(path);
   try {
     await refuseForeign(source, 'import');

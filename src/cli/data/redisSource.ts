@@ -1,4 +1,5 @@
-import { connect, type Socket } from 'node:net';
+import { connect, isIP, type Socket } from 'node:net';
+import { unescape as decoded } from 'node:querystring';
 import { connect as connectTls } from 'node:tls';
 import { bytesOfScore, type CollectionKind } from '../../command/index.ts';
 import { keyBytesMax, validateNamed, valueBytesMax } from '../../state/index.ts';
@@ -42,18 +43,24 @@ export class RedisSource {
   /** Connects to `redis://[user:password@]host:port[/database]`, or with TLS to `rediss://`. */
   static async open(address: string, onLoss: (sentence: string) => void): Promise<RedisSource> {
     const url = URL.canParse(address) ? new URL(address) : undefined;
-    const database = url?.pathname.slice(1) || '0';
+    const database = url?.pathname.slice(1) || url?.searchParams.get('db') || '0';
     if (url === undefined || url.hostname === '' || !/^\d+$/.test(database))
-      throw new Exit(2, 'Invalid address. Use redis://[user:password@]host:port[/database].');
+      throw new Exit(
+        2,
+        'Invalid address. Use redis://[user:password@]host:port[/database]. In a password write # as %23, / as %2F and ? as %3F.',
+      );
     const at = { host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(url.port || 6379) };
     const name = `${url.protocol}//${url.hostname}:${at.port}`;
+    // Hosted servers are found by the name in the handshake, which Node sends only on request.
+    const named = { ...at, ...(isIP(at.host) === 0 && { servername: at.host }) };
     const opening =
-      url.protocol === 'rediss:' ? opened(connectTls(at), 'secureConnect') : opened(connect(at), 'connect');
+      url.protocol === 'rediss:' ? opened(connectTls(named), 'secureConnect') : opened(connect(at), 'connect');
     const socket = await opening.catch((error: NodeJS.ErrnoException) => {
       throw new Exit(3, `Cannot connect to ${name} (${error.code ?? error.message}). Nothing was imported.`);
     });
     const source = new RedisSource(name, socket, onLoss);
-    const login = [url.username, url.password].filter((text) => text !== '').map(decodeURIComponent);
+    // A percent sign that begins no escape is part of the password.
+    const login = [url.username, url.password].filter((text) => text !== '').map((text) => decoded(text));
     try {
       if (login.length > 0) await source.#ask([['AUTH', ...login]]);
       if (database !== '0') await source.#ask([['SELECT', database]]);
