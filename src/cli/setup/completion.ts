@@ -5,12 +5,18 @@ interface Choices {
   readonly path: string;
   readonly commands: readonly string[];
   readonly options: readonly string[];
+  /** The options that take a value. */
+  readonly valued: readonly string[];
 }
 
 function choicesOf(command: Command, path: string): readonly Choices[] {
   const commands = command.commands.map((one) => one.name());
   const options = [...command.options.flatMap(({ long }) => long ?? []), '--help'];
-  return [{ path, commands, options }, ...command.commands.flatMap((one) => choicesOf(one, `${path} ${one.name()}`))];
+  const valued = command.options.flatMap(({ long, required }) => (required && long) || []);
+  return [
+    { path, commands, options, valued },
+    ...command.commands.flatMap((one) => choicesOf(one, `${path} ${one.name()}`)),
+  ];
 }
 
 /** A script that completes commands and options, and file names where neither fits. */
@@ -22,18 +28,23 @@ export function completion(program: Command, shell: 'bash' | 'zsh' | 'fish'): st
 /** Prints the choices for the last of its arguments, in bash and zsh. */
 function choicesFunction(all: readonly Choices[]): string {
   const cases = all.map(
-    ({ path, commands, options }) => `    '${path}') names='${commands.join(' ')}' flags='${options.join(' ')}' ;;`,
+    ({ path, commands, options, valued }) =>
+      `    '${path}') names='${commands.join(' ')}' flags='${options.join(' ')}' valued='${valued.join(' ')}' ;;`,
   );
   return `_selfman_choices() {
-  local at=selfman names= flags=
+  local at=selfman names= flags= valued= before=
   while [ $# -gt 1 ]; do
     case "$at $1" in
       ${all.map(({ path }) => `'${path}'`).join('|')}) at="$at $1" ;;
     esac
+    before=$1
     shift
   done
   case "$at" in
 ${cases.join('\n')}
+  esac
+  case " $valued " in
+    *" \${before:-none} "*) return ;;
   esac
   case "$1" in
     -*) echo "$flags" ;;
@@ -57,10 +68,14 @@ compdef _selfman selfman
 `;
 
 function forFish(all: readonly Choices[]): string {
-  const lines = all.flatMap(({ path, commands, options }) => {
+  const lines = all.flatMap(({ path, commands, options, valued }) => {
     const where = `complete -c selfman -n 'test (__selfman_at) = "${path}"'`;
-    const flags = options.map((option) => `-l ${option.slice(2)}`).join(' ');
-    return [...(commands.length > 0 ? [`${where} -f -a '${commands.join(' ')}'`] : []), `${where} ${flags}`];
+    const flags = (names: readonly string[]): string => names.map((name) => `-l ${name.slice(2)}`).join(' ');
+    return [
+      ...(commands.length > 0 ? [`${where} -f -a '${commands.join(' ')}'`] : []),
+      ...(valued.length > 0 ? [`${where} -r -F ${flags(valued)}`] : []),
+      `${where} ${flags(options.filter((option) => !valued.includes(option)))}`,
+    ];
   });
   return `function __selfman_at
   set -l at selfman
