@@ -2,12 +2,14 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, isAbsolute, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { Command } from 'commander';
 import { readNote } from '../../peer/folder/index.ts';
 import { readKeys } from '../../security/index.ts';
 import { Exit } from '../exit.ts';
 import { candidates, fetchFirst, presentPeers } from '../httpClient.ts';
 import type { LocalPeer } from '../localPeers.ts';
 import { nodeFlags } from '../nodeFlags.ts';
+import { peerOptions, systemOptions } from '../startOptions.ts';
 import { unitFile } from './unitFile.ts';
 
 interface ServiceFlags {
@@ -19,6 +21,7 @@ const unitFolder = '/etc/systemd/system';
 
 /** Prints or installs the unit of the peer in a folder. `words`: further options of its start. */
 export async function service(words: readonly string[], { data, install }: ServiceFlags): Promise<void> {
+  checkStartOptions(words);
   const peer = onlyPeerIn(data);
   const text = unitOf(peer, words);
   if (!install) return void process.stdout.write(text);
@@ -36,6 +39,18 @@ export async function service(words: readonly string[], { data, install }: Servi
   console.log(`${unitFolder}/${unit} starts peer ${peer.name} at boot. Its log: journalctl -u ${unit}`);
   if ((await fetchFirst(candidates(undefined, peer.folder), '/health')) === undefined) return systemctl('start', unit);
   console.log(`The peer is running now. If you started it by hand, stop it. Then run: systemctl restart ${unit}`);
+}
+
+/** Without this check an invalid option would show only when systemd starts the peer. */
+function checkStartOptions(words: readonly string[]): void {
+  const start = new Command().helpOption(false).option('--name <name>');
+  for (const option of [...peerOptions(), ...systemOptions()]) start.addOption(option);
+  start.configureOutput({ outputError: () => undefined }).exitOverride(({ message }) => {
+    throw new Exit(2, `No unit was made: ${message.replace(/^error: /, '')}`);
+  });
+  const { ca } = start.parse(words, { from: 'user' }).opts<{ ca?: string }>();
+  if (ca !== undefined && !isAbsolute(ca))
+    throw new Exit(2, `No unit was made: systemd starts the peer in another folder. Use --ca ${resolve(ca)}.`);
 }
 
 function onlyPeerIn(data: string): LocalPeer {
