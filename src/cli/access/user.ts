@@ -35,7 +35,7 @@ export async function addUser(name: string, flags: AddFlags): Promise<void> {
   const [address] = await asked(report, flags, ['ACL', 'SETUSER', name, ...rules]);
   const which = flags.keys === undefined ? 'all keys' : `the keys ${flags.keys.replaceAll(',', ', ')}`;
   console.log(`User ${name} can ${deeds[role]} ${which}. The password is shown once:`);
-  console.log(`rediss://${name}:${password}@${address}`);
+  console.log(`rediss://${name}:${password}@${announcedAddress(report, address)}`);
   console.log(`Clients also need the certificate of the system: selfman ca${dataWords(flags)} > selfman-ca.pem`);
   console.log(`For commands from another machine: selfman login ${loginLine(name, password, report)}`);
 }
@@ -76,6 +76,11 @@ async function asked(
   } finally {
     peer.close();
   }
+}
+
+/** The Redis address for clients. Behind NAT the command has used another one, which only works on this machine. */
+export function announcedAddress({ self, peers }: Pick<StatusReport, 'self' | 'peers'>, used: string): string {
+  return peers.some(({ redis }) => redis === used) ? used : self.redis;
 }
 
 /** What `selfman login` takes. */
