@@ -19,12 +19,19 @@ export type PeerFetch = (
   asked: { readonly signal: AbortSignal; readonly headers?: Record<string, string> },
 ) => Promise<Response>;
 
-/** Pins a cell at its leader, whose HTTP address is `http`. Returns the reason if the cell cannot be read. */
+/** The user lacks a permission, so waiting does not help. */
+class Forbidden extends SavingError {}
+
+/**
+ * Pins a cell at its leader, whose HTTP address is `http`. Returns the reason if the cell cannot be read now. Throws a
+ * `SavingError` if the user may not read it.
+ */
 export async function openCell(cell: string, http: string, ask: PeerFetch): Promise<CellStream | string> {
   if (http === '') return `cell ${cell} has no leader with an HTTP address that this machine can reach`;
   try {
     return await pinned(cell, http, ask);
   } catch (error) {
+    if (error instanceof Forbidden) throw error;
     const words = asWords(error);
     return words === 'fetch failed' || (error as Error).name === 'AbortError'
       ? `the peer that leads cell ${cell} does not answer over HTTP`
@@ -40,7 +47,12 @@ async function pinned(cell: string, http: string, ask: PeerFetch): Promise<CellS
   const response = await ask(address, { signal: use.signal }).finally(() => clearTimeout(late));
   if (response.status === otherSystemStatus)
     return `another system answers at ${http}, the address of the leader of cell ${cell}`;
-  if (!response.ok || response.body === null) return (await refusalIn(response)).replace(/\.$/, '');
+  if (!response.ok || response.body === null) {
+    const refusal = await refusalIn(response);
+    // One peer may also answer 403 for a host name that it does not know.
+    if (response.status === 403 && refusal.startsWith('User ')) throw new Forbidden(refusal);
+    return refusal.replace(/\.$/, '');
+  }
   const pieces = piecesOf(response.body, cell);
   const first = await pieces.next();
   if (first.done || first.value.kind !== 'cell') {
