@@ -1,3 +1,4 @@
+import { refusalIn } from '../../httpApi/client/index.ts';
 import type { LogReport, PeerReport, StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, type PeerFlags, urlOf } from '../httpClient.ts';
@@ -106,12 +107,14 @@ export class AppLogs {
   }
 }
 
-/** Undefined if the peer does not answer, or has no such log any more. */
+/** Undefined if the peer does not answer, or has no such log any more. Throws an `Exit` if it forbids the request. */
 async function bytesAt(url: string): Promise<Buffer | undefined> {
   try {
     const answer = await fetchPeer(url, { signal: AbortSignal.timeout(answerMsMax) });
+    if (answer.status === 403) throw new Exit(1, await refusalIn(answer));
     return answer.ok ? Buffer.from(await answer.arrayBuffer()) : undefined;
-  } catch {
+  } catch (error) {
+    if (error instanceof Exit) throw error;
     return undefined;
   }
 }
