@@ -1,5 +1,5 @@
 // Writes through an application until standard input ends, then prints what was acknowledged: load.mjs chat|shop HOST...
-import { request } from 'node:http';
+import { Agent, request } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import { io } from 'socket.io-client';
 
@@ -10,7 +10,8 @@ process.stdin.on('end', () => (isOver = true)).resume();
 
 /** Each client has its session at one ingress. Like Socket.IO clients by default, it begins with long polling. */
 function chatWriter(host) {
-  const socket = io(`http://${host}:8080`, { extraHeaders: { host: 'chat.localhost' }, forceNew: true });
+  const agent = new Agent({ lookup: (_name, _options, found) => found(null, [{ address: host, family: 4 }]) });
+  const socket = io('http://chat.localhost:8080', { agent, forceNew: true });
   return async (name) => (await socket.timeout(5_000).emitWithAck('message', name)) === 'hello "all"';
 }
 
