@@ -41,8 +41,9 @@ let [ingressAddress, relayAddress, problem] = ['', '', ''];
 let isTelling = false;
 let followed: readonly Task[] = [];
 
+/** A write fails if the peer has just died. Without the callback that would end this process before its instances. */
 function send(message: RunnerMessage): void {
-  if (process.connected) process.send?.(message);
+  if (process.connected) process.send?.(message, () => undefined);
 }
 
 /** Changes of one turn are told together. */

@@ -159,7 +159,8 @@ function say(text: string): void {
 
 /** Sends a message to the parent process, if there is a channel to it. */
 function tell(report: StartReport): void {
-  if (process.connected) process.send?.(report);
+  // The parent may have just died: `disconnect` then stops the peer in order.
+  if (process.connected) process.send?.(report, () => undefined);
 }
 
 /** The first signal stops the peer gracefully. A second one ends the process at once. */
