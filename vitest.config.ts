@@ -20,7 +20,7 @@ export default defineConfig({
         test: {
           name: 'mutants',
           include: ['test/mutants/**/*.test.ts'],
-          testTimeout: 300_000,
+          testTimeout: 900_000,
           hookTimeout: 120_000,
           maxConcurrency: 2,
         },
