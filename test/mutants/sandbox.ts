@@ -8,7 +8,9 @@ import { type Mutation, mutate } from './workshop.ts';
 
 const run = promisify(execFile);
 const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
-const msMax = 120_000;
+const msMax = 300_000;
+/** A mutant may make a test wait forever. The first failure is enough. */
+const impatient = ['--testTimeout', '20000', '--bail', '1'];
 
 /** A copy of the source and its tests, in which one file at a time is wrong. */
 export class Sandbox {
@@ -39,16 +41,16 @@ export class Sandbox {
     const right = readFileSync(file, 'utf8');
     writeFileSync(file, mutate(mutation, right));
     try {
-      return await this.#run(story);
+      return await this.#run(story, impatient);
     } finally {
       writeFileSync(file, right);
     }
   }
 
   /** Exit code 1 says that a test failed; anything else is no verdict. */
-  async #run(story: string): Promise<boolean> {
+  async #run(story: string, options: readonly string[] = []): Promise<boolean> {
     const words = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', '--project', 'unit', join('src', story)];
-    return run(process.execPath, words, { cwd: this.#folder, timeout: msMax }).then(
+    return run(process.execPath, [...words, ...options], { cwd: this.#folder, timeout: msMax }).then(
       () => true,
       (error: { readonly code?: unknown; readonly stdout?: string }) => {
         if (error.code !== 1 || !error.stdout?.includes('Tests ')) throw error;
