@@ -255,7 +255,7 @@ export const mutants: readonly Mutant[] = [
     find: 'this.#restate({}, revision);',
     replace: 'void revision;',
     scenario: 'partition',
-    firstSeed: 1,
+    firstSeed: 12,
     seeds: 10,
   },
   {

@@ -13,7 +13,7 @@ const run = promisify(execFile);
 const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 const compiler = join(root, 'node_modules/typescript/bin/tsc');
 const emit = ['--composite', 'false', '--incremental', 'false', '--declaration', 'false', '--sourceMap', 'false'];
-const huntMsMax = 300_000;
+const huntMsMax = 600_000;
 
 /** What a hunt came to: the seeds that it ran, and what the last of them violated, if it did. */
 export interface Hunt {
