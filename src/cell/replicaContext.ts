@@ -97,7 +97,7 @@ export interface ReplicaContext {
   readonly takesNoEntries: boolean;
   /** The same, or only its reserve is left: then only deletes are proposed. */
   readonly takesNoWrites: boolean;
-  /** Whether the disk is full or on its reserve. That may last, so others are told. */
+  /** Whether the disk is full or uses its reserve. This can last, so it is reported to other peers. */
   readonly isDiskFull: boolean;
   send(to: Member, message: CellMessage): void;
   /** Answers at the address from which the message came. */

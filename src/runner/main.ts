@@ -140,8 +140,8 @@ function follow(order: RunnerNews): void {
 }
 
 /**
- * The peer is gone. The clients still get their answers, then the instances end. Workers answer nobody: they end
- * at once, since others may start soon.
+ * Runs when the peer has exited. Open requests complete, then the instances stop. Workers serve no requests and stop
+ * at once, because their replacements may start soon.
  */
 function end(): void {
   tasks.follow(followed.filter(({ check }) => check !== ''));

@@ -13,7 +13,7 @@ export const peersName = 'peer.selfman';
 
 /** Which peers may connect, as the records of the system say. */
 export interface Admission extends KnownPeers {
-  /** An expelled peer has the key of the authority, so that key alone admits nobody. */
+  /** An expelled peer knows the authority's key, so the key alone no longer lets a peer join. */
   readonly isClosed: boolean;
 }
 

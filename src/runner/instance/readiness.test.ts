@@ -25,7 +25,7 @@ test('an instance that was ready and does not answer any more has failed, though
   rmSync(folder, { recursive: true });
 });
 
-test('an instance that is not ready in time is told which setting gives it more', async () => {
+test('the error for a slow start names the setting that extends the timeout', async () => {
   const folder = mkdtempSync(`${tmpdir()}/selfman-ready-`);
   const launch = { words: ['/bin/sleep', '600'], uid: undefined };
   const group = new ProcessGroup(launch, { cwd: folder, env: {} }, new Guard(folder), () => undefined);

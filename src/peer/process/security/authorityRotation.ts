@@ -51,7 +51,7 @@ export class AuthorityRotation {
       if (isBehind(keys, { current })) return 'this peer has not received the current key yet. Try again';
       if (listOf(keys).some((one) => idOfAuthority(one) === id))
         return 'the system has had this key before. Use a new one';
-      // Whoever had the old key may have made invitations, and may have redeemed them.
+      // An attacker with the old key may have created and redeemed invitations.
       for (const { key } of await tx.range({ prefix: invitationPrefix })) tx.delete(key);
       for (const { key, value } of await tx.range({ prefix: peerPrefix })) {
         const peer = value as PeerRecord;
