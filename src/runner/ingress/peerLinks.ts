@@ -1,4 +1,3 @@
-import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { buildConnector, Pool } from 'undici';
@@ -6,27 +5,18 @@ import type { Route } from '../../hosting/index.ts';
 import { dialSecured, type PeerCredential } from '../../security/index.ts';
 import { connectMsMax, responseHeaderBytesMax } from '../limits.ts';
 import { affinityKeyOf } from './affinity.ts';
-import type { Outcome } from './backend.ts';
+import type { Backend } from './backend.ts';
 import { Desk } from './desk.ts';
-import { forward, newPool, type ResponseObserver } from './forward.ts';
+import { forward, newPool } from './forward.ts';
 import { releaseHeader, sessionHeader } from './headers.ts';
 import { tcpOptions } from './port.ts';
 
 /** An instance on another peer, which the ingress there chooses. */
-export interface RemoteBackend {
+export interface RemoteBackend extends Pick<Backend, 'headers' | 'desk' | 'serve' | 'connect'> {
   readonly relay: string;
   readonly release: number;
   /** Those of the instances of the release that are ready there. */
   affinityKeys: readonly string[];
-  readonly headers: IncomingHttpHeaders;
-  readonly desk: Desk;
-  serve(
-    asked: IncomingMessage,
-    answer: ServerResponse,
-    headers: IncomingHttpHeaders,
-    observer?: ResponseObserver,
-  ): Promise<Outcome>;
-  connect(): Promise<Duplex | undefined>;
 }
 
 /** Connections to the ingresses of other peers. In a system with TLS both sides prove who they are. */
