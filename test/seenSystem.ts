@@ -15,6 +15,7 @@ const calm: Memory = {
   held: new Set(),
   demoted: new Set(),
   isRelieving: false,
+  lostPeers: 0,
   loadCells: 0,
 };
 

@@ -1,5 +1,5 @@
 import type { PeerId, View } from '../membership/index.ts';
-import { crashLoopMs } from './limits.ts';
+import { calmMs, crashLoopMs } from './limits.ts';
 import { slownessOf } from './loops/rules.ts';
 import { diskUsedWith } from './peerLoads.ts';
 import type { PeerSight } from './sight.ts';
@@ -12,6 +12,8 @@ interface Past {
   awayMs: number;
   /** When the absences began that have followed each other closely. */
   unsteadySinceMs: number;
+  /** When it was declared dead or left; undefined while it is a member. */
+  lostMs: number | undefined;
   slowMs: number;
   fullSinceMs: number | undefined;
 }
@@ -24,11 +26,17 @@ export class PeerHistory {
   onView({ self, peers }: View, nowMs: number): void {
     const known = new Set(peers.map(({ id }) => id));
     for (const id of this.#pasts.keys()) if (!known.has(id)) this.#pasts.delete(id);
-    for (const { id, generation } of peers) {
+    for (const { id, generation, status } of peers) {
       const past = this.#pastOf(id);
       if (past.generation !== generation && (past.generation !== undefined || id === self)) noteAway(past, nowMs);
       past.generation = generation;
+      past.lostMs = status === 'dead' || status === 'left' ? (past.lostMs ?? nowMs) : undefined;
     }
+  }
+
+  /** Returns how many of these peers died or left within `calmMs`. */
+  countLost(peers: readonly { readonly id: PeerId }[], nowMs: number): number {
+    return peers.filter(({ id }) => nowMs - (this.#pastOf(id).lostMs ?? Number.NEGATIVE_INFINITY) < calmMs).length;
   }
 
   /** Notes the present state of the peers, and returns them with their past. `diskMax`: the goal for disks. */
@@ -53,6 +61,7 @@ export class PeerHistory {
       generation: undefined,
       awayMs: never,
       unsteadySinceMs: never,
+      lostMs: undefined,
       slowMs: never,
       fullSinceMs: undefined,
     };

@@ -10,7 +10,7 @@ import type { Settings } from './policy/settings.ts';
 import type { CellSight, Memory, Sight } from './sight.ts';
 
 /** What the peer remembers for its loops; the senses add what follows from their own observations. */
-export type Remembered = Omit<Memory, 'highLooks' | 'isRelieving' | 'loadCells'> & {
+export type Remembered = Omit<Memory, 'highLooks' | 'isRelieving' | 'lostPeers' | 'loadCells'> & {
   /** The first keys of cells that were split off because of load. */
   readonly loadBorders: ReadonlySet<string>;
 };
@@ -72,7 +72,11 @@ export class Senses {
     const cells = users.map((replica) => this.#cell(replica, users));
     const { loadBorders, ...memory } = remembered;
     const loadCells = cells.filter(({ from, isLedHere }) => isLedHere && loadBorders.has(from)).length;
-    const observed = { isRelieving: this.#isRelieving, loadCells };
+    const observed = {
+      isRelieving: this.#isRelieving,
+      lostPeers: this.history.countLost(view.peers, nowMs),
+      loadCells,
+    };
     const self = seen.find(({ id }) => id === view.self)!;
     const times = { nowMs, wallMs: this.#clock.wallMs() };
     const rest = { ...times, self, own, peers: seen, cells, allCells: this.#cells.hints.length, settings, ...more };

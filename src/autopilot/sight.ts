@@ -67,6 +67,8 @@ export interface Memory {
   readonly demoted: ReadonlySet<string>;
   /** The disk became nearly full, and has not been relieved enough since. */
   readonly isRelieving: boolean;
+  /** Number of peers that have just died or left. They are not among `peers`. */
+  readonly lostPeers: number;
   /** Cells that this peer leads and that were split off because of load. */
   readonly loadCells: number;
 }

@@ -130,6 +130,7 @@ function memoryOf(highLooks: number, isRelieving: boolean): Memory {
     isInherited: false,
     held: new Set(),
     demoted: new Set(),
+    lostPeers: 0,
     loadCells: 0,
   };
 }

@@ -181,6 +181,12 @@ describe('copies', () => {
     expect(done(memberLoop, seen(peers, single, { memory: { movedMs: 9_990_000 } }))).toBe('pauses');
   });
 
+  test('do not move for load that a peer has only because another one has just died', () => {
+    const peers = uneven.map((peer) => ({ ...peer, load: { ...peer.load!, copies: 3 } }));
+    const single = cells.map((cell) => ({ ...cell, members: ['a'] }));
+    expect(done(memberLoop, seen(peers, single, { memory: { lostPeers: 1 } }))).toContain('unsettled');
+  });
+
   test('do not go to a peer that gave some of their keys away a moment ago, under whatever name', () => {
     const peers = [...balanced, seenPeer('d', { copies: 0 })];
     const restrictions = [{ action: 'move d', from: '1a', to: '3', untilMs: 1 }];

@@ -92,7 +92,8 @@ const ifLastMoveShows: Rule<Move> = (sight, { to }) => {
 
 /** The leaders of a peer that was away are with others for a while. Handing them back is cheaper than moving copies. */
 const ifLoadsAreSettled: Rule<Move> = (sight, { to }) => {
-  const away = sight.peers.filter((peer) => peer.awayAgoMs < calmMs && !isBackInCrashLoop(peer)).length;
+  const back = sight.peers.filter((peer) => peer.awayAgoMs < calmMs && !isBackInCrashLoop(peer));
+  const away = back.length + sight.memory.lostPeers;
   const isUnsettled = away * unsettledShare >= sight.peers.length;
   return isUnsettled && !hasFewer(sight, to) ? held('unsettled', { away, calmMs }) : undefined;
 };
