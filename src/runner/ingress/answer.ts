@@ -43,12 +43,15 @@ export function sendInterim(response: ServerResponse, status: number, headers: I
     response.socket?.write(headOf(`${status} ${STATUS_CODES[status]}`, headers));
 }
 
-/** In HTTP/2 Node refuses some headers more than once. One line with all values means the same (RFC 9110, 5.3). */
+/**
+ * In HTTP/2 Node refuses some headers more than once. One line with all values means the same (RFC 9110, 5.3). A value
+ * that ends with a space is invalid there (RFC 9113, 8.2.1).
+ */
 function combined(headers: IncomingHttpHeaders): IncomingHttpHeaders {
   return Object.fromEntries(
-    Object.entries(headers).map(([name, value]) => [
-      name,
-      Array.isArray(value) && name !== 'set-cookie' ? [...new Set(value)].join(', ') : value,
-    ]),
+    Object.entries(headers).map(([name, value = []]) => {
+      const values = [value].flat().map((one) => one.replace(/(?<![ \t])[ \t]+$/, ''));
+      return [name, name === 'set-cookie' ? values : [...new Set(values)].filter((one) => one !== '').join(', ')];
+    }),
   );
 }

@@ -108,10 +108,13 @@ class Exchange implements Dispatcher.DispatchHandler {
     const answer = this.#answer;
     const all = [answer.getHeader('set-cookie'), replied['set-cookie'], this.#observer?.cookieFor(replied)];
     const cookies = all.flatMap((one) => one ?? []).map(String);
-    sendHead(answer, status, { ...withoutConnection(replied), ...(cookies.length > 0 && { 'set-cookie': cookies }) });
+    const headers = withoutConnection(replied);
+    // Some frameworks send the length of a body that they leave out (RFC 9110, 8.6).
+    if (status === 204) delete headers['content-length'];
+    sendHead(answer, status, { ...headers, ...(cookies.length > 0 && { 'set-cookie': cookies }) });
     if (isStream(replied)) this.#endStream = this.#desk?.stream(() => breakOff(answer)) ?? this.#endStream;
-    // It may have the length of the page that the client knows, for which undici would wait.
-    if (status === 304) answer.end();
+    // These have no body, but may name a length, for which undici would wait.
+    if (status === 304 || status === 204) answer.end();
   }
 
   onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {

@@ -120,3 +120,25 @@ test('the connection of a client has TCP keep-alive', async () => {
   const timer = () => sockets().find(([, local, , state]) => local?.endsWith(own) && state === '01')?.[5];
   await expect.poll(timer).toMatch(/^02:/);
 });
+
+test('a header value that ends with a space arrives in HTTP/2', async () => {
+  const place = await relaying('HTTP/1.1 200 OK\r\nSet-Cookie: a=1; \r\nX-Policy: none \t\r\nContent-Length: 0');
+  const [headers] = await once((await http2To(place)).request(toShop).resume(), 'response');
+  expect(headers).toMatchObject({ 'set-cookie': ['a=1;'], 'x-policy': 'none' });
+});
+
+test('a response without content arrives although it names a length', async () => {
+  const place = await serve((request) => request.socket.end('HTTP/1.1 204 No Content\r\nContent-Length: 4\r\n\r\n'));
+  expect(await ask(place.port, { method: 'DELETE' })).toMatchObject({ status: 204 });
+  const [headers] = await once((await http2To(place)).request(toShop).resume(), 'response');
+  expect(headers[':status']).toBe(204);
+});
+
+test.each([
+  ['http://shop.test/cart?a=1', '/cart?a=1'],
+  ['http://shop.test?a=1', '/?a=1'],
+])('a request for %s goes to the host that it names', async (target, path) => {
+  const { port } = await serve((request, response) => response.end(`${request.headers.host} ${request.url}`));
+  const response = await say(port, `GET ${target} HTTP/1.1`, 'Host: other.test', 'Connection: close');
+  expect(response).toContain(`shop.test ${path}`);
+});

@@ -92,7 +92,8 @@ function findVersion(tcp: Socket, { headersMs }: Timeouts, onFound: (isHttp2: bo
 
 function serveHttp1(port: Server, handlers: Handlers, timeouts: Timeouts, maxHeaderSize: number): Accept {
   const limits = { requestTimeout: 0, headersTimeout: timeouts.headersMs, connectionsCheckingInterval: headersLookMs };
-  const server = createHttp1Server({ ...limits, keepAliveTimeout: timeouts.idleMs, maxHeaderSize }, handlers.request);
+  const options = { ...limits, keepAliveTimeout: timeouts.idleMs, maxHeaderSize };
+  const server = createHttp1Server(options, (request, response) => handlers.request(inOriginForm(request), response));
   // Node enforces the header timeout only on a server that listens.
   server.emit('listening');
   port.once('close', () => server.close());
@@ -104,11 +105,20 @@ function serveHttp1(port: Server, handlers: Handlers, timeouts: Timeouts, maxHea
   // Java offers HTTP/2 with each first request. That one, and those with a body, are read again without the offer.
   server.on('upgrade', (request, client, head) => {
     if (!hasBody(request) && !/\bh2c\b/i.test(request.headers.upgrade ?? ''))
-      return handlers.upgrade(request, client, head);
+      return handlers.upgrade(inOriginForm(request), client, head);
     client.unshift(Buffer.concat([headWithoutUpgrade(request), head]));
     accept(client);
   });
   return accept;
+}
+
+/** Changes a request for `http://HOST/PATH` into one for the path, with that host in `Host` (RFC 9112, 3.2.2). */
+function inOriginForm(request: IncomingMessage): IncomingMessage {
+  const [, host, path] = /^https?:\/\/([^/?#@]+)(?:\/|(?=\?)|$)(.*)$/i.exec(request.url ?? '') ?? [];
+  if (host === undefined) return request;
+  request.headers.host = host;
+  request.url = `/${path}`;
+  return request;
 }
 
 /** The parser of a connection. `onIncoming` gets each request head, and returns how to go on. */

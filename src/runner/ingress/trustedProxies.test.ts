@@ -39,3 +39,9 @@ test('every text that counts as a network can be used as one', () => {
   });
   fc.assert(property, { seed: 1 });
 });
+
+test('the scheme wss of a trusted proxy counts as https', async () => {
+  const { port } = await behind(['127.0.0.1']);
+  const { text } = await ask(port, { headers: { ...headers, 'x-forwarded-proto': 'wss' } });
+  expect(JSON.parse(text)[1]).toBe('https');
+});

@@ -48,7 +48,8 @@ export class TrustedProxies {
     // Each proxy appends its sender. What stands before the last one that is not trusted may be made up.
     const chain = listIn(headers['x-forwarded-for'] ?? headers['x-real-ip']).map(withoutPort);
     const client = chain.findLast((address) => !this.#isTrusted(address)) ?? chain[0] ?? '';
-    const named = listIn(headers['x-forwarded-proto'])[0]?.toLowerCase();
+    // Traefik writes `ws` and `wss` for websockets.
+    const named = listIn(headers['x-forwarded-proto'])[0]?.toLowerCase().replace(/^ws/, 'http');
     return {
       address: isIP(client) === 0 ? sender : client,
       scheme: named === 'http' || named === 'https' ? named : scheme,
