@@ -59,6 +59,16 @@ describe.each(['jail', 'user'] as const)('with isolation %s', (isolation) => {
     expect(String(output)).toBe('original\npatched\n');
   });
 
+  test.runIf(isolation === 'jail')('a project of Yarn 1 with conflicting peer dependencies is installed', async () => {
+    const folder = rig.write({
+      'core.tgz': tarball({ name: 'core' }, {}),
+      'plugin.tgz': tarball({ name: 'plugin', peerDependencies: { core: '^2.0.0' } }, {}),
+      'package.json': JSON.stringify({ dependencies: { core: 'file:core.tgz', plugin: 'file:plugin.tgz' } }),
+      ...{ 'yarn.lock': '# yarn lockfile v1\n', 'server.js': '' },
+    });
+    expect(await rig.run(await rig.release(folder), 'ls node_modules')).toContain('core\nplugin\n');
+  });
+
   test('a build runs at low priority, writes among sources and packages, and leaves no special mode bit', async () => {
     const generate = 'mkdir node_modules/.client && echo generated > node_modules/.client/code';
     const files = await rig.release(project({ build: `nice > source/made && ${generate} && chmod 6755 source/a.txt` }));

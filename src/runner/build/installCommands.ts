@@ -25,9 +25,15 @@ export interface PackageManager {
 export const npmOptions = '--no-audit --no-fund --loglevel=error';
 const pinPattern = /^(npm|yarn|pnpm)@(\d+\.\d+\.\d+(?:-[\w.]+)?)/;
 
-/** npm also takes the versions of a lock file of Yarn 1. */
+/** npm also takes the versions of a lock file of Yarn 1, which accepts conflicts between peer dependencies. */
 export function npmInstall(folder: string, dev: 'include' | 'omit'): string {
-  return `npm ${existsSync(join(folder, 'package-lock.json')) ? 'ci' : 'install'} --${dev}=dev ${npmOptions}`;
+  const verb = existsSync(join(folder, 'package-lock.json')) ? 'ci' : 'install';
+  return withYarnFallback(folder, `npm ${verb} --${dev}=dev ${npmOptions}`);
+}
+
+function withYarnFallback(folder: string, command: string): string {
+  if (!existsSync(join(folder, 'yarn.lock'))) return command;
+  return `${command} || { echo 'Installing again without peer dependencies, as Yarn does.'; ${command} --legacy-peer-deps; }`;
 }
 
 /** Chooses by the field `packageManager`, then by the lock file. `commands` may need Yarn or pnpm too. */
@@ -45,7 +51,7 @@ export function packageManagerOf(folder: string, commands: readonly string[]): P
   const tools = (['yarn', 'pnpm'] as const)
     .filter((program) => new RegExp(`(^|[\\s;&|("'])${program}(\\s|$)`).test(used))
     .map((program) => ({ program, name: program, version: versionOf(program) ?? defaults[program], settings: [] }));
-  const runOwnScripts = `npm install --include=dev --no-save ${npmOptions}`;
+  const runOwnScripts = withYarnFallback(folder, `npm install --include=dev --no-save ${npmOptions}`);
   return { tools, install: npmInstall(folder, 'include'), runOwnScripts, installOnPeer: npmInstall(folder, 'omit') };
 }
 
