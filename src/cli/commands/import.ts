@@ -26,7 +26,7 @@ const words = {
 /** Writes the rows of a JSON or CSV file into the store, after all of them were checked. Or copies a Redis server. */
 export async function importLines(path: string, flags: ImportFlags): Promise<void> {
   const { key, prefix, separator } = flags;
-  const isServer = /^rediss?:\/\//i.test(path);
+  const isServer = /^(redis|valkey)s?:\/\//i.test(path);
   if (isServer && (key ?? prefix ?? separator) !== undefined)
     throw new Exit(2, 'The options --key, --prefix and --separator are for CSV files. Keys of Redis keep their names.');
   if (key === undefined && (prefix ?? separator) !== undefined)

@@ -74,6 +74,7 @@ export function exchange(socket: Socket, commands: readonly Words[]): Promise<re
       end();
     };
     const fail = (reason: string): void => settle(() => reject(new Error(reason)));
+    if (socket.destroyed) return fail('the connection was closed');
     socket.setTimeout(replyMsMax, () => fail('no reply in time'));
     socket.on('error', (error) => fail(error.message));
     socket.on('close', () => fail('the connection was closed'));

@@ -5,6 +5,9 @@ export type RedisReply =
   | { readonly kind: 'nil' }
   | { readonly kind: 'list'; readonly items: readonly RedisReply[] };
 
+/** How the error begins that stands for a line of another protocol. */
+export const foreignReply = 'not a reply of the Redis protocol';
+
 const lineEnd = Buffer.from('\n');
 
 /** Collects chunks and parses complete replies. */
@@ -46,7 +49,7 @@ function read(bytes: Buffer, at: number): Found | undefined {
     case '*':
       return readList(bytes, Number(text), end);
     default:
-      return { reply: { kind: 'error', text: `not a reply of the Redis protocol: ${text}` }, end };
+      return { reply: { kind: 'error', text: `${foreignReply}: ${text}` }, end };
   }
 }
 

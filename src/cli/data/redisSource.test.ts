@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import { expect, onTestFinished, test } from 'vitest';
@@ -14,6 +15,8 @@ async function portOf(server: Server, host: string): Promise<number> {
 test.each([
   ['redis://:p%40ss@HOST/2', ['AUTH p@ss', 'SELECT 2', 'INFO']],
   ['redis://shop:50%off@HOST', ['AUTH shop 50%off', 'INFO']],
+  ['valkey://shop:@HOST', ['AUTH shop ', 'INFO']],
+  ['redis://secret@HOST', ['AUTH secret', 'INFO']],
   ['redis://HOST?db=2', ['SELECT 2', 'INFO']],
 ])('%s gives the login and the database', async (address, expected) => {
   const commands: string[] = [];
@@ -33,7 +36,12 @@ test.each([
   expect(commands).toEqual(expected);
 });
 
-test('the TLS handshake names the server', async () => {
+test('an HTTP server is recognised by its first reply', async () => {
+  const address = `redis://127.0.0.1:${await portOf(createHttpServer(), '127.0.0.1')}`;
+  await expect(RedisSource.open(address, () => undefined)).rejects.toThrow('does not speak the Redis protocol');
+});
+
+test.each(['rediss', 'valkeys'])('the TLS handshake of %s names the server', async (scheme) => {
   const names: string[] = [];
   const server = createTlsServer({
     SNICallback: (name, done) => {
@@ -41,7 +49,7 @@ test('the TLS handshake names the server', async () => {
       done(new Error('no certificate'));
     },
   });
-  const address = `rediss://localhost:${await portOf(server, 'localhost')}`;
+  const address = `${scheme}://localhost:${await portOf(server, 'localhost')}`;
   await expect(RedisSource.open(address, () => undefined)).rejects.toThrow('Cannot connect');
   expect(names).toEqual(['localhost']);
 });

@@ -8,7 +8,7 @@ import { commandBytesGoal, scanElementsMax, scanKeys } from '../limits.ts';
 import { bytesOfElements, type CollectionRow } from './collectionRow.ts';
 import type { Row } from './jsonLine.ts';
 import { exchange, type Words } from './redisConnection.ts';
-import type { RedisReply } from './redisReply.ts';
+import { foreignReply, type RedisReply } from './redisReply.ts';
 import { opened } from './redisSocket.ts';
 
 type Elements = CollectionRow['elements'];
@@ -40,7 +40,7 @@ export class RedisSource {
     this.#onLoss = onLoss;
   }
 
-  /** Connects to `redis://[user:password@]host:port[/database]`, or with TLS to `rediss://`. */
+  /** Connects to `redis://[user:password@]host:port[/database]`, or with TLS to `rediss://`. Valkey's schemes work too. */
   static async open(address: string, onLoss: (sentence: string) => void): Promise<RedisSource> {
     const url = URL.canParse(address) ? new URL(address) : undefined;
     const database = url?.pathname.slice(1) || url?.searchParams.get('db') || '0';
@@ -53,14 +53,14 @@ export class RedisSource {
     const name = `${url.protocol}//${url.hostname}:${at.port}`;
     // Hosted servers are found by the name in the handshake, which Node sends only on request.
     const named = { ...at, ...(isIP(at.host) === 0 && { servername: at.host }) };
-    const opening =
-      url.protocol === 'rediss:' ? opened(connectTls(named), 'secureConnect') : opened(connect(at), 'connect');
+    const opening = /^(rediss|valkeys):$/.test(url.protocol)
+      ? opened(connectTls(named), 'secureConnect')
+      : opened(connect(at), 'connect');
     const socket = await opening.catch((error: NodeJS.ErrnoException) => {
       throw new Exit(3, `Cannot connect to ${name} (${error.code ?? error.message}). Nothing was imported.`);
     });
     const source = new RedisSource(name, socket, onLoss);
-    // A percent sign that begins no escape is part of the password.
-    const login = [url.username, url.password].filter((text) => text !== '').map((text) => decoded(text));
+    const login = loginIn(address, url);
     try {
       if (login.length > 0) await source.#ask([['AUTH', ...login]]);
       if (database !== '0') await source.#ask([['SELECT', database]]);
@@ -202,10 +202,21 @@ export class RedisSource {
 
   async #send(commands: readonly Words[]): Promise<readonly RedisReply[]> {
     if (commands.length === 0) return [];
-    return exchange(this.#socket, commands).catch((error: Error) => {
+    const replies = await exchange(this.#socket, commands).catch((error: Error) => {
       throw new Exit(3, `${this.name} does not answer: ${error.message}.`);
     });
+    if (replies[0]?.kind === 'error' && replies[0].text.startsWith(foreignReply))
+      throw new Exit(3, `${this.name} does not speak the Redis protocol. Check the port.`);
+    return replies;
   }
+}
+
+/** The arguments of `AUTH`. As in redis-cli, `word@` is a password, and `word:@` a user with an empty password. */
+function loginIn(address: string, { username, password }: URL): readonly string[] {
+  const isUserAlone = username !== '' && /\/\/[^/:]*:@/.test(address);
+  const words = isUserAlone ? [username, password] : [username, password].filter((text) => text !== '');
+  // A percent sign that begins no escape is part of the password.
+  return words.map((text) => decoded(text));
 }
 
 function textOf(reply: RedisReply | undefined): string {

@@ -88,6 +88,7 @@ export class RedisWriter {
       const refused = typeof replies === 'string' ? -1 : replies.findIndex(isError);
       if (typeof replies !== 'string' && refused < 0) return replies;
       const trouble = typeof replies === 'string' ? replies : textOf(replies[refused]!);
+      if (typeof replies !== 'string' && trouble.startsWith('NOPERM')) this.#denied(trouble, replies);
       if (refused >= 0 && !passing.test(trouble)) {
         await this.#makeRoom(commands[refused]!, trouble);
         continue;
@@ -101,6 +102,13 @@ export class RedisWriter {
       this.#peers.nextPeer();
       await pause(writeAgainMs);
     }
+  }
+
+  /** The other commands of the batch may have been executed. */
+  #denied(trouble: string, replies: readonly RedisReply[]): never {
+    if (this.written === 0 && replies.every(isError)) this.#hasFlushed = false;
+    const reason = trouble.replace(/^NOPERM |\.$/g, '');
+    throw new Exit(1, `Permission denied: ${reason}. Log in as a user with the role write and access to these keys.`);
   }
 
   readonly #ask = (commands: readonly Words[]) => this.#peers.ask(commands);
