@@ -1,3 +1,5 @@
+import { notePathIn } from '../../peer/folder/index.ts';
+
 /** What a systemd unit needs to run one peer. */
 export interface Unit {
   readonly name: string;
@@ -22,7 +24,9 @@ RequiresMountsFor=${quoted(data)}
 StartLimitIntervalSec=0
 
 [Service]
-ExecStart=${command.map((word) => quoted(word).replaceAll('$', '$$$$')).join(' ')}
+# A peer that has left its system is not started.
+ExecCondition=${commandLine(['/bin/sh', '-c', '! grep -qs "hasLeft.: true" "$0"', notePathIn(data)])}
+ExecStart=${commandLine(command)}
 User=${user}
 Group=${group}
 Environment=${quoted(`PATH=${path}`)}
@@ -41,6 +45,10 @@ LimitNOFILE=65536
 [Install]
 WantedBy=multi-user.target
 `;
+}
+
+function commandLine(words: readonly string[]): string {
+  return words.map((word) => quoted(word).replaceAll('$', '$$$$')).join(' ');
 }
 
 /** One word, as systemd.syntax(7) reads it. */

@@ -80,3 +80,8 @@ export function seatsIn(data: string): number[] {
   const names = readdirSync(folder).filter((name) => /^[1-9]\d{0,3}$/.test(name));
   return names.map(Number).sort((a, b) => a - b);
 }
+
+/** Returns the path of the note in a data folder. */
+export function notePathIn(folder: string): string {
+  return join(folder, noteName);
+}

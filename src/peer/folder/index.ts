@@ -5,6 +5,7 @@
 
 export {
   type FolderNote,
+  notePathIn,
   type RememberedOptions,
   readNote,
   removeNote,
