@@ -76,9 +76,26 @@ async function run(what, command, args) {
   stop(`${what} failed: read the lines above, fix the cause and try again.`);
 }
 
+/** Whether npm has recorded every package of the lockfile that this platform needs, as after a manual `npm ci`. */
+function matchesLockfile() {
+  const record = join(root, 'node_modules/.package-lock.json');
+  if (!existsSync(record)) return false;
+  const installed = JSON.parse(readFileSync(record, 'utf8')).packages;
+  const { packages } = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8'));
+  const isHere = ({ os, cpu, libc }) =>
+    libc === undefined && os?.includes(process.platform) && cpu?.includes(process.arch);
+  return Object.entries(packages).every(([path, wanted]) => {
+    if (path === '') return true;
+    if (installed[path] === undefined) return wanted.optional && !isHere(wanted);
+    return installed[path].version === wanted.version && existsSync(join(root, path));
+  });
+}
+
 async function install() {
   const mark = fingerprint(['package.json', 'package-lock.json']);
   if (existsSync(join(root, 'node_modules')) && !changed('installed', mark)) return;
+  // `npm ci` deletes the packages first, and without a network it cannot get them again.
+  if (matchesLockfile()) return remember('installed', mark);
   say('Installing packages, which takes about half a minute the first time ...');
   forget('installed');
   // An npm around this one passes its options on: the last three are of use to that one alone.
