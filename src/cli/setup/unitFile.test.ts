@@ -15,7 +15,7 @@ test('the condition of the unit fails only for a peer that has left', () => {
   const status = (): number | null => spawnSync('sh', ['-c', condition]).status;
   expect(status()).toBe(0);
   for (const hasLeft of [false, true]) {
-    writeNote(data, { name: 'a', address: '', redis: '', http: '', processId: 1, hasLeft }, console);
+    writeNote(data, { name: 'a', address: '', redis: '', http: '', processId: 1, hasLeft }, { note: () => undefined });
     expect(status()).toBe(hasLeft ? 1 : 0);
   }
 });
