@@ -1,22 +1,23 @@
 import {
   bool,
   bytes,
+  contains,
   f64,
   type Infer,
+  type Key,
   key,
   list,
   oneOf,
   optional,
+  type Range,
   record,
-  text,
   u32,
   union,
   variant,
   varint,
 } from '../base/index.ts';
 import { integer } from './integer.ts';
-import { sortedSetEdits, sortedSetLooks, sortedSetReads, sortedSetWrites } from './sortedSetCommand.ts';
-import { collectionKind } from './valueKind.ts';
+import { sortedSetEdits, sortedSetLooks } from './sortedSetCommand.ts';
 
 /**
  * An element of a collection as clients see it: a member of a set (with an empty value), a member of a sorted set (its
@@ -91,65 +92,42 @@ export const collectionEdit = union({
 });
 export type Edit = Infer<typeof collectionEdit>;
 
+const removals: ReadonlySet<Edit['kind']> = new Set([
+  'remove',
+  'removeIn',
+  'removeValues',
+  'takeRandom',
+  'pop',
+  'trim',
+]);
+
+export function isRemoval({ kind }: Edit): boolean {
+  return removals.has(kind);
+}
+
 export const combination = oneOf(['union', 'intersection', 'difference']);
 export type Combination = Infer<typeof combination>;
 
-/** Commands that read collections. */
-export const collectionReads = {
-  /** Answers as described for the read. `error` if the key holds another type. */
-  collectionRead: variant(60, { key, of: collectionKind, at: collectionRead }),
-  /** Answers `type`: the type of the value. */
-  typeOf: variant(61, { key }),
-  /** Answers `contents` with the whole collection, or `missing`. */
-  contents: variant(62, { key }),
-  /**
-   * Answers `elements`: the union, intersection or difference of sets. A difference is the first set without the
-   * members of the others.
-   */
-  combine: variant(63, { keys: list(key), how: combination }),
-  ...sortedSetReads,
-};
+/** The fields that all combinations of sets have. */
+interface Combined {
+  readonly keys: readonly Key[];
+  readonly how: Combination;
+}
 
-/** Commands that change collections. */
-export const collectionWrites = {
-  /** Answers as described for the edit. `error` if the key holds another type. */
-  collectionEdit: variant(70, { key, of: collectionKind, does: collectionEdit }),
-  /** Replaces whatever the key holds by a collection. `rows` are those of `contents`, in any order. Answers `ok`. */
-  replace: variant(71, { key, of: collectionKind, rows: list(element), expiresAtMs: optional(f64) }),
-  /** Stores the combination of sets as a set. Answers `integer`: the number of members. */
-  combineInto: variant(72, { keys: list(key), how: combination, to: key }),
-  /** Moves a member from one set to another. Answers `integer`: 1, or 0 if it was not a member. */
-  moveMember: variant(73, { key, to: key, member: key }),
-  /**
-   * Copies the value of a key. Answers `integer`: 1, or 0 if there is no value, or if `to` exists and `replaces` is
-   * false.
-   */
-  copy: variant(74, { key, to: key, replaces: bool }),
-  ...sortedSetWrites,
-};
+/** The part of a combination that concerns the sets in a span. Each cell unites the sets that a difference subtracts. */
+export function combinationIn<C extends Combined>(command: C, span: Range): C | undefined {
+  const keys = command.keys.filter((key) => contains(span, key));
+  if (keys.length === 0) return undefined;
+  const isSubtracted = command.how === 'difference' && !contains(span, command.keys[0]!);
+  return { ...command, keys, how: isSubtracted ? 'union' : command.how };
+}
 
-/** Commands that move or take elements, whose keys may be in several cells, and increments of decimal numbers. */
-export const moveWrites = {
-  /**
-   * Adds a decimal number, given as text, to the value. Answers `value`: the sum. `error` if either is not a number or
-   * the sum has too many digits.
-   */
-  incrementDecimal: variant(103, { key, by: key }),
-  /**
-   * Moves an element from one end of a list to one end of another list, or of the same one. Answers `value`, or
-   * `missing` if the list is empty.
-   */
-  moveElement: variant(104, { key, to: key, fromEnd: bool, toEnd: bool }),
-  /**
-   * Takes up to `count` elements from one end of the first key that is not empty. Answers `popped`, or `missing` if all
-   * are empty.
-   */
-  popFirst: variant(105, { keys: list(key), of: oneOf(['list', 'sortedSet']), count: varint, atEnd: bool }),
-  /**
-   * Registers a blocked client for a key, for `leaseMs` of log time; 0 ends that. While the key has elements for it,
-   * other commands wait. A transaction with this command passes them, and an element that it takes ends the registration.
-   * `target` is the list to which the client will move the element. Answers `ok`, or `notDone` if the client was not
-   * registered. Needs feature level 3.
-   */
-  wait: variant(106, { key, of: oneOf(['list', 'sortedSet']), waiter: text, leaseMs: f64, target: optional(key) }),
-};
+/** Like `combinationIn`, for a combination with a weight for each key. */
+export function scoreCombinationIn<C extends Combined & { readonly weights: readonly number[] }>(
+  command: C,
+  span: Range,
+): C | undefined {
+  const part = combinationIn(command, span);
+  const weights = command.keys.flatMap((key, i) => (contains(span, key) ? [command.weights[i] ?? 1] : []));
+  return part && { ...part, weights };
+}

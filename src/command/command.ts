@@ -5,9 +5,8 @@ import {
   f64,
   fullRange,
   type Infer,
-  type Key,
+  intersection,
   key,
-  keyAfter,
   list,
   MalformedError,
   oneOf,
@@ -22,10 +21,20 @@ import {
 } from '../base/index.ts';
 import { arrangement } from './adminRequest.ts';
 import { historyPlace } from './changePosition.ts';
-import { collectionReads, collectionWrites, moveWrites } from './collectionCommand.ts';
+import {
+  collectionEdit,
+  collectionRead,
+  combination,
+  combinationIn,
+  element,
+  isRemoval,
+  scoreCombinationIn,
+} from './collectionCommand.ts';
+import { allKeys, mutation, protocol, query, rangeOfKeys } from './commandRow.ts';
 import { integer } from './integer.ts';
-import { reservationChecks, reservationCommands } from './reservationCommand.ts';
+import { scoreCombination, selection } from './sortedSetCommand.ts';
 import { keyRange, transactionName } from './transactionName.ts';
+import { collectionKind } from './valueKind.ts';
 
 /** When a key expires. Relative times count from the log time at which the command is applied. */
 export const expiry = union({
@@ -52,73 +61,180 @@ export type Condition = Infer<typeof condition>;
 export const expiryCondition = oneOf(['always', 'absent', 'present', 'later', 'earlier', 'earlierIfPresent']);
 export type ExpiryCondition = Infer<typeof expiryCondition>;
 
-const simpleVariants = {
+/**
+ * The rows of the commands that are allowed inside a transaction. A row gives the tag, the fields, the use of each field
+ * that could hold a key, and optional traits: see `commandRow.ts`.
+ */
+const simpleRows = {
   /** Answers `value` or `missing`. */
-  get: variant(1, { key }),
+  get: query(1, { key }, { key: 'read' }),
   /** Answers `many`, each `value` or `missing`. */
-  getMany: variant(2, { keys: list(key) }),
+  getMany: query(2, { keys: list(key) }, { keys: 'read' }, { split: 'byKey' }),
   /**
    * Answers `rows`: those in [from, to), in ascending or descending order. Without `withValues` the values are empty.
    */
-  range: variant(3, {
-    from: key,
-    to: optional(key),
-    rowsMax: varint,
-    bytesMax: varint,
-    isDown: bool,
-    withValues: bool,
-  }),
+  range: query(
+    3,
+    {
+      from: key,
+      to: optional(key),
+      rowsMax: varint,
+      bytesMax: varint,
+      isDown: bool,
+      withValues: bool,
+    },
+    { from: 'read', to: 'end' },
+    { split: rangeIn },
+  ),
   /** Answers `integer`: how many of the keys exist. A key that is given twice counts twice. */
-  exists: variant(4, { keys: list(key) }),
+  exists: query(4, { keys: list(key) }, { keys: 'read' }, { split: 'byKey', isBrief: true }),
   /** Answers `integer`: the length of the value in bytes, 0 if the key does not exist. */
-  length: variant(5, { key }),
+  length: query(5, { key }, { key: 'read' }, { isBrief: true }),
   /**
    * Answers `value`: the part from `first` to `last`. Negative indexes count from the end. Empty if the key does not
    * exist.
    */
-  part: variant(6, { key, first: f64, last: f64 }),
+  part: query(6, { key, first: f64, last: f64 }, { key: 'read' }),
   /** Answers `lifetime` or `missing`. */
-  lifetime: variant(7, { key }),
+  lifetime: query(7, { key }, { key: 'read' }, { isBrief: true }),
   /** Answers `versions`: 0 for a key that does not exist. */
-  versions: variant(8, { keys: list(key) }),
-  /** Answers `integer`: the number of keys in the cell, including expired ones that are not removed yet. */
-  count: variant(9, {}),
+  versions: query(8, { keys: list(key) }, { keys: 'read' }, { split: 'byKey', isBrief: true }),
+  /**
+   * Answers `integer`: the number of keys in the cell, including expired ones that are not removed yet. It ignores
+   * undecided transactions.
+   */
+  count: query(9, {}, {}, { range: () => fullRange, split: 'never' }),
 
   /** Answers `ok` or `notDone`. With `returnPrevious`, answers the old `value` or `missing` in either case. */
-  put: variant(20, { key, value: bytes, when: condition, expiry, returnPrevious: bool }),
+  put: mutation(
+    20,
+    { key, value: bytes, when: condition, expiry, returnPrevious: bool },
+    { key: 'write' },
+    { isBrief: (put) => !put.returnPrevious },
+  ),
   /** Answers `ok` or `notDone`. */
-  putMany: variant(21, { entries: list(record({ key, value: bytes })), whenAllAbsent: bool }),
+  putMany: mutation(
+    21,
+    { entries: list(record({ key, value: bytes })), whenAllAbsent: bool },
+    { entries: 'write' },
+    { split: 'byKey', staysWhole: (put) => put.whenAllAbsent, isBrief: true },
+  ),
   /** Answers `integer`: how many of the keys existed. */
-  delete: variant(22, { keys: list(key) }),
+  delete: mutation(22, { keys: list(key) }, { keys: 'write' }, { split: 'byKey', isBrief: true, needsNoSpace: true }),
   /** Deletes the key. Answers the old `value` or `missing`. */
-  take: variant(23, { key }),
+  take: mutation(23, { key }, { key: 'write' }, { needsNoSpace: true }),
   /** Answers `integer`: the sum. `error` if the value is not an integer or the sum does not fit. */
-  increment: variant(24, { key, by: integer }),
+  increment: mutation(24, { key, by: integer }, { key: 'write' }, { isBrief: true }),
   /** Answers `integer`: the new length. */
-  append: variant(25, { key, value: bytes }),
+  append: mutation(25, { key, value: bytes }, { key: 'write' }, { isBrief: true }),
   /**
    * Overwrites the value from `offset` on. A shorter value is padded with zero bytes first. Answers `integer`: the new
    * length.
    */
-  overwrite: variant(26, { key, offset: varint, value: bytes }),
+  overwrite: mutation(26, { key, offset: varint, value: bytes }, { key: 'write' }, { isBrief: true }),
   /** Answers `integer`: 1 if the expiry was set (or the key was removed because that time has passed), otherwise 0. */
-  setExpiry: variant(27, { key, expiry, when: expiryCondition }),
+  setExpiry: mutation(
+    27,
+    { key, expiry, when: expiryCondition },
+    { key: 'write' },
+    { isBrief: true, needsNoSpace: true },
+  ),
   /** Answers `value` or `missing`, and sets the expiry. */
-  getAndExpire: variant(28, { key, expiry }),
+  getAndExpire: mutation(28, { key, expiry }, { key: 'write' }, { needsNoSpace: true }),
   /** Removes the expiry. Answers `integer`: 1 if there was one, otherwise 0. */
-  persist: variant(29, { key }),
+  persist: mutation(29, { key }, { key: 'write' }, { isBrief: true }),
   /** Answers `ok`, `missing` if `key` does not exist, `notDone` if `to` exists and `whenAbsent` is set. */
-  rename: variant(30, { key, to: key, whenAbsent: bool }),
+  rename: mutation(30, { key, to: key, whenAbsent: bool }, { key: 'write', to: 'write' }),
   /** Deletes all keys of the cell. Answers `ok`. */
-  clear: variant(31, {}),
-  ...collectionReads,
-  ...collectionWrites,
-  ...moveWrites,
-  ...reservationChecks,
+  clear: mutation(31, {}, {}, { range: () => fullRange, footprint: () => allKeys, split: 'never', needsNoSpace: true }),
+
+  /** Answers as described for the read. `error` if the key holds another type. */
+  collectionRead: query(60, { key, of: collectionKind, at: collectionRead }, { key: 'read', at: 'data' }),
+  /** Answers `type`: the type of the value. */
+  typeOf: query(61, { key }, { key: 'read' }),
+  /** Answers `contents` with the whole collection, or `missing`. */
+  contents: query(62, { key }, { key: 'read' }),
+  /**
+   * Answers `elements`: the union, intersection or difference of sets. A difference is the first set without the
+   * members of the others.
+   */
+  combine: query(63, { keys: list(key), how: combination }, { keys: 'read' }, { split: combinationIn }),
+  /** Answers `elements`: the combination of sets and sorted sets, in order. Members of plain sets have the score 1. */
+  combineScores: query(100, scoreCombination, { keys: 'read' }, { split: scoreCombinationIn }),
+
+  /** Answers as described for the edit. `error` if the key holds another type. */
+  collectionEdit: mutation(
+    70,
+    { key, of: collectionKind, does: collectionEdit },
+    { key: 'write', does: 'data' },
+    { needsNoSpace: (edit) => isRemoval(edit.does) },
+  ),
+  /** Replaces whatever the key holds by a collection. `rows` are those of `contents`, in any order. Answers `ok`. */
+  replace: mutation(
+    71,
+    { key, of: collectionKind, rows: list(element), expiresAtMs: optional(f64) },
+    { key: 'write', rows: 'data' },
+  ),
+  /** Stores the combination of sets as a set. Answers `integer`: the number of members. */
+  combineInto: mutation(72, { keys: list(key), how: combination, to: key }, { keys: 'read', to: 'write' }),
+  /** Moves a member from one set to another. Answers `integer`: 1, or 0 if it was not a member. */
+  moveMember: mutation(73, { key, to: key, member: key }, { key: 'write', to: 'write', member: 'data' }),
+  /**
+   * Copies the value of a key. Answers `integer`: 1, or 0 if there is no value, or if `to` exists and `replaces` is
+   * false.
+   */
+  copy: mutation(74, { key, to: key, replaces: bool }, { key: 'read', to: 'write' }),
+  /** Stores the combination as a sorted set. Answers `integer`: the number of members. */
+  combineScoresInto: mutation(101, { ...scoreCombination, to: key }, { keys: 'read', to: 'write' }),
+  /** Stores a part of a sorted set as a new one. Answers `integer`: the number of members. */
+  keepSelected: mutation(102, { key, selection, to: key }, { key: 'read', selection: 'data', to: 'write' }),
+  /**
+   * Adds a decimal number, given as text, to the value. Answers `value`: the sum. `error` if either is not a number or
+   * the sum has too many digits.
+   */
+  incrementDecimal: mutation(103, { key, by: key }, { key: 'write', by: 'data' }),
+  /**
+   * Moves an element from one end of a list to one end of another list, or of the same one. Answers `value`, or
+   * `missing` if the list is empty.
+   */
+  moveElement: mutation(104, { key, to: key, fromEnd: bool, toEnd: bool }, { key: 'write', to: 'write' }),
+  /**
+   * Takes up to `count` elements from one end of the first key that is not empty. Answers `popped`, or `missing` if all
+   * are empty.
+   */
+  popFirst: mutation(
+    105,
+    { keys: list(key), of: oneOf(['list', 'sortedSet']), count: varint, atEnd: bool },
+    { keys: 'write' },
+    { needsNoSpace: true },
+  ),
+  /**
+   * Registers a blocked client for a key, for `leaseMs` of log time; 0 ends that. While the key has elements for it,
+   * other commands wait. A transaction with this command passes them, and an element that it takes ends the registration.
+   * `target` is the list to which the client will move the element. Answers `ok`, or `notDone` if the client was not
+   * registered. Needs feature level 3.
+   */
+  wait: mutation(
+    106,
+    { key, of: oneOf(['list', 'sortedSet']), waiter: text, leaseMs: f64, target: optional(key) },
+    { key: 'read', waiter: 'data', target: 'mention' },
+    { needsNoSpace: true },
+  ),
+  /**
+   * Renews the lease of a reservation. Answers `reserved`, with an obstacle if the holder has lost the reservation.
+   * Inside a transaction it is also a check: if the reservation is lost, nothing is executed and the answer is
+   * `conflict`. Such a transaction may write the keys that its holders have reserved (TX-20).
+   */
+  renew: mutation(
+    91,
+    { key, holder: text, isExclusive: bool, leaseMs: f64 },
+    { key: 'read', holder: 'data' },
+    { needsNoSpace: true },
+  ),
 };
 
 /** A command that is allowed inside a transaction. */
-export const simpleCommand = union(simpleVariants);
+const simpleCommand = union(simpleRows);
 export type SimpleCommand = Infer<typeof simpleCommand>;
 
 /** The checks and commands of a transaction. */
@@ -156,224 +272,139 @@ const preparation: Schema<Preparation> = {
   },
 };
 
-/** A command to the store. It is written to logs and sent over the network, so tags are never reused. */
-export const command = union({
-  ...simpleVariants,
+/** The table of all commands. They are written to logs and sent over the network, so tags are never reused. */
+export const commandRows = {
+  ...simpleRows,
   /**
    * Executes all commands atomically if every check holds. Answers `executed` with their answers, otherwise `conflict`.
    * A range check holds if the range has exactly `count` keys and none is newer than `newestVersion`.
    */
-  transaction: variant(40, work),
+  transaction: protocol(40, work, {}),
   /**
    * Opens the session that the operation group names. `openedMs` is log time as the client knows it. If it differs too
    * much, the answer is an `integer` with the current log time, and no session is opened. So a copy of this command
    * that is delayed longer than a session lives cannot open the session again.
    */
-  openSession: variant(41, { openedMs: f64 }),
+  openSession: mutation(41, { openedMs: f64 }, {}, { needsNoSpace: true }),
   /** Answers `outcome` of an operation. If it has not been executed yet, it never will be. */
-  resolve: variant(42, { session: text, sequence: varint }),
+  resolve: mutation(42, { session: text, sequence: varint }, { session: 'data' }, { needsNoSpace: true }),
   /** Makes sure that a cell begins at the key, by a split if necessary. Answers `ok`. */
-  border: variant(43, { at: key }),
+  border: query(43, { at: key }, { at: 'route' }),
   /** Like `count` and `clear`, for the cell with exactly this range. This is how they are sent to many cells. */
-  countCell: variant(44, { from: key, to: optional(key) }),
-  clearCell: variant(45, { from: key, to: optional(key) }),
+  countCell: query(44, { from: key, to: optional(key) }, { from: 'route', to: 'end' }),
+  clearCell: mutation(45, { from: key, to: optional(key) }, { from: 'write', to: 'end' }, { needsNoSpace: true }),
   /**
    * The part of a transaction over several cells that concerns this cell. `pieces` are the participants in this cell.
    * Answers `voted`. After a yes, the part is executed completely or not at all, depending on the outcome of the
    * transaction.
    */
-  prepare: variant(46, { name: transactionName, pieces: list(keyRange), ...work, how: preparation }),
+  prepare: protocol(
+    46,
+    { name: transactionName, pieces: list(keyRange), ...work, how: preparation },
+    { range: rangeOfPieces },
+  ),
   /** Asks for the vote of the cell on these pieces. If it has not voted yet, it never votes yes. Answers `voted`. */
-  inquire: variant(47, { name: transactionName, pieces: list(keyRange) }),
+  inquire: protocol(
+    47,
+    { name: transactionName, pieces: list(keyRange) },
+    { range: rangeOfPieces, needsNoSpace: true },
+  ),
   /**
    * Delivers the outcomes of transactions to their parts in this range: the version of a committed one, 0 for an
    * aborted one. Answers `ok`.
    */
-  settle: variant(48, { within: keyRange, outcomes: list(record({ id: text, version: f64 })) }),
+  settle: protocol(
+    48,
+    { within: keyRange, outcomes: list(record({ id: text, version: f64 })) },
+    { range: ({ within }) => within, needsNoSpace: true },
+  ),
   /**
    * All participants know the outcomes. `isAcknowledged`: the client that waited for the outcome knows it too. Answers
    * `ok`.
    */
-  forget: variant(49, { within: keyRange, over: list(record({ id: text, isAcknowledged: bool })) }),
+  forget: protocol(
+    49,
+    { within: keyRange, over: list(record({ id: text, isAcknowledged: bool })) },
+    { range: ({ within }) => within, needsNoSpace: true },
+  ),
   /**
    * Answers `changes`: the changes of the keys [from, to) after a position, limited to the keys in the cell that holds
    * `from`. Without `since` the answer has no changes, only the current position. With `waits` the answer comes when
-   * there are changes, or after a timeout. With `locks` it includes reservations for writing.
+   * there are changes, or after a timeout. With `locks` it includes reservations for writing. It waits for no lock,
+   * because a change is not reported before it is committed.
    */
-  changes: variant(50, {
-    from: key,
-    to: optional(key),
-    since: optional(historyPlace),
-    rowsMax: varint,
-    bytesMax: varint,
-    waits: bool,
-    locks: bool,
-  }),
+  changes: query(
+    50,
+    {
+      from: key,
+      to: optional(key),
+      since: optional(historyPlace),
+      rowsMax: varint,
+      bytesMax: varint,
+      waits: bool,
+      locks: bool,
+    },
+    { from: 'route', to: 'end' },
+    { range: ({ from }) => rangeOfKeys([from]) },
+  ),
   /** Makes sure that no cell begins at the key, by merging the one that does with the cell below. Answers `ok`. */
-  merge: variant(51, { at: key }),
+  merge: query(51, { at: key }, { at: 'route' }),
   /**
    * Like `resolve`, but sent to the cell that holds the key, because the cell of the session may have been merged into
    * it.
    */
-  resolveAt: variant(52, { at: key, session: text, sequence: varint }),
+  resolveAt: mutation(
+    52,
+    { at: key, session: text, sequence: varint },
+    { at: 'route', session: 'data' },
+    { needsNoSpace: true },
+  ),
   /**
    * An admin request to the leader of the cell that holds the key. Answers `arranged` when it is fulfilled, or
    * `declined`.
    */
-  arrange: variant(80, { at: key, wish: arrangement }),
-  ...reservationCommands,
-});
-export type Command = Infer<typeof command>;
-export type Get = Command & { readonly kind: 'get' };
-
-/** True for commands that change no key. They need no session. */
-export function isRead(command: Command): boolean {
-  switch (command.kind) {
-    case 'get':
-    case 'getMany':
-    case 'range':
-    case 'exists':
-    case 'length':
-    case 'part':
-    case 'lifetime':
-    case 'versions':
-    case 'count':
-    case 'countCell':
-    case 'border':
-    case 'merge':
-    case 'arrange':
-    case 'changes':
-    case 'collectionRead':
-    case 'typeOf':
-    case 'contents':
-    case 'combine':
-    case 'combineScores':
-      return true;
-    case 'transaction':
-      return command.commands.every(isRead);
-    default:
-      return false;
-  }
-}
-
-/** Commands about the cell that holds a key, whether the key exists or not. */
-function isOfBorder(command: Command): command is Extract<Command, { readonly at: Key }> {
-  return (
-    command.kind === 'border' || command.kind === 'merge' || command.kind === 'arrange' || command.kind === 'resolveAt'
-  );
-}
-
-/**
- * The smallest range that contains all keys of a command. It decides where the command is sent. Undefined for a command
- * without keys, which is sent to the cell of its session.
- */
-export function rangeOf(command: Command): Range | undefined {
-  if (isOfBorder(command)) return { from: command.at, to: keyAfter(command.at) };
-  switch (command.kind) {
-    case 'range':
-    case 'countCell':
-    case 'clearCell':
-      return { from: command.from, to: command.to };
-    case 'changes':
-      return { from: command.from, to: keyAfter(command.from) };
-    case 'count':
-    case 'clear':
-      return fullRange;
-    case 'transaction':
-    case 'prepare':
-    case 'inquire':
-    case 'settle':
-    case 'forget':
-      return rangeOfPart(command);
-    case 'openSession':
-    case 'resolve':
-      return undefined;
-    case 'get':
-    case 'length':
-    case 'part':
-    case 'lifetime':
-    case 'put':
-    case 'take':
-    case 'increment':
-    case 'incrementDecimal':
-    case 'append':
-    case 'overwrite':
-    case 'setExpiry':
-    case 'getAndExpire':
-    case 'persist':
-    case 'collectionRead':
-    case 'typeOf':
-    case 'contents':
-    case 'collectionEdit':
-    case 'replace':
-    case 'reserve':
-    case 'renew':
-    case 'wait':
-    case 'release':
-      return { from: command.key, to: keyAfter(command.key) };
-    default:
-      return rangeOfKeys(keysOfSeveral(command));
-  }
-}
-
-type OfSeveral = Command & {
-  readonly kind:
-    | 'getMany'
-    | 'exists'
-    | 'versions'
-    | 'delete'
-    | 'putMany'
-    | 'rename'
-    | 'moveMember'
-    | 'copy'
-    | 'keepSelected'
-    | 'combine'
-    | 'combineInto'
-    | 'combineScores'
-    | 'combineScoresInto'
-    | 'moveElement'
-    | 'popFirst';
+  arrange: query(80, { at: key, wish: arrangement }, { at: 'route', wish: 'data' }),
+  /**
+   * Reserves a key for a holder for `leaseMs` of log time: exclusively, or shared with others that do not write it
+   * either. Answers `reserved` at once. A shared reservation can become exclusive if no other holder shares it. It
+   * counts as a read, so a key that a transaction is about to write cannot be reserved by others.
+   */
+  reserve: mutation(
+    90,
+    {
+      key,
+      /** Random for each attempt of a transaction, so an attempt does not own the reservations of an earlier one. */
+      holder: text,
+      label: text,
+      /**
+       * The log time of the first reservation, taken from an earlier answer. An older holder waits, a younger one gives
+       * up.
+       */
+      sinceMs: optional(f64),
+      isExclusive: bool,
+      leaseMs: f64,
+    },
+    { key: 'read', holder: 'data', label: 'data' },
+  ),
+  /**
+   * Releases the holder's reservation of a key, if there is one. Answers `ok`. It waits for an undecided write of the
+   * key, so that a watch sees the write first.
+   */
+  release: mutation(92, { key, holder: text }, { key: 'read', holder: 'data' }, { needsNoSpace: true }),
 };
 
-/** The keys of a command that can have several. */
-function keysOfSeveral(command: OfSeveral): readonly Key[] {
-  if ('entries' in command) return command.entries.map(({ key: one }) => one);
-  const named = 'keys' in command ? command.keys : [command.key];
-  return 'to' in command ? [...named, command.to] : named;
+/** A command to the store. */
+export const command = union(commandRows);
+export type Command = Infer<typeof command>;
+/** The commands of these kinds. */
+export type CommandOf<K extends Command['kind']> = Extract<Command, { readonly kind: K }>;
+export type Get = CommandOf<'get'>;
+
+function rangeIn<C extends Range>(command: C, span: Range): C | undefined {
+  const own = intersection(command, span);
+  return own === undefined ? undefined : { ...command, ...own };
 }
 
-/** The range of a command that belongs to a transaction. */
-function rangeOfPart(
-  command: Command & { readonly kind: 'transaction' | 'prepare' | 'inquire' | 'settle' | 'forget' },
-): Range | undefined {
-  switch (command.kind) {
-    case 'transaction':
-      return rangeOfTransaction(command);
-    case 'prepare':
-    case 'inquire':
-      return command.pieces.length === 0 ? undefined : command.pieces.reduce(enclosingRange);
-    case 'settle':
-    case 'forget':
-      return command.within;
-  }
-}
-
-function rangeOfKeys(keys: readonly Key[]): Range | undefined {
-  if (keys.length === 0) return undefined;
-  let low = keys[0]!;
-  let high = low;
-  for (const one of keys) {
-    if (one < low) low = one;
-    if (one > high) high = one;
-  }
-  return { from: low, to: keyAfter(high) };
-}
-
-function rangeOfTransaction(command: Command & { readonly kind: 'transaction' }): Range | undefined {
-  const parts: (Range | undefined)[] = [rangeOfKeys(command.checks.map((check) => check.key))];
-  for (const { from, to } of command.ranges) parts.push({ from, to });
-  for (const one of command.commands) parts.push(rangeOf(one));
-  let whole: Range | undefined;
-  for (const part of parts) if (part !== undefined) whole = whole === undefined ? part : enclosingRange(whole, part);
-  return whole;
+function rangeOfPieces({ pieces }: { readonly pieces: readonly Range[] }): Range | undefined {
+  return pieces.length === 0 ? undefined : pieces.reduce(enclosingRange);
 }

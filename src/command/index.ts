@@ -20,19 +20,33 @@ export { type ChangePosition, historyPlace, isBefore } from './changePosition.ts
 export type { Combination, Edit, Element, Look } from './collectionCommand.ts';
 export {
   type Command,
+  type CommandOf,
   type Condition,
   command,
   type Expiry,
   type ExpiryCondition,
   type Get,
-  isRead,
-  rangeOf,
   type SimpleCommand,
 } from './command.ts';
+export type { Footprint } from './commandRow.ts';
+export {
+  canSplit,
+  commandIn,
+  footprintOf,
+  footprintOfWork,
+  isBrief,
+  isDivisible,
+  isRead,
+  needsNoSpace,
+  needsNoSpaceIn,
+  rangeOf,
+  rangesOf,
+  type Work,
+  withPrefix,
+} from './commandTraits.ts';
 export { addDecimals, digitsMax, isDecimal } from './decimal.ts';
 export { elementKeyBytes, elementPrefix, elementsOf, namesIn, rowOf, spelled, spelledRange } from './elementRow.ts';
 export { expiryEntry, timeLength, timeOf } from './expiryEntry.ts';
-export { type Footprint, footprintOf, footprintOfWork, rangesOf, type Work } from './footprint.ts';
 export { addIntegers, type Integer, isInteger, parseInteger } from './integer.ts';
 export { commandBytesMax, groupBytesMax, partBytesMax } from './limits.ts';
 export {
@@ -50,7 +64,6 @@ export { type ReservationHolder, type ReservationRow, reservationRow } from './r
 export { behindScore, bytesOfScore, scoreBefore, scoreOf, spelledScore } from './score.ts';
 export { cellOfSession, sessionNameOf } from './sessionName.ts';
 export type { Aggregate, Selection, Span } from './sortedSetCommand.ts';
-export { needsNoSpace, needsNoSpaceIn } from './spaceNeed.ts';
 export { splitMessage } from './splitMessage.ts';
 export { areWithin, coordinatorOf, type TransactionName, twoPhaseId, within } from './transactionName.ts';
 export {

@@ -1,4 +1,4 @@
-import { bool, f64, type Infer, key, list, optional, record, text, variant } from '../base/index.ts';
+import { bool, f64, type Infer, list, optional, record, text, variant } from '../base/index.ts';
 
 /** The holder of a reservation, as other clients see it. */
 export const obstacle = record({
@@ -11,38 +11,6 @@ export const obstacle = record({
   remainingMs: f64,
 });
 export type Obstacle = Infer<typeof obstacle>;
-
-/** Reservation commands that are allowed inside a transaction. */
-export const reservationChecks = {
-  /**
-   * Renews the lease of a reservation. Answers `reserved`, with an obstacle if the holder has lost the reservation.
-   * Inside a transaction it is also a check: if the reservation is lost, nothing is executed and the answer is
-   * `conflict`. Such a transaction may write the keys that its holders have reserved (TX-20).
-   */
-  renew: variant(91, { key, holder: text, isExclusive: bool, leaseMs: f64 }),
-};
-
-export const reservationCommands = {
-  /**
-   * Reserves a key for a holder for `leaseMs` of log time: exclusively, or shared with others that do not write it
-   * either. Answers `reserved` at once. A shared reservation can become exclusive if no other holder shares it.
-   */
-  reserve: variant(90, {
-    key,
-    /** Random for each attempt of a transaction, so an attempt does not own the reservations of an earlier one. */
-    holder: text,
-    label: text,
-    /**
-     * The log time of the first reservation, taken from an earlier answer. An older holder waits, a younger one gives
-     * up.
-     */
-    sinceMs: optional(f64),
-    isExclusive: bool,
-    leaseMs: f64,
-  }),
-  /** Releases the holder's reservation of a key, if there is one. Answers `ok`. */
-  release: variant(92, { key, holder: text }),
-};
 
 export const reservationAnswers = {
   /**

@@ -48,23 +48,12 @@ export const sortedSetEdits = {
 export const aggregate = oneOf(['sum', 'least', 'greatest']);
 export type Aggregate = Infer<typeof aggregate>;
 
-const combination = {
+/** The fields of a command that combines sets and sorted sets. */
+export const scoreCombination = {
   keys: list(key),
   /** The factor for the scores of each key. */
   weights: list(f64),
   how: oneOf(['union', 'intersection', 'difference']),
   /** How the scores of the same member are combined. */
   aggregate,
-};
-
-export const sortedSetReads = {
-  /** Answers `elements`: the combination of sets and sorted sets, in order. Members of plain sets have the score 1. */
-  combineScores: variant(100, combination),
-};
-
-export const sortedSetWrites = {
-  /** Stores the combination as a sorted set. Answers `integer`: the number of members. */
-  combineScoresInto: variant(101, { ...combination, to: key }),
-  /** Stores a part of a sorted set as a new one. Answers `integer`: the number of members. */
-  keepSelected: variant(102, { key, selection, to: key }),
 };

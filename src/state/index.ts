@@ -15,10 +15,9 @@ export {
   valueBytesMax,
 } from './limits.ts';
 export type { MergeStage } from './mergeStage.ts';
+export { joinResults, joinScores } from './multiCell/joinCombinations.ts';
 export type { MultiCellCommand } from './multiCell/multiCellCommand.ts';
 export { planMultiCell, problemOf } from './multiCell/multiCellPlan.ts';
-export { joinResults, splitBySpan } from './multiCell/splitCollectionCommand.ts';
-export { joinScores, splitScoresBySpan } from './multiCell/splitSortedSetCommand.ts';
 export { makeState } from './state.ts';
 export { timeOfVersion } from './stateData.ts';
 export { metaPrefix, stateRanges } from './stateRanges.ts';

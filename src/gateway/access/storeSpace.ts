@@ -1,5 +1,5 @@
-import { type Key, prefixRange, type Range } from '../../base/index.ts';
-import type { Answer, Command, SimpleAnswer } from '../../command/index.ts';
+import type { Key } from '../../base/index.ts';
+import { type Answer, type SimpleAnswer, withPrefix } from '../../command/index.ts';
 import type { Ask, Plan } from '../plan.ts';
 import { Rights } from './rights.ts';
 import { newUser } from './user.ts';
@@ -38,37 +38,6 @@ export function inSpace(plan: Plan, prefix: Key): Plan {
       const following = next(withoutPrefix(answer, prefix));
       return following && withPrefix(following, prefix);
     },
-  };
-}
-
-/** Fields that hold keys, in commands about single keys. */
-interface KeyFields {
-  readonly key?: Key;
-  readonly keys?: readonly Key[];
-  readonly to?: Key;
-  readonly entries?: readonly { readonly key: Key }[];
-}
-
-function withPrefix<C extends Command>(command: C, prefix: Key): C {
-  const put = (key: Key): Key => prefix + key;
-  const putRange = <R extends Range>(range: R): R => ({
-    ...range,
-    from: put(range.from),
-    to: range.to === undefined ? prefixRange(prefix).to : put(range.to),
-  });
-  if (command.kind === 'transaction') {
-    const checks = command.checks.map((check) => ({ ...check, key: put(check.key) }));
-    const commands = command.commands.map((one) => withPrefix(one, prefix));
-    return { ...command, checks, ranges: command.ranges.map(putRange), commands };
-  }
-  if (command.kind === 'range' || command.kind === 'changes') return putRange(command as C & Range);
-  const { key, keys, to, entries } = command as KeyFields;
-  return {
-    ...command,
-    ...(key !== undefined && { key: put(key) }),
-    ...(keys !== undefined && { keys: keys.map(put) }),
-    ...(to !== undefined && { to: put(to) }),
-    ...(entries !== undefined && { entries: entries.map((entry) => ({ ...entry, key: put(entry.key) })) }),
   };
 }
 

@@ -1,24 +1,10 @@
 import { enclosingRange, type Key } from '../../base/index.ts';
-import { footprintOfWork, type SimpleCommand, type Work } from '../../command/index.ts';
+import { footprintOfWork, isBrief, type Work } from '../../command/index.ts';
 import { contestedMax, contestedMs, jointBytesMax, jointMax, turnMs, turnPauseMs } from '../limits.ts';
 import { Commit, type CommitVerdict } from './commit.ts';
 import type { TransactionsHost } from './fanOut.ts';
 import type { Outcomes } from './outcomes.ts';
 import type { CellPlan, PlacedCommand } from './splitByCell.ts';
-
-const briefKinds: ReadonlySet<SimpleCommand['kind']> = new Set([
-  'putMany',
-  'delete',
-  'increment',
-  'append',
-  'overwrite',
-  'setExpiry',
-  'persist',
-  'exists',
-  'length',
-  'lifetime',
-  'versions',
-]);
 
 /** One attempt of a transaction over several cells, with the callback for its result. */
 export interface CommitAttempt {
@@ -233,11 +219,6 @@ function keysOf(work: Work): readonly Key[] | undefined {
   const { reads, ranges, writes, clears } = footprintOfWork(work);
   if (clears || ranges.length > 0) return undefined;
   return reads.length === 0 ? writes : [...reads, ...writes];
-}
-
-/** Whether the answer is short, whatever the keys contain. */
-function isBrief(asked: SimpleCommand): boolean {
-  return asked.kind === 'put' ? !asked.returnPrevious : briefKinds.has(asked.kind);
 }
 
 function joined(tries: readonly CommitAttempt[]): Omit<CommitAttempt, 'told' | 'bytes'> {

@@ -1,4 +1,5 @@
 import {
+  AssertionError,
   contains,
   enclosingRange,
   fullRange,
@@ -6,20 +7,20 @@ import {
   type Key,
   must,
   type Range,
-  unreachable,
 } from '../../base/index.ts';
 import {
   addIntegers,
-  footprintOf,
+  commandIn,
   footprintOfWork,
   type Integer,
+  isDivisible,
   rangesOf,
   type SimpleAnswer,
   type SimpleCommand,
   type Work,
   within,
 } from '../../command/index.ts';
-import { joinResults, joinScores, splitBySpan, splitScoresBySpan } from '../../state/index.ts';
+import { joinResults, joinScores } from '../../state/index.ts';
 
 /** One command of a transaction, or a part of it, with its index. */
 export interface PlacedCommand {
@@ -114,7 +115,7 @@ export function join(command: SimpleCommand, parts: readonly PlacedAnswer[]): Si
     case 'putMany':
       return parts[0]?.answer ?? { kind: 'ok', version: 0 };
     default:
-      return must(parts[0], 'a command of a transaction has no answer').answer;
+      throw new AssertionError(`the ${parts.length} answers to ${command.kind} cannot be joined`);
   }
 }
 
@@ -173,95 +174,6 @@ function partIn(part: Part, pieces: readonly Range[], span: Range): Part {
     if (own !== undefined) ranges.push(own);
   }
   return { pieces, checks: part.checks.filter(({ key }) => contains(span, key)), ranges, commands };
-}
-
-/** The part of a command that concerns the keys of a span. */
-function commandIn(command: SimpleCommand, span: Range): SimpleCommand | undefined {
-  switch (command.kind) {
-    case 'putMany': {
-      const { kind, whenAllAbsent } = command;
-      const entries = command.entries.filter(({ key }) => contains(span, key));
-      return entries.length === 0 ? undefined : { kind, entries, whenAllAbsent };
-    }
-    case 'getMany':
-    case 'exists':
-    case 'versions':
-    case 'delete': {
-      const keys = command.keys.filter((key) => contains(span, key));
-      return keys.length === 0 ? undefined : { ...command, keys };
-    }
-    case 'range': {
-      const own = intersection(command, span);
-      return own === undefined ? undefined : { ...command, ...own };
-    }
-    case 'count':
-    case 'clear':
-      return command;
-    case 'combine':
-      return splitBySpan(command, span);
-    case 'combineScores':
-      return splitScoresBySpan(command, span);
-    case 'popFirst':
-      return command.keys[0] !== undefined && contains(span, command.keys[0]) ? command : undefined;
-    case 'combineInto':
-    case 'combineScoresInto':
-      return contains(span, command.to) ? command : undefined;
-    case 'moveMember':
-    case 'copy':
-    case 'keepSelected':
-    case 'moveElement':
-    case 'collectionRead':
-    case 'typeOf':
-    case 'contents':
-    case 'collectionEdit':
-    case 'replace':
-    case 'rename':
-    case 'get':
-    case 'length':
-    case 'part':
-    case 'lifetime':
-    case 'put':
-    case 'take':
-    case 'increment':
-    case 'incrementDecimal':
-    case 'append':
-    case 'overwrite':
-    case 'setExpiry':
-    case 'getAndExpire':
-    case 'persist':
-    case 'renew':
-    case 'wait':
-      return contains(span, command.key) ? command : undefined;
-    default:
-      return unreachable(command);
-  }
-}
-
-/** Whether the cells can execute their parts of a command independently. */
-function isDivisible(command: SimpleCommand, spans: readonly Range[]): boolean {
-  switch (command.kind) {
-    case 'count':
-    case 'clear':
-      return false;
-    case 'rename':
-    case 'moveMember':
-    case 'copy':
-    case 'keepSelected':
-    case 'moveElement':
-    case 'popFirst':
-    case 'combineInto':
-    case 'combineScoresInto':
-      return liesInOne(command, spans);
-    case 'putMany':
-      return !command.whenAllAbsent || liesInOne(command, spans);
-    default:
-      return true;
-  }
-}
-
-function liesInOne(command: SimpleCommand, spans: readonly Range[]): boolean {
-  const needed = rangesOf(footprintOf(command));
-  return spans.filter((span) => within(needed, span).length > 0).length <= 1;
 }
 
 type RangeCheck = Work['ranges'][number];

@@ -1,5 +1,5 @@
 import { type Bytes, fullRange, type Key, lowerBound, Random, unreachable } from '../../base/index.ts';
-import type { Combination, Element, Look, PlainAnswer, SimpleAnswer, SimpleCommand } from '../../command/index.ts';
+import type { Combination, CommandOf, Element, Look, PlainAnswer, SimpleAnswer } from '../../command/index.ts';
 import { type Item, noExpiry } from '../item.ts';
 import { answerOverheadBytes, drawsInVainMax, pagedElementsMax, shuffledMax, windowRows } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
@@ -11,9 +11,7 @@ import { combineScores, inOrder } from './scoreCombination.ts';
 import { elementOfMember } from './sortedSet.ts';
 import { lookAtOrder } from './sortedSetReads.ts';
 
-export type CollectionRead = SimpleCommand & {
-  readonly kind: 'collectionRead' | 'typeOf' | 'contents' | 'combine' | 'combineScores';
-};
+export type CollectionRead = CommandOf<'collectionRead' | 'typeOf' | 'contents' | 'combine' | 'combineScores'>;
 
 export const wrongType: SimpleAnswer & { readonly kind: 'error' } = {
   kind: 'error',

@@ -1,17 +1,16 @@
-import { bytesOfText, emptyBytes, type Key, Random, unreachable } from '../../base/index.ts';
+import { bytesOfText, emptyBytes, type Key, Random } from '../../base/index.ts';
 import {
   addIntegers,
+  type CommandOf,
   type Edit,
   type Element,
   parseInteger,
   type SimpleAnswer,
-  type SimpleCommand,
 } from '../../command/index.ts';
 import { type Item, noExpiry } from '../item.ts';
 import type { StateData } from '../stateData.ts';
 import {
   firstProblem,
-  validateCombination,
   validateEdit,
   validateElement,
   validateGrowth,
@@ -25,50 +24,20 @@ import { elementsAnswer } from './elementsAnswer.ts';
 import { editList, firstOfRows } from './listEdits.ts';
 import { scoreIn } from './sortedSet.ts';
 import { editSortedSet } from './sortedSetEdits.ts';
-import { keepScores, writeSorted } from './sortedSetWrites.ts';
+import { writeSorted } from './sortedSetWrites.ts';
 
-type WriteKind =
-  | 'collectionEdit'
-  | 'replace'
-  | 'combineInto'
-  | 'moveMember'
-  | 'copy'
-  | 'combineScoresInto'
-  | 'keepSelected';
-export type CollectionWrite = SimpleCommand & { readonly kind: WriteKind };
 const notOfKind: SimpleAnswer = {
   kind: 'error',
   problem: 'malformed',
   text: 'that cannot be done to a collection of this kind',
 };
 
-type Only<K extends WriteKind> = SimpleCommand & { readonly kind: K };
-
-/** Executes a command that changes collections, at its position in the log. */
-export function writeCollection(data: StateData, asked: CollectionWrite): SimpleAnswer {
-  switch (asked.kind) {
-    case 'collectionEdit': {
-      const collection = Collection.of(data, asked.key, asked.of);
-      if (collection === undefined) return wrongType;
-      const answer =
-        validateEdit(asked) ?? validateGrowth(collection.count, asked.does) ?? change(data, collection, asked);
-      collection.close();
-      return answer;
-    }
-    case 'replace':
-      return replace(data, asked);
-    case 'combineInto':
-      return validateCombination(data, asked) ?? combineInto(data, asked);
-    case 'moveMember':
-      return moveMember(data, asked);
-    case 'copy':
-      return copy(data, asked);
-    case 'combineScoresInto':
-    case 'keepSelected':
-      return validateCombination(data, asked) ?? keepScores(data, asked);
-    default:
-      return unreachable(asked);
-  }
+export function editCollection(data: StateData, asked: CommandOf<'collectionEdit'>): SimpleAnswer {
+  const collection = Collection.of(data, asked.key, asked.of);
+  if (collection === undefined) return wrongType;
+  const answer = validateEdit(asked) ?? validateGrowth(collection.count, asked.does) ?? change(data, collection, asked);
+  collection.close();
+  return answer;
 }
 
 /** Copies the value of one key to another. */
@@ -81,7 +50,7 @@ export function duplicate(data: StateData, key: Key, item: Item, to: Key): void 
   data.putHead(to, undefined, item.kind, item.collectionHeader, item.expiresAtMs);
 }
 
-function change(data: StateData, collection: Collection, { of, does }: Only<'collectionEdit'>): SimpleAnswer {
+function change(data: StateData, collection: Collection, { of, does }: CommandOf<'collectionEdit'>): SimpleAnswer {
   if (of === 'sortedSet') return editSortedSet(data, collection, does) ?? notOfKind;
   switch (does.kind) {
     case 'add':
@@ -134,7 +103,7 @@ function increment(collection: Collection, { name, by }: Edit & { readonly kind:
   return { kind: 'integer', value };
 }
 
-function replace(data: StateData, { key, of, rows, expiresAtMs }: Only<'replace'>): SimpleAnswer {
+export function replace(data: StateData, { key, of, rows, expiresAtMs }: CommandOf<'replace'>): SimpleAnswer {
   const refused =
     validateKey(key) ??
     firstProblem(rows, ({ name, value }) => validateElement(key, longestRow(of, name), value.length));
@@ -168,7 +137,7 @@ function replaceSorted(
   return { kind: 'ok', version: data.version };
 }
 
-function combineInto(data: StateData, { keys, how, to }: Only<'combineInto'>): SimpleAnswer {
+export function combineInto(data: StateData, { keys, how, to }: CommandOf<'combineInto'>): SimpleAnswer {
   const combined = combine(data, keys, how);
   if (combined === undefined) return wrongType;
   const names = [...combined];
@@ -181,7 +150,7 @@ function combineInto(data: StateData, { keys, how, to }: Only<'combineInto'>): S
   return { kind: 'integer', value: names.length };
 }
 
-function moveMember(data: StateData, { key, to, member }: Only<'moveMember'>): SimpleAnswer {
+export function moveMember(data: StateData, { key, to, member }: CommandOf<'moveMember'>): SimpleAnswer {
   const [from, target] = [Collection.of(data, key, 'set'), Collection.of(data, to, 'set')];
   if (from === undefined || (target === undefined && from.count > 0)) return wrongType;
   const row = rowOfName(member);
@@ -196,7 +165,7 @@ function moveMember(data: StateData, { key, to, member }: Only<'moveMember'>): S
   return { kind: 'integer', value: 1 };
 }
 
-function copy(data: StateData, { key, to, replaces }: Only<'copy'>): SimpleAnswer {
+export function copy(data: StateData, { key, to, replaces }: CommandOf<'copy'>): SimpleAnswer {
   const refused = validateKey(to);
   if (refused !== undefined) return refused;
   const item = data.live(key);

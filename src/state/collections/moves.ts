@@ -1,5 +1,5 @@
 import { copyBytes } from '../../base/index.ts';
-import type { SimpleAnswer, SimpleCommand } from '../../command/index.ts';
+import type { CommandOf, SimpleAnswer } from '../../command/index.ts';
 import type { StateData } from '../stateData.ts';
 import { validateElement, validateKey } from '../validation.ts';
 import { Collection } from './collection.ts';
@@ -7,9 +7,7 @@ import { wrongType } from './collectionReads.ts';
 import { editList } from './listEdits.ts';
 import { editSortedSet } from './sortedSetEdits.ts';
 
-type Only<K extends SimpleCommand['kind']> = SimpleCommand & { readonly kind: K };
-
-export function moveElement(data: StateData, { key, to, fromEnd, toEnd }: Only<'moveElement'>): SimpleAnswer {
+export function moveElement(data: StateData, { key, to, fromEnd, toEnd }: CommandOf<'moveElement'>): SimpleAnswer {
   const from = Collection.of(data, key, 'list');
   if (from === undefined) return wrongType;
   if (from.count === 0) return { kind: 'missing' };
@@ -27,7 +25,7 @@ export function moveElement(data: StateData, { key, to, fromEnd, toEnd }: Only<'
   return { kind: 'value', value, version: data.version, expiresAtMs: undefined };
 }
 
-export function popFirst(data: StateData, { keys, of, count, atEnd }: Only<'popFirst'>): SimpleAnswer {
+export function popFirst(data: StateData, { keys, of, count, atEnd }: CommandOf<'popFirst'>): SimpleAnswer {
   for (const key of keys) {
     const held = Collection.of(data, key, of);
     if (held === undefined) return wrongType;

@@ -1,13 +1,12 @@
 import { emptyBytes, type Key, unreachable } from '../../base/index.ts';
-import type { PlainAnswer, RowAnswer, SimpleAnswer, SimpleCommand } from '../../command/index.ts';
+import type { CommandOf, PlainAnswer, RowAnswer, SimpleAnswer } from '../../command/index.ts';
 import { type CollectionRead, readCollection, wrongType } from '../collections/collectionReads.ts';
 import { type Item, noExpiry } from '../item.ts';
 import { answerBytesMax, answerOverheadBytes, countedAtOnce, rangeRowsMax } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
 
 type ReadKind = 'get' | 'getMany' | 'range' | 'exists' | 'length' | 'part' | 'lifetime' | 'versions' | 'count';
-export type ReadCommand = (SimpleCommand & { readonly kind: ReadKind }) | CollectionRead;
-type Only<K extends ReadKind> = SimpleCommand & { readonly kind: K };
+type ReadCommand = CommandOf<ReadKind> | CollectionRead;
 
 const missing: PlainAnswer = { kind: 'missing' };
 const tooMuch: PlainAnswer = {
@@ -73,7 +72,7 @@ function answerMany(data: StateData, keys: readonly Key[]): SimpleAnswer {
   return { kind: 'many', answers };
 }
 
-function answerRange(data: StateData, asked: Only<'range'>): SimpleAnswer {
+function answerRange(data: StateData, asked: CommandOf<'range'>): SimpleAnswer {
   const rows: RowAnswer[] = [];
   const rowsMax = Math.min(asked.rowsMax, rangeRowsMax);
   let bytesLeft = Math.min(asked.bytesMax, data.answerBytesLeft);
@@ -92,7 +91,7 @@ function answerRange(data: StateData, asked: Only<'range'>): SimpleAnswer {
   return { kind: 'rows', rows, more: false };
 }
 
-function answerPart(data: StateData, asked: Only<'part'>): SimpleAnswer {
+function answerPart(data: StateData, asked: CommandOf<'part'>): SimpleAnswer {
   const item = data.live(asked.key);
   if (item?.isPlain === false) return wrongType;
   const length = item?.valueLength ?? 0;

@@ -1,6 +1,7 @@
 import { type Bytes, bytesOfText, type Key, unreachable } from '../../base/index.ts';
 import {
   addIntegers,
+  type CommandOf,
   type Condition,
   type Expiry,
   type ExpiryCondition,
@@ -10,17 +11,16 @@ import {
   type SimpleCommand,
 } from '../../command/index.ts';
 import { wrongType } from '../collections/collectionReads.ts';
-import { duplicate, writeCollection } from '../collections/collectionWrites.ts';
+import { combineInto, copy, duplicate, editCollection, moveMember, replace } from '../collections/collectionWrites.ts';
 import { decimalSum } from '../collections/decimalSum.ts';
 import { moveElement, popFirst } from '../collections/moves.ts';
+import { keepScores } from '../collections/sortedSetWrites.ts';
 import { wait } from '../collections/waiters.ts';
 import { type Item, noExpiry } from '../item.ts';
 import type { StateData } from '../stateData.ts';
 import { renew } from '../transactions/reservationCommands.ts';
-import { validateEntry, validateRows } from '../validation.ts';
+import { validateCombination, validateEntry, validateRows } from '../validation.ts';
 import { executeRead, valueOrMissing } from './reads.ts';
-
-type Only<K extends SimpleCommand['kind']> = SimpleCommand & { readonly kind: K };
 
 const notDone: SimpleAnswer = { kind: 'notDone' };
 const missing: SimpleAnswer = { kind: 'missing' };
@@ -58,13 +58,18 @@ export function executeWrite(data: StateData, asked: SimpleCommand): SimpleAnswe
     case 'rename':
       return rename(data, asked);
     case 'collectionEdit':
+      return editCollection(data, asked);
     case 'replace':
+      return replace(data, asked);
     case 'combineInto':
+      return validateCombination(data, asked) ?? combineInto(data, asked);
     case 'moveMember':
+      return moveMember(data, asked);
     case 'copy':
+      return copy(data, asked);
     case 'combineScoresInto':
     case 'keepSelected':
-      return writeCollection(data, asked);
+      return validateCombination(data, asked) ?? keepScores(data, asked);
     case 'clear':
       data.clear();
       return done(data);
@@ -77,7 +82,7 @@ export function executeWrite(data: StateData, asked: SimpleCommand): SimpleAnswe
   }
 }
 
-function put(data: StateData, asked: Only<'put'>): SimpleAnswer {
+function put(data: StateData, asked: CommandOf<'put'>): SimpleAnswer {
   const { key, value } = asked;
   const refused = validateEntry(key, value.length, data.isReserved);
   if (refused !== undefined) return refused;
@@ -94,11 +99,11 @@ function put(data: StateData, asked: Only<'put'>): SimpleAnswer {
 }
 
 /** Whether a value is put whatever was there before, without returning it. */
-export function isBlind({ when, expiry, returnPrevious }: Only<'put'>): boolean {
+export function isBlind({ when, expiry, returnPrevious }: CommandOf<'put'>): boolean {
   return when.kind === 'always' && expiry.kind === 'never' && !returnPrevious;
 }
 
-function putMany(data: StateData, asked: Only<'putMany'>): SimpleAnswer {
+function putMany(data: StateData, asked: CommandOf<'putMany'>): SimpleAnswer {
   for (const { key, value } of asked.entries) {
     const refused = validateEntry(key, value.length, data.isReserved);
     if (refused !== undefined) return refused;
@@ -128,7 +133,7 @@ function take(data: StateData, key: Key): SimpleAnswer {
   return taken;
 }
 
-function increment(data: StateData, asked: Only<'increment'>): SimpleAnswer {
+function increment(data: StateData, asked: CommandOf<'increment'>): SimpleAnswer {
   const refused = validateEntry(asked.key, 0, data.isReserved);
   if (refused !== undefined) return refused;
   const old = data.find(asked.key);
@@ -142,7 +147,7 @@ function increment(data: StateData, asked: Only<'increment'>): SimpleAnswer {
   return { kind: 'integer', value };
 }
 
-function incrementDecimal(data: StateData, { key, by }: Only<'incrementDecimal'>): SimpleAnswer {
+function incrementDecimal(data: StateData, { key, by }: CommandOf<'incrementDecimal'>): SimpleAnswer {
   const refused = validateEntry(key, 0);
   if (refused !== undefined) return refused;
   const old = data.find(key);
@@ -153,13 +158,13 @@ function incrementDecimal(data: StateData, { key, by }: Only<'incrementDecimal'>
   return sum;
 }
 
-function append(data: StateData, asked: Only<'append'>): SimpleAnswer {
+function append(data: StateData, asked: CommandOf<'append'>): SimpleAnswer {
   const current = data.live(asked.key);
   if (current?.isPlain === false) return wrongType;
   return writeAt(data, asked.key, current?.valueLength ?? 0, asked.value);
 }
 
-function overwrite(data: StateData, asked: Only<'overwrite'>): SimpleAnswer {
+function overwrite(data: StateData, asked: CommandOf<'overwrite'>): SimpleAnswer {
   const current = data.live(asked.key);
   if (current?.isPlain === false) return wrongType;
   if (asked.value.length > 0) return writeAt(data, asked.key, asked.offset, asked.value);
@@ -180,7 +185,7 @@ function writeAt(data: StateData, key: Key, offset: number, value: Bytes): Simpl
   return { kind: 'integer', value: length };
 }
 
-function setExpiry(data: StateData, asked: Only<'setExpiry'>): SimpleAnswer {
+function setExpiry(data: StateData, asked: CommandOf<'setExpiry'>): SimpleAnswer {
   const item = data.live(asked.key);
   const expiresAtMs = resolveExpiry(data, asked.expiry, item);
   if (item === undefined || !expiryHolds(asked.when, item.expiresAtMs, expiresAtMs))
@@ -189,7 +194,7 @@ function setExpiry(data: StateData, asked: Only<'setExpiry'>): SimpleAnswer {
   return { kind: 'integer', value: 1 };
 }
 
-function getAndExpire(data: StateData, asked: Only<'getAndExpire'>): SimpleAnswer {
+function getAndExpire(data: StateData, asked: CommandOf<'getAndExpire'>): SimpleAnswer {
   const item = data.live(asked.key);
   const current = valueOrMissing(data, item);
   if (item === undefined || current.kind !== 'value') return current;
@@ -198,7 +203,7 @@ function getAndExpire(data: StateData, asked: Only<'getAndExpire'>): SimpleAnswe
   return current;
 }
 
-function rename(data: StateData, asked: Only<'rename'>): SimpleAnswer {
+function rename(data: StateData, asked: CommandOf<'rename'>): SimpleAnswer {
   const refused = validateEntry(asked.to, 0);
   if (refused !== undefined) return refused;
   const item = data.live(asked.key);

@@ -1,17 +1,16 @@
 import { copyBytes, emptyBytes, type Key } from '../../base/index.ts';
-import type { Answer, CollectionKind, Command, Expiry, SimpleAnswer, SimpleCommand } from '../../command/index.ts';
+import type { Answer, CollectionKind, CommandOf, Expiry, SimpleAnswer, SimpleCommand } from '../../command/index.ts';
 import { rowOfName } from '../collections/collection.ts';
 import { validateContents, validateNamed } from '../validation.ts';
 import type { MultiCellCommand } from './multiCellCommand.ts';
 
-type Only<K extends Command['kind']> = Command & { readonly kind: K };
 type Found = SimpleAnswer & { readonly kind: 'value' | 'contents' };
 
 const none: Answer = { kind: 'integer', value: 0 };
 const one: Answer = { kind: 'integer', value: 1 };
 
 /** Moves a value from one cell to another: it is read first, and must be unchanged when it is written. */
-export function renameTask(asked: Only<'rename'>): MultiCellCommand {
+export function renameTask(asked: CommandOf<'rename'>): MultiCellCommand {
   return reading(
     [
       { kind: 'contents', key: asked.key },
@@ -28,7 +27,7 @@ export function renameTask(asked: Only<'rename'>): MultiCellCommand {
   );
 }
 
-export function copyTask(asked: Only<'copy'>): MultiCellCommand {
+export function copyTask(asked: CommandOf<'copy'>): MultiCellCommand {
   return reading(
     [
       { kind: 'contents', key: asked.key },
@@ -52,15 +51,15 @@ export function copyTask(asked: Only<'copy'>): MultiCellCommand {
 }
 
 /** Combines sets of several cells. All sets that were read must be unchanged when the result is written. */
-export function combineIntoTask({ keys, how, to }: Only<'combineInto'>): MultiCellCommand {
+export function combineIntoTask({ keys, how, to }: CommandOf<'combineInto'>): MultiCellCommand {
   return keepTask(keys, { kind: 'combine', keys, how }, to, 'set');
 }
 
-export function combineScoresIntoTask({ to, ...asked }: Only<'combineScoresInto'>): MultiCellCommand {
+export function combineScoresIntoTask({ to, ...asked }: CommandOf<'combineScoresInto'>): MultiCellCommand {
   return keepTask(asked.keys, { ...asked, kind: 'combineScores' }, to, 'sortedSet');
 }
 
-export function keepSelectedTask({ key, selection, to }: Only<'keepSelected'>): MultiCellCommand {
+export function keepSelectedTask({ key, selection, to }: CommandOf<'keepSelected'>): MultiCellCommand {
   return keepTask(
     [key],
     { kind: 'collectionRead', key, of: 'sortedSet', at: { kind: 'selected', selection } },
@@ -87,7 +86,7 @@ function keepTask(keys: readonly Key[], found: SimpleCommand, to: Key, of: Colle
   });
 }
 
-export function moveMemberTask(asked: Only<'moveMember'>): MultiCellCommand {
+export function moveMemberTask(asked: CommandOf<'moveMember'>): MultiCellCommand {
   const { key, to, member } = asked;
   return reading(
     [

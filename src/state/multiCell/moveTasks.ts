@@ -1,12 +1,10 @@
 import { copyBytes } from '../../base/index.ts';
-import type { Answer, Command, SimpleAnswer, SimpleCommand } from '../../command/index.ts';
+import type { Answer, CommandOf, SimpleAnswer, SimpleCommand } from '../../command/index.ts';
 import { validateContents } from '../validation.ts';
 import type { MultiCellCommand } from './multiCellCommand.ts';
 
-type Only<K extends Command['kind']> = Command & { readonly kind: K };
-
 /** Moves an element from one cell to another: it is read first, and must be unchanged when it is written. */
-export function moveElementTask(asked: Only<'moveElement'>): MultiCellCommand {
+export function moveElementTask(asked: CommandOf<'moveElement'>): MultiCellCommand {
   const { key, to, fromEnd, toEnd } = asked;
   const at = fromEnd ? -1 : 0;
   const commands: SimpleCommand[] = [
@@ -43,7 +41,7 @@ export function moveElementTask(asked: Only<'moveElement'>): MultiCellCommand {
 }
 
 /** Finds the first key that is not empty. It must still be the first one when an element is taken from it. */
-export function popFirstTask(asked: Only<'popFirst'>): MultiCellCommand {
+export function popFirstTask(asked: CommandOf<'popFirst'>): MultiCellCommand {
   const { keys, of, count, atEnd } = asked;
   const sizes = keys.map((key): SimpleCommand => ({ kind: 'collectionRead', key, of, at: { kind: 'size' } }));
   const again = (): MultiCellCommand => popFirstTask(asked);

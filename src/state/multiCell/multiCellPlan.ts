@@ -1,4 +1,4 @@
-import { type Answer, type Command, isRead, type SimpleAnswer, type Work } from '../../command/index.ts';
+import { type Answer, type Command, canSplit, isRead, type SimpleAnswer, type Work } from '../../command/index.ts';
 import { validateEntry } from '../validation.ts';
 import {
   combineIntoTask,
@@ -30,13 +30,6 @@ export function planMultiCell(asked: Command): MultiCellCommand | undefined {
       const work = { checks: absent, ranges: [], commands: [command] };
       return { work, isRead: false, answer: firstOf, conflict: notDone };
     }
-    case 'delete':
-    case 'getMany':
-    case 'exists':
-    case 'versions':
-    case 'combine':
-    case 'combineScores':
-      return { work: { checks: [], ranges: [], commands: [asked] }, isRead: isRead(asked), answer: firstOf, conflict };
     case 'rename':
       return renameTask(asked);
     case 'copy':
@@ -54,7 +47,8 @@ export function planMultiCell(asked: Command): MultiCellCommand | undefined {
     case 'moveMember':
       return moveMemberTask(asked);
     default:
-      return undefined;
+      if (!canSplit(asked)) return undefined;
+      return { work: { checks: [], ranges: [], commands: [asked] }, isRead: isRead(asked), answer: firstOf, conflict };
   }
 }
 

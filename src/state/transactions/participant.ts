@@ -1,7 +1,7 @@
 import {
   type Answer,
   barOf,
-  type Command,
+  type CommandOf,
   footprintOfWork,
   type Intended,
   type IntendedWrite,
@@ -27,10 +27,8 @@ const tooMuchIntended: Answer = {
   text: `what it would write in one cell takes more than ${intendedBytesMax} bytes until it is decided: do less at once`,
 };
 
-type Only<K extends Command['kind']> = Command & { readonly kind: K };
-
 /** The participant's side of a transaction over several cells: its vote, and how it handles the outcome. */
-export function participate(data: StateData, asked: Only<'prepare' | 'inquire' | 'settle' | 'forget'>): Answer {
+export function participate(data: StateData, asked: CommandOf<'prepare' | 'inquire' | 'settle' | 'forget'>): Answer {
   data.intents.sweep(data.timeMs);
   switch (asked.kind) {
     case 'prepare':
@@ -47,7 +45,7 @@ export function participate(data: StateData, asked: Only<'prepare' | 'inquire' |
 }
 
 /** The vote is computed at the position of the entry in the log, and the first vote counts (TX-9). It never waits. */
-function prepare(data: StateData, asked: Only<'prepare'>): Answer {
+function prepare(data: StateData, asked: CommandOf<'prepare'>): Answer {
   const { name } = asked;
   const { intents } = data;
   const known = intents.get(name.id);
@@ -99,7 +97,7 @@ function tried(data: StateData, commands: readonly SimpleCommand[]): Intended & 
  */
 function triedInSteps(
   data: StateData,
-  { commands, how: { steps } }: Only<'prepare'>,
+  { commands, how: { steps } }: CommandOf<'prepare'>,
 ): Intended & { answers: readonly SimpleAnswer[] } {
   data.beginTrial(true);
   const first = data.version;
@@ -127,13 +125,13 @@ function inquire({ intents, timeMs }: StateData, name: TransactionName): Answer 
 }
 
 /** Any peer that knows the outcome may deliver it, also repeatedly. */
-function settle(data: StateData, { id, version }: Only<'settle'>['outcomes'][number]): void {
+function settle(data: StateData, { id, version }: CommandOf<'settle'>['outcomes'][number]): void {
   const intended = data.intents.settle(id, version);
   if (intended !== undefined && version > 0) data.fulfil(intended, version);
 }
 
 /** All participants have logged the outcome, and either the client knows it or it can no longer be queried (TX-12). */
-function forget({ intents, timeMs }: StateData, { id, isAcknowledged }: Only<'forget'>['over'][number]): void {
+function forget({ intents, timeMs }: StateData, { id, isAcknowledged }: CommandOf<'forget'>['over'][number]): void {
   const record = intents.get(id);
   const isOver = record !== undefined && (isAcknowledged || timeMs > record.name.beganMs + transactionKeepMs);
   if (isOver && record.state === 'committed') intents.forget(id);

@@ -1,12 +1,19 @@
 import type { Key } from '../../base/index.ts';
-import type { Answer, Command, Obstacle, ReservationHolder, SimpleAnswer, Work } from '../../command/index.ts';
+import type {
+  Answer,
+  Command,
+  CommandOf,
+  Obstacle,
+  ReservationHolder,
+  SimpleAnswer,
+  Work,
+} from '../../command/index.ts';
 import { leaseMsMax, reservationLabelMax, reservationsMax, sharersMax } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
 import { validateKey } from '../validation.ts';
 
-type Only<K extends Command['kind']> = Command & { readonly kind: K };
-type Reserve = Only<'reserve'>;
-type Renew = Only<'renew'>;
+type Reserve = CommandOf<'reserve'>;
+type Renew = CommandOf<'renew'>;
 
 /**
  * Reserves a key, without waiting. A client that is refused compares its age with that of the holder, and then either
@@ -46,7 +53,7 @@ export function renew(data: StateData, { key, holder, isExclusive, leaseMs }: Re
   return answer(own.sinceMs);
 }
 
-export function release(data: StateData, { key, holder }: Only<'release'>): Answer {
+export function release(data: StateData, { key, holder }: CommandOf<'release'>): Answer {
   const { reservations } = data;
   const row = reservations.get(key);
   if (row !== undefined && reservations.isHeld(key, holder, false)) {
