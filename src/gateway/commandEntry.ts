@@ -23,6 +23,26 @@ export interface CommandEntry {
   readonly plan: (request: Request, client: Client, commandContext: CommandContext) => Plan;
 }
 
+type KeySpec = CommandEntry['keys'];
+
+export const noKeys: KeySpec = [0, 0, 0];
+export const oneKey: KeySpec = [1, 1, 1];
+export const twoKeys: KeySpec = [1, 2, 1];
+export const allKeys: KeySpec = [1, -1, 1];
+
+/** Returns a function that makes the entries of a group. Flags are separated by spaces, as in the tables of Redis. */
+export function entriesOf(group: string, usualKeys = oneKey, order: CommandEntry['order'] = 'free') {
+  return (
+    name: string,
+    arity: number,
+    flags: string,
+    since: string,
+    summary: string,
+    plan: CommandEntry['plan'],
+    keys = usualKeys,
+  ): CommandEntry => ({ group, order, name, arity, flags: flags.match(/\S+/g) ?? [], keys, since, summary, plan });
+}
+
 /** Whether a number of words, including the name, fits an arity. */
 export function isFitting(arity: number, count: number): boolean {
   return arity > 0 ? count === arity : count >= -arity;

@@ -2,7 +2,7 @@ import { bytesOfText } from '../../base/index.ts';
 import { footprintOf, rangesOf } from '../../command/index.ts';
 import { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
-import { type CommandEntry, isFitting } from '../commandEntry.ts';
+import { type CommandEntry, entriesOf, isFitting, noKeys } from '../commandEntry.ts';
 import { numberAt } from '../commands/numbers.ts';
 import { planSubcommand, type Subcommand } from '../commands/subcommands.ts';
 import { passwordBitsMax } from '../limits.ts';
@@ -14,6 +14,8 @@ import { Rights } from './rights.ts';
 import { newUser, type User } from './user.ts';
 import { planDeleteUsers, planSetUser } from './userChanges.ts';
 import { defaultUser } from './userDirectory.ts';
+
+const serverEntry = entriesOf('server', noKeys);
 
 type Table = ReadonlyMap<string, CommandEntry>;
 
@@ -44,17 +46,14 @@ export function aclCommand(table: Table): CommandEntry {
     ['save', { arity: 2, plan: () => sayOk }],
     ['load', { arity: 2, plan: () => sayOk }],
   ]);
-  return {
-    group: 'server',
-    order: 'free',
-    name: 'acl',
-    arity: -2,
-    flags: ['admin', 'noscript', 'loading', 'stale'],
-    keys: [0, 0, 0],
-    since: '6.0.0',
-    summary: 'Lists and changes the users of the system.',
-    plan: (request, client, context) => planSubcommand('acl', subcommands, request, client, context),
-  };
+  return serverEntry(
+    'acl',
+    -2,
+    'admin noscript loading stale',
+    '6.0.0',
+    'Lists and changes the users of the system.',
+    (request, client, context) => planSubcommand('acl', subcommands, request, client, context),
+  );
 }
 
 function usersIn({ users }: CommandContext): readonly User[] {

@@ -1,19 +1,7 @@
-import {
-  type Bytes,
-  bytesOfText,
-  type Key,
-  keyOfBytes,
-  prefixRange,
-  type Range,
-  textOfBytes,
-  userKeyBytesMax,
-} from '../../base/index.ts';
+import { type Bytes, bytesOfText, type Key, keyOfBytes, textOfBytes, userKeyBytesMax } from '../../base/index.ts';
 import type { User } from './user.ts';
 
 const prefix: Key = `${'\xff'.repeat(userKeyBytesMax)}user/`;
-
-/** The reserved keys of all users. */
-export const userRange: Range = prefixRange(prefix);
 
 /** The reserved key of a user's record. */
 export function userKey(name: string): Key {

@@ -1,12 +1,14 @@
 import type { Key } from '../../base/index.ts';
 import { categoriesOf } from '../access/commandCategories.ts';
-import { type CommandEntry, isFitting } from '../commandEntry.ts';
+import { type CommandEntry, entriesOf, isFitting, noKeys } from '../commandEntry.ts';
 import { fail, type Plan, replyWith, syntaxError } from '../plan.ts';
 import { Glob } from '../protocol/glob.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
 import { numberAt } from './numbers.ts';
 import { planSubcommand } from './subcommands.ts';
+
+const serverEntry = entriesOf('server', noKeys);
 
 /** COMMAND: describes the commands of the given table, to which it belongs itself. */
 export function commandDocs(table: ReadonlyMap<string, CommandEntry>): CommandEntry {
@@ -17,20 +19,17 @@ export function commandDocs(table: ReadonlyMap<string, CommandEntry>): CommandEn
     ['info', { arity: -2, plan: (request: Request): Plan => planInfo(table, request) }],
     ['docs', { arity: -2, plan: (request: Request): Plan => planDocs(table, request) }],
   ]);
-  return {
-    group: 'server',
-    order: 'free',
-    name: 'command',
-    arity: -1,
-    flags: ['loading', 'stale'],
-    keys: [0, 0, 0],
-    since: '2.8.13',
-    summary: 'Describes the supported commands.',
-    plan: (request, client, commandContext) =>
+  return serverEntry(
+    'command',
+    -1,
+    'loading stale',
+    '2.8.13',
+    'Describes the supported commands.',
+    (request, client, commandContext) =>
       request.count === 1
         ? replyWith((reply) => sayInfos(reply, [...table.values()]))
         : planSubcommand('command', subcommands, request, client, commandContext),
-  };
+  );
 }
 
 /** LIST, or LIST FILTERBY with MODULE, ACLCAT or PATTERN and a value. */

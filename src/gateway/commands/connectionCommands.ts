@@ -2,7 +2,7 @@ import { textOfBytes } from '../../base/index.ts';
 import { afterHello, afterLogin, type Login, planAuth } from '../access/login.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
-import type { CommandEntry } from '../commandEntry.ts';
+import { type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
 import { nameLengthMax } from '../limits.ts';
 import { fail, type Plan, replyWith, wrongArity } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
@@ -10,90 +10,35 @@ import type { Request } from '../protocol/request.ts';
 import { planSelect } from './database.ts';
 import { numberAt } from './numbers.ts';
 
+const entry = entriesOf('connection', noKeys);
+const alone = entriesOf('connection', noKeys, 'alone');
+const throughAlone = entriesOf('connection', noKeys, 'throughAlone');
+const noAuth = 'noscript loading stale fast no_auth';
+
 /** The version of Redis whose behaviour and messages this gateway follows. */
 export const redisVersion = '7.2.5';
 
-const family = { group: 'connection', order: 'free', keys: [0, 0, 0] } as const;
-
 /** Commands that set up and close a connection. */
 export const connectionCommands: readonly CommandEntry[] = [
-  {
-    ...family,
-    name: 'ping',
-    arity: -1,
-    flags: ['fast'],
-    since: '1.0.0',
-    summary: 'Checks that the connection works.',
-    plan: planPing,
-  },
-  {
-    ...family,
-    name: 'echo',
-    arity: 2,
-    flags: ['fast'],
-    since: '1.0.0',
-    summary: 'Returns the given string.',
-    plan: (request) => sayBytes(request, 1),
-  },
-  {
-    ...family,
-    name: 'hello',
-    arity: -1,
-    flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth'],
-    since: '6.0.0',
-    summary: 'Sets the protocol version of the connection.',
-    order: 'alone',
-    plan: planHello,
-  },
-  {
-    ...family,
-    name: 'auth',
-    arity: -2,
-    flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth'],
-    since: '1.0.0',
-    summary: 'Authenticates the client.',
-    order: 'alone',
-    plan: planAuth,
-  },
-  {
-    ...family,
-    name: 'select',
-    arity: 2,
-    flags: ['loading', 'stale', 'fast'],
-    since: '1.0.0',
-    summary: 'Selects the database. Only database 0 exists.',
-    plan: planSelect,
-  },
-  {
-    ...family,
-    name: 'quit',
-    arity: -1,
-    flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth'],
-    since: '1.0.0',
-    summary: 'Closes the connection.',
-    order: 'throughAlone',
-    plan: (_request, client) =>
-      replyWith((reply) => {
-        client.isClosing = true;
-        reply.ok();
-      }),
-  },
-  {
-    ...family,
-    name: 'reset',
-    arity: 1,
-    flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth'],
-    since: '6.2.0',
-    summary: 'Resets the connection to its initial settings.',
-    order: 'throughAlone',
-    plan: (_request, client) =>
-      replyWith((reply) => {
-        if (client.silence === 'all') reply.isSilent = false;
-        client.reset();
-        reply.protocol = client.protocol;
-        reply.simple('RESET');
-      }),
-  },
+  entry('ping', -1, 'fast', '1.0.0', 'Checks that the connection works.', planPing),
+  entry('echo', 2, 'fast', '1.0.0', 'Returns the given string.', (request) => sayBytes(request, 1)),
+  alone('hello', -1, noAuth, '6.0.0', 'Sets the protocol version of the connection.', planHello),
+  alone('auth', -2, noAuth, '1.0.0', 'Authenticates the client.', planAuth),
+  entry('select', 2, 'loading stale fast', '1.0.0', 'Selects the database. Only database 0 exists.', planSelect),
+  throughAlone('quit', -1, noAuth, '1.0.0', 'Closes the connection.', (_request, client) =>
+    replyWith((reply) => {
+      client.isClosing = true;
+      reply.ok();
+    }),
+  ),
+  throughAlone('reset', 1, noAuth, '6.2.0', 'Resets the connection to its initial settings.', (_request, client) =>
+    replyWith((reply) => {
+      if (client.silence === 'all') reply.isSilent = false;
+      client.reset();
+      reply.protocol = client.protocol;
+      reply.simple('RESET');
+    }),
+  ),
 ];
 
 function planPing(request: Request): Plan {

@@ -1,42 +1,39 @@
 import type { Client } from '../client.ts';
-import type { CommandEntry } from '../commandEntry.ts';
+import { type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
 import { readonlyStalenessMs, stalenessMsMax } from '../limits.ts';
 import { fail, type Plan, sayOk } from '../plan.ts';
 import type { Request } from '../protocol/request.ts';
 import { numberAt } from './numbers.ts';
 
-const family = {
-  group: 'cluster',
-  // They apply from the next command on, whatever earlier commands are still in progress.
-  order: 'through',
-  arity: 1,
-  flags: ['loading', 'stale', 'fast'],
-  keys: [0, 0, 0],
-  since: '3.0.0',
-} as const;
+/** They apply from the next command on, even if earlier commands are still in progress. */
+const entry = entriesOf('cluster', noKeys, 'through');
 
 /** How fresh reads of a connection must be, with the commands of Redis Cluster. */
 export const consistencyCommands: readonly CommandEntry[] = [
-  {
-    ...family,
-    name: 'readonly',
-    summary: `Allows the nearest replica to answer reads with data up to ${readonlyStalenessMs} ms old.`,
-    plan: (_request, client) => {
+  entry(
+    'readonly',
+    1,
+    'loading stale fast',
+    '3.0.0',
+    `Allows the nearest replica to answer reads with data up to ${readonlyStalenessMs} ms old.`,
+    (_request, client) => {
       if (client.transaction !== undefined) return fail('ERR READONLY inside MULTI is not allowed');
       client.maxStalenessMs = readonlyStalenessMs;
       return sayOk;
     },
-  },
-  {
-    ...family,
-    name: 'readwrite',
-    summary: 'Makes reads return the latest data again (the default).',
-    plan: (_request, client) => {
+  ),
+  entry(
+    'readwrite',
+    1,
+    'loading stale fast',
+    '3.0.0',
+    'Makes reads return the latest data again (the default).',
+    (_request, client) => {
       if (client.transaction !== undefined) return fail('ERR READWRITE inside MULTI is not allowed');
       client.maxStalenessMs = 0;
       return sayOk;
     },
-  },
+  ),
 ];
 
 /** SELFMAN STALE ms|any: maximum age of the data that reads of this connection return. */

@@ -1,61 +1,28 @@
 import { type Integer, isDecimal } from '../../command/index.ts';
-import type { CommandEntry } from '../commandEntry.ts';
+import { type CommandEntry, entriesOf } from '../commandEntry.ts';
 import { ask, fail, notAnInteger, type Plan, type RenderReply } from '../plan.ts';
 import type { Request } from '../protocol/request.ts';
 import { notAFloat } from './collections/scores.ts';
 import { integerAt } from './numbers.ts';
 import { renderAnswer } from './render.ts';
 
-const family = {
-  group: 'string',
-  order: 'free',
-  flags: ['write', 'denyoom', 'fast'],
-  keys: [1, 1, 1],
-  since: '1.0.0',
-} as const;
+const entry = entriesOf('string');
+const flags = 'write denyoom fast';
 
 /** Counters: exact 64-bit integers. */
 export const counterCommands: readonly CommandEntry[] = [
-  {
-    ...family,
-    name: 'incr',
-    arity: 2,
-    summary: 'Increments the integer value of a key by one.',
-    plan: (request) => increment(request, 1),
-  },
-  {
-    ...family,
-    name: 'decr',
-    arity: 2,
-    summary: 'Decrements the integer value of a key by one.',
-    plan: (request) => increment(request, -1),
-  },
-  {
-    ...family,
-    name: 'incrby',
-    arity: 3,
-    summary: 'Increments the integer value of a key by a number.',
-    plan: (request) => {
-      const by = integerAt(request, 2);
-      return by === undefined ? notAnInteger : increment(request, by);
-    },
-  },
-  {
-    ...family,
-    name: 'decrby',
-    arity: 3,
-    summary: 'Decrements the integer value of a key by a number.',
-    plan: planDecrement,
-  },
-  {
-    ...family,
-    name: 'incrbyfloat',
-    arity: 3,
-    since: '2.6.0',
-    summary: 'Increments the decimal value of a key by a number.',
-    plan: (request) =>
-      planDecimal(request, 2, (by) => ask({ kind: 'incrementDecimal', key: request.key(1), by }, renderSum)),
-  },
+  entry('incr', 2, flags, '1.0.0', 'Increments the integer value of a key by one.', (request) => increment(request, 1)),
+  entry('decr', 2, flags, '1.0.0', 'Decrements the integer value of a key by one.', (request) =>
+    increment(request, -1),
+  ),
+  entry('incrby', 3, flags, '1.0.0', 'Increments the integer value of a key by a number.', (request) => {
+    const by = integerAt(request, 2);
+    return by === undefined ? notAnInteger : increment(request, by);
+  }),
+  entry('decrby', 3, flags, '1.0.0', 'Decrements the integer value of a key by a number.', planDecrement),
+  entry('incrbyfloat', 3, flags, '2.6.0', 'Increments the decimal value of a key by a number.', (request) =>
+    planDecimal(request, 2, (by) => ask({ kind: 'incrementDecimal', key: request.key(1), by }, renderSum)),
+  ),
 ];
 
 /** Plans the addition of a decimal argument, which is exact. `infinite`: the error for an infinite one. */

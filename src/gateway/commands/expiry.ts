@@ -1,9 +1,11 @@
 import type { Expiry, ExpiryCondition } from '../../command/index.ts';
-import type { CommandEntry } from '../commandEntry.ts';
+import { type CommandEntry, entriesOf } from '../commandEntry.ts';
 import { ask, fail, invalidExpiry, notAnInteger, type Plan } from '../plan.ts';
 import type { Request } from '../protocol/request.ts';
 import { type TimeUnit, timeAt } from './numbers.ts';
 import { renderAnswer } from './render.ts';
+
+const generic = entriesOf('generic');
 
 /** The commands that set the expiry of a key: in seconds or milliseconds, relative or as Unix time. */
 export const expiryCommands: readonly CommandEntry[] = [
@@ -17,17 +19,7 @@ export const expiryCommands: readonly CommandEntry[] = [
 ];
 
 function entry(name: string, since: string, summary: string, unit: TimeUnit): CommandEntry {
-  return {
-    group: 'generic',
-    order: 'free',
-    name,
-    arity: -3,
-    flags: ['write', 'fast'],
-    keys: [1, 1, 1],
-    since,
-    summary,
-    plan: (request) => planExpiry(request, name, unit),
-  };
+  return generic(name, -3, 'write fast', since, summary, (request) => planExpiry(request, name, unit));
 }
 
 function planExpiry(request: Request, name: string, unit: TimeUnit): Plan {

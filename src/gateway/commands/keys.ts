@@ -1,107 +1,43 @@
 import type { Answer, Command } from '../../command/index.ts';
-import type { CommandEntry } from '../commandEntry.ts';
-import { ask, fail, type Plan, type RenderReply, syntaxError } from '../plan.ts';
+import { allKeys, type CommandEntry, entriesOf, twoKeys } from '../commandEntry.ts';
+import { ask, fail, notAnInteger, type Plan, type RenderReply, syntaxError } from '../plan.ts';
 import type { Request } from '../protocol/request.ts';
 import { numberAt } from './numbers.ts';
 import { renderAnswer, renderFlag } from './render.ts';
 
-const family = { group: 'generic', order: 'free' } as const;
-const one = [1, 1, 1] as const;
-const all = [1, -1, 1] as const;
-const two = [1, 2, 1] as const;
+const entry = entriesOf('generic');
 
 /** Commands for keys of any type. */
 export const keyCommands: readonly CommandEntry[] = [
-  {
-    ...family,
-    name: 'del',
-    arity: -2,
-    flags: ['write'],
-    keys: all,
-    since: '1.0.0',
-    summary: 'Deletes keys.',
-    plan: planDelete,
-  },
-  {
-    ...family,
-    name: 'unlink',
-    arity: -2,
-    flags: ['write', 'fast'],
-    keys: all,
-    since: '4.0.0',
-    summary: 'Deletes keys.',
-    plan: planDelete,
-  },
-  {
-    ...family,
-    name: 'exists',
-    arity: -2,
-    flags: ['readonly', 'fast'],
-    keys: all,
-    since: '1.0.0',
-    summary: 'Returns how many of the given keys exist.',
-    plan: planExists,
-  },
-  {
-    ...family,
-    name: 'touch',
-    arity: -2,
-    flags: ['readonly', 'fast'],
-    keys: all,
-    since: '3.2.1',
-    summary: 'Returns how many of the given keys exist.',
-    plan: planExists,
-  },
-  {
-    ...family,
-    name: 'type',
-    arity: 2,
-    flags: ['readonly', 'fast'],
-    keys: one,
-    since: '1.0.0',
-    summary: 'Returns the type of the value at a key.',
-    plan: (request) => ask({ kind: 'typeOf', key: request.key(1) }, renderAnswer),
-  },
-  {
-    ...family,
-    name: 'rename',
-    arity: 3,
-    flags: ['write'],
-    keys: two,
-    since: '1.0.0',
-    summary: 'Renames a key.',
-    plan: (request) => planRename(request, false, renderAnswer),
-  },
-  {
-    ...family,
-    name: 'renamenx',
-    arity: 3,
-    flags: ['write', 'fast'],
-    keys: two,
-    since: '1.0.0',
-    summary: 'Renames a key if the new name does not exist.',
-    plan: (request) => planRename(request, true, renderFlag),
-  },
-  {
-    ...family,
-    name: 'copy',
-    arity: -3,
-    flags: ['write', 'denyoom'],
-    keys: two,
-    since: '6.2.0',
-    summary: 'Copies the value of a key to another key.',
-    plan: planCopy,
-  },
-  {
-    ...family,
-    name: 'persist',
-    arity: 2,
-    flags: ['write', 'fast'],
-    keys: one,
-    since: '2.2.0',
-    summary: 'Removes the expiry of a key.',
-    plan: (request) => ask({ kind: 'persist', key: request.key(1) }, renderAnswer),
-  },
+  entry('del', -2, 'write', '1.0.0', 'Deletes keys.', planDelete, allKeys),
+  entry('unlink', -2, 'write fast', '4.0.0', 'Deletes keys.', planDelete, allKeys),
+  entry('exists', -2, 'readonly fast', '1.0.0', 'Returns how many of the given keys exist.', planExists, allKeys),
+  entry('touch', -2, 'readonly fast', '3.2.1', 'Returns how many of the given keys exist.', planExists, allKeys),
+  entry('type', 2, 'readonly fast', '1.0.0', 'Returns the type of the value at a key.', (request) =>
+    ask({ kind: 'typeOf', key: request.key(1) }, renderAnswer),
+  ),
+  entry(
+    'rename',
+    3,
+    'write',
+    '1.0.0',
+    'Renames a key.',
+    (request) => planRename(request, false, renderAnswer),
+    twoKeys,
+  ),
+  entry(
+    'renamenx',
+    3,
+    'write fast',
+    '1.0.0',
+    'Renames a key if the new name does not exist.',
+    (request) => planRename(request, true, renderFlag),
+    twoKeys,
+  ),
+  entry('copy', -3, 'write denyoom', '6.2.0', 'Copies the value of a key to another key.', planCopy, twoKeys),
+  entry('persist', 2, 'write fast', '2.2.0', 'Removes the expiry of a key.', (request) =>
+    ask({ kind: 'persist', key: request.key(1) }, renderAnswer),
+  ),
   lifetimeEntry('ttl', '1.0.0', 'Returns the remaining time to live of a key in seconds.', (answer) =>
     seconds(answer.remainingMs),
   ),
@@ -136,7 +72,7 @@ function planCopy(request: Request): Plan {
     else if (option !== 'db' || i + 1 >= request.count) return syntaxError;
     else {
       const database = numberAt(request, ++i);
-      if (database === undefined) return fail('ERR value is not an integer or out of range');
+      if (database === undefined) return notAnInteger;
       if (database !== 0) return fail(`ERR DB index is out of range: ${database}. Only database 0 exists`);
     }
   }
@@ -166,16 +102,9 @@ function lifetimeEntry(
     else if (answer.kind === 'lifetime') reply.integer(Math.floor(tell(answer) ?? -1));
     else renderAnswer(reply, answer);
   };
-  return {
-    ...family,
-    name,
-    arity: 2,
-    flags: ['readonly', 'fast'],
-    keys: one,
-    since,
-    summary,
-    plan: (request) => ask({ kind: 'lifetime', key: request.key(1) }, renderReply),
-  };
+  return entry(name, 2, 'readonly fast', since, summary, (request) =>
+    ask({ kind: 'lifetime', key: request.key(1) }, renderReply),
+  );
 }
 
 /** Rounded as Redis rounds. */

@@ -1,81 +1,32 @@
-import { type Key, keyAfter, prefixRange, type Range } from '../../base/index.ts';
+import { type Key, keyAfter, prefixRange } from '../../base/index.ts';
 import type { Answer, Command } from '../../command/index.ts';
 import { rangeRowsMax } from '../../state/index.ts';
 import { usableKeys } from '../access/accessCheck.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
-import type { CommandEntry } from '../commandEntry.ts';
+import { type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
 import { keysBytesMax, scanRowsMax } from '../limits.ts';
-import { ask, fail, longPattern, noCommand, notAnInteger, type Plan, type RenderReply, syntaxError } from '../plan.ts';
+import { ask, fail, longPattern, noCommand, type Plan, type RenderReply, syntaxError } from '../plan.ts';
 import { Glob } from '../protocol/glob.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
-import { numberAt } from './numbers.ts';
-import { renderAnswer, typeNames } from './render.ts';
-import { countAll, deleteAll } from './wholeSpace.ts';
+import { renderAnswer, rendererOf, typeNames } from './render.ts';
+import { parseScanOptions } from './scanOptions.ts';
+import { countAll, deleteAll, keysOf } from './wholeSpace.ts';
 
-const none = [0, 0, 0] as const;
-const scanCountDefault = 10;
+const generic = entriesOf('generic', noKeys);
+const server = entriesOf('server', noKeys);
 const tooManyKeys = 'ERR too many keys for one reply, use SCAN';
 
 /** Commands for all keys: list, count, delete. */
 export const keyspaceCommands: readonly CommandEntry[] = [
-  {
-    group: 'generic',
-    order: 'free',
-    name: 'keys',
-    arity: 2,
-    flags: ['readonly'],
-    keys: none,
-    since: '1.0.0',
-    summary: 'Returns all keys that match a pattern.',
-    plan: planKeys,
-  },
-  {
-    group: 'generic',
-    order: 'free',
-    name: 'scan',
-    arity: -2,
-    flags: ['readonly'],
-    keys: none,
-    since: '2.8.0',
-    summary: 'Iterates over the keys.',
-    plan: planScan,
-  },
-  {
-    group: 'server',
-    order: 'free',
-    name: 'dbsize',
-    arity: 1,
-    flags: ['readonly', 'fast'],
-    keys: none,
-    since: '1.0.0',
-    summary: 'Returns the number of keys.',
-    plan: (_request, { space, transaction }) =>
-      space === '' ? ask({ kind: 'count' }, renderAnswer) : countAll(transaction !== undefined),
-  },
-  {
-    group: 'server',
-    order: 'free',
-    name: 'flushdb',
-    arity: -1,
-    flags: ['write'],
-    keys: none,
-    since: '1.0.0',
-    summary: 'Deletes all keys.',
-    plan: planFlush,
-  },
-  {
-    group: 'server',
-    order: 'free',
-    name: 'flushall',
-    arity: -1,
-    flags: ['write'],
-    keys: none,
-    since: '1.0.0',
-    summary: 'Deletes all keys.',
-    plan: planFlush,
-  },
+  generic('keys', 2, 'readonly', '1.0.0', 'Returns all keys that match a pattern.', planKeys),
+  generic('scan', -2, 'readonly', '2.8.0', 'Iterates over the keys.', planScan),
+  server('dbsize', 1, 'readonly fast', '1.0.0', 'Returns the number of keys.', (_request, { space, transaction }) =>
+    space === '' ? ask({ kind: 'count' }, renderAnswer) : countAll(transaction !== undefined),
+  ),
+  server('flushdb', -1, 'write', '1.0.0', 'Deletes all keys.', planFlush),
+  server('flushall', -1, 'write', '1.0.0', 'Deletes all keys.', planFlush),
 ];
 
 function planFlush(request: Request, { space, transaction }: Client): Plan {
@@ -83,18 +34,6 @@ function planFlush(request: Request, { space, transaction }: Client): Plan {
   if (request.count === 2 && request.word(1) !== 'async' && request.word(1) !== 'sync') return syntaxError;
   if (space === '') return ask({ kind: 'clear' }, renderAnswer);
   return deleteAll(transaction !== undefined);
-}
-
-function keysOf(range: Range, rowsMax: number): Command {
-  return {
-    kind: 'range',
-    from: range.from,
-    to: range.to,
-    rowsMax,
-    bytesMax: keysBytesMax,
-    isDown: false,
-    withValues: false,
-  };
 }
 
 /** The keys found so far that are to be shown. */
@@ -157,22 +96,13 @@ function planKeys(request: Request, client: Client, { users }: CommandContext): 
   return { kind: 'ask', command: first, renderReply, next, isFiltered: true };
 }
 
-interface ScanOptions {
-  readonly glob: Glob | undefined;
-  readonly count: number;
-  /** The type of the keys to return, as Redis names it. */
-  readonly type: string | undefined;
-}
-
 type Rows = Answer & { readonly kind: 'rows' };
 
 function planScan(request: Request, client: Client, commandContext: CommandContext): Plan {
-  const cursor = numberAt(request, 1);
-  if (cursor === undefined || cursor < 0) return fail('ERR invalid cursor');
-  const options = parseScanOptions(request);
+  const options = parseScanOptions(request, 1, true);
   if ('kind' in options) return options;
   const whole = prefixRange(options.glob?.prefix ?? '');
-  const from = cursor === 0 ? whole.from : commandContext.cursors.get(cursor);
+  const from = options.cursor === 0 ? whole.from : commandContext.cursors.get(options.cursor);
   if (from === undefined) return fail('ERR unknown or expired cursor, start again with cursor 0');
   const command = keysOf({ from, to: whole.to }, Math.min(options.count, scanRowsMax));
   const mayUse = usableKeys(client, commandContext.users);
@@ -186,10 +116,7 @@ function planScan(request: Request, client: Client, commandContext: CommandConte
     for (const { key } of found) reply.bulkKey(key);
   };
   if (options.type !== undefined) return planScanOfType(command, options.type, client, say);
-  const renderReply: RenderReply = (reply, answer) => {
-    if (answer.kind === 'rows') say(reply, answer, () => true);
-    else renderAnswer(reply, answer);
-  };
+  const renderReply = rendererOf('rows', (reply, answer) => say(reply, answer, () => true));
   return { kind: 'ask', command, renderReply, isFiltered: true };
 }
 
@@ -217,28 +144,4 @@ function planScanOfType(
     });
   };
   return { kind: 'ask', command, renderReply, next, isFiltered: true };
-}
-
-function parseScanOptions(request: Request): ScanOptions | Plan {
-  let glob: Glob | undefined;
-  let count = scanCountDefault;
-  let type: string | undefined;
-  for (let i = 2; i < request.count; i += 2) {
-    if (i + 1 >= request.count) return syntaxError;
-    const option = request.word(i);
-    if (option === 'match') {
-      glob = Glob.of(request.key(i + 1));
-      if (glob === undefined) return longPattern;
-    } else if (option === 'count') {
-      const given = numberAt(request, i + 1);
-      if (given === undefined) return notAnInteger;
-      if (given < 1) return syntaxError;
-      count = given;
-    } else if (option === 'type') {
-      type = request.word(i + 1);
-    } else {
-      return syntaxError;
-    }
-  }
-  return { glob, count, type };
 }

@@ -1,24 +1,24 @@
 import type { Key } from '../../base/index.ts';
 import type { Answer } from '../../command/index.ts';
 import type { Client } from '../client.ts';
-import type { CommandEntry } from '../commandEntry.ts';
-import { type Ask, type Failure, fail, type Plan, type RenderReply, syntaxError } from '../plan.ts';
+import { type CommandEntry, entriesOf, noKeys, twoKeys } from '../commandEntry.ts';
+import { type Ask, type Failure, fail, notAnInteger, type Plan, type RenderReply, syntaxError } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
-import { entriesOf } from './collections/collectionEntry.ts';
+import { plansOf } from './collections/collectionPlans.ts';
 import { sayScored } from './collections/memberRender.ts';
 import { number } from './collections/scores.ts';
 import { integerAt, numberAt } from './numbers.ts';
-import { renderAnswer } from './render.ts';
+import { renderAnswer, rendererOf } from './render.ts';
 
 type Kind = Ask['command'] & { readonly kind: 'popFirst' };
 type Popped = Answer & { readonly kind: 'popped' };
 
 const list = entriesOf('list');
 const sorted = entriesOf('sorted-set');
-const one = [1, 1, 1] as const;
-const two = [1, 2, 1] as const;
-const noKeys = [0, 0, 0] as const;
+/** The last word is the timeout. No other command of the connection may overtake one that blocks. */
+const blockingList = entriesOf('list', [1, -2, 1], 'alone');
+const blockingSorted = entriesOf('sorted-set', [1, -2, 1], 'alone');
 const noNumber = fail('ERR timeout is not a float or out of range');
 /** Redis refuses a timeout whose end does not fit 64 bits. One of more than some centuries never ends. */
 const timeoutMsMax = 2 ** 63 - 2 ** 41;
@@ -26,7 +26,7 @@ const endlessMs = 1e13;
 
 /** Commands that take from one of several keys, move elements between keys, or block until there is an element. */
 export const popCommands: readonly CommandEntry[] = [
-  list('lmove', 5, 'write denyoom', '6.2.0', 'Moves an element from one list to another.', planMove, two),
+  list('lmove', 5, 'write denyoom', '6.2.0', 'Moves an element from one list to another.', planMove, twoKeys),
   list(
     'rpoplpush',
     3,
@@ -34,7 +34,7 @@ export const popCommands: readonly CommandEntry[] = [
     '1.2.0',
     'Moves the last element of a list to the beginning of another.',
     (request) => move(request, true, false),
-    two,
+    twoKeys,
   ),
   list(
     'lmpop',
@@ -54,101 +54,76 @@ export const popCommands: readonly CommandEntry[] = [
     (request) => planMany(request, 1, 'sortedSet'),
     noKeys,
   ),
-  waiting(
-    list(
-      'blpop',
-      -3,
-      'write blocking',
-      '2.0.0',
-      'Removes and returns the first element of a list. Blocks until there is one.',
-      (request) => planOne(request, 'list', false),
-      [1, -2, 1],
-    ),
+  blockingList(
+    'blpop',
+    -3,
+    'write blocking',
+    '2.0.0',
+    'Removes and returns the first element of a list. Blocks until there is one.',
+    (request) => planOne(request, 'list', false),
   ),
-  waiting(
-    list(
-      'brpop',
-      -3,
-      'write blocking',
-      '2.0.0',
-      'Removes and returns the last element of a list. Blocks until there is one.',
-      (request) => planOne(request, 'list', true),
-      [1, -2, 1],
-    ),
+  blockingList(
+    'brpop',
+    -3,
+    'write blocking',
+    '2.0.0',
+    'Removes and returns the last element of a list. Blocks until there is one.',
+    (request) => planOne(request, 'list', true),
   ),
-  waiting(
-    sorted(
-      'bzpopmin',
-      -3,
-      'write fast blocking',
-      '5.0.0',
-      'Removes and returns the member with the lowest score. Blocks until there is one.',
-      (request) => planOne(request, 'sortedSet', false),
-      [1, -2, 1],
-    ),
+  blockingSorted(
+    'bzpopmin',
+    -3,
+    'write fast blocking',
+    '5.0.0',
+    'Removes and returns the member with the lowest score. Blocks until there is one.',
+    (request) => planOne(request, 'sortedSet', false),
   ),
-  waiting(
-    sorted(
-      'bzpopmax',
-      -3,
-      'write fast blocking',
-      '5.0.0',
-      'Removes and returns the member with the highest score. Blocks until there is one.',
-      (request) => planOne(request, 'sortedSet', true),
-      [1, -2, 1],
-    ),
+  blockingSorted(
+    'bzpopmax',
+    -3,
+    'write fast blocking',
+    '5.0.0',
+    'Removes and returns the member with the highest score. Blocks until there is one.',
+    (request) => planOne(request, 'sortedSet', true),
   ),
-  waiting(
-    list(
-      'blmove',
-      6,
-      'write denyoom blocking',
-      '6.2.0',
-      'Moves an element from one list to another. Blocks until there is one.',
-      (request, client) => patiently(moving(planMove(request), client), request, 5),
-      two,
-    ),
+  blockingList(
+    'blmove',
+    6,
+    'write denyoom blocking',
+    '6.2.0',
+    'Moves an element from one list to another. Blocks until there is one.',
+    (request, client) => patiently(moving(planMove(request), client), request, 5),
+    twoKeys,
   ),
-  waiting(
-    list(
-      'brpoplpush',
-      4,
-      'write denyoom blocking',
-      '2.2.0',
-      'Moves the last element of a list to another list. Blocks until there is one.',
-      (request, client) => patiently(moving(move(request, true, false), client), request, 3),
-      two,
-    ),
+  blockingList(
+    'brpoplpush',
+    4,
+    'write denyoom blocking',
+    '2.2.0',
+    'Moves the last element of a list to another list. Blocks until there is one.',
+    (request, client) => patiently(moving(move(request, true, false), client), request, 3),
+    twoKeys,
   ),
-  waiting(
-    list(
-      'blmpop',
-      -5,
-      'write blocking movablekeys',
-      '7.0.0',
-      'Removes and returns elements of the first list that is not empty. Blocks until there is one.',
-      (request) => patiently(planMany(request, 2, 'list'), request, 1),
-      noKeys,
-    ),
+  blockingList(
+    'blmpop',
+    -5,
+    'write blocking movablekeys',
+    '7.0.0',
+    'Removes and returns elements of the first list that is not empty. Blocks until there is one.',
+    (request) => patiently(planMany(request, 2, 'list'), request, 1),
+    noKeys,
   ),
-  waiting(
-    sorted(
-      'bzmpop',
-      -5,
-      'write blocking movablekeys',
-      '7.0.0',
-      'Removes and returns members of the first sorted set that is not empty. Blocks until there is one.',
-      (request) => patiently(planMany(request, 2, 'sortedSet'), request, 1),
-      noKeys,
-    ),
+  blockingSorted(
+    'bzmpop',
+    -5,
+    'write blocking movablekeys',
+    '7.0.0',
+    'Removes and returns members of the first sorted set that is not empty. Blocks until there is one.',
+    (request) => patiently(planMany(request, 2, 'sortedSet'), request, 1),
+    noKeys,
   ),
-  list('lpos', -3, 'readonly', '6.0.6', 'Returns the positions of a value in a list.', planPositions, one),
+  list('lpos', -3, 'readonly', '6.0.6', 'Returns the positions of a value in a list.', planPositions),
 ];
-
-/** No other command of the connection may overtake it while it waits. */
-function waiting(entry: CommandEntry): CommandEntry {
-  return { ...entry, order: 'alone' };
-}
 
 /** The plan of a blocking command. The argument at `at` is its timeout in seconds. 0 means no timeout. */
 function patiently(plan: Plan, request: Request, at: number): Plan {
@@ -217,10 +192,7 @@ function move(request: Request, fromEnd: boolean, toEnd: boolean): Plan {
  */
 function moving(plan: Plan, { transaction }: Client): Plan {
   if (plan.kind !== 'ask' || transaction !== undefined) return plan;
-  const renderReply: RenderReply = (reply, answer) => {
-    if (answer.kind === 'missing') reply.nilArray();
-    else renderAnswer(reply, answer);
-  };
+  const renderReply = rendererOf('missing', (reply) => reply.nilArray());
   return { ...plan, renderReply };
 }
 
@@ -231,7 +203,7 @@ function planPositions(request: Request): Plan {
     const name = request.word(i);
     if (i + 1 >= request.count || !['rank', 'count', 'maxlen'].includes(name)) return syntaxError;
     const value = numberAt(request, i + 1);
-    if (value === undefined) return fail('ERR value is not an integer or out of range');
+    if (value === undefined) return notAnInteger;
     if (name === 'rank' && integerAt(request, i + 1) === -(2n ** 63n)) return fail(rankOutOfRange);
     if (name === 'rank' && value === 0) return fail(rankOfZero);
     if (name !== 'rank' && value < 0) return fail(`ERR ${name.toUpperCase()} can't be negative`);
@@ -247,7 +219,7 @@ function planPositions(request: Request): Plan {
     lengthMax: Math.min(lengthMax, Number.MAX_SAFE_INTEGER),
   } as const;
   const renderReply = count === undefined ? renderPosition : renderAnswer;
-  return { kind: 'ask', command: { kind: 'collectionRead', key: request.key(1), of: 'list', at }, renderReply };
+  return plansOf('list').read(request, at, renderReply);
 }
 
 const rankOutOfRange = 'ERR value is out of range, value must between -9223372036854775807 and 9223372036854775807';

@@ -131,3 +131,11 @@ function renderOutcome(reply: ReplyWriter, answer: Answer & { readonly kind: 'ou
   if (answer.answer === undefined) reply.nil();
   else renderAnswer(reply, answer.answer);
 }
+
+/** Renders answers of one kind with `render`, and all others, such as errors, as usual. */
+export function rendererOf<K extends Answer['kind']>(
+  kind: K,
+  render: (reply: ReplyWriter, answer: Extract<Answer, { readonly kind: K }>) => void,
+): RenderReply {
+  return (reply, answer) => (answer.kind === kind ? (render as RenderReply) : renderAnswer)(reply, answer);
+}

@@ -3,7 +3,7 @@ import { rangeRowsMax } from '../../state/index.ts';
 import { operationIn, unsigned } from '../access/operationId.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
-import type { CommandEntry } from '../commandEntry.ts';
+import { type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
 import { textBytesMax } from '../limits.ts';
 import { ask, fail, notAnInteger, type Plan, syntaxError } from '../plan.ts';
 import type { Request } from '../protocol/request.ts';
@@ -12,23 +12,20 @@ import { numberAt } from './numbers.ts';
 import { renderAnswer } from './render.ts';
 import { planSubcommand } from './subcommands.ts';
 
+const entry = entriesOf('selfman', noKeys);
 const rangeBytesMax = 8 * 1024 * 1024;
 
 /** Commands that Redis does not have. */
 export const selfmanCommands: readonly CommandEntry[] = [
-  {
-    group: 'selfman',
-    order: 'free',
-    name: 'selfman',
-    arity: -2,
-    flags: [],
-    keys: [0, 0, 0],
-    since: '7.2.0',
-    summary:
-      'RANGE returns keys and values in order. OUTCOME returns the outcome of a command that was answered UNKNOWN. STALE allows replicas to answer reads. EVENTUAL answers writes before they are committed.',
-    plan: (request: Request, client: Client, commandContext: CommandContext) =>
+  entry(
+    'selfman',
+    -2,
+    '',
+    '7.2.0',
+    'RANGE returns keys and values in order. OUTCOME returns the outcome of a command that was answered UNKNOWN. STALE allows replicas to answer reads. EVENTUAL answers writes before they are committed.',
+    (request: Request, client: Client, commandContext: CommandContext) =>
       planSubcommand('selfman', subcommands, request, client, commandContext),
-  },
+  ),
 ];
 
 const subcommands = new Map([

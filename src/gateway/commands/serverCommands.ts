@@ -3,7 +3,7 @@ import { valueBytesMax } from '../../state/index.ts';
 import { setDefaultPassword } from '../access/userChanges.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
-import type { CommandEntry } from '../commandEntry.ts';
+import { type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
 import { patternBytesMax } from '../limits.ts';
 import { fail, type Plan, replyWith, sayOk } from '../plan.ts';
 import { Glob } from '../protocol/glob.ts';
@@ -12,37 +12,20 @@ import { infoText, isKeyspaceAsked } from './infoText.ts';
 import { renderAnswer } from './render.ts';
 import { planSubcommand } from './subcommands.ts';
 
-const family = { group: 'server', order: 'free', keys: [0, 0, 0] } as const;
+const entry = entriesOf('server', noKeys);
 
 /** Commands about the peer itself. */
 export const serverCommands: readonly CommandEntry[] = [
-  {
-    ...family,
-    name: 'info',
-    arity: -1,
-    flags: ['loading', 'stale'],
-    since: '1.0.0',
-    summary: 'Returns information and statistics about the peer.',
-    plan: planInfo,
-  },
-  {
-    ...family,
-    name: 'time',
-    arity: 1,
-    flags: ['loading', 'stale', 'fast'],
-    since: '2.6.0',
-    summary: 'Returns the time of the peer.',
-    plan: planTime,
-  },
-  {
-    ...family,
-    name: 'config',
-    arity: -2,
-    flags: ['admin', 'noscript', 'loading', 'stale'],
-    since: '2.0.0',
-    summary: 'Returns settings. They cannot be changed.',
-    plan: (request, client, commandContext) => planSubcommand('config', subcommands, request, client, commandContext),
-  },
+  entry('info', -1, 'loading stale', '1.0.0', 'Returns information and statistics about the peer.', planInfo),
+  entry('time', 1, 'loading stale fast', '2.6.0', 'Returns the time of the peer.', planTime),
+  entry(
+    'config',
+    -2,
+    'admin noscript loading stale',
+    '2.0.0',
+    'Returns settings. They cannot be changed.',
+    (request, client, commandContext) => planSubcommand('config', subcommands, request, client, commandContext),
+  ),
 ];
 
 function planInfo(request: Request, _client: Client, commandContext: CommandContext): Plan {

@@ -1,6 +1,6 @@
 import type { Bytes, Key } from '../../base/index.ts';
 import type { Condition } from '../../command/index.ts';
-import type { CommandEntry } from '../commandEntry.ts';
+import { allKeys, type CommandEntry, entriesOf } from '../commandEntry.ts';
 import {
   ask,
   fail,
@@ -16,176 +16,74 @@ import { integerAt, numberAt } from './numbers.ts';
 import { renderAnswer, renderFlag } from './render.ts';
 import { always, expiryOf, never, parseExpiry, parseOptions, put } from './stringOptions.ts';
 
+const entry = entriesOf('string');
 const absent: Condition = { kind: 'absent' };
-
-type Family = Pick<CommandEntry, 'group' | 'order'>;
-const family: Family = { group: 'string', order: 'free' };
-const one = [1, 1, 1] as const;
-const all = [1, -1, 1] as const;
-const pairs = [1, -1, 2] as const;
 
 /** Strings: read and write, whole or in part. */
 export const stringCommands: readonly CommandEntry[] = [
-  {
-    ...family,
-    name: 'get',
-    arity: 2,
-    flags: ['readonly', 'fast'],
-    keys: one,
-    since: '1.0.0',
-    summary: 'Returns the value of a key.',
-    plan: (request) => ask({ kind: 'get', key: request.key(1) }, renderAnswer),
-  },
-  {
-    ...family,
-    name: 'set',
-    arity: -3,
-    flags: ['write', 'denyoom'],
-    keys: one,
-    since: '1.0.0',
-    summary: 'Sets the value of a key, optionally with a condition and an expiry.',
-    plan: planSet,
-  },
-  {
-    ...family,
-    name: 'mget',
-    arity: -2,
-    flags: ['readonly', 'fast'],
-    keys: all,
-    since: '1.0.0',
-    summary: 'Returns the values of several keys, read atomically.',
-    plan: (request) => ask({ kind: 'getMany', keys: request.keys(1) }, renderAnswer),
-  },
-  {
-    ...family,
-    name: 'mset',
-    arity: -3,
-    flags: ['write', 'denyoom'],
-    keys: pairs,
-    since: '1.0.1',
-    summary: 'Sets the values of several keys atomically.',
-    plan: (request) => planPutMany(request, false, renderAnswer),
-  },
-  {
-    ...family,
-    name: 'msetnx',
-    arity: -3,
-    flags: ['write', 'denyoom'],
-    keys: pairs,
-    since: '1.0.1',
-    summary: 'Sets the values of several keys atomically, if none of them exists.',
-    plan: (request) => planPutMany(request, true, renderFlag),
-  },
-  {
-    ...family,
-    name: 'getset',
-    arity: 3,
-    flags: ['write', 'denyoom', 'fast'],
-    keys: one,
-    since: '1.0.0',
-    summary: 'Sets the value of a key and returns the old one.',
-    plan: (request) => ask(put(request.key(1), request.copy(2), always, never, true), renderAnswer),
-  },
-  {
-    ...family,
-    name: 'getdel',
-    arity: 2,
-    flags: ['write', 'fast'],
-    keys: one,
-    since: '6.2.0',
-    summary: 'Returns the value of a key and deletes the key.',
-    plan: (request) => ask({ kind: 'take', key: request.key(1) }, renderAnswer),
-  },
-  {
-    ...family,
-    name: 'getex',
-    arity: -2,
-    flags: ['write', 'fast'],
-    keys: one,
-    since: '6.2.0',
-    summary: 'Returns the value of a key and sets or removes its expiry.',
-    plan: planGetEx,
-  },
-  {
-    ...family,
-    name: 'setnx',
-    arity: 3,
-    flags: ['write', 'denyoom', 'fast'],
-    keys: one,
-    since: '1.0.0',
-    summary: 'Sets the value of a key if it does not exist.',
-    plan: (request) => ask(put(request.key(1), request.copy(2), absent, never, false), renderFlag),
-  },
-  {
-    ...family,
-    name: 'setex',
-    arity: 4,
-    flags: ['write', 'denyoom'],
-    keys: one,
-    since: '2.0.0',
-    summary: 'Sets the value of a key and its expiry in seconds.',
-    plan: (request) => planSetExpiring(request, 'setex', 1000),
-  },
-  {
-    ...family,
-    name: 'psetex',
-    arity: 4,
-    flags: ['write', 'denyoom'],
-    keys: one,
-    since: '2.6.0',
-    summary: 'Sets the value of a key and its expiry in milliseconds.',
-    plan: (request) => planSetExpiring(request, 'psetex', 1),
-  },
-  {
-    ...family,
-    name: 'append',
-    arity: 3,
-    flags: ['write', 'denyoom', 'fast'],
-    keys: one,
-    since: '2.0.0',
-    summary: 'Appends a string to the value of a key.',
-    plan: (request) => ask({ kind: 'append', key: request.key(1), value: request.copy(2) }, renderAnswer),
-  },
-  {
-    ...family,
-    name: 'strlen',
-    arity: 2,
-    flags: ['readonly', 'fast'],
-    keys: one,
-    since: '2.2.0',
-    summary: 'Returns the length of the value of a key.',
-    plan: (request) => ask({ kind: 'length', key: request.key(1) }, renderAnswer),
-  },
-  {
-    ...family,
-    name: 'getrange',
-    arity: 4,
-    flags: ['readonly'],
-    keys: one,
-    since: '2.4.0',
-    summary: 'Returns a part of the value of a key.',
-    plan: planGetRange,
-  },
-  {
-    ...family,
-    name: 'substr',
-    arity: 4,
-    flags: ['readonly'],
-    keys: one,
-    since: '1.0.0',
-    summary: 'Returns a part of the value of a key.',
-    plan: planGetRange,
-  },
-  {
-    ...family,
-    name: 'setrange',
-    arity: 4,
-    flags: ['write', 'denyoom'],
-    keys: one,
-    since: '2.2.0',
-    summary: 'Overwrites a part of the value of a key.',
-    plan: planSetRange,
-  },
+  entry('get', 2, 'readonly fast', '1.0.0', 'Returns the value of a key.', (request) =>
+    ask({ kind: 'get', key: request.key(1) }, renderAnswer),
+  ),
+  entry(
+    'set',
+    -3,
+    'write denyoom',
+    '1.0.0',
+    'Sets the value of a key, optionally with a condition and an expiry.',
+    planSet,
+  ),
+  entry(
+    'mget',
+    -2,
+    'readonly fast',
+    '1.0.0',
+    'Returns the values of several keys, read atomically.',
+    (request) => ask({ kind: 'getMany', keys: request.keys(1) }, renderAnswer),
+    allKeys,
+  ),
+  entry(
+    'mset',
+    -3,
+    'write denyoom',
+    '1.0.1',
+    'Sets the values of several keys atomically.',
+    (request) => planPutMany(request, false, renderAnswer),
+    [1, -1, 2],
+  ),
+  entry(
+    'msetnx',
+    -3,
+    'write denyoom',
+    '1.0.1',
+    'Sets the values of several keys atomically, if none of them exists.',
+    (request) => planPutMany(request, true, renderFlag),
+    [1, -1, 2],
+  ),
+  entry('getset', 3, 'write denyoom fast', '1.0.0', 'Sets the value of a key and returns the old one.', (request) =>
+    ask(put(request.key(1), request.copy(2), always, never, true), renderAnswer),
+  ),
+  entry('getdel', 2, 'write fast', '6.2.0', 'Returns the value of a key and deletes the key.', (request) =>
+    ask({ kind: 'take', key: request.key(1) }, renderAnswer),
+  ),
+  entry('getex', -2, 'write fast', '6.2.0', 'Returns the value of a key and sets or removes its expiry.', planGetEx),
+  entry('setnx', 3, 'write denyoom fast', '1.0.0', 'Sets the value of a key if it does not exist.', (request) =>
+    ask(put(request.key(1), request.copy(2), absent, never, false), renderFlag),
+  ),
+  entry('setex', 4, 'write denyoom', '2.0.0', 'Sets the value of a key and its expiry in seconds.', (request) =>
+    planSetExpiring(request, 'setex', 1000),
+  ),
+  entry('psetex', 4, 'write denyoom', '2.6.0', 'Sets the value of a key and its expiry in milliseconds.', (request) =>
+    planSetExpiring(request, 'psetex', 1),
+  ),
+  entry('append', 3, 'write denyoom fast', '2.0.0', 'Appends a string to the value of a key.', (request) =>
+    ask({ kind: 'append', key: request.key(1), value: request.copy(2) }, renderAnswer),
+  ),
+  entry('strlen', 2, 'readonly fast', '2.2.0', 'Returns the length of the value of a key.', (request) =>
+    ask({ kind: 'length', key: request.key(1) }, renderAnswer),
+  ),
+  entry('getrange', 4, 'readonly', '2.4.0', 'Returns a part of the value of a key.', planGetRange),
+  entry('substr', 4, 'readonly', '1.0.0', 'Returns a part of the value of a key.', planGetRange),
+  entry('setrange', 4, 'write denyoom', '2.2.0', 'Overwrites a part of the value of a key.', planSetRange),
 ];
 
 function planSet(request: Request): Plan {

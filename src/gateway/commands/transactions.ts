@@ -6,80 +6,60 @@ import {
   type SimpleCommand,
 } from '../../command/index.ts';
 import { type Client, Transaction } from '../client.ts';
-import type { CommandEntry } from '../commandEntry.ts';
+import { allKeys, type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
 import { outputBytesMax, transactionCommandsMax } from '../limits.ts';
 import { type Ask, fail, type Plan, type RenderReply, replyWith, sayOk } from '../plan.ts';
 import type { Request } from '../protocol/request.ts';
 import { renderAnswer } from './render.ts';
 import { planWatch, unlessTouched } from './watches.ts';
 
-const family = {
-  group: 'transactions',
-  keys: [0, 0, 0],
-  flags: ['noscript', 'loading', 'stale', 'fast', 'allow_busy'],
-} as const;
+const through = entriesOf('transactions', noKeys, 'through');
+const throughAlone = entriesOf('transactions', noKeys, 'throughAlone');
+const entry = entriesOf('transactions', noKeys);
+const flags = 'noscript loading stale fast allow_busy';
 
 /** Atomic transactions: MULTI queues commands, EXEC commits them as one log entry. */
 export const transactionCommands: readonly CommandEntry[] = [
-  {
-    ...family,
-    name: 'multi',
-    arity: 1,
-    since: '1.2.0',
-    summary: 'Starts a transaction: the following commands are queued.',
-    order: 'through',
-    plan: (_request, client) => {
+  through(
+    'multi',
+    1,
+    flags,
+    '1.2.0',
+    'Starts a transaction: the following commands are queued.',
+    (_request, client) => {
       if (client.transaction !== undefined) return fail('ERR MULTI calls can not be nested');
       client.transaction = new Transaction();
       return sayOk;
     },
-  },
-  {
-    ...family,
-    name: 'exec',
-    arity: 1,
-    since: '1.2.0',
-    summary: 'Executes the queued commands atomically, if no watched key has changed.',
-    order: 'through',
-    plan: planExec,
-  },
-  {
-    ...family,
-    name: 'discard',
-    arity: 1,
-    since: '2.0.0',
-    summary: 'Discards the queued commands.',
-    order: 'through',
-    plan: (_request, client) => {
-      if (client.transaction === undefined) return fail('ERR DISCARD without MULTI');
-      client.transaction = undefined;
-      client.unwatch();
-      return sayOk;
-    },
-  },
-  {
-    ...family,
-    name: 'watch',
-    arity: -2,
-    since: '2.2.0',
-    summary: 'Watches keys: the next EXEC executes nothing if one of them has changed.',
-    keys: [1, -1, 1],
-    order: 'throughAlone',
-    plan: planWatch,
-  },
-  {
-    ...family,
-    name: 'unwatch',
-    arity: 1,
-    since: '2.2.0',
-    summary: 'Stops watching all keys.',
-    order: 'free',
-    plan: (_request, client) => {
-      // Inside MULTI it has no effect: EXEC ends the watches itself.
-      if (client.transaction === undefined) client.unwatch();
-      return sayOk;
-    },
-  },
+  ),
+  through(
+    'exec',
+    1,
+    flags,
+    '1.2.0',
+    'Executes the queued commands atomically, if no watched key has changed.',
+    planExec,
+  ),
+  through('discard', 1, flags, '2.0.0', 'Discards the queued commands.', (_request, client) => {
+    if (client.transaction === undefined) return fail('ERR DISCARD without MULTI');
+    client.transaction = undefined;
+    client.unwatch();
+    return sayOk;
+  }),
+  throughAlone(
+    'watch',
+    -2,
+    flags,
+    '2.2.0',
+    'Watches keys: the next EXEC executes nothing if one of them has changed.',
+    planWatch,
+    allKeys,
+  ),
+  entry('unwatch', 1, flags, '2.2.0', 'Stops watching all keys.', (_request, client) => {
+    // Inside MULTI it has no effect: EXEC ends the watches itself.
+    if (client.transaction === undefined) client.unwatch();
+    return sayOk;
+  }),
 ];
 
 /** Queues a command for EXEC and replies QUEUED. */

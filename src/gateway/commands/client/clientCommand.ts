@@ -1,5 +1,5 @@
 import type { Client } from '../../client.ts';
-import type { CommandEntry } from '../../commandEntry.ts';
+import { type CommandEntry, entriesOf, noKeys } from '../../commandEntry.ts';
 import { fail, type Plan, replyWith, sayOk, syntaxError } from '../../plan.ts';
 import type { ReplyWriter } from '../../protocol/replyWriter.ts';
 import type { Request } from '../../protocol/request.ts';
@@ -7,19 +7,18 @@ import { badName, clientName } from '../connectionCommands.ts';
 import { planSubcommand, type Subcommand } from '../subcommands.ts';
 import { listOf, planKill, planList, planUnblock } from './clientFilter.ts';
 
+const entry = entriesOf('connection', noKeys);
+
 /** CLIENT: lets a client inspect and manage its own connection and others. */
 export const clientCommands: readonly CommandEntry[] = [
-  {
-    group: 'connection',
-    order: 'free',
-    name: 'client',
-    arity: -2,
-    flags: ['noscript', 'loading', 'stale'],
-    keys: [0, 0, 0],
-    since: '2.4.0',
-    summary: 'Names, lists, unblocks and closes client connections.',
-    plan: (request, client, commandContext) => planSubcommand('client', subcommands, request, client, commandContext),
-  },
+  entry(
+    'client',
+    -2,
+    'noscript loading stale',
+    '2.4.0',
+    'Names, lists, unblocks and closes client connections.',
+    (request, client, commandContext) => planSubcommand('client', subcommands, request, client, commandContext),
+  ),
 ];
 
 const subcommands: ReadonlyMap<string, Subcommand> = new Map<string, Subcommand>([

@@ -1,28 +1,20 @@
 import type { Answer, Command } from '../../../command/index.ts';
 import { scanRowsMax } from '../../limits.ts';
-import { type Failure, fail, longPattern, notAnInteger, type Plan, type RenderReply, syntaxError } from '../../plan.ts';
-import { Glob } from '../../protocol/glob.ts';
+import type { Plan } from '../../plan.ts';
 import type { Request } from '../../protocol/request.ts';
-import { numberAt } from '../numbers.ts';
-import { renderAnswer } from '../render.ts';
+import { rendererOf } from '../render.ts';
+import { parseScanOptions } from '../scanOptions.ts';
 import { textOfMember } from './scores.ts';
 
-const countDefault = 10;
 /** Small collections are returned whole, whatever the COUNT, as in Redis: some programs do not continue the scan. */
 const smallMax = 128;
 const placesMax = 2 ** 32;
 
-interface Options {
-  readonly glob: Glob | undefined;
-  readonly count: number;
-}
-
 /** SSCAN, HSCAN and ZSCAN. The cursor is a position among the elements, the same on every peer. */
 export function planScanOf(request: Request, of: 'set' | 'hash' | 'sortedSet'): Plan {
-  const cursor = numberAt(request, 2);
-  if (cursor === undefined || cursor < 0) return fail('ERR invalid cursor');
-  const options = optionsOf(request);
+  const options = parseScanOptions(request, 2, false);
   if ('kind' in options) return options;
+  const { cursor } = options;
   const from = Math.min(cursor, placesMax - 1);
   const key = request.key(1);
   let rowsMax = Math.min(Math.max(options.count, smallMax), scanRowsMax);
@@ -33,8 +25,7 @@ export function planScanOf(request: Request, of: 'set' | 'hash' | 'sortedSet'): 
     rowsMax = Math.ceil(rowsMax / 2);
     return page();
   };
-  const renderReply: RenderReply = (reply, answer) => {
-    if (answer.kind !== 'elements') return renderAnswer(reply, answer);
+  const renderReply = rendererOf('elements', (reply, answer) => {
     const isPast = cursor >= placesMax;
     const found = answer.elements.filter(({ name }) => !isPast && (options.glob?.matches(name) ?? true));
     reply.array(2);
@@ -46,25 +37,6 @@ export function planScanOf(request: Request, of: 'set' | 'hash' | 'sortedSet'): 
       // In this reply a score is a string in both protocol versions.
       if (of === 'sortedSet') reply.bulkKey(textOfMember(value));
     }
-  };
+  });
   return { kind: 'ask', command: page(), renderReply, next };
-}
-
-function optionsOf(request: Request): Options | Failure {
-  let glob: Glob | undefined;
-  let count = countDefault;
-  for (let i = 3; i < request.count; i += 2) {
-    if (i + 1 >= request.count) return syntaxError;
-    const option = request.word(i);
-    if (option === 'match') {
-      glob = Glob.of(request.key(i + 1));
-      if (glob === undefined) return longPattern;
-    } else if (option === 'count') {
-      const given = numberAt(request, i + 1);
-      if (given === undefined) return notAnInteger;
-      if (given < 1) return syntaxError;
-      count = given;
-    } else return syntaxError;
-  }
-  return { glob, count };
 }

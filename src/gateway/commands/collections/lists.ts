@@ -1,17 +1,13 @@
-import type { Command } from '../../../command/index.ts';
-import type { CommandEntry } from '../../commandEntry.ts';
-import { ask, fail, notAnInteger, type Plan, type RenderReply, syntaxError, wrongArity } from '../../plan.ts';
+import { type CommandEntry, entriesOf } from '../../commandEntry.ts';
+import { notAnInteger, type Plan, type RenderReply, syntaxError, wrongArity } from '../../plan.ts';
 import type { Request } from '../../protocol/request.ts';
 import { numberAt } from '../numbers.ts';
-import { renderAnswer } from '../render.ts';
-import { entriesOf } from './collectionEntry.ts';
+import { renderAnswer, rendererOf } from '../render.ts';
+import { plansOf, popCountOf } from './collectionPlans.ts';
 import { renderValues } from './collectionRender.ts';
 
-type Look = (Command & { readonly kind: 'collectionRead' })['at'];
-type Edit = (Command & { readonly kind: 'collectionEdit' })['does'];
-
 const entry = entriesOf('list');
-const notPositive = fail('ERR value is out of range, must be positive');
+const { read, edit } = plansOf('list');
 
 /** Lists: ordered values, added and removed at both ends. */
 export const listCommands: readonly CommandEntry[] = [
@@ -39,28 +35,28 @@ export const listCommands: readonly CommandEntry[] = [
     planPop(request, true),
   ),
   entry('llen', 2, 'readonly fast', '1.0.0', 'Returns the length of a list.', (request) =>
-    ask(look(request, { kind: 'size' }), renderAnswer),
+    read(request, { kind: 'size' }),
   ),
   entry('lindex', 3, 'readonly', '1.0.0', 'Returns an element of a list by its index.', (request) => {
     const index = numberAt(request, 2);
     if (index === undefined) return notAnInteger;
-    return ask(look(request, { kind: 'slice', first: index, last: index }), renderOne);
+    return read(request, { kind: 'slice', first: index, last: index }, renderOne);
   }),
   entry('lrange', 4, 'readonly', '1.0.0', 'Returns a range of elements of a list.', (request) => {
     const [first, last] = [numberAt(request, 2), numberAt(request, 3)];
     if (first === undefined || last === undefined) return notAnInteger;
-    return ask(look(request, { kind: 'slice', first, last }), renderValues);
+    return read(request, { kind: 'slice', first, last }, renderValues);
   }),
   entry('lset', 4, 'write denyoom', '1.0.0', 'Sets the value of an element of a list by its index.', planSet),
   entry('ltrim', 4, 'write', '1.0.0', 'Removes the elements outside of a range from a list.', (request) => {
     const [first, last] = [numberAt(request, 2), numberAt(request, 3)];
     if (first === undefined || last === undefined) return notAnInteger;
-    return edit(request, { kind: 'trim', first, last }, renderAnswer);
+    return edit(request, { kind: 'trim', first, last });
   }),
   entry('lrem', 4, 'write', '1.0.0', 'Removes elements with the given value from a list.', (request) => {
     const count = numberAt(request, 2);
     if (count === undefined) return notAnInteger;
-    return edit(request, { kind: 'removeValues', count, value: request.copy(3) }, renderAnswer);
+    return edit(request, { kind: 'removeValues', count, value: request.copy(3) });
   }),
   entry(
     'linsert',
@@ -77,17 +73,16 @@ export const listCommands: readonly CommandEntry[] = [
         value: request.copy(4),
         before: where === 'before',
       } as const;
-      return edit(request, does, renderAnswer);
+      return edit(request, does);
     },
   ),
 ];
 
-const renderOne: RenderReply = (reply, answer) => {
-  if (answer.kind !== 'elements') return renderAnswer(reply, answer);
+const renderOne = rendererOf('elements', (reply, answer) => {
   const [first] = answer.elements;
   if (first === undefined) reply.nil();
   else reply.bulk(first.value);
-};
+});
 
 /** Nil if the list does not exist. */
 const renderTaken: RenderReply = (reply, answer) => {
@@ -95,28 +90,19 @@ const renderTaken: RenderReply = (reply, answer) => {
   else renderValues(reply, answer);
 };
 
-function look(request: Request, at: Look): Command {
-  return { kind: 'collectionRead', key: request.key(1), of: 'list', at };
-}
-
-function edit(request: Request, does: Edit, renderReply: RenderReply): Plan {
-  return ask({ kind: 'collectionEdit', key: request.key(1), of: 'list', does }, renderReply);
-}
-
 function planPush(request: Request, atEnd: boolean, whenPresent: boolean): Plan {
   const values = [];
   for (let i = 2; i < request.count; i++) values.push(request.copy(i));
-  return edit(request, { kind: 'push', values, atEnd, whenPresent }, renderAnswer);
+  return edit(request, { kind: 'push', values, atEnd, whenPresent });
 }
 
 function planPop(request: Request, atEnd: boolean): Plan {
   if (request.count > 3) return wrongArity(request.word(0));
   if (request.count === 2) return edit(request, { kind: 'pop', count: 1, atEnd }, renderOne);
-  const count = numberAt(request, 2);
-  if (count === undefined || count < 0) return notPositive;
-  if (count > 0)
-    return edit(request, { kind: 'pop', count: Math.min(count, Number.MAX_SAFE_INTEGER), atEnd }, renderTaken);
-  return ask(look(request, { kind: 'size' }), (reply, answer) => {
+  const count = popCountOf(request);
+  if (typeof count !== 'number') return count;
+  if (count > 0) return edit(request, { kind: 'pop', count, atEnd }, renderTaken);
+  return read(request, { kind: 'size' }, (reply, answer) => {
     if (answer.kind === 'integer' && answer.value !== 0) reply.array(0);
     else if (answer.kind === 'integer') reply.nilArray();
     else renderAnswer(reply, answer);

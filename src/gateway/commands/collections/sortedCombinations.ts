@@ -1,17 +1,16 @@
 import type { Key } from '../../../base/index.ts';
 import type { Aggregate, Combination } from '../../../command/index.ts';
-import type { CommandEntry } from '../../commandEntry.ts';
-import { ask, type Failure, fail, notAnInteger, type Plan, type RenderReply, syntaxError } from '../../plan.ts';
+import { type CommandEntry, entriesOf, noKeys } from '../../commandEntry.ts';
+import { ask, type Failure, fail, notAnInteger, type Plan, syntaxError } from '../../plan.ts';
 import type { Request } from '../../protocol/request.ts';
 import { numberAt } from '../numbers.ts';
 import { renderAnswer } from '../render.ts';
-import { entriesOf } from './collectionEntry.ts';
+import { limitedCountAt } from './collectionPlans.ts';
 import { renderNames } from './collectionRender.ts';
 import { renderScored } from './memberRender.ts';
 import { scoreAt } from './scores.ts';
 
 const entry = entriesOf('sorted-set');
-const noKeys = [0, 0, 0] as const;
 
 /** Union, intersection and difference of sets and sorted sets, with the scores of their members. */
 export const sortedCombinationCommands: readonly CommandEntry[] = [
@@ -39,15 +38,7 @@ function combinations(
   const stores = summary.replace('Returns', 'Stores');
   return [
     entry(name, -3, 'readonly movablekeys', since, summary, (request) => plan(request, how), noKeys),
-    entry(
-      `${name}store`,
-      -4,
-      'write denyoom movablekeys',
-      sinceStore,
-      stores,
-      (request) => planInto(request, how),
-      [1, 1, 1],
-    ),
+    entry(`${name}store`, -4, 'write denyoom movablekeys', sinceStore, stores, (request) => planInto(request, how)),
   ];
 }
 
@@ -116,18 +107,8 @@ function planCard(request: Request): Plan {
   if (count < 1) return fail("ERR at least 1 input key is needed for 'zintercard' command");
   if (count > request.count - 2) return syntaxError;
   const keys = request.keys(2).slice(0, count);
-  const rest = request.count - 2 - count;
-  if (rest !== 0 && (rest !== 2 || request.word(2 + count) !== 'limit')) return syntaxError;
-  const limit = rest === 0 ? 0 : numberAt(request, 3 + count);
-  if (limit === undefined || limit < 0) return fail("ERR LIMIT can't be negative");
+  const render = limitedCountAt(request, 2 + count);
+  if ('kind' in render) return render;
   const weights = keys.map(() => 1);
-  return ask({ kind: 'combineScores', keys, weights, how: 'intersection', aggregate: 'sum' }, renderCountUpTo(limit));
-}
-
-function renderCountUpTo(limit: number): RenderReply {
-  return (reply, answer) => {
-    if (answer.kind !== 'elements') return renderAnswer(reply, answer);
-    const { length } = answer.elements;
-    reply.integer(limit === 0 ? length : Math.min(limit, length));
-  };
+  return ask({ kind: 'combineScores', keys, weights, how: 'intersection', aggregate: 'sum' }, render);
 }

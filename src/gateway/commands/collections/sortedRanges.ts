@@ -1,11 +1,11 @@
 import type { Key } from '../../../base/index.ts';
 import type { Selection, Span } from '../../../command/index.ts';
-import type { CommandEntry } from '../../commandEntry.ts';
+import { type CommandEntry, entriesOf, twoKeys } from '../../commandEntry.ts';
 import { ask, type Failure, fail, notAnInteger, type Plan, syntaxError } from '../../plan.ts';
 import type { Request } from '../../protocol/request.ts';
 import { numberAt } from '../numbers.ts';
 import { renderAnswer } from '../render.ts';
-import { entriesOf } from './collectionEntry.ts';
+import { plansOf } from './collectionPlans.ts';
 import { renderNames } from './collectionRender.ts';
 import { renderScored } from './memberRender.ts';
 import { boundAt, notARange } from './scores.ts';
@@ -13,6 +13,7 @@ import { boundAt, notARange } from './scores.ts';
 type By = Span['kind'];
 
 const entry = entriesOf('sorted-set');
+const { read, edit } = plansOf('sortedSet');
 const notAnItem = fail('ERR min or max not valid string range item');
 
 /** Ranges of sorted sets: by rank, by score, by name. */
@@ -27,7 +28,7 @@ export const sortedRangeCommands: readonly CommandEntry[] = [
     '6.2.0',
     'Stores a range of members of a sorted set in a key.',
     planStore,
-    [1, 2, 1],
+    twoKeys,
   ),
   range('zrevrange', '1.2.0', 'places', true),
   range('zrangebyscore', '1.0.5', 'scores', false),
@@ -57,10 +58,7 @@ function between(count: string, sinceCount: string, remove: string, sinceRemove:
       (request) => {
         const span = spanAt(request, 2, by, false);
         if (isFailure(span)) return span;
-        return ask(
-          { kind: 'collectionRead', key: request.key(1), of: 'sortedSet', at: { kind: 'countIn', span } },
-          renderAnswer,
-        );
+        return read(request, { kind: 'countIn', span });
       },
     ),
     entry(remove, 4, 'write', sinceRemove, 'Removes a range of members from a sorted set.', (request) =>
@@ -72,10 +70,7 @@ function between(count: string, sinceCount: string, remove: string, sinceRemove:
 function planRemove(request: Request, by: By): Plan {
   const span = spanAt(request, 2, by, false);
   if (isFailure(span)) return span;
-  return ask(
-    { kind: 'collectionEdit', key: request.key(1), of: 'sortedSet', does: { kind: 'removeIn', span } },
-    renderAnswer,
-  );
+  return edit(request, { kind: 'removeIn', span });
 }
 
 function planRange(request: Request, fixed: Fixed): Plan {
@@ -83,10 +78,7 @@ function planRange(request: Request, fixed: Fixed): Plan {
   if ('kind' in wanted) return wanted;
   const { selection, withScores } = wanted;
   const at = { kind: 'selected', selection } as const;
-  return ask(
-    { kind: 'collectionRead', key: request.key(1), of: 'sortedSet', at },
-    withScores ? renderScored : renderNames,
-  );
+  return read(request, at, withScores ? renderScored : renderNames);
 }
 
 function planStore(request: Request): Plan {

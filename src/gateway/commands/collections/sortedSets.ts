@@ -1,14 +1,9 @@
-import type { Edit, Look } from '../../../command/index.ts';
-import type { Client } from '../../client.ts';
-import type { CommandContext } from '../../commandContext.ts';
-import type { CommandEntry } from '../../commandEntry.ts';
-import { randomCountMax, randomPairsMax } from '../../limits.ts';
-import { ask, fail, notAnInteger, type Plan, type RenderReply, syntaxError, wrongArity } from '../../plan.ts';
+import type { Edit } from '../../../command/index.ts';
+import { type CommandEntry, entriesOf } from '../../commandEntry.ts';
+import { fail, type Plan, type RenderReply, syntaxError, wrongArity } from '../../plan.ts';
 import type { Request } from '../../protocol/request.ts';
-import { numberAt } from '../numbers.ts';
 import { renderAnswer } from '../render.ts';
-import { entriesOf } from './collectionEntry.ts';
-import { renderName, renderNames } from './collectionRender.ts';
+import { planRandom, plansOf, popCountOf } from './collectionPlans.ts';
 import { planScanOf } from './collectionScan.ts';
 import { renderFirstScore, renderFirstScored, renderRank, renderScored, renderScores } from './memberRender.ts';
 import { notAFloat, scoreAt } from './scores.ts';
@@ -16,6 +11,9 @@ import { notAFloat, scoreAt } from './scores.ts';
 type Scoring = Edit & { readonly kind: 'score' };
 
 const entry = entriesOf('sorted-set');
+const { read, edit } = plansOf('sortedSet');
+
+const planRandomMembers = planRandom('sortedSet', { option: 'withscores', render: renderScored });
 
 /** Sorted sets: members in the order of their scores. Range commands are in `sortedRanges.ts`. */
 export const sortedSetCommands: readonly CommandEntry[] = [
@@ -30,13 +28,13 @@ export const sortedSetCommands: readonly CommandEntry[] = [
     edit(request, { kind: 'remove', names: request.keys(2) }),
   ),
   entry('zcard', 2, 'readonly fast', '1.2.0', 'Returns the number of members of a sorted set.', (request) =>
-    look(request, { kind: 'size' }),
+    read(request, { kind: 'size' }),
   ),
   entry('zscore', 3, 'readonly fast', '1.2.0', 'Returns the score of a member of a sorted set.', (request) =>
-    look(request, { kind: 'values', names: request.keys(2) }, renderFirstScore),
+    read(request, { kind: 'values', names: request.keys(2) }, renderFirstScore),
   ),
   entry('zmscore', -3, 'readonly fast', '6.2.0', 'Returns the scores of members of a sorted set.', (request) =>
-    look(request, { kind: 'values', names: request.keys(2) }, renderScores),
+    read(request, { kind: 'values', names: request.keys(2) }, renderScores),
   ),
   entry(
     'zrank',
@@ -63,18 +61,10 @@ export const sortedSetCommands: readonly CommandEntry[] = [
   entry('zscan', -3, 'readonly', '2.8.0', 'Iterates over the members of a sorted set.', (request) =>
     planScanOf(request, 'sortedSet'),
   ),
-  entry('zrandmember', -2, 'readonly', '6.2.0', 'Returns random members of a sorted set.', planRandom),
+  entry('zrandmember', -2, 'readonly', '6.2.0', 'Returns random members of a sorted set.', planRandomMembers),
 ];
 
 const plainly = { kind: 'score', when: 'always', than: 'any', increments: false, countsChanged: false } as const;
-
-function look(request: Request, at: Look, renderReply: RenderReply = renderAnswer): Plan {
-  return ask({ kind: 'collectionRead', key: request.key(1), of: 'sortedSet', at }, renderReply);
-}
-
-function edit(request: Request, does: Edit, renderReply: RenderReply = renderAnswer): Plan {
-  return ask({ kind: 'collectionEdit', key: request.key(1), of: 'sortedSet', does }, renderReply);
-}
 
 /** ZADD key [NX | XX] [GT | LT] [CH] [INCR] score member ... */
 function planAdd(request: Request): Plan {
@@ -111,27 +101,13 @@ function planRank(request: Request, isDown: boolean): Plan {
   if (request.count > 4) return wrongArity(request.word(0));
   if (request.count === 4 && request.word(3) !== 'withscore') return syntaxError;
   const renderReply: RenderReply = request.count === 4 ? renderRank : renderAnswer;
-  return look(request, { kind: 'rank', name: request.key(2), isDown }, renderReply);
+  return read(request, { kind: 'rank', name: request.key(2), isDown }, renderReply);
 }
 
 function planPop(request: Request, atEnd: boolean): Plan {
   if (request.count > 3) return syntaxError;
   if (request.count === 2) return edit(request, { kind: 'pop', count: 1, atEnd }, renderFirstScored);
-  const count = numberAt(request, 2);
-  if (count === undefined || count < 0) return fail('ERR value is out of range, must be positive');
-  return edit(request, { kind: 'pop', count: Math.min(count, Number.MAX_SAFE_INTEGER), atEnd }, renderScored);
-}
-
-/** ZRANDMEMBER key [count [WITHSCORES]]. With a negative count, members may repeat. */
-function planRandom(request: Request, _client: Client, { world }: CommandContext): Plan {
-  const seed = world.entropy.u32();
-  if (request.count === 2) return look(request, { kind: 'random', count: 1, repeats: false, seed }, renderName);
-  const given = numberAt(request, 2);
-  if (given === undefined) return notAnInteger;
-  if (request.count > 4 || (request.count === 4 && request.word(3) !== 'withscores')) return syntaxError;
-  const count = Math.abs(given);
-  const isTooMany = (given < 0 && count > randomCountMax) || (request.count === 4 && count > randomPairsMax);
-  if (isTooMany) return fail('ERR value is out of range');
-  const at: Look = { kind: 'random', count: Math.min(count, Number.MAX_SAFE_INTEGER), repeats: given < 0, seed };
-  return look(request, at, request.count === 4 ? renderScored : renderNames);
+  const count = popCountOf(request);
+  if (typeof count !== 'number') return count;
+  return edit(request, { kind: 'pop', count, atEnd }, renderScored);
 }
