@@ -90,8 +90,6 @@ export const measuresMax = 5;
 export const hardMemoryFactor = 1.5;
 /** A peer whose disk has less room gets no instances. */
 export const roomBytesMin = 1024 * 1024 * 1024;
-/** How often a peer that runs applications looks at its memory and disk. */
-export const roomLookMs = 5_000;
 /** Shorter files are not compressed: they fit into one packet. */
 export const compressedBytesMin = 1_024;
 

@@ -2,9 +2,9 @@ import { readdirSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import type { RunnerReport, Traffic } from '../hosting/index.ts';
-import type { Backend } from './ingress/backend.ts';
 import { Command } from './instance/command.ts';
 import { Files } from './instance/files.ts';
+import type { Instance } from './instance/instance.ts';
 import { KeptLogs } from './instance/keptLogs.ts';
 import type { Machine } from './instance/machine.ts';
 import { machineMemory } from './instance/memoryUse.ts';
@@ -14,8 +14,6 @@ import { remove } from './instance/removal.ts';
 import { failureLookMs, keptLookMs, measureMs, roomBytesMin } from './limits.ts';
 import type { ClientNews, CommandInput, CommandOrder, Task } from './messages.ts';
 import { Standby } from './release/standby.ts';
-
-type Instance = Program | Files | Command;
 
 /** A command of an operator. */
 interface ClientCommand {
@@ -58,8 +56,8 @@ export class TaskList {
   }
 
   /** The instances that requests can go to. */
-  get backends(): readonly Backend[] {
-    return [...this.#instances.values()].filter((one) => !(one instanceof Command)) as (Program | Files)[];
+  get backends(): readonly (Program | Files)[] {
+    return [...this.#instances.values()].filter(isBackend);
   }
 
   /** `standby`: tasks whose releases are installed, but not started. */
@@ -134,7 +132,7 @@ export class TaskList {
   }
 
   #remove(name: string, instance: Instance): void {
-    if (!(instance instanceof Command)) {
+    if (isBackend(instance)) {
       const traffic = trafficOf(instance);
       this.#past.set(nameOf(traffic), sum(this.#past.get(nameOf(traffic)), traffic));
     }
@@ -158,11 +156,11 @@ export class TaskList {
   get report(): Pick<RunnerReport, 'instances' | 'traffic' | 'freeBytes' | 'hasRoom' | 'installing' | 'installed'> {
     const all = [...this.#instances.values()];
     const traffic = new Map(this.#past);
-    for (const one of this.backends as readonly (Program | Files)[]) {
+    for (const one of this.backends) {
       const own = trafficOf(one);
       traffic.set(nameOf(own), sum(traffic.get(nameOf(own)), own));
     }
-    const releases = new Set(all.map(({ task }) => `${task.app} ${task.service} ${task.release}`));
+    const releases = new Set(all.map(nameOf));
     for (const name of this.#past.keys()) if (!releases.has(name)) this.#past.delete(name);
     const asked = all.reduce((bytes, { task }) => bytes + task.memoryBytes, 0);
     const { total, free } = machineMemory();
@@ -189,6 +187,10 @@ export class TaskList {
 
 /** Instances may ask for this share of the memory of a machine, or half of what is free. */
 const promisedShare = 0.8;
+
+function isBackend(instance: Instance): instance is Program | Files {
+  return !(instance instanceof Command);
+}
 
 function nameOf({ app, service, release }: Pick<Traffic, 'app' | 'service' | 'release'>): string {
   return `${app} ${service} ${release}`;

@@ -1,54 +1,31 @@
 import type { Readable } from 'node:stream';
-import type { InstanceReport, InstanceState } from '../../hosting/index.ts';
 import type { Task } from '../messages.ts';
 import { environmentOf } from './environment.ts';
+import { Instance } from './instance.ts';
 import { LastWords } from './lastWords.ts';
 import type { Machine } from './machine.ts';
 import type { Print, ProcessGroup } from './processGroup.ts';
 
 /** A command that runs once: a job, the preparation of a release, or what an operator asked for. */
-export class Command {
-  readonly task: Task;
+export class Command extends Instance {
   readonly #folder: string;
-  readonly #machine: Machine;
   readonly #words = new LastWords();
-  readonly #sinceMs = Date.now();
-  #state: InstanceState = 'preparing';
-  #problem = '';
-  #isStopping = false;
   #group: ProcessGroup | undefined;
   /** Its exit code. */
   readonly code: Promise<number>;
 
   /** `input`: standard input; undefined: it is empty. */
   constructor(task: Task, folder: string, machine: Machine, print: Print, input?: Readable) {
-    this.task = task;
+    super(task, machine);
     this.#folder = folder;
-    this.#machine = machine;
     this.code = this.#run(print, input).catch((error: Error) => {
       void print(Buffer.from(`${error.message}\n`), true);
       return this.#end(1, error.message);
     });
   }
 
-  get report(): InstanceReport {
-    const { app, id, service, release } = this.task;
-    const [state, sinceMs, problem] = [this.#state, this.#sinceMs, this.#problem];
-    return {
-      app,
-      id,
-      service,
-      release,
-      state,
-      sinceMs,
-      restarts: 0,
-      problem,
-      isolation: this.#machine.shownIsolation(this.task),
-    };
-  }
-
   async stop(): Promise<void> {
-    this.#isStopping = true;
+    this.isStopping = true;
     await this.#group?.end(this.task.stopMs);
   }
 
@@ -56,8 +33,8 @@ export class Command {
     const { task } = this;
     const execute = (release: string) => this.#execute(release, print, input);
     const { code, problem } = await (task.buildIn === ''
-      ? execute(await this.#machine.releases.folderOf(task))
-      : this.#machine.lend(task, task.buildIn, () => execute(task.buildIn)));
+      ? execute(await this.machine.releases.folderOf(task))
+      : this.machine.lend(task, task.buildIn, () => execute(task.buildIn)));
     return this.#end(code, problem);
   }
 
@@ -66,30 +43,24 @@ export class Command {
     print: Print,
     input: Readable | undefined,
   ): Promise<{ readonly code: number; readonly problem: string }> {
-    const services = await this.#machine.servicesFor(this.task);
-    if (this.#isStopping) return { code: 1, problem: 'it was stopped before it began' };
+    const services = await this.machine.servicesFor(this.task);
+    if (this.isStopping) return { code: 1, problem: 'it was stopped before it began' };
     const isBuilding = this.task.buildIn !== '';
-    const home = this.#machine.makeHome(this.task, this.#folder, isBuilding);
+    const home = this.machine.makeHome(this.task, this.#folder, isBuilding);
     const env = environmentOf(this.task, { port: 0, release, home, services });
     const heard: Print = (chunk, isError) => {
       this.#words.hear(chunk);
       return print(chunk, isError);
     };
-    this.#group = this.#machine.start(this.task, { release, home, env, input, isBuilding }, heard);
-    this.#become('ready');
+    this.#group = this.machine.start(this.task, { release, home, env, input, isBuilding }, heard);
+    this.setState('ready', '', this.sinceMs);
     const { code, text } = await this.#group.ended;
     await this.#group.end(this.task.stopMs);
     return { code, problem: code === 0 ? '' : this.#words.after(text) };
   }
 
   #end(code: number, problem: string): number {
-    this.#problem = problem;
-    this.#become('ended');
+    this.setState('ended', problem, this.sinceMs);
     return code;
-  }
-
-  #become(state: InstanceState): void {
-    this.#state = state;
-    this.#machine.changed();
   }
 }

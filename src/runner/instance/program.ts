@@ -20,6 +20,7 @@ import {
 } from '../limits.ts';
 import type { Task } from '../messages.ts';
 import { environmentOf } from './environment.ts';
+import { Instance } from './instance.ts';
 import type { InstanceLog } from './instanceLog.ts';
 import { LastWords } from './lastWords.ts';
 import type { Machine } from './machine.ts';
@@ -30,22 +31,15 @@ import type { Process } from './processTable.ts';
 import { readiness } from './readiness.ts';
 
 /** An instance of a program: its processes, whether it answers, and its restarts. */
-export class Program implements Backend {
-  readonly task: Task;
+export class Program extends Instance implements Backend {
   readonly desk = new Desk();
   readonly headers = {};
   readonly affinityKey: string;
   readonly #folder: string;
-  readonly #machine: Machine;
   readonly #log: InstanceLog;
   readonly #words = new LastWords();
-  #state: InstanceState = 'preparing';
-  #sinceMs = Date.now();
-  #restarts = 0;
-  #problem = '';
   /** How it last ended: that still says why it was started again. */
   #ending = '';
-  #isStopping = false;
   #group: ProcessGroup | undefined;
   #pool: Pool | undefined;
   #memoryGroup: MemoryGroup | undefined;
@@ -60,52 +54,23 @@ export class Program implements Backend {
 
   /** `folder`: for its log and its temporary files. */
   constructor(task: Task, folder: string, machine: Machine) {
-    this.task = task;
+    super(task, machine);
     this.affinityKey = affinityKeyOf(task.app, task.id);
     this.#folder = folder;
-    this.#machine = machine;
     this.#log = machine.logIn(folder);
     void this.#live();
   }
 
-  get app(): string {
-    return this.task.app;
-  }
-
-  get service(): string {
-    return this.task.service;
-  }
-
-  get release(): number {
-    return this.task.release;
-  }
-
-  get isReady(): boolean {
-    return this.#state === 'ready';
-  }
-
   get isEnding(): boolean {
-    return this.#state === 'stopping' && this.#group !== undefined;
+    return this.state === 'stopping' && this.#group !== undefined;
   }
 
   get cpuMs(): number {
     return this.#cpuMsBefore + this.#cpuMs;
   }
 
-  get report(): InstanceReport {
-    const { app, id, service, release } = this.task;
-    const [state, sinceMs, restarts] = [this.#state, this.#sinceMs, this.#restarts];
-    return {
-      app,
-      id,
-      service,
-      release,
-      state,
-      sinceMs,
-      restarts,
-      problem: this.#problem || this.#ending,
-      isolation: this.#machine.shownIsolation(this.task),
-    };
+  override get report(): InstanceReport {
+    return { ...super.report, problem: this.problem || this.#ending };
   }
 
   serve(
@@ -147,9 +112,9 @@ export class Program implements Backend {
 
   /** It gets no new clients, answers those that it has, and ends. */
   async stop(): Promise<void> {
-    this.#isStopping = true;
+    this.isStopping = true;
     const hasServed = this.isReady;
-    this.#become('stopping');
+    this.#update('stopping');
     if (hasServed) await this.desk.drain();
     // Answers that go on may take until the program has ended.
     void this.#pool?.close().catch(() => undefined);
@@ -162,47 +127,45 @@ export class Program implements Backend {
     this.#log.note('The instance was stopped.');
   }
 
-  #become(state: InstanceState, problem = this.#problem): void {
-    if (this.#state === state && this.#problem === problem) return;
-    if (this.#state !== state) this.#sinceMs = Date.now();
-    this.#state = state;
-    this.#problem = problem;
-    this.#machine.changed();
+  /** Health checks repeat the same state, so only changes are reported. */
+  #update(state: InstanceState, problem = this.problem): void {
+    if (this.state !== state) this.setState(state, problem);
+    else if (this.problem !== problem) this.setState(state, problem, this.sinceMs);
   }
 
   /** Starts it again and again until it is stopped. */
   async #live(): Promise<void> {
     let waitMs = restartFirstMs;
-    while (!this.#isStopping) {
+    while (!this.isStopping) {
       const beganMs = performance.now();
       const problem = await this.#run().catch((error: Error) => error.message);
-      if (this.#isStopping) return;
+      if (this.isStopping) return;
       this.#ending = problem;
-      this.#become('failing', problem);
+      this.#update('failing', problem);
       this.#log.note(`The instance ended: ${problem}`);
       if (performance.now() - beganMs > soundMs) waitMs = restartFirstMs;
       await pause(waitMs * (0.75 + Math.random() / 2));
       waitMs = Math.min(2 * waitMs, restartMsMax);
-      this.#restarts++;
+      this.restarts++;
     }
   }
 
   /** Runs it once. Returns how it ended. */
   async #run(): Promise<string> {
-    const release = await this.#machine.releases.folderOf(this.task);
-    const services = await this.#machine.servicesFor(this.task);
+    const release = await this.machine.releases.folderOf(this.task);
+    const services = await this.machine.servicesFor(this.task);
     this.#port = await freePort();
-    if (this.task.isOnce) await this.#machine.isAlone;
+    if (this.task.isOnce) await this.machine.isAlone;
     // Nobody would end what starts after a stop.
-    if (this.#isStopping) return '';
+    if (this.isStopping) return '';
     const group = this.#start(release, services);
     this.#group = group;
-    this.#become('starting', '');
+    this.#update('starting', '');
     const failure = await this.#failureOf(group);
-    if (this.#isStopping) return '';
+    if (this.isStopping) return '';
     const wasKilled = this.#memoryGroup?.wasExceeded ?? false;
     const problem = this.#endedFor || (wasKilled ? this.#memoryProblem(this.#hardLimitBytes) : failure);
-    this.#become('failing', problem);
+    this.#update('failing', problem);
     await group.end(this.task.stopMs);
     this.#cpuMsBefore += this.#cpuMs;
     this.#cpuMs = 0;
@@ -212,17 +175,17 @@ export class Program implements Backend {
 
   #start(release: string, services: ReadonlyMap<string, string>): ProcessGroup {
     this.#endedFor = '';
-    const home = this.#machine.makeHome(this.task, this.#folder);
+    const home = this.machine.makeHome(this.task, this.#folder);
     this.#reachAt('127.0.0.1');
     const env = environmentOf(this.task, { port: this.#port, release, home, services });
     this.#memoryGroup?.remove();
-    const memoryGroup = this.#machine.memoryGroups?.create(this.#hardLimitBytes);
+    const memoryGroup = this.machine.memoryGroups?.create(this.#hardLimitBytes);
     this.#memoryGroup = memoryGroup;
-    const group = this.#machine.start(this.task, { release, home, env, memoryGroup }, (chunk) => {
+    const group = this.machine.start(this.task, { release, home, env, memoryGroup }, (chunk) => {
       this.#words.hear(chunk);
       this.#log.write(chunk);
     });
-    void group.isGone.then(() => this.#isStopping && memoryGroup?.remove());
+    void group.isGone.then(() => this.isStopping && memoryGroup?.remove());
     return group;
   }
 
@@ -236,9 +199,9 @@ export class Program implements Backend {
   #failureOf(group: ProcessGroup): Promise<string> {
     const { check: path, startMs: startMsMax = startMsDefault } = this.task;
     const onResult = (isReady: boolean, problem: string, host: string): void => {
-      if (this.#isStopping) return;
+      if (this.isStopping) return;
       if (host !== this.#host) this.#reachAt(host);
-      this.#become(isReady ? 'ready' : 'starting', problem);
+      this.#update(isReady ? 'ready' : 'starting', problem);
     };
     return Promise.race([
       group.ended.then(({ text }) => this.#words.after(text)),

@@ -1,0 +1,51 @@
+import type { InstanceReport, InstanceState } from '../../hosting/index.ts';
+import type { Task } from '../messages.ts';
+import type { Machine } from './machine.ts';
+
+/** The state and the report that programs, static sites and commands have in common. */
+export abstract class Instance {
+  readonly task: Task;
+  protected readonly machine: Machine;
+  protected state: InstanceState = 'preparing';
+  /** When the state began, in milliseconds since 1970. */
+  protected sinceMs = Date.now();
+  protected restarts = 0;
+  protected problem = '';
+  protected isStopping = false;
+
+  constructor(task: Task, machine: Machine) {
+    this.task = task;
+    this.machine = machine;
+  }
+
+  abstract stop(): Promise<void>;
+
+  get app(): string {
+    return this.task.app;
+  }
+
+  get service(): string {
+    return this.task.service;
+  }
+
+  get release(): number {
+    return this.task.release;
+  }
+
+  get isReady(): boolean {
+    return this.state === 'ready';
+  }
+
+  get report(): InstanceReport {
+    const { app, id, service, release, kind } = this.task;
+    const { state, sinceMs, restarts, problem } = this;
+    // Serving files runs no code of the application.
+    const isolation = kind === 'files' ? 'jail' : this.machine.shownIsolation(this.task);
+    return { app, id, service, release, state, sinceMs, restarts, problem, isolation };
+  }
+
+  protected setState(state: InstanceState, problem = '', sinceMs = Date.now()): void {
+    [this.state, this.problem, this.sinceMs] = [state, problem, sinceMs];
+    this.machine.changed();
+  }
+}
