@@ -41,6 +41,11 @@ export class Files extends Instance implements Backend {
     return this.isStopping && this.#site !== undefined;
   }
 
+  /** Serving files runs no code of the application. */
+  protected override get isolation(): 'jail' {
+    return 'jail';
+  }
+
   async serve(asked: IncomingMessage, answer: ServerResponse, _headers: IncomingHttpHeaders): Promise<Outcome> {
     if (this.#site === undefined) return 'again';
     const answered = this.desk.begin();

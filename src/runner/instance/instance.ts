@@ -37,11 +37,13 @@ export abstract class Instance {
   }
 
   get report(): InstanceReport {
-    const { app, id, service, release, kind } = this.task;
-    const { state, sinceMs, restarts, problem } = this;
-    // Serving files runs no code of the application.
-    const isolation = kind === 'files' ? 'jail' : this.machine.shownIsolation(this.task);
+    const { app, id, service, release } = this.task;
+    const { state, sinceMs, restarts, problem, isolation } = this;
     return { app, id, service, release, state, sinceMs, restarts, problem, isolation };
+  }
+
+  protected get isolation(): InstanceReport['isolation'] {
+    return this.machine.shownIsolation(this.task);
   }
 
   protected setState(state: InstanceState, problem = '', sinceMs = Date.now()): void {
