@@ -73,7 +73,7 @@ const header = { cell: text, epoch: varint, from: text } as const;
  * Messages between the replicas of cells. A message that belongs to an epoch is ignored if it names another epoch or an
  * older ballot, or answered with what the sender has missed. Tags are never reused.
  */
-export const cellMessage = union({
+const cellMessage = union({
   // Heartbeats: one message for each pair of peers, for all cells that they share.
   ping: variant(1, { from: text, round: varint, beats: list(beat) }),
   pong: variant(2, { from: text, round: varint, beats: list(beat) }),

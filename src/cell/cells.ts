@@ -36,7 +36,7 @@ import { DiskQueue } from './storage/diskQueue.ts';
 import { positionIn, syncedEnd, trimmedKey, trimPositionKey } from './storage/journalTrim.ts';
 import { PinnedSnapshots } from './storage/pinnedSnapshot.ts';
 
-export interface CellsInit {
+interface CellsInit {
   readonly world: World;
   readonly self: { readonly id: PeerId; readonly address: Address };
   /** False: this peer holds no replicas and ignores invitations. */

@@ -15,7 +15,7 @@ import type { RequestHandler } from './requests/requestHandler.ts';
 import type { Merger } from './splitMerge/merger.ts';
 
 /** The parts from which a report is built. */
-export interface ReplicaParts {
+interface ReplicaParts {
   readonly context: ReplicaContext;
   readonly acceptor: Acceptor;
   readonly applier: Applier;

@@ -34,7 +34,7 @@ interface Ask {
   readonly how: CallWay;
 }
 
-export interface BridgeInit {
+interface BridgeInit {
   readonly world: World;
   readonly systemId?: Bridge['systemId'];
   /** Receives the bridge. */

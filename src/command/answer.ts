@@ -49,7 +49,7 @@ export const problem = oneOf([
 export type Problem = Infer<typeof problem>;
 
 /** A key with its value. */
-export const rowAnswer = record({ key, value: bytes, version: f64, expiresAtMs: optional(f64) });
+const rowAnswer = record({ key, value: bytes, version: f64, expiresAtMs: optional(f64) });
 export type RowAnswer = Infer<typeof rowAnswer>;
 
 const plainVariants = {
@@ -93,7 +93,7 @@ const simpleVariants = {
 };
 
 /** The answer to a simple command. */
-export const simpleAnswer = union(simpleVariants);
+const simpleAnswer = union(simpleVariants);
 export type SimpleAnswer = Infer<typeof simpleAnswer>;
 
 /**
@@ -130,7 +130,7 @@ const settledAnswer = union(settledVariants);
  * concerns a collection and has no details. `lock` and `release` report that a key was reserved for writing or
  * released.
  */
-export const changeRow = record({
+const changeRow = record({
   index: varint,
   offset: varint,
   kind: oneOf(['put', 'delete', 'expire', 'clear', 'edit', 'lock', 'release']),
@@ -143,7 +143,7 @@ export const changeRow = record({
 export type ChangeRow = Infer<typeof changeRow>;
 
 /** What is known about an operation. 'forgotten': it is too old. 'unknownSession': its session is not known either. */
-export const outcomeState = oneOf(['executed', 'never', 'forgotten', 'unknownSession']);
+const outcomeState = oneOf(['executed', 'never', 'forgotten', 'unknownSession']);
 export type OutcomeState = Infer<typeof outcomeState>;
 
 /**

@@ -58,7 +58,7 @@ export const condition = union({
 export type Condition = Infer<typeof condition>;
 
 /** The condition on the old expiry for setting a new one. No expiry counts as infinitely late. */
-export const expiryCondition = oneOf(['always', 'absent', 'present', 'later', 'earlier', 'earlierIfPresent']);
+const expiryCondition = oneOf(['always', 'absent', 'present', 'later', 'earlier', 'earlierIfPresent']);
 export type ExpiryCondition = Infer<typeof expiryCondition>;
 
 /**
@@ -245,7 +245,7 @@ const work = {
 };
 
 /** How a cell votes on its part of a transaction over several cells. */
-export interface Preparation {
+interface Preparation {
   /** The vote waits while another transaction holds a lock. Otherwise the vote is `busy`. */
   readonly waits: boolean;
   /**

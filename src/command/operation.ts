@@ -28,7 +28,7 @@ function groupOf<B>(inner: Schema<B>) {
  * Operations of one session. The peer that accepts them encodes them once, and these bytes go unchanged into every log.
  */
 export const operationGroup = groupOf(bytes);
-export type OperationGroup = Infer<typeof operationGroup>;
+type OperationGroup = Infer<typeof operationGroup>;
 export type Operation = OperationGroup['operations'][number];
 
 /** The same bytes as replicas decode them: the commands are read in place, without a copy. */

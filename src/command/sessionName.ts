@@ -1,5 +1,5 @@
 /** The first cell of a system. */
-export const firstCell = '1';
+const firstCell = '1';
 
 /**
  * A session always belongs to the same cell. Its name contains the cell, so that any peer can query the outcome of an

@@ -30,7 +30,7 @@ export interface IntendedWrite {
 }
 
 /** A write intent for an element of a collection. The value is undefined if the element is removed. */
-export const intendedElement = record({ owner: key, name: key, value: optional(bytes) });
+const intendedElement = record({ owner: key, name: key, value: optional(bytes) });
 export type IntendedElement = Infer<typeof intendedElement>;
 
 export interface Intended {

@@ -20,7 +20,7 @@ export class Transaction {
 }
 
 /** What WATCH found for a key. */
-export interface WatchedKey {
+interface WatchedKey {
   readonly version: number;
   /** Set if the key did not exist: the position in the change feed of its cell. Every later change comes after it. */
   readonly place: ChangePosition | undefined;

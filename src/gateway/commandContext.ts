@@ -17,7 +17,7 @@ export interface Identity {
 }
 
 /** The blocked clients of this peer, as INFO and CLIENT UNBLOCK see them. */
-export interface BlockedClientList {
+interface BlockedClientList {
   readonly count: number;
   /** Unblocks a client before its timeout, with an error or an empty reply. Returns false if it is not blocked. */
   release(id: ConnectionId, error: string | undefined): boolean;

@@ -41,7 +41,7 @@ const ports = {
 } as const;
 type Ports = Context<typeof ports.provides, typeof ports.requires>;
 
-export interface RouterInit {
+interface RouterInit {
   readonly world: World;
   /** The address of this peer. */
   readonly address: Address;

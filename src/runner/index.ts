@@ -1,6 +1,5 @@
 /** The process beside a peer that runs the instances of applications, and passes requests on to them. */
 
-export type { BuildInput } from './build/layout.ts';
 export { isNetwork } from './ingress/trustedProxies.ts';
 export { remove, removedName } from './instance/removal.ts';
 export { makePassage, makePrivate, privateFileMode, restrictAppsFolder } from './isolation/permissions.ts';

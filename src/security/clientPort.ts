@@ -6,7 +6,7 @@ import type { PeerCredential } from './peerCredential.ts';
 import { SecureAcceptor, SortedConnections } from './secureSocket.ts';
 
 /** What a port for clients does with a connection. */
-export interface ClientPortHost {
+interface ClientPortHost {
   /** It is encrypted, or comes from this machine. */
   accepted(socket: Socket): void;
   /** It is plain and comes from another machine: says what to do, and closes it. */

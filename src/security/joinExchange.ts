@@ -24,7 +24,7 @@ export interface JoinRequest {
 }
 
 /** What a newcomer gets, and the address of its machine on the way to the system. */
-export interface Joined extends Welcome {
+interface Joined extends Welcome {
   readonly ownHost: string;
 }
 

@@ -3,7 +3,7 @@ import { authorityHashBytes } from './invitation.ts';
 import { checked, checkedText } from './lineText.ts';
 
 /** What a machine needs to use a system from afar: a user, and how to know the peers. */
-export interface LoginLine {
+interface LoginLine {
   readonly authorityHash: Uint8Array;
   readonly user: string;
   readonly password: string;

@@ -19,7 +19,7 @@ interface Change extends ChangePosition {
 }
 
 /** A read of the history. Without `since` only the current position is returned. */
-export interface HistoryQuery extends Range {
+interface HistoryQuery extends Range {
   readonly since: ChangePosition | undefined;
   readonly waits: boolean;
   /** Whether to include reservations for writing. */
@@ -31,7 +31,7 @@ export interface HistoryQuery extends Range {
 /**
  * The changes of a range of keys. `missed`: not all changes after `since` are known any more, and none are returned.
  */
-export interface HistoryPart extends Range {
+interface HistoryPart extends Range {
   readonly changes: readonly ChangeRow[];
   readonly next: ChangePosition;
   readonly missed: boolean;

@@ -62,7 +62,7 @@ import type { RowReader } from './storage/rowSlots.ts';
 import { lockConflictOf } from './transactions/lockConflicts.ts';
 import { endLeases } from './transactions/reservationCommands.ts';
 
-export interface StateOptions {
+interface StateOptions {
   readonly storage: RowReader;
   readonly cell: string;
   readonly range: Range;

@@ -3,7 +3,7 @@ import { beatMs, hearingMs, roundLateMs } from '../limits.ts';
 import { type Ballot, compareBallots, noBallot, sameBallot } from './ballot.ts';
 
 /** What a member reports about itself in the election. */
-export interface Candidacy {
+interface Candidacy {
   readonly ballot: Ballot;
   readonly hasQuorum: boolean;
   readonly promise: Ballot;

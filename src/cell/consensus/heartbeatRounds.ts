@@ -8,7 +8,7 @@ import { type Moment, momentOf } from './lease.ts';
 import { StallHistory } from './stallHistory.ts';
 
 /** What this class needs from the peer that hosts the replicas. */
-export interface HeartbeatRoundsHost {
+interface HeartbeatRoundsHost {
   readonly self: PeerId;
   addressOf(member: Member): Address;
   send(to: Address, message: CellMessage): void;

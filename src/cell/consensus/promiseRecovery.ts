@@ -65,7 +65,7 @@ export class PromiseRecovery {
  * A replica that lost synced records may have lost promises. It asks all other members for theirs. A candidate that got
  * a lost promise had promised its own ballot before, so the highest answer is at least as high (CELL-10).
  */
-export class PromiseQuery {
+class PromiseQuery {
   readonly #nonce: number;
   readonly #missing: Set<PeerId>;
   #highest: Ballot = noBallot;

@@ -5,7 +5,7 @@ import { type CellConfig, majorityOf } from '../cellConfig.ts';
 export type Locality = Pick<PeerInfo, 'zone' | 'host'>;
 
 /** A peer with its locality. Its id says to which program its thread belongs. */
-export interface PlacedPeer extends Locality {
+interface PlacedPeer extends Locality {
   readonly id: PeerId;
 }
 

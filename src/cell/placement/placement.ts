@@ -13,7 +13,7 @@ export interface Placement {
   readonly awaited: readonly PeerId[];
 }
 
-export interface PlacementAsked {
+interface PlacementAsked {
   readonly config: CellConfig;
   /** All peers, sorted by position. */
   readonly peers: readonly PeerInfo[];

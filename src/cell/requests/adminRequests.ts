@@ -23,7 +23,7 @@ import type { Splitter } from '../splitMerge/splitter.ts';
 export type AdminResult = Bytes | 'under way' | 'ask again';
 
 /** The parts of a replica that carry out admin requests. */
-export interface WishParts {
+interface WishParts {
   readonly splitter: Splitter;
   readonly merger: Merger;
   readonly reconfigurer: Reconfigurer;

@@ -12,7 +12,7 @@ import { notLeaderReply } from './redirect.ts';
  * Keeps the answer to an operation that met a lock: the place of its group in the entry, its session and number, and
  * the address of its router. False if that is not possible.
  */
-export type LockWait = (group: number, session: string, sequence: number, to: Address) => boolean;
+type LockWait = (group: number, session: string, sequence: number, to: Address) => boolean;
 
 interface Waiting {
   group: Bytes;

@@ -20,7 +20,7 @@ interface Read {
 }
 
 /** What reads need from the replica at which they wait. */
-export interface QuorumReadsHost {
+interface QuorumReadsHost {
   /** Asks the members whether this replica still leads. */
   confirm(round: number): void;
   /** The log time that an entry would get now. */

@@ -5,7 +5,7 @@ import { changesHoldMs, watchersMax } from '../limits.ts';
 import type { ReadOrigin } from './quorumReads.ts';
 
 /** A request for changes. */
-export type ChangesCommand = Command & { readonly kind: 'changes' };
+type ChangesCommand = Command & { readonly kind: 'changes' };
 
 interface Watcher {
   readonly id: number;

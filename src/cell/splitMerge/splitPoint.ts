@@ -11,7 +11,7 @@ interface Mark {
  * Why no split point helps. `oneKey`: a single key gets too much of the load. `together`: commands use both parts.
  * `moving`: the load travels along the keys, as when keys are appended, and would soon be in one part again.
  */
-export type NoSplitPoint = 'tooFewKeys' | 'tooFewCommands' | 'oneKey' | 'together' | 'moving';
+type NoSplitPoint = 'tooFewKeys' | 'tooFewCommands' | 'oneKey' | 'together' | 'moving';
 
 /** The key at which a cell should be split, or why a split would not help. */
 export type SplitPointFound = { readonly at: Key } | { readonly reason: NoSplitPoint };

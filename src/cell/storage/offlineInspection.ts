@@ -27,7 +27,7 @@ import {
 import { positionIn, trimmedKey, trimPositionKey } from './journalTrim.ts';
 
 /** The data of a peer that is not running: the rows of its engine and the records of its journal. */
-export interface OfflineData {
+interface OfflineData {
   get(key: Key): Bytes | undefined | 'damaged';
   rows(range: Range): Iterable<{ readonly key: Key; readonly value: Bytes | 'damaged' }>;
   readonly records: readonly { readonly position: number; readonly bytes: Bytes }[];

@@ -8,7 +8,7 @@ import { pinIdleMs, pinsMax } from '../limits.ts';
 import type { Replica } from '../replica.ts';
 
 /** The cell and the log position whose state is pinned. */
-export interface PinnedAt {
+interface PinnedAt {
   readonly cell: string;
   readonly from: Key;
   readonly to: Key | undefined;
@@ -28,14 +28,14 @@ export interface PinnedRow {
 }
 
 /** One page of a pinned cell. If there is more, continue after `last`. */
-export interface PinnedPage {
+interface PinnedPage {
   readonly rows: readonly PinnedRow[];
   readonly last: Key | undefined;
   readonly more: boolean;
 }
 
 /** One page of the elements of a pinned collection. Values are views. */
-export interface PinnedElements {
+interface PinnedElements {
   readonly elements: readonly Element[];
   /** If there is more, continue after this key. */
   readonly last: Key | undefined;

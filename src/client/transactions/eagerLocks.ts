@@ -30,7 +30,7 @@ export interface Seniority {
   gaveWay: StoreError | undefined;
 }
 
-export interface EagerLocksOptions {
+interface EagerLocksOptions {
   readonly bridge: Bridge;
   /** Unique for each attempt. */
   readonly id: string;

@@ -24,7 +24,7 @@ export function planSetUser(
 }
 
 /** Applies rules to the record of a user, in one transaction with reading it. */
-export function changeUser(
+function changeUser(
   name: string,
   rules: readonly string[],
   table: ReadonlyMap<string, CommandEntry>,

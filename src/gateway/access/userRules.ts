@@ -4,7 +4,7 @@ import { categories } from './commandCategories.ts';
 import { newUser, type User } from './user.ts';
 
 /** What rules need besides the user: the commands that there are, and the hash of a password. */
-export interface RuleContext {
+interface RuleContext {
   readonly table: ReadonlyMap<string, CommandEntry>;
   hash(password: string): string;
 }

@@ -15,7 +15,7 @@ const units: ReadonlyMap<string, TimeUnit> = new Map([
 ]);
 
 /** The options of SET and GETEX, checked for syntax only. */
-export interface StringOptions {
+interface StringOptions {
   when: Condition;
   returnPrevious: boolean;
   /** Index of the last expiry option. */

@@ -2,7 +2,7 @@ import type { Protection } from '../../autopilot/index.ts';
 import type { Admission } from './admission.ts';
 
 /** A client that can wait for admission. */
-export interface WaitingClient {
+interface WaitingClient {
   readonly user: string;
   /**
    * Continues with the waiting commands: sends those that are admitted, and refuses those that have waited too long.

@@ -7,7 +7,7 @@ import type { ReplySlot, ReplyTarget } from './replySlot.ts';
 import { type Taking, WaitRegistration } from './waitRegistration.ts';
 
 /** What `BlockedClients` needs of its gateway. */
-export interface BlockedClientsHost {
+interface BlockedClientsHost {
   readonly nowMs: number;
   /** Sends a command again for a slot. The reply comes back through its connection. */
   call(command: Command, replySlot: ReplySlot): void;

@@ -2,7 +2,7 @@ import type { Timeout } from '../../world/index.ts';
 import { deafMsMax, slowestBytesPerMs } from '../limits.ts';
 
 /** What the check needs of its connection. */
-export interface ReadingHost {
+interface ReadingHost {
   after(delayMs: number, then: () => void): Timeout;
   /** The client does not read: disconnects it. */
   cut(): void;

@@ -9,7 +9,7 @@ import type { Call, Reply } from '../storePort.ts';
 import { EventualWriteChain } from './eventualWriteChain.ts';
 
 /** What eventual writes need from the router. */
-export interface EventualWritesHost {
+interface EventualWritesHost {
   /** Receives the replies to the writes that are sent from here. */
   readonly replies: Ref<Reply>;
   /** Whether the cell of the command is known to accept no writes. */

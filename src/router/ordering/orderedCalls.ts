@@ -14,7 +14,7 @@ interface KeyUse {
  * independent, as if they came over separate connections. Calls that touch the same key may be in flight together only
  * if its cell keeps their order: if all read or all write, and all are sent to one cell, as far as is known (TX-8).
  */
-export class OrderedCalls {
+class OrderedCalls {
   waiting: Pending[] = [];
   /** Waiting calls are being started: a call that ends meanwhile starts no others. */
   isPumping = false;

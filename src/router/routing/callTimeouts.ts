@@ -6,7 +6,7 @@ import { type BlockedResult, cancelWrite, fullDisk, reasonOf, type WriteObstacle
 import type { Route } from './route.ts';
 
 /** What `CallTimeouts` needs from the router. */
-export interface CallTimeoutsHost {
+interface CallTimeoutsHost {
   /** Removes a call from its route: its reply follows. */
   settle(route: Route, id: number, pending: Pending): void;
   ask(command: Command, deadlineMs: number, then: (reply: Reply) => void): void;

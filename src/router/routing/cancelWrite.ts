@@ -10,7 +10,7 @@ export type BlockedResult = OperationResult & { readonly kind: 'locked' | 'reser
 export type WriteObstacle = BlockedResult | { readonly kind: 'full'; readonly reason: string };
 
 /** What cancelling a write needs from the router. */
-export interface BarringHost {
+interface BarringHost {
   readonly nowMs: number;
   ask(command: Command, deadlineMs: number, then: (reply: Reply) => void): void;
 }

@@ -6,7 +6,7 @@ import type { Call, Reply } from '../storePort.ts';
 export type TourCommand = Extract<Command, { kind: 'range' | 'count' | 'countCell' | 'clear' | 'clearCell' }>;
 
 /** What this class needs from the router. */
-export interface CellByCellHost {
+interface CellByCellHost {
   /** The first part of the range that a single cell holds, as far as is known; the last part if `isDown`. */
   firstPart(range: Range, isDown: boolean): Range;
   /** Sends the command for one part, and calls `then` with the reply. */

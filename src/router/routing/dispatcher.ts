@@ -10,7 +10,7 @@ import type { Route } from './route.ts';
 import type { Routes } from './routes.ts';
 
 /** What a dispatcher needs from the router. */
-export interface DispatcherHost {
+interface DispatcherHost {
   /** Sends the call to that cell. */
   send(route: Route, pending: Pending): void;
   /** Refuses the call and tells its caller why. */

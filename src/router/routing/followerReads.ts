@@ -9,7 +9,7 @@ import type { RequestBatchHost } from './requestBatch.ts';
 import type { Route } from './route.ts';
 
 /** What follower reads need from the router. */
-export interface FollowerReadCallsHost extends RequestBatchHost {
+interface FollowerReadCallsHost extends RequestBatchHost {
   /** Replies to the call. */
   done(pending: Pending, reply: Reply): void;
   /** No near member can answer: sends the call to the leader of its cell. */

@@ -3,7 +3,7 @@ import type { Command } from '../../command/index.ts';
 import type { Reply } from '../storePort.ts';
 
 /** What a search needs from the router. */
-export interface SearchHost {
+interface SearchHost {
   ask(command: Command, then: (reply: Reply) => void): void;
 }
 

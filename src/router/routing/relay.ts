@@ -10,7 +10,7 @@ const ports = {
 } as const;
 type Ports = Context<typeof ports.provides, typeof ports.requires>;
 
-export interface RelayInit {
+interface RelayInit {
   /** The address of this peer. */
   readonly address: Address;
 }

@@ -3,7 +3,7 @@ import { accessMessage } from '../../command/index.ts';
 import { protocol } from '../../world/index.ts';
 
 /** Used from feature level 1 on: messages between two peers whose link is cut, through one that reaches both. */
-export const relayMessage = union({
+const relayMessage = union({
   /** Forward this to the peer at that address. */
   carry: variant(1, { to: text, message: accessMessage }),
   /** A forwarded message of the peer at that address. It is not forwarded again. */

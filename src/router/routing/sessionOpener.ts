@@ -7,7 +7,7 @@ import type { Reply } from '../storePort.ts';
 import type { Route } from './route.ts';
 
 /** What a session opener needs from the router. */
-export interface SessionOpenerHost {
+interface SessionOpenerHost {
   /** Sends a write that needs no earlier one. */
   ask(route: Route, asked: Command, timeoutMs: number, then: (reply: Reply) => void): void;
   enqueue(route: Route, pending: Pending): void;

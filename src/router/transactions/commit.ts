@@ -22,7 +22,7 @@ export type CommitVerdict =
   | { readonly kind: 'refused'; readonly reason: string; readonly blockedBy?: Obstruction }
   | { readonly kind: 'unknown'; readonly operation: OperationId };
 
-export interface CommitOptions {
+interface CommitOptions {
   readonly work: Work;
   readonly cellPlan: CellPlan;
   readonly deadlineMs: number;

@@ -14,7 +14,7 @@ const inTheWay = 'other transactions kept the keys locked for too long. The comm
 const indivisible =
   'a command inside MULTI has keys in several cells. Nothing was executed: send that command outside of MULTI';
 
-export interface CoordinatorOptions {
+interface CoordinatorOptions {
   readonly deadlineMs: number;
   /** The length of the command in bytes. */
   readonly bytes: number;

@@ -37,10 +37,7 @@ export function isMoved(reply: Reply): boolean {
 }
 
 /** The spans between the first and the last of some ranges, each with the parts of the ranges that it contains. */
-export function piecesBySpan(
-  host: Pick<TransactionsHost, 'spans'>,
-  ranges: readonly Range[],
-): readonly Range[][] | undefined {
+function piecesBySpan(host: Pick<TransactionsHost, 'spans'>, ranges: readonly Range[]): readonly Range[][] | undefined {
   const last = ranges.at(-1);
   if (last === undefined) return [];
   const spans = host.spans({ from: ranges[0]!.from, to: last.to });

@@ -7,7 +7,7 @@ import type { Outcomes } from './outcomes.ts';
 import type { CellPlan, PlacedCommand } from './splitByCell.ts';
 
 /** One attempt of a transaction over several cells, with the callback for its result. */
-export interface CommitAttempt {
+interface CommitAttempt {
   readonly work: Work;
   readonly cellPlan: CellPlan;
   readonly deadlineMs: number;

@@ -21,7 +21,7 @@ interface Share<T> {
   readonly pieces: readonly Range[];
 }
 
-export interface OutcomeBatcherOptions<T> {
+interface OutcomeBatcherOptions<T> {
   /** How long the first message waits for more. */
   readonly waitMs: number;
   /** The maximum wait while earlier messages are unanswered: the busier the cells, the larger the batches. */

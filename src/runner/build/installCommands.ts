@@ -12,7 +12,7 @@ export interface Tool {
 }
 
 /** The shell commands that install the packages of a project. */
-export interface PackageManager {
+interface PackageManager {
   readonly tools: readonly Tool[];
   /** Installs all packages in the locked versions. */
   readonly install: string;

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** What the build reads of a `package.json`. */
-export interface Manifest {
+interface Manifest {
   readonly packageManager?: string;
   readonly scripts?: Readonly<Record<string, string>>;
 }

@@ -23,7 +23,7 @@ import { logName } from './keptLogs.ts';
 import { type Print, ProcessGroup, type StartOptions } from './processGroup.ts';
 
 /** How and where a task starts. */
-export interface StartRequest extends Pick<StartOptions, 'env' | 'input'> {
+interface StartRequest extends Pick<StartOptions, 'env' | 'input'> {
   readonly release: string;
   /** From `makeHome`. */
   readonly home: string;

@@ -21,7 +21,7 @@ export interface Launch {
 }
 
 /** A command of an application. */
-export interface LaunchRequest {
+interface LaunchRequest {
   readonly app: string;
   readonly isolation: Isolation;
   readonly command: string;

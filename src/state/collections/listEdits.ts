@@ -14,7 +14,7 @@ import type { Collection } from './collection.ts';
 import { elementsAnswer, tooMuch } from './elementsAnswer.ts';
 
 type EditKind = 'push' | 'pop' | 'assign' | 'trim' | 'removeValues' | 'insert';
-export type ListEdit = Edit & { readonly kind: EditKind };
+type ListEdit = Edit & { readonly kind: EditKind };
 type Only<K extends EditKind> = Edit & { readonly kind: K };
 
 /** Where the first element of a list is stored. There is the same room for growth on both sides. */

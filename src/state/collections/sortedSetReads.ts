@@ -5,7 +5,7 @@ import type { Collection } from './collection.ts';
 import { elementsAnswer } from './elementsAnswer.ts';
 import { elementOfMember, type Member, SortedSet } from './sortedSet.ts';
 
-export type SortedSetLook = Look & { readonly kind: 'selected' | 'countIn' | 'rank' };
+type SortedSetLook = Look & { readonly kind: 'selected' | 'countIn' | 'rank' };
 
 /** Answers the reads that only sorted sets support. */
 export function lookAtOrder(data: StateData, rows: Collection, asked: SortedSetLook): SimpleAnswer {

@@ -17,7 +17,7 @@ import { elementPrefix, spelled } from '../../command/index.ts';
 import type { CellRow } from './cellRow.ts';
 
 /** One of the two slots in the engine for the rows of a cell's state. */
-export type Slot = 'lower' | 'upper';
+type Slot = 'lower' | 'upper';
 
 /**
  * Which slot holds the rows of a cell: those of its items, by ranges of keys, and all others. After a merge the items

@@ -33,7 +33,7 @@ export interface RowCodec<V> {
   lengthOf(value: V): number;
 }
 
-export interface TableOptions<V> {
+interface TableOptions<V> {
   readonly storage: RowReader;
   /** The prefix of all row keys. */
   readonly prefix: Key;

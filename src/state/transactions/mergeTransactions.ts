@@ -3,7 +3,7 @@ import { barOf, type TransactionRecord, within } from '../../command/index.ts';
 import type { StateData } from '../stateData.ts';
 
 /** One of the two cells in a merge. */
-export interface TransactionSide {
+interface TransactionSide {
   readonly data: StateData;
   readonly range: Range;
 }
