@@ -5,17 +5,17 @@ import { orThrow } from '../src/base/index.ts';
 import { checkpointBytes, memberDeadMs, usualReplicas } from '../src/cell/index.ts';
 import { System } from '../src/component/index.ts';
 import { Figures } from '../src/gateway/index.ts';
-import { type Hands, machineRoot } from '../src/peer/process/root.ts';
+import { machineRoot, type Root } from '../src/peer/process/root.ts';
 import { EventualFigures } from '../src/router/index.ts';
 import { openPlatform } from '../src/world/real/index.ts';
 
 /** A peer alone in a temporary folder, with the records of its system. Call `close` after the test. */
-export async function openedRecords(): Promise<Hands & { readonly close: () => Promise<void> }> {
+export async function openedRecords(): Promise<Root & { readonly close: () => Promise<void> }> {
   const data = mkdtempSync(join(tmpdir(), 'selfman-records-'));
   const platform = orThrow(
     await openPlatform({ data, name: 'a', listen: '127.0.0.1:0', log: { note: () => undefined } }),
   );
-  const hands = await new Promise<Hands>((resolve) => {
+  const root = await new Promise<Root>((resolve) => {
     const made = machineRoot(new System({ scheduler: platform.scheduler }), {
       platform,
       figures: new Figures(),
@@ -37,9 +37,9 @@ export async function openedRecords(): Promise<Hands & { readonly close: () => P
     });
   });
   const close = async (): Promise<void> => {
-    hands.stop();
+    root.stop();
     await platform.close();
     rmSync(data, { recursive: true });
   };
-  return { ...hands, close };
+  return { ...root, close };
 }

@@ -9,8 +9,8 @@ import { bareReply } from '../src/cli/data/redisReply.ts';
 import { redisAddressOf } from '../src/cli/data/redisSocket.ts';
 import { commandTable } from '../src/gateway/commands/commandTable.ts';
 import { type Role, roles, rulesOfRole } from '../src/gateway/index.ts';
-import { routeRules } from '../src/peer/process/http/access/routePermissions.ts';
-import { type Reporter, routes } from '../src/peer/process/http/httpRoutes.ts';
+import { routes } from '../src/peer/process/http/httpRoutes.ts';
+import type { PeerServices } from '../src/peer/process/operations/operation.ts';
 import { ChangeFeed } from '../src/router/index.ts';
 import { localPassword } from '../src/security/index.ts';
 import { hangMs } from './hangLimit.ts';
@@ -91,12 +91,11 @@ afterAll(async () => {
 });
 
 test('every route and every command has an entry', () => {
-  const known = routes({} as Reporter, { told: new Set(), isOpen: true }).routes.filter(
+  const known = routes({} as PeerServices, { told: new Set(), isOpen: true }).routes.filter(
     ({ method }) => method !== 'ALL',
   );
   const names = [...new Set(known.map(({ method, path }) => `${method} ${path}`))].sort();
   expect(Object.keys(httpRequests).sort()).toEqual(names);
-  expect(Object.keys(routeRules).sort()).toEqual(names);
   expect([...new Set(redisRequests.map(({ words }) => words[0]))].sort()).toEqual([...commandTable.keys()].sort());
 });
 

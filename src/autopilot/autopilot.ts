@@ -1,8 +1,9 @@
-import { bytesOfText, emptyBytes } from '../base/index.ts';
+import { bytesOfText } from '../base/index.ts';
 import type { CellDirectory, CellReport, GovernedSettings } from '../cell/index.ts';
 import { CellStatus, isReservedCell } from '../cell/index.ts';
 import { type Context, component } from '../component/index.ts';
 import { type Fact, Membership, nameOfPeer, type PeerId, PeersWithoutData, type View } from '../membership/index.ts';
+import { ledRecordCell, putOf, RecordClient, systemRecords } from '../records/index.ts';
 import { type Reply, StorePort } from '../router/index.ts';
 import type { Address, Incoming, Meter, World } from '../world/index.ts';
 import { type Action, cellOf } from './action.ts';
@@ -12,7 +13,7 @@ import { Duty } from './duty.ts';
 import { effectOf } from './effect.ts';
 import { whyNot } from './explanation.ts';
 import { Governor, type Rules } from './governor.ts';
-import { lineOfMinute, minuteOf, minutesKey } from './history/minute.ts';
+import { hourId, lineOfMinute, minuteOf } from './history/minute.ts';
 import {
   cellsPerMinute,
   dutyMs,
@@ -39,8 +40,6 @@ import { Loops } from './port.ts';
 import type { Protection } from './protection.ts';
 import type { Reason } from './reasons.ts';
 import { DecisionLog, type OpenDecision } from './records/decisionLog.ts';
-import { putOf, RecordCalls } from './records/recordCalls.ts';
-import { originKey } from './records/recordKeys.ts';
 import { RepairRecorder } from './records/repairRecorder.ts';
 import { addRestriction, restrictedAs } from './records/restrictions.ts';
 import { Senses } from './senses.ts';
@@ -92,8 +91,8 @@ interface LoopCounters {
 class AutopilotPeer {
   readonly #ports: Ports;
   readonly #init: AutopilotInit;
-  readonly #records: RecordCalls;
-  readonly #users: RecordCalls;
+  readonly #records: RecordClient;
+  readonly #users: RecordClient;
   readonly #log: DecisionLog;
   readonly #governor: Governor;
   readonly #duty: Duty;
@@ -128,8 +127,8 @@ class AutopilotPeer {
     const wallMs = (): number => world.clock.wallMs();
     const recordReplies = context.ref<Reply>((reply) => this.#records.onReply(reply));
     const userReplies = context.ref<Reply>((reply) => this.#users.onReply(reply));
-    this.#records = new RecordCalls((call) => records.emit.call({ ...call, reply: recordReplies }));
-    this.#users = new RecordCalls((call) => access.emit.call({ ...call, reply: userReplies }));
+    this.#records = new RecordClient((call) => records.emit.call({ ...call, reply: recordReplies }));
+    this.#users = new RecordClient((call) => access.emit.call({ ...call, reply: userReplies }));
     this.#log = new DecisionLog(this.#records, nameOfPeer(self), wallMs);
     this.#governor = new Governor(this.#records, init.options);
     this.#governed = governedBy(this.#governor.rules);
@@ -163,7 +162,7 @@ class AutopilotPeer {
     this.#every(lookMs, firstLookMs, () => this.#look());
     this.#every(policyMs, policyMs, () => this.#govern());
     this.#governFirst();
-    this.#every(dutyMs, dutyMs, () => this.#duty.look(this.#leadsReserved));
+    this.#every(dutyMs, dutyMs, () => this.#duty.look(ledRecordCell(this.#replicas) !== undefined));
     this.#every(minuteMs, minuteMs, () => this.#keepMinute());
   }
 
@@ -178,10 +177,6 @@ class AutopilotPeer {
 
   #after(delayMs: number, run: () => void): void {
     this.#init.world.timer.after(delayMs, this.#ports.ref(run));
-  }
-
-  get #leadsReserved(): boolean {
-    return this.#replicas.some((replica) => isReservedCell(replica) && replica.role === 'leader');
   }
 
   #onView(view: View): void {
@@ -220,7 +215,7 @@ class AutopilotPeer {
     this.#governor.read((rules) => this.#apply(rules), onRead);
     const version = this.#init.begunBy();
     if (this.#governor.isInformed && this.#governor.rules.isInherited && version !== undefined) {
-      this.#records.write(originKey, version);
+      this.#records.put(systemRecords.origin, version);
     }
   }
 
@@ -279,12 +274,11 @@ class AutopilotPeer {
     const isDue = atMs - this.#keptMs >= (minuteMs * (this.#sight?.allCells ?? 0)) / cellsPerMinute;
     if (this.#sight === undefined || this.#published === undefined || !isDue) return;
     this.#keptMs = atMs;
-    const key = minutesKey(atMs, this.#init.self);
+    const record = systemRecords.loads.at(hourId(atMs) + this.#init.self);
     const value = bytesOfText(lineOfMinute(minuteOf(this.#sight, this.#published, atMs)));
     const expiry = { kind: 'after', afterMs: minutesKeptMs } as const;
-    const begin = { ...putOf(key, ''), value: emptyBytes, when: { kind: 'absent' }, expiry } as const;
-    const commands = [begin, { kind: 'append', key, value } as const];
-    this.#records.call({ kind: 'transaction', checks: [], ranges: [], commands }, () => undefined);
+    const begin = { ...putOf(record, ''), when: { kind: 'absent' }, expiry } as const;
+    this.#records.commit([], [begin, { kind: 'append', key: record.key, value }], () => undefined);
   }
 
   #publish(own: PeerLoad, peers: number): void {

@@ -1,16 +1,15 @@
 import { expect, test } from 'vitest';
 import { LoggedState } from '../../test/loggedState.ts';
 import { reservedFrom } from '../base/index.ts';
+import { RecordClient, systemRecords } from '../records/index.ts';
 import type { Call } from '../router/index.ts';
 import { Duty, returnsIn } from './duty.ts';
 import type { Decision } from './records/decision.ts';
-import { RecordCalls } from './records/recordCalls.ts';
-import { orderKey } from './records/recordKeys.ts';
 
 test('AUTO-3: two orders that are written at the same time are both kept', () => {
   const cell = new LoggedState(undefined, { range: { from: reservedFrom, to: undefined } });
   const sent: Omit<Call, 'reply'>[] = [];
-  const calls = new RecordCalls((call) => sent.push(call));
+  const calls = new RecordClient((call) => sent.push(call));
   const answerAll = (): void => {
     for (let call = sent.shift(); call !== undefined; call = sent.shift())
       calls.onReply({ kind: 'done', tag: call.tag, answer: cell.run(call.command) });
@@ -23,7 +22,7 @@ test('AUTO-3: two orders that are written at the same time are both kept', () =>
   duty.perform({ kind: 'damp', peer: 'b', band: 2 }, (failure) => failures.push(failure));
   answerAll();
   let orders: unknown;
-  calls.read([orderKey], (records) => (orders = records?.[0]?.value));
+  calls.get([systemRecords.orders], (records) => (orders = records?.[0]?.value));
   answerAll();
   expect([failures, orders]).toEqual([[undefined, undefined], { replicas: 5, bands: { b: 2 }, demoted: {} }]);
 });

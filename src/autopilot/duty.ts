@@ -1,90 +1,61 @@
-import { textOfBytes } from '../base/index.ts';
 import type { PeerId } from '../membership/index.ts';
+import { ManagerTerm, type RecordClient, systemRecords } from '../records/index.ts';
 import type { Action } from './action.ts';
 import { type Orders, ordersIn } from './governor.ts';
 import { returnMs, returnsMax } from './limits.ts';
 import type { Decision } from './records/decision.ts';
-import { putOf, type RecordCalls } from './records/recordCalls.ts';
-import { decisionKey, dutyKey, orderKey } from './records/recordKeys.ts';
 import type { DutySight } from './sight.ts';
 
-interface Term {
-  readonly term: number;
-  readonly peer: PeerId;
-}
-
-/**
- * The duties that exist once in a system: they belong to the leader of the reserved cell. A new holder raises the term
- * in the record of the duty, and each order checks that this record is still its own. So an order of a former holder is
- * refused, however late it comes (AUTO-2).
- */
+/** Serves the loops that run once in a system, on the leader of the records' cell. Its writes are fenced (AUTO-2). */
 export class Duty {
-  readonly #calls: RecordCalls;
-  readonly #self: PeerId;
+  readonly #calls: RecordClient;
+  readonly #term: ManagerTerm;
   readonly #wallMs: () => number;
-  /** The version of the record that names this peer; undefined while this peer does not hold the duty. */
-  #version: number | undefined;
+  /** The decisions of the last hour. */
   #decisions: readonly Decision[] = [];
 
-  constructor(calls: RecordCalls, self: PeerId, wallMs: () => number) {
+  constructor(calls: RecordClient, self: PeerId, wallMs: () => number) {
     this.#calls = calls;
-    this.#self = self;
+    this.#term = new ManagerTerm(calls, systemRecords.loopManager, self);
     this.#wallMs = wallMs;
   }
 
-  get isHeld(): boolean {
-    return this.#version !== undefined;
-  }
-
-  /** Takes the duty over, or learns that another peer has done so. `isLeader`: this peer leads the reserved cell. */
+  /** Acquires or releases the term. `isLeader`: this peer leads the cell of the records. */
   look(isLeader: boolean): void {
-    if (!isLeader) {
-      this.#version = undefined;
-      return;
-    }
-    this.#calls.read([dutyKey], (records) => {
-      const { value, version } = records?.[0] ?? { value: undefined, version: undefined };
-      if (version === undefined) return;
-      const known = value as Term | undefined;
-      if (known?.peer === this.#self && this.#version === version) return this.#readDecisions();
-      this.#take((known?.term ?? 0) + 1, version);
+    if (!isLeader) return this.#term.release();
+    const before = this.#term.fence;
+    this.#term.acquire((fence) => {
+      if (fence !== undefined && fence === before) this.#readDecisions();
     });
   }
 
-  #take(term: number, version: number): void {
-    const next: Term = { term, peer: this.#self };
-    const checks = [{ key: dutyKey, version }];
-    this.#calls.call({ kind: 'transaction', checks, ranges: [], commands: [putOf(dutyKey, next)] }, (answer) => {
-      const told = answer?.kind === 'executed' ? answer.answers[0] : undefined;
-      this.#version = told?.kind === 'ok' ? told.version : undefined;
-    });
-  }
-
-  /** Reads the decisions of the last hour. */
   #readDecisions(): void {
+    const { decisions } = systemRecords;
     const limits = { rowsMax: decisionsRead, bytesMax: 4 * 1024 * 1024, isDown: true, withValues: true };
-    const range = { kind: 'range', from: decisionKey(0), to: decisionKey(Number.MAX_SAFE_INTEGER), ...limits } as const;
-    this.#calls.call(range, (answer) => {
+    const [from, to] = [decisions.numbered(0).key, decisions.numbered(Number.MAX_SAFE_INTEGER).key];
+    this.#calls.call({ kind: 'range', from, to, ...limits }, (answer) => {
       if (answer?.kind !== 'rows') return;
-      const decisions = answer.rows.map(({ value }) => JSON.parse(textOfBytes(value)) as Decision);
       const sinceMs = this.#wallMs() - 3_600_000;
-      this.#decisions = decisions.filter(({ atMs }) => atMs >= sinceMs);
+      this.#decisions = answer.rows
+        .map(({ value }) => decisions.codec.decode(value))
+        .filter(({ atMs }) => atMs >= sinceMs);
     });
   }
 
-  /** What the loops of this duty see; undefined while another peer holds it. */
+  /** Returns the input of these loops; undefined while another peer is the manager. */
   sight({ replicas, bands }: Orders): DutySight | undefined {
-    if (this.#version === undefined) return undefined;
+    if (this.#term.fence === undefined) return undefined;
     return { replicas, bands: new Map(Object.entries(bands)), returns: returnsIn(this.#decisions) };
   }
 
   /** Writes an order for all peers. `ended` gets the reason if that failed. */
   perform(action: Action, ended: (failure: string | undefined) => void): void {
-    if (this.#version === undefined) return ended(takenOver);
-    const change = (value: unknown): Orders => this.#ordersAfter(action, ordersIn(value));
-    this.#calls.update(orderKey, change, [{ key: dutyKey, version: this.#version }], (outcome) => {
+    const { fence } = this.#term;
+    if (fence === undefined) return ended(takenOver);
+    const change = (value: Partial<Orders> | undefined): Orders => this.#ordersAfter(action, ordersIn(value));
+    this.#calls.update(systemRecords.orders, change, [fence], (outcome) => {
       if (outcome === 'written') return ended(undefined);
-      this.#version = undefined;
+      this.#term.release();
       ended(outcome === 'fenced' ? takenOver : 'the record could not be written');
     });
   }
@@ -100,7 +71,7 @@ export class Duty {
   }
 }
 
-const takenOver = 'another peer has taken over this duty';
+const takenOver = 'another peer is the manager now';
 
 /** How long a loop that moves leaders back and forth only advises. */
 const demotedMs = 3_600_000;

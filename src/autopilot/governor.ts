@@ -1,11 +1,9 @@
 import { usualReplicas } from '../cell/index.ts';
+import { type RecordClient, systemRecords } from '../records/index.ts';
 import type { LoopName } from './loop.ts';
 import { effectiveSettings } from './policy/effectiveSettings.ts';
 import type { GivenSettings } from './policy/flatSettings.ts';
-import type { PolicyRecord } from './policy/policyRecord.ts';
 import type { Settings } from './policy/settings.ts';
-import type { RecordCalls, StoredRecord } from './records/recordCalls.ts';
-import { holdsKey, orderKey, originKey, policyKey, restrictionsKey } from './records/recordKeys.ts';
 import type { Restriction } from './records/restrictions.ts';
 
 /** What the duties have set for all peers. */
@@ -21,8 +19,8 @@ export interface Orders {
 const noOrders: Orders = { replicas: usualReplicas, bands: {}, demoted: {} };
 
 /** The orders in the value of their record, which may be missing. */
-export function ordersIn(value: unknown): Orders {
-  return { ...noOrders, ...(value as Partial<Orders> | undefined) };
+export function ordersIn(value: Partial<Orders> | undefined): Orders {
+  return { ...noOrders, ...value };
 }
 
 /** What this peer has to follow now, from the records that are the same for all peers. */
@@ -38,7 +36,7 @@ export interface Rules {
  * they can be read, the last ones hold.
  */
 export class Governor {
-  readonly #calls: RecordCalls;
+  readonly #calls: RecordClient;
   readonly #options: GivenSettings;
   rules: Rules;
   restrictions: readonly Restriction[] = [];
@@ -46,7 +44,7 @@ export class Governor {
   isInformed = false;
 
   /** `options`: settings from the command line of this peer. They hold until the policy says something else. */
-  constructor(calls: RecordCalls, options: GivenSettings) {
+  constructor(calls: RecordClient, options: GivenSettings) {
     this.#calls = calls;
     this.#options = options;
     const { settings } = effectiveSettings({}, options);
@@ -55,10 +53,18 @@ export class Governor {
 
   /** Reads the records, and calls `changed` if they differ from the last ones. `done` is called in any case. */
   read(changed: (rules: Rules) => void, done: (isRead: boolean) => void = () => undefined): void {
-    this.#calls.read([policyKey, holdsKey, originKey, orderKey, restrictionsKey], (records) => {
+    const { policy, holds, origin, orders, restrictions } = systemRecords;
+    this.#calls.get([policy, holds, origin, orders, restrictions], (records) => {
       if (records === undefined) return done(false);
-      this.restrictions = (records[4]?.value as readonly Restriction[] | undefined) ?? [];
-      const rules = this.#rulesIn(records);
+      const [policy, holds, origin, orders, restrictions] = records;
+      const values = policy.value?.values;
+      const rules = {
+        settings: effectiveSettings(values ?? {}, this.#options).settings,
+        held: new Set(holds.value),
+        isInherited: origin.value === undefined && values === undefined,
+        orders: ordersIn(orders.value),
+      };
+      this.restrictions = restrictions.value ?? [];
       const isSame = this.isInformed && JSON.stringify(plain(rules)) === JSON.stringify(plain(this.rules));
       this.isInformed = true;
       this.rules = rules;
@@ -66,18 +72,15 @@ export class Governor {
       done(true);
     });
   }
-
-  #rulesIn([policy, holds, origin, orders]: readonly StoredRecord[]): Rules {
-    const values = (policy?.value as PolicyRecord | undefined)?.values;
-    return {
-      settings: effectiveSettings(values ?? {}, this.#options).settings,
-      held: new Set((holds?.value as readonly LoopName[] | undefined) ?? []),
-      isInherited: origin?.value === undefined && values === undefined,
-      orders: ordersIn(orders?.value),
-    };
-  }
 }
 
 function plain({ held, ...rules }: Rules): object {
   return { ...rules, held: [...held].sort() };
+}
+
+declare module '../records/index.ts' {
+  interface RecordValues {
+    holds: readonly LoopName[];
+    orders: Partial<Orders>;
+  }
 }

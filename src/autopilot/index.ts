@@ -5,8 +5,8 @@
 
 export { Autopilot } from './autopilot.ts';
 export { size } from './figures.ts';
-export { Governor, type Rules } from './governor.ts';
-export { type Minute, minutesIn } from './history/minute.ts';
+export { Governor, ordersIn, type Rules } from './governor.ts';
+export { hourId, type Minute, minutesIn } from './history/minute.ts';
 export { type Replayed, replay } from './history/replay.ts';
 export { isLoopName, type LoopName, loopNames } from './loop.ts';
 export { autopilotProtocol } from './messages.ts';
@@ -16,11 +16,9 @@ export {
   mergeBytesLimit,
 } from './policy/effectiveSettings.ts';
 export { flatten, type GivenSettings, type SettingPath, type SettingValue, unflatten } from './policy/flatSettings.ts';
-export { type PolicyRecord, policyJson, policyName } from './policy/policyRecord.ts';
+export type { PolicyRecord } from './policy/policyRecord.ts';
 export { type Authority, type Axis, authorities, axes, defaultSettings, type Settings } from './policy/settings.ts';
 export { type LoopReport, Loops, type Question } from './port.ts';
 export { type PortSight, Protection } from './protection.ts';
 export { asOf, concerns, type Decision, textOfDecision, textOfWish } from './records/decision.ts';
 export { DecisionLog } from './records/decisionLog.ts';
-export { putOf, RecordCalls } from './records/recordCalls.ts';
-export { policyKey } from './records/recordKeys.ts';

@@ -86,8 +86,7 @@ export const goesOnMs = 600_000;
 export const leadMsMax = 15_000;
 export const moveMsMax = 1_800_000;
 export const borderMsMax = 30_000;
-/** How long a record may take to be written, and how long a peer waits for the consent of another. */
-export const recordMsMax = 5_000;
+/** How long a peer waits for the consent of another. */
 export const consentMsMax = 2_000;
 /** When the effect of an action is measured. */
 export const effectMs = 120_000;
@@ -99,8 +98,6 @@ export const decisionsMax = 10_000;
 export const policyMs = 5_000;
 /** The same until it has read them once: its cells wait for the replica target. */
 export const firstPolicyMs = 250;
-/** Number of attempts to write a record. */
-export const writeAttemptsMax = 5;
 /** How often a peer checks whether a repair that it proposed is committed. */
 export const repairCheckMs = 200;
 /** A decision that is still in progress after this time will get no outcome: its peer has probably stopped. */

@@ -3,4 +3,4 @@ export { type Amount, amountIn } from './amount.ts';
 export { archiveMagic, archiveMagics, archiveMagicWithRecords, pieceBytesGoal } from './limits.ts';
 export { type ArchivedCell, type BackupRecord, PieceWriter } from './piece.ts';
 export { PieceReader } from './pieceReader.ts';
-export { isSavedRecord, type SystemRecord, savedRecordsIn } from './systemRecord.ts';
+export { type SystemRecord, savedRecordsIn } from './systemRecord.ts';

@@ -185,3 +185,9 @@ export function wantedOf(app: App, service: Service): number {
 export function isWorker({ services }: AppPlan, { name, path, kind }: Service): boolean {
   return kind === 'program' && path === '' && services.every(({ uses }) => !uses.includes(name));
 }
+
+declare module '../records/index.ts' {
+  interface RecordValues {
+    apps: App;
+  }
+}

@@ -1,13 +1,14 @@
-import { DecisionLog, Governor, type LoopReport, RecordCalls, type Rules } from '../autopilot/index.ts';
-import { type CellReport, CellStatus, isReservedCell } from '../cell/index.ts';
+import { DecisionLog, Governor, type LoopReport, type Rules } from '../autopilot/index.ts';
+import { type CellReport, CellStatus } from '../cell/index.ts';
 import { type Context, component, type Ref } from '../component/index.ts';
 import { Membership, nameOfPeer, type PeerId, type View } from '../membership/index.ts';
+import { ledRecordCell, RecordClient, type WriteOutcome } from '../records/index.ts';
 import { type Reply, StorePort } from '../router/index.ts';
 import type { World } from '../world/index.ts';
 import { baseOf, releaseOf } from './app.ts';
 import { noteChange } from './appDecisions.ts';
 import { AppDuty, type Change, type DutySight } from './appDuty.ts';
-import { AppRecords, type Stored, type StoredApp, type Written } from './appRecords.ts';
+import { AppRecords, type Stored, type StoredApp } from './appRecords.ts';
 import { HostBook, hostsIn, isAlive } from './hostBook.ts';
 import type { Host, HostReport } from './instance.ts';
 import { jobStatusesOf } from './jobs/jobStatus.ts';
@@ -80,8 +81,8 @@ class HostingPeer {
     this.#life = init.world.entropy.hex(8);
     const { membership, records } = context.requires;
     const replies = context.ref<Reply>((reply) => calls.onReply(reply));
-    const calls = new RecordCalls((call) => records.emit.call({ ...call, reply: replies }));
-    this.#records = new AppRecords(calls);
+    const calls = new RecordClient((call) => records.emit.call({ ...call, reply: replies }));
+    this.#records = new AppRecords(calls, this.#name);
     this.#runs = new OwnRuns({ peer: this.#name, life: this.#life }, this.#records, () => this.#look());
     this.#log = new DecisionLog(calls, this.#name, () => init.world.clock.wallMs());
     this.#governor = new Governor(calls, {});
@@ -243,7 +244,7 @@ class HostingPeer {
 
   /** Decides about all applications, if this peer leads the cell of the records. */
   #manage(cells: readonly CellReport[], done: () => void): void {
-    const led = cells.find((cell) => isReservedCell(cell) && cell.role === 'leader');
+    const led = ledRecordCell(cells);
     if (led === undefined || this.#view === undefined) {
       this.#duty = undefined;
       return done();
@@ -263,8 +264,8 @@ class HostingPeer {
     const gone = this.#stored.apps.filter(({ app }) => app === undefined);
     this.#looks++;
     if (changes.length + gone.length === 0) return done();
-    this.#records.takeOver(this.#name, (isDone) => {
-      if (!isDone) return done();
+    this.#records.term.acquire((fence) => {
+      if (fence === undefined) return done();
       this.#write(changes, gone, led.level, done);
     });
   }
@@ -277,7 +278,7 @@ class HostingPeer {
 
   #write(changes: readonly Change[], gone: readonly StoredApp[], level: number, done: () => void): void {
     let open = changes.length + gone.length;
-    const end = (written: Written): void => {
+    const end = (written: WriteOutcome): void => {
       if (written === 'done') this.#isLookDue = true;
       if (--open === 0) done();
     };

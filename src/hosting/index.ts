@@ -39,7 +39,6 @@ export {
 } from './instance.ts';
 export { type JobStatus, jobStatusesOf } from './jobs/jobStatus.ts';
 export { minuteText, parseSchedule } from './jobs/schedule.ts';
-export { appsPrefix, deployKeyName, hostPrefix, keyOf, managerName, placedPrefix } from './keys.ts';
 export {
   appsMax,
   instancesMax,

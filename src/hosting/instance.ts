@@ -103,3 +103,10 @@ export interface HostReport {
   /** The files of the releases that it has installed in advance. */
   readonly installed?: readonly string[];
 }
+
+declare module '../records/index.ts' {
+  interface RecordValues {
+    placements: AppPlacements;
+    hostReports: HostReport;
+  }
+}

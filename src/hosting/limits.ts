@@ -105,9 +105,6 @@ export const busyShareMin = 0.5;
 /** A run that should have begun earlier is left out. */
 export const runLateMsMax = 3_600_000;
 
-/** How many records of applications are read at once. */
-export const pageRowsMax = 500;
-export const pageBytesMax = 4 * 1024 * 1024;
 /** How long a peer that stops waits until its instances run elsewhere. */
 export const leaveMsMax = 60_000;
 /** The same without the store: the other peers may have stopped before. */

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Decision } from '../autopilot/index.ts';
-import { decisionKey } from '../autopilot/records/recordKeys.ts';
 import { textOfBytes } from '../base/index.ts';
 import type { Answer, Command } from '../command/index.ts';
+import { systemRecords } from '../records/index.ts';
 import type { SimulatedHost } from '../world/simulated/index.ts';
 import { SimulatedSystem } from './simulatedSystem.ts';
 
@@ -33,7 +33,12 @@ function hostOf(system: SimulatedSystem, id: string): SimulatedHost {
 }
 
 function repairsIn(system: SimulatedSystem): Decision[] {
-  const range = { from: decisionKey(0), to: decisionKey(1_000), rowsMax: 1_000, bytesMax: 1e6 };
+  const range = {
+    from: systemRecords.decisions.numbered(0).key,
+    to: systemRecords.decisions.numbered(1_000).key,
+    rowsMax: 1_000,
+    bytesMax: 1e6,
+  };
   const command: Command = { kind: 'range', ...range, isDown: false, withValues: true };
   let answer: Answer | undefined;
   system.askRecords(system.serving(0)!, command, 5_000, (reply) => {

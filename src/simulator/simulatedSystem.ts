@@ -1,11 +1,4 @@
-import {
-  type GivenSettings,
-  type LoopReport,
-  policyJson,
-  policyKey,
-  type Question,
-  type Settings,
-} from '../autopilot/index.ts';
+import type { GivenSettings, LoopReport, Question, Settings } from '../autopilot/index.ts';
 import { intersection, prefixRange, type Range, userEnd } from '../base/index.ts';
 import { type CellReport, isReservedCell, type Locality, sharedDomains } from '../cell/index.ts';
 import type { Command } from '../command/index.ts';
@@ -14,6 +7,7 @@ import { type AdmissionPolicy, Figures } from '../gateway/index.ts';
 import type { Runner } from '../hosting/index.ts';
 import { featureLevel, nameOfPeer } from '../membership/index.ts';
 import { PeerComponent, type PeerState } from '../peer/index.ts';
+import { putOf, systemRecords } from '../records/index.ts';
 import { EventualFigures, type Reply } from '../router/index.ts';
 import { makeState, type RowReader } from '../state/index.ts';
 import type { Platform } from '../world/index.ts';
@@ -185,9 +179,7 @@ export class SimulatedSystem implements Subject, FaultTarget {
 
   /** Sets a policy, as an operator does. */
   setPolicy(values: GivenSettings): void {
-    const value = policyJson.encode({ version: 1, text: '', values, atMs: this.nowMs, by: '' });
-    const always = { when: { kind: 'always' }, expiry: { kind: 'never' }, returnPrevious: false } as const;
-    const command = { kind: 'put', key: policyKey, value, ...always } as const;
+    const command = putOf(systemRecords.policy, { version: 1, text: '', values, atMs: this.nowMs, by: '' });
     const resident = this.#residents.find(({ host, askRecords }) => host.isRunning && askRecords !== undefined);
     resident?.askRecords?.tell({ command, timeoutMs: policyMsMax, how: {}, done: () => undefined });
   }

@@ -17,6 +17,7 @@ export const floors: readonly (readonly string[])[] = [
   ['state'],
   ['cell'],
   ['router'],
+  ['records'],
   ['httpApi', 'backup', 'autopilot'],
   ['gateway', 'httpApi/client', 'hosting', 'autopilot/document'],
   ['peer', 'client', 'hosting/document', 'runner'],

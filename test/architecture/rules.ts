@@ -105,7 +105,8 @@ function importedFrom(tree: Tree): string | undefined {
 
 function checkShape(source: string, tree: Tree, report: Report): void {
   if (tree.type === 'ExportDefaultDeclaration') report('default export', 'exports have names');
-  if (tree.type === 'TSEnumDeclaration' || tree.type === 'TSModuleDeclaration') report('erasable', 'types must erase');
+  const isNamespace = tree.type === 'TSModuleDeclaration' && tree['declare'] !== true;
+  if (tree.type === 'TSEnumDeclaration' || isNamespace) report('erasable', 'types must erase');
   if (!/^(FunctionDeclaration|FunctionExpression|ArrowFunctionExpression)$/.test(tree.type)) return;
   const lines = source.slice(tree.start, tree.end).split('\n').length;
   if (lines > functionLinesMax) report('function length', `${lines} lines, and ${functionLinesMax} are the most`);

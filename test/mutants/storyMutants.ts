@@ -201,8 +201,8 @@ export const storyMutants: readonly StoryMutant[] = [
     name: 'a former manager decides',
     about: 'Two peers place the instances of an application, each as if it were alone (HOST-1).',
     file: 'hosting/appRecords.ts',
-    find: '{ key: keyOf(managerName), version: term.version },',
-    replace: '',
+    find: '[fence, ...checks]',
+    replace: 'checks',
     story: 'hosting/appRecords.test.ts',
   },
   {

@@ -1,4 +1,4 @@
-import { type Key, userKeyBytesMax } from '../../base/index.ts';
+import type { Key } from '../../base/index.ts';
 import type { PeerId } from '../../membership/index.ts';
 import type { CellLoad } from '../loadBook.ts';
 import type { PeerLoad } from '../peerLoads.ts';
@@ -28,11 +28,10 @@ export interface CellMinute {
 }
 
 const hourMs = 3_600_000;
-const prefix: Key = `${'\xff'.repeat(userKeyBytesMax)}load/`;
 
-/** The record with the minutes of one hour of a peer. */
-export function minutesKey(atMs: number, peer: PeerId): Key {
-  return `${prefix}${String(Math.floor(atMs / hourMs)).padStart(9, '0')}/${peer}`;
+/** Returns the start of the ids of the records with the minutes of one hour. The id of the peer follows. */
+export function hourId(atMs: number): string {
+  return `${String(Math.floor(atMs / hourMs)).padStart(9, '0')}/`;
 }
 
 /** The minute of a sight, in few digits. */

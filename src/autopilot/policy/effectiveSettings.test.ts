@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
-import { defaultSettings, effectiveSettings, policyJson } from '../index.ts';
+import { systemRecords } from '../../records/index.ts';
+import { defaultSettings, effectiveSettings } from '../index.ts';
+
+const policyJson = systemRecords.policy.codec;
 
 test('the policy comes before the options of a peer, and those before the defaults', () => {
   const options = { cellBytesMax: 2 ** 30, memberDeadMs: 5_000 };

@@ -223,3 +223,9 @@ export function concerns({ action, by }: Decision, subject: string): boolean {
       return isNamed(action.peer);
   }
 }
+
+declare module '../../records/index.ts' {
+  interface RecordValues {
+    decisions: Decision;
+  }
+}

@@ -1,8 +1,9 @@
-import { writeAttemptsMax } from '../limits.ts';
+import { putOf, type RecordClient, systemRecords, writeAttemptsMax } from '../../records/index.ts';
+import { decisionsMax } from '../limits.ts';
 import type { Loop, Wish } from '../loop.ts';
 import type { Decision, DecisionState } from './decision.ts';
-import { putOf, type RecordCalls } from './recordCalls.ts';
-import { decisionCountKey, decisionKey, outdatedKey } from './recordKeys.ts';
+
+const { decisions, decisionCount } = systemRecords;
 
 /** A decision whose record exists. */
 export interface OpenDecision {
@@ -13,11 +14,11 @@ export interface OpenDecision {
 
 /** Writes the decisions of this peer. The system keeps the last ones (`decisionsMax`). */
 export class DecisionLog {
-  readonly #calls: RecordCalls;
+  readonly #calls: RecordClient;
   readonly #by: string;
   readonly #wallMs: () => number;
 
-  constructor(calls: RecordCalls, by: string, wallMs: () => number) {
+  constructor(calls: RecordClient, by: string, wallMs: () => number) {
     this.#calls = calls;
     this.#by = by;
     this.#wallMs = wallMs;
@@ -31,14 +32,13 @@ export class DecisionLog {
     done: (open: OpenDecision | undefined) => void,
   ): void {
     const about = { loop, axis, by: this.#by, action, evidence: rounded(evidence), expected: rounded(expected) };
-    this.#calls.call({ kind: 'increment', key: decisionCountKey, by: 1 }, (answer) => {
+    this.#calls.call({ kind: 'increment', key: decisionCount.key, by: 1 }, (answer) => {
       if (answer?.kind !== 'integer') return done(undefined);
       const number = Number(answer.value);
       const decision = { number, atMs: this.#wallMs(), ...about, state };
-      const commands = [putOf(decisionKey(number), decision), { kind: 'delete', keys: [outdatedKey(number)] } as const];
-      this.#calls.call({ kind: 'transaction', checks: [], ranges: [], commands }, (told) =>
-        done(told?.kind === 'executed' ? this.#open(decision) : undefined),
-      );
+      const outdated = decisions.numbered(Math.max(0, number - decisionsMax)).key;
+      const commands = [putOf(decisions.numbered(number), decision), { kind: 'delete', keys: [outdated] } as const];
+      this.#calls.commit([], commands, (outcome) => done(outcome === 'done' ? this.#open(decision) : undefined));
     });
   }
 
@@ -54,7 +54,7 @@ export class DecisionLog {
   }
 
   #store(open: OpenDecision, attempts: number): void {
-    this.#calls.write(decisionKey(open.decision.number), open.decision, (isDone) => {
+    this.#calls.put(decisions.numbered(open.decision.number), open.decision, (isDone) => {
       if (!isDone && attempts > 1) this.#store(open, attempts - 1);
     });
   }

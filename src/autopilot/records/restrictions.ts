@@ -1,8 +1,7 @@
 import { intersection, type Range } from '../../base/index.ts';
+import { type RecordClient, systemRecords } from '../../records/index.ts';
 import type { Action } from '../action.ts';
 import { restrictionsMax } from '../limits.ts';
-import type { RecordCalls } from './recordCalls.ts';
-import { restrictionsKey } from './recordKeys.ts';
 
 /**
  * Something that no peer does with a range of keys for a while. Cells get new names and leaders, so it is stored by
@@ -29,10 +28,14 @@ export function restrictedForMs(all: readonly Restriction[], action: Action, ran
 }
 
 /** Stores a restriction. Those that have ended are removed, and beyond the limit the oldest ones. */
-export function addRestriction(calls: RecordCalls, added: Restriction, wallMs: number): void {
-  const change = (value: unknown): readonly Restriction[] =>
-    [...((value ?? []) as readonly Restriction[]), added]
-      .filter(({ untilMs }) => untilMs > wallMs)
-      .slice(-restrictionsMax);
-  calls.update(restrictionsKey, change, [], () => undefined);
+export function addRestriction(calls: RecordClient, added: Restriction, wallMs: number): void {
+  const change = (known: readonly Restriction[] = []): readonly Restriction[] =>
+    [...known, added].filter(({ untilMs }) => untilMs > wallMs).slice(-restrictionsMax);
+  calls.update(systemRecords.restrictions, change, [], () => undefined);
+}
+
+declare module '../../records/index.ts' {
+  interface RecordValues {
+    restrictions: readonly Restriction[];
+  }
 }

@@ -39,3 +39,9 @@ export const rulesOfRole: Readonly<Record<Role, readonly string[]>> = {
   operate: [...writing, '+@dangerous', '-@admin', '+info', '+time', '+acl|whoami'],
   admin: ['+@all'],
 };
+
+declare module '../../records/index.ts' {
+  interface RecordValues {
+    users: User;
+  }
+}

@@ -1,25 +1,25 @@
-import { type Bytes, bytesOfText, type Key, keyOfBytes, textOfBytes, userKeyBytesMax } from '../../base/index.ts';
+import type { Bytes, Key } from '../../base/index.ts';
+import { systemRecords } from '../../records/index.ts';
 import type { User } from './user.ts';
 
-const prefix: Key = `${'\xff'.repeat(userKeyBytesMax)}user/`;
+const { users } = systemRecords;
 
-/** The reserved key of a user's record. */
+/** Returns the reserved key of a user's record. */
 export function userKey(name: string): Key {
-  return prefix + keyOfBytes(bytesOfText(name));
+  return users.at(name).key;
 }
 
-/** A user as its record, in JSON. */
 export function bytesOfUser(user: User): Bytes {
-  return bytesOfText(JSON.stringify(user));
+  return users.codec.encode(user);
 }
 
-/** The user in a record; undefined if it is none. */
+/** Returns the user in a record; undefined if the record is invalid. */
 export function userIn(record: Bytes): User | undefined {
   try {
-    const user = JSON.parse(textOfBytes(record)) as User;
+    const user = users.codec.decode(record);
     const lists = [user.passwords, user.commands, user.keys, user.channels];
-    const isWhole = typeof user.name === 'string' && lists.every((list) => Array.isArray(list));
-    return isWhole ? user : undefined;
+    const isValid = typeof user.name === 'string' && lists.every((list) => Array.isArray(list));
+    return isValid ? user : undefined;
   } catch {
     return undefined;
   }

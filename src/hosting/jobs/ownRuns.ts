@@ -1,4 +1,5 @@
-import type { AppRecords, Stored, StoredApp, Written } from '../appRecords.ts';
+import type { WriteOutcome } from '../../records/index.ts';
+import type { AppRecords, Stored, StoredApp } from '../appRecords.ts';
 import type { InstanceReport, Run } from '../instance.ts';
 
 /** One start of a peer. */
@@ -67,7 +68,7 @@ export class OwnRuns {
   }
 
   /** What was refused is tried again at the next look: a store without a majority refuses at once. */
-  #write(name: string, write: (done: (written: Written) => void) => void): void {
+  #write(name: string, write: (done: (written: WriteOutcome) => void) => void): void {
     if (this.#busy.has(name)) return;
     this.#busy.add(name);
     write((written) => {

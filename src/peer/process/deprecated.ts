@@ -3,4 +3,4 @@
  */
 export type { AffectedKeys as Cover } from '../../client/index.ts';
 export type { LeaveOutcome as Departure } from './leaveOutcome.ts';
-export type { EndReason as Ended } from './startup.ts';
+export type { EndReason as Ended } from './startup/startupStatus.ts';

@@ -67,5 +67,5 @@ export { examineFolder, type FolderReport, type JournalReport, type Symptom } fr
 export type { LeaveOutcome } from './leaveOutcome.ts';
 export type { PeerOptions } from './options.ts';
 export { Peer } from './peer.ts';
-export type { EndReason } from './startup.ts';
-export { StartError } from './startup.ts';
+export type { EndReason } from './startup/startupStatus.ts';
+export { StartError } from './startup/startupStatus.ts';

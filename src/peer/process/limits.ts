@@ -141,3 +141,7 @@ export const problemLengthMax = 500;
 /** After this time all peers know the answer to a challenge; it is kept for the second one. */
 export const challengeSpreadMs = 7_000;
 export const challengeKeptMs = 600_000;
+/** Maximum size of a certificate with its key, of the secrets in one request, and of one piece of a command's input. */
+export const certificateBytesMax = 256 * 1024;
+export const secretsBytesMax = 1024 * 1024;
+export const inputBytesMax = 1024 * 1024;

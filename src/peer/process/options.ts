@@ -5,7 +5,7 @@ import { memberDeadMsMin } from '../../cell/index.ts';
 import { isNetwork } from '../../runner/index.ts';
 import { formatAddress, type HostAndPort, isWildcard, parseAddress } from '../../world/real/index.ts';
 import { namesLengthMax, scrubHoursMin, seatsMax, splitBytesMin } from './limits.ts';
-import { sentence } from './startup.ts';
+import { sentence } from './startup/startupStatus.ts';
 
 const address = z.string().transform((text, context): HostAndPort => {
   const parsed = parseAddress(text);

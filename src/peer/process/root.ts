@@ -1,140 +1,99 @@
 import { release } from 'node:os';
-import type { LoopReport, Loops, Question, Settings } from '../../autopilot/index.ts';
-import type { Range, Result } from '../../base/index.ts';
-import type { CellPolicy, DataLoss, PinReply } from '../../cell/index.ts';
+import type { Loops } from '../../autopilot/index.ts';
+import type { Range } from '../../base/index.ts';
 import { BridgeComponent, type PeerBridge } from '../../client/index.ts';
-import { type Context, component, type InsideRequired, type Ref, type System } from '../../component/index.ts';
+import { component, type InsideRequired, type Ref, type System } from '../../component/index.ts';
 import type { Figures, StoreUsers, UserDirectory } from '../../gateway/index.ts';
-import type { Apps, JobStatus, Runner, ServiceFigures } from '../../hosting/index.ts';
+import type { Apps } from '../../hosting/index.ts';
 import { version } from '../../httpApi/index.ts';
 import { featureLevel } from '../../membership/index.ts';
-import type { EventualFigures } from '../../router/index.ts';
 import { makeState, type RowReader } from '../../state/index.ts';
 import type { RealPlatform } from '../../world/real/index.ts';
-import { PeerComponent, type PeerState } from '../index.ts';
+import { type Lifecycle, PeerComponent, type PeerComponentInit, type PeerState } from '../index.ts';
 import { levelOfBoundIds, reportMsMax } from './limits.ts';
-import { type RecordStore, recordStore } from './records/recordStore.ts';
-import type { EndReason } from './startup.ts';
+import { RecordStore } from './records/recordStore.ts';
+import type { EndReason } from './startup/startupStatus.ts';
 
 /** Parts and callbacks of the root component. */
-export interface RootInit {
+export interface RootInit extends Omit<PeerComponentInit, 'redis' | 'version' | 'makeState' | 'gateway'> {
   readonly platform: RealPlatform;
-  /** Who may log in; missing in a system without passwords. */
+  /** Missing in a system without passwords. */
   readonly users?: UserDirectory | undefined;
-  /** Runs the instances of applications; missing if this peer runs none. */
-  readonly runner?: Runner | undefined;
-  /** The stores of applications. */
+  /** The users of the stores of applications. */
   readonly stores?: StoreUsers | undefined;
   readonly clientsMax: number;
   readonly figures: Figures;
-  readonly eventual: EventualFigures;
-  readonly policy: CellPolicy;
-  readonly loopOptions: Partial<Settings>;
-  readonly contacts: readonly string[];
-  readonly beginsTogether: boolean;
-  readonly isNew: boolean;
-  readonly holds: boolean;
-  readonly http: string;
-  readonly zone: string;
-  readonly host: string;
   readonly joined: (isFounding: boolean) => void;
   readonly ready: () => void;
   readonly startupStatus: (reason: string, isFinal: boolean) => void;
   readonly endReason: (endReason: EndReason) => void;
 }
 
-/** Controls a running root component. */
-export interface Hands {
+type ReplyTo<Event> = Event extends { readonly reply: Ref<infer Reply> } ? Reply : never;
+
+/** The bridge from asynchronous code to the components of a running peer. */
+export interface Root {
+  /** Reaches the keys of users. */
   readonly bridge: PeerBridge;
-  /** The system's own records. */
+  readonly recordBridge: PeerBridge;
   readonly records: RecordStore;
-  /** Number of writes that are not answered yet. */
-  readonly openWrites: number;
-  /** The state of the loops of this peer. */
-  loops(): Promise<readonly LoopReport[]>;
-  /** Why the loops of this peer do not do something. */
-  explain(question: Question): Promise<readonly string[]>;
-  /** The policy or the held loops have changed: the loops of this peer follow at once. */
-  refreshLoops(): void;
-  /** Only of a peer with a runner. */
-  readonly apps: AppHands;
-  report(): Promise<PeerState>;
-  pin(cell: string): Promise<PinReply>;
-  rescue(cell: string, consent: string | undefined): Promise<Result<DataLoss, string>>;
-  leave(): void;
-  /** Resolves after a peer without data has notified the others that it leaves. */
-  sayGoodbye(): Promise<void>;
-  /** Resolves after other peers lead the cells that this one led. True if it led any. */
-  standDown(): Promise<boolean>;
+  /** The requests of the peer's ports, for `request` and `send`. `apps` replies only on a peer with a runner. */
+  readonly lifecycle: InsideRequired<typeof Lifecycle>['emit'];
+  readonly loops: InsideRequired<typeof Loops>['emit'];
+  readonly apps: InsideRequired<typeof Apps>['emit'];
+  /** Emits a request with these fields, and resolves with its reply. */
+  request<Event extends { readonly reply: Ref<never> }>(
+    emit: (event: Event) => void,
+    fields: Omit<Event, 'reply'>,
+  ): Promise<ReplyTo<Event>>;
+  /** Emits a request that has no fields and no reply. */
+  send(emit: () => void): void;
+  state(): Promise<PeerState>;
   stop(): void;
 }
 
-interface RescueCall {
-  readonly cell: string;
-  readonly consent: string | undefined;
-  readonly done: (dataLoss: Result<DataLoss, string>) => void;
-}
-
 /** Creates and starts the components of one peer on a real machine. */
-export function machineRoot(system: System, init: RootInit): Hands {
-  let [bridge, records]: (PeerBridge | undefined)[] = [];
-  let leave: Ref<void> | undefined;
-  let sayGoodbye: Ref<() => void> | undefined;
-  let standDown: Ref<(hasLed: boolean) => void> | undefined;
-  let report: Ref<(state: PeerState) => void> | undefined;
-  let loops: LoopRefs | undefined;
-  let apps: AppHands | undefined;
-  let rescue: Ref<RescueCall> | undefined;
-  let pin: Ref<{ cell: string; done: (reply: PinReply) => void }> | undefined;
-  const state = (): Promise<PeerState> => new Promise((done) => report!.tell(done));
-  const systemId = systemIdReader(state, () => bridge!.sleep(reportMsMax));
-  const root = component('root', {
+export function machineRoot(system: System, init: RootInit): Root {
+  let root: Root;
+  const systemId = systemIdReader(
+    () => root.state(),
+    () => root.bridge.sleep(reportMsMax),
+  );
+  const definition = component('root', {
     setup: (context) => {
+      let bridge!: PeerBridge;
+      let recordBridge!: PeerBridge;
       const peer = context.create(PeerComponent, peerInit(init));
       const { world } = init.platform;
       const users = context.create(BridgeComponent, { world, systemId, hand: (made) => void (bridge = made) });
-      const handRecords = (made: PeerBridge): void => void (records = made);
-      const own = context.create(BridgeComponent, { world, hand: handRecords }, { name: 'records' });
+      const records = context.create(
+        BridgeComponent,
+        { world, hand: (made) => void (recordBridge = made) },
+        { name: 'records' },
+      );
       context.connect(peer.provides.access, users.requires.access);
-      context.connect(peer.provides.records, own.requires.access);
-      loops = loopRefs(context, context.attach(peer.provides.loops));
-      apps = appHands(context, context.attach(peer.provides.apps));
-      const life = context.attach(peer.provides.life);
-      life.on.joined(({ isFounding }) => init.joined(isFounding));
-      life.on.ready(init.ready);
-      life.on.trouble(({ reason, isFinal }) => init.startupStatus(reason, isFinal));
-      life.on.ended(({ kind, reason }) => init.endReason(kind === 'left' ? { kind } : { kind, reason }));
-      leave = context.ref(life.emit.leave);
-      sayGoodbye = context.ref((done) => life.emit.sayGoodbye({ reply: context.ref(done) }));
-      standDown = context.ref((done) => life.emit.standDown({ reply: context.ref(done) }));
-      pin = context.ref(({ cell, done }) => life.emit.pin({ cell, reply: context.ref(done) }));
-      rescue = context.ref(({ done, ...wish }) => life.emit.rescue({ ...wish, reply: context.ref(done) }));
-      report = context.ref((done) => life.emit.report({ reply: context.ref(done) }));
+      context.connect(peer.provides.records, records.requires.access);
+      const [loops, apps] = [context.attach(peer.provides.loops).emit, context.attach(peer.provides.apps).emit];
+      const { on, emit: lifecycle } = context.attach(peer.provides.life);
+      on.joined(({ isFounding }) => init.joined(isFounding));
+      on.ready(init.ready);
+      on.trouble(({ reason, isFinal }) => init.startupStatus(reason, isFinal));
+      on.ended(({ kind, reason }) => init.endReason(kind === 'left' ? { kind } : { kind, reason }));
+      // A component emits only in its own handlers.
+      const tasks = context.ref<() => void>((task) => task());
+      root = {
+        ...{ bridge, recordBridge, records: new RecordStore(recordBridge), lifecycle, loops, apps },
+        request: (emit, fields) =>
+          new Promise((done) => tasks.tell(() => emit({ ...fields, reply: context.ref(done) } as never))),
+        send: (emit) => tasks.tell(emit),
+        state: () => root.request(lifecycle.report, {}),
+        stop: () => handle.kill(),
+      };
     },
   });
-  const handle = system.create(root);
+  const handle = system.create(definition);
   handle.start();
-  return {
-    bridge: bridge!,
-    records: recordStore(records!),
-    get openWrites() {
-      return bridge!.openWrites + records!.openWrites;
-    },
-    loops: async () => {
-      const own = await new Promise<readonly LoopReport[]>((done) => loops!.report.tell(done));
-      return init.runner === undefined ? own : [...own, ...(await apps!.loops())];
-    },
-    explain: (question) => new Promise((done) => loops!.explain.tell({ question, done })),
-    refreshLoops: () => loops!.refresh.tell(),
-    apps: apps!,
-    report: state,
-    pin: (cell) => new Promise((done) => pin!.tell({ cell, done })),
-    rescue: (cell, consent) => new Promise((done) => rescue!.tell({ cell, consent, done })),
-    leave: () => leave!.tell(),
-    sayGoodbye: () => new Promise((done) => sayGoodbye!.tell(done)),
-    standDown: () => new Promise((done) => standDown!.tell(done)),
-    stop: () => handle.kill(),
-  };
+  return root!;
 }
 
 /** The id for resume tokens. A peer that stops reports no state any more, and ends the pause of its bridge. */
@@ -147,103 +106,21 @@ function systemIdReader(read: () => Promise<PeerState>, pause: () => Promise<voi
   };
 }
 
-type LoopRefs = ReturnType<typeof loopRefs>;
-
-/** References by which code outside of the components asks the loops. */
-function loopRefs(
-  context: Pick<Context<Record<never, never>, Record<never, never>>, 'ref'>,
-  { emit }: InsideRequired<typeof Loops>,
-) {
-  return {
-    report: context.ref((done: (reports: readonly LoopReport[]) => void) => emit.report({ reply: context.ref(done) })),
-    explain: context.ref(({ question, done }: { question: Question; done: (lines: readonly string[]) => void }) =>
-      emit.explain({ question, reply: context.ref(done) }),
-    ),
-    refresh: context.ref(() => emit.refresh()),
-  };
-}
-
-/** Controls the applications of a peer. */
-export interface AppHands {
-  /** Something has changed: looks at once. */
-  look(): void;
-  /** Resolves when the instances of this peer run elsewhere, or cannot. */
-  leave(): Promise<void>;
-  figures(): Promise<readonly ServiceFigures[]>;
-  jobs(): Promise<readonly JobStatus[]>;
-  /** The state of the loops that decide about applications. */
-  loops(): Promise<readonly LoopReport[]>;
-}
-
-function appHands(
-  context: Pick<Context<Record<never, never>, Record<never, never>>, 'ref'>,
-  { emit }: InsideRequired<typeof Apps>,
-): AppHands {
-  const look = context.ref(() => emit.look());
-  const leave = context.ref((done: () => void) => emit.leave({ reply: context.ref(done) }));
-  const figures = context.ref((done: (all: readonly ServiceFigures[]) => void) =>
-    emit.figures({ reply: context.ref(done) }),
-  );
-  const jobs = context.ref((done: (all: readonly JobStatus[]) => void) => emit.jobs({ reply: context.ref(done) }));
-  const loops = context.ref((done: (reports: readonly LoopReport[]) => void) =>
-    emit.loops({ reply: context.ref(done) }),
-  );
-  return {
-    loops: () => new Promise((done) => loops.tell(done)),
-    look: () => look.tell(),
-    leave: () => new Promise((done) => leave.tell(done)),
-    figures: () => new Promise((done) => figures.tell(done)),
-    jobs: () => new Promise((done) => jobs.tell(done)),
-  };
-}
-
-function peerInit({
-  runner,
-  stores,
-  platform,
-  contacts,
-  beginsTogether,
-  isNew,
-  holds,
-  policy,
-  loopOptions,
-  http,
-  zone,
-  host,
-  users,
-  figures,
-  eventual,
-  clientsMax,
-}: RootInit) {
+function peerInit(init: RootInit): PeerComponentInit {
+  const { platform, users, stores, figures, clientsMax } = init;
   const redis = platform.clientAddress ?? '';
+  const identity = {
+    name: platform.identity.name,
+    version,
+    address: redis,
+    platform: `${process.platform} ${release()} ${process.arch}`,
+    processId: process.pid,
+  };
   return {
-    platform,
+    ...init,
     redis,
-    http,
-    zone,
-    host,
     version: { program: version, level: featureLevel },
-    contacts,
-    beginsTogether,
-    isNew,
-    holds,
-    policy,
-    loopOptions,
-    runner,
     makeState: (cell: string, range: Range, storage: RowReader) => makeState({ storage, cell, range }),
-    eventual,
-    gateway: {
-      users,
-      stores,
-      figures,
-      clientsMax,
-      identity: {
-        name: platform.identity.name,
-        version,
-        address: redis,
-        platform: `${process.platform} ${release()} ${process.arch}`,
-        processId: process.pid,
-      },
-    },
+    gateway: { users, stores, figures, clientsMax, identity },
   };
 }

@@ -3,18 +3,15 @@ import type { Answer, Command } from '../../command/index.ts';
 import {
   type App,
   type AppPlacements,
-  appsPrefix,
   isRollingOut,
-  keyOf,
-  managerName,
   newApp,
-  placedPrefix,
   type Runner,
   releaseOf,
   type Service,
   wantedOf,
   withRelease,
 } from '../../hosting/index.ts';
+import { systemRecords } from '../../records/index.ts';
 import type { Reply } from '../../router/index.ts';
 import type { SimulatedHost } from '../../world/simulated/index.ts';
 import type { AppMachines } from '../simulatedSystem.ts';
@@ -136,7 +133,7 @@ export class AppOperators implements AppMachines {
 
   /** Reads an application and writes it back changed, unless another operator was faster. */
   #change(name: string, change: (app: App) => App): void {
-    const key = keyOf(appsPrefix + name);
+    const { key } = systemRecords.apps.at(name);
     const again = (): void => this.#subject().after(lookMs, () => this.#change(name, change));
     this.#ask({ kind: 'get', key }, (answer) => {
       if (answer?.kind !== 'value' && answer?.kind !== 'missing') return again();
@@ -168,7 +165,8 @@ export class AppOperators implements AppMachines {
 
   /** Reads all records at one moment, again and again. */
   #watch(): void {
-    const keys = [managerName, ...names.flatMap((name) => [placedPrefix + name, appsPrefix + name])].map(keyOf);
+    const { appManager, placements, apps } = systemRecords;
+    const keys = [appManager, ...names.flatMap((name) => [placements.at(name), apps.at(name)])].map(({ key }) => key);
     this.#ask({ kind: 'getMany', keys }, (answer) => {
       const [manager, ...others] = answer?.kind === 'many' ? answer.answers : [];
       for (const [i, name] of names.entries()) {

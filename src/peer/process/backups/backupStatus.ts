@@ -1,20 +1,19 @@
-import { json, type Store } from '../../../client/index.ts';
 import type { BackupReport } from '../../../httpApi/index.ts';
+import { systemRecords } from '../../../records/index.ts';
 import { backupLookMs, policyMsMax } from '../limits.ts';
-import { type RecordStore, recordName } from '../records/recordStore.ts';
-import type { PolicyAdmin } from '../records/systemPolicy.ts';
-import { type BackupsRecord, backupsName } from './backupDuty.ts';
+import type { RecordStore } from '../records/recordStore.ts';
+import type { SystemPolicy } from '../records/systemPolicy.ts';
 
 /** Keeps the state of the regular backups at hand on every peer, so that the status needs no majority. */
 export class BackupStatus {
   /** Undefined if the policy asks for none, or has not been read yet. */
   report: BackupReport | undefined;
-  readonly #records: Store<string, BackupsRecord>;
-  readonly #policy: Pick<PolicyAdmin, 'read'>;
+  readonly #records: RecordStore;
+  readonly #policy: SystemPolicy;
   readonly #timer: NodeJS.Timeout;
 
-  constructor(records: RecordStore, policy: Pick<PolicyAdmin, 'read'>) {
-    this.#records = records.as(recordName, json<BackupsRecord>());
+  constructor(records: RecordStore, policy: SystemPolicy) {
+    this.#records = records;
     this.#policy = policy;
     this.#timer = setInterval(() => void this.#read(), backupLookMs / 2).unref();
   }
@@ -31,9 +30,9 @@ export class BackupStatus {
       this.report = undefined;
       return;
     }
-    const found = await this.#records.get(backupsName);
+    const found = await this.#records.get(systemRecords.backups);
     if (!found.ok) return;
-    const { saved, failed } = found.value?.value ?? {};
+    const { saved, failed } = found.value ?? {};
     const isOverdue = Date.now() - (saved?.atMs ?? policy.value!.atMs) > 2 * everyMs + (saved?.tookMs ?? 0);
     this.report = { ...(saved && { savedAtMs: saved.atMs }), ...(failed && { failed }), isOverdue };
   }

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { web } from '../../../../test/appTown.ts';
 import { openedRecords } from '../../../../test/openedRecords.ts';
-import { type HostReport, hostPrefix } from '../../../hosting/index.ts';
+import type { HostReport } from '../../../hosting/index.ts';
+import { systemRecords } from '../../../records/index.ts';
 import { AppAdmin } from './appAdmin.ts';
 import { AppStore } from './appStore.ts';
 import { SecretSeal } from './secretSeal.ts';
@@ -18,12 +19,12 @@ beforeAll(async () => {
 afterAll(() => records.close());
 
 test('a service gets no more instances than the policy allows and the peers have memory for', async () => {
-  const store = new AppStore(records.records, async () => (await records.report()).view);
+  const store = new AppStore(records.records, async () => (await records.state()).view);
   const admin = new AppAdmin(store, new SecretSeal(undefined), () => undefined);
   const services = [{ ...web, memoryBytes: 2 ** 29 }];
   const deploy = () => admin.deploy('shop', { plan: { services, jobs: [], prepare: '' }, packed: Buffer.from('x') });
   await expect.poll(async () => (await deploy()).ok).toBe(true);
-  await records.records.put(`${hostPrefix}a`, host);
+  await records.records.put(systemRecords.hostReports.at('a'), host);
   const scale = async (min: number, max: number) => {
     const done = await admin.scale('shop', 'web', { min, max });
     return done.ok ? done.value.instances : done.error;
@@ -40,7 +41,7 @@ test('a service gets no more instances than the policy allows and the peers have
 });
 
 test('without a file, a release gets all secrets but those that Selfman sets, also one that does not start', async () => {
-  const store = new AppStore(records.records, async () => (await records.report()).view);
+  const store = new AppStore(records.records, async () => (await records.state()).view);
   const admin = new AppAdmin(store, new SecretSeal(undefined), () => undefined);
   const plan = { services: [web], jobs: [], prepare: '' };
   const passed = async () =>

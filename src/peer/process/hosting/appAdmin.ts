@@ -23,8 +23,8 @@ import {
   unusedSecrets,
   withRelease,
 } from '../../../hosting/index.ts';
+import { unreachable } from '../records/recordStore.ts';
 import type { AppStore } from './appStore.ts';
-import { unreachable } from './recordScan.ts';
 import type { SecretSeal } from './secretSeal.ts';
 
 /** What an operator deploys. */

@@ -1,13 +1,50 @@
 import { expect, test } from 'vitest';
-import { type Reporter, routes } from './httpRoutes.ts';
+import { keyOfBytes } from '../../../base/index.ts';
+import type { PeerServices } from '../operations/operation.ts';
+import { routes } from './httpRoutes.ts';
+import { textOfKey } from './keyText.ts';
+
+function routesOf(parts: object) {
+  return routes({ systemId: () => '', ...parts } as PeerServices, { told: new Set(['localhost']), isOpen: false });
+}
 
 test('a client is always told why it gets no answer', async () => {
   // As when none of the addresses of a name can be reached.
   const report = () => Promise.reject(new AggregateError([new Error('refused')]));
-  const app = routes({ report } as unknown as Reporter, { told: new Set(['localhost']), isOpen: false });
+  const app = routesOf({ status: { get: report } });
   const status = await app.request('/status');
   expect([status.status, await status.text()]).toEqual([503, 'The peer cannot answer now: AggregateError.\n']);
   const headers = { 'content-length': String(2 ** 40) };
   const large = await app.request('/records', { method: 'PUT', body: 'the beginning', headers });
   expect([large.status, await large.text()]).toEqual([413, expect.stringContaining('larger than the peer accepts')]);
+});
+
+test.each([
+  ['POST /move?from=a', 400, 'Missing parameter. Use POST /move?key=KEY&from=PEER&to=PEER.'],
+  ['POST /split?key=', 400, 'Missing parameter. Use POST /split?key=KEY.'],
+  [`POST /split?key=${'k'.repeat(1025)}`, 400, 'A key has at most 1024 bytes.'],
+  ['GET /decisions?limit=1.5', 400, 'Invalid limit: 1.5. Use 1 to 10000.'],
+  ['GET /hold', 405, '/hold changes the system: use POST.'],
+  ['GET /nothing', 404, 'There is nothing at /nothing. Try /, /health, /ready, /status,'],
+])('an invalid request is refused before its handler runs (%#)', async (request, status, text) => {
+  const [method = '', path = ''] = request.split(' ');
+  const response = await routesOf({}).request(path, { method });
+  expect([response.status, await response.text()]).toEqual([status, expect.stringContaining(text)]);
+});
+
+test.each([
+  ['a plain text', 'cache:', 'cache:'],
+  ['a text that ends in a space', 'cache ', 'cache '],
+  ['a text that ends in a space, in quotes', 'cache ', '"cache "'],
+  ['escaped bytes without their quotes', '\x02user\0', '\\x02user\\x00'],
+])('the replication factor of a prefix is found by %s', async (_, text, typed) => {
+  const degrees = [text, 'other'].map((one) => ({ prefix: keyOfBytes(Buffer.from(one)), replicas: 5 }));
+  const app = routesOf({
+    root: { state: async () => ({ cells: [{ cell: '1', degrees }] }) },
+    loops: { replicas: async () => 7 },
+  });
+  const prefixes = degrees.map(({ prefix }) => ({ prefix: textOfKey(prefix), replicas: 5, cells: ['1'] }));
+  const found = await app.request(`/replicas?${new URLSearchParams({ prefix: typed })}`);
+  expect(await found.json()).toEqual({ usual: 7, prefixes: [prefixes[0]] });
+  expect(await (await app.request('/replicas')).json()).toMatchObject({ prefixes });
 });

@@ -5,7 +5,7 @@ import type { AllowedHosts } from '../../../httpApi/client/index.ts';
 import { ClientPort, type PeerCredential } from '../../../security/index.ts';
 import { dialled, formatAddress, type HostAndPort } from '../../../world/real/index.ts';
 import { httpAliveMs, httpConnectionsMax, httpHeaderBytesMax, httpHeadersMs, httpLastWordsMs } from '../limits.ts';
-import type { Reporter } from './httpRoutes.ts';
+import type { PeerServices } from '../operations/operation.ts';
 
 const notLoaded =
   'The peer could not load its HTTP interface, because too many files were open. Raise the limit and restart the peer.\n';
@@ -23,51 +23,55 @@ export interface HttpServer {
 
 /**
  * Starts the HTTP server of a peer. The request handler and its libraries are loaded at the first request or when the
- * peer is ready, so that a restarted peer serves its clients sooner.
+ * peer is ready, so that a restarted peer serves its clients sooner. `services` is called then.
  */
 export async function serveHttp(
   at: HostAndPort,
   peer: string,
   own: AllowedHosts,
-  reporter: Reporter,
+  services: () => PeerServices,
   credential?: PeerCredential,
   connectionsMax = httpConnectionsMax,
 ): Promise<Result<HttpServer, string>> {
-  let answers: Promise<RequestListener | undefined> | undefined;
+  let listener: Promise<RequestListener | undefined> | undefined;
   const load = (): Promise<RequestListener | undefined> => {
     // The import fails if too many files are open. Node caches the failure until the process ends.
-    answers ??= import('./httpRoutes.ts').then(
-      ({ answersOf }) => answersOf(reporter, own),
+    listener ??= import('./httpRoutes.ts').then(
+      ({ requestListener }) => requestListener(services(), own),
       () => undefined,
     );
-    return answers;
+    return listener;
   };
   // TCP keep-alive detects clients of a watch that have disappeared.
   const alive = { keepAlive: true, keepAliveInitialDelay: httpAliveMs };
   const limits = { maxHeaderSize: httpHeaderBytesMax, connectionsCheckingInterval: httpHeadersMs / 10 };
   const server = createServer({ ...alive, ...limits }, async (request, response) => {
-    const answer = await load();
-    if (answer !== undefined) return answer(request, response);
+    const handle = await load();
+    if (handle !== undefined) return handle(request, response);
     response.writeHead(503).end(notLoaded);
   });
   server.headersTimeout = httpHeadersMs;
-  const secured = credential && secureDoor(server, credential);
-  const door = secured?.door ?? server;
-  door.maxConnections = Math.min(httpConnectionsMax, connectionsMax);
-  if (door !== server) {
+  const secured = credential && secureAcceptor(server, credential);
+  const acceptor = secured?.acceptor ?? server;
+  acceptor.maxConnections = Math.min(httpConnectionsMax, connectionsMax);
+  if (acceptor !== server) {
     // Node enforces the header timeout only on a server that listens.
     server.emit('listening');
-    door.once('close', () => server.close());
+    acceptor.once('close', () => server.close());
   }
-  const listening = await listen(door, at);
+  const listening = await listen(acceptor, at);
   if (!listening.ok) return listening;
   // The server reports an error when it cannot accept more connections, and continues.
-  door.on('error', () => undefined);
-  return success({ address: dialled(listening.value, peer), load, close: () => close(server, door, secured?.port) });
+  acceptor.on('error', () => undefined);
+  return success({
+    address: dialled(listening.value, peer),
+    load,
+    close: () => close(server, acceptor, secured?.port),
+  });
 }
 
 /** Accepts the connections of an HTTP server: encrypted ones, and plain ones of this machine. */
-function secureDoor(server: Server, credential: PeerCredential): { door: TcpServer; port: ClientPort } {
+function secureAcceptor(server: Server, credential: PeerCredential): { acceptor: TcpServer; port: ClientPort } {
   const port = new ClientPort(credential, {
     accepted: (socket) => {
       server.emit('connection', socket);
@@ -77,7 +81,7 @@ function secureDoor(server: Server, credential: PeerCredential): { door: TcpServ
     failed: () => undefined,
   });
   const alive = { noDelay: true, keepAlive: true, keepAliveInitialDelay: httpAliveMs };
-  return { door: createTcpServer(alive, (tcp) => port.accept(tcp)), port };
+  return { acceptor: createTcpServer(alive, (tcp) => port.accept(tcp)), port };
 }
 
 function listen(server: TcpServer, { host, port }: HostAndPort): Promise<Result<string, string>> {
@@ -103,13 +107,13 @@ function listen(server: TcpServer, { host, port }: HostAndPort): Promise<Result<
 }
 
 /** Waits a moment for unfinished responses, then closes all connections. */
-function close(server: Server, door: TcpServer, port: ClientPort | undefined): Promise<void> {
+function close(server: Server, acceptor: TcpServer, port: ClientPort | undefined): Promise<void> {
   return new Promise((resolve) => {
     const end = setTimeout(() => {
       server.closeAllConnections();
       port?.close();
     }, httpLastWordsMs);
-    door.close(() => {
+    acceptor.close(() => {
       clearTimeout(end);
       resolve();
     });

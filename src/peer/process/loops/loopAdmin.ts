@@ -2,21 +2,20 @@ import {
   asOf,
   concerns,
   type Decision,
+  hourId,
   isLoopName,
   type LoopName,
-  type LoopReport,
   loopNames,
   type Minute,
   minutesIn,
-  type Question,
+  ordersIn,
 } from '../../../autopilot/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
-import { usualReplicas } from '../../../cell/index.ts';
-import { json, text, type Watch } from '../../../client/index.ts';
+import type { Watch } from '../../../client/index.ts';
 import type { LoadReport } from '../../../httpApi/index.ts';
+import { systemRecords } from '../../../records/index.ts';
 import { decisionsPageMax, decisionsReadMax } from '../limits.ts';
-import { type RecordStore, recordName } from '../records/recordStore.ts';
-import type { Hands } from '../root.ts';
+import type { RecordStore } from '../records/recordStore.ts';
 import { loadsIn } from './loadLines.ts';
 
 /** Which decisions are wanted: those about a cell or a peer, or of one loop. */
@@ -26,45 +25,21 @@ export interface DecisionQuery {
   readonly limit: number;
 }
 
-/** What an operator can see of the loops, and tell them. */
-export interface LoopAdmin {
-  /** The last decisions of the system, the newest first. */
-  decisions(query: DecisionQuery): Promise<Result<readonly Decision[], string>>;
-  /** All changes of decisions from now on. */
-  watchDecisions(): Promise<Result<Watch<string, Decision>, string>>;
-  /** What all peers measured since a moment of the last day, in order of time. */
-  minutes(sinceMs: number): Promise<Result<readonly Minute[], string>>;
-  /** The same without the cells: far less work in a system with many. */
-  loads(sinceMs: number): Promise<Result<readonly LoadReport[], string>>;
-  /** The number of copies that cells have without a setting of their own. */
-  replicas(): Promise<number>;
-  loops(): Promise<readonly LoopReport[]>;
-  explain(question: Question): Promise<readonly string[]>;
-  /** The loops that are held, of all peers. */
-  held(): Promise<Result<readonly LoopName[], string>>;
-  /** Holds a loop or all except those that heal, or lets them go on. Returns the loops that are held then. */
-  hold(loop: string | undefined, isHeld: boolean): Promise<Result<readonly LoopName[], string>>;
-}
+const { decisions, holds, loads, orders } = systemRecords;
 
-const prefix = 'decision/';
-const holds = 'holds';
-const minutesPrefix = 'load/';
-
-/** Reads and writes the records of the loops. `refresh` tells the loops of this peer about a change. */
-export class LoopRecords
-  implements Pick<LoopAdmin, 'decisions' | 'watchDecisions' | 'minutes' | 'loads' | 'replicas' | 'held' | 'hold'>
-{
+/** Reads the records of the loops for operators, and holds loops. */
+export class LoopAdmin {
   readonly #records: RecordStore;
-  readonly #refresh: () => void;
 
-  constructor(records: RecordStore, refresh: () => void) {
+  constructor(records: RecordStore) {
     this.#records = records;
-    this.#refresh = refresh;
   }
 
+  /** Returns the last decisions of the system, the newest first. */
   async decisions({ subject, loop, limit }: DecisionQuery): Promise<Result<readonly Decision[], string>> {
     const found: Decision[] = [];
-    const store = this.#records.as(recordName, json<Decision>());
+    const store = this.#records.byName(decisions.codec);
+    const { prefix } = decisions;
     const isFiltered = subject !== undefined || loop !== undefined;
     const pageRows = isFiltered ? decisionsPageMax : Math.min(limit, decisionsPageMax);
     let after: string | undefined;
@@ -83,14 +58,16 @@ export class LoopRecords
   }
 
   async watchDecisions(): Promise<Result<Watch<string, Decision>, string>> {
-    const watch = await this.#records.as(recordName, json<Decision>()).watch({ prefix });
+    const watch = await this.#records.byName(decisions.codec).watch({ prefix: decisions.prefix });
     return watch.ok ? watch : failure(watch.error.message);
   }
 
+  /** Returns the measurements of all peers since a time in the last day, the oldest first. */
   minutes(sinceMs: number): Promise<Result<readonly Minute[], string>> {
     return this.#readMinutes(sinceMs, minutesIn);
   }
 
+  /** Like `minutes` without the cells, which is far less work in a system with many. */
   loads(sinceMs: number): Promise<Result<readonly LoadReport[], string>> {
     return this.#readMinutes(sinceMs, loadsIn);
   }
@@ -100,73 +77,36 @@ export class LoopRecords
     parse: (lines: string) => readonly T[],
   ): Promise<Result<readonly T[], string>> {
     const found: T[] = [];
-    const first = `${minutesPrefix}${String(Math.floor(sinceMs / 3_600_000)).padStart(9, '0')}`;
-    for await (const record of this.#records.as(recordName, text).scan({ prefix: minutesPrefix, from: first })) {
+    const first = loads.at(hourId(sinceMs)).name;
+    for await (const record of this.#records.byName(loads.codec).scan({ prefix: loads.prefix, from: first })) {
       if (!record.ok) return failure(record.error.message);
       for (const minute of parse(record.value.value)) if (minute.atMs >= sinceMs) found.push(minute);
     }
     return success(found.sort((a, b) => a.atMs - b.atMs));
   }
 
+  /** Returns the number of replicas of cells without a setting of their own. */
   async replicas(): Promise<number> {
-    const orders = await this.#records.get('orders');
-    return (
-      (orders.ok && (orders.value?.value as { readonly replicas?: number } | undefined)?.replicas) || usualReplicas
-    );
+    const found = await this.#records.get(orders);
+    return ordersIn(found.ok ? found.value : undefined).replicas;
   }
 
-  async held(): Promise<Result<readonly LoopName[], string>> {
-    const record = await this.#records.get(holds);
-    return record.ok
-      ? success((record.value?.value as readonly LoopName[] | undefined) ?? [])
-      : failure(record.error.message);
+  /** Returns the loops that are held; none if the record cannot be read. */
+  async held(): Promise<readonly LoopName[]> {
+    const found = await this.#records.get(holds);
+    return (found.ok && found.value) || [];
   }
 
+  /** Holds or resumes one loop, or all. Returns the loops that are held afterwards. */
   async hold(loop: string | undefined, isHeld: boolean): Promise<Result<readonly LoopName[], string>> {
     if (loop !== undefined && !isLoopName(loop))
       return failure(`there is no loop ${loop}. The loops are ${loopNames.join(', ')}`);
-    const named = loop === undefined ? loopNames : [loop];
-    const result = await this.#records.transact(async (tx) => {
-      const before = ((await tx.get(holds)) ?? []) as readonly LoopName[];
-      const others = before.filter((one) => !(named as readonly LoopName[]).includes(one));
+    const named: readonly LoopName[] = loop === undefined ? loopNames : [loop];
+    return this.#records.transact(async (tx) => {
+      const others = ((await tx.get(holds)) ?? []).filter((one) => !named.includes(one));
       const next = isHeld ? [...others, ...named].sort() : others;
       tx.put(holds, next);
       return next;
     });
-    if (!result.ok) return failure(result.error.message);
-    this.#refresh();
-    return success(result.value);
   }
-}
-
-/** The loops of a running peer. */
-export function loopAdminOf(hands: Pick<Hands, 'records' | 'loops' | 'explain' | 'refreshLoops'>): LoopAdmin {
-  const records = new LoopRecords(hands.records, () => hands.refreshLoops());
-  return {
-    decisions: (query) => records.decisions(query),
-    watchDecisions: () => records.watchDecisions(),
-    minutes: (sinceMs) => records.minutes(sinceMs),
-    loads: (sinceMs) => records.loads(sinceMs),
-    replicas: () => records.replicas(),
-    held: () => records.held(),
-    hold: (loop, isHeld) => records.hold(loop, isHeld),
-    loops: () => hands.loops(),
-    explain: (question) => hands.explain(question),
-  };
-}
-
-/** The answers until the peer exists. */
-export function startingLoopAdmin(): LoopAdmin {
-  const starting = Promise.resolve(failure('the peer is starting'));
-  return {
-    decisions: () => starting,
-    watchDecisions: () => starting,
-    minutes: () => starting,
-    loads: () => starting,
-    replicas: () => Promise.resolve(usualReplicas),
-    held: () => starting,
-    hold: () => starting,
-    loops: () => Promise.resolve([]),
-    explain: () => Promise.resolve(['The peer is starting.']),
-  };
 }

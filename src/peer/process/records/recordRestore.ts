@@ -1,26 +1,25 @@
 import type { SystemRecord } from '../../../backup/index.ts';
 import { failure, type Result } from '../../../base/index.ts';
 import { bytes, text } from '../../../client/index.ts';
-import type { Hands } from '../root.ts';
-import { recordName } from './recordStore.ts';
+import type { Root } from '../root.ts';
 import { isOfFiles, isOfPeers, mergedJson } from './savedRecord.ts';
 import { hasRecordCell, noRecordCell } from './systemPolicy.ts';
 
 /** Stores valid records of a backup in one transaction. The failure says why nothing was stored. */
 export async function restoreRecords(
-  hands: Pick<Hands, 'records' | 'report'>,
+  root: Pick<Root, 'records' | 'state'>,
   records: readonly SystemRecord[],
 ): Promise<Result<unknown, string>> {
-  if (!(await hasRecordCell(hands))) return failure(noRecordCell);
+  if (!(await hasRecordCell(root))) return failure(noRecordCell);
   const nowMs = Date.now();
   // Files are found by their hash: it does no harm if only some are stored.
   for (const { name, value } of records.filter(isOfFiles)) {
-    const stored = await hands.records.as(recordName, bytes).put(name, value);
+    const stored = await root.records.byName(bytes).put(name, value);
     if (!stored.ok) return failure(stored.error.message);
   }
   const others = records.filter((record) => !isOfFiles(record) && !isOfPeers(record));
   const current = others.filter(({ expiresAtMs }) => expiresAtMs === undefined || expiresAtMs > nowMs);
-  const stored = await hands.records.as(recordName, text).transact(async (tx) => {
+  const stored = await root.records.byName(text).transact(async (tx) => {
     const restoreOne = async (record: SystemRecord): Promise<void> => {
       const { name, expiresAtMs } = record;
       const present = await tx.get(name);

@@ -2,28 +2,36 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { openedRecords } from '../../../../test/openedRecords.ts';
 import { orThrow } from '../../../base/index.ts';
 import { json, Store, textKey } from '../../../client/index.ts';
+import { systemRecords } from '../../../records/index.ts';
+import { MaintenanceTerm } from './maintenanceTerm.ts';
 
-let hands: Awaited<ReturnType<typeof openedRecords>>;
+const { challenges, auditCount } = systemRecords;
+let root: Awaited<ReturnType<typeof openedRecords>>;
 beforeEach(async () => {
-  hands = await openedRecords();
+  root = await openedRecords();
+  await expect.poll(async () => (await root.records.put(auditCount, 1)).ok).toBe(true);
 });
-afterEach(() => hands.close());
+afterEach(() => root.close());
 
-test('records are written in transactions and listed by name, and users do not see them', async () => {
-  const { records, bridge } = hands;
-  const raise = () =>
-    records.transact(async (tx) => {
-      const version = ((await tx.get('policy')) as number | undefined) ?? 0;
-      tx.put('policy', version + 1);
-    });
-  await expect.poll(async () => (await raise()).ok).toBe(true);
-  await records.put('decisions/1', 'moved');
-  await records.put('decisions/2', 'split');
-  const named = async (prefix: string) => orThrow(await records.range({ prefix })).entries.map(({ key }) => key);
-  expect([await named('decisions/'), await named('')]).toEqual([
-    ['decisions/1', 'decisions/2'],
-    ['decisions/1', 'decisions/2', 'policy'],
+test('records are written in transactions and listed by id, and users do not see them', async () => {
+  const { records, bridge } = root;
+  orThrow(await records.transact(async (tx) => tx.put(challenges.at('b'), `count ${await tx.get(auditCount)}`)));
+  orThrow(await records.put(challenges.at('a'), 'first'));
+  expect(Object.fromEntries(orThrow(await records.list(challenges)))).toEqual({ a: 'first', b: 'count 1' });
+  expect(orThrow(await new Store(bridge, textKey, json()).range()).entries).toEqual([]);
+});
+
+test('the writes of a former manager fail, and its own tasks share a term', async () => {
+  const [a, b] = [new MaintenanceTerm(root, 'a'), new MaintenanceTerm(root, 'b')];
+  const [first, second] = await Promise.all([a.acquire(), a.acquire()]);
+  await a.acquire();
+  orThrow(await first!.put(challenges.at('x'), 'a'));
+  orThrow(await second!.put(challenges.at('y'), 'a'));
+  orThrow(await (await b.acquire())!.put(challenges.at('x'), 'b'));
+  const fenced = { ok: false, error: 'another peer is the manager now' };
+  expect([await first!.put(challenges.at('x'), 'late'), await first!.delete(challenges.at('y'))]).toEqual([
+    fenced,
+    fenced,
   ]);
-  const users = new Store(bridge, textKey, json());
-  expect(orThrow(await users.range()).entries).toEqual([]);
+  expect(Object.fromEntries(orThrow(await root.records.list(challenges)))).toEqual({ x: 'b', y: 'a' });
 });

@@ -1,19 +1,117 @@
-import { type Key, reservedFrom, userKeyBytesMax } from '../../../base/index.ts';
-import { type Bridge, json, type KeyCodec, Store, textKey } from '../../../client/index.ts';
+import { failure, type Result, reservedFrom, success } from '../../../base/index.ts';
+import {
+  type Bridge,
+  bytes,
+  type KeyCodec,
+  type PutOptions,
+  Store,
+  type StoreError,
+  type Transaction,
+} from '../../../client/index.ts';
+import {
+  type Fence,
+  keyOfRecord,
+  nameOfRecord,
+  type RecordCodec,
+  type RecordFamily,
+  type RecordRef,
+} from '../../../records/index.ts';
 
-/** The system's own records: names as keys, JSON as values. `records.as(recordName, json<T>())` gives their type. */
-export type RecordStore = Store<string, unknown>;
+type Expiry = Pick<PutOptions, 'expiresAfterMs'>;
 
-const before: Key = '\xff'.repeat(userKeyBytesMax);
+/** The reason of a request that fails because records cannot be read. */
+export const unreachable = 'the store is unreachable. selfman status shows why';
 
-/** Names of records, 1 to 256 bytes long, as reserved keys (docs/internals/reserved-keys.md). */
-export const recordName: KeyCodec<string> = {
-  encode: (name) => before + textKey.encode(name),
-  decode: (key) => textKey.decode(key.slice(before.length)),
+const names: KeyCodec<string> = {
+  encode: keyOfRecord,
+  decode: nameOfRecord,
   bounds: { from: reservedFrom, to: undefined },
 };
 
-/** The bridge must lead to the port `records` of the peer. */
-export function recordStore(bridge: Bridge): RecordStore {
-  return new Store(bridge, recordName, json());
+/** The system's own records, with promises and transactions. A failure is the reason as text. */
+export class RecordStore {
+  readonly #bridge: Bridge;
+  readonly #fence: Fence | undefined;
+
+  /** The bridge must lead to the port `records` of the peer. */
+  constructor(bridge: Bridge, fence?: Fence) {
+    this.#bridge = bridge;
+    this.#fence = fence;
+  }
+
+  /** Returns a store whose writes fail after another peer has taken over from this manager. */
+  fencedBy(fence: Fence): RecordStore {
+    return new RecordStore(this.#bridge, fence);
+  }
+
+  /** Returns the records by their full names, for pages and watches. Its writes are not fenced. */
+  byName<T>(codec: RecordCodec<T>): Store<string, T> {
+    return new Store(this.#bridge, names, codec);
+  }
+
+  async get<T>({ name, codec }: RecordRef<T>): Promise<Result<T | undefined, string>> {
+    const found = await this.byName(codec).get(name);
+    return found.ok ? success(found.value?.value) : failure(found.error.message);
+  }
+
+  /** Reads a family page by page. Returns the records by their ids. */
+  async list<T>(family: RecordFamily<T>): Promise<Result<ReadonlyMap<string, T>, string>> {
+    const found = new Map<string, T>();
+    for await (const row of this.byName(family.codec).scan({ prefix: family.prefix })) {
+      if (!row.ok) return failure(row.error.message);
+      found.set(family.idOf(row.value.key), row.value.value);
+    }
+    return success(found);
+  }
+
+  async put<T>(ref: RecordRef<T>, value: T, expiry: Expiry = {}): Promise<Result<unknown, string>> {
+    if (this.#fence !== undefined) return this.transact(async (tx) => tx.put(ref, value, expiry));
+    return withReason(await this.byName(ref.codec).put(ref.name, value, expiry));
+  }
+
+  async delete(ref: RecordRef<unknown>): Promise<Result<unknown, string>> {
+    if (this.#fence !== undefined) return this.transact(async (tx) => tx.delete(ref));
+    return withReason(await this.byName(bytes).delete(ref.name));
+  }
+
+  /** Runs `body` as a transaction, and again after a conflict. */
+  async transact<T>(body: (tx: RecordTransaction) => Promise<T>): Promise<Result<T, string>> {
+    const fence = this.#fence;
+    const done = await this.byName(bytes).transact(async (raw) => {
+      const tx = new RecordTransaction(raw);
+      const isFenced = fence !== undefined && (await tx.get(fence.record))?.term !== fence.term;
+      return isFenced ? failure('another peer is the manager now') : success(await body(tx));
+    });
+    return done.ok ? done.value : failure(done.error.message);
+  }
+}
+
+export class RecordTransaction {
+  readonly #tx: Transaction<string, Uint8Array>;
+
+  constructor(tx: Transaction<string, Uint8Array>) {
+    this.#tx = tx;
+  }
+
+  async get<T>({ name, codec }: RecordRef<T>): Promise<T | undefined> {
+    const value = await this.#tx.get(name);
+    return value && codec.decode(value);
+  }
+
+  async list<T>(family: RecordFamily<T>): Promise<ReadonlyMap<string, T>> {
+    const rows = await this.#tx.range({ prefix: family.prefix });
+    return new Map(rows.map(({ key, value }) => [family.idOf(key), family.codec.decode(value)]));
+  }
+
+  put<T>({ name, codec }: RecordRef<T>, value: T, expiry: Expiry = {}): void {
+    this.#tx.put(name, codec.encode(value), expiry);
+  }
+
+  delete({ name }: RecordRef<unknown>): void {
+    this.#tx.delete(name);
+  }
+}
+
+function withReason<T>(result: Result<T, StoreError>): Result<T, string> {
+  return result.ok ? result : failure(result.error.message);
 }

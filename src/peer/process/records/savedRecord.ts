@@ -1,11 +1,14 @@
 import { type Decision, type PolicyRecord, textOfDecision } from '../../../autopilot/index.ts';
-import { isSavedRecord, type SystemRecord } from '../../../backup/index.ts';
+import type { SystemRecord } from '../../../backup/index.ts';
 import { textOfBytes } from '../../../base/index.ts';
 import type { App } from '../../../hosting/index.ts';
+import { isSavedRecord, systemRecords } from '../../../records/index.ts';
 
-/** How records with some names are restored from a backup. */
+const { policy, holds, decisions, decisionCount, apps, files, peers, invitations } = systemRecords;
+
+/** Checks a record of a backup, and merges it with the one of the system. */
 interface RecordRule {
-  readonly names: RegExp;
+  readonly of: { matches(name: string): boolean };
   /** May throw for an invalid value. */
   readonly isValid: (value: unknown) => boolean;
   /** The JSON to store, from that of the system, if it has the record, and that of the backup. */
@@ -14,29 +17,28 @@ interface RecordRule {
 
 const replaced: RecordRule['merged'] = (_present, saved) => saved;
 
-/** The first rule with the name holds. */
+/** Other records are replaced without a check. */
 const rules: readonly RecordRule[] = [
-  { names: /^policy$/, isValid: isPolicy, merged: replaced },
-  { names: /^holds$/, isValid: isListOfNames, merged: replaced },
-  { names: /^decision\//, isValid: isDecision, merged: (present, saved) => present ?? saved },
+  { of: policy, isValid: isPolicy, merged: replaced },
+  { of: holds, isValid: isListOfNames, merged: replaced },
+  { of: decisions, isValid: isDecision, merged: (present, saved) => present ?? saved },
   // The next decision gets a number that neither system has used.
-  { names: /^decisions$/, isValid: isCount, merged: (present = '0', saved) => String(Math.max(+present, +saved)) },
-  { names: /^app\//, isValid: isApp, merged: (_present, saved) => JSON.stringify(stopped(JSON.parse(saved) as App)) },
-  { names: /^/, isValid: () => true, merged: replaced },
+  { of: decisionCount, isValid: isCount, merged: (present = '0', saved) => String(Math.max(+present, +saved)) },
+  { of: apps, isValid: isApp, merged: (_present, saved) => JSON.stringify(stopped(JSON.parse(saved) as App)) },
 ];
 
 /** Backups of version 0.3.0 have the keys and invitations of their peers. Restoring them would undo expulsions. */
 export function isOfPeers({ name }: Pick<SystemRecord, 'name'>): boolean {
-  return /^(peer|invitation)\//.test(name);
+  return peers.matches(name) || invitations.matches(name);
 }
 
 /** Whether a record is a part of the files of an application, and no JSON. */
 export function isOfFiles({ name }: Pick<SystemRecord, 'name'>): boolean {
-  return name.startsWith('files/');
+  return files.matches(name);
 }
 
-function ruleOf(name: string): RecordRule {
-  return rules.find(({ names }) => names.test(name))!;
+function ruleOf(name: string): Omit<RecordRule, 'of'> {
+  return rules.find(({ of }) => of.matches(name)) ?? { isValid: () => true, merged: replaced };
 }
 
 /** The JSON to store for a record of a backup. `present`: that of the system, if it has the record. */

@@ -1,55 +1,47 @@
 import { setTimeout } from 'node:timers/promises';
-import { type GivenSettings, type PolicyRecord, policyJson, policyName } from '../../../autopilot/index.ts';
+import type { GivenSettings, PolicyRecord } from '../../../autopilot/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
 import { isReservedCell } from '../../../cell/index.ts';
 import type { Store, StoreError } from '../../../client/index.ts';
-import type { Hands } from '../root.ts';
-import { recordName } from './recordStore.ts';
-
-/** Reads and sets the policy of the system. A failure says why the policy is not available. */
-export interface PolicyAdmin {
-  /** Settings that options of this peer give a value. */
-  readonly options: GivenSettings;
-  /** Undefined if no policy was set yet. */
-  read(patienceMs: number): Promise<Result<PolicyRecord | undefined, string>>;
-  /** Stores a document with the values that it sets. The same text again changes nothing. */
-  write(text: string, values: GivenSettings): Promise<Result<PolicyChange, string>>;
-}
+import { systemRecords } from '../../../records/index.ts';
+import type { Root } from '../root.ts';
 
 export interface PolicyChange {
   readonly before: PolicyRecord | undefined;
   readonly now: PolicyRecord;
 }
 
-type PolicyHands = Pick<Hands, 'records' | 'report' | 'refreshLoops'>;
+type PolicyHost = Pick<Root, 'records' | 'state' | 'send' | 'loops'>;
 
-/** The policy in the system's own records. */
-export class SystemPolicy implements PolicyAdmin {
+const { name: policyName, codec } = systemRecords.policy;
+
+/** Reads and sets the policy of the system. A failure says why the policy is not available. */
+export class SystemPolicy {
+  /** The settings that options of this peer give a value. */
   readonly options: GivenSettings;
-  readonly #hands: PolicyHands;
+  readonly #root: PolicyHost;
   readonly #peer: string;
   readonly #records: Store<string, PolicyRecord>;
 
   /** `peer`: the name of this peer. */
-  constructor(hands: PolicyHands, peer: string, options: GivenSettings) {
-    this.#hands = hands;
+  constructor(root: PolicyHost, peer: string, options: GivenSettings) {
+    this.#root = root;
     this.#peer = peer;
     this.options = options;
-    this.#records = hands.records.as(recordName, policyJson);
+    this.#records = root.records.byName(codec);
   }
 
-  async read(patienceMs: number): Promise<Result<PolicyRecord | undefined, string>> {
-    const found = await Promise.race([
-      this.#records.get(policyName),
-      setTimeout(patienceMs, undefined, { ref: false }),
-    ]);
+  /** Returns undefined if no policy was set yet. */
+  async read(timeoutMs: number): Promise<Result<PolicyRecord | undefined, string>> {
+    const found = await Promise.race([this.#records.get(policyName), setTimeout(timeoutMs, undefined, { ref: false })]);
     if (found?.ok) return success(found.value?.value);
     // Without a cell for the records there is no policy.
-    return (await hasRecordCell(this.#hands))
+    return (await hasRecordCell(this.#root))
       ? failure(found === undefined ? noAnswer : reasonOf(found.error))
       : success(undefined);
   }
 
+  /** Stores a document with the values that it sets. The same text again changes nothing. */
   async write(text: string, values: GivenSettings): Promise<Result<PolicyChange, string>> {
     const stored = await this.#records.transact(async (tx) => {
       const before = await tx.get(policyName);
@@ -59,16 +51,16 @@ export class SystemPolicy implements PolicyAdmin {
       return { before, now };
     });
     // The loops of the other peers read the policy every few seconds.
-    this.#hands.refreshLoops();
+    this.#root.send(this.#root.loops.refresh);
     if (stored.ok) return stored;
-    return failure((await hasRecordCell(this.#hands)) ? reasonOf(stored.error) : noRecordCell);
+    return failure((await hasRecordCell(this.#root)) ? reasonOf(stored.error) : noRecordCell);
   }
 }
 
 /** Whether this peer knows a cell for the system's own records. */
-export async function hasRecordCell(hands: Pick<Hands, 'report'>): Promise<boolean> {
+export async function hasRecordCell(root: Pick<Root, 'state'>): Promise<boolean> {
   // After a restart a cell without a majority is known by its replica alone.
-  const { cells, replicas } = await hands.report();
+  const { cells, replicas } = await root.state();
   return [...cells, ...replicas].some(isReservedCell);
 }
 

@@ -1,32 +1,26 @@
 import { failure, type Result, success } from '../../../base/index.ts';
-import { json, type Store } from '../../../client/index.ts';
 import type { Deed } from '../../../gateway/index.ts';
 import type { AuditReport } from '../../../httpApi/index.ts';
+import { systemRecords } from '../../../records/index.ts';
 import type { Log } from '../../../world/index.ts';
 import { auditEntriesMax, auditEveryMs, auditWaitingMax } from '../limits.ts';
-import { type RecordStore, recordName } from '../records/recordStore.ts';
+import type { RecordStore } from '../records/recordStore.ts';
 
-const prefix = 'audit/';
-const countName = 'audits';
-const digits = 12;
-
-function nameOf(number: number): string {
-  return prefix + String(number).padStart(digits, '0');
-}
+const { auditEvents, auditCount } = systemRecords;
 
 /**
  * Remembers who did what: wrong passwords, machines that joined, and changes of users and of the system. The entries are
  * records of the system, and lines in the log of the peer that saw it.
  */
 export class AuditTrail {
-  readonly #records: Store<string, AuditReport | number>;
+  readonly #records: RecordStore;
   readonly #peer: string;
   readonly #log: Log;
   readonly #timer: NodeJS.Timeout;
   #waiting = new Map<string, AuditReport>();
 
   constructor(records: RecordStore, peer: string, log: Log) {
-    this.#records = records.as(recordName, json<AuditReport | number>());
+    this.#records = records;
     this.#peer = peer;
     this.#log = log;
     this.#timer = setInterval(() => void this.#write(), auditEveryMs).unref();
@@ -44,8 +38,10 @@ export class AuditTrail {
 
   /** The last entries, the newest first. */
   async read(limit: number): Promise<Result<readonly AuditReport[], string>> {
-    const page = await this.#records.range({ prefix, reverse: true, limit });
-    return page.ok ? success(page.value.entries.map(({ value }) => value as AuditReport)) : failure(page.error.message);
+    const page = await this.#records
+      .byName(auditEvents.codec)
+      .range({ prefix: auditEvents.prefix, reverse: true, limit });
+    return page.ok ? success(page.value.entries.map(({ value }) => value)) : failure(page.error.message);
   }
 
   close(): void {
@@ -57,14 +53,20 @@ export class AuditTrail {
     if (entries.length === 0) return;
     this.#waiting = new Map();
     const written = await this.#records.transact(async (tx) => {
-      let number = ((await tx.get(countName)) as number | undefined) ?? 0;
+      let number = (await tx.get(auditCount)) ?? 0;
       for (const [, entry] of entries) {
-        tx.put(nameOf(++number), entry);
-        if (number > auditEntriesMax) tx.delete(nameOf(number - auditEntriesMax));
+        tx.put(auditEvents.numbered(++number), entry);
+        if (number > auditEntriesMax) tx.delete(auditEvents.numbered(number - auditEntriesMax));
       }
-      tx.put(countName, number);
+      tx.put(auditCount, number);
     });
     // They are tried again, behind what was reported meanwhile.
     if (!written.ok) this.#waiting = new Map([...entries, ...this.#waiting].slice(0, auditWaitingMax));
+  }
+}
+
+declare module '../../../records/index.ts' {
+  interface RecordValues {
+    auditEvents: AuditReport;
   }
 }

@@ -1,5 +1,6 @@
 import { failure, type Result, success } from '../../../base/index.ts';
 import type { RotationReport } from '../../../httpApi/index.ts';
+import { systemRecords } from '../../../records/index.ts';
 import {
   type Authorities,
   authoritiesOf,
@@ -10,16 +11,8 @@ import {
   sealFor,
   textOfAuthorities,
 } from '../../../security/index.ts';
-import {
-  type AuthorityRecord,
-  authorityName,
-  invitationPrefix,
-  isPresent,
-  type PeerRecord,
-  type PeerRecords,
-  type PeerSnapshot,
-  peerPrefix,
-} from './peerRecords.ts';
+import type { RecordStore } from '../records/recordStore.ts';
+import { isPresent, type PeerRecord, type PeerSnapshot } from './peerRecords.ts';
 import { isBehind } from './peerRegister.ts';
 
 /** What a rotation needs of its peer. */
@@ -32,10 +25,10 @@ export interface RotationHost {
 
 /** Replaces the authority of a running system (ROT-1 to ROT-3 in docs/internals/security.md). */
 export class AuthorityRotation {
-  readonly #records: PeerRecords;
+  readonly #records: RecordStore;
   readonly #host: RotationHost;
 
-  constructor(records: PeerRecords, host: RotationHost) {
+  constructor(records: RecordStore, host: RotationHost) {
     this.#records = records;
     this.#host = host;
   }
@@ -46,22 +39,22 @@ export class AuthorityRotation {
     const id = idOfAuthority(next);
     const authorities = authoritiesOf([next, ...listOf(keys)]);
     const done = await this.#records.transact(async (tx) => {
-      const current = (await tx.get(authorityName)) as AuthorityRecord | undefined;
+      const current = await tx.get(systemRecords.authority);
       if (current?.id === id) return undefined;
       if (isBehind(keys, { current })) return 'this peer has not received the current key yet. Try again';
       if (listOf(keys).some((one) => idOfAuthority(one) === id))
         return 'the system has had this key before. Use a new one';
       // An attacker with the old key may have created and redeemed invitations.
-      for (const { key } of await tx.range({ prefix: invitationPrefix })) tx.delete(key);
-      for (const { key, value } of await tx.range({ prefix: peerPrefix })) {
-        const peer = value as PeerRecord;
-        if (peer.name === '') tx.delete(key);
-        else if (needsEnvelope(peer, id)) tx.put(key, withEnvelope(peer, authorities));
+      const { invitations, peers } = systemRecords;
+      for (const invitation of (await tx.list(invitations)).keys()) tx.delete(invitations.at(invitation));
+      for (const [key, peer] of await tx.list(peers)) {
+        if (peer.name === '') tx.delete(peers.at(key));
+        else if (needsEnvelope(peer, id)) tx.put(peers.at(key), withEnvelope(peer, authorities));
       }
-      tx.put(authorityName, { id, isResealed: false });
+      tx.put(systemRecords.authority, { id, isResealed: false });
       return undefined;
     });
-    if (!done.ok) return failure(done.error.message);
+    if (!done.ok) return done;
     return done.value === undefined ? success(undefined) : failure(done.value);
   }
 
@@ -79,8 +72,8 @@ export class AuthorityRotation {
     // Another pass follows until one finds nothing.
     if (!changed.ok || changed.value > 0) return;
     await this.#records.transact(async (tx) => {
-      const latest = (await tx.get(authorityName)) as AuthorityRecord | undefined;
-      if (latest?.id === current.id) tx.put(authorityName, { ...latest, isResealed: true });
+      const latest = await tx.get(systemRecords.authority);
+      if (latest?.id === current.id) tx.put(systemRecords.authority, { ...latest, isResealed: true });
     });
   }
 
@@ -88,10 +81,10 @@ export class AuthorityRotation {
   async #send(key: string, id: string): Promise<void> {
     const { keys } = this.#host.credential;
     await this.#records.transact(async (tx) => {
-      const current = (await tx.get(authorityName)) as AuthorityRecord | undefined;
-      const peer = (await tx.get(peerPrefix + key)) as PeerRecord | undefined;
+      const current = await tx.get(systemRecords.authority);
+      const peer = await tx.get(systemRecords.peers.at(key));
       if (current?.id === id && peer !== undefined && needsEnvelope(peer, id))
-        tx.put(peerPrefix + key, withEnvelope(peer, keys));
+        tx.put(systemRecords.peers.at(key), withEnvelope(peer, keys));
     });
   }
 }

@@ -3,7 +3,7 @@ import type { Bridge } from '../../../client/index.ts';
 import type { Reply } from '../../../router/index.ts';
 import { newAuthority, newKey, parseInvitation } from '../../../security/index.ts';
 import { SimulatedSystem } from '../../../simulator/simulatedSystem.ts';
-import { recordStore } from '../records/recordStore.ts';
+import { RecordStore } from '../records/recordStore.ts';
 import { InvitationDesk } from './invitationDesk.ts';
 
 const keys = { authority: newAuthority(0), key: newKey() };
@@ -22,7 +22,7 @@ function desks(system: SimulatedSystem): readonly InvitationDesk[] {
       sleep: (ms) => new Promise((done) => system.after(ms, () => done())),
       fraction: () => system.universe.random.fraction(),
     };
-    return new InvitationDesk(recordStore(bridge), { keys }, async () => ['10.0.0.1:7401']);
+    return new InvitationDesk(new RecordStore(bridge), { keys }, async () => ['10.0.0.1:7401']);
   });
 }
 

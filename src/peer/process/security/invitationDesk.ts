@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { failure, type Result, success } from '../../../base/index.ts';
-import { json } from '../../../client/index.ts';
+import { systemRecords } from '../../../records/index.ts';
 import {
   authoritiesOf,
   authorityHashOf,
@@ -12,8 +12,8 @@ import {
   type Welcome,
 } from '../../../security/index.ts';
 import { invitationMs } from '../limits.ts';
-import { type RecordStore, recordName } from '../records/recordStore.ts';
-import { invitationPrefix, invitedPeer, isPresent, type PeerRecord, peerPrefix } from './peerRecords.ts';
+import type { RecordStore } from '../records/recordStore.ts';
+import { invitedPeer, isPresent } from './peerRecords.ts';
 
 /** An invitation as the system remembers it. */
 interface InvitationRecord {
@@ -22,11 +22,12 @@ interface InvitationRecord {
   readonly usedBy?: string;
 }
 
+const { invitations, peers } = systemRecords;
 const used = 'This invitation was used, withdrawn, or is older than 24 hours. Run selfman invite again';
 
 /** Makes invitations, and lets newcomers redeem them. Each works once, at any peer. */
 export class InvitationDesk {
-  readonly #records;
+  readonly #records: RecordStore;
   readonly #credential: Pick<PeerCredential, 'keys'>;
   readonly #contacts: () => Promise<readonly string[]>;
 
@@ -36,7 +37,7 @@ export class InvitationDesk {
     credential: Pick<PeerCredential, 'keys'>,
     contacts: () => Promise<readonly string[]>,
   ) {
-    this.#records = records.as(recordName, json<InvitationRecord | PeerRecord>());
+    this.#records = records;
     this.#credential = credential;
     this.#contacts = contacts;
   }
@@ -45,35 +46,37 @@ export class InvitationDesk {
   async invite(): Promise<Result<string, string>> {
     const invitation = newInvitation(authorityHashOf(this.#credential.keys.authority), await this.#contacts());
     const record = { secretHash: hashOf(invitation.secret) };
-    const stored = await this.#records.put(nameOf(invitation.id), record, { expiresAfterMs: invitationMs });
-    return stored.ok ? success(textOfInvitation(invitation)) : failure(stored.error.message);
+    const stored = await this.#records.put(invitations.at(invitation.id), record, { expiresAfterMs: invitationMs });
+    return stored.ok ? success(textOfInvitation(invitation)) : stored;
   }
 
   /** One transaction marks the invitation as used, so of two newcomers with the same line only one joins. */
   async redeem({ id, secret, key, isProven }: JoinRequest): Promise<Result<Welcome, string>> {
     const marked = await this.#records.transact(async (tx) => {
-      const record = (await tx.get(nameOf(id))) as InvitationRecord | undefined;
+      const record = await tx.get(invitations.at(id));
       if (record === undefined || record.secretHash !== hashOf(secret) || (record.usedBy ?? key) !== key) return false;
-      const peer = (await tx.get(peerPrefix + key)) as PeerRecord | undefined;
+      const peer = await tx.get(peers.at(key));
       // Anybody can name the key of a peer.
       if (peer !== undefined && !(isProven && isPresent(peer))) return false;
       if (record.usedBy !== undefined) return isProven;
-      tx.put(nameOf(id), { ...record, usedBy: key }, { expiresAfterMs: invitationMs });
+      tx.put(invitations.at(id), { ...record, usedBy: key }, { expiresAfterMs: invitationMs });
       // Where peers were expelled only known keys may connect. The newcomer completes this when it has started.
-      if (peer === undefined) tx.put(peerPrefix + key, invitedPeer);
+      if (peer === undefined) tx.put(peers.at(key), invitedPeer);
       return true;
     });
-    if (!marked.ok) return failure(`The system cannot check the invitation now: ${marked.error.message}`);
+    if (!marked.ok) return failure(`The system cannot check the invitation now: ${marked.error}`);
     return marked.value
       ? success({ ...authoritiesOf(listOf(this.#credential.keys)), contacts: await this.#contacts() })
       : failure(used);
   }
 }
 
-function nameOf(id: string): string {
-  return invitationPrefix + id;
-}
-
 function hashOf(secret: string): string {
   return createHash('sha256').update(secret).digest('hex');
+}
+
+declare module '../../../records/index.ts' {
+  interface RecordValues {
+    invitations: InvitationRecord;
+  }
 }

@@ -1,7 +1,7 @@
-import { failure, type Result, success } from '../../../base/index.ts';
-import { json, type Store } from '../../../client/index.ts';
+import { type Result, success } from '../../../base/index.ts';
+import { systemRecords } from '../../../records/index.ts';
 import type { Admission } from '../../../security/index.ts';
-import { type RecordStore, recordName } from '../records/recordStore.ts';
+import type { RecordStore } from '../records/recordStore.ts';
 
 /** A peer of a system with TLS, by the hash of its key. */
 export interface PeerRecord {
@@ -35,27 +35,14 @@ export interface PeerSnapshot {
   readonly peers: ReadonlyMap<string, PeerRecord>;
 }
 
-export const peerPrefix = 'peer/';
-export const invitationPrefix = 'invitation/';
-export const authorityName = 'authority';
 /** The record of a key that may connect, before its peer has started. */
 export const invitedPeer: PeerRecord = { name: '', login: '' };
 
-export type PeerRecords = Store<string, PeerRecord | AuthorityRecord>;
-
-export function peerRecordsIn(records: RecordStore): PeerRecords {
-  return records.as(recordName, json<PeerRecord | AuthorityRecord>());
-}
-
-export async function readPeers(records: PeerRecords): Promise<Result<PeerSnapshot, string>> {
-  const current = await records.get(authorityName);
-  if (!current.ok) return failure(current.error.message);
-  const peers = new Map<string, PeerRecord>();
-  for await (const row of records.scan({ prefix: peerPrefix })) {
-    if (!row.ok) return failure(row.error.message);
-    peers.set(row.value.key.slice(peerPrefix.length), row.value.value as PeerRecord);
-  }
-  return success({ current: current.value?.value as AuthorityRecord | undefined, peers });
+export async function readPeers(records: RecordStore): Promise<Result<PeerSnapshot, string>> {
+  const current = await records.get(systemRecords.authority);
+  if (!current.ok) return current;
+  const peers = await records.list(systemRecords.peers);
+  return peers.ok ? success({ current: current.value, peers: peers.value }) : peers;
 }
 
 export function isPresent({ expelledAtMs }: PeerRecord): boolean {
@@ -72,4 +59,11 @@ export function admissionOf(snapshot: PeerSnapshot, isBehind: boolean): Admissio
   const keysOf = (wanted: boolean): string[] =>
     [...snapshot.peers].filter(([, peer]) => isPresent(peer) === wanted).map(([key]) => key);
   return { present: keysOf(true), expelled: keysOf(false), isClosed: isBehind || isExposed(snapshot) };
+}
+
+declare module '../../../records/index.ts' {
+  interface RecordValues {
+    peers: PeerRecord;
+    authority: AuthorityRecord;
+  }
 }

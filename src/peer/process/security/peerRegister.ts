@@ -1,4 +1,5 @@
 import { failure, type Result, success } from '../../../base/index.ts';
+import { systemRecords } from '../../../records/index.ts';
 import {
   authoritiesIn,
   authoritiesOf,
@@ -10,18 +11,8 @@ import {
   publicKeyHashOf,
   publicKeyOf,
 } from '../../../security/index.ts';
-import {
-  type AuthorityRecord,
-  admissionOf,
-  authorityName,
-  invitedPeer,
-  isPresent,
-  type PeerRecord,
-  type PeerRecords,
-  type PeerSnapshot,
-  peerPrefix,
-  readPeers,
-} from './peerRecords.ts';
+import type { RecordStore } from '../records/recordStore.ts';
+import { admissionOf, invitedPeer, isPresent, type PeerSnapshot, readPeers } from './peerRecords.ts';
 
 /** What the register needs of its peer. */
 export interface RegisterHost {
@@ -41,7 +32,7 @@ export interface RegisterHost {
 
 /** Knows the peers of the system by their keys. Those that were expelled are refused, whatever certificate they show. */
 export class PeerRegister {
-  readonly #records: PeerRecords;
+  readonly #records: RecordStore;
   readonly #host: RegisterHost;
   readonly #key: string;
   #latest: PeerSnapshot | undefined;
@@ -49,7 +40,7 @@ export class PeerRegister {
   #readsBegun = 0;
   #readApplied = 0;
 
-  constructor(records: PeerRecords, host: RegisterHost) {
+  constructor(records: RecordStore, host: RegisterHost) {
     this.#records = records;
     this.#host = host;
     this.#key = publicKeyHashOf(host.credential.keys.key);
@@ -75,17 +66,17 @@ export class PeerRegister {
   /** Removes a peer by its name, with the other peers of its process. False if there is none. */
   async expel(name: string): Promise<Result<boolean, string>> {
     const done = await this.#records.transact(async (tx) => {
-      const current = (await tx.get(authorityName)) as AuthorityRecord | undefined;
-      const rows = await tx.range({ prefix: peerPrefix });
-      const peers = rows.map(({ key, value }) => ({ key, peer: value as PeerRecord }));
+      const current = await tx.get(systemRecords.authority);
+      const peers = [...(await tx.list(systemRecords.peers))].map(([key, peer]) => ({ key, peer }));
       const present = peers.filter(({ peer }) => isPresent(peer) && peer.name !== '');
       const meant = present.filter(({ peer }) => peer.name === name || peer.name.startsWith(`${name}/`));
       if (meant.length > 0 && meant.length === present.length) return 'last';
       const mark = { expelledAtMs: Date.now(), ...(current && { exposed: current.id }) };
-      for (const { key, peer } of meant) tx.put(key, { name: peer.name, login: peer.login, ...mark });
+      for (const { key, peer } of meant)
+        tx.put(systemRecords.peers.at(key), { name: peer.name, login: peer.login, ...mark });
       return meant.length > 0;
     });
-    if (!done.ok) return failure(done.error.message);
+    if (!done.ok) return done;
     if (done.value === 'last') return failure('it is the only peer of the system');
     await this.reconcile();
     return success(done.value);
@@ -123,12 +114,13 @@ export class PeerRegister {
     const missing = seats.filter((seat) => !peers.has(seat));
     if (isWritten && missing.length === 0) return;
     const written = await this.#records.transact(async (tx) => {
-      const record = (await tx.get(peerPrefix + this.#key)) as PeerRecord | undefined;
+      const record = await tx.get(systemRecords.peers.at(this.#key));
       if (record !== undefined && !isPresent(record)) return false;
       const envelope = record?.envelope?.authority === own.authority ? undefined : record?.envelope;
-      tx.put(peerPrefix + this.#key, { ...own, ...(envelope && { envelope }) });
+      tx.put(systemRecords.peers.at(this.#key), { ...own, ...(envelope && { envelope }) });
       for (const seat of missing)
-        if ((await tx.get(peerPrefix + seat)) === undefined) tx.put(peerPrefix + seat, invitedPeer);
+        if ((await tx.get(systemRecords.peers.at(seat))) === undefined)
+          tx.put(systemRecords.peers.at(seat), invitedPeer);
       return !record?.name;
     });
     if (written.ok && written.value) this.#host.onJoined();

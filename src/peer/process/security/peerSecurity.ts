@@ -3,10 +3,10 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
 import type { PeerFetch } from '../../../backup/writer/index.ts';
-import { failure, type Result, success } from '../../../base/index.ts';
+import { assert, failure, type Result, success } from '../../../base/index.ts';
 import { hostOf, type UserDirectory } from '../../../gateway/index.ts';
 import { securedFetch } from '../../../httpApi/client/index.ts';
-import type { AuditReport, RotationReport } from '../../../httpApi/index.ts';
+import type { RotationReport } from '../../../httpApi/index.ts';
 import {
   authoritiesOf,
   type Credential,
@@ -28,7 +28,6 @@ import {
 import type { Log } from '../../../world/index.ts';
 import type { PlatformOptions } from '../../../world/real/index.ts';
 import { SecretSeal } from '../hosting/secretSeal.ts';
-import type { HttpSecurity } from '../http/access/accessRoutes.ts';
 import { levelOfBoundIds, levelOfRotation, peerLookMs, signatureDigits } from '../limits.ts';
 import type { CheckedOptions } from '../options.ts';
 import type { RecordStore } from '../records/recordStore.ts';
@@ -36,7 +35,7 @@ import { AuditTrail } from './auditTrail.ts';
 import { AuthorityRotation, reportOf } from './authorityRotation.ts';
 import { InvitationDesk } from './invitationDesk.ts';
 import { certificateNames, ownKeys } from './ownKeys.ts';
-import { isExposed, peerRecordsIn } from './peerRecords.ts';
+import { isExposed } from './peerRecords.ts';
 import { PeerRegister } from './peerRegister.ts';
 import { resealRecords } from './resealing.ts';
 import { makeUserDirectory, UserRecords } from './userRecords.ts';
@@ -66,10 +65,8 @@ interface Services {
   readonly timer: NodeJS.Timeout;
 }
 
-const starting = failure('the peer is starting');
-
 /** How a peer of a system with TLS proves who it is, and whom it lets in. */
-export class PeerSecurity implements HttpSecurity {
+export class PeerSecurity {
   readonly credential: PeerCredential;
   readonly directory: UserDirectory;
   /** The folder had no keys before this start. */
@@ -120,13 +117,13 @@ export class PeerSecurity implements HttpSecurity {
     const trail = new AuditTrail(records, name, host.log);
     directory.watch((deed) => trail.note(deed));
     credential.onExpelled = () => this.#onExpelled(host);
-    const register = new PeerRegister(peerRecordsIn(records), {
+    const register = new PeerRegister(records, {
       ...{ credential, name, login: directory.hash(localPassword(credential.keys)), seats: this.#seats },
       save: (keys) => this.#save(keys, host.log),
       onLogins: (logins) => directory.learnOwn(logins),
       onJoined: () => directory.report({ user: '', host: hostOf(host.address), what: `peer ${name} joined` }),
     });
-    const rotation = new AuthorityRotation(peerRecordsIn(records), { credential, name, reseal: () => this.reseal() });
+    const rotation = new AuthorityRotation(records, { credential, name, reseal: () => this.reseal() });
     const invitations = new InvitationDesk(records, credential, () => host.contacts());
     const timer = setInterval(() => void this.#reconcile(), peerLookMs).unref();
     this.#services = {
@@ -141,9 +138,9 @@ export class PeerSecurity implements HttpSecurity {
     void this.#reconcile();
   }
 
-  /** Removes a peer for good: none talks to it any more. False if there is no such peer. */
-  async expel(name: string): Promise<Result<boolean, string>> {
-    return this.#services?.register.expel(name) ?? starting;
+  get services(): Services {
+    assert(this.#services !== undefined, () => 'the records are open before the first request');
+    return this.#services;
   }
 
   isExpelled(name: string): boolean {
@@ -152,8 +149,7 @@ export class PeerSecurity implements HttpSecurity {
 
   /** Replaces the authority by the given one, or by a new one. Without one, an unfinished rotation just continues. */
   async rotate(given: Credential | undefined): Promise<Result<undefined, string>> {
-    if (this.#services === undefined) return starting;
-    const { host, register, rotation } = this.#services;
+    const { host, register, rotation } = this.services;
     if ((await host.membership()).level < levelOfRotation)
       return failure('some peers run an older version. Upgrade them first: selfman status shows the versions');
     const known = await register.reconcile();
@@ -165,8 +161,7 @@ export class PeerSecurity implements HttpSecurity {
   }
 
   async rotation(): Promise<Result<RotationReport, string>> {
-    if (this.#services === undefined) return starting;
-    const { host, register } = this.#services;
+    const { host, register } = this.services;
     const known = await register.reconcile();
     return known.ok ? success(reportOf(known.value, (await host.membership()).alive)) : known;
   }
@@ -174,7 +169,7 @@ export class PeerSecurity implements HttpSecurity {
   /** Seals with the current authority what earlier ones have sealed. Resolves with the number of changed records. */
   async reseal(): Promise<Result<number, string>> {
     if (this.credential.keys.retired === undefined) return success(0);
-    return this.#services ? resealRecords(this.#services.host.records, new SecretSeal(this.credential)) : starting;
+    return resealRecords(this.services.host.records, new SecretSeal(this.credential));
   }
 
   /** Another peer of this process gets keys of its own, in its folder, unless it has some. */
@@ -185,18 +180,6 @@ export class PeerSecurity implements HttpSecurity {
     this.#seats.push(publicKeyHashOf(keys.key));
   }
 
-  async invite(): Promise<Result<string, string>> {
-    return this.#services?.invitations.invite() ?? starting;
-  }
-
-  async accepts(name: string, password: string): Promise<boolean> {
-    return this.#services?.users.accepts(name, password) ?? this.directory.accepts(name, password);
-  }
-
-  async audit(limit: number): Promise<Result<readonly AuditReport[], string>> {
-    return this.#services?.trail.read(limit) ?? starting;
-  }
-
   close(): void {
     this.credential.close();
     clearInterval(this.#services?.timer);
@@ -205,7 +188,7 @@ export class PeerSecurity implements HttpSecurity {
   }
 
   async #reconcile(): Promise<void> {
-    const { host, register, rotation } = this.#services!;
+    const { host, register, rotation } = this.services;
     const { level, alive } = await host.membership();
     this.#hasOlderPeers = level < levelOfBoundIds;
     const known = await register.reconcile();

@@ -1,15 +1,15 @@
 import { failure, type Result, success } from '../../../base/index.ts';
 import { text } from '../../../client/index.ts';
-import { appsPrefix } from '../../../hosting/index.ts';
+import { systemRecords } from '../../../records/index.ts';
 import type { SecretSeal } from '../hosting/secretSeal.ts';
-import { type RecordStore, recordName } from '../records/recordStore.ts';
+import type { RecordStore } from '../records/recordStore.ts';
 
 /** Records with sealed values: secrets of applications and of their releases, keys of domains, the ACME account. */
-const prefixes = [appsPrefix, 'certificate/', 'acme/'];
+const prefixes = [systemRecords.apps.prefix, systemRecords.certificates.prefix, systemRecords.acmeAccount.name];
 
 /** Seals again what an earlier authority has sealed, a record at a time. Resolves with the number of changed records. */
 export async function resealRecords(records: RecordStore, seal: SecretSeal): Promise<Result<number, string>> {
-  const texts = records.as(recordName, text);
+  const texts = records.byName(text);
   let changed = 0;
   for (const prefix of prefixes) {
     for await (const row of texts.scan({ prefix })) {

@@ -1,11 +1,9 @@
 import { createHash } from 'node:crypto';
-import { json, type Store } from '../../../client/index.ts';
-import { type IdSigner, type User, UserDirectory } from '../../../gateway/index.ts';
+import { type IdSigner, UserDirectory } from '../../../gateway/index.ts';
+import { systemRecords } from '../../../records/index.ts';
 import { localPassword, localUser, type PeerKeys } from '../../../security/index.ts';
 import { userLookMs } from '../limits.ts';
-import { type RecordStore, recordName } from '../records/recordStore.ts';
-
-const prefix = 'user/';
+import type { RecordStore } from '../records/recordStore.ts';
 
 /** The users that a peer of a system with these keys knows before it has read any record. */
 export function makeUserDirectory(keys: PeerKeys, signer: IdSigner): UserDirectory {
@@ -17,13 +15,13 @@ export function makeUserDirectory(keys: PeerKeys, signer: IdSigner): UserDirecto
 /** Keeps the directory of this peer as the records of the system are. */
 export class UserRecords {
   readonly #users: UserDirectory;
-  readonly #records: Store<string, User>;
+  readonly #records: RecordStore;
   readonly #timer: NodeJS.Timeout;
   #isReading = false;
 
   constructor(users: UserDirectory, records: RecordStore) {
     this.#users = users;
-    this.#records = records.as(recordName, json<User>());
+    this.#records = records;
     this.#timer = setInterval(() => void this.#read(), userLookMs).unref();
     void this.#read();
   }
@@ -31,8 +29,8 @@ export class UserRecords {
   /** Whether the record of a user accepts a password that the directory does not. */
   async accepts(name: string, password: string): Promise<boolean> {
     if (this.#users.accepts(name, password)) return true;
-    const found = await this.#records.get(prefix + name);
-    if (found.ok) this.#users.learn(name, found.value?.value);
+    const found = await this.#records.get(systemRecords.users.at(name));
+    if (found.ok) this.#users.learn(name, found.value);
     return this.#users.accepts(name, password);
   }
 
@@ -43,14 +41,9 @@ export class UserRecords {
   async #read(): Promise<void> {
     if (this.#isReading) return;
     this.#isReading = true;
-    const users: User[] = [];
-    let isWhole = true;
-    for await (const row of this.#records.scan({ prefix })) {
-      if (row.ok) users.push(row.value.value);
-      else isWhole = false;
-    }
+    const users = await this.#records.list(systemRecords.users);
     // Without a majority the users stay as they were.
-    if (isWhole) this.#users.replaceAll(users);
+    if (users.ok) this.#users.replaceAll([...users.value.values()]);
     this.#isReading = false;
   }
 }

@@ -2,7 +2,7 @@ import { Worker } from 'node:worker_threads';
 import type { FileBudget } from '../../../world/real/index.ts';
 import { seatStopMsMax } from '../limits.ts';
 import type { CheckedOptions } from '../options.ts';
-import type { EndReason } from '../startup.ts';
+import type { EndReason } from '../startup/startupStatus.ts';
 import type { ThreadCommand, ThreadEvent, ThreadInit } from './threadMessages.ts';
 
 /** Controls an additional peer of this process, which runs in its own thread. */

@@ -1,7 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { must } from '../../../base/index.ts';
 import { Peer } from '../peer.ts';
-import { StartError } from '../startup.ts';
+import { StartError } from '../startup/startupStatus.ts';
 import type { ThreadCommand, ThreadEvent, ThreadInit } from './threadMessages.ts';
 
 const port = must(parentPort, 'this module runs only in peer threads');

@@ -1,6 +1,6 @@
 import type { FileBudget } from '../../../world/real/index.ts';
 import type { CheckedOptions } from '../options.ts';
-import type { EndReason } from '../startup.ts';
+import type { EndReason } from '../startup/startupStatus.ts';
 
 /** Initial data of a peer thread. */
 export interface ThreadInit {

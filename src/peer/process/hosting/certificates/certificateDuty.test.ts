@@ -50,7 +50,7 @@ test('an order that hangs holds up no other, and a rate limit is listed and kept
       records,
       log: { note: () => undefined },
       apps,
-      isManager: async () => true,
+      manage: async () => records,
       use: () => undefined,
     });
     duty.stop();

@@ -13,8 +13,8 @@ export interface CertificateHost {
   readonly records: CertificateRecords;
   readonly log: Log;
   apps(): Promise<readonly App[] | undefined>;
-  /** Whether this peer decides for the system now. */
-  isManager(): Promise<boolean>;
+  /** Returns the records with fenced writes if this peer is the manager now. */
+  manage(): Promise<CertificateRecords | undefined>;
   /** All ingresses of this peer use these from now on. */
   use(certificates: readonly HostCertificate[], challenges: Readonly<Record<string, string>>): void;
 }
@@ -50,16 +50,16 @@ export class CertificateDuty {
 
   /** While the store is unreachable the ingress keeps what it has, and nothing is ordered. */
   async look(): Promise<void> {
-    const { records, use, isManager } = this.#host;
+    const { records, use, manage } = this.#host;
     const [certificates, challenges] = await Promise.all([records.forIngress(), records.challenges()]);
     if (certificates === undefined || challenges === undefined) return;
     this.#hasRead = true;
     use(certificates, challenges);
-    if (await isManager()) await this.#orderDue();
+    const fenced = await manage();
+    if (fenced !== undefined) await this.#orderDue(fenced);
   }
 
-  async #orderDue(): Promise<void> {
-    const { records } = this.#host;
+  async #orderDue(records: CertificateRecords): Promise<void> {
     const account = await records.account();
     if (account === undefined) return;
     // An order that ends during the reads may be missing from them.
@@ -72,19 +72,27 @@ export class CertificateDuty {
       const dueMs = Math.max(renewals.get(domain) ?? 0, failed.get(domain)?.retryAtMs ?? 0);
       if (dueMs > Date.now() || busy.has(domain) || this.#ordering.size >= acmeOrdersMax) continue;
       this.#ordering.add(domain);
-      void this.#order(account, domain, failed.get(domain)).finally(() => this.#ordering.delete(domain));
+      void this.#order(records, account, domain, failed.get(domain)).finally(() => this.#ordering.delete(domain));
     }
   }
 
-  async #order(account: AcmeAccount, domain: string, before: FailedOrders | undefined): Promise<void> {
-    const done = await this.#fetch(account, domain);
+  async #order(
+    records: CertificateRecords,
+    account: AcmeAccount,
+    domain: string,
+    before: FailedOrders | undefined,
+  ): Promise<void> {
+    const done = await this.#fetch(records, account, domain);
     if (done.ok) return;
-    await this.#host.records.setFailedOrders(domain, withFailure(before, done.error, Date.now()));
+    await records.setFailedOrders(domain, withFailure(before, done.error, Date.now()));
     this.#warn(`there is no new certificate for ${domain} yet: ${done.error.problem}`);
   }
 
-  async #fetch(account: AcmeAccount, domain: string): Promise<Result<undefined, OrderFailure>> {
-    const { records } = this.#host;
+  async #fetch(
+    records: CertificateRecords,
+    account: AcmeAccount,
+    domain: string,
+  ): Promise<Result<undefined, OrderFailure>> {
     const ordered = await orderCertificate(account, domain, async (token, answer) => {
       await records.setChallenge(token, answer);
       // The authority may ask any peer.

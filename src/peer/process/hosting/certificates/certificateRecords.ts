@@ -1,12 +1,11 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { failure, type Result, success } from '../../../../base/index.ts';
-import { json, type Store } from '../../../../client/index.ts';
 import type { CertificateReport } from '../../../../httpApi/index.ts';
+import { systemRecords } from '../../../../records/index.ts';
 import type { HostCertificate } from '../../../../runner/index.ts';
 import { challengeKeptMs } from '../../limits.ts';
-import { type RecordStore, recordName } from '../../records/recordStore.ts';
-import { readAll, unreachable } from '../recordScan.ts';
+import { type RecordStore, unreachable } from '../../records/recordStore.ts';
 import type { SecretSeal } from '../secretSeal.ts';
 import { type FailedOrders, renewalMsOf } from './renewal.ts';
 
@@ -31,21 +30,15 @@ export interface AcmeAccount {
   readonly key: string;
 }
 
-const prefix = 'certificate/';
-const accountName = 'acme/account';
-/** These are not in backups. */
-const challengePrefix = 'hosting/challenge/';
-const failedPrefix = 'hosting/failed-orders/';
+const { acmeAccount, certificates, challenges, failedOrders } = systemRecords;
 
 /** The certificates of the host names of applications. */
 export class CertificateRecords {
   readonly #records: RecordStore;
-  readonly #certificates: Store<string, CertificateRecord>;
   readonly #seal: SecretSeal;
 
   constructor(records: RecordStore, seal: SecretSeal) {
     this.#records = records;
-    this.#certificates = records.as(recordName, json<CertificateRecord>());
     this.#seal = seal;
   }
 
@@ -54,24 +47,24 @@ export class CertificateRecords {
     const checked = expiryOf(domain, certificate, key);
     if (!checked.ok) return checked;
     const record = { domain, certificate, key: this.#seal.seal(key), expiresMs: checked.value, isGiven };
-    const stored = await this.#certificates.put(prefix + domain, { ...record, receivedMs: Date.now() });
+    const stored = await this.#records.put(certificates.at(domain), { ...record, receivedMs: Date.now() });
     if (stored.ok) await this.setFailedOrders(domain, undefined);
-    return stored.ok ? success(undefined) : failure(stored.error.message);
+    return stored.ok ? success(undefined) : stored;
   }
 
   /** Fails if the domain has none. */
   async remove(domain: string): Promise<Result<undefined, string>> {
-    const found = await this.#certificates.get(prefix + domain);
+    const found = await this.#records.get(certificates.at(domain));
     if (found.ok && found.value === undefined) return failure(`${domain} has no certificate`);
-    return found.ok && (await this.#certificates.delete(prefix + domain)).ok
+    return found.ok && (await this.#records.delete(certificates.at(domain))).ok
       ? success(undefined)
       : failure(unreachable);
   }
 
   /** Undefined while the store is unreachable; the same below. */
   async #all(): Promise<readonly CertificateRecord[] | undefined> {
-    const found = await readAll<CertificateRecord>(this.#records, prefix);
-    return found && [...found.values()];
+    const found = await this.#records.list(certificates);
+    return found.ok ? [...found.value.values()] : undefined;
   }
 
   /** `withMissing`: also the domains that have none because their orders fail. */
@@ -104,14 +97,15 @@ export class CertificateRecords {
     return times && new Map(times);
   }
 
-  failedOrders(): Promise<ReadonlyMap<string, FailedOrders> | undefined> {
-    return readAll(this.#records, failedPrefix);
+  async failedOrders(): Promise<ReadonlyMap<string, FailedOrders> | undefined> {
+    const found = await this.#records.list(failedOrders);
+    return found.ok ? found.value : undefined;
   }
 
   /** In the store, so that the pause outlasts a change of the manager. */
   async setFailedOrders(domain: string, failed: FailedOrders | undefined): Promise<void> {
-    const records = this.#records.as(recordName, json<FailedOrders>());
-    await (failed === undefined ? records.delete(failedPrefix + domain) : records.put(failedPrefix + domain, failed));
+    const record = failedOrders.at(domain);
+    await (failed === undefined ? this.#records.delete(record) : this.#records.put(record, failed));
   }
 
   async forIngress(): Promise<readonly HostCertificate[] | undefined> {
@@ -126,29 +120,28 @@ export class CertificateRecords {
   }
 
   async account(): Promise<(Omit<AcmeAccount, 'key'> & { readonly key: string }) | undefined> {
-    const found = await this.#records.as(recordName, json<AcmeAccount>()).get(accountName);
+    const found = await this.#records.get(acmeAccount);
     if (!found.ok || found.value === undefined) return undefined;
-    const { key, ...account } = found.value.value;
+    const { key, ...account } = found.value;
     return { ...account, key: this.#seal.open(key) };
   }
 
   /** Domains whose orders have failed are tried again at once. */
   async setAccount({ key, ...account }: AcmeAccount): Promise<Result<undefined, string>> {
     const record = { ...account, key: this.#seal.seal(key) };
-    const stored = await this.#records.as(recordName, json<AcmeAccount>()).put(accountName, record);
+    const stored = await this.#records.put(acmeAccount, record);
     for (const domain of (await this.failedOrders())?.keys() ?? []) await this.setFailedOrders(domain, undefined);
-    return stored.ok ? success(undefined) : failure(stored.error.message);
+    return stored.ok ? success(undefined) : stored;
   }
 
   /** What every ingress answers to the certificate authority, by the names that this asks for. */
   async challenges(): Promise<Readonly<Record<string, string>> | undefined> {
-    const found = await readAll<string>(this.#records, challengePrefix);
-    return found && Object.fromEntries(found);
+    const found = await this.#records.list(challenges);
+    return found.ok ? Object.fromEntries(found.value) : undefined;
   }
 
-  async setChallenge(token: string, answer: string): Promise<void> {
-    const records = this.#records.as(recordName, json<string>());
-    await records.put(challengePrefix + token, answer, { expiresAfterMs: challengeKeptMs });
+  async setChallenge(token: string, response: string): Promise<void> {
+    await this.#records.put(challenges.at(token), response, { expiresAfterMs: challengeKeptMs });
   }
 }
 
@@ -165,5 +158,13 @@ function expiryOf(domain: string, certificate: string, key: string): Result<numb
     return expiresMs > Date.now() ? success(expiresMs) : failure(`the certificate has expired on ${read.validTo}`);
   } catch (error) {
     return failure(`a file is no certificate or key in PEM form (${(error as Error).message})`);
+  }
+}
+
+declare module '../../../../records/index.ts' {
+  interface RecordValues {
+    certificates: CertificateRecord;
+    acmeAccount: AcmeAccount;
+    failedOrders: FailedOrders;
   }
 }

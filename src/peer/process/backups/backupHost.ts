@@ -1,0 +1,54 @@
+import { systemRecords } from '../../../records/index.ts';
+import type { Log } from '../../../world/index.ts';
+import { policyMsMax } from '../limits.ts';
+import type { MaintenanceTerm } from '../records/maintenanceTerm.ts';
+import type { RecordStore } from '../records/recordStore.ts';
+import type { SystemPolicy } from '../records/systemPolicy.ts';
+import type { BackupHost, RegularBackup } from './backupSchedule.ts';
+
+/** The last complete regular backup, and the last failure since then. */
+export interface BackupsRecord {
+  readonly saved?: RegularBackup & { readonly by: string };
+  readonly failed?: { readonly atMs: number; readonly by: string; readonly reason: string };
+}
+
+interface BackupHostInit extends Pick<BackupHost, 'status' | 'fetch'> {
+  readonly manager: MaintenanceTerm;
+  readonly policy: SystemPolicy;
+  readonly log: Log;
+  /** The name of this peer. */
+  readonly by: string;
+}
+
+/** Connects the schedule to its peer: only the manager writes backups, and records their outcomes. */
+export function backupHost({ manager, policy, log, by, status, fetch }: BackupHostInit): BackupHost {
+  const { backups } = systemRecords;
+  /** Fenced by the term in which the current backup began. */
+  let records: RecordStore | undefined;
+  return {
+    status,
+    fetch,
+    settings: async () => {
+      records = await manager.acquire();
+      const found = records && (await policy.read(policyMsMax));
+      return found?.ok ? found.value?.values.backup : undefined;
+    },
+    onSaved: async (saved) => {
+      const { file, keys, tookMs, warnings } = saved;
+      const text = (): string => [`${file} is complete: ${keys} keys in ${tookMs} ms.`, ...warnings].join(' ');
+      log.note(warnings.length === 0 ? 'info' : 'warn', 'backup', text);
+      await records?.put(backups, { saved: { ...saved, by } });
+    },
+    onFailure: async (reason) => {
+      log.note('warn', 'backup', () => `A regular backup has failed. ${reason}`);
+      const failed = { atMs: Date.now(), by, reason };
+      await records?.transact(async (tx) => tx.put(backups, { ...(await tx.get(backups)), failed }));
+    },
+  };
+}
+
+declare module '../../../records/index.ts' {
+  interface RecordValues {
+    backups: BackupsRecord;
+  }
+}

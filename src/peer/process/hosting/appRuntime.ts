@@ -1,0 +1,56 @@
+import { createHmac } from 'node:crypto';
+import { resolve } from 'node:path';
+import type { StoreUsers } from '../../../gateway/index.ts';
+import { idOfAuthority, type PeerCredential } from '../../../security/index.ts';
+import type { CheckedOptions } from '../options.ts';
+import { HostRunner } from './hostRunner.ts';
+import { SecretSeal } from './secretSeal.ts';
+
+/** The parts of hosting that the components of a peer need at their start: the runner and the users of stores. */
+export class AppRuntime {
+  /** Missing if this peer runs no applications. */
+  readonly runner: HostRunner | undefined;
+  readonly folder: string;
+  readonly seal: SecretSeal;
+  readonly isSecured: boolean;
+  /** The passwords of stores derive from it. Empty until it was read from the records. */
+  deployKey = '';
+  /** The address at which instances on this machine reach their stores. */
+  redis = '';
+
+  /** `credential`: undefined in a system without TLS. */
+  constructor(
+    { data, hosts, ingress, trustedProxies, listen, advertise }: CheckedOptions,
+    credential: PeerCredential | undefined,
+  ) {
+    this.folder = resolve(data, 'apps');
+    this.isSecured = credential !== undefined;
+    this.seal = new SecretSeal(credential);
+    if (!hosts) return;
+    const settings = {
+      folder: this.folder,
+      ingress,
+      trustedProxies,
+      relayHost: listen.host,
+      keys: credential === undefined ? '' : resolve(data),
+    };
+    const storeUrl = (app: string, service: string): string => {
+      const user = `${app}.${service}`;
+      return `redis://${user}:${this.#passwordOf(user)}@${this.redis}`;
+    };
+    const runner = new HostRunner({ settings, seal: this.seal, advertisedHost: advertise?.host, storeUrl });
+    if (credential !== undefined)
+      credential.onChange = (admission) =>
+        runner.secure({ admission, authority: idOfAuthority(credential.keys.authority) });
+    this.runner = runner;
+  }
+
+  /** The users of the stores of applications. Every peer knows their passwords. */
+  readonly stores: StoreUsers = {
+    accepts: (user, password) => this.deployKey !== '' && user.includes('.') && password === this.#passwordOf(user),
+  };
+
+  #passwordOf(user: string): string {
+    return createHmac('sha256', this.deployKey).update(user).digest('hex');
+  }
+}

@@ -1,0 +1,115 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { HttpBindings } from '@hono/node-server';
+import type { Context, MiddlewareHandler } from 'hono';
+import { fullRange, type Key, keyAfter, prefixRange } from '../../../base/index.ts';
+import { missingPermission, type Permission, type Rights, type UserDirectory } from '../../../gateway/index.ts';
+import type { Operation } from '../operations/operation.ts';
+import type { PeerSecurity } from '../security/peerSecurity.ts';
+import { keyOfText } from './keyText.ts';
+
+type Accessed = Context<{ Variables: { rights: Rights | undefined } }>;
+
+/** Whether the user of a request is an administrator. In a system without passwords everybody is. */
+export function isAdmin(context: Context): boolean {
+  return (context as Accessed).get('rights')?.mayDo('admin') ?? true;
+}
+
+/** Says which keys the user of a request may see. */
+export function usableKeys(context: Context): (key: Key) => boolean {
+  const rights = (context as Accessed).get('rights');
+  return (key) => rights?.mayUseKey(key) ?? true;
+}
+
+/** Authenticates each request, checks the permission of its operation, and writes changes to the audit trail. */
+export function accessControl(
+  { directory, services: { users } }: PeerSecurity,
+  operationOf: (context: Context) => Operation | undefined,
+): MiddlewareHandler {
+  const rechecks = new Set<() => void>();
+  directory.follow(() => {
+    for (const recheck of rechecks) recheck();
+  });
+  return async (context, next) => {
+    // Only readers learn that a path does not exist.
+    const { role = 'read', keys, isUnaudited, mayEndLogin } = operationOf(context) ?? {};
+    if (role === 'open') return next();
+    const login = loginIn(context.req.header('authorization'));
+    if (login === undefined) return refuseLogin(context);
+    const rights = (await users.accepts(login.name, login.password)) ? directory.rightsOf(login.name) : undefined;
+    if (rights === undefined) {
+      directory.report({ user: login.name, host: hostOf(context), what: 'wrong password' });
+      await pause(directory.loginDelays.wrong(hostOf(context), performance.now()));
+      return refuseLogin(context);
+    }
+    const permission = permissionOf(role, keys, context);
+    const missing = missingPermission(rights, permission);
+    if (missing !== undefined) return context.text(`User ${login.name} may not do this: ${missing}.\n`, 403);
+    (context as unknown as Accessed).set('rights', rights);
+    if (!isRead(context.req.method) && !isUnaudited)
+      directory.report({ user: login.name, host: hostOf(context), what: deedOf(context) });
+    if (!mayEndLogin) endWhenRevoked(context, rechecks, () => isAllowed(directory, login, permission));
+    return next();
+  };
+}
+
+function permissionOf(role: Permission['role'], keys: Operation['keys'], { req }: Context): Permission {
+  if (keys === undefined) return { role };
+  if (keys === 'all') return { role, keys: fullRange };
+  const from = keyOfText(req.query(keys) ?? '');
+  return { role, keys: keys === 'prefix' ? prefixRange(from) : { from, to: keyAfter(from) } };
+}
+
+function isAllowed(directory: UserDirectory, { name, password }: HttpLogin, permission: Permission): boolean {
+  const rights = directory.accepts(name, password) ? directory.rightsOf(name) : undefined;
+  return rights !== undefined && missingPermission(rights, permission) === undefined;
+}
+
+/** Closes the connection if the user loses the permission while the response lasts, as that of a watch does. */
+function endWhenRevoked({ env }: Context, rechecks: Set<() => void>, isStillAllowed: () => boolean): void {
+  const { outgoing } = env as HttpBindings;
+  if (outgoing.destroyed) return;
+  const recheck = (): void => void (isStillAllowed() || outgoing.destroy());
+  rechecks.add(recheck);
+  outgoing.once('close', () => rechecks.delete(recheck));
+}
+
+function isRead(method: string): boolean {
+  return method === 'GET' || method === 'HEAD';
+}
+
+/** What the audit trail says about a request. Its other parameters may contain keys. */
+function deedOf({ req }: Context): string {
+  const peer = req.query('peer');
+  return `${req.method} ${req.path}${peer === undefined ? '' : ` ${peer}`}`;
+}
+
+/** Returns who sent a request, for a sentence: its user, or without passwords its address. */
+export function requesterOf(context: Context): string {
+  const isChecked = (context as Accessed).get('rights') !== undefined;
+  return isChecked ? `user ${loginIn(context.req.header('authorization'))?.name}` : `an operator at ${hostOf(context)}`;
+}
+
+/** The address from which a request comes. */
+function hostOf({ env }: Context): string {
+  return (env as HttpBindings).incoming.socket.remoteAddress ?? '';
+}
+
+function refuseLogin(context: Context): Response {
+  const text = 'Log in with the name and password of a user. selfman user add makes one.\n';
+  return context.text(text, 401, { 'www-authenticate': 'Basic realm="selfman", charset="UTF-8"' });
+}
+
+interface HttpLogin {
+  readonly name: string;
+  readonly password: string;
+}
+
+/** `Basic` as browsers send it, or `Bearer USER:PASSWORD`. */
+function loginIn(header = ''): HttpLogin | undefined {
+  const [, scheme = '', credentials = ''] = /^(\w+) +(\S+)$/.exec(header) ?? [];
+  const text = scheme.toLowerCase() === 'basic' ? Buffer.from(credentials, 'base64').toString() : credentials;
+  const at = text.indexOf(':');
+  return at < 0 || !/^(basic|bearer)$/i.test(scheme)
+    ? undefined
+    : { name: text.slice(0, at), password: text.slice(at + 1) };
+}

@@ -1,0 +1,30 @@
+import type { Context } from 'hono';
+import { stream } from 'hono/streaming';
+import type { DeployLine } from '../../../httpApi/index.ts';
+import { heartbeatMs } from '../limits.ts';
+
+/**
+ * Returns a response that arrives line by line while `act` runs. What its client does not take waits where it began.
+ * Clients and proxies close a silent connection, so an empty text is sent every `intervalMs`.
+ */
+export function lines(
+  context: Context,
+  act: (say: (line: DeployLine) => Promise<void>, left: AbortSignal) => Promise<void>,
+  intervalMs = heartbeatMs,
+): Response {
+  context.header('content-type', 'application/x-ndjson');
+  return stream(context, async (out) => {
+    const left = new AbortController();
+    out.onAbort(() => left.abort());
+    const say = async (line: DeployLine): Promise<void> => void (await out.write(`${JSON.stringify(line)}\n`));
+    let isOver = false;
+    const heartbeat = setTimeout(async () => {
+      await say({ kind: 'text', text: '' });
+      if (!isOver) heartbeat.refresh();
+    }, intervalMs);
+    await act(say, left.signal).finally(() => {
+      isOver = true;
+      clearTimeout(heartbeat);
+    });
+  });
+}

@@ -1,0 +1,185 @@
+import type { Context } from 'hono';
+import { z } from 'zod';
+import { failure, type Result } from '../../../base/index.ts';
+import { appNamePattern, countAdvice, parseCount, planSchema } from '../../../hosting/document/index.ts';
+import { releaseBytesMax } from '../../../hosting/index.ts';
+import type { Output } from '../../../runner/index.ts';
+import type { AppAdmin, Changed } from '../hosting/appAdmin.ts';
+import type { HostedApps } from '../hosting/hostedApps.ts';
+import { isAdmin, requesterOf } from '../http/httpAccess.ts';
+import { lines } from '../http/lineStream.ts';
+import { uploadFormIn } from '../http/uploadForm.ts';
+import { inputBytesMax, secretsBytesMax } from '../limits.ts';
+import { jsonOr, type Operation, operation, reply } from './operation.ts';
+import { flag, optional, required, textOrEmpty } from './parameters.ts';
+
+/** Applications can read more than most clients of this port, so changes need the deploy key. */
+const change = { role: 'operate', needsDeployKey: true } as const;
+/** The code of an application can reach all keys. */
+const codeChange = { ...change, keys: 'all' } as const;
+
+/** The values of secrets by their names; null removes one. */
+const secretsSchema = z.record(
+  z.string(),
+  z
+    .string()
+    .nullable()
+    .transform((value) => value ?? undefined),
+);
+
+export const appOperations: readonly Operation[] = [
+  operation({
+    route: 'GET /apps',
+    role: 'read',
+    summary: 'JSON: the [applications](../operate/apps.md) and their instances (type `AppReport`)',
+    run: async ({ apps }) => jsonOr('Cannot list the applications', await apps.list()),
+  }),
+  operation({
+    ...codeChange,
+    route: 'PUT /apps/:name',
+    bodyBytesMax: releaseBytesMax + 1024 * 1024,
+    summary:
+      'Deploys a form with the fields `plan` (JSON), `build` and `files` (a packed `tar` archive). The response has lines of JSON (type `DeployLine`)',
+    run: ({ apps }, _, context) => deploy(apps, context),
+  }),
+  operation({
+    ...codeChange,
+    route: 'DELETE /apps/:name',
+    summary: 'Removes an application',
+    run: ({ apps }, _, context) => replyTo(apps.admin.remove(nameOf(context))),
+  }),
+  ...(['start', 'stop', 'restart'] as const).map((action) =>
+    operation({
+      ...change,
+      route: `POST /apps/:name/${action}`,
+      summary: `${action[0]!.toUpperCase()}${action.slice(1)}s its instances`,
+      run: ({ apps }, _, context) => replyTo(apps.admin.change(nameOf(context), action)),
+    }),
+  ),
+  operation({
+    ...codeChange,
+    route: 'POST /apps/:name/rollback',
+    input: { to: optional('NUMBER') },
+    summary: 'Returns to the release before, or to the one with this number',
+    run: ({ apps }, { to }, context) =>
+      replyTo(apps.admin.rollback(nameOf(context), to ? Number(to) : undefined, requesterOf(context))),
+  }),
+  operation({
+    ...change,
+    route: 'POST /apps/:name/scale',
+    input: { service: textOrEmpty('NAME'), instances: textOrEmpty('RANGE') },
+    summary: 'Sets the number of instances of a service',
+    run({ apps }, { service, instances }, context) {
+      const count = parseCount(instances);
+      const advice = `${countAdvice.charAt(0).toLowerCase()}${countAdvice.slice(1, -1)}`;
+      return replyTo(count === undefined ? failure(advice) : apps.admin.scale(nameOf(context), service, count));
+    },
+  }),
+  operation({
+    ...codeChange,
+    route: 'POST /apps/:name/secrets',
+    bodyBytesMax: secretsBytesMax,
+    summary: 'Sets secrets from JSON with names and values. null removes one',
+    run: async ({ apps }, _, context) => replyTo(setSecrets(apps.admin, nameOf(context), await context.req.text())),
+  }),
+  operation({
+    ...codeChange,
+    route: 'POST /apps/:name/run',
+    input: { command: required('COMMAND'), input: flag },
+    summary: 'Runs a command. The response has lines of JSON (type `DeployLine`)',
+    run: ({ apps }, { command, input }, context) => runCommand(apps, command, input, context),
+  }),
+  operation({
+    ...codeChange,
+    route: 'POST /apps/:name/input',
+    // The audit trail has the command.
+    isUnaudited: true,
+    input: { id: textOrEmpty('ID') },
+    bodyBytesMax: inputBytesMax,
+    summary:
+      'Sends the body to a command that was run with `input`. An empty body ends the input. 204 when the command has read it, 404 if the command has ended',
+    async run({ apps }, { id }, { req }) {
+      const isRead = await apps.runner?.read(id, new Uint8Array(await req.arrayBuffer()));
+      return isRead ? new Response(null, { status: 204 }) : reply('The command has ended.', 404);
+    },
+  }),
+  operation({
+    route: 'GET /apps/:name/logs',
+    role: 'operate',
+    input: { lines: optional('NUMBER') },
+    summary:
+      'JSON: the logs of instances and runs on this peer, and the offset of the last lines of each (type `LogReport`)',
+    run: async ({ apps }, { lines = '0' }, context) =>
+      Response.json((await apps.runner?.logs.list(nameOf(context), Number(lines))) ?? []),
+  }),
+  operation({
+    route: 'GET /apps/:name/:id/log',
+    role: 'operate',
+    input: { from: optional('BYTES') },
+    summary: 'The output of an instance or a run on this peer',
+    run({ apps }, { from = '0' }, context) {
+      const log = apps.runner?.logs.read(nameOf(context), context.req.param('id')!);
+      return log === undefined
+        ? reply('There is no such log here.', 404)
+        : new Response(new Uint8Array(log.subarray(Number(from))));
+    },
+  }),
+];
+
+function nameOf({ req }: Context): string {
+  return req.param('name')!;
+}
+
+async function replyTo(result: Result<Changed, string> | Promise<Result<Changed, string>>): Promise<Response> {
+  return jsonOr('Nothing has changed', await result, 400);
+}
+
+async function setSecrets(admin: AppAdmin, name: string, body: string): Promise<Result<Changed, string>> {
+  const values = secretsSchema.safeParse(valueIn(body));
+  if (!values.success) return failure('the body is no JSON object with a text or null for each name');
+  const binary = Object.keys(values.data).find((secret) => values.data[secret]?.includes('\0'));
+  return binary === undefined
+    ? admin.setSecrets(name, values.data)
+    : failure(`${binary} has a zero byte, which no variable can hold`);
+}
+
+/** Parses JSON. Returns undefined if it is invalid. */
+function valueIn(text: unknown): unknown {
+  try {
+    return JSON.parse(String(text));
+  } catch {
+    return undefined;
+  }
+}
+
+async function deploy(apps: HostedApps, context: Context): Promise<Response> {
+  const name = nameOf(context);
+  const form = await uploadFormIn(context.req.raw);
+  if (!appNamePattern.test(name))
+    return reply(`Invalid name ${name}. Use small letters, digits and dashes, a letter first.`, 400);
+  const parsed = planSchema.safeParse(valueIn(form?.fields.get('plan')));
+  const packed = form?.files.get('files');
+  if (!parsed.success || packed === undefined) return reply('Invalid form. Use the fields plan, build and files.', 400);
+  const isOpen = parsed.data.services.some(({ isolation }) => isolation === 'none');
+  if (isOpen && !isAdmin(context)) return reply('Only an administrator may deploy services with isolation: none.', 403);
+  const build = form?.fields.get('build') ?? '';
+  return lines(context, async (say, left) => {
+    const decoder = new TextDecoder();
+    const print = ({ bytes }: Output): Promise<void> =>
+      say({ kind: 'text', text: decoder.decode(Buffer.from(bytes, 'base64'), { stream: true }) });
+    const done = await apps.deploy(name, { plan: parsed.data, build, packed }, { print, left });
+    await say(done.ok ? { kind: 'release', release: done.value } : { kind: 'error', error: done.error });
+  });
+}
+
+async function runCommand(apps: HostedApps, command: string, hasInput: boolean, context: Context): Promise<Response> {
+  const name = nameOf(context);
+  if (!isAdmin(context) && (await apps.isOpen(name)))
+    return reply(`Only an administrator may run commands of ${name}: it has isolation: none.`, 403);
+  return lines(context, async (say, left) => {
+    const print = (output: Output): Promise<void> => say({ kind: 'output', ...output });
+    const begun = (id: string): void => void say({ kind: 'begun', id });
+    const done = await apps.run(name, command, { print, left, ...(hasInput && { begun }) });
+    await say(done.ok ? { kind: 'exit', code: done.value } : { kind: 'error', error: done.error });
+  });
+}

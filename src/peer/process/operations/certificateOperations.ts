@@ -1,0 +1,65 @@
+import { generateKeyPairSync } from 'node:crypto';
+import type { Context } from 'hono';
+import type { Result } from '../../../base/index.ts';
+import { certificateBytesMax } from '../limits.ts';
+import { unreachable } from '../records/recordStore.ts';
+import { type Operation, operation, reply } from './operation.ts';
+import { flag } from './parameters.ts';
+
+const change = { role: 'operate', needsDeployKey: true, bodyBytesMax: certificateBytesMax } as const;
+
+export const certificateOperations: readonly Operation[] = [
+  operation({
+    route: 'GET /certificates',
+    role: 'read',
+    input: { missing: flag },
+    summary:
+      'JSON: the certificates of applications (type `CertificateReport`). `missing` adds the domains whose orders fail',
+    async run({ apps }, { missing }) {
+      const found = await apps.certificates.list(missing);
+      return found ? Response.json(found) : reply(`Cannot list the certificates: ${unreachable}.`, 503);
+    },
+  }),
+  operation({
+    ...change,
+    route: 'PUT /certificates',
+    summary: 'Lets the system order them from an ACME authority. The body is JSON with `email` and `directory`',
+    async run({ apps }, _, context) {
+      const { email = '', directory = '' } = await textFieldsIn(context);
+      if (!email.includes('@') || !URL.canParse(directory))
+        return reply('Nothing has changed: an email address and the URL of a directory are needed.', 400);
+      const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+      const key = privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+      return replyTo(await apps.certificates.setAccount({ email, directory, key }));
+    },
+  }),
+  operation({
+    ...change,
+    route: 'PUT /certificates/:domain',
+    summary: 'Stores one. The body is JSON with `certificate` and `key`',
+    async run({ apps }, _, context) {
+      const { certificate = '', key = '' } = await textFieldsIn(context);
+      return replyTo(await apps.certificates.set(domainOf(context), certificate, key, true));
+    },
+  }),
+  operation({
+    ...change,
+    route: 'DELETE /certificates/:domain',
+    summary: 'Removes one',
+    run: async ({ apps }, _, context) => replyTo(await apps.certificates.remove(domainOf(context))),
+  }),
+];
+
+function domainOf({ req }: Context): string {
+  return req.param('domain')!.toLowerCase();
+}
+
+/** Returns the fields of a JSON body whose values are texts. An invalid body has none. */
+async function textFieldsIn({ req }: Context): Promise<Partial<Record<string, string>>> {
+  const fields = Object.entries((await req.json().catch(() => undefined)) ?? {});
+  return Object.fromEntries(fields.flatMap(([name, value]) => (typeof value === 'string' ? [[name, value]] : [])));
+}
+
+function replyTo(result: Result<unknown, string>): Response {
+  return result.ok ? Response.json({}) : reply(`Nothing has changed: ${result.error}.`, 400);
+}

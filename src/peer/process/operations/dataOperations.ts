@@ -1,0 +1,99 @@
+import { parsePolicy, textOfProblem } from '../../../autopilot/document/index.ts';
+import { PieceReader, type SystemRecord } from '../../../backup/index.ts';
+import { bytesOfKey, type Result } from '../../../base/index.ts';
+import type { PinReply } from '../../../cell/index.ts';
+import { bytes, bytesKey } from '../../../client/index.ts';
+import { systemRecords } from '../../../records/index.ts';
+import { backupStream } from '../backups/backupStream.ts';
+import { lateStream, type WatchBegin } from '../http/lateStream.ts';
+import { pinMsMax, recordsBytesMax, watchBeginMs } from '../limits.ts';
+import { restoreRecords } from '../records/recordRestore.ts';
+import { problemOf } from '../records/savedRecord.ts';
+import type { Root } from '../root.ts';
+import { withTimeLimit } from '../timeLimit.ts';
+import { eventStream, type Operation, operation, type PeerServices, reply } from './operation.ts';
+import { flag, keyParameter, optional, required } from './parameters.ts';
+
+export const dataOperations: readonly Operation[] = [
+  operation({
+    route: 'GET /watch',
+    role: 'read',
+    keys: 'prefix',
+    input: { prefix: keyParameter('PREFIX'), resume: optional('TOKEN'), locks: optional('1') },
+    summary:
+      'Changes of keys as server-sent events. `resume` or the header `Last-Event-ID` continues after a change, and `locks` adds reservations. Events named `begun` only carry a token',
+    async run({ store }, input, { req }) {
+      const resume = req.header('last-event-id') ?? input.resume;
+      // Without a prefix a token may continue any watch: the user may read all keys then.
+      const prefix = input.prefix === '' ? {} : { prefix: bytesOfKey(input.prefix) };
+      const query = { locks: input.locks === '1', ...prefix, ...(resume !== undefined && { resume }) };
+      const begin = (): Promise<WatchBegin> => store.as(bytesKey, bytes).watch(query);
+      const first = begin();
+      const early = await withTimeLimit(first, watchBeginMs);
+      if (early?.ok === false && early.error.kind === 'invalid')
+        return reply(`Cannot watch: ${early.error.message}.`, 400);
+      return eventStream(lateStream(first, begin));
+    },
+  }),
+  operation({
+    route: 'GET /backup',
+    role: 'operate',
+    keys: 'all',
+    input: { cell: required('CELL') },
+    summary: 'The rows of a cell that this peer leads, in the backup format',
+    async run({ root }, { cell }) {
+      const pinned = await pinSnapshot(root, cell);
+      if (pinned.kind === 'refused') return reply(`Cannot back up cell ${cell} now: ${pinned.reason}.`, 503);
+      return new Response(backupStream(pinned.pinnedSnapshot), {
+        headers: { 'content-type': 'application/octet-stream' },
+      });
+    },
+  }),
+  operation({
+    route: 'PUT /records',
+    role: 'admin',
+    input: { check: flag },
+    bodyBytesMax: recordsBytesMax,
+    summary:
+      'Restores [records of the system](../operate/backup.md#records-of-the-system) from a piece of a backup in the body. `check` only says whether that is possible',
+    async run(peer, { check }, { req }) {
+      const records = recordsIn(new Uint8Array(await req.arrayBuffer()));
+      if (records === undefined) return reply('The body is not a piece of a backup with records.', 400);
+      const problem = records.map(problemOf).find((one) => one !== undefined);
+      return problem === undefined ? restore(peer, records, check) : reply(problem, 400);
+    },
+  }),
+];
+
+async function pinSnapshot(root: Root, cell: string): Promise<PinReply> {
+  const pinning = root.request(root.lifecycle.pin, { cell });
+  const pinned = await withTimeLimit(pinning, pinMsMax);
+  if (pinned !== undefined) return pinned;
+  // Releases the snapshot if it still arrives.
+  void pinning.then((late) => late.kind === 'pinned' && late.pinnedSnapshot.close());
+  return { kind: 'refused', reason: `its leader could not write it to disk within ${pinMsMax / 1000} s` };
+}
+
+async function restore(peer: PeerServices, records: readonly SystemRecord[], isCheck: boolean): Promise<Response> {
+  const policy = records.find(({ name }) => systemRecords.policy.matches(name));
+  const document = policy === undefined ? '' : systemRecords.policy.codec.decode(policy.value).text;
+  const values = parsePolicy(document);
+  if (!values.ok)
+    return reply(
+      `The policy in the backup is invalid in this version:\n${values.error.map(textOfProblem).join('\n')}`,
+      400,
+    );
+  const others = isCheck ? [] : records.filter((one) => one !== policy);
+  let stored: Result<unknown, string> = await restoreRecords(peer.root, others);
+  if (stored.ok && peer.security !== undefined) stored = await peer.security.reseal();
+  if (stored.ok && policy !== undefined && !isCheck) stored = await peer.policy.write(document, values.value);
+  if (!stored.ok) return reply(`The records of the system cannot be restored: ${stored.error}. Try again later.`, 503);
+  return reply(isCheck ? 'The records can be restored.' : 'The records are restored.');
+}
+
+function recordsIn(body: Uint8Array): readonly SystemRecord[] | undefined {
+  const reader = new PieceReader();
+  reader.add(body);
+  const piece = reader.next();
+  return piece.ok && piece.value?.kind === 'records' && reader.remaining === 0 ? piece.value.records : undefined;
+}

@@ -1,0 +1,73 @@
+import type { Context } from 'hono';
+import type { Result } from '../../../base/index.ts';
+import type { Store } from '../../../client/index.ts';
+import type { System } from '../../../component/index.ts';
+import type { Permission } from '../../../gateway/index.ts';
+import type { HostedApps } from '../hosting/hostedApps.ts';
+import type { CachedReport } from '../status/cachedReport.ts';
+import type { LeaveOutcome } from '../leaveOutcome.ts';
+import type { LoopAdmin } from '../loops/loopAdmin.ts';
+import type { SystemPolicy } from '../records/systemPolicy.ts';
+import type { Root } from '../root.ts';
+import type { PeerSecurity } from '../security/peerSecurity.ts';
+import type { Parameter } from './parameters.ts';
+
+/** The parts of a running peer that operations use. */
+export interface PeerServices {
+  readonly root: Root;
+  readonly system: System;
+  readonly store: Store<string, unknown>;
+  readonly status: CachedReport;
+  readonly policy: SystemPolicy;
+  readonly loops: LoopAdmin;
+  readonly apps: HostedApps;
+  /** Missing in a system without TLS and passwords. */
+  readonly security: PeerSecurity | undefined;
+  /** Returns an empty text until the peer has joined a system. */
+  systemId(): string;
+  leave(): Promise<LeaveOutcome>;
+}
+
+/** A row of the table of operations. Routes, permissions, the audit trail and docs/reference/http.md derive from it. */
+export interface Operation<Input = unknown> {
+  /** `METHOD /path`. A segment such as `:name` is a path parameter. */
+  readonly route: `${'GET' | 'POST' | 'PUT' | 'DELETE'} /${string}`;
+  /** The lowest role that may use it. `open`: no login is needed. */
+  readonly role: Permission['role'] | 'open';
+  /** The keys that the user needs access to: all, or those that the query parameter with this name selects. */
+  readonly keys?: 'all' | 'key' | 'prefix';
+  /** In a system without passwords the request must have the deploy key. */
+  readonly needsDeployKey?: true;
+  /** Keeps a request other than GET out of the audit trail. */
+  readonly isUnaudited?: true;
+  /** The request may end the login of its user, who still gets the response. */
+  readonly mayEndLogin?: true;
+  /** The query parameters. They are checked before `run`. */
+  readonly input?: { readonly [Name in keyof Input]: Parameter<Input[Name]> };
+  /** A larger body gets status 413. */
+  readonly bodyBytesMax?: number;
+  /** Markdown for docs/reference/http.md; empty for the files that the page loads. */
+  readonly summary: string;
+  run(peer: PeerServices, input: Input, context: Context): Response | Promise<Response>;
+}
+
+/** Infers the type of the handler's input from the parameters. */
+export function operation<Input>(row: Operation<Input>): Operation {
+  return row;
+}
+
+/** Returns a response with one or more lines of text. */
+export function reply(text: string, status = 200): Response {
+  return new Response(`${text}\n`, { status, headers: { 'content-type': 'text/plain; charset=UTF-8' } });
+}
+
+/** Returns the value as JSON, or the sentence "`problem`: reason." with an error status. */
+export function jsonOr(problem: string, result: Result<unknown, string>, status = 503): Response {
+  return result.ok ? Response.json(result.value) : reply(`${problem}: ${result.error}.`, status);
+}
+
+/** Returns server-sent events. Without these headers proxies such as nginx would buffer them. */
+export function eventStream(events: ReadableStream<Uint8Array>): Response {
+  const headers = { 'content-type': 'text/event-stream', 'cache-control': 'no-cache', 'x-accel-buffering': 'no' };
+  return new Response(events, { headers });
+}

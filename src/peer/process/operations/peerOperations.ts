@@ -1,0 +1,107 @@
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { usableKeys } from '../http/httpAccess.ts';
+import { withUsableKeys } from '../status/visibleStatus.ts';
+import { metricsOf } from '../status/metrics.ts';
+import { contentTypes, pageFiles } from '../http/pageFiles.ts';
+import { withoutHidden } from '../status/peerReports.ts';
+import { reasonNotReady } from '../status/readiness.ts';
+import type { LeaveOutcome } from '../leaveOutcome.ts';
+import { findNodes, setAttributes } from '../status/componentGraph.ts';
+import { type Operation, operation, reply } from './operation.ts';
+import { flag, optional, required } from './parameters.ts';
+
+const page = new URL('../../../web/dashboard/', import.meta.url);
+
+const leaveReplies: Readonly<Record<LeaveOutcome, [text: string, status: number]>> = {
+  left: ['The peer has left. You can delete its folder.', 200],
+  'not yet': [
+    'The peer is still moving its data to other peers. Run this again later; selfman status shows the progress.',
+    503,
+  ],
+  alone: ['There is no other peer to take over the data. Start another peer first, or stop this one instead.', 409],
+};
+
+export const peerOperations: readonly Operation[] = [
+  ...Object.entries(pageFiles).map(([path, name]) =>
+    operation({
+      route: `GET /${path.slice(1)}`,
+      role: 'read',
+      summary: path === '/' ? 'The page that shows the system' : '',
+      run: () => pageFile(name),
+    }),
+  ),
+  operation({
+    route: 'GET /health',
+    role: 'open',
+    summary: 'Liveness: 200 while the process responds',
+    run: () => reply('alive'),
+  }),
+  operation({
+    route: 'GET /ready',
+    role: 'open',
+    summary: 'Readiness: 200 if clients may be sent to this peer, else 503 with the reason',
+    async run({ status }) {
+      const reason = reasonNotReady(await status.get());
+      return reason === undefined ? reply('ready') : reply(`not ready: ${reason}`, 503);
+    },
+  }),
+  operation({
+    route: 'GET /status',
+    role: 'read',
+    input: { all: flag },
+    summary:
+      'JSON: peers, cells and repairs, as this peer sees them (type `StatusReport` of `selfman`). `all` adds peers that have been gone for an hour',
+    async run({ status }, { all }, context) {
+      const report = withUsableKeys(await status.get(), usableKeys(context));
+      return Response.json(all ? report : withoutHidden(report));
+    },
+  }),
+  operation({
+    route: 'GET /metrics',
+    role: 'read',
+    summary: 'The same for Prometheus',
+    async run({ status, apps }) {
+      const { type, text } = await metricsOf(withoutHidden(await status.get()), await apps.metrics());
+      return new Response(text, { headers: { 'content-type': type } });
+    },
+  }),
+  operation({
+    route: 'GET /components',
+    role: 'operate',
+    keys: 'all',
+    input: { path: optional('PATH') },
+    summary:
+      'JSON: the components that run in this peer, or the nodes that a path such as `//cells` or `//*[queued>0]` selects',
+    run({ system }, { path }) {
+      if (path === undefined) return Response.json(system.inventory());
+      const found = findNodes(system, path);
+      return found.ok ? Response.json(found.value) : reply(`${found.error}.`, 400);
+    },
+  }),
+  operation({
+    route: 'POST /components',
+    role: 'admin',
+    input: { path: required('PATH', { mayBeEmpty: true }), value: required('VALUE', { mayBeEmpty: true }) },
+    summary: 'Sets attributes of components',
+    run({ system }, { path, value }) {
+      const set = setAttributes(system, path, value);
+      return set.ok ? Response.json({ set: set.value }) : reply(`${set.error}.`, 400);
+    },
+  }),
+  operation({
+    route: 'POST /leave',
+    role: 'operate',
+    summary:
+      '200 when the peer has left the system for good, 503 while it hands over, 409 if no other peer can take over',
+    run: async (peer) => reply(...leaveReplies[await peer.leave()]),
+  }),
+];
+
+async function pageFile(name: string): Promise<Response> {
+  const file = new URL(name, page);
+  if (!existsSync(file))
+    return reply('This program was bundled without the page. Open the page of another peer, or /status.', 404);
+  const type = contentTypes[name.slice(name.lastIndexOf('.') + 1) as keyof typeof contentTypes];
+  return new Response(await readFile(file), { headers: { 'content-type': type } });
+}

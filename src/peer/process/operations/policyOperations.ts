@@ -1,0 +1,109 @@
+import {
+  changesBetween,
+  parsePolicy,
+  settingsReport,
+  template,
+  textOfProblem,
+} from '../../../autopilot/document/index.ts';
+import { effectiveSettings, type GivenSettings, replay, textOfWish } from '../../../autopilot/index.ts';
+import { failure, type Result, success } from '../../../base/index.ts';
+import { type PolicyReport, policyBytesMax } from '../../../httpApi/index.ts';
+import { policyMsMax } from '../limits.ts';
+import type { PolicyChange } from '../records/systemPolicy.ts';
+import { type Operation, operation, type PeerServices, reply } from './operation.ts';
+import { flag } from './parameters.ts';
+
+const tooLarge = `The document has more than ${policyBytesMax / 1024} KB. Nothing was changed.`;
+const dayMs = 86_400_000;
+const empty =
+  'The document is empty. Nothing was changed. To return all settings to their defaults, use the document {}.';
+const notText = 'The document is not UTF-8 text. Save it as UTF-8 and try again.';
+
+export const policyOperations: readonly Operation[] = [
+  operation({
+    route: 'GET /policy',
+    role: 'read',
+    input: { text: flag },
+    summary:
+      'JSON: the [policy](../operate/policy.md), and the settings of this peer with their sources. `text`: only the YAML document, or a template',
+    async run({ policy }, input, context) {
+      const found = await policy.read(policyMsMax);
+      if (!found.ok) return unavailable(found.error);
+      const { version = 0, text = '', atMs = 0, by = '', values = {} } = found.value ?? {};
+      if (input.text) return context.text(version === 0 ? template() : text);
+      const settings = settingsReport(effectiveSettings(values, policy.options));
+      return Response.json({ version, text, atMs, by, settings } satisfies PolicyReport);
+    },
+  }),
+  operation({
+    route: 'PUT /policy',
+    role: 'operate',
+    keys: 'all',
+    input: { check: flag, test: flag },
+    summary:
+      'Makes the body the policy of all peers. `check` only lists the changes, and `test` the actions that the loops would have taken in the last day. 400 names every problem with its line',
+    async run(peer, { check, test }, { req }) {
+      const text = await textIn(req.raw.body);
+      if (!text.ok) return reply(text.error, 400);
+      if (text.value.trim() === '') return reply(empty, 400);
+      const values = parsePolicy(text.value);
+      if (!values.ok) return reply(values.error.map(textOfProblem).join('\n'), 400);
+      if (test) return dryRun(peer, values.value);
+      if (check) {
+        const current = await peer.policy.read(policyMsMax);
+        return current.ok ? reply(listOfChanges(current.value?.values, values.value)) : unavailable(current.error);
+      }
+      const stored = await peer.policy.write(text.value, values.value);
+      return stored.ok ? reply(textOfChange(stored.value)) : unavailable(stored.error);
+    },
+  }),
+];
+
+async function dryRun({ policy, loops }: PeerServices, values: GivenSettings): Promise<Response> {
+  const minutes = await loops.minutes(Date.now() - dayMs);
+  if (!minutes.ok) return unavailable(minutes.error);
+  if (minutes.value.length === 0) return reply('Nothing was measured yet. Try again in two minutes.', 503);
+  const { settings } = effectiveSettings(values, policy.options);
+  const found = replay(minutes.value, settings, await loops.replicas());
+  const firstMs = minutes.value[0]!.atMs;
+  const head = `With this policy the loops would have done ${found.length === 0 ? 'nothing' : 'this'} since ${timeOf(firstMs)}:`;
+  const lines = found.map(({ atMs, loop, isAdvice, wish }) => {
+    const advice = isAdvice ? ' (advice only)' : '';
+    return `${timeOf(atMs)}  ${loop.padEnd(10)}  ${textOfWish({ ...wish, loop })}${advice}`;
+  });
+  return reply([found.length === 0 ? head.replace(/:$/, '.') : head, ...lines].join('\n'));
+}
+
+function timeOf(atMs: number): string {
+  return new Date(atMs).toISOString().slice(0, 16).replace('T', ' ');
+}
+
+function textOfChange({ before, now }: PolicyChange): string {
+  if (before === now) return `Nothing was changed: version ${now.version} of the policy has the same text.`;
+  return `${listOfChanges(before?.values, now.values)}\nVersion ${now.version} of the policy is stored for all peers.`;
+}
+
+function listOfChanges(before: GivenSettings = {}, after: GivenSettings): string {
+  const changes = changesBetween(before, after);
+  return changes.length === 0 ? 'No setting changes.' : changes.join('\n');
+}
+
+function unavailable(reason: string): Response {
+  return reply(`The policy is not available: ${reason}. Try again later.`, 503);
+}
+
+/** The text of a request's body, without its byte-order mark. */
+async function textIn(body: ReadableStream<Uint8Array> | null): Promise<Result<string, string>> {
+  const chunks: Uint8Array[] = [];
+  let length = 0;
+  for await (const chunk of body ?? []) {
+    length += chunk.length;
+    if (length > policyBytesMax) return failure(tooLarge);
+    chunks.push(chunk);
+  }
+  try {
+    return success(new TextDecoder('utf-8', { fatal: true }).decode(Buffer.concat(chunks)));
+  } catch {
+    return failure(notText);
+  }
+}

@@ -1,0 +1,23 @@
+import { appOperations } from './appOperations.ts';
+import { cellOperations } from './cellOperations.ts';
+import { certificateOperations } from './certificateOperations.ts';
+import { dataOperations } from './dataOperations.ts';
+import { loopOperations } from './loopOperations.ts';
+import type { Operation } from './operation.ts';
+import { peerOperations } from './peerOperations.ts';
+import { policyOperations } from './policyOperations.ts';
+import { securityOperations } from './securityOperations.ts';
+
+/** All admin operations, by their headings in docs/reference/http.md. */
+export const operationGroups: Readonly<Record<string, readonly Operation[]>> = {
+  Peer: peerOperations,
+  Data: dataOperations,
+  Cells: cellOperations,
+  Policy: policyOperations,
+  Loops: loopOperations,
+  Security: securityOperations,
+  Applications: appOperations,
+  Certificates: certificateOperations,
+};
+
+export const operations: readonly Operation[] = Object.values(operationGroups).flat();

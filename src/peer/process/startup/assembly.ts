@@ -1,0 +1,174 @@
+import { effectiveSettings } from '../../../autopilot/index.ts';
+import { assert } from '../../../base/index.ts';
+import { type CellPolicy, checkpointBytes, usualReplicas } from '../../../cell/index.ts';
+import { type Fault, System } from '../../../component/index.ts';
+import { Figures } from '../../../gateway/index.ts';
+import { EventualFigures } from '../../../router/index.ts';
+import { type FileBudget, formatAddress, parseAddress } from '../../../world/real/index.ts';
+import { AppRuntime } from '../hosting/appRuntime.ts';
+import { type HttpServer, serveHttp } from '../http/httpServer.ts';
+import { ownNames } from '../http/ownNames.ts';
+import { joinWarning, missingPeers } from './startupWait.ts';
+import { expectationMs } from '../limits.ts';
+import { makeLog } from '../log.ts';
+import { type Machine, openMachine } from './machine.ts';
+import type { PeerServices } from '../operations/operation.ts';
+import { settingsIn } from '../optionSettings.ts';
+import type { CheckedOptions } from '../options.ts';
+import type { Peer } from '../peer.ts';
+import { redisPortAmong } from './redisPort.ts';
+import { machineRoot, type Root } from '../root.ts';
+import { securedPeerAmong } from './securedContact.ts';
+import type { PeerSecurity } from '../security/peerSecurity.ts';
+import { type EndReason, StartError, StartupStatus, sentence } from './startupStatus.ts';
+import { PeerThreads } from '../threads/peerThreads.ts';
+
+interface Foundation extends Machine {
+  readonly options: CheckedOptions;
+  readonly startupStatus: StartupStatus;
+  readonly seats: PeerThreads;
+  readonly budget: FileBudget;
+}
+
+/** The running parts from which a `Peer` is made. */
+export interface PeerParts extends Foundation {
+  readonly figures: Figures;
+  readonly eventual: EventualFigures;
+  readonly runtime: AppRuntime;
+  readonly system: System;
+  readonly root: Root;
+  readonly http: HttpServer | undefined;
+}
+
+type CreatePeer = (parts: PeerParts) => { readonly peer: Peer; readonly services: PeerServices };
+
+/**
+ * Opens the disk and the sockets and starts all peer threads in parallel: the first peer may wait for cells whose
+ * members are on the others.
+ */
+export async function startPeer(
+  create: CreatePeer,
+  options: CheckedOptions,
+  plan: readonly CheckedOptions[],
+  budget: FileBudget,
+  onProgress: ((text: string) => void) | undefined,
+): Promise<Peer> {
+  const log = makeLog(options.name);
+  const { security, platform } = await openMachine(options, budget, log);
+  const progress = onProgress ?? (() => {});
+  progress(`Peer ${platform.identity.name} has opened ${options.data} and listens at ${platform.address}.`);
+  const startupStatus = new StartupStatus(progress, onProgress ?? ((text) => log.note('warn', 'start', () => text)));
+  const own = parseAddress(platform.address);
+  assert(own.ok, () => `${platform.address} is where this peer listens`);
+  const join = [own.value, ...options.join];
+  for (const { data } of plan) security?.share(data);
+  const seats = new PeerThreads(
+    plan.map((seat) => ({ ...seat, join, beginWith: undefined, new: false })),
+    budget,
+    progress,
+  );
+  void seats.failed.then((reason) => startupStatus.end({ kind: 'failed', reason: sentence(reason) }));
+  try {
+    return await assemble(create, { options, platform, security, startupStatus, seats, budget });
+  } catch (thrown) {
+    await seats.stop();
+    await platform.close();
+    throw thrown;
+  }
+}
+
+async function assemble(create: CreatePeer, foundation: Foundation): Promise<Peer> {
+  const { options, platform, security, startupStatus, budget } = foundation;
+  const [figures, eventual] = [new Figures(), new EventualFigures()];
+  const runtime = new AppRuntime(options, security?.credential);
+  // Nothing is awaited between listening and `create`, so no request arrives before `services` exists.
+  const http =
+    options.http &&
+    (await serveHttp(
+      options.http,
+      platform.address,
+      ownNames(options),
+      () => services,
+      security?.credential,
+      budget.http,
+    ));
+  if (http !== undefined && !http.ok) throw new StartError(http.error);
+  const system = new System({
+    scheduler: platform.scheduler,
+    onFault: (fault) => platform.world.log.note('error', 'fault', () => describe(fault)),
+    onHalt: (fault) => startupStatus.end({ kind: 'failed', reason: `A bug stopped this peer, at ${describe(fault)}` }),
+  });
+  const root = machineRoot(system, {
+    platform,
+    users: security?.directory,
+    runner: runtime.runner,
+    stores: runtime.stores,
+    figures,
+    clientsMax: budget.clients,
+    eventual,
+    policy: policyOf(options),
+    loopOptions: settingsIn(options),
+    contacts: options.join.map(formatAddress),
+    beginsTogether: options.beginWith !== undefined,
+    isNew: options.new || options.listen.port === 0,
+    holds: options.holds,
+    http: http?.value.address ?? '',
+    zone: options.zone,
+    host: options.host,
+    joined: (isFounding) => {
+      startupStatus.becomeJoined();
+      if (!isFounding) return;
+      const { address, identity } = platform;
+      const how = security === undefined ? `Others join it with --join ${address}` : 'It has TLS and passwords';
+      startupStatus.progress(`Peer ${identity.name} creates a new system. ${how}.`);
+    },
+    ready: () => startupStatus.becomeReady(),
+    startupStatus: (reason, isFinal) => {
+      if (isFinal || startupStatus.isOver) startupStatus.tell(reason, isFinal);
+      else void adviceOn(options, security).then((advice) => startupStatus.report(advice ?? reason));
+    },
+    endReason: (endReason) => startupStatus.end(endReason),
+  });
+  const { peer, services } = create({ ...foundation, figures, eventual, runtime, system, root, http: http?.value });
+  await untilReady(peer, foundation);
+  const advice = joinWarning(await peer.status(), options.join.map(formatAddress));
+  if (advice !== undefined) startupStatus.progress(advice);
+  void http?.value.load();
+  return peer;
+}
+
+/** Says meanwhile which peers are missing. If the start fails, the peer is stopped. */
+async function untilReady(peer: Peer, { security, startupStatus, seats }: Foundation): Promise<void> {
+  const timer = setInterval(async () => {
+    startupStatus.report(security?.credential.obstacle ?? missingPeers(await peer.status()));
+  }, expectationMs);
+  try {
+    await Promise.race([Promise.all([startupStatus.ready, seats.ready]), peer.ended.then(failOnEnd)]);
+  } catch (thrown) {
+    await peer.stop();
+    throw thrown;
+  } finally {
+    clearInterval(timer);
+  }
+}
+
+/** Why none of the contacts may have answered; undefined if nothing more is known. */
+async function adviceOn({ join }: CheckedOptions, security: PeerSecurity | undefined): Promise<string | undefined> {
+  return (
+    security?.credential.obstacle ?? (await redisPortAmong(join)) ?? (security ? undefined : securedPeerAmong(join))
+  );
+}
+
+function failOnEnd(endReason: EndReason): never {
+  throw new StartError(endReason.kind === 'left' ? 'The peer left while it was starting.' : sentence(endReason.reason));
+}
+
+function describe({ path, event, error }: Fault): string {
+  return `${path}, ${event}: ${error instanceof Error ? error.message : String(error)}`;
+}
+
+function policyOf(options: CheckedOptions): CellPolicy {
+  const { memberDeadMs, scrubEveryMs } = effectiveSettings({}, settingsIn(options)).settings;
+  const every = Number.isFinite(scrubEveryMs) ? scrubEveryMs : undefined;
+  return { replicas: usualReplicas, reads: options.reads, memberDeadMs, checkpointBytes, scrubEveryMs: every };
+}

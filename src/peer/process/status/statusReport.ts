@@ -1,0 +1,101 @@
+import type { Figures } from '../../../gateway/index.ts';
+import {
+  type BackupReport,
+  type FigureReport,
+  type SelfReport,
+  type StatusReport,
+  unavailableCells,
+  version,
+} from '../../../httpApi/index.ts';
+import type { EventualFigures } from '../../../router/index.ts';
+import { expiryWarning } from '../../../security/index.ts';
+import type { RealPlatform } from '../../../world/real/index.ts';
+import type { PeerState } from '../../index.ts';
+import { backupWarning } from '../backups/backupStatus.ts';
+import { levelOfRecords, recordCellMsMax } from '../limits.ts';
+import type { PeerSecurity } from '../security/peerSecurity.ts';
+import { sentence } from '../startup/startupStatus.ts';
+import { cellReports } from './cellReports.ts';
+import { peerReports } from './peerReports.ts';
+
+interface Sources {
+  /** Undefined if the peer did not answer in time. */
+  readonly state: PeerState | undefined;
+  readonly self: SelfReport;
+  readonly figures: Figures;
+  readonly eventual: EventualFigures;
+  readonly platform: RealPlatform;
+  readonly events: number;
+  readonly troubles: readonly string[];
+  readonly security: Pick<PeerSecurity, 'credential' | 'isExpelled'> | undefined;
+  readonly backups: BackupReport | undefined;
+}
+
+const noRecordCellKnown =
+  'This peer has not heard of the cell with the applications, users and policy, so that cell has no leader. Run selfman status at a peer that has been in the system for longer.';
+
+/** Makes the status report of a peer. */
+export function statusReport(sources: Sources): StatusReport {
+  const { state, self, security, backups } = sources;
+  const cells = state === undefined ? { cells: [], reservedCell: undefined } : cellReports(state);
+  const peers = state === undefined ? [] : peerReports(state, sources.platform.world.clock.monotonicMs());
+  const obstacle = unavailableCells(cells).length > 0 ? security?.credential.obstacle : undefined;
+  const troubles = [
+    ...sources.troubles,
+    ...(state === undefined ? ['The peer is too busy to report its state.'] : []),
+    ...(obstacle === undefined ? [] : [sentence(obstacle)]),
+  ];
+  const warnings = [
+    cells.cells.length > 0 &&
+    cells.reservedCell === undefined &&
+    (state?.versions.level ?? 0) >= levelOfRecords &&
+    self.uptimeMs > recordCellMsMax
+      ? noRecordCellKnown
+      : undefined,
+    backups && backupWarning(backups),
+    security && expiryWarning(security.credential.keys.authority, Date.now()),
+  ];
+  return {
+    version,
+    featureLevel: state?.versions.level ?? 0,
+    systemId: state?.view?.systemId ?? '',
+    self,
+    peers: peers.map((peer) => ({ ...peer, isExpelled: security?.isExpelled(peer.name) ?? false })),
+    hiddenPeers: 0,
+    ...cells,
+    figures: figureReport(sources),
+    troubles: [...new Set(troubles)],
+    warnings: warnings.filter((text) => text !== undefined),
+    backups,
+  };
+}
+
+function figureReport({ figures, eventual, platform, events }: Sources): FigureReport {
+  const { journalBytes, engineBytes } = platform.world.storage.sizeBytes();
+  const { clients, commands, errors, unknown, bytesIn, bytesOut } = figures;
+  return {
+    clients,
+    commands,
+    errors,
+    unknown,
+    eventualTaken: eventual.taken,
+    eventualOwed: eventual.owed,
+    eventualLost: eventual.lost,
+    bytesIn,
+    bytesOut,
+    events,
+    framesDropped: platform.framesDropped,
+    journalBytes,
+    engineBytes,
+    memoryBytes: residentBytes(),
+  };
+}
+
+/** Reading the resident size needs a file. If none can be opened, the peak is reported. */
+function residentBytes(): number {
+  try {
+    return process.memoryUsage.rss();
+  } catch {
+    return process.resourceUsage().maxRSS * 1024;
+  }
+}
