@@ -50,7 +50,7 @@ export const anySortedEdit = fc.oneof(
   fc.record({ kind: fc.constant('pop' as const), count: fc.nat(2), atEnd: fc.boolean() }),
 );
 
-export const anySortedLook = fc.oneof(
+export const anySortedQuery = fc.oneof(
   fc.constant({ kind: 'size' as const }),
   fc.constant({ kind: 'elements' as const }),
   fc.record({ kind: fc.constant('values' as const), names: fc.array(anyMember, { maxLength: 3 }) }),
@@ -73,7 +73,7 @@ const of = fc.constant('sortedSet' as const);
 /** Commands about few sorted sets, so that they meet. Sums are left out: they depend on the order of what is added. */
 export const anySortedCommand = fc.oneof(
   { weight: 5, arbitrary: fc.record({ kind: fc.constant('collectionEdit'), key: anyKey, of, does: anySortedEdit }) },
-  { weight: 2, arbitrary: fc.record({ kind: fc.constant('collectionRead'), key: anyKey, of, at: anySortedLook }) },
+  { weight: 2, arbitrary: fc.record({ kind: fc.constant('collectionRead'), key: anyKey, of, at: anySortedQuery }) },
   fc.record({ kind: fc.constant('combineScores'), ...combination }),
   fc.record({ kind: fc.constant('combineScoresInto'), ...combination, to: anyKey }),
   fc.record({ kind: fc.constant('keepSelected'), key: anyKey, selection: anySelection, to: anyKey }),

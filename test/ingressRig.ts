@@ -14,13 +14,13 @@ import type { Pool } from 'undici';
 import { afterEach } from 'vitest';
 import type { Route } from '../src/hosting/index.ts';
 import type { Backend } from '../src/runner/ingress/backend.ts';
-import { Desk } from '../src/runner/ingress/desk.ts';
 import { forward, newPool } from '../src/runner/ingress/forward.ts';
 import { Ingress } from '../src/runner/ingress/ingress.ts';
+import { listen } from '../src/runner/ingress/listeners.ts';
 import { PeerLinks } from '../src/runner/ingress/peerLinks.ts';
 import type { Timeouts } from '../src/runner/ingress/port.ts';
-import { listen } from '../src/runner/ingress/reception.ts';
 import { RequestLog } from '../src/runner/ingress/requestLog.ts';
+import { RequestTracker } from '../src/runner/ingress/requestTracker.ts';
 import { TrustedProxies } from '../src/runner/ingress/trustedProxies.ts';
 import { newAuthority } from '../src/security/index.ts';
 
@@ -33,7 +33,7 @@ export const portOf = (address: string): number => Number(address.split(':')[1])
 
 /** A server on this machine, to which the ingress passes requests on. */
 export class Instance implements Backend {
-  readonly desk = new Desk();
+  readonly tracker = new RequestTracker();
   readonly headers = {};
   affinityKey = '';
   isReady = true;
@@ -51,13 +51,13 @@ export class Instance implements Backend {
     ends.push(() => this.stop());
   }
 
-  static async start(answer: RequestListener, release = 1, app = 'shop'): Promise<Instance> {
-    const server = createServer({ maxHeaderSize: 2 ** 20 }, answer);
+  static async start(response: RequestListener, release = 1, app = 'shop'): Promise<Instance> {
+    const server = createServer({ maxHeaderSize: 2 ** 20 }, response);
     return new Instance(server, portOf(await listen(server, '127.0.0.1', 0)), release, app);
   }
 
-  serve(...[asked, answer, headers, observer]: Parameters<Backend['serve']>): ReturnType<Backend['serve']> {
-    return forward(this.#pool, asked, answer, headers, this.desk, observer);
+  serve(...[request, response, headers, observer]: Parameters<Backend['serve']>): ReturnType<Backend['serve']> {
+    return forward(this.#pool, request, response, headers, this.tracker, observer);
   }
 
   connect(): Promise<Socket> {
@@ -86,7 +86,7 @@ export class Place {
   readonly instances: readonly Instance[];
   readonly ingress: Ingress;
   /** The lines of its log. */
-  asked = '';
+  accessLog = '';
   port = 0;
   relay = '';
 
@@ -97,7 +97,7 @@ export class Place {
   }
 
   #note(app: string, lines: string): void {
-    this.asked += lines.replaceAll(/^\S+Z /gm, `${app} `).replaceAll(/\d+ ms$/gm, 'ms');
+    this.accessLog += lines.replaceAll(/^\S+Z /gm, `${app} `).replaceAll(/\d+ ms$/gm, 'ms');
   }
 
   static async start(
@@ -109,7 +109,7 @@ export class Place {
     const place = new Place(instances, links, proxies);
     if (routes !== 'unknown') place.ingress.follow(routes.map((one) => ({ ...route, ...one })));
     const servers = [place.ingress.open(isRedirected, timeouts), place.ingress.openRelay()];
-    const [outer, relay] = await Promise.all(servers.map((one) => place.ingress.reception.open(one, '127.0.0.1', 0)));
+    const [outer, relay] = await Promise.all(servers.map((one) => place.ingress.listeners.open(one, '127.0.0.1', 0)));
     [place.port, place.relay] = [portOf(outer!), relay!];
     ends.push(() => servers.map((one) => one.close()));
     return place;
@@ -128,10 +128,10 @@ export interface Answer {
 }
 
 export async function ask(port: number, options: RequestOptions = {}, body?: string | Buffer): Promise<Answer> {
-  const asked = request({ host: '127.0.0.1', port, ...options, headers: { host: 'shop.test', ...options.headers } });
-  asked.end(body);
-  const [answer] = (await once(asked, 'response')) as [IncomingMessage];
-  return { status: answer.statusCode!, headers: answer.headers, text: await text(answer) };
+  const outgoing = request({ host: '127.0.0.1', port, ...options, headers: { host: 'shop.test', ...options.headers } });
+  outgoing.end(body);
+  const [response] = (await once(outgoing, 'response')) as [IncomingMessage];
+  return { status: response.statusCode!, headers: response.headers, text: await text(response) };
 }
 
 /** Sends words as they are, and returns all that comes back until the connection ends. */
@@ -141,10 +141,10 @@ export function say(port: number, ...lines: readonly string[]): Promise<string> 
   return text(socket);
 }
 
-export const hello: RequestListener = (_asked, answer) => answer.end('hello');
+export const hello: RequestListener = (_request, response) => response.end('hello');
 /** As if its process ended. */
-export const crash: RequestListener = (asked) => asked.socket.destroy();
-export const echo: RequestListener = (asked, answer) => asked.pipe(answer);
+export const crash: RequestListener = (request) => request.socket.destroy();
+export const echo: RequestListener = (request, response) => request.pipe(response);
 export const certificate = { domain: 'shop.test', ...newAuthority(Date.now()) };
 
 export async function http2To(place: Place): Promise<ClientHttp2Session> {

@@ -11,7 +11,7 @@ import type { PinReply } from './storage/pinnedSnapshot.ts';
  * Asks what would be lost if the cell continued with this peer's copy alone. If `consent` is the sentence from that
  * answer, the cell does continue so. A failure says why that is not possible.
  */
-export interface RescueWish {
+export interface RescueRequest {
   readonly cell: string;
   readonly consent: string | undefined;
   readonly reply: Ref<Result<DataLoss, string>>;
@@ -33,7 +33,7 @@ export const CellStatus = port('cell status', {
      */
     standDown: event<{ readonly reply: Ref<boolean> }>(),
     /** Recovers a cell that has lost its majority for good. */
-    rescue: event<RescueWish>(),
+    rescue: event<RescueRequest>(),
     /** Applies these settings to all cells of this peer from now on. */
     govern: event<GovernedSettings>(),
     /** The number of members for cells without a factor of their own, as just read from the system's records. */

@@ -52,7 +52,7 @@ test('a new leader does not report its cell as lost before it has followers', ()
   const said: (number | undefined)[] = [];
   rig.universe.network.setConditions({ latencyMs: 10 });
   old.host.crash();
-  for (let look = 0; look < 3_000 && !said.includes(0); look++) {
+  for (let round = 0; round < 3_000 && !said.includes(0); round++) {
     rig.universe.runFor(1);
     for (const { report } of rig.peers) if (report?.role === 'leader') said.push(report.survivesFailures);
   }

@@ -146,7 +146,7 @@ class CellHost {
     membership.on.view((view) => this.#onView(view));
     membership.on.hint((fact) => this.#onHint(fact));
     this.#serveStatus();
-    init.localReads.serve((cell, asked) => this.#replicas.get(cell)?.requestHandler.find(asked));
+    init.localReads.serve((cell, command) => this.#replicas.get(cell)?.requestHandler.find(command));
     context.onStart(() => this.#start());
     context.onStop(() => this.#close());
   }

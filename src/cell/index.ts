@@ -7,7 +7,7 @@ export type { Member } from './cellConfig.ts';
 export { type CellHint, cellHint, cellTopicPrefix } from './cellHint.ts';
 export { cellProtocol } from './cellMessages.ts';
 export type { CellReport } from './cellReport.ts';
-export { CellStatus, type GovernedSettings, type RescueWish } from './cellStatus.ts';
+export { CellStatus, type GovernedSettings, type RescueRequest } from './cellStatus.ts';
 export { Cells } from './cells.ts';
 export { type Failpoint, failpoints, reachFailpoint } from './failpoints.ts';
 export { peersThatCount } from './featureLevels.ts';

@@ -1,5 +1,5 @@
 /** How often a leader looks for overdue transactions. */
-export const overdueLookMs = 100;
+export const overdueCheckMs = 100;
 /** How long a leader holds a request for changes before it answers that there are none. */
 export const changesHoldMs = 2_000;
 /** Maximum number of requests for changes that wait at one replica. */
@@ -47,7 +47,7 @@ export const waitingBytesMax = 64 * 1024 * 1024;
 export const waitingReadsMax = 65_536;
 /** How long a peer answers reads in one turn, and after how many reads it looks at the clock. */
 export const readTurnMs = 20;
-export const readsBetweenLooks = 8;
+export const readsPerClockCheck = 8;
 /**
  * How long a command may wait at the leader for an undecided transaction that has locked its keys, and how many may
  * wait.
@@ -152,7 +152,7 @@ export const usualReplicas = 3;
 /** How long a peer that has started waits for the replica target before its cells grow to the default. */
 export const targetWaitMs = 10_000;
 /** How often a leader checks whether all peers support a higher feature level. */
-export const levelLookMs = 1_000;
+export const levelCheckMs = 1_000;
 /** How often a leader plans the members of its cell. */
 export const planMs = 500;
 /** A learner may become a member if it was heard within this time and lacks at most this many entries. */
@@ -167,7 +167,7 @@ export const shunnedMs = 600_000;
 export const vouchesMax = 64;
 // Splits and merges.
 /** How long a request to merge a cell with the one below is valid. */
-export const mergeWishMs = 5_000;
+export const mergeRequestMs = 5_000;
 /** Maximum number of keys for each turn that a leader visits to find the middle, or counts after a split. */
 export const walkedKeysMax = 2_048;
 /** Keys are counted in steps of this many, until the turn has taken this long. */

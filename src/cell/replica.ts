@@ -270,8 +270,8 @@ export class Replica
     this.applier.synced();
   }
 
-  grant(wish: Bytes): AdminResult {
-    return this.#adminRequests.handle(this.leadership, wish);
+  grant(request: Bytes): AdminResult {
+    return this.#adminRequests.handle(this.leadership, request);
   }
 
   get isSealed(): boolean {

@@ -39,15 +39,15 @@ test('a damaged member counts again when its copy is repaired, and not before', 
   const { hurt, others } = hurtOneOf(rig);
   rig.universe.runFor(1_000);
   hurt.host.start();
-  let looks = 0;
+  let checks = 0;
   rig.until(10_000, () => {
     const told = others.map(said);
     if (hurt.report?.role === 'follower') return true;
-    looks++;
+    checks++;
     expect(told).toEqual([0, 0]);
     return false;
   });
-  expect(looks).toBeGreaterThan(0);
+  expect(checks).toBeGreaterThan(0);
   rig.until(1_000, () => rig.peers.every((peer) => said(peer) === 1));
   expect(rig.problems).toEqual([]);
 });
@@ -59,7 +59,7 @@ test('the cell is not reported as lost during a leader change or a restart of al
   rig.leaderPeer!.host.crash();
   const told = new Set<number | undefined>();
   const listen = (): void => {
-    for (let look = 0; look < 300; look++) {
+    for (let round = 0; round < 300; round++) {
       rig.universe.runFor(5);
       for (const peer of rig.peers) told.add(said(peer));
     }

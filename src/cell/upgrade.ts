@@ -1,7 +1,7 @@
 import type { Applier } from './applier.ts';
 import type { Acceptor } from './consensus/acceptor.ts';
 import type { Leadership } from './consensus/leadership.ts';
-import { levelLookMs } from './limits.ts';
+import { levelCheckMs } from './limits.ts';
 import type { ReplicaContext } from './replicaContext.ts';
 
 /** Runs on the leader: raises the feature level of its cell when all peers support a higher one. */
@@ -9,7 +9,7 @@ export class Upgrade {
   readonly #context: ReplicaContext;
   readonly #acceptor: Acceptor;
   readonly #applier: Applier;
-  #lookedMs = 0;
+  #checkedMs = 0;
 
   constructor(context: ReplicaContext, acceptor: Acceptor, applier: Applier) {
     this.#context = context;
@@ -20,8 +20,8 @@ export class Upgrade {
   tick(leadership: Leadership): void {
     const { world, levels } = this.#context;
     const now = world.clock.monotonicMs();
-    if (now - this.#lookedMs < levelLookMs) return;
-    this.#lookedMs = now;
+    if (now - this.#checkedMs < levelCheckMs) return;
+    this.#checkedMs = now;
     const { level, stage } = this.#applier.state;
     levels.reached(level);
     const common = this.#context.commonLevel();

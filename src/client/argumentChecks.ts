@@ -13,8 +13,11 @@ import { TransactionAbort } from './transactions/transactionAbort.ts';
  * would be worse.
  */
 
-export function checkPut(wish: { readonly when?: string; readonly expiresAfterMs?: number }): StoreError | undefined {
-  const { when = 'always', expiresAfterMs = 0 } = wish;
+export function checkPut(options: {
+  readonly when?: string;
+  readonly expiresAfterMs?: number;
+}): StoreError | undefined {
+  const { when = 'always', expiresAfterMs = 0 } = options;
   if (!['always', 'absent', 'present'].includes(when)) {
     return invalid('malformed', `when must be 'absent', 'present' or undefined, not ${when}`);
   }
@@ -23,8 +26,11 @@ export function checkPut(wish: { readonly when?: string; readonly expiresAfterMs
     : invalid('malformed', `expiresAfterMs is not a number: ${expiresAfterMs}`);
 }
 
-export function checkRead(wish: { readonly maxStalenessMs?: number; readonly limit?: number }): StoreError | undefined {
-  const { maxStalenessMs = 0, limit = 0 } = wish;
+export function checkRead(options: {
+  readonly maxStalenessMs?: number;
+  readonly limit?: number;
+}): StoreError | undefined {
+  const { maxStalenessMs = 0, limit = 0 } = options;
   if (!isAmount(maxStalenessMs)) return invalid('malformed', `maxStalenessMs is not a number: ${maxStalenessMs}`);
   const isLimit = limit === Number.POSITIVE_INFINITY || (Number.isSafeInteger(limit) && limit >= 0);
   return isLimit ? undefined : invalid('malformed', `limit must be a whole number, not ${limit}`);

@@ -30,8 +30,8 @@ export function boundsOf<K>(keys: KeyCodec<K>, query: RangeQuery<K>): Range {
   const from = query.from === undefined ? '' : keys.encode(keyAt<K>(query.from));
   const to = query.to === undefined ? undefined : keys.encode(keyAt<K>(query.to));
   const whole = query.prefix === undefined ? fullRange : subspaceOf(keys, keyAt<K>(query.prefix));
-  const asked = intersection(whole, { from, to }) ?? { from, to: from };
-  const bounds = intersection(asked, keys.bounds ?? fullRange) ?? { from, to: from };
+  const wanted = intersection(whole, { from, to }) ?? { from, to: from };
+  const bounds = intersection(wanted, keys.bounds ?? fullRange) ?? { from, to: from };
   return query.after === undefined ? bounds : behind(bounds, keys.encode(query.after), query.reverse ?? false);
 }
 

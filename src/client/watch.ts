@@ -148,8 +148,8 @@ export class Watch<K, V> implements AsyncIterable<Result<Change<K, V>, StoreErro
     });
   }
 
-  *#take(asked: Piece, answer: ChangesAnswer): Generator<Result<Change<K, V>, StoreError>> {
-    for (const changeEvent of this.#changeFeed.advance(asked, answer)) {
+  *#take(command: Piece, answer: ChangesAnswer): Generator<Result<Change<K, V>, StoreError>> {
+    for (const changeEvent of this.#changeFeed.advance(command, answer)) {
       yield this.#changeOf(changeEvent);
       if (this.#isClosed) return;
     }

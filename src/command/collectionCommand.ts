@@ -17,7 +17,7 @@ import {
   varint,
 } from '../base/index.ts';
 import { integer } from './integer.ts';
-import { sortedSetEdits, sortedSetLooks } from './sortedSetCommand.ts';
+import { sortedSetEdits, sortedSetQueries } from './sortedSetCommand.ts';
 
 /**
  * An element of a collection as clients see it: a member of a set (with an empty value), a member of a sorted set (its
@@ -45,7 +45,7 @@ export const collectionRead = union({
   random: variant(6, { count: varint, repeats: bool, seed: u32 }),
   /** Answers `elements`: the elements of a list between two indexes. Negative indexes count from the end. */
   slice: variant(7, { first: f64, last: f64 }),
-  ...sortedSetLooks,
+  ...sortedSetQueries,
   /**
    * Answers `many` with an `integer` each: the positions of a value in a list. `rank` is the first match to return,
    * negative to search from the end. `countMax` limits the number of matches, and `lengthMax` the number of compared
@@ -53,7 +53,7 @@ export const collectionRead = union({
    */
   positions: variant(23, { value: bytes, rank: f64, countMax: optional(varint), lengthMax: varint }),
 });
-export type Look = Infer<typeof collectionRead>;
+export type CollectionQuery = Infer<typeof collectionRead>;
 
 /** Changes of a collection. A collection without elements does not exist. */
 export const collectionEdit = union({

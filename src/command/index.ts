@@ -17,7 +17,7 @@ export {
   type Vote,
 } from './answer.ts';
 export { type ChangePosition, historyPlace, isBefore } from './changePosition.ts';
-export type { Combination, Edit, Element, Look } from './collectionCommand.ts';
+export type { CollectionQuery, Combination, Edit, Element } from './collectionCommand.ts';
 export {
   type Command,
   type CommandOf,

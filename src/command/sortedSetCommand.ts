@@ -15,7 +15,7 @@ export const selection = record({ span, isDown: bool, skip: varint, countMax: op
 export type Selection = Infer<typeof selection>;
 
 /** Additional reads for sorted sets. The value of an element is its score: `bytesOfScore`. */
-export const sortedSetLooks = {
+export const sortedSetQueries = {
   /** Answers `elements`: the selected members, in order. */
   selected: variant(20, { selection }),
   /** Answers `integer`: the number of members in the span. */

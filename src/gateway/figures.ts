@@ -22,7 +22,7 @@ export class Figures {
   /** Commands that were refused because of overload. */
   busy = 0;
   /** Commands that are with the store now. */
-  asked = 0;
+  inFlight = 0;
   /** Commands whose outcome is unknown. */
   unknown = 0;
   bytesIn = 0;

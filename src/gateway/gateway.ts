@@ -57,12 +57,12 @@ export const Gateway = component('gateway', {
   setup: (context, init: GatewayInit) => {
     const clientRegistry = new ClientRegistry(context, init);
     const { listener, membership } = context.requires;
-    listener.on.opened(({ connection, remote }) => clientRegistry.open(connection, remote));
-    listener.on.data(({ connection, bytes }) => clientRegistry.receive(connection, bytes));
-    listener.on.congested(({ connection, waitingBytes }) => clientRegistry.congested(connection, waitingBytes));
-    listener.on.drained(({ connection }) => clientRegistry.drained(connection));
-    listener.on.ended(({ connection }) => clientRegistry.end(connection));
-    listener.on.closed(({ connection }) => clientRegistry.onClosed(connection));
+    listener.on.opened(({ connection: id, remote }) => clientRegistry.open(id, remote));
+    listener.on.data(({ connection: id, bytes }) => clientRegistry.receive(id, bytes));
+    listener.on.congested(({ connection: id, waitingBytes }) => clientRegistry.congested(id, waitingBytes));
+    listener.on.drained(({ connection: id }) => clientRegistry.drained(id));
+    listener.on.ended(({ connection: id }) => clientRegistry.end(id));
+    listener.on.closed(({ connection: id }) => clientRegistry.onClosed(id));
     membership.on.hint((fact) => clientRegistry.versions.learn(fact));
     membership.on.view(({ peers, systemId }) => {
       clientRegistry.systemId = systemId;
@@ -93,7 +93,7 @@ class ClientRegistry implements ConnectionHost {
   /** Connections whose clients do not read what was written to them. */
   readonly #congested = new Set<Connection>();
   /** Reply slots whose command is with the store, by the tag of the call. */
-  readonly #asked = new IntMap<ReplySlot>();
+  readonly #inFlight = new IntMap<ReplySlot>();
   readonly #admission: Admission;
   readonly #admissionQueue: AdmissionQueue;
   readonly #blockedClients: BlockedClients;
@@ -132,23 +132,23 @@ class ClientRegistry implements ConnectionHost {
       this.#admissionQueue.expire();
       if (this.#admissionQueue.waiting > 0) this.#keepReviewing();
     });
-    this.#later = context.ref<Connection>((conversation) => this.flushAtTurnEnd(conversation));
+    this.#later = context.ref<Connection>((connection) => this.flushAtTurnEnd(connection));
     const changed = context.ref<void>(() => this.#dropStrangers());
     init.users?.follow(() => changed.tell());
   }
 
-  open(connection: ConnectionId, remote: string): void {
+  open(id: ConnectionId, remote: string): void {
     const { listener } = this.#context.requires;
     this.#figures.clientsEver++;
     if (this.#clients.size >= this.#commandContext.clientsMax) {
       this.#figures.clientsRefused++;
-      listener.emit.write({ connection, bytes: tooManyClients });
-      listener.emit.close({ connection });
+      listener.emit.write({ connection: id, bytes: tooManyClients });
+      listener.emit.close({ connection: id });
       return;
     }
-    const client = new Client(connection, remote, this.#commandContext.world.clock.monotonicMs());
-    this.#clients.set(connection, client);
-    this.#connections.set(connection, new Connection(client, this.#commandContext, this));
+    const client = new Client(id, remote, this.#commandContext.world.clock.monotonicMs());
+    this.#clients.set(id, client);
+    this.#connections.set(id, new Connection(client, this.#commandContext, this));
     this.#figures.clients = this.#clients.size;
     this.#awaitLogin(client);
   }
@@ -162,18 +162,18 @@ class ClientRegistry implements ConnectionHost {
     });
   }
 
-  receive(connection: ConnectionId, bytes: Uint8Array): void {
-    const conversation = this.#connections.get(connection);
-    if (conversation === undefined) {
+  receive(id: ConnectionId, bytes: Uint8Array): void {
+    const connection = this.#connections.get(id);
+    if (connection === undefined) {
       // The connection was opened before this gateway started. Its first bytes are lost, so the client has to
       // reconnect.
-      this.#context.requires.listener.emit.close({ connection });
+      this.#context.requires.listener.emit.close({ connection: id });
       return;
     }
     this.#figures.bytesIn += bytes.length;
-    conversation.receive(bytes);
-    this.#count(conversation);
-    if (this.#queryBytes > queryBytesTotalMax) this.close(this.#greediest('waitingBytes') ?? conversation, true);
+    connection.receive(bytes);
+    this.#count(connection);
+    if (this.#queryBytes > queryBytesTotalMax) this.close(this.#greediest('waitingBytes') ?? connection, true);
   }
 
   /**
@@ -183,10 +183,10 @@ class ClientRegistry implements ConnectionHost {
   #greediest(what: 'waitingBytes' | 'replyBytes'): Connection | undefined {
     let largestBacklog: Connection | undefined;
     let most = pauseBytes;
-    for (const conversation of this.#congested) {
-      if (conversation[what] <= most) continue;
-      largestBacklog = conversation;
-      most = conversation[what];
+    for (const connection of this.#congested) {
+      if (connection[what] <= most) continue;
+      largestBacklog = connection;
+      most = connection[what];
     }
     return largestBacklog;
   }
@@ -200,72 +200,72 @@ class ClientRegistry implements ConnectionHost {
     }
   }
 
-  congested(connection: ConnectionId, waitingBytes: number): void {
-    const conversation = this.#connections.get(connection);
-    if (conversation === undefined) return;
-    this.#congested.add(conversation);
-    conversation.congested(waitingBytes);
-    this.#count(conversation);
+  congested(id: ConnectionId, waitingBytes: number): void {
+    const connection = this.#connections.get(id);
+    if (connection === undefined) return;
+    this.#congested.add(connection);
+    connection.congested(waitingBytes);
+    this.#count(connection);
     this.#boundReplies();
   }
 
-  drained(connection: ConnectionId): void {
-    const conversation = this.#connections.get(connection);
-    if (conversation === undefined) return;
-    this.#congested.delete(conversation);
-    conversation.drained();
+  drained(id: ConnectionId): void {
+    const connection = this.#connections.get(id);
+    if (connection === undefined) return;
+    this.#congested.delete(connection);
+    connection.drained();
   }
 
   /** A client that has ended its side of the stream does not keep waiting in a blocking command either. */
-  end(connection: ConnectionId): void {
-    const conversation = this.#connections.get(connection);
-    if (conversation === undefined) return this.#context.requires.listener.emit.close({ connection });
-    conversation.end();
-    this.#blockedClients.release(connection, undefined);
+  end(id: ConnectionId): void {
+    const connection = this.#connections.get(id);
+    if (connection === undefined) return this.#context.requires.listener.emit.close({ connection: id });
+    connection.end();
+    this.#blockedClients.release(id, undefined);
   }
 
   /**
    * The stream is closed. Commands that the client sent before ending it are executed all the same, because many
    * clients do not wait for their last replies.
    */
-  onClosed(connection: ConnectionId): void {
-    const conversation = this.#connections.get(connection);
-    if (conversation?.hasEnded) this.drained(connection);
-    else this.forget(connection);
+  onClosed(id: ConnectionId): void {
+    const connection = this.#connections.get(id);
+    if (connection?.hasEnded) this.drained(id);
+    else this.forget(id);
   }
 
   /**
    * Updates the totals over all connections: bytes that are not parsed yet, and bytes of replies that are not read yet.
    */
-  #count(conversation: Connection): void {
-    const bytes = conversation.isClosed ? 0 : conversation.waitingBytes;
-    this.#queryBytes += bytes - conversation.countedBytes;
-    conversation.countedBytes = bytes;
-    const replyBytes = conversation.isClosed ? 0 : conversation.replyBytes;
-    this.#replyBytes += replyBytes - conversation.countedReplyBytes;
-    conversation.countedReplyBytes = replyBytes;
+  #count(connection: Connection): void {
+    const bytes = connection.isClosed ? 0 : connection.waitingBytes;
+    this.#queryBytes += bytes - connection.countedBytes;
+    connection.countedBytes = bytes;
+    const replyBytes = connection.isClosed ? 0 : connection.replyBytes;
+    this.#replyBytes += replyBytes - connection.countedReplyBytes;
+    connection.countedReplyBytes = replyBytes;
   }
 
-  forget(connection: ConnectionId): void {
-    const conversation = this.#connections.get(connection);
-    if (conversation === undefined) return;
-    conversation.onClosed();
-    this.#admissionQueue.forget(conversation);
-    this.#blockedClients.forget(conversation);
-    this.#count(conversation);
-    this.#connections.delete(connection);
-    this.#clients.delete(connection);
-    this.#congested.delete(conversation);
-    this.#dirty.delete(conversation);
+  forget(id: ConnectionId): void {
+    const connection = this.#connections.get(id);
+    if (connection === undefined) return;
+    connection.onClosed();
+    this.#admissionQueue.forget(connection);
+    this.#blockedClients.forget(connection);
+    this.#count(connection);
+    this.#connections.delete(id);
+    this.#clients.delete(id);
+    this.#congested.delete(connection);
+    this.#dirty.delete(connection);
     this.#figures.clients = this.#clients.size;
   }
 
   call(command: Command, replySlot: ReplySlot): void {
     const tag = ++this.#lastTag;
-    this.#asked.set(tag, replySlot);
+    this.#inFlight.set(tag, replySlot);
     replySlot.calledMs = this.#nowMs;
     this.#admission.enter();
-    this.#figures.asked = this.#asked.size;
+    this.#figures.inFlight = this.#inFlight.size;
     // Every field is named because this runs for each command, and spreading costs ten times as much.
     const { client } = replySlot.connection;
     const isOld = mayBeOld(command, client);
@@ -338,8 +338,8 @@ class ClientRegistry implements ConnectionHost {
     return this.#admission.share(this.#nowMs, this.#admissionQueue.waiting);
   }
 
-  admits(conversation: Connection): boolean {
-    if (this.#admissionQueue.admits(conversation, this.#nowMs)) return true;
+  admits(connection: Connection): boolean {
+    if (this.#admissionQueue.admits(connection, this.#nowMs)) return true;
     this.#keepReviewing();
     return false;
   }
@@ -368,21 +368,21 @@ class ClientRegistry implements ConnectionHost {
     this.#context.requires.listener.emit.resume({ connection: client.id });
   }
 
-  close(conversation: Connection, isCut: boolean): void {
-    if (conversation.isClosed) return;
+  close(connection: Connection, isCut: boolean): void {
+    if (connection.isClosed) return;
     if (isCut) this.#figures.clientsCut++;
-    this.#context.requires.listener.emit.close({ connection: conversation.client.id });
-    this.forget(conversation.client.id);
+    this.#context.requires.listener.emit.close({ connection: connection.client.id });
+    this.forget(connection.client.id);
   }
 
-  flushAtTurnEnd(conversation: Connection): void {
-    if (conversation.isClosed) return;
+  flushAtTurnEnd(connection: Connection): void {
+    if (connection.isClosed) return;
     if (this.#dirty.size === 0) this.#context.atTurnEnd(() => this.#flush());
-    this.#dirty.add(conversation);
+    this.#dirty.add(connection);
   }
 
-  flushLater(conversation: Connection): void {
-    this.#later.tell(conversation);
+  flushLater(connection: Connection): void {
+    this.#later.tell(connection);
   }
 
   /** Users have changed: clients of those that are gone or off are disconnected. */
@@ -397,18 +397,18 @@ class ClientRegistry implements ConnectionHost {
   }
 
   #disconnect(client: Client): void {
-    const conversation = this.#connections.get(client.id);
-    if (conversation !== undefined) this.close(conversation, true);
+    const connection = this.#connections.get(client.id);
+    if (connection !== undefined) this.close(connection, true);
   }
 
   #answered(reply: Reply): void {
-    const replySlot = this.#asked.get(reply.tag);
+    const replySlot = this.#inFlight.get(reply.tag);
     if (replySlot === undefined) return;
-    this.#asked.delete(reply.tag);
+    this.#inFlight.delete(reply.tag);
     const now = this.#nowMs;
     this.#admission.leave(now, now - replySlot.calledMs, this.#admissionQueue.waiting);
     if (this.#admissionQueue.waiting > 0) this.#serveAtTurnEnd();
-    this.#figures.asked = this.#asked.size;
+    this.#figures.inFlight = this.#inFlight.size;
     if (reply.kind === 'unknown') this.#figures.unknown++;
     replySlot.tookMs = now - replySlot.calledMs;
     replySlot.connection.onReply(replySlot, replySlot.hasWaited ? replyToTaking(reply) : reply);
@@ -426,9 +426,9 @@ class ClientRegistry implements ConnectionHost {
   #flush(): void {
     const dirty = this.#dirty;
     this.#dirty = new Set();
-    for (const conversation of dirty) {
-      conversation.flush(this.#writer);
-      this.#count(conversation);
+    for (const connection of dirty) {
+      connection.flush(this.#writer);
+      this.#count(connection);
       if (this.#writer.peakBytes > 2 * writerBytesMax) this.#writer = new ReplyWriter();
     }
     this.#boundReplies();

@@ -2,7 +2,7 @@
  * Gateway for Redis clients: serves the Redis protocol on any peer, as a component between the listener and the store.
  */
 
-export { type Deed, hostOf } from './access/deed.ts';
+export { type AuditEvent, hostOf } from './access/auditEvent.ts';
 export type { IdSigner } from './access/operationId.ts';
 export { missingPermission, type Permission } from './access/permission.ts';
 export type { Rights } from './access/rights.ts';

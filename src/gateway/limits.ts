@@ -95,7 +95,7 @@ export const registrationMs = 60_000;
 export const awaitedRowsMax = 1_024;
 export const awaitedBytesMax = 64 * 1024;
 /** Minimum time between two polls for changes, if the cell cannot push them. */
-export const lookAgainMs = 250;
+export const recheckMs = 250;
 
 // Overload.
 /**

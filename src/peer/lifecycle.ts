@@ -1,4 +1,4 @@
-import type { CellHint, CellReport, PinReply, RescueWish } from '../cell/index.ts';
+import type { CellHint, CellReport, PinReply, RescueRequest } from '../cell/index.ts';
 import { event, port, type Ref } from '../component/index.ts';
 import type { PeersWithoutData, PeerVersions, View } from '../membership/index.ts';
 import type { Absences } from './absences.ts';
@@ -38,7 +38,7 @@ export const Lifecycle = port('life', {
      */
     sayGoodbye: event<{ readonly reply: Ref<void> }>(),
     /** Recovers a cell that has lost its majority for good. */
-    rescue: event<RescueWish>(),
+    rescue: event<RescueRequest>(),
   },
   indications: {
     /** The peer has joined a system. `isFounding`: it has just created that system. */

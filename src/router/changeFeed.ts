@@ -84,19 +84,19 @@ export class ChangeFeed {
    * Returns the changes in the answer for a piece, in order. If the cell holds only a part of the piece, the rest is
    * requested again.
    */
-  *advance(asked: Piece, { from, to, changes, next, missed }: ChangesAnswer): IterableIterator<ChangeEvent> {
+  *advance(command: Piece, { from, to, changes, next, missed }: ChangesAnswer): IterableIterator<ChangeEvent> {
     const range = { from, to };
-    this.#pieces.delete(asked);
-    for (const rest of [before(asked, from), rangeBehind(asked, to)]) {
-      if (rest !== undefined) this.#pieces.add({ ...rest, since: asked.since });
+    this.#pieces.delete(command);
+    for (const rest of [before(command, from), rangeBehind(command, to)]) {
+      if (rest !== undefined) this.#pieces.add({ ...rest, since: command.since });
     }
-    let known = asked;
+    let known = command;
     const moveTo = (since: ChangePosition): void => {
       this.#pieces.delete(known);
       known = { ...range, since };
       this.#pieces.add(known);
     };
-    moveTo(missed ? next : asked.since);
+    moveTo(missed ? next : command.since);
     if (missed) yield { change: undefined, range };
     for (const change of changes) {
       moveTo({ index: change.index, offset: change.offset + 1 });

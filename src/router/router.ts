@@ -113,14 +113,14 @@ class RouterImpl {
     this.#lockRetries = new LockRetries(this.#requestBatch, after, versions);
     this.#callTimeouts = new CallTimeouts({
       settle: (route, id, pending) => this.#finish(route, id, pending),
-      ask: (asked, deadlineMs, then) => this.#ask(asked, deadlineMs, then),
+      ask: (command, deadlineMs, then) => this.#ask(command, deadlineMs, then),
     });
     this.#sessionOpener = new SessionOpener(world, {
-      ask: (route, asked, timeoutMs, then) => this.#askFirst(route, asked, timeoutMs, then),
+      ask: (route, command, timeoutMs, then) => this.#askFirst(route, command, timeoutMs, then),
       enqueue: (route, pending) => this.#enqueue(route, pending),
     });
-    const ask: TransactionsHost['ask'] = (asked, deadlineMs, then) =>
-      this.#ask(asked, deadlineMs, then, { isPart: true });
+    const ask: TransactionsHost['ask'] = (command, deadlineMs, then) =>
+      this.#ask(command, deadlineMs, then, { isPart: true });
     this.#transactions = new Transactions(
       transactionsHostOf(world, this.#routes, versions, { address, after, atTurnEnd, ask }),
     );
@@ -133,7 +133,7 @@ class RouterImpl {
     });
     this.#eventualWrites = new EventualWrites(eventual, {
       replies: context.ref<Reply>((reply) => this.#eventualWrites.onDone(reply)),
-      isFull: (asked) => this.#routes.isFull(rangeOf(asked)),
+      isFull: (command) => this.#routes.isFull(rangeOf(command)),
       dispatch: (pending) => this.#dispatcher.dispatch(pending),
       atTurnEnd,
       note: (text) => world.log.note('warn', 'store', text),
@@ -162,9 +162,9 @@ class RouterImpl {
   }
 
   /** Answers from a cell that this peer leads, if no earlier call of the same client is in flight. */
-  #readLocally({ command: asked, connectionOrder: order }: Call): Answer | undefined {
-    if (asked.kind !== 'get' || !this.#eventualWrites.isEmpty || !this.#dispatcher.isIdle(order)) return undefined;
-    return this.#localReads.find(this.#routes.cellAt(asked.key), asked);
+  #readLocally({ command, connectionOrder: order }: Call): Answer | undefined {
+    if (command.kind !== 'get' || !this.#eventualWrites.isEmpty || !this.#dispatcher.isIdle(order)) return undefined;
+    return this.#localReads.find(this.#routes.cellAt(command.key), command);
   }
 
   #track(call: Call, encoded: Bytes, own?: Own): Pending {
@@ -194,9 +194,9 @@ class RouterImpl {
   }
 
   /** Sends the first write of a session, which opens it. */
-  #askFirst(route: Route, asked: Command, timeoutMs: number, then: (reply: Reply) => void): void {
-    const call = this.#own.make(asked, timeoutMs, then);
-    this.#requestBatch.add(route, route.assignSequence(this.#track(call, encode(command, asked))), false);
+  #askFirst(route: Route, request: Command, timeoutMs: number, then: (reply: Reply) => void): void {
+    const call = this.#own.make(request, timeoutMs, then);
+    this.#requestBatch.add(route, route.assignSequence(this.#track(call, encode(command, request))), false);
     this.#keepTicking();
   }
 
@@ -332,10 +332,10 @@ class RouterImpl {
   }
 
   /** Makes a call of the router itself, as part of an earlier one. */
-  #ask(asked: Command, deadlineMs: number, then: (reply: Reply) => void, own?: Own): void {
+  #ask(request: Command, deadlineMs: number, then: (reply: Reply) => void, own?: Own): void {
     const timeoutMs = deadlineMs - this.#world.clock.monotonicMs();
-    const call = this.#own.make(asked, timeoutMs, then, own?.maxStalenessMs);
-    const encoded = encode(command, asked);
+    const call = this.#own.make(request, timeoutMs, then, own?.maxStalenessMs);
+    const encoded = encode(command, request);
     const refused = refusePart(encoded.length);
     if (refused !== undefined) return call.reply.tell(replyTo(call.tag, refused));
     this.#dispatcher.dispatch(this.#track(call, encoded, own));

@@ -4,7 +4,7 @@ export { isNetwork } from './ingress/trustedProxies.ts';
 export { remove, removedName } from './instance/removal.ts';
 export { makePassage, makePrivate, privateFileMode, restrictAppsFolder } from './isolation/permissions.ts';
 export type {
-  ClientNews,
+  ClientEvent,
   CommandOrder,
   CommandReport,
   HostCertificate,

@@ -2,9 +2,9 @@
 export const portFrom = 20_000;
 export const portTo = 31_999;
 /** How often an instance is asked whether it answers, while it starts and later, and how long it may take to answer. */
-export const startLookMs = 200;
-export const lookMs = 2_000;
-export const answerMsMax = 2_000;
+export const startupCheckMs = 200;
+export const healthCheckMs = 2_000;
+export const healthCheckMsMax = 2_000;
 /** An instance that answers wrongly for this time has failed to start. */
 export const faultyMsMax = 4_000;
 /** An instance that no request reaches is ready when it has run for so long. */
@@ -17,35 +17,35 @@ export const hungMsMax = 60_000;
 export const restartFirstMs = 1_000;
 export const restartMsMax = 60_000;
 /** An instance that ran for so long begins anew with the pauses. */
-export const soundMs = 300_000;
+export const stableMs = 300_000;
 /** How long the instances of a peer that has died may take to end, and how often that is checked. */
 export const orphanMsMax = 5_000;
-export const orphanLookMs = 100;
+export const orphanPollMs = 100;
 /**
  * Programs that outlive a command may keep its output open. The rest of its own output arrives within this time, not
  * counting the time that a slow client takes.
  */
 export const outputMsMax = 1_000;
-export const outputLookMs = 100;
+export const outputPollMs = 100;
 /** The log of an instance: size and number of its files. */
 export const logBytesMax = 10 * 1024 * 1024;
 export const logFilesMax = 5;
 /** How long logs stay after an instance or a run has ended, how many of each service and job, and how often that is checked. */
 export const keptLogMs = 86_400_000;
 export const keptLogsMax = 10;
-export const keptLookMs = 60_000;
+export const logCleanupMs = 60_000;
 /** Interval at which the access log is written, and maximum length of a path in it. */
 export const requestLogMs = 250;
 export const pathShownMax = 500;
 /** The end of a log that is searched for the reason of a failure, and the length of that. */
-export const lastBytesMax = 4_096;
-export const lastWordsMax = 200;
+export const errorTailBytesMax = 4_096;
+export const errorLengthMax = 200;
 
 /** Browsers open connections before they need them. One that says nothing is closed after this time. */
 export const silentMsMax = 60_000;
 /** Timeout for the head of a request, and how often it is checked. */
 export const headersMsMax = 30_000;
-export const headersLookMs = 1_000;
+export const headersPollMs = 1_000;
 /** An idle connection of a client stays open longer than the 60 s of common load balancers. */
 export const keepAliveMs = 65_000;
 /** Idle time after which TCP keep-alive probes a connection. */
@@ -63,7 +63,7 @@ export const sessionsMax = 100_000;
 export const handshakeBytesMax = 1_024;
 /** How long a request waits for an instance that is ready. */
 export const readyMsMax = 10_000;
-export const readyLookMs = 50;
+export const readyPollMs = 50;
 /** How long another peer may take to accept a connection. */
 export const connectMsMax = 2_000;
 /** Idle connections to instances are closed before the instance does it. */
@@ -72,7 +72,7 @@ export const idleMsMax = 1_000;
 export const warmRequests = 20;
 /** An instance that ends has answered everything, and has not been asked for this time. */
 export const lingerMs = 1_500;
-export const drainLookMs = 50;
+export const drainPollMs = 50;
 export const drainMsMax = 30_000;
 /** Within this time the connections that would stay open are closed, so that their clients do not come back together. */
 export const streamsMs = 45_000;
@@ -83,18 +83,18 @@ export const closeMsMax = 4_000;
 /** How often the processes of instances are measured. */
 export const measureMs = 2_000;
 /** How soon failed answers are reported. */
-export const failureLookMs = 250;
+export const failurePollMs = 250;
 /** An instance that uses more memory than it asked for is restarted after so many measurements. */
 export const measuresMax = 5;
 /** An instance that uses this multiple of its memory is killed at once. */
 export const hardMemoryFactor = 1.5;
 /** A peer whose disk has less room gets no instances. */
-export const roomBytesMin = 1024 * 1024 * 1024;
+export const freeDiskBytesMin = 1024 * 1024 * 1024;
 /** Shorter files are not compressed: they fit into one packet. */
 export const compressedBytesMin = 1_024;
 
 /** How often it is checked whether processes have ended, and how often SIGKILL is repeated for those that fork. */
-export const endLookMs = 50;
+export const exitPollMs = 50;
 export const killRoundsMax = 20;
 /** Timeout of a program that finds out what the machine can do. */
 export const probeMsMax = 30_000;

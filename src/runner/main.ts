@@ -3,14 +3,14 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { idOfAuthority, PeerCredential, readKeys, SecureAcceptor, welcomePeer } from '../security/index.ts';
 import { Ingress } from './ingress/ingress.ts';
+import { listen } from './ingress/listeners.ts';
 import { PeerLinks } from './ingress/peerLinks.ts';
 import { tcpOptions } from './ingress/port.ts';
-import { listen } from './ingress/reception.ts';
 import { RequestLog } from './ingress/requestLog.ts';
 import { TrustedProxies } from './ingress/trustedProxies.ts';
 import { Machine } from './instance/machine.ts';
 import { orphanMsMax } from './limits.ts';
-import type { RunnerMessage, RunnerNews, RunnerSettings, Task, TaskOrder } from './messages.ts';
+import type { PeerMessage, RunnerMessage, RunnerSettings, Task, TaskOrder } from './messages.ts';
 import { TaskList } from './taskList.ts';
 
 /** Standard input, output and error may be files too, and stay open: no other file may get their numbers. */
@@ -38,7 +38,7 @@ const keys = settings.keys === '' ? undefined : readKeys(settings.keys);
 const credential = keys?.ok && keys.value !== undefined ? new PeerCredential(keys.value, []) : undefined;
 
 let [ingressAddress, relayAddress, problem] = ['', '', ''];
-let isTelling = false;
+let isReportPending = false;
 let followed: readonly Task[] = [];
 
 /** A write fails if the peer has just died. Without the callback that would end this process before its instances. */
@@ -47,11 +47,11 @@ function send(message: RunnerMessage): void {
 }
 
 /** Changes of one turn are told together. */
-function tell(): void {
-  if (isTelling) return;
-  isTelling = true;
+function scheduleReport(): void {
+  if (isReportPending) return;
+  isReportPending = true;
   setImmediate(() => {
-    isTelling = false;
+    isReportPending = false;
     send({ kind: 'report', ingress: ingressAddress, relay: relayAddress, problem, ...tasks.report });
   });
 }
@@ -69,7 +69,7 @@ function addressOf(app: string, service: string): Promise<string> {
 
 const machine = new Machine(
   { data: join(settings.folder, '..'), folder, isSecured: credential !== undefined },
-  tell,
+  scheduleReport,
   async ({ app, uses }) => {
     const names = uses.filter(({ isStore }) => !isStore).map(({ service }) => service);
     return new Map(await Promise.all(names.map(async (name) => [name, await addressOf(app, name)] as const)));
@@ -84,12 +84,12 @@ const ingress = new Ingress(
   requests,
   new TrustedProxies(settings.trustedProxies),
 );
-const { reception } = ingress;
+const { listeners } = ingress;
 
 /** Takes requests from other peers; in a system with TLS only from those. */
 async function openRelay(): Promise<string> {
   const relay = ingress.openRelay();
-  if (credential === undefined) return reception.open(relay, settings.relayHost, 0);
+  if (credential === undefined) return listeners.open(relay, settings.relayHost, 0);
   const acceptor = new SecureAcceptor(
     credential,
     true,
@@ -104,14 +104,14 @@ async function openRelay(): Promise<string> {
     tcp.on('error', () => tcp.destroy());
     acceptor.accept(tcp);
   });
-  return reception.open(server, settings.relayHost, 0);
+  return listeners.open(server, settings.relayHost, 0);
 }
 
 async function begin(): Promise<void> {
   relayAddress = await openRelay();
   // With the usual port for TLS there is somewhere to send plain requests.
   const isRedirected = settings.ingress.some(({ port }) => port === tlsPort);
-  const open = settings.ingress.map(({ host, port }) => reception.open(ingress.open(isRedirected), host, port));
+  const open = settings.ingress.map(({ host, port }) => listeners.open(ingress.open(isRedirected), host, port));
   ingressAddress = (await Promise.all(open))[0] ?? '';
 }
 
@@ -122,7 +122,7 @@ function followPeers({ admission, authority }: TaskOrder): void {
   credential.update((stored?.ok && stored.value) || credential.keys, admission);
 }
 
-function follow(order: RunnerNews): void {
+function follow(order: PeerMessage): void {
   if (order.kind === 'order') {
     if (order.routes !== undefined) ingress.follow(order.routes);
     ingress.certificates.follow(order.certificates, order.challenges);
@@ -132,7 +132,7 @@ function follow(order: RunnerNews): void {
   }
   if (order.kind === 'input')
     return void tasks.read(order).then(() => send({ kind: 'command', id: order.id, hasRead: true }));
-  if (order.kind !== 'command') return tasks.hear(order);
+  if (order.kind !== 'command') return tasks.onClientEvent(order);
   const { id } = order.task;
   const print = (chunk: Buffer, isError: boolean): void =>
     send({ kind: 'command', id, output: { bytes: chunk.toString('base64'), isError } });
@@ -143,9 +143,9 @@ function follow(order: RunnerNews): void {
  * Runs when the peer has exited. Open requests complete, then the instances stop. Workers serve no requests and stop
  * at once, because their replacements may start soon.
  */
-function end(): void {
+function shutDownGracefully(): void {
   tasks.follow(followed.filter(({ check }) => check !== ''));
-  void reception
+  void listeners
     .close()
     .then(() => {
       tasks.follow([]);
@@ -154,8 +154,8 @@ function end(): void {
     .finally(() => process.exit());
 }
 
-process.on('message', (order) => follow(order as RunnerNews));
-process.on('disconnect', end);
+process.on('message', (order) => follow(order as PeerMessage));
+process.on('disconnect', shutDownGracefully);
 process.once('exit', () => requests.flush());
 if (!process.connected) process.exit();
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGUSR1', 'SIGUSR2'] as const)
@@ -167,4 +167,4 @@ begin()
         ? `${error.message}. Give this peer another address with --ingress`
         : error.message;
   })
-  .finally(tell);
+  .finally(scheduleReport);

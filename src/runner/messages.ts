@@ -43,7 +43,7 @@ export interface CommandOrder {
 }
 
 /** The client of a command has taken a piece of its output, or has left: then the command ends. */
-export interface ClientNews {
+export interface ClientEvent {
   readonly kind: 'taken' | 'left';
   readonly id: string;
 }
@@ -57,7 +57,7 @@ export interface CommandInput {
 }
 
 /** All messages from a peer to its runner. */
-export type RunnerNews = TaskOrder | CommandOrder | ClientNews | CommandInput;
+export type PeerMessage = TaskOrder | CommandOrder | ClientEvent | CommandInput;
 
 /** A piece of the output of a command. */
 export interface Output {

@@ -127,9 +127,9 @@ test('a run that fails says why', async () => {
 });
 
 /** Sends an answer that never ends. */
-const endless = `require('node:http').createServer((asked, answer) => {
-  if (asked.url === '/check') answer.writeHead(503).end();
-  else setInterval(() => answer.write('more'), 10);
+const endless = `require('node:http').createServer((request, response) => {
+  if (request.url === '/check') response.writeHead(503).end();
+  else setInterval(() => response.write('more'), 10);
 }).listen(process.env.PORT, '127.0.0.1')`;
 
 test('a download does not keep an instance from ending', async () => {
@@ -137,8 +137,8 @@ test('a download does not keep an instance from ending', async () => {
   const command = `exec ${process.execPath} -e "${endless}"`;
   tasks.follow([task('web.1', command, { check: '/check', stopMs: 500 })]);
   const web = tasks.backends[0] as Backend;
-  const front = createServer(async (asked, answer) => {
-    if ((await web.serve(asked, answer, {})) === 'again') answer.writeHead(503).end();
+  const front = createServer(async (request, response) => {
+    if ((await web.serve(request, response, {})) === 'again') response.writeHead(503).end();
   }).listen(0, '127.0.0.1');
   await expect.poll(() => front.listening).toBe(true);
   const address = `http://127.0.0.1:${(front.address() as AddressInfo).port}`;
@@ -161,7 +161,7 @@ test('a command reads what its client sends, also if that is no text, and need n
   const run = (id: string, command: string, printed: Buffer[]): Promise<number> =>
     tasks.run({ kind: 'command', task: task(id, command, { kind: 'run' }), hasInput: true }, (chunk, isError) => {
       if (!isError) printed.push(chunk);
-      tasks.hear({ kind: 'taken', id });
+      tasks.onClientEvent({ kind: 'taken', id });
     });
   const printed: Buffer[] = [];
   const bytes = Buffer.from(Array.from({ length: 200_000 }, (_, i) => i % 256));
@@ -180,7 +180,7 @@ test('a slow client gets all that a command has printed before it ended', async 
   const order = { kind: 'command', task: task('run-4', 'head -c 130000 /dev/zero', { kind: 'run' }) } as const;
   const code = tasks.run({ ...order, hasInput: false }, (chunk) => {
     printed.push(chunk);
-    setTimeout(() => tasks.hear({ kind: 'taken', id: 'run-4' }), 1_200);
+    setTimeout(() => tasks.onClientEvent({ kind: 'taken', id: 'run-4' }), 1_200);
   });
   expect([await code, Buffer.concat(printed).length]).toEqual([0, 130_000]);
 });
@@ -192,8 +192,8 @@ test('a command prints as fast as its client reads, and ends when that leaves', 
     pieces++;
   });
   await expect.poll(() => pieces).toBe(1);
-  tasks.hear({ kind: 'taken', id: 'run-1' });
+  tasks.onClientEvent({ kind: 'taken', id: 'run-1' });
   await expect.poll(() => pieces).toBe(2);
-  tasks.hear({ kind: 'left', id: 'run-1' });
+  tasks.onClientEvent({ kind: 'left', id: 'run-1' });
   expect(await code).toBeGreaterThan(0);
 });

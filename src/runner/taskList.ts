@@ -11,15 +11,15 @@ import { machineMemory } from './instance/memoryUse.ts';
 import { processes } from './instance/processTable.ts';
 import { Program } from './instance/program.ts';
 import { remove } from './instance/removal.ts';
-import { failureLookMs, keptLookMs, measureMs, roomBytesMin } from './limits.ts';
-import type { ClientNews, CommandInput, CommandOrder, Task } from './messages.ts';
+import { failurePollMs, freeDiskBytesMin, logCleanupMs, measureMs } from './limits.ts';
+import type { ClientEvent, CommandInput, CommandOrder, Task } from './messages.ts';
 import { Standby } from './release/standby.ts';
 
 /** A command of an operator. */
 interface ClientCommand {
   readonly command: Command;
   /** Callbacks for when the client has received a piece of output, the oldest first. */
-  readonly taken: (() => void)[];
+  readonly acknowledgements: (() => void)[];
   readonly input: PassThrough | undefined;
 }
 
@@ -43,14 +43,14 @@ export class TaskList {
     this.#standby = new Standby((task) => machine.releases.folderOf(task), machine.changed);
     this.#logs = new KeptLogs(folder, (name) => this.#instances.has(name));
     void this.#clear(readdirSync(folder));
-    setInterval(() => this.#logs.removeOld(), keptLookMs).unref();
+    setInterval(() => this.#logs.removeOld(), logCleanupMs).unref();
     setInterval(() => this.#measure(), measureMs).unref();
-    setInterval(() => this.#lookForFailures(), failureLookMs).unref();
+    setInterval(() => this.#reportNewFailures(), failurePollMs).unref();
   }
 
   /** A release that fails is taken back soon only if its failures are known at once. */
-  #lookForFailures(): void {
-    const failures = this.backends.reduce((sum, { desk }) => sum + desk.figures.failures, 0);
+  #reportNewFailures(): void {
+    const failures = this.backends.reduce((sum, { tracker }) => sum + tracker.figures.failures, 0);
     if (failures > this.#failures) this.#machine.changed();
     this.#failures = failures;
   }
@@ -96,20 +96,20 @@ export class TaskList {
     };
     const input = hasInput ? new PassThrough() : undefined;
     const command = new Command(task, folder, this.#machine, printed, input);
-    this.#commands.set(task.id, { command, taken, input });
+    this.#commands.set(task.id, { command, acknowledgements: taken, input });
     return command.code.finally(() => {
       this.#commands.delete(task.id);
       void remove(folder);
     });
   }
 
-  hear({ kind, id }: ClientNews): void {
+  onClientEvent({ kind, id }: ClientEvent): void {
     const running = this.#commands.get(id);
     if (running === undefined) return;
-    if (kind === 'taken') return running.taken.shift()?.();
+    if (kind === 'taken') return running.acknowledgements.shift()?.();
     // The rest of the output is dropped.
     this.#commands.delete(id);
-    for (const resolve of running.taken) resolve();
+    for (const resolve of running.acknowledgements) resolve();
     void running.command.stop();
   }
 
@@ -162,22 +162,22 @@ export class TaskList {
     }
     const releases = new Set(all.map(nameOf));
     for (const name of this.#past.keys()) if (!releases.has(name)) this.#past.delete(name);
-    const asked = all.reduce((bytes, { task }) => bytes + task.memoryBytes, 0);
+    const requestedBytes = all.reduce((bytes, { task }) => bytes + task.memoryBytes, 0);
     const { total, free } = machineMemory();
     return {
       installing: this.#machine.releases.installing,
       installed: this.#standby.installed,
       instances: all.map((one) => one.report),
       traffic: [...traffic.values()],
-      freeBytes: Math.round(Math.max(free / 2, total * promisedShare - asked)),
-      hasRoom: this.#hasRoom,
+      freeBytes: Math.round(Math.max(free / 2, total * promisedShare - requestedBytes)),
+      hasRoom: this.#hasDiskSpace,
     };
   }
 
-  get #hasRoom(): boolean {
+  get #hasDiskSpace(): boolean {
     try {
       const { bavail, bsize } = statfsSync(this.#folder);
-      return bavail * bsize > roomBytesMin;
+      return bavail * bsize > freeDiskBytesMin;
     } catch {
       // The folder or its disk is gone.
       return false;
@@ -196,8 +196,8 @@ function nameOf({ app, service, release }: Pick<Traffic, 'app' | 'service' | 're
   return `${app} ${service} ${release}`;
 }
 
-function trafficOf({ task: { app, service, release }, desk, cpuMs }: Program | Files): Traffic {
-  return { app, service, release, cpuMs: Math.round(cpuMs), ...desk.figures };
+function trafficOf({ task: { app, service, release }, tracker, cpuMs }: Program | Files): Traffic {
+  return { app, service, release, cpuMs: Math.round(cpuMs), ...tracker.figures };
 }
 
 function sum(a: Traffic | undefined, b: Traffic): Traffic {

@@ -53,13 +53,13 @@ test('two peers prove to each other who they are, and a stranger with a name of 
   );
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as { port: number };
-  const answer = (cert: string): Promise<string> =>
+  const reply = (cert: string): Promise<string> =>
     new Promise((resolve, reject) => {
       const socket = connect({ ...own, cert, port, host: '127.0.0.1', servername: '1f.selfman' });
       socket.on('data', (text) => resolve(String(text)));
       socket.on('error', reject);
     });
-  expect(await answer(certificate)).toBe('true');
-  expect(await answer(forged)).toBe('false');
+  expect(await reply(certificate)).toBe('true');
+  expect(await reply(forged)).toBe('false');
   server.close();
 });

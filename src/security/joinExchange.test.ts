@@ -22,11 +22,11 @@ afterEach(() => {
 async function peer(
   authority: Credential,
   retired: readonly Credential[] = [],
-): Promise<{ at: string; asked: JoinRequest[] }> {
-  const asked: JoinRequest[] = [];
+): Promise<{ at: string; requests: JoinRequest[] }> {
+  const requests: JoinRequest[] = [];
   const credential = new PeerCredential({ authority, retired, key: newKey() }, []);
   const redeem = async (request: JoinRequest) => {
-    asked.push(request);
+    requests.push(request);
     return request.key === publicKeyHashOf(welcomed)
       ? success({ authority, contacts: ['10.0.0.7:7401'] })
       : failure('It was used.');
@@ -36,17 +36,17 @@ async function peer(
   const server = createServer((tcp) => acceptor.accept(tcp));
   servers.push(server);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  return { at: `127.0.0.1:${(server.address() as AddressInfo).port}`, asked };
+  return { at: `127.0.0.1:${(server.address() as AddressInfo).port}`, requests };
 }
 
 test('a newcomer gets the keys of the system that its invitation names, also where the first contact is gone', async () => {
   const authority = newAuthority(Date.now());
-  const { at, asked } = await peer(authority);
+  const { at, requests } = await peer(authority);
   const invitation = newInvitation(hashOf(authority), ['127.0.0.1:1', at]);
   expect(await redeemInvitation(invitation, welcomed)).toEqual(
     success({ authority, contacts: ['10.0.0.7:7401'], ownHost: '127.0.0.1' }),
   );
-  expect(asked).toEqual([
+  expect(requests).toEqual([
     { id: invitation.id, secret: invitation.secret, key: publicKeyHashOf(welcomed), isProven: true },
   ]);
   expect(await redeemInvitation(invitation, newKey())).toEqual(failure('It was used.'));
@@ -62,7 +62,7 @@ test('a system with another key is told nothing, and a forged chain neither', as
   const forger = await peer({ key: other.key, certificate: own.certificate });
   const found = await redeemInvitation(newInvitation(hashOf(own), [forger.at]), welcomed);
   expect(found.ok).toBe(false);
-  expect([foreign.asked, forger.asked]).toEqual([[], []]);
+  expect([foreign.requests, forger.requests]).toEqual([[], []]);
 });
 
 test('an invitation works at a system whose authority was replaced twice', async () => {
@@ -72,7 +72,7 @@ test('an invitation works at a system whose authority was replaced twice', async
 });
 
 test('a request that names the key of another machine has no proof, and one with a forged proof is not heard', async () => {
-  const { at, asked } = await peer(newAuthority(Date.now()));
+  const { at, requests } = await peer(newAuthority(Date.now()));
   const send = async (rest: object): Promise<void> => {
     const socket = connect({ host: '127.0.0.1', port: Number(at.split(':')[1]), rejectUnauthorized: false });
     socket.write(`${JSON.stringify({ id: 'aa', secret: 'bb', key: publicKeyHashOf(welcomed), ...rest })}\n`);
@@ -81,7 +81,7 @@ test('a request that names the key of another machine has no proof, and one with
   // A signature that the machine made for another connection.
   const proof = sign('sha256', Buffer.alloc(32), welcomed).toString('base64');
   await send({ publicKey: publicKeyOf(welcomed).toString('base64'), proof });
-  expect(asked).toEqual([]);
+  expect(requests).toEqual([]);
   await send({});
-  expect(asked).toMatchObject([{ isProven: false }]);
+  expect(requests).toMatchObject([{ isProven: false }]);
 });

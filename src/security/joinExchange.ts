@@ -5,7 +5,7 @@ import { type Authorities, clockProblem } from './authorities.ts';
 import { hashOfKey, keyHashIn, publicKeyHashOf, publicKeyOf } from './certificate.ts';
 import { publicKeyIn } from './envelope.ts';
 import { authorityHashBytes, type Invitation } from './invitation.ts';
-import { handshakeMsMax, joinAnswerMsMax, joinBytesMax } from './limits.ts';
+import { handshakeMsMax, joinBytesMax, joinReplyMsMax } from './limits.ts';
 import { readLine } from './lineSocket.ts';
 import { chainIn } from './peerChain.ts';
 import { peersName } from './peerCredential.ts';
@@ -118,7 +118,7 @@ async function ask(at: ConnectionOptions, { id, secret }: Invitation, key: strin
   const proof = sign('sha256', challengeOf(opened.value), key).toString('base64');
   const request = { id, secret, key: publicKeyHashOf(key), publicKey: publicKeyOf(key).toString('base64'), proof };
   opened.value.write(`${JSON.stringify(request)}\n`);
-  const line = await readLine(opened.value, joinBytesMax, joinAnswerMsMax);
+  const line = await readLine(opened.value, joinBytesMax, joinReplyMsMax);
   opened.value.destroy();
   if (line === undefined)
     return failure(

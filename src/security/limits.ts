@@ -20,4 +20,4 @@ export const localSilenceMsMax = 15_000;
 export const handshakeMsMax = 5_000;
 /** Maximum length of what a newcomer and a peer say to each other, and how long the peer may take to answer. */
 export const joinBytesMax = 16_384;
-export const joinAnswerMsMax = 15_000;
+export const joinReplyMsMax = 15_000;

@@ -94,7 +94,7 @@ export class PeerCredential {
     // An expired certificate may be a forged one as well: only `authorized` tells.
     if (!socket.authorized || certificate === undefined) {
       const clock = this.#clockProblem(socket, certificate);
-      if (clock !== undefined && side === 'dialled') this.#meet(`another peer is refused, because ${clock}`);
+      if (clock !== undefined && side === 'dialled') this.#recordObstacle(`another peer is refused, because ${clock}`);
       return clock ?? `it did not prove that it belongs to this system (${String(socket.authorizationError)})`;
     }
     const remote = { key: keyHashIn(certificate).toString('hex'), chain };
@@ -111,7 +111,7 @@ export class PeerCredential {
   /** The peer at the other end of a connection that this one dialled has refused it. */
   onRefused(socket: TLSSocket, refusal: Refusal): void {
     const by = this.#connected.get(socket)?.key;
-    if (refusal === 'unknown') this.#meet(unknownAdvice);
+    if (refusal === 'unknown') this.#recordObstacle(unknownAdvice);
     else if (by !== undefined && (this.#keys.peers?.present.includes(by) ?? true)) this.onExpelled();
   }
 
@@ -150,7 +150,7 @@ export class PeerCredential {
     return isCurrent && !this.#admission?.isClosed ? undefined : 'unknown';
   }
 
-  #meet(text: string): void {
+  #recordObstacle(text: string): void {
     this.#obstacle = { text, atMs: performance.now() };
   }
 

@@ -52,7 +52,7 @@ async function dial(port: number): Promise<Socket> {
   return tcp;
 }
 
-function answerOf(socket: Socket): Promise<string> {
+function replyOf(socket: Socket): Promise<string> {
   return new Promise((resolve) => socket.once('data', (text) => resolve(String(text))).resume());
 }
 
@@ -64,7 +64,7 @@ async function say(port: number, own: PeerCredential): Promise<string> {
     tcp.on('close', () => resolve('closed'));
     dialSecured(tcp, own, (socket: TLSSocket) => {
       socket.write('hello');
-      void answerOf(socket).then(resolve);
+      void replyOf(socket).then(resolve);
     });
   });
 }
@@ -74,7 +74,7 @@ test('peers of one system talk, and one port tells them from those that speak pl
   expect(await say(port, credential())).toBe('HELLO');
   const plain = await dial(port);
   plain.write('PING\r\n');
-  expect(await answerOf(plain)).toBe('plain');
+  expect(await replyOf(plain)).toBe('plain');
 });
 
 test('a peer of another system hears nothing, and does not take this one for its own', async () => {

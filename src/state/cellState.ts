@@ -95,7 +95,7 @@ export interface CellState {
     upper: SplitOff,
   ): { readonly clear: readonly Range[]; readonly rows: readonly CellRow[]; readonly past: History };
   /** Answers `changes` at once, as an encoded `OperationResult`. */
-  changes(asked: Command & { readonly kind: 'changes' }): Bytes;
+  changes(command: Command & { readonly kind: 'changes' }): Bytes;
   /**
    * Answers an encoded read command, as an encoded `OperationResult`, or returns what has to happen first.
    *
@@ -108,7 +108,7 @@ export interface CellState {
    * The answer to a `get`. It stays valid as long as it is kept. Undefined if `read` must be used instead. The leader's
    * clock is read only for keys with an expiry, because that costs more than everything else here.
    */
-  find(asked: Get, nowMs: () => number): Answer | undefined;
+  find(command: Get, nowMs: () => number): Answer | undefined;
   /**
    * Calls `run` whenever an operation has delivered outcomes of transactions or ended a claim. Their keys are unlocked
    * until the next operation.

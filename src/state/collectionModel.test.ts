@@ -23,9 +23,9 @@ class Model {
   readonly held = new Map<string, Held>();
   nowMs = startMs;
 
-  run(asked: SimpleCommand): string | undefined {
+  run(command: SimpleCommand): string | undefined {
     this.#expire();
-    const answer = this.#answer(asked);
+    const answer = this.#answer(command);
     this.#expire();
     return answer;
   }
@@ -36,42 +36,42 @@ class Model {
     }
   }
 
-  #answer(asked: SimpleCommand): string | undefined {
-    switch (asked.kind) {
+  #answer(command: SimpleCommand): string | undefined {
+    switch (command.kind) {
       case 'collectionEdit':
-        return this.#edit(asked);
+        return this.#edit(command);
       case 'collectionRead':
-        return this.#look(asked);
+        return this.#read(command);
       case 'typeOf':
-        return `type ${this.held.get(asked.key)?.kind}`;
+        return `type ${this.held.get(command.key)?.kind}`;
       case 'combine': {
-        const names = this.#combined(asked.keys, asked.how);
+        const names = this.#combined(command.keys, command.how);
         return names === undefined ? other : `elements ${told(new Map(names.map((name) => [name, ''])))}`;
       }
       case 'combineInto': {
-        const names = this.#combined(asked.keys, asked.how);
+        const names = this.#combined(command.keys, command.how);
         if (names === undefined) return other;
         const elements = new Map(names.map((name) => [name, '']));
-        this.held.set(asked.to, { kind: 'set', elements, expiresAtMs: Infinity });
+        this.held.set(command.to, { kind: 'set', elements, expiresAtMs: Infinity });
         return `integer ${names.length}`;
       }
       case 'moveMember':
-        return this.#move(asked);
+        return this.#move(command);
       case 'copy': {
-        const item = this.held.get(asked.key);
-        if (item === undefined || asked.key === asked.to) return 'integer 0';
-        if (!asked.replaces && this.held.has(asked.to)) return 'integer 0';
-        this.held.set(asked.to, { ...item, elements: new Map(item.elements) });
+        const item = this.held.get(command.key);
+        if (item === undefined || command.key === command.to) return 'integer 0';
+        if (!command.replaces && this.held.has(command.to)) return 'integer 0';
+        this.held.set(command.to, { ...item, elements: new Map(item.elements) });
         return 'integer 1';
       }
       case 'delete':
-        return `integer ${asked.keys.filter((key) => this.held.delete(key)).length}`;
+        return `integer ${command.keys.filter((key) => this.held.delete(key)).length}`;
       case 'rename':
-        return this.#rename(asked);
+        return this.#rename(command);
       case 'setExpiry':
-        return this.#setExpiry(asked);
+        return this.#setExpiry(command);
       default:
-        throw new Error(`the model does not know ${asked.kind}`);
+        throw new Error(`the model does not know ${command.kind}`);
     }
   }
 
@@ -98,7 +98,7 @@ class Model {
     return undefined;
   }
 
-  #look({ key, of, at }: Only<'collectionRead'>): string | undefined {
+  #read({ key, of, at }: Only<'collectionRead'>): string | undefined {
     const item = this.held.get(key);
     if (item !== undefined && item.kind !== of) return other;
     const elements = item?.elements ?? new Map<string, string>();
@@ -163,16 +163,18 @@ class Model {
   }
 
   /** Any random choice is valid if the element existed. Removed elements are removed from the model too. */
-  believe(asked: SimpleCommand, answer: Answer): void {
+  believe(command: SimpleCommand, answer: Answer): void {
     if (answer.kind !== 'elements') return;
-    const isTaken = asked.kind === 'collectionEdit' && asked.does.kind === 'takeRandom';
-    if (!isTaken && !(asked.kind === 'collectionRead' && asked.at.kind === 'random')) return;
-    const elements = this.held.get(asked.key)?.elements ?? new Map<string, string>();
+    const isTaken = command.kind === 'collectionEdit' && command.does.kind === 'takeRandom';
+    if (!isTaken && !(command.kind === 'collectionRead' && command.at.kind === 'random')) return;
+    const elements = this.held.get(command.key)?.elements ?? new Map<string, string>();
     const names = answer.elements.map(({ name }) => name);
     for (const { name, value } of answer.elements) expect(elements.get(name)).toBe(textOfBytes(value));
-    const repeats = asked.kind === 'collectionRead' && asked.at.kind === 'random' && asked.at.repeats;
+    const repeats = command.kind === 'collectionRead' && command.at.kind === 'random' && command.at.repeats;
     const wanted =
-      asked.kind === 'collectionRead' ? (asked.at as { count: number }).count : (asked.does as { count: number }).count;
+      command.kind === 'collectionRead'
+        ? (command.at as { count: number }).count
+        : (command.does as { count: number }).count;
     if (repeats) expect(names.length).toBe(elements.size === 0 ? 0 : wanted);
     else expect([new Set(names).size, names.length]).toEqual(Array(2).fill(Math.min(wanted, elements.size)));
     if (isTaken) for (const name of names) elements.delete(name);
@@ -214,7 +216,7 @@ function toldOf(answer: Answer): string {
 const known = ['delete', 'rename', 'setExpiry'];
 const anyStep = fc.record({
   passMs: fc.nat(20),
-  asked: fc.oneof(
+  command: fc.oneof(
     { weight: 4, arbitrary: anyCollectionCommand },
     anyCommand.filter(({ kind }) => known.includes(kind)),
   ),
@@ -226,12 +228,12 @@ test('every command for collections has the same effect as on maps, whether rows
     fc.property(fc.array(anyStep, { maxLength: 40 }), (steps) => {
       const state = new LoggedState();
       const model = new Model();
-      for (const { passMs, asked, isSaved } of steps) {
+      for (const { passMs, command, isSaved } of steps) {
         state.timeMs += passMs;
         model.nowMs += passMs;
-        const expected = model.run(asked as SimpleCommand);
-        const answer = state.run(asked as Command);
-        if (expected === undefined) model.believe(asked as SimpleCommand, answer);
+        const expected = model.run(command as SimpleCommand);
+        const answer = state.run(command as Command);
+        if (expected === undefined) model.believe(command as SimpleCommand, answer);
         else expect(toldOf(answer)).toBe(expected);
         state.apply([]);
         if (isSaved) state.checkpoint();

@@ -8,15 +8,15 @@ import { release, reserve } from './transactions/reservationCommands.ts';
 import { executeTransaction } from './transactions/transaction.ts';
 
 /** Executes a command that nothing blocks, at its position in the log, or answers a read. */
-export function dispatch(data: StateData, sessions: Sessions, asked: Command): Answer {
-  switch (asked.kind) {
+export function dispatch(data: StateData, sessions: Sessions, command: Command): Answer {
+  switch (command.kind) {
     case 'transaction':
-      return executeTransaction(data, asked);
+      return executeTransaction(data, command);
     case 'openSession':
       return { kind: 'ok', version: data.version };
     case 'resolve':
     case 'resolveAt':
-      return resolveOutcome(sessions, data.timeMs, asked.session, asked.sequence);
+      return resolveOutcome(sessions, data.timeMs, command.session, command.sequence);
     case 'countCell':
       return executeWrite(data, { kind: 'count' });
     case 'clearCell':
@@ -25,17 +25,17 @@ export function dispatch(data: StateData, sessions: Sessions, asked: Command): A
     case 'inquire':
     case 'settle':
     case 'forget':
-      return participate(data, asked);
+      return participate(data, command);
     case 'reserve':
-      return reserve(data, asked);
+      return reserve(data, command);
     case 'release':
-      return release(data, asked);
+      return release(data, command);
     case 'border':
     case 'merge':
     case 'arrange':
     case 'changes':
       return { kind: 'error', problem: 'malformed', text: 'it is asked for like a read' };
     default:
-      return executeWrite(data, asked);
+      return executeWrite(data, command);
   }
 }

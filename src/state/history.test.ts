@@ -15,8 +15,8 @@ function put(key: string, value: string, afterMs?: number): SimpleCommand {
 }
 
 function ask(cell: LoggedState, range: Range, since: ChangesAnswer['next'] | undefined, rowsMax = 100): ChangesAnswer {
-  const asked: Command = { kind: 'changes', ...range, since, rowsMax, bytesMax: 1e6, waits: false, locks: false };
-  const answer = cell.read(asked) as Answer;
+  const query: Command = { kind: 'changes', ...range, since, rowsMax, bytesMax: 1e6, waits: false, locks: false };
+  const answer = cell.read(query) as Answer;
   if (answer.kind !== 'changes') throw new Error(JSON.stringify(answer));
   return answer;
 }

@@ -201,8 +201,8 @@ export class History {
    * Reads the history of a cell before the merge, for the part of the range that it held. The reader then continues
    * with the merged cell.
    */
-  #readPast({ range, history }: Past, asked: Omit<HistoryQuery, 'waits'>): HistoryPart {
-    const part = history.read({ ...asked, ...intersection(asked, range) });
+  #readPast({ range, history }: Past, query: Omit<HistoryQuery, 'waits'>): HistoryPart {
+    const part = history.read({ ...query, ...intersection(query, range) });
     return isBefore(part.next, history.end) ? part : { ...part, next: this.#begun };
   }
 

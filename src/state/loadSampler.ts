@@ -20,14 +20,14 @@ export class LoadSampler {
   #skipped = 0;
 
   /** `bytes`: the size of what the command writes or returns. */
-  note(asked: Command, bytes = 0, isWrite = false): void {
+  note(command: Command, bytes = 0, isWrite = false): void {
     this.count++;
     const cost = 1 + bytes / bytesPerWork;
     this.work += cost;
     if (isWrite) this.writeWork += cost;
     if (this.#skipped-- > 0) return;
     this.#skipped = this.#random.below(2 * demandEvery - 1);
-    const range = rangeOf(asked);
+    const range = rangeOf(command);
     if (range === undefined) return;
     this.#ranges[this.#next] = range;
     this.#next = (this.#next + 1) % demandKeysMax;

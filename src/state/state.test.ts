@@ -215,7 +215,7 @@ test('the moments of checkpoints and reloads change no result and no row', () =>
       for (const { passMs, commands, next } of steps) {
         const results = [plain, disturbed].map((cell) => {
           cell.timeMs += passMs;
-          return cell.apply(commands.map((asked) => ({ sequence: cell.sequence++, command: asked })));
+          return cell.apply(commands.map((command) => ({ sequence: cell.sequence++, command })));
         });
         expect(results[1]).toEqual(results[0]);
         if (next !== 'nothing' && next !== 'freeze' && isFrozen) {

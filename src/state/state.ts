@@ -251,10 +251,10 @@ class State implements CellState {
     return encoded;
   }
 
-  find(asked: Get, nowMs: () => number): Answer | undefined {
-    if (!contains(this.#served, asked.key) || lockConflictOf(this.#data, asked) !== undefined) return undefined;
-    this.loadSampler.note(asked);
-    const item = this.#data.find(asked.key);
+  find(command: Get, nowMs: () => number): Answer | undefined {
+    if (!contains(this.#served, command.key) || lockConflictOf(this.#data, command) !== undefined) return undefined;
+    this.loadSampler.note(command);
+    const item = this.#data.find(command.key);
     this.#data.beginRead((item?.expiresAtMs ?? noExpiry) === noExpiry ? 0 : nowMs());
     const answer = valueOrMissing(this.#data, item !== undefined && this.#data.isLive(item) ? item : undefined);
     return this.isDamaged || this.#data.needsTime ? undefined : answer;
@@ -269,10 +269,10 @@ class State implements CellState {
     return parsed.ok && lockConflictOf(this.#data, parsed.value) !== undefined;
   }
 
-  changes(asked: Command & { readonly kind: 'changes' }): Bytes {
-    const held = intersection(asked, this.#served);
+  changes(command: Command & { readonly kind: 'changes' }): Bytes {
+    const held = intersection(command, this.#served);
     if (held === undefined) return movedResult;
-    return doneBytes({ kind: 'changes', ...this.history.read({ ...asked, ...held }) });
+    return doneBytes({ kind: 'changes', ...this.history.read({ ...command, ...held }) });
   }
 
   countSome(keysMax: number): void {
@@ -423,19 +423,19 @@ class State implements CellState {
   }
 
   /** Whether the feature level of the cell supports the command. */
-  #knows(asked: Command): boolean {
-    if (asked.kind !== 'prepare' || asked.how.steps.length === 0) return true;
-    const count = asked.how.steps.reduce((sum, one) => sum + one, 0);
-    return this.#data.level > 0 && count === asked.commands.length;
+  #knows(command: Command): boolean {
+    if (command.kind !== 'prepare' || command.how.steps.length === 0) return true;
+    const count = command.how.steps.reduce((sum, one) => sum + one, 0);
+    return this.#data.level > 0 && count === command.commands.length;
   }
 
   /** `bytes`: the length of the encoded command. */
-  #execute(asked: Command, bytes: number): Bytes {
-    this.loadSampler.note(asked, bytes, true);
+  #execute(command: Command, bytes: number): Bytes {
+    this.loadSampler.note(command, bytes, true);
     this.#data.beginOperation();
     const { claims } = this.#data.waiters;
-    const answer = keptBytes(dispatch(this.#data, this.#sessions, asked));
-    if (asked.kind === 'settle' || this.#data.waiters.claims < claims) this.#onSettled?.();
+    const answer = keptBytes(dispatch(this.#data, this.#sessions, command));
+    if (command.kind === 'settle' || this.#data.waiters.claims < claims) this.#onSettled?.();
     return answer;
   }
 

@@ -89,7 +89,7 @@ export class StateData {
   readonly elements: Elements;
   /** After a split keys are counted again, step by step. Keys from here on are not counted yet. */
   #uncountedFrom: Key | undefined;
-  readonly deferredLookups = new DeferredLookups((key) => this.#look(key));
+  readonly deferredLookups = new DeferredLookups((key) => this.#lookUp(key));
 
   constructor(storage: RowReader, cell: string, range: Range) {
     const onDamage = (): void => {
@@ -189,7 +189,7 @@ export class StateData {
     return true;
   }
 
-  #look(key: Key): void {
+  #lookUp(key: Key): void {
     const old = this.#items.beneath(key);
     if (old === undefined) return;
     this.#count(key, old.weight, -1);

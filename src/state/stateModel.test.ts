@@ -18,56 +18,56 @@ class Model {
   readonly held = new Map<string, Held>();
   nowMs = startMs;
 
-  run(asked: SimpleCommand): string {
+  run(command: SimpleCommand): string {
     for (const [key, { expiresAtMs }] of this.held) if (expiresAtMs <= this.nowMs) this.held.delete(key);
-    const answer = this.#answer(asked);
+    const answer = this.#answer(command);
     for (const [key, { expiresAtMs }] of this.held) if (expiresAtMs <= this.nowMs) this.held.delete(key);
     return answer;
   }
 
-  #answer(asked: SimpleCommand): string {
-    switch (asked.kind) {
+  #answer(command: SimpleCommand): string {
+    switch (command.kind) {
       case 'get':
-        return this.#text(asked.key);
+        return this.#text(command.key);
       case 'getMany':
-        return `many ${asked.keys.map((key) => this.#text(key)).join(',')}`;
+        return `many ${command.keys.map((key) => this.#text(key)).join(',')}`;
       case 'range':
-        return this.#range(asked);
+        return this.#range(command);
       case 'put':
-        return this.#put(asked);
+        return this.#put(command);
       case 'delete':
-        return `integer ${asked.keys.filter((key) => this.held.delete(key)).length}`;
+        return `integer ${command.keys.filter((key) => this.held.delete(key)).length}`;
       case 'take': {
-        const text = this.#text(asked.key);
-        this.held.delete(asked.key);
+        const text = this.#text(command.key);
+        this.held.delete(command.key);
         return text;
       }
       case 'increment':
-        return this.#increment(asked);
+        return this.#increment(command);
       case 'append':
-        return this.#write(asked.key, this.held.get(asked.key)?.text.length ?? 0, textOfBytes(asked.value));
+        return this.#write(command.key, this.held.get(command.key)?.text.length ?? 0, textOfBytes(command.value));
       case 'overwrite':
-        if (asked.value.length === 0) return `integer ${this.held.get(asked.key)?.text.length ?? 0}`;
-        return this.#write(asked.key, asked.offset, textOfBytes(asked.value));
+        if (command.value.length === 0) return `integer ${this.held.get(command.key)?.text.length ?? 0}`;
+        return this.#write(command.key, command.offset, textOfBytes(command.value));
       case 'setExpiry':
-        return this.#setExpiry(asked);
+        return this.#setExpiry(command);
       case 'getAndExpire': {
-        const text = this.#text(asked.key);
-        this.#expire(asked.key, this.#moment(asked.expiry, this.held.get(asked.key)));
+        const text = this.#text(command.key);
+        this.#expire(command.key, this.#moment(command.expiry, this.held.get(command.key)));
         return text;
       }
       case 'persist': {
-        const had = (this.held.get(asked.key)?.expiresAtMs ?? Infinity) !== Infinity;
-        this.#expire(asked.key, Infinity);
+        const had = (this.held.get(command.key)?.expiresAtMs ?? Infinity) !== Infinity;
+        this.#expire(command.key, Infinity);
         return `integer ${had ? 1 : 0}`;
       }
       case 'rename':
-        return this.#rename(asked);
+        return this.#rename(command);
       case 'clear':
         this.held.clear();
         return 'ok';
       default:
-        throw new Error(`the model does not know ${asked.kind}`);
+        throw new Error(`the model does not know ${command.kind}`);
     }
   }
 
@@ -76,21 +76,21 @@ class Model {
     return held === undefined ? 'missing' : `value ${held.text}`;
   }
 
-  #range(asked: Only<'range'>): string {
+  #range(command: Only<'range'>): string {
     const keys = [...this.held.keys()].sort((a, b) => (a < b ? -1 : 1));
-    if (asked.isDown) keys.reverse();
-    const shown = keys.slice(0, asked.rowsMax).map((key) => `${key}=${this.held.get(key)!.text}`);
-    return `rows ${shown.join(',')}${keys.length > asked.rowsMax ? ' more' : ''}`;
+    if (command.isDown) keys.reverse();
+    const shown = keys.slice(0, command.rowsMax).map((key) => `${key}=${this.held.get(key)!.text}`);
+    return `rows ${shown.join(',')}${keys.length > command.rowsMax ? ' more' : ''}`;
   }
 
-  #put(asked: Only<'put'>): string {
-    const old = this.held.get(asked.key);
-    const previous = this.#text(asked.key);
-    const holds = asked.when.kind === 'always' || (asked.when.kind === 'present') === (old !== undefined);
+  #put(command: Only<'put'>): string {
+    const old = this.held.get(command.key);
+    const previous = this.#text(command.key);
+    const holds = command.when.kind === 'always' || (command.when.kind === 'present') === (old !== undefined);
     if (holds) {
-      this.held.set(asked.key, { text: textOfBytes(asked.value), expiresAtMs: this.#moment(asked.expiry, old) });
+      this.held.set(command.key, { text: textOfBytes(command.value), expiresAtMs: this.#moment(command.expiry, old) });
     }
-    if (asked.returnPrevious) return previous;
+    if (command.returnPrevious) return previous;
     return holds ? 'ok' : 'notDone';
   }
 
@@ -198,12 +198,12 @@ test('every command has the same effect as on a map of strings', () => {
       for (const { passMs, isTransaction, commands } of steps) {
         state.timeMs += passMs;
         model.nowMs += passMs;
-        const expected = commands.map((asked) => model.run(asked as SimpleCommand));
+        const expected = commands.map((command) => model.run(command as SimpleCommand));
         if (isTransaction) {
           const whole: Command = { kind: 'transaction', checks: [], ranges: [], commands: commands as SimpleCommand[] };
           expect(told(state.run(whole))).toBe(expected.join(' | '));
         } else {
-          expect(commands.map((asked) => told(state.run(asked)))).toEqual(expected);
+          expect(commands.map((command) => told(state.run(command)))).toEqual(expected);
         }
         state.apply([]);
         model.run({ kind: 'getMany', keys: [] });

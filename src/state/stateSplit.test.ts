@@ -27,8 +27,8 @@ function splitAt(lower: LoggedState, at: Key): { lower: LoggedState; upper: Logg
 }
 
 function rowsOf(cell: LoggedState, { from, to }: Range): readonly RowAnswer[] {
-  const asked = { kind: 'range', from, to, rowsMax: 1000, bytesMax: 1e7, isDown: false, withValues: true } as const;
-  const answer = cell.read(asked, 0);
+  const command = { kind: 'range', from, to, rowsMax: 1000, bytesMax: 1e7, isDown: false, withValues: true } as const;
+  const answer = cell.read(command, 0);
   if (typeof answer === 'string' || answer.kind !== 'rows') throw new Error(JSON.stringify(answer));
   return answer.rows;
 }

@@ -51,11 +51,11 @@ export function validateGrowth(count: number, does: Edit): SimpleAnswer | undefi
  * All members read the combined collections in one turn and in memory. A key that is named twice is read twice, except
  * for plain sets.
  */
-export function validateCombination(data: StateData, asked: SimpleCommand): SimpleAnswer | undefined {
-  if (!('keys' in asked) || !('how' in asked)) return undefined;
-  const isScored = asked.kind === 'combineScores' || asked.kind === 'combineScoresInto';
+export function validateCombination(data: StateData, command: SimpleCommand): SimpleAnswer | undefined {
+  if (!('keys' in command) || !('how' in command)) return undefined;
+  const isScored = command.kind === 'combineScores' || command.kind === 'combineScoresInto';
   let count = 0;
-  for (const key of isScored ? asked.keys : new Set(asked.keys)) {
+  for (const key of isScored ? command.keys : new Set(command.keys)) {
     const item = data.live(key);
     if (item?.isPlain === false) count += item.collectionHeader.count;
   }

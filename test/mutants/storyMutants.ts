@@ -224,7 +224,7 @@ export const storyMutants: readonly StoryMutant[] = [
   {
     name: 'the audit trail has passwords',
     about: 'Whoever may read the trail or the log can log in as others.',
-    file: 'gateway/access/deed.ts',
+    file: 'gateway/access/auditEvent.ts',
     find: 'request.key(2)}',
     replace: "request.keys(2).join(' ')}",
     story: 'gateway/access/login.test.ts',

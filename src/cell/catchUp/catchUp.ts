@@ -57,7 +57,7 @@ export class CatchUp {
   readonly #acceptor: Pick<Acceptor, 'isSettled'>;
   readonly #host: CatchUpHost;
   #source: Address | undefined;
-  #askedMs: number | undefined;
+  #requestedMs: number | undefined;
   #waitsSinceMs = 0;
   #install: Install | undefined;
   #retries = 0;
@@ -80,7 +80,7 @@ export class CatchUp {
 
   /** Since when the requests of this replica have been unanswered. */
   get waitsSinceMs(): number | undefined {
-    return this.#askedMs === undefined ? undefined : this.#waitsSinceMs;
+    return this.#requestedMs === undefined ? undefined : this.#waitsSinceMs;
   }
 
   /**
@@ -90,22 +90,22 @@ export class CatchUp {
   fetch(source: Address): void {
     if (this.#install !== undefined) return;
     const timeoutMs = source === this.#source ? resendMs : tickMs;
-    if (this.#askedMs !== undefined && this.#now() - this.#askedMs < timeoutMs) return;
+    if (this.#requestedMs !== undefined && this.#now() - this.#requestedMs < timeoutMs) return;
     this.#source = source;
-    if (this.#askedMs === undefined) this.#waitsSinceMs = this.#now();
-    this.#askedMs = this.#now();
+    if (this.#requestedMs === undefined) this.#waitsSinceMs = this.#now();
+    this.#requestedMs = this.#now();
     const { chosen } = this.#host;
     this.#tell(source, { ...this.#header(), kind: 'fetch', chosen });
   }
 
   /** A leader has sent its log of the epoch, which is more than the request asked for. */
   answered(): void {
-    this.#askedMs = undefined;
+    this.#requestedMs = undefined;
   }
 
   onChosen(from: Address, { first, entries }: MessageOf<'chosen'>): void {
     if (this.#install !== undefined) return;
-    this.#askedMs = undefined;
+    this.#requestedMs = undefined;
     const known = this.#host.chosen;
     const skipped = known + 1 - first;
     if (skipped >= 0 && skipped < entries.length) this.#host.learn(known + 1, entries.slice(skipped));
@@ -124,7 +124,7 @@ export class CatchUp {
     if (!isWithin(checkpoint.config, this.#host.config) && checkpoint.config.epoch <= epoch) return;
     const slotLayout = this.#context.slotFor(checkpoint.config);
     if (slotLayout === undefined) return;
-    this.#askedMs = undefined;
+    this.#requestedMs = undefined;
     const ranges = this.#context.stateRanges(this.#host.cell, rangeOfConfig(checkpoint.config));
     const install = {
       source: from,
@@ -186,7 +186,8 @@ export class CatchUp {
       return;
     }
     const source = other ?? this.#source;
-    if (this.#askedMs !== undefined && now - this.#askedMs >= resendMs && source !== undefined) this.fetch(source);
+    if (this.#requestedMs !== undefined && now - this.#requestedMs >= resendMs && source !== undefined)
+      this.fetch(source);
   }
 
   /**
@@ -203,7 +204,7 @@ export class CatchUp {
 
   #abandon(install: Install): void {
     this.#install = undefined;
-    this.#askedMs = undefined;
+    this.#requestedMs = undefined;
     this.#context.world.storage.commit({ clear: rangesInSlot(install.slotLayout, install.ranges), rows: [] });
   }
 

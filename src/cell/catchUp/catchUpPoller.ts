@@ -16,7 +16,7 @@ export class CatchUpPoller {
   /** The peer that last announced news, as long as it answers. */
   source: Address | undefined;
   #nextMember = 0;
-  #askedMs = Number.NEGATIVE_INFINITY;
+  #requestedMs = Number.NEGATIVE_INFINITY;
   #turnedMs = Number.NEGATIVE_INFINITY;
 
   constructor(context: ReplicaContext, acceptor: Acceptor, applier: Applier) {
@@ -28,8 +28,8 @@ export class CatchUpPoller {
   /** Asks the members in turn, from time to time, for entries that are unknown here. */
   ask(): void {
     const now = this.#context.world.clock.monotonicMs();
-    if (this.#applier.catchUp.isInstalling || now - this.#askedMs < resendMs) return;
-    this.#askedMs = now;
+    if (this.#applier.catchUp.isInstalling || now - this.#requestedMs < resendMs) return;
+    this.#requestedMs = now;
     const to = this.next();
     if (to !== undefined) this.#applier.catchUp.fetch(to);
   }
@@ -40,8 +40,8 @@ export class CatchUpPoller {
     if (needsNothing || catchUp.isInstalling) return;
     const now = this.#context.world.clock.monotonicMs();
     // A source has news at every tick. Without one the only question is whether this copy may be deleted.
-    if (this.source === undefined && now - this.#askedMs < settleMs) return;
-    this.#askedMs = now;
+    if (this.source === undefined && now - this.#requestedMs < settleMs) return;
+    this.#requestedMs = now;
     const to = this.#isTurn(now) ? this.#turn() : this.next();
     if (to !== undefined) catchUp.fetch(to);
   }

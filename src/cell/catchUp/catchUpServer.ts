@@ -41,7 +41,7 @@ export class CatchUpServer {
   readonly #acceptor: Acceptor;
   readonly #transfers = new Map<PeerId, Transfer>();
   /** The peers that receive entries, and their chosen index at the last request. */
-  readonly #followers = new Map<PeerId, { readonly chosen: number; readonly askedMs: number }>();
+  readonly #followers = new Map<PeerId, { readonly chosen: number; readonly requestedMs: number }>();
   /**
    * Transfer ids begin at the end of the journal, so they are higher than before a restart: a peer that still pulls an
    * old snapshot must not get rows of another state.
@@ -86,7 +86,8 @@ export class CatchUpServer {
     if (chosen + entries.length >= upTo) this.#followers.delete(peer);
     // A peer that repeats the same request makes no progress, and the log is not kept for it: its disk may be full for
     // hours.
-    else if (this.#followers.get(peer)?.chosen !== chosen) this.#followers.set(peer, { chosen, askedMs: this.#now() });
+    else if (this.#followers.get(peer)?.chosen !== chosen)
+      this.#followers.set(peer, { chosen, requestedMs: this.#now() });
     this.#tell(to, { ...this.#header(), kind: 'chosen', first: chosen + 1, entries });
     return true;
   }
@@ -158,8 +159,8 @@ export class CatchUpServer {
         this.#sendRows(rest.to, rest.pull, transfer);
       } else if (now - usedMs >= snapshotIdleMs) this.#end(peer);
     }
-    for (const [peer, { askedMs }] of this.#followers)
-      if (now - askedMs >= snapshotIdleMs) this.#followers.delete(peer);
+    for (const [peer, { requestedMs }] of this.#followers)
+      if (now - requestedMs >= snapshotIdleMs) this.#followers.delete(peer);
   }
 
   close(): void {

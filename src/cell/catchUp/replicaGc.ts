@@ -27,7 +27,7 @@ export class ReplicaGc {
   /** The leader of the cell that absorbed this one, and since when it is known here. */
   #absorber: Address | undefined;
   #sinceMs = 0;
-  #askedMs = Number.NEGATIVE_INFINITY;
+  #requestedMs = Number.NEGATIVE_INFINITY;
 
   constructor(
     context: ReplicaContext,
@@ -92,8 +92,8 @@ export class ReplicaGc {
   /** If the cell was merged into another one, and this copy is not absorbed here: asks whether it may be deleted. */
   tick(): void {
     const now = this.#context.world.clock.monotonicMs();
-    if (this.#absorber === undefined || now - this.#sinceMs < orphanMs || now - this.#askedMs < settleMs) return;
-    this.#askedMs = now;
+    if (this.#absorber === undefined || now - this.#sinceMs < orphanMs || now - this.#requestedMs < settleMs) return;
+    this.#requestedMs = now;
     const { cell, epoch, from: key } = this.#acceptor.config;
     const part = { kind: 'orphan', key } as const;
     this.#context.reply(this.#absorber, { kind: 'merge', cell, epoch, from: this.#context.self, part });

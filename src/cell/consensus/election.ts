@@ -137,14 +137,14 @@ export class Election {
     const hears = heardCount >= this.#majority;
     this.#hasQuorum = hears && mayLead;
     if (this.#hasQuorum && compareBallots(this.#ballot, best) > 0) best = this.#ballot;
-    return hears ? this.#judge(best, nowMs) : undefined;
+    return hears ? this.#decide(best, nowMs) : undefined;
   }
 
   #silenceMs({ atMs }: Heard, nowMs: number): number {
     return nowMs - this.#stoodStillMs - atMs;
   }
 
-  #judge(best: Ballot, nowMs: number): Ballot | undefined {
+  #decide(best: Ballot, nowMs: number): Ballot | undefined {
     const order = compareBallots(best, this.#leader);
     if (order > 0 && best.n > 0) {
       this.#leader = best;

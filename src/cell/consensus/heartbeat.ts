@@ -68,17 +68,17 @@ export class Heartbeat {
   }
 
   /** `askedAt` is a moment before the ping that this answers was sent. */
-  onPong(from: Address, peer: PeerId, beat: Beat, askedAt: Moment): void {
+  onPong(from: Address, peer: PeerId, beat: Beat, sentAt: Moment): void {
     this.#notice(from, peer, beat);
     const { election, leadership } = this.#host;
     if (beat.epoch !== this.#acceptor.epoch || !isMember(this.#acceptor.config, peer)) return;
     election?.hear(peer, beat, this.#context.world.clock.monotonicMs());
     if (leadership === undefined) {
-      if (beat.lease && beat.promise.member === peer) this.stalenessBound.confirmed(askedAt, beat.chosen);
+      if (beat.lease && beat.promise.member === peer) this.stalenessBound.confirmed(sentAt, beat.chosen);
       return;
     }
     leadership.clock.hear(peer, beat.wallMs);
-    if (beat.lease && sameBallot(beat.promise, leadership.ballot)) leadership.lease.granted(peer, askedAt);
+    if (beat.lease && sameBallot(beat.promise, leadership.ballot)) leadership.lease.granted(peer, sentAt);
   }
 
   /** Only the holder of the promise gets a lease, and only while that promise is the latest and synced. */

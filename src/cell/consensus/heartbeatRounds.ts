@@ -45,9 +45,9 @@ export class HeartbeatRounds {
   }
 
   onPong(from: Address, { from: peer, round, beats }: MessageOf<'pong'>): void {
-    const askedAt = this.#begun.get(round);
-    if (askedAt === undefined) return;
-    for (const beat of beats) this.#replicas.get(beat.cell)?.heartbeat.onPong(from, peer, beat, askedAt);
+    const sentAt = this.#begun.get(round);
+    if (sentAt === undefined) return;
+    for (const beat of beats) this.#replicas.get(beat.cell)?.heartbeat.onPong(from, peer, beat, sentAt);
     const { patienceMs } = this.#stalls;
     if (patienceMs > 0) {
       const nowMs = this.#world.clock.monotonicMs();

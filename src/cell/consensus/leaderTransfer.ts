@@ -6,7 +6,7 @@ import { takeOverMs } from '../limits.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
 import type { Acceptor } from './acceptor.ts';
 
-interface Asked {
+interface PendingTransfer {
   readonly peer: PeerId;
   readonly epoch: number;
   readonly untilMs: number;
@@ -28,7 +28,7 @@ export class LeaderTransfer {
   /** Whether this replica led the epoch that is ending. */
   #isLeaving = false;
   /** The member that was asked to lead, the epoch, and until when the request is repeated. */
-  #asked: Asked | undefined;
+  #pending: PendingTransfer | undefined;
 
   constructor(context: ReplicaContext, acceptor: Acceptor, applier: Applier) {
     this.#context = context;
@@ -48,17 +48,17 @@ export class LeaderTransfer {
 
   /** Whether the transfer is over: another member leads, or none can. */
   get isOver(): boolean {
-    return !this.#isLeaving && (this.#asked === undefined || !this.#isAwaited(this.#asked));
+    return !this.#isLeaving && (this.#pending === undefined || !this.#isAwaited(this.#pending));
   }
 
   /** That member is about to stop as well: asks the next one, if there is one. */
   declined(by: PeerId): void {
-    const asked = this.#asked;
-    if (asked === undefined) return this.#ask(by);
-    if (asked.peer !== by) return;
+    const pending = this.#pending;
+    if (pending === undefined) return this.#ask(by);
+    if (pending.peer !== by) return;
     const { config } = this.#acceptor;
-    const next = othersOf(config, this.#context.self).find(({ id }) => id !== by && !asked.declined.includes(id));
-    this.#asked = next && { ...asked, peer: next.id, declined: [...asked.declined, by] };
+    const next = othersOf(config, this.#context.self).find(({ id }) => id !== by && !pending.declined.includes(id));
+    this.#pending = next && { ...pending, peer: next.id, declined: [...pending.declined, by] };
     if (next !== undefined) this.#ask(next.id);
     this.#context.flushLater();
   }
@@ -86,20 +86,20 @@ export class LeaderTransfer {
     }
     if (heir === this.#context.self) return true;
     reachFailpoint(this.#context.world.log, 'lead/1 left');
-    this.#asked = { peer: heir, epoch: config.epoch, untilMs: this.#now() + takeOverMs, declined: [] };
+    this.#pending = { peer: heir, epoch: config.epoch, untilMs: this.#now() + takeOverMs, declined: [] };
     this.#ask(heir);
     return false;
   }
 
   /** Repeats the request until a member has an accepted ballot. */
   tick(): void {
-    if (this.#asked === undefined) return;
-    if (!this.#isAwaited(this.#asked)) this.#asked = undefined;
-    else if (this.#acceptor.promise.n === 0) this.#ask(this.#asked.peer);
+    if (this.#pending === undefined) return;
+    if (!this.#isAwaited(this.#pending)) this.#pending = undefined;
+    else if (this.#acceptor.promise.n === 0) this.#ask(this.#pending.peer);
   }
 
   /** Whether the epoch still has no leader: a new leader sends its log to all members at once. */
-  #isAwaited({ epoch, untilMs }: Asked): boolean {
+  #isAwaited({ epoch, untilMs }: PendingTransfer): boolean {
     return this.#acceptor.epoch === epoch && this.#acceptor.accepted.n === 0 && this.#now() < untilMs;
   }
 

@@ -7,11 +7,11 @@ import { LeaseGranter, LeaseHolder, momentOf } from './lease.ts';
 test('a lease counts from before its request and ends before the grant does', () => {
   const clock = new TestClock();
   const holder = new LeaseHolder(clock, 2);
-  const asked = momentOf(clock);
+  const sentAt = momentOf(clock);
   clock.pass(100);
   const granter = new LeaseGranter(clock, noBallot);
   granter.grant('a');
-  holder.granted('b', asked);
+  holder.granted('b', sentAt);
   clock.pass(leaseMs - leaseDriftMs - 101);
   expect(holder.isValid()).toBe(true);
   clock.pass(1);

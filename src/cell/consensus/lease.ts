@@ -29,9 +29,9 @@ export class LeaseHolder {
   }
 
   /** A member granted the lease that was requested at `askedAt`, a moment before the request was sent (CELL-6). */
-  granted(by: PeerId, askedAt: Moment): void {
+  granted(by: PeerId, sentAt: Moment): void {
     const last = this.#grants.get(by);
-    if (last === undefined || askedAt.monotonicMs > last.monotonicMs) this.#grants.set(by, askedAt);
+    if (last === undefined || sentAt.monotonicMs > last.monotonicMs) this.#grants.set(by, sentAt);
   }
 
   /** The member has promised another leader, so its grant is void, whatever the clocks say. */
@@ -49,14 +49,14 @@ export class LeaseHolder {
     if (this.#isGivenUp) return false;
     let holders = 1;
     const now = momentOf(this.#clock);
-    for (const askedAt of this.#grants.values()) if (isWithin(askedAt, now)) holders++;
+    for (const sentAt of this.#grants.values()) if (isWithin(sentAt, now)) holders++;
     return holders >= this.#majority;
   }
 }
 
-function isWithin(askedAt: Moment, now: Moment): boolean {
+function isWithin(sentAt: Moment, now: Moment): boolean {
   // On a machine that was suspended the wall clock is further ahead, so the longer of the two spans counts.
-  const elapsedMs = Math.max(now.monotonicMs - askedAt.monotonicMs, now.wallMs - askedAt.wallMs);
+  const elapsedMs = Math.max(now.monotonicMs - sentAt.monotonicMs, now.wallMs - sentAt.wallMs);
   return elapsedMs < leaseMs - leaseDriftMs;
 }
 

@@ -7,9 +7,9 @@ test('the age of applied entries counts from the ping that the leader answered, 
   const clock = new TestClock();
   const stalenessBound = new StalenessBound(clock);
   expect(stalenessBound.isWithin(60_000, 7)).toBe(false);
-  const asked = momentOf(clock);
+  const sentAt = momentOf(clock);
   clock.pass(100);
-  stalenessBound.confirmed(asked, 7);
+  stalenessBound.confirmed(sentAt, 7);
   expect(stalenessBound.isWithin(109, 7)).toBe(false);
   expect(stalenessBound.isWithin(111, 7)).toBe(true);
   clock.pass(900);

@@ -4,7 +4,7 @@ import { type Moment, momentOf } from './lease.ts';
 
 /** Everything that any caller was told before `askedAt`, a moment on this peer's clocks, is at or below the index. */
 interface ConfirmedIndex {
-  readonly askedAt: Moment;
+  readonly sentAt: Moment;
   readonly index: number;
 }
 
@@ -24,10 +24,10 @@ export class StalenessBound {
   }
 
   /** The leader confirmed the index, in its answer to a heartbeat that left after `askedAt`. */
-  confirmed(askedAt: Moment, index: number): void {
+  confirmed(sentAt: Moment, index: number): void {
     const last = this.#waiting.at(-1) ?? this.#reached;
-    if (last !== undefined && askedAt.monotonicMs <= last.askedAt.monotonicMs) return;
-    if (this.#waiting.length < vouchesMax) this.#waiting.push({ askedAt, index });
+    if (last !== undefined && sentAt.monotonicMs <= last.sentAt.monotonicMs) return;
+    if (this.#waiting.length < vouchesMax) this.#waiting.push({ sentAt, index });
   }
 
   /** Whether the entries up to `applied` contain everything that was answered until `ageMaxMs` ago. */
@@ -35,7 +35,7 @@ export class StalenessBound {
     while (this.#waiting[0] !== undefined && this.#waiting[0].index <= applied) this.#reached = this.#waiting.shift();
     // A state that was fetched again may be an older one.
     if (this.#reached === undefined || this.#reached.index > applied) return false;
-    return oldestMs(this.#reached.askedAt, momentOf(this.#clock)) <= ageMaxMs;
+    return oldestMs(this.#reached.sentAt, momentOf(this.#clock)) <= ageMaxMs;
   }
 }
 

@@ -13,7 +13,7 @@ export interface Placement {
   readonly awaited: readonly PeerId[];
 }
 
-interface PlacementAsked {
+interface PlacementRequest {
   readonly config: CellConfig;
   /** All peers, sorted by position. */
   readonly peers: readonly PeerInfo[];
@@ -36,8 +36,8 @@ interface PlacementAsked {
  * is away. If there are too few peers for the next odd number, the remaining
  * ones hold a copy without a vote.
  */
-export function place(asked: PlacementAsked): Placement {
-  const outlook = new Outlook(asked);
+export function place(request: PlacementRequest): Placement {
+  const outlook = new Outlook(request);
   return waitForAbsent(outlook) ?? exchangeOne(outlook) ?? chooseMembers(outlook);
 }
 
@@ -58,7 +58,7 @@ class Outlook {
   readonly hasLeavers: boolean;
   readonly #peers: ReadonlyMap<PeerId, PeerInfo>;
 
-  constructor({ config, peers, lost, leader, replicas }: PlacementAsked) {
+  constructor({ config, peers, lost, leader, replicas }: PlacementRequest) {
     this.#peers = new Map(peers.map((peer) => [peer.id, peer]));
     const { members } = config;
     const isGoing = ({ id }: Member): boolean => ['leaving', 'left'].includes(this.#peers.get(id)?.status ?? '');

@@ -4,7 +4,7 @@ import { encode } from '../../base/index.ts';
 import { cellHint } from '../cellHint.ts';
 
 /** The answer to a recovery request. */
-function wish(rig: CellsRig, peer: RigPeer, consent?: string) {
+function requestRescue(rig: CellsRig, peer: RigPeer, consent?: string) {
   peer.rescue(consent);
   rig.universe.runFor(10);
   return peer.losses.at(-1)!;
@@ -29,10 +29,10 @@ test('no member can continue alone while a majority is there, with or without co
   const rig = new CellsRig(1);
   rig.addAll('abc');
   const peer = rig.peer('b');
-  expect(wish(rig, peer)).toMatchObject({ ok: false, error: expect.stringContaining('is not lost') });
+  expect(requestRescue(rig, peer)).toMatchObject({ ok: false, error: expect.stringContaining('is not lost') });
   rig.peer('c').host.crash();
   rig.setStatus('c', 'dead');
-  expect(wish(rig, peer, 'I give up everything')).toMatchObject({ ok: false });
+  expect(requestRescue(rig, peer, 'I give up everything')).toMatchObject({ ok: false });
   expect(rig.problems).toEqual([]);
 });
 
@@ -42,14 +42,14 @@ test.each([1, 2])(
     const { rig, client, left } = ruin(seed);
     rig.universe.runFor(3_000);
     const before = client.acknowledged.length;
-    const told = wish(rig, left);
+    const told = requestRescue(rig, left);
     const sentence = told.ok ? told.value.sentence : '';
     const lost = rig.peers.filter((peer) => peer !== left).map(({ id }) => id);
     for (const id of lost) expect(sentence).toContain(id);
-    wish(rig, left, `${sentence}.`);
+    requestRescue(rig, left, `${sentence}.`);
     rig.universe.runFor(3_000);
     expect(client.acknowledged.length).toBe(before);
-    wish(rig, left, sentence);
+    requestRescue(rig, left, sentence);
     rig.until(5_000, () => client.acknowledged.length > before + 20);
     expect(left.report).toMatchObject({ role: 'leader', members: [{ id: left.id }] });
     left.host.crash();
@@ -69,8 +69,8 @@ test('a copy from before a split cannot be used: it would end the other part, wh
   const nobody = { members: [], learners: [], degrees: [], leader: '', leaderAddress: '', isFull: false };
   const upper = { ...nobody, cell: 'upper', epoch: left.report!.epoch + 1, from: 'm', to: undefined };
   left.membership!.emit.hint({ topic: 'cell/upper', version: 1, bytes: encode(cellHint, upper) });
-  const told = wish(rig, left);
-  expect(wish(rig, left, told.ok ? told.value.sentence : '')).toMatchObject({
+  const told = requestRescue(rig, left);
+  expect(requestRescue(rig, left, told.ok ? told.value.sentence : '')).toMatchObject({
     ok: false,
     error: expect.stringContaining('before the last split'),
   });
@@ -100,12 +100,12 @@ function lagging(seed: number): { readonly rig: CellsRig; readonly behind: RigPe
 
 test('of the remaining members the one with the most entries continues, and the others follow it', () => {
   const { rig, behind, ahead } = lagging(4);
-  expect(wish(rig, behind)).toMatchObject({
+  expect(requestRescue(rig, behind)).toMatchObject({
     ok: false,
     error: expect.stringContaining(`${ahead.id} may have a newer copy`),
   });
-  const told = wish(rig, ahead);
-  wish(rig, ahead, told.ok ? told.value.sentence : '');
+  const told = requestRescue(rig, ahead);
+  requestRescue(rig, ahead, told.ok ? told.value.sentence : '');
   rig.until(20_000, () => rig.leader?.leader === ahead.id && behind.report?.epoch === rig.leader.epoch);
   expect(rig.problems).toEqual([]);
 });
@@ -117,9 +117,9 @@ test('a member with a damaged copy counts as lost: only the dead members could r
   damaged.host.start();
   rig.setStatus(damaged.name, 'alive');
   rig.universe.runFor(3_000);
-  const told = wish(rig, left);
+  const told = requestRescue(rig, left);
   expect(told).toMatchObject({ ok: true });
-  wish(rig, left, told.ok ? told.value.sentence : '');
+  requestRescue(rig, left, told.ok ? told.value.sentence : '');
   rig.add('d');
   rig.tellView();
   rig.until(30_000, () => rig.leader?.members.length === 3 && damaged.report?.role === 'follower');

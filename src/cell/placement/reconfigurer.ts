@@ -6,7 +6,7 @@ import type { Acceptor } from '../consensus/acceptor.ts';
 import { type Ballot, noBallot, sameBallot } from '../consensus/ballot.ts';
 import type { Leadership } from '../consensus/leadership.ts';
 import { reachFailpoint } from '../failpoints.ts';
-import { learnerHeardMs, learnerLagMax, learnerStuckMs, mergeWishMs, planMs, shunnedMs } from '../limits.ts';
+import { learnerHeardMs, learnerLagMax, learnerStuckMs, mergeRequestMs, planMs, shunnedMs } from '../limits.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
 import { levelWithReservedCell } from '../splitMerge/reservedCell.ts';
 import { membersChange } from './membersChange.ts';
@@ -159,7 +159,7 @@ export class Reconfigurer {
 
   /** Requests these members for a limited time, so that the cell can be merged. */
   matchMembers(members: readonly Member[]): void {
-    this.#aligned = { members, untilMs: this.#now() + mergeWishMs };
+    this.#aligned = { members, untilMs: this.#now() + mergeRequestMs };
   }
 
   /**

@@ -12,13 +12,13 @@ export type Degrees = Infer<typeof replicationFactors>;
 export const degreesAllowed: readonly number[] = [1, 3, 5, 7];
 
 /** The number of members for a cell: the setting of the longest prefix, or the default. */
-export function replicasFor(asked: Degrees, usual: number): number {
-  return asked.at(-1)?.replicas ?? usual;
+export function replicasFor(configured: Degrees, usual: number): number {
+  return configured.at(-1)?.replicas ?? usual;
 }
 
 /** The settings after a change for one prefix; undefined removes its setting. */
-export function withDegree(asked: Degrees, prefix: Key, replicas: number | undefined): Degrees {
-  const others = asked.filter((one) => one.prefix !== prefix);
+export function withDegree(configured: Degrees, prefix: Key, replicas: number | undefined): Degrees {
+  const others = configured.filter((one) => one.prefix !== prefix);
   if (replicas === undefined) return others;
   return [...others, { prefix, replicas }].sort((a, b) => a.prefix.length - b.prefix.length);
 }

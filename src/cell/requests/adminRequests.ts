@@ -23,7 +23,7 @@ import type { Splitter } from '../splitMerge/splitter.ts';
 export type AdminResult = Bytes | 'under way' | 'ask again';
 
 /** The parts of a replica that carry out admin requests. */
-interface WishParts {
+interface AdminRequestParts {
   readonly splitter: Splitter;
   readonly merger: Merger;
   readonly reconfigurer: Reconfigurer;
@@ -36,16 +36,16 @@ export class AdminRequests {
   readonly #context: ReplicaContext;
   readonly #acceptor: Acceptor;
   readonly #applier: Applier;
-  readonly #parts: WishParts;
+  readonly #parts: AdminRequestParts;
   /**
    * The current leadership, since when its disk accepts no writes, and the entry that shows whose disks do; 0 if there
    * is none.
    */
   #leadership: Leadership | undefined;
   #fullSinceMs = 0;
-  #trial = 0;
+  #probeIndex = 0;
 
-  constructor(context: ReplicaContext, acceptor: Acceptor, applier: Applier, parts: WishParts) {
+  constructor(context: ReplicaContext, acceptor: Acceptor, applier: Applier, parts: AdminRequestParts) {
     this.#context = context;
     this.#acceptor = acceptor;
     this.#applier = applier;
@@ -57,16 +57,16 @@ export class AdminRequests {
   }
 
   /** Carries out an encoded command as far as possible now. The caller repeats the request until it is done. */
-  handle(leadership: Leadership | undefined, wish: Bytes): AdminResult {
-    const asked = parse(command, wish);
-    if (!asked.ok || leadership === undefined) return 'ask again';
-    switch (asked.value.kind) {
+  handle(leadership: Leadership | undefined, request: Bytes): AdminResult {
+    const parsed = parse(command, request);
+    if (!parsed.ok || leadership === undefined) return 'ask again';
+    switch (parsed.value.kind) {
       case 'border':
-        return this.#split(leadership, asked.value.at);
+        return this.#split(leadership, parsed.value.at);
       case 'merge':
         return this.#merge(leadership);
       case 'arrange':
-        return this.#arrange(leadership, asked.value.wish);
+        return this.#arrange(leadership, parsed.value.wish);
       default:
         return 'ask again';
     }
@@ -88,16 +88,16 @@ export class AdminRequests {
     return 'ask again';
   }
 
-  #arrange(leadership: Leadership, wish: AdminRequest): AdminResult {
-    switch (wish.kind) {
+  #arrange(leadership: Leadership, request: AdminRequest): AdminResult {
+    switch (request.kind) {
       case 'degree':
-        return this.#degree(leadership, wish);
+        return this.#degree(leadership, request);
       case 'move':
-        return this.#move(wish.from, wish.to);
+        return this.#move(request.from, request.to);
       case 'lead':
-        return this.#lead(leadership, wish.peer);
+        return this.#lead(leadership, request.peer);
       default:
-        return unreachable(wish);
+        return unreachable(request);
     }
   }
 
@@ -110,13 +110,13 @@ export class AdminRequests {
     if (leadership !== this.#leadership || !this.#context.takesNoWrites) {
       this.#leadership = leadership;
       this.#fullSinceMs = now;
-      this.#trial = 0;
+      this.#probeIndex = 0;
     }
     if (now - this.#fullSinceMs < fullDiskMsMax || !this.#isQuiet(leadership)) return;
     const [heir] = this.#able(leadership);
     if (heir !== undefined) this.#lead(leadership, heir.member.id);
-    if (this.#trial > 0) return;
-    this.#trial = leadership.propose({
+    if (this.#probeIndex > 0) return;
+    this.#probeIndex = leadership.propose({
       kind: 'batch',
       batch: encode(batch, { timeMs: leadership.clock.nowMs, groups: [] }),
     });
@@ -140,7 +140,9 @@ export class AdminRequests {
   #able({ followers, majority }: Leadership): readonly Follower[] {
     const able = [...followers].filter(
       ({ member, acked }) =>
-        this.#trial > 0 && acked >= this.#trial && this.#parts.heartbeat.lastOf(member.id)?.takesWrites === true,
+        this.#probeIndex > 0 &&
+        acked >= this.#probeIndex &&
+        this.#parts.heartbeat.lastOf(member.id)?.takesWrites === true,
     );
     return able.length >= majority ? able : [];
   }
@@ -186,10 +188,10 @@ export class AdminRequests {
     return 'under way';
   }
 
-  #degree(leadership: Leadership, wish: AdminRequest & { readonly kind: 'degree' }): AdminResult {
+  #degree(leadership: Leadership, request: AdminRequest & { readonly kind: 'degree' }): AdminResult {
     const { config } = this.#acceptor;
-    const { prefix } = wish;
-    const replicas = wish.replicas === 0 ? undefined : wish.replicas;
+    const { prefix } = request;
+    const replicas = request.replicas === 0 ? undefined : request.replicas;
     if (replicas !== undefined && !degreesAllowed.includes(replicas)) {
       return declined(`a cell has ${degreesAllowed.join(', ')} members, not ${replicas}`);
     }

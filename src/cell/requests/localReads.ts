@@ -1,7 +1,7 @@
 import type { Answer, Get } from '../../command/index.ts';
 
 /** Answers a `get` if this peer leads the cell and may answer at once. */
-type Find = (cell: string, asked: Get) => Answer | undefined;
+type Find = (cell: string, command: Get) => Answer | undefined;
 
 /**
  * Connects the router of a peer with the cells that the same peer leads. Reading a key there is a function call instead
@@ -15,7 +15,7 @@ export class LocalReads {
     this.#find = find;
   }
 
-  find(cell: string, asked: Get): Answer | undefined {
-    return this.#find?.(cell, asked);
+  find(cell: string, command: Get): Answer | undefined {
+    return this.#find?.(cell, command);
   }
 }

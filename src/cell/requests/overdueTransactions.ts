@@ -1,6 +1,6 @@
 import { coordinatorOf, type TransactionName } from '../../command/index.ts';
 import type { Address } from '../../world/index.ts';
-import { overdueLookMs } from '../limits.ts';
+import { overdueCheckMs } from '../limits.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
 
 /**
@@ -12,7 +12,7 @@ export class Overdue {
   readonly #context: ReplicaContext;
   readonly #cell: string;
   /** The time of the last check. */
-  #lookedMs = 0;
+  #checkedMs = 0;
   /** The number of routers that were told of each transaction, by its id. */
   #told = new Map<string, number>();
 
@@ -24,8 +24,8 @@ export class Overdue {
   /** `names` returns the transactions that are overdue now. */
   tick(names: () => readonly TransactionName[]): void {
     const now = this.#context.world.clock.monotonicMs();
-    if (now - this.#lookedMs < overdueLookMs) return;
-    this.#lookedMs = now;
+    if (now - this.#checkedMs < overdueCheckMs) return;
+    this.#checkedMs = now;
     const told = new Map<string, number>();
     const byRouter = new Map<Address, TransactionName[]>();
     for (const name of names()) {

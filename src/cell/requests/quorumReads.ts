@@ -52,7 +52,7 @@ export class QuorumReads {
   #confirmedBy = new Set<PeerId>();
   /** When the round began, and when the members were last asked. */
   #beganMs = 0;
-  #askedMs = 0;
+  #requestedMs = 0;
   /** Reads that wait until an index is applied. */
   #late: { readonly index: number; readonly read: Read }[] = [];
   byLease = 0;
@@ -125,7 +125,7 @@ export class QuorumReads {
     this.#round++;
     this.#confirmedBy.clear();
     this.#beganMs = this.#context.world.clock.monotonicMs();
-    this.#askedMs = this.#beganMs;
+    this.#requestedMs = this.#beganMs;
     this.#isUnderWay = true;
     if (others === 0) this.#finish(state);
     else this.#host.confirm(this.#round);
@@ -158,8 +158,8 @@ export class QuorumReads {
   /** Repeats the question if confirmations were lost. */
   tick(): void {
     const now = this.#context.world.clock.monotonicMs();
-    if (!this.#isUnderWay || now - this.#askedMs < resendMs) return;
-    this.#askedMs = now;
+    if (!this.#isUnderWay || now - this.#requestedMs < resendMs) return;
+    this.#requestedMs = now;
     this.#host.confirm(this.#round);
   }
 

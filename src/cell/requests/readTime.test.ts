@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readsBetweenLooks, readTurnMs } from '../limits.ts';
+import { readsPerClockCheck, readTurnMs } from '../limits.ts';
 import { ReadTime } from './readTime.ts';
 
 test('reads that take long are spread over turns', () => {
@@ -12,7 +12,7 @@ test('reads that take long are spread over turns', () => {
       nowMs++;
     }
   };
-  const most = readTurnMs + readsBetweenLooks;
+  const most = readTurnMs + readsPerClockCheck;
   const first = answered();
   expect(first).toBeGreaterThanOrEqual(readTurnMs);
   expect(first).toBeLessThanOrEqual(most);

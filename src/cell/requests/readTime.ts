@@ -1,5 +1,5 @@
 import type { Clock } from '../../world/index.ts';
-import { readsBetweenLooks, readTurnMs } from '../limits.ts';
+import { readsPerClockCheck, readTurnMs } from '../limits.ts';
 
 /**
  * How long a peer may answer reads in one turn. Heartbeats wait behind them, and a leader that is silent for half a
@@ -18,7 +18,7 @@ export class ReadTime {
 
   /** Called before each read. */
   isOver(): boolean {
-    if (this.#reads++ % readsBetweenLooks !== 0) return false;
+    if (this.#reads++ % readsPerClockCheck !== 0) return false;
     const now = this.#clock.monotonicMs();
     if (this.#beganMs === undefined) {
       this.#beganMs = now;

@@ -5,13 +5,13 @@ import type { SimpleCommand } from '../../command/index.ts';
 
 test('many keys that expire together are removed soon after', () => {
   const subject = servingSystem(1);
-  const [keys, lifeMs] = [20_000, 10_000];
+  const [keys, ttlMs] = [20_000, 10_000];
   const put = (i: number): SimpleCommand => ({
     kind: 'put',
     key: `k${i}`,
     value: bytesOfText('v'),
     when: { kind: 'always' },
-    expiry: { kind: 'after', afterMs: lifeMs },
+    expiry: { kind: 'after', afterMs: ttlMs },
     returnPrevious: false,
   });
   for (let i = 0; i < keys; i += 2_000) {
@@ -20,6 +20,6 @@ test('many keys that expire together are removed soon after', () => {
   }
   const left = () => answerOf(ask(subject, { kind: 'count' }));
   expect(left()).toMatchObject({ value: keys });
-  subject.universe.runFor(lifeMs + 2_000);
+  subject.universe.runFor(ttlMs + 2_000);
   expect(left()).toMatchObject({ value: 0 });
 });

@@ -84,9 +84,9 @@ export class RequestHandler {
       confirm: (round) => this.#confirm(round),
       logNowMs: this.#logNowMs,
       moveTime: () => this.#moveTime(),
-      grant: (wish) => host.grant(wish),
-      watch: (id, asked, from) => this.#watch(id, asked, from),
-      wait: (id, asked, from) => this.#lockWaits.addRead(id, asked, from),
+      grant: (request) => host.grant(request),
+      watch: (id, command, from) => this.#watch(id, command, from),
+      wait: (id, command, from) => this.#lockWaits.addRead(id, command, from),
       damaged: () => host.damaged(),
     });
   }
@@ -133,8 +133,8 @@ export class RequestHandler {
 
   applied(index: number, groups: readonly AppliedGroup[]): void {
     this.proposalQueue.applied(index, groups, (group, session, sequence, to) => {
-      const asked = this.#operationAt(index, group, sequence);
-      return asked !== undefined && this.#lockWaits.addWrite(session, sequence, asked, to);
+      const command = this.#operationAt(index, group, sequence);
+      return command !== undefined && this.#lockWaits.addWrite(session, sequence, command, to);
     });
     this.#lockWaits.applied();
     this.quorumReads.applied(index, this.#state);
@@ -218,10 +218,10 @@ export class RequestHandler {
   }
 
   #watch(id: number, bytes: Bytes, from: ReadOrigin): void {
-    const asked = parse(command, bytes);
-    assert(asked.ok && asked.value.kind === 'changes', 'a watcher did not ask for changes');
+    const request = parse(command, bytes);
+    assert(request.ok && request.value.kind === 'changes', 'a watcher did not ask for changes');
     const held = { state: this.#state, range: rangeOfConfig(this.#acceptor.config) };
-    this.#watchers.add(asked.value, from, id, held, this.#context.world.clock.monotonicMs());
+    this.#watchers.add(request.value, from, id, held, this.#context.world.clock.monotonicMs());
   }
 
   #onWrites({ group, timeoutMs }: ForwardMessage, from: Address): void {
@@ -251,10 +251,10 @@ export class RequestHandler {
   }
 
   /** Answers a read under the lease, without a message; undefined if it has to be sent as one. */
-  find(asked: Get): Answer | undefined {
+  find(command: Get): Answer | undefined {
     const { leadership, isSealed } = this.#host;
     if (leadership === undefined || isSealed || this.#context.policy.reads !== 'lease') return undefined;
-    const answer = this.#canRead(leadership) ? this.#state.find(asked, this.#logNowMs) : undefined;
+    const answer = this.#canRead(leadership) ? this.#state.find(command, this.#logNowMs) : undefined;
     // The state was read before this check: if the lease is valid now, it was valid then (CELL-6).
     if (answer === undefined || !leadership.lease.isValid()) return undefined;
     this.quorumReads.byLease++;

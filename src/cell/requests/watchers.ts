@@ -10,7 +10,7 @@ type ChangesCommand = Command & { readonly kind: 'changes' };
 interface Watcher {
   readonly id: number;
   readonly from: ReadOrigin;
-  readonly asked: ChangesCommand;
+  readonly command: ChangesCommand;
   /** The position up to which no change concerns it. */
   readonly since: ChangePosition;
   readonly untilMs: number;
@@ -53,19 +53,19 @@ export class Watchers {
     if (this.count === 0) this.#seen = since;
     // This cell knows nothing about keys of another one. The caller asks there when the answer tells it where this cell
     // ends.
-    const asked = { ...wanted, ...intersection(wanted, range) };
-    const watcher = { id, from, asked, since, untilMs: nowMs + changesHoldMs };
+    const command = { ...wanted, ...intersection(wanted, range) };
+    const watcher = { id, from, command, since, untilMs: nowMs + changesHoldMs };
     if (this.count >= watchersMax) return this.#tell(watcher, state);
     this.count++;
-    const [group, name] = this.#groupOf(asked);
+    const [group, name] = this.#groupOf(command);
     const others = group.get(name);
     if (others === undefined) group.set(name, new Set([watcher]));
     else others.add(watcher);
   }
 
-  #groupOf(asked: ChangesCommand): readonly [Map<string, Set<Watcher>>, string] {
-    const { from, to = '', locks } = asked;
-    return isOfOneKey(asked) ? [this.#ofKeys, from] : [this.#ofRanges, `${from.length} ${from}${to} ${locks}`];
+  #groupOf(command: ChangesCommand): readonly [Map<string, Set<Watcher>>, string] {
+    const { from, to = '', locks } = command;
+    return isOfOneKey(command) ? [this.#ofKeys, from] : [this.#ofRanges, `${from.length} ${from}${to} ${locks}`];
   }
 
   /** The state has changed. */
@@ -77,10 +77,10 @@ export class Watchers {
       keys === undefined ? [...this.#all()] : [...keys].flatMap((key) => [...(this.#ofKeys.get(key) ?? [])]);
     for (const others of keys === undefined ? [] : this.#ofRanges.values()) {
       const [one] = others;
-      if (history.hasChanges(one!.asked, this.#seen)) woken.push(...others);
+      if (history.hasChanges(one!.command, this.#seen)) woken.push(...others);
     }
     for (const watcher of woken)
-      if (history.hasChanges(watcher.asked, this.#sinceOf(watcher))) this.#end(watcher, state);
+      if (history.hasChanges(watcher.command, this.#sinceOf(watcher))) this.#end(watcher, state);
     this.#seen = history.end;
   }
 
@@ -105,7 +105,7 @@ export class Watchers {
 
   #end(watcher: Watcher, state: CellState): void {
     this.count--;
-    const [group, name] = this.#groupOf(watcher.asked);
+    const [group, name] = this.#groupOf(watcher.command);
     const others = group.get(name);
     if (others?.delete(watcher) && others.size === 0) group.delete(name);
     this.#tell(watcher, state);
@@ -113,8 +113,8 @@ export class Watchers {
 
   /** A damaged state answers nothing: a caller without an answer repeats its request. */
   #tell(watcher: Watcher, state: CellState): void {
-    const { asked, from, id } = watcher;
-    if (!state.isDamaged) this.#answer(from, id, state.changes({ ...asked, since: this.#sinceOf(watcher) }));
+    const { command, from, id } = watcher;
+    if (!state.isDamaged) this.#answer(from, id, state.changes({ ...command, since: this.#sinceOf(watcher) }));
   }
 }
 

@@ -7,7 +7,7 @@ import { type CellConfig, sameMembers } from '../cellConfig.ts';
 import type { MessageOf } from '../cellMessages.ts';
 import type { Acceptor } from '../consensus/acceptor.ts';
 import type { Leadership } from '../consensus/leadership.ts';
-import { mergeSkewMsMax, mergeWishMs, resendMs } from '../limits.ts';
+import { mergeRequestMs, mergeSkewMsMax, resendMs } from '../limits.ts';
 import type { Reconfigurer } from '../placement/reconfigurer.ts';
 import { sameDegrees } from '../placement/replicationFactor.ts';
 import type { LocalReplica, ReplicaContext } from '../replicaContext.ts';
@@ -29,8 +29,8 @@ export class Merger {
   readonly #applier: Applier;
   readonly #reconfigurer: Reconfigurer;
   readonly #catchUpPoller: CatchUpPoller;
-  #wishedMs = Number.NEGATIVE_INFINITY;
-  #askedMs = Number.NEGATIVE_INFINITY;
+  #wantedMs = Number.NEGATIVE_INFINITY;
+  #requestedMs = Number.NEGATIVE_INFINITY;
 
   constructor(
     context: ReplicaContext,
@@ -50,11 +50,11 @@ export class Merger {
   get statusText(): string {
     const { stage } = this.#applier.state;
     if (stage?.kind === 'merging') return `absorbing cell ${stage.upper}`;
-    return this.#isWished ? 'waiting to be merged with the cell below' : '';
+    return this.#isMergeWanted ? 'waiting to be merged with the cell below' : '';
   }
 
-  get #isWished(): boolean {
-    return this.#now() - this.#wishedMs < mergeWishMs;
+  get #isMergeWanted(): boolean {
+    return this.#now() - this.#wantedMs < mergeRequestMs;
   }
 
   get #config(): CellConfig {
@@ -63,13 +63,13 @@ export class Merger {
 
   /** A client wants the cell to be merged with the one below. */
   request(leadership: Leadership): void {
-    if (leadership.isLeading && this.#applier.state.stage === undefined) this.#wishedMs = this.#now();
+    if (leadership.isLeading && this.#applier.state.stage === undefined) this.#wantedMs = this.#now();
   }
 
   tick(leadership: Leadership): void {
     const { stage } = this.#applier.state;
     if (stage?.kind === 'merging') return this.#continueMerge(leadership, stage);
-    if (this.#isWished && !isReservedCell(this.#config) && this.#isFree(leadership)) this.#ask();
+    if (this.#isMergeWanted && !isReservedCell(this.#config) && this.#isFree(leadership)) this.#ask();
   }
 
   receive(from: Address, { part }: MergeMessage, leadership: Leadership | undefined): void {
@@ -224,8 +224,8 @@ export class Merger {
 
   #isTime(): boolean {
     const now = this.#now();
-    if (now - this.#askedMs < resendMs) return false;
-    this.#askedMs = now;
+    if (now - this.#requestedMs < resendMs) return false;
+    this.#requestedMs = now;
     return true;
   }
 

@@ -59,7 +59,7 @@ interface Part {
   /** The checksum that each member reports for them. */
   readonly sums: Map<PeerId, string>;
   asks: number;
-  askedMs: number;
+  requestedMs: number;
 }
 
 /** One round of the leader, which covers all keys part by part. */
@@ -199,7 +199,7 @@ export class Scrubber {
     } else if (part === undefined) {
       if (now >= round.nextMs) this.#next(round, this.#pin);
     } else if (part.sums.size === this.#acceptor.config.members.length) this.#compareSums(round, part);
-    else if (now - part.askedMs >= resendMs) {
+    else if (now - part.requestedMs >= resendMs) {
       if (part.asks < scrubAsksMax) this.#askFor(round, part);
       else this.#tryAgain();
     }
@@ -210,13 +210,13 @@ export class Scrubber {
     if (page === 'damaged') return this.#host.damaged();
     const upTo = page.more ? page.rows.at(-1)?.key : undefined;
     const sums = new Map([[this.#context.self, sumOf(page.rows)]]);
-    round.part = { after: round.after, upTo, sums, asks: 0, askedMs: 0 };
+    round.part = { after: round.after, upTo, sums, asks: 0, requestedMs: 0 };
     this.#askFor(round, round.part);
   }
 
   #askFor(round: Round, part: Part): void {
     part.asks++;
-    part.askedMs = this.#now();
+    part.requestedMs = this.#now();
     const { after, upTo, sums } = part;
     this.#tellAll({ kind: 'ask', round: round.number, after, upTo }, sums);
   }
@@ -292,13 +292,13 @@ export class Scrubber {
     // Compares only the rows of keys and elements, which are the first two ranges. The rest of the state follows from
     // the log in the same way.
     const ranges = this.#context.stateRanges(this.#acceptor.config.cell, pin.range).slice(0, 2);
-    const asked = {
+    const request = {
       from: after === undefined ? '' : keyAfter(after),
       to: upTo === undefined ? undefined : keyAfter(upTo),
     };
     const rows: Row[] = [];
     for (const range of ranges) {
-      const part = intersection(range, asked);
+      const part = intersection(range, request);
       const rowsMax = limit.rowsMax - rows.length;
       if (part === undefined) continue;
       if (rowsMax === 0) return { rows, more: true };

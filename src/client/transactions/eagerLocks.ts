@@ -161,8 +161,8 @@ export class EagerLocks {
     return { kind: 'renew', key, holder, isExclusive, leaseMs } as const;
   }
 
-  async #ask(asked: Command): Promise<Reserved> {
-    const answer = await ask(this.#options.bridge, asked);
+  async #ask(command: Command): Promise<Reserved> {
+    const answer = await ask(this.#options.bridge, command);
     // Nothing of the transaction has been written yet, whatever the outcome of this call.
     if (!answer.ok) throw new TransactionAbort(answer.error.kind === 'unknown' ? unavailable(noAnswer) : answer.error);
     if (answer.value.kind !== 'reserved') throw new TransactionAbort(unavailable('unexpected answer to a reservation'));

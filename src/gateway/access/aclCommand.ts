@@ -41,7 +41,7 @@ export function aclCommand(table: Table): CommandEntry {
     ['deluser', { arity: -3, plan: (request, _client, context) => planDeleteUsers(request, context) }],
     ['cat', { arity: -2, plan: (request) => planCategories(request, table) }],
     ['genpass', { arity: -2, plan: planPassword }],
-    ['dryrun', { arity: -4, plan: (request, _client, context) => planTrial(request, table, context) }],
+    ['dryrun', { arity: -4, plan: (request, _client, context) => planDryRun(request, table, context) }],
     // Users are in the store, on every peer.
     ['save', { arity: 2, plan: () => sayOk }],
     ['load', { arity: 2, plan: () => sayOk }],
@@ -145,20 +145,20 @@ function planPassword(request: Request, _client: Client, { world }: CommandConte
 }
 
 /** DRYRUN user command [argument ...]: says whether the user may do that, without doing it. */
-function planTrial(request: Request, table: Table, context: CommandContext): Plan {
+function planDryRun(request: Request, table: Table, context: CommandContext): Plan {
   const user = usersIn(context).find(({ name }) => name === request.key(2));
   if (user === undefined) return fail(`ERR User '${request.key(2).slice(0, 128)}' not found`);
-  const asked = request.from(3);
-  const entry = table.get(asked.word(0));
-  if (entry === undefined) return fail(`ERR Command '${asked.key(0).slice(0, 128)}' not found`);
-  if (!isFitting(entry.arity, asked.count)) return fail(`ERR wrong number of arguments for '${entry.name}' command`);
+  const tested = request.from(3);
+  const entry = table.get(tested.word(0));
+  if (entry === undefined) return fail(`ERR Command '${tested.key(0).slice(0, 128)}' not found`);
+  if (!isFitting(entry.arity, tested.count)) return fail(`ERR wrong number of arguments for '${entry.name}' command`);
   const rights = new Rights(user);
-  const part = asked.count > 1 ? asked.word(1) : '';
+  const part = tested.count > 1 ? tested.word(1) : '';
   const denied = (what: string) => (reply: ReplyWriter) =>
     reply.bulk(bytesOfText(`User ${user.name} has no permissions to ${what}`));
   if (!rights.mayRun(entry, part)) return replyWith(denied(`run the '${ruleNameOf(entry, part)}' command`));
   // Some commands change their client as soon as they are planned.
-  const plan = entry.plan(asked, new Client(0, '', 0), context);
+  const plan = entry.plan(tested, new Client(0, '', 0), context);
   const ranges = plan.kind === 'ask' && !plan.isFiltered && !plan.isRecord ? rangesOf(footprintOf(plan.command)) : [];
   const foreign = ranges.find((range) => !rights.mayUse([range]));
   return foreign === undefined ? sayOk : replyWith(denied(`access the '${foreign.from}' key`));

@@ -111,13 +111,13 @@ test('a right that is taken away counts for commands that wait for EXEC', () => 
 });
 
 test('who changes users, or tries passwords, is reported without a secret', () => {
-  const deeds: string[] = [];
-  users.watch(({ user, host, what }) => deeds.push(`${user} ${host} ${what}`));
+  const events: string[] = [];
+  users.watch(({ user, host, what }) => events.push(`${user} ${host} ${what}`));
   said(admin, 'ACL SETUSER app on >secret ~app:* +@all');
   const app = gateway.connect();
   for (const line of ['AUTH app wrong', 'AUTH unknown y', 'AUTH app secret', 'SET app:1 x', 'FLUSHALL'])
     said(app, line);
-  expect(deeds).toEqual([
+  expect(events).toEqual([
     'selfman 127.0.0.1 ACL SETUSER app',
     'app 127.0.0.1 wrong password',
     ' 127.0.0.1 wrong password',

@@ -6,7 +6,7 @@ import { fail, type Plan, replyWith, syntaxError } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
 import { rightsOf } from './accessCheck.ts';
-import { hostOf } from './deed.ts';
+import { hostOf } from './auditEvent.ts';
 import { prefixOf } from './storeSpace.ts';
 import type { UserDirectory } from './userDirectory.ts';
 import { defaultUser } from './userDirectory.ts';

@@ -59,7 +59,7 @@ function changeUser(
     } as const;
     yield transaction([{ ...put, returnPrevious: false }], [{ key, version: versions.versions[0]! }]);
   }
-  const asked = askAll(questions(), (reply, answer) => {
+  const plan = askAll(questions(), (reply, answer) => {
     if (refusal !== undefined) return reply.error(refusal);
     if (answer.kind === 'conflict') return reply.error('ERR the user was changed at the same time, try again');
     const [written] = answer.kind === 'executed' ? answer.answers : [answer];
@@ -67,7 +67,7 @@ function changeUser(
     users.learn(name, changed);
     reply.ok();
   });
-  return { ...asked, isRecord: true };
+  return { ...plan, isRecord: true };
 }
 
 /** CONFIG SET requirepass: a password for clients that name no user. They may do everything unless ACL says otherwise. */

@@ -1,5 +1,5 @@
 import { Protection } from '../../autopilot/index.ts';
-import type { Deed } from './deed.ts';
+import type { AuditEvent } from './auditEvent.ts';
 import { LoginDelays } from './loginDelays.ts';
 import { type IdSigner, unsigned } from './operationId.ts';
 import { Rights } from './rights.ts';
@@ -21,7 +21,7 @@ export class UserDirectory {
   #own: User;
   readonly #rights = new Map<string, Rights>();
   readonly #followers = new Set<() => void>();
-  #witness: (deed: Deed) => void = () => undefined;
+  #witness: (event: AuditEvent) => void = () => undefined;
 
   /** `hash`: SHA-256 in hex. `own`: with which the peers, and commands on their machines, log in. */
   constructor(hash: (password: string) => string, own: User, signer = unsigned) {
@@ -83,12 +83,12 @@ export class UserDirectory {
   }
 
   /** Something happened that the audit trail remembers. Unknown names are left out: they may be passwords. */
-  report(deed: Deed): void {
-    this.#witness({ ...deed, user: this.#rights.has(deed.user) ? deed.user : '' });
+  report(event: AuditEvent): void {
+    this.#witness({ ...event, user: this.#rights.has(event.user) ? event.user : '' });
   }
 
   /** Passes all that is reported on to `witness`. */
-  watch(witness: (deed: Deed) => void): void {
+  watch(witness: (event: AuditEvent) => void): void {
     this.#witness = witness;
   }
 

@@ -6,7 +6,7 @@ type Facts = readonly (readonly [string, string | number])[];
 const everySection = new Set(['all', 'everything']);
 
 /** Whether INFO must count the keys. That needs a request to the store, so it is done only if the section is named. */
-export function isKeyspaceAsked(sections: readonly string[]): boolean {
+export function wantsKeyspace(sections: readonly string[]): boolean {
   return sections.some((section) => section === 'keyspace' || everySection.has(section));
 }
 
@@ -85,7 +85,7 @@ function ownFacts({ identity, figures, peersAlive, systemId }: CommandContext): 
     ['selfman_system', systemId()],
     ['selfman_peer', identity.name],
     ['selfman_peers_alive', peersAlive()],
-    ['selfman_commands_under_way', figures.asked],
+    ['selfman_commands_under_way', figures.inFlight],
     ['selfman_commands_refused_busy', figures.sinceReset('busy')],
     ['selfman_outcomes_unknown', figures.sinceReset('unknown')],
   ];

@@ -151,10 +151,10 @@ function planOne(request: Request, of: Kind['of'], atEnd: boolean): Plan {
 
 /** Arguments: numkeys key ... LEFT | RIGHT [COUNT count], or MIN | MAX instead. */
 function planMany(request: Request, first: number, of: Kind['of']): Plan {
-  const asked = manyOf(request, first, of === 'list' ? ['left', 'right'] : ['min', 'max']);
-  if ('kind' in asked) return asked;
+  const options = manyOf(request, first, of === 'list' ? ['left', 'right'] : ['min', 'max']);
+  if ('kind' in options) return options;
   const renderReply = of === 'list' ? renderElements : renderMembers;
-  return { kind: 'ask', command: { kind: 'popFirst', of, ...asked }, renderReply };
+  return { kind: 'ask', command: { kind: 'popFirst', of, ...options }, renderReply };
 }
 
 function manyOf(

@@ -8,7 +8,7 @@ import { patternBytesMax } from '../limits.ts';
 import { fail, type Plan, replyWith, sayOk } from '../plan.ts';
 import { Glob } from '../protocol/glob.ts';
 import type { Request } from '../protocol/request.ts';
-import { infoText, isKeyspaceAsked } from './infoText.ts';
+import { infoText, wantsKeyspace } from './infoText.ts';
 import { renderAnswer } from './render.ts';
 import { planSubcommand } from './subcommands.ts';
 
@@ -30,7 +30,7 @@ export const serverCommands: readonly CommandEntry[] = [
 
 function planInfo(request: Request, _client: Client, commandContext: CommandContext): Plan {
   const sections = request.keys(1).map((section) => section.toLowerCase());
-  if (!isKeyspaceAsked(sections)) {
+  if (!wantsKeyspace(sections)) {
     return replyWith((reply) => reply.verbatim(infoText(commandContext, sections, undefined)));
   }
   const command: Command = { kind: 'count' };

@@ -20,7 +20,7 @@ export function planWatch(request: Request, client: Client, { users }: CommandCo
   if (!keys.every(usableKeys(client, users))) return noKey;
   client.blindWatches++;
   const places = new Map<Key, ChangePosition>();
-  return askAll(look(keys, places), (reply, answer) => {
+  return askAll(readPositions(keys, places), (reply, answer) => {
     if (answer.kind !== 'versions') return renderAnswer(reply, answer);
     client.blindWatches--;
     for (const [i, key] of keys.entries()) {
@@ -50,7 +50,7 @@ export function unlessTouched(places: ReadonlyMap<Key, ChangePosition>, { comman
  * Reads the versions of keys. Positions are read before the versions that count, so that no change between the two is
  * missed.
  */
-function* look(keys: readonly Key[], places: Map<Key, ChangePosition>): Questions {
+function* readPositions(keys: readonly Key[], places: Map<Key, ChangePosition>): Questions {
   for (;;) {
     const answer = yield { kind: 'versions', keys };
     if (answer.kind !== 'versions') return;

@@ -20,7 +20,7 @@ interface Outcome {
  * Simulates six seconds of a store with a fixed capacity per millisecond that serves in order of arrival, and of
  * clients with a fixed load.
  */
-function live(donePerMs: number, askedPerMs: (nowMs: number) => number): Outcome {
+function live(donePerMs: number, requestsPerMs: (nowMs: number) => number): Outcome {
   const admission = new Admission(admissionPolicy, 0);
   const waiting = new Queue<number>();
   const underWay = new Queue<{ sentMs: number; calledMs: number }>();
@@ -41,7 +41,7 @@ function live(donePerMs: number, askedPerMs: (nowMs: number) => number): Outcome
       doneIn[Math.floor(now / 1_000)]!++;
       if (now > 3_000) outcome.slowestMs = Math.max(outcome.slowestMs, now - sentMs);
     }
-    for (owed += askedPerMs(now); owed >= 1; owed--) {
+    for (owed += requestsPerMs(now); owed >= 1; owed--) {
       if (waiting.length === 0 && !admission.hasRoom) admission.begins(now);
       waiting.push(now);
     }

@@ -91,7 +91,8 @@ export class Admission {
     else this.#ease(nowMs);
     // The effect of the last decision shows only in responses to commands that were sent after it.
     const { windowMs, targetMsMax } = this.#policy;
-    if (nowMs - this.#windowFromMs >= Math.max(windowMs, Math.min(this.#meanMs, 2 * targetMsMax))) this.#judge(nowMs);
+    if (nowMs - this.#windowFromMs >= Math.max(windowMs, Math.min(this.#meanMs, 2 * targetMsMax)))
+      this.#adjustLimits(nowMs);
   }
 
   /** How long a command may wait for admission. */
@@ -123,7 +124,7 @@ export class Admission {
     if (!this.#isStanding(nowMs) || nowMs - this.#hardMs > this.#policy.standingMs) this.#easyMs = nowMs;
   }
 
-  #judge(nowMs: number): void {
+  #adjustLimits(nowMs: number): void {
     const { callsMin, callsMax, targetMsMax } = this.#policy;
     this.#meanMs = this.#tookMs / this.#answered;
     this.#perMs = Math.max(this.#answered / (nowMs - this.#windowFromMs), 0.9 * this.#perMs);

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { TestGateway } from '../../../test/testGateway.ts';
-import { lookAgainMs, waitersMax } from '../limits.ts';
+import { recheckMs, waitersMax } from '../limits.ts';
 
 /** Long enough for every client to be served that can be. */
-const whileMs = 3 * lookAgainMs;
+const whileMs = 3 * recheckMs;
 const taken = (key: string, value: string): string =>
   `*2\r\n$${key.length}\r\n${key}\r\n$${value.length}\r\n${value}\r\n`;
 /** The reply that a new client gets. */

@@ -2,7 +2,7 @@ import { type Key, keyAfter } from '../../base/index.ts';
 import type { Answer, ChangePosition, Command } from '../../command/index.ts';
 import type { Reply } from '../../router/index.ts';
 import type { ConnectionId, Timeout } from '../../world/index.ts';
-import { awaitedBytesMax, awaitedKeysMax, awaitedRowsMax, lookAgainMs, waitersMax } from '../limits.ts';
+import { awaitedBytesMax, awaitedKeysMax, awaitedRowsMax, recheckMs, waitersMax } from '../limits.ts';
 import type { ReplySlot, ReplyTarget } from './replySlot.ts';
 import { type Taking, WaitRegistration } from './waitRegistration.ts';
 
@@ -192,7 +192,7 @@ export class BlockedClients {
     awaitedKey.againMs = undefined;
     const range = { from: awaitedKey.key, to: keyAfter(awaitedKey.key) };
     const waits = awaitedKey.place !== undefined;
-    const askedMs = this.#host.nowMs;
+    const sentMs = this.#host.nowMs;
     const command = {
       kind: 'changes',
       ...range,
@@ -202,10 +202,10 @@ export class BlockedClients {
       waits,
       locks: false,
     } as const;
-    this.#host.ask(command, (reply) => this.#told(awaitedKey, reply, askedMs));
+    this.#host.ask(command, (reply) => this.#onReply(awaitedKey, reply, sentMs));
   }
 
-  #told(awaitedKey: AwaitedKey, reply: Reply, askedMs: number): void {
+  #onReply(awaitedKey: AwaitedKey, reply: Reply, sentMs: number): void {
     awaitedKey.isAsking = false;
     if (awaitedKey.waiters.size === 0) {
       this.#awaitedKeys.delete(awaitedKey.name);
@@ -216,9 +216,9 @@ export class BlockedClients {
       answer !== undefined && (awaitedKey.place === undefined || answer.missed || answer.changes.length > 0);
     awaitedKey.place = answer?.next ?? awaitedKey.place;
     // A cell that cannot hold more change feeds answers at once. An unreachable one does not answer.
-    const isTooSoon = !isNews && this.#host.nowMs - askedMs < lookAgainMs;
+    const isTooSoon = !isNews && this.#host.nowMs - sentMs < recheckMs;
     if (answer === undefined || isTooSoon) {
-      awaitedKey.againMs = this.#host.nowMs + lookAgainMs;
+      awaitedKey.againMs = this.#host.nowMs + recheckMs;
       this.#planReview(awaitedKey.againMs);
     } else this.#watch(awaitedKey);
     if (isNews) this.#serve(awaitedKey);

@@ -3,7 +3,7 @@ import type { Command } from '../../command/index.ts';
 import type { Reply } from '../../router/index.ts';
 import type { Timeout } from '../../world/index.ts';
 import { refuseCommand, refuseKeys, rightsOf } from '../access/accessCheck.ts';
-import { deedOf, hostOf } from '../access/deed.ts';
+import { auditActionOf, hostOf } from '../access/auditEvent.ts';
 import { inSpace } from '../access/storeSpace.ts';
 import type { UserDirectory } from '../access/userDirectory.ts';
 import type { Client } from '../client.ts';
@@ -391,13 +391,13 @@ export class Connection {
     const unselected = refuseUnselected(name, client);
     if (unselected !== undefined) return this.#refuse(unselected, size);
     client.lastCommand = name;
-    const asked = refuseSize(size, request) ?? entry.plan(request, client, this.#commandContext);
-    const plan = (isChecked ? refuseKeys(asked, client, users) : undefined) ?? asked;
+    const planned = refuseSize(size, request) ?? entry.plan(request, client, this.#commandContext);
+    const plan = (isChecked ? refuseKeys(planned, client, users) : undefined) ?? planned;
     if (plan.kind === 'fail' && plan.abortsTransaction) return this.#refuse(plan, size);
     const isQueued = client.transaction !== undefined && (entry.order === 'free' || entry.order === 'alone');
     if (isQueued && users !== undefined) {
       const part = request.count > 1 ? request.word(1) : '';
-      const check = () => refuseCommand(entry, part, client, users) ?? refuseKeys(asked, client, users);
+      const check = () => refuseCommand(entry, part, client, users) ?? refuseKeys(planned, client, users);
       client.transaction!.checks.push(check);
     }
     if (isQueued) return { plan: queue(client.transaction!, plan, size), size, isExclusive: false, sentMs };
@@ -417,7 +417,7 @@ export class Connection {
     const { client } = this;
     const denied = refuseCommand(entry, request.count > 1 ? request.word(1) : '', client, users);
     if (denied !== undefined) return denied;
-    const what = deedOf(entry, request);
+    const what = auditActionOf(entry, request);
     if (what !== undefined) users?.report({ user: client.user, host: hostOf(client.remote), what });
     if (entry.name !== 'exec' || client.transaction === undefined) return undefined;
     const lost = client.transaction.checks.map((check) => check()).find((one) => one !== undefined);

@@ -13,7 +13,7 @@ const put = (key: string): Command => ({ kind: 'put', key, value: bytesOfText('v
 const get = (key: string): Command => ({ kind: 'get', key });
 
 /** The eventual writes under test, with the answers that they gave and the calls that they released, by call number. */
-class Desk {
+class WritesRig {
   readonly figures = new EventualFigures();
   readonly answered: number[] = [];
   readonly gone: number[] = [];
@@ -62,55 +62,55 @@ class Desk {
 }
 
 test('writes of a connection keep their order, and its reads wait for all of them', () => {
-  const desk = new Desk();
-  desk.write(1, 'a', { connectionOrder: connection });
-  desk.write(2, 'b', { connectionOrder: connection });
-  expect(desk.sent.map(({ connectionOrder: order }) => order)).toEqual([connection, connection]);
-  desk.ask(3, get('c'), { connectionOrder: connection });
-  desk.ask(4, get('a'), { connectionOrder: connection + 1 });
-  desk.ask(5, put('c'), { connectionOrder: connection });
-  expect([desk.answered, desk.gone]).toEqual([
+  const rig = new WritesRig();
+  rig.write(1, 'a', { connectionOrder: connection });
+  rig.write(2, 'b', { connectionOrder: connection });
+  expect(rig.sent.map(({ connectionOrder: order }) => order)).toEqual([connection, connection]);
+  rig.ask(3, get('c'), { connectionOrder: connection });
+  rig.ask(4, get('a'), { connectionOrder: connection + 1 });
+  rig.ask(5, put('c'), { connectionOrder: connection });
+  expect([rig.answered, rig.gone]).toEqual([
     [1, 2],
     [4, 5],
   ]);
-  desk.end(1);
-  expect(desk.gone).not.toContain(3);
-  desk.end(0);
-  expect(desk.gone).toContain(3);
+  rig.end(1);
+  expect(rig.gone).not.toContain(3);
+  rig.end(0);
+  expect(rig.gone).toContain(3);
 });
 
 test('for programs, a call on one key waits for its writes, and a call on several keys for all writes', () => {
-  const desk = new Desk();
-  desk.write(1, 'a');
-  desk.write(2, 'a');
-  desk.write(3, 'b');
-  const [first, second, other] = desk.sent.map(({ connectionOrder: order }) => order);
+  const rig = new WritesRig();
+  rig.write(1, 'a');
+  rig.write(2, 'a');
+  rig.write(3, 'b');
+  const [first, second, other] = rig.sent.map(({ connectionOrder: order }) => order);
   expect([first === second, first === other, first! < 0]).toEqual([true, false, true]);
-  desk.ask(4, get('b'));
-  desk.ask(5, put('a'));
-  desk.ask(6, get('c'));
-  desk.ask(7, { kind: 'getMany', keys: ['c', 'd'] });
-  desk.ask(8, { kind: 'count' });
-  expect(desk.gone).toEqual([6, 8]);
-  desk.end(2);
-  expect(desk.gone).toEqual([6, 8, 4]);
-  desk.end(0);
-  desk.end(1);
-  expect(desk.gone.slice(3).sort()).toEqual([5, 7]);
+  rig.ask(4, get('b'));
+  rig.ask(5, put('a'));
+  rig.ask(6, get('c'));
+  rig.ask(7, { kind: 'getMany', keys: ['c', 'd'] });
+  rig.ask(8, { kind: 'count' });
+  expect(rig.gone).toEqual([6, 8]);
+  rig.end(2);
+  expect(rig.gone).toEqual([6, 8, 4]);
+  rig.end(0);
+  rig.end(1);
+  expect(rig.gone.slice(3).sort()).toEqual([5, 7]);
 });
 
 test('a waiting call does not wait for later writes, and not forever', () => {
-  const desk = new Desk();
-  desk.write(1, 'a');
-  desk.ask(2, get('a'));
-  desk.write(3, 'a');
-  desk.ask(4, get('a'));
-  desk.end(0);
-  expect(desk.gone).toEqual([2]);
-  expect(desk.expire(999)).toEqual([]);
-  expect(desk.expire(1_000)).toEqual([4]);
-  desk.end(1);
-  expect(desk.gone).toEqual([2]);
+  const rig = new WritesRig();
+  rig.write(1, 'a');
+  rig.ask(2, get('a'));
+  rig.write(3, 'a');
+  rig.ask(4, get('a'));
+  rig.end(0);
+  expect(rig.gone).toEqual([2]);
+  expect(rig.expire(999)).toEqual([]);
+  expect(rig.expire(1_000)).toEqual([4]);
+  rig.end(1);
+  expect(rig.gone).toEqual([2]);
 });
 
 test.each<[string, Command]>([
@@ -123,30 +123,30 @@ test.each<[string, Command]>([
   ['of a key that is too long', put('k'.repeat(1_025))],
   ['that adds', { kind: 'increment', key: 'a', by: 1 }],
 ])('a write %s is answered when it is executed', (_, command) => {
-  const desk = new Desk();
-  desk.ask(1, command, { isEventual: true });
-  expect([desk.answered, desk.gone]).toEqual([[], [1]]);
+  const rig = new WritesRig();
+  rig.ask(1, command, { isEventual: true });
+  expect([rig.answered, rig.gone]).toEqual([[], [1]]);
 });
 
 test('at the limit, or with a full disk, a write is answered when it is executed', () => {
-  const desk = new Desk();
-  desk.ask(1, put('a'), { isEventual: true, bytes: owedBytesMax });
-  desk.write(2, 'b');
-  desk.end(0);
-  desk.write(3, 'b');
-  desk.isFull = true;
-  desk.write(4, 'c');
-  expect([desk.answered, desk.gone]).toEqual([
+  const rig = new WritesRig();
+  rig.ask(1, put('a'), { isEventual: true, bytes: owedBytesMax });
+  rig.write(2, 'b');
+  rig.end(0);
+  rig.write(3, 'b');
+  rig.isFull = true;
+  rig.write(4, 'c');
+  expect([rig.answered, rig.gone]).toEqual([
     [1, 3],
     [2, 4],
   ]);
 });
 
 test('lost writes are counted, and reported once a turn', () => {
-  const desk = new Desk();
-  desk.write(1, 'a');
-  desk.end(0, { kind: 'refused', reason: 'its disk is full' });
-  expect(desk.figures).toMatchObject({ taken: 1, owed: 0, lost: 1 });
-  expect(desk.notes).toEqual(['eventual writes that were already acknowledged are lost: 1 (its disk is full)']);
-  expect(() => desk.end(0)).toThrow('TX-23');
+  const rig = new WritesRig();
+  rig.write(1, 'a');
+  rig.end(0, { kind: 'refused', reason: 'its disk is full' });
+  expect(rig.figures).toMatchObject({ taken: 1, owed: 0, lost: 1 });
+  expect(rig.notes).toEqual(['eventual writes that were already acknowledged are lost: 1 (its disk is full)']);
+  expect(() => rig.end(0)).toThrow('TX-23');
 });

@@ -155,34 +155,34 @@ test('a hint from before a split gives way to that of the new cell', () => {
 test('a range in descending order waits until the cell of its last key is known', () => {
   const routes = new Routes();
   routes.add({ cell: 'low', epoch: 2, from: lowestKey, to: 'm', ...nobody }, 1, 's');
-  const asked: Command[] = [];
+  const targets: Command[] = [];
   const dispatcher = new Dispatcher(routes, {
     send: () => assert.fail('it was sent to one cell'),
     refuse: () => assert.fail('it was refused'),
     done: () => undefined,
-    askPart: (_whole, part) => asked.push(part),
+    askPart: (_whole, part) => targets.push(part),
     transact: () => assert.fail('it is no transaction'),
   });
   const limits = { rowsMax: 9, bytesMax: 9, withValues: true, isDown: true };
   const command: Command = { kind: 'range', from: 'a', to: 'z', ...limits };
   dispatcher.dispatch(pendingOf({ ...callOf('ax1').call, command }, new Uint8Array(0), true, 100));
-  expect(asked).toEqual([]);
+  expect(targets).toEqual([]);
   routes.add({ cell: 'high', epoch: 2, from: 'm', to: undefined, ...nobody }, 1, 's');
   dispatcher.learned();
-  expect(asked).toMatchObject([{ from: 'm', to: 'z' }]);
+  expect(targets).toMatchObject([{ from: 'm', to: 'z' }]);
 });
 
 test('a question about an outcome that a closing cell rejects is sent to the cell that absorbs it', () => {
   const routes = new Routes();
   routes.add({ cell: 'low', epoch: 2, from: lowestKey, to: 'm', ...nobody }, 1, 's');
   routes.add({ cell: 'high', epoch: 2, from: 'm', to: undefined, ...nobody }, 1, 's');
-  const asked: string[] = [];
+  const targets: string[] = [];
   const dispatcher = new Dispatcher(routes, {
-    send: ({ hint }) => asked.push(hint.cell),
+    send: ({ hint }) => targets.push(hint.cell),
     refuse: () => assert.fail('it was refused'),
     done: () => undefined,
     askPart: (_, part, then) => {
-      asked.push(`${part.kind} ${(part as { at: string }).at}`);
+      targets.push(`${part.kind} ${(part as { at: string }).at}`);
       then({ kind: 'done', tag: 0, answer: { kind: 'outcome', state: 'unknownSession', answer: undefined } });
     },
     transact: () => assert.fail('it is no transaction'),
@@ -191,12 +191,12 @@ test('a question about an outcome that a closing cell rejects is sent to the cel
   const call = { ...callOf('ax1').call, command, order: 0 };
   dispatcher.dispatch(pendingOf(call, new Uint8Array(0), true, 100, { avoidedCell: { cell: 'high', version: 1 } }));
   dispatcher.learned();
-  expect(asked).toEqual([]);
+  expect(targets).toEqual([]);
   const united = { cell: 'low', epoch: 3, from: lowestKey, to: undefined, ...nobody };
   routes.get('low')!.learn(united, 2);
   routes.retire(united, 2);
   dispatcher.learned();
-  expect(asked).toEqual([`resolveAt ${lowestKey}`]);
+  expect(targets).toEqual([`resolveAt ${lowestKey}`]);
 });
 
 test('the outcome of an operation in a removed cell is requested from all others, the most likely one first', () => {
@@ -209,7 +209,7 @@ test('the outcome of an operation in a removed cell is requested from all others
   // The cell was merged into the lower one, which has been split since: its keys are in the upper part, its sessions in
   // the lower one.
   routes.add({ cell: 'gone', epoch: 2, from: 'p', to: undefined, ...nobody }, 1, 's');
-  const asked: string[] = [];
+  const targets: string[] = [];
   const states: string[] = [];
   const dispatcher = new Dispatcher(routes, {
     send: () => assert.fail('no known cell has the operation'),
@@ -217,7 +217,7 @@ test('the outcome of an operation in a removed cell is requested from all others
     done: (_, reply) => states.push((reply as { answer: { state: string } }).answer.state),
     askPart: (_, part, then) => {
       const { at } = part as Command & { kind: 'resolveAt' };
-      asked.push(at);
+      targets.push(at);
       const state = at === 'm' ? 'unknownSession' : 'never';
       then({ kind: 'done', tag: 0, answer: { kind: 'outcome', state, answer: undefined } });
     },
@@ -229,7 +229,7 @@ test('the outcome of an operation in a removed cell is requested from all others
     order: 0,
   };
   dispatcher.dispatch(pendingOf(call, new Uint8Array(0), true, 100));
-  expect(asked).toEqual(['m', lowestKey]);
+  expect(targets).toEqual(['m', lowestKey]);
   expect(states).toEqual(['never']);
 });
 

@@ -88,24 +88,24 @@ export class Dispatcher {
     this.#orderedCallQueues.startReady(order, this.#find, this.#send);
   }
 
-  #headingOf({ call: { command: asked }, avoidedCell: shunned, isPart }: Pending): Destination {
-    if (asked.kind === 'resolve') {
-      const own = this.#routes.get(cellOfSession(asked.session));
+  #headingOf({ call: { command }, avoidedCell: shunned, isPart }: Pending): Destination {
+    if (command.kind === 'resolve') {
+      const own = this.#routes.get(cellOfSession(command.session));
       if (own !== undefined) return isTurnedAway(shunned, own) ? 'none yet' : own.hint;
       return this.#routes.spans(this.#routes.whole) === undefined ? 'none yet' : 'many cells';
     }
-    const route = this.#routes.locate(rangeOf(asked));
-    if (route === 'many cells' && runsCellByCell(asked)) return this.#isDivided(asked) ? route : 'none yet';
+    const route = this.#routes.locate(rangeOf(command));
+    if (route === 'many cells' && runsCellByCell(command)) return this.#isDivided(command) ? route : 'none yet';
     if (typeof route === 'string') return route;
     if (!isTurnedAway(shunned, route)) return route.hint;
     // The cell may hold other parts of the transaction by now, so the coordinator divides it again.
-    return isPart && asked.kind === 'prepare' ? 'many cells' : 'none yet';
+    return isPart && command.kind === 'prepare' ? 'many cells' : 'none yet';
   }
 
   /** Whether the first cell of a command over many cells is known. */
-  #isDivided(asked: TourCommand): boolean {
-    const whole = rangeOf(asked) ?? this.#routes.whole;
-    const { from, to } = this.#routes.firstPart(whole, asked.kind === 'range' && asked.isDown);
+  #isDivided(command: TourCommand): boolean {
+    const whole = rangeOf(command) ?? this.#routes.whole;
+    const { from, to } = this.#routes.firstPart(whole, command.kind === 'range' && command.isDown);
     return from !== whole.from || to !== whole.to;
   }
 

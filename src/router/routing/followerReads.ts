@@ -16,7 +16,7 @@ interface FollowerReadCallsHost extends RequestBatchHost {
   decline(pending: Pending): void;
 }
 
-interface Asked {
+interface SentRead {
   readonly pending: Pending;
   readonly to: Address;
   readonly sentMs: number;
@@ -32,7 +32,7 @@ export class FollowerReadCalls {
   readonly #world: World;
   readonly #own: Address;
   readonly #host: FollowerReadCallsHost;
-  readonly #asked = new IntMap<Asked>();
+  readonly #sent = new IntMap<SentRead>();
   /** The last response time of each member, and when it was measured. */
   readonly #tookMs = new Map<Address, { readonly ms: number; readonly atMs: number }>();
   /** The reads of this turn, grouped by receiver. */
@@ -59,7 +59,7 @@ export class FollowerReadCalls {
     const to = this.#nearest(route);
     if (to === undefined) return false;
     const id = ++this.#last;
-    this.#asked.set(id, { pending, to, sentMs: this.#world.clock.monotonicMs() });
+    this.#sent.set(id, { pending, to, sentMs: this.#world.clock.monotonicMs() });
     this.#gather(route.hint.cell, to, maxStalenessMs, { id, command: pending.command });
     return true;
   }
@@ -67,15 +67,15 @@ export class FollowerReadCalls {
   answered(from: Address, { reader, answers }: RequestMessage & { readonly kind: 'nearAnswers' }): void {
     if (reader !== this.#reader) return;
     for (const { id, result } of answers) {
-      const asked = this.#asked.get(id);
-      if (asked === undefined || asked.to !== from) continue;
-      this.#learn(from, this.#world.clock.monotonicMs() - asked.sentMs);
+      const read = this.#sent.get(id);
+      if (read === undefined || read.to !== from) continue;
+      this.#learn(from, this.#world.clock.monotonicMs() - read.sentMs);
       const decoded = result && decodeResult(result);
       const isAnswer = decoded?.kind === 'done' && !hasMoved(decoded);
-      if (!isAnswer) this.#decline(id, asked);
+      if (!isAnswer) this.#decline(id, read);
       else {
-        this.#asked.delete(id);
-        const { pending } = asked;
+        this.#sent.delete(id);
+        const { pending } = read;
         this.#host.done(pending, replyFor(pending.call, decoded, '', id));
       }
     }
@@ -83,15 +83,15 @@ export class FollowerReadCalls {
 
   /** Does not wait for silent members: their reads go to the leader. */
   tick(nowMs: number): void {
-    for (const [id, asked] of [...this.#asked]) {
-      if (nowMs - asked.sentMs < nearSilenceMs) continue;
-      this.#learn(asked.to, nowMs - asked.sentMs);
-      this.#decline(id, asked);
+    for (const [id, read] of [...this.#sent]) {
+      if (nowMs - read.sentMs < nearSilenceMs) continue;
+      this.#learn(read.to, nowMs - read.sentMs);
+      this.#decline(id, read);
     }
   }
 
-  #decline(id: number, { pending }: Asked): void {
-    this.#asked.delete(id);
+  #decline(id: number, { pending }: SentRead): void {
+    this.#sent.delete(id);
     pending.isDeclined = true;
     this.#host.decline(pending);
   }

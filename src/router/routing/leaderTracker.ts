@@ -21,8 +21,8 @@ export class LeaderTracker {
     const isMeant = (one: Route): boolean => session === '' || session === one.session;
     const route = this.#routes.find(cell, isMeant) ?? this.#routes.get(cell);
     if (route === undefined) return;
-    const isAsked = from === route.target;
-    if (isAsked) route.hasAnswered = true;
+    const isTarget = from === route.target;
+    if (isTarget) route.hasAnswered = true;
     // It leads, but is overloaded: the calls are repeated like those to a slow leader.
     if (leader === from) return;
     const { writes, reads } = route;
@@ -30,7 +30,7 @@ export class LeaderTracker {
     // Some calls may have been sent to another peer meanwhile.
     for (const pending of back) if (pending?.sentTo === from) markReturned(pending);
     // Without a known leader the next tick asks another member, which leaves time for the election.
-    if (isAsked && leader !== '') this.#turnTo(route, leader);
+    if (isTarget && leader !== '') this.#turnTo(route, leader);
   }
 
   /** The peer that was asked does not lead any more: its open calls are sent again, to its successor if known. */

@@ -5,10 +5,10 @@ test('a leader that was slow once is asked again, even if its address has change
   const members = [{ id: 'a#1', address: 'earlier:1' }];
   const hint = { cell: '1', epoch: 1, from: '', to: undefined, members, learners: [], degrees: [] };
   const route = new Route({ ...hint, leader: 'a#1', leaderAddress: 'now:1', isFull: false }, 1, 'session');
-  const asked = [route.target];
+  const targets = [route.target];
   for (let i = 0; i < 4; i++) {
     route.tryNextMember();
-    asked.push(route.target);
+    targets.push(route.target);
   }
-  expect(asked).toEqual(['now:1', 'earlier:1', 'now:1', 'earlier:1', 'now:1']);
+  expect(targets).toEqual(['now:1', 'earlier:1', 'now:1', 'earlier:1', 'now:1']);
 });

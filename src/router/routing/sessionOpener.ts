@@ -9,7 +9,7 @@ import type { Route } from './route.ts';
 /** What a session opener needs from the router. */
 interface SessionOpenerHost {
   /** Sends a write that needs no earlier one. */
-  ask(route: Route, asked: Command, timeoutMs: number, then: (reply: Reply) => void): void;
+  ask(route: Route, command: Command, timeoutMs: number, then: (reply: Reply) => void): void;
   enqueue(route: Route, pending: Pending): void;
 }
 

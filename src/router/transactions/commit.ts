@@ -84,8 +84,8 @@ export class Commit {
     this.#open++;
     const commands = part.commands.map(({ command }) => command);
     const how = { waits: this.#options.isOrdered, steps: this.#stepsOf(part) };
-    const asked = { kind: 'prepare', name: this.#name, pieces, checks, ranges, commands, how } as const;
-    this.#host.ask(asked, this.#options.deadlineMs, (reply) => {
+    const request = { kind: 'prepare', name: this.#name, pieces, checks, ranges, commands, how } as const;
+    this.#host.ask(request, this.#options.deadlineMs, (reply) => {
       this.#take(part, reply);
       this.#close();
     });

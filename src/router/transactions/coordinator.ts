@@ -48,8 +48,8 @@ export class Coordinator {
     this.#done = done;
   }
 
-  begin(asked: Command): void {
-    const multiCellCommand = planMultiCell(asked);
+  begin(command: Command): void {
+    const multiCellCommand = planMultiCell(command);
     if (multiCellCommand === undefined) return this.#refuse(indivisible, 'apart');
     const problem = problemOf(multiCellCommand.work);
     if (problem !== undefined) return this.#answer(problem);

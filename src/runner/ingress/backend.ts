@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
-import type { Desk } from './desk.ts';
 import type { ResponseObserver } from './forward.ts';
+import type { RequestTracker } from './requestTracker.ts';
 
 /** `again`: nothing of the request was sent. `broken`: the connection broke before an answer began. */
 export type Outcome = 'done' | 'again' | 'broken';
@@ -17,12 +17,12 @@ export interface Backend {
   readonly isReady: boolean;
   /** It ends soon, and only completes pages that it has begun. */
   readonly isEnding: boolean;
-  readonly desk: Desk;
+  readonly tracker: RequestTracker;
   /** For requests that leave HTTP. */
   readonly headers: IncomingHttpHeaders;
   serve(
-    asked: IncomingMessage,
-    answer: ServerResponse,
+    request: IncomingMessage,
+    response: ServerResponse,
     headers: IncomingHttpHeaders,
     observer?: ResponseObserver,
   ): Promise<Outcome>;

@@ -23,7 +23,7 @@ export class Certificates {
   }
 
   /** The answer to a request of the authority; undefined for other requests. */
-  answerTo(path = ''): string | undefined {
+  challengeResponse(path = ''): string | undefined {
     const token = path.startsWith(challengePath) ? path.slice(challengePath.length) : '';
     return Object.hasOwn(this.#challenges, token) ? this.#challenges[token] : undefined;
   }

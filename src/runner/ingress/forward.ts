@@ -3,10 +3,10 @@ import type { Http2ServerRequest } from 'node:http2';
 import type { Readable } from 'node:stream';
 import { type Dispatcher, errors, Pool } from 'undici';
 import { idleMsMax, responseHeaderBytesMax } from '../limits.ts';
-import { breakOff, isOver, sendHead, sendInterim } from './answer.ts';
 import type { Outcome } from './backend.ts';
-import type { Desk } from './desk.ts';
 import { withoutConnection } from './headers.ts';
+import type { RequestTracker } from './requestTracker.ts';
+import { abortResponse, isOver, sendHead, sendInterim } from './response.ts';
 
 const repeatable = new Set(['GET', 'HEAD', 'OPTIONS']);
 
@@ -27,120 +27,122 @@ export function newPool(address: string, options: Pool.Options = {}): Pool {
 }
 
 /** In HTTP/2 a body needs no header. */
-export function hasBody(asked: IncomingMessage): boolean {
-  const { stream } = asked as unknown as Partial<Http2ServerRequest>;
+export function hasBody(request: IncomingMessage): boolean {
+  const { stream } = request as unknown as Partial<Http2ServerRequest>;
   if (stream !== undefined) return !stream.endAfterHeaders;
-  return asked.headers['transfer-encoding'] !== undefined || Number(asked.headers['content-length'] ?? 0) > 0;
+  return request.headers['transfer-encoding'] !== undefined || Number(request.headers['content-length'] ?? 0) > 0;
 }
 
 /** Whether a request changes nothing, so that it may be sent twice (RFC 9110, 9.2.2). */
-export function isRepeatable(asked: IncomingMessage): boolean {
-  return repeatable.has(asked.method ?? 'GET') && !hasBody(asked);
+export function isRepeatable(request: IncomingMessage): boolean {
+  return repeatable.has(request.method ?? 'GET') && !hasBody(request);
 }
 
 /** Read only once there is a connection: a request that was refused goes elsewhere as a whole. */
-async function* bodyOf(asked: IncomingMessage): AsyncGenerator<Buffer> {
+async function* bodyOf(request: IncomingMessage): AsyncGenerator<Buffer> {
   try {
-    yield* asked.iterator({ destroyOnReturn: false });
+    yield* request.iterator({ destroyOnReturn: false });
     // In HTTP/2 half a body ends like a whole one.
-    if (asked.aborted) throw new Error('the client left');
+    if (request.aborted) throw new Error('the client left');
   } finally {
     // An early answer leaves a rest. The next request of the client comes behind it.
-    asked.resume();
+    request.resume();
   }
 }
 
 /** Passes a request on, and the answer back. Half an answer never looks whole: its connection breaks. */
 export function forward(
   pool: Pool,
-  asked: IncomingMessage,
-  answer: ServerResponse,
+  request: IncomingMessage,
+  response: ServerResponse,
   headers: IncomingHttpHeaders,
-  desk?: Desk,
+  tracker?: RequestTracker,
   observer?: ResponseObserver,
 ): Promise<Outcome> {
-  const { method = 'GET', url: path = '/' } = asked;
+  const { method = 'GET', url: path = '/' } = request;
   // The types of undici do not know that it takes generators.
-  const body = hasBody(asked) ? (bodyOf(asked) as unknown as Readable) : null;
+  const body = hasBody(request) ? (bodyOf(request) as unknown as Readable) : null;
   return new Promise((resolve) => {
-    pool.dispatch({ method: method as 'GET', path, headers, body }, new Exchange(answer, desk, observer, resolve));
+    pool.dispatch({ method: method as 'GET', path, headers, body }, new Exchange(response, tracker, observer, resolve));
   });
 }
 
 /** A request that is passed on, and its answer. */
 class Exchange implements Dispatcher.DispatchHandler {
-  readonly #answer: ServerResponse;
-  readonly #desk: Desk | undefined;
+  readonly #response: ServerResponse;
+  readonly #tracker: RequestTracker | undefined;
   readonly #observer: ResponseObserver | undefined;
   readonly #resolve: (outcome: Outcome) => void;
-  readonly #answered: ((isFailure: boolean) => void) | undefined;
+  readonly #onResponse: ((isFailure: boolean) => void) | undefined;
   /** Missing until there is a connection. */
   #controller: Dispatcher.DispatchController | undefined;
-  #isAnswered = false;
+  #hasResponse = false;
   #endStream = (): void => undefined;
 
   constructor(
-    answer: ServerResponse,
-    desk: Desk | undefined,
+    response: ServerResponse,
+    tracker: RequestTracker | undefined,
     observer: ResponseObserver | undefined,
     resolve: (outcome: Outcome) => void,
   ) {
-    this.#answer = answer;
-    this.#desk = desk;
+    this.#response = response;
+    this.#tracker = tracker;
     this.#resolve = resolve;
-    this.#answered = desk?.begin(!observer?.isLongPoll);
+    this.#onResponse = tracker?.begin(!observer?.isLongPoll);
     this.#observer = observer;
-    answer.on('close', this.#leave).on('drain', this.#goOn);
+    response.on('close', this.#abort).on('drain', this.#resume);
   }
 
-  readonly #leave = (): void => this.#controller?.abort(new Error('the client left'));
-  readonly #goOn = (): void => this.#controller?.resume();
+  readonly #abort = (): void => this.#controller?.abort(new Error('the client left'));
+  readonly #resume = (): void => this.#controller?.resume();
 
   onRequestStart(controller: Dispatcher.DispatchController): void {
     this.#controller = controller;
-    if (isOver(this.#answer)) this.#leave();
+    if (isOver(this.#response)) this.#abort();
   }
 
-  onResponseStart(_controller: Dispatcher.DispatchController, status: number, replied: IncomingHttpHeaders): void {
-    if (status < 200) return sendInterim(this.#answer, status, withoutConnection(replied));
-    this.#isAnswered = true;
-    this.#answered?.(status >= 500);
-    const answer = this.#answer;
-    const all = [answer.getHeader('set-cookie'), replied['set-cookie'], this.#observer?.cookieFor(replied)];
+  onResponseStart(_controller: Dispatcher.DispatchController, status: number, upstream: IncomingHttpHeaders): void {
+    if (status < 200) return sendInterim(this.#response, status, withoutConnection(upstream));
+    this.#hasResponse = true;
+    this.#onResponse?.(status >= 500);
+    const response = this.#response;
+    const all = [response.getHeader('set-cookie'), upstream['set-cookie'], this.#observer?.cookieFor(upstream)];
     const cookies = all.flatMap((one) => one ?? []).map(String);
-    const headers = withoutConnection(replied);
+    const headers = withoutConnection(upstream);
     // Some frameworks send the length of a body that they leave out (RFC 9110, 8.6).
     if (status === 204) delete headers['content-length'];
-    sendHead(answer, status, { ...headers, ...(cookies.length > 0 && { 'set-cookie': cookies }) });
-    if (isStream(replied)) this.#endStream = this.#desk?.stream(() => breakOff(answer)) ?? this.#endStream;
+    sendHead(response, status, { ...headers, ...(cookies.length > 0 && { 'set-cookie': cookies }) });
+    if (isStream(upstream)) this.#endStream = this.#tracker?.stream(() => abortResponse(response)) ?? this.#endStream;
     // These have no body, but may name a length, for which undici would wait.
-    if (status === 304 || status === 204) answer.end();
+    if (status === 304 || status === 204) response.end();
   }
 
   onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
     this.#observer?.onData?.(chunk);
-    if (!this.#answer.write(chunk)) controller.pause();
+    if (!this.#response.write(chunk)) controller.pause();
   }
 
   onResponseEnd(): void {
-    this.#answer.end();
+    this.#response.end();
     this.#end('done');
   }
 
   onResponseError(_controller: Dispatcher.DispatchController, error: Error): void {
-    const answer = this.#answer;
-    if (error instanceof errors.HeadersOverflowError && !answer.headersSent && !isOver(answer))
-      answer.writeHead(502).end(`The headers of the response are larger than ${responseHeaderBytesMax / 1_024} KB.\n`);
-    const isDone = isOver(answer) || answer.headersSent;
-    if (!this.#isAnswered) this.#answered?.(!isOver(answer));
-    if (isDone && !answer.writableEnded) breakOff(answer);
+    const response = this.#response;
+    if (error instanceof errors.HeadersOverflowError && !response.headersSent && !isOver(response))
+      response
+        .writeHead(502)
+        .end(`The headers of the response are larger than ${responseHeaderBytesMax / 1_024} KB.\n`);
+    const isDone = isOver(response) || response.headersSent;
+    if (!this.#hasResponse) this.#onResponse?.(!isOver(response));
+    if (isDone && !response.writableEnded) abortResponse(response);
     this.#end(isDone ? 'done' : this.#controller === undefined ? 'again' : 'broken');
   }
 
   #end(outcome: Outcome): void {
-    this.#answer.off('close', this.#leave).off('drain', this.#goOn);
+    this.#response.off('close', this.#abort).off('drain', this.#resume);
     this.#endStream();
-    this.#desk?.end();
+    this.#tracker?.end();
     this.#resolve(outcome);
   }
 }

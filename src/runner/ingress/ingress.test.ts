@@ -21,8 +21,8 @@ import {
   toShop,
 } from '../../../test/ingressRig.ts';
 import { newAuthority, newKey, PeerCredential, SecureAcceptor, welcomePeer } from '../../security/index.ts';
+import { listen } from './listeners.ts';
 import { PeerLinks } from './peerLinks.ts';
-import { listen } from './reception.ts';
 
 test('a name that every object has is no challenge of an authority', async () => {
   const { port } = await serve(hello);
@@ -30,9 +30,10 @@ test('a name that every object has is no challenge of an authority', async () =>
 });
 
 test('the log has each request once, without what may be secret in it', async () => {
-  const half: RequestListener = (asked, answer) => {
-    if (asked.url === '/half') answer.writeHead(200, { 'content-length': 9 }).write('half', () => answer.destroy());
-    else answer.writeHead(404).end();
+  const half: RequestListener = (request, response) => {
+    if (request.url === '/half')
+      response.writeHead(200, { 'content-length': 9 }).write('half', () => response.destroy());
+    else response.writeHead(404).end();
   };
   const place = await serve(half);
   const first = await Place.start([], [{ others: [{ relay: place.relay, releases: [1] }] }]);
@@ -41,9 +42,9 @@ test('the log has each request once, without what may be secret in it', async ()
   const session = await http2To(first);
   await once(session.request({ ...toShop, ':path': '/two' }).resume(), 'close');
   await expect
-    .poll(() => first.asked)
+    .poll(() => first.accessLog)
     .toBe('shop web POST /cart 404 ms\nshop web GET /half not completed ms\nshop web GET /two 404 ms\n');
-  expect(place.asked).toBe('');
+  expect(place.accessLog).toBe('');
 });
 
 test('a request at which an instance throws breaks off, and the next one is answered', async () => {
@@ -70,33 +71,33 @@ test('a request that one instance refuses reaches the next one with its whole bo
   const body = Buffer.alloc(300_000, 'all of it ');
   const options = { method: 'POST', headers: { cookie: 'selfman-release=1.2' } };
   expect(await ask(place.port, options, body)).toEqual(expect.objectContaining({ status: 200, text: String(body) }));
-  expect(gone.desk.figures.requests).toBe(1);
+  expect(gone.tracker.figures.requests).toBe(1);
 });
 
 test('a page at which its instance ends is asked for twice, and not of every instance', async () => {
   const place = await serve(crash, crash, crash, crash);
   expect(await ask(place.port)).toMatchObject({ status: 502 });
-  const asked = place.instances.map(({ desk }) => desk.figures.requests);
-  expect(asked.reduce((sum, one) => sum + one)).toBe(2);
+  const counts = place.instances.map(({ tracker }) => tracker.figures.requests);
+  expect(counts.reduce((sum, one) => sum + one)).toBe(2);
 });
 
 test('the cookies of an application stay beside the one for its release', async () => {
-  const old = await Instance.start((_asked, answer) => answer.setHeader('set-cookie', ['a=1', 'b=2']).end());
+  const old = await Instance.start((_request, response) => response.setHeader('set-cookie', ['a=1', 'b=2']).end());
   const { port } = await Place.start([old, await Instance.start(hello, 2)], [{ trial: 2 }]);
   const { headers } = await ask(port);
   expect(headers['set-cookie']).toEqual([expect.stringMatching(/^selfman-release=1\.2;/), 'a=1', 'b=2']);
 });
 
 test('a page that has not changed may say how long it is', async () => {
-  const { port } = await serve((_asked, answer) => answer.writeHead(304, { 'content-length': 50 }).end());
+  const { port } = await serve((_request, response) => response.writeHead(304, { 'content-length': 50 }).end());
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
   for (let i = 0; i < 2; i++) expect(await ask(port, { agent })).toMatchObject({ status: 304, text: '' });
   agent.destroy();
 });
 
 test('a client whose upload is refused early can go on with its connection', async () => {
-  const { port } = await serve((asked, answer) =>
-    asked.method === 'POST' ? answer.writeHead(413).end('too much') : answer.end('hello'),
+  const { port } = await serve((request, response) =>
+    request.method === 'POST' ? response.writeHead(413).end('too much') : response.end('hello'),
   );
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
   const upload = await ask(port, { agent, method: 'POST' }, Buffer.alloc(8_000_000));
@@ -108,21 +109,21 @@ test('a client whose upload is refused early can go on with its connection', asy
 test('an upload that its client leaves breaks off at the instance too, and is no failure', async () => {
   let ended = (_how: string): void => undefined;
   const end = new Promise<string>((resolve) => (ended = resolve));
-  const place = await serve((asked) => {
-    asked.once('data', () => client.destroy());
-    asked.on('end', () => ended('whole')).on('error', () => ended('broken'));
+  const place = await serve((request) => {
+    request.once('data', () => client.destroy());
+    request.on('end', () => ended('whole')).on('error', () => ended('broken'));
   });
   const headers = { host: 'shop.test' };
   const client = request({ host: '127.0.0.1', port: place.port, method: 'POST', headers });
   client.on('error', () => undefined).write('half');
   expect(await end).toBe('broken');
-  expect(place.instances[0]!.desk.figures.failures).toBe(0);
+  expect(place.instances[0]!.tracker.figures.failures).toBe(0);
 });
 
 test('in HTTP/2 a body needs no length, and half an answer is an error', async () => {
-  const place = await serve((asked, answer) => {
-    if (asked.method === 'POST') return void asked.pipe(answer);
-    answer.write('half', () => asked.socket.destroy());
+  const place = await serve((request, response) => {
+    if (request.method === 'POST') return void request.pipe(response);
+    response.write('half', () => request.socket.destroy());
   });
   const session = await http2To(place);
   const post = session.request({ ...toShop, ':method': 'POST' });
@@ -139,7 +140,7 @@ test('a client that leaves in HTTP/2 is no failure of the instance, and is not a
   const get = session.request(toShop);
   await arrival;
   get.close(constants.NGHTTP2_CANCEL);
-  const desks = place.instances.map(({ desk }) => desk);
+  const desks = place.instances.map(({ tracker }) => tracker);
   while (desks.some(({ inFlight }) => inFlight > 0)) await pause(1);
   // A second attempt would begin in the same turn.
   expect(desks.map(({ figures }) => figures.failures)).toEqual([0, 0]);
@@ -149,26 +150,26 @@ test('a client that leaves in HTTP/2 is no failure of the instance, and is not a
 const upgrade = ['Host: shop.test', 'Connection: Upgrade', 'Upgrade: websocket'];
 
 test('a websocket that is refused gets the answer of the application, and its connection ends', async () => {
-  const { port } = await serve((_asked, answer) => answer.writeHead(401).end('log in first'));
-  const answer = await say(port, 'GET / HTTP/1.1', ...upgrade, '', 'GET /second HTTP/1.1', 'Host: shop.test');
-  expect(answer).toMatch(/^HTTP\/1\.1 401 Unauthorized\r\n.*connection: close\r\n.*log in first/s);
-  expect(answer.match(/HTTP\/1\.1/g)).toHaveLength(1);
+  const { port } = await serve((_request, response) => response.writeHead(401).end('log in first'));
+  const response = await say(port, 'GET / HTTP/1.1', ...upgrade, '', 'GET /second HTTP/1.1', 'Host: shop.test');
+  expect(response).toMatch(/^HTTP\/1\.1 401 Unauthorized\r\n.*connection: close\r\n.*log in first/s);
+  expect(response.match(/HTTP\/1\.1/g)).toHaveLength(1);
 });
 
 test('a client that would like HTTP/2 gets HTTP/1.1, and each of its requests finds its own application', async () => {
-  const shop = await Instance.start(async (asked, answer) => {
-    answer.end(`shop ${asked.headers.upgrade} ${await text(asked)}`);
+  const shop = await Instance.start(async (request, response) => {
+    response.end(`shop ${request.headers.upgrade} ${await text(request)}`);
   });
   const { port } = await Place.start([shop, await Instance.start(hello, 1, 'other')], [{}, { app: 'other' }]);
-  const wish = ['Connection: Upgrade, HTTP2-Settings', 'Upgrade: h2c', 'HTTP2-Settings: AAEAAEAAAAIAAAABAAMAAABk'];
-  const first = ['POST / HTTP/1.1', 'Host: shop.test', 'Content-Length: 4', ...wish, '', 'body'].join('\r\n');
-  const answer = await say(port, `${first}GET / HTTP/1.1`, 'Host: other.test', 'Connection: close');
-  expect(answer).toMatch(/shop undefined body.*HTTP\/1\.1 200 OK.*hello/s);
+  const wanted = ['Connection: Upgrade, HTTP2-Settings', 'Upgrade: h2c', 'HTTP2-Settings: AAEAAEAAAAIAAAABAAMAAABk'];
+  const first = ['POST / HTTP/1.1', 'Host: shop.test', 'Content-Length: 4', ...wanted, '', 'body'].join('\r\n');
+  const response = await say(port, `${first}GET / HTTP/1.1`, 'Host: other.test', 'Connection: close');
+  expect(response).toMatch(/shop undefined body.*HTTP\/1\.1 200 OK.*hello/s);
 });
 
 test('a websocket whose first peer has died reaches another one', async () => {
   const instance = await Instance.start(hello, 2);
-  instance.server.on('upgrade', (_asked, socket: Socket, head) => {
+  instance.server.on('upgrade', (_request, socket: Socket, head) => {
     socket.write('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n');
     socket.write(head);
     socket.pipe(socket);
@@ -183,22 +184,22 @@ test('a websocket whose first peer has died reaches another one', async () => {
   const { port } = await Place.start([], [{ release: 2, others }]);
   const socket = connect({ port, host: '127.0.0.1' });
   socket.write(['GET / HTTP/1.1', ...upgrade, 'Cookie: selfman-release=1.2', '', 'early '].join('\r\n'));
-  let heard = '';
+  let onOutput = '';
   socket.on('data', (chunk) => {
-    if (heard === '') socket.write('and late');
-    heard += chunk;
-    if (heard.endsWith('late')) socket.end();
+    if (onOutput === '') socket.write('and late');
+    onOutput += chunk;
+    if (onOutput.endsWith('late')) socket.end();
   });
   await once(socket, 'close');
-  expect(heard).toMatch(/^HTTP\/1\.1 101 .*\r\n\r\nearly and late$/s);
+  expect(onOutput).toMatch(/^HTTP\/1\.1 101 .*\r\n\r\nearly and late$/s);
 });
 
 test('a peer that stops answers what has begun and what is under way, and has no connections left', async () => {
   let finish = (): void => undefined;
   let arrived = (): void => undefined;
-  const place = await serve((asked, answer) => {
-    if (asked.url !== '/slow') return void answer.end('hello');
-    finish = () => answer.end('slow');
+  const place = await serve((request, response) => {
+    if (request.url !== '/slow') return void response.end('hello');
+    finish = () => response.end('slow');
     arrived();
   });
   const agent = new Agent({ keepAlive: true });
@@ -206,7 +207,7 @@ test('a peer that stops answers what has begun and what is under way, and has no
   const arrival = new Promise<void>((resolve) => (arrived = resolve));
   const slow = ask(place.port, { path: '/slow' });
   await arrival;
-  const closed = place.ingress.reception.close();
+  const closed = place.ingress.listeners.close();
   await expect(ask(place.port)).rejects.toThrow(/ECONNREFUSED/);
   // This one goes over the connection that was idle.
   expect(await ask(place.port, { agent })).toMatchObject({ text: 'hello', headers: { connection: 'close' } });
@@ -224,7 +225,7 @@ test('a page that an instance of a dead peer has begun comes from another peer',
   const arrival = new Promise<void>((resolve) => (arrived = resolve));
   const all = Array.from({ length: 20 }, () => ask(place.port));
   await arrival;
-  const closed = dying.ingress.reception.close();
+  const closed = dying.ingress.listeners.close();
   expect(new Set((await Promise.all(all)).map((one) => one.text))).toEqual(new Set(['hello']));
   await closed;
 });
@@ -274,11 +275,11 @@ test('what a peer has begun is asked for elsewhere when the peer has lost its po
   );
   let isAlive = true;
   const place = await besidePeer((tcp) => (isAlive ? acceptor.accept(tcp) : tcp.destroy()), credential, 60_000);
-  const answer = ask(place.port, { headers: first });
+  const response = ask(place.port, { headers: first });
   await arrival;
   isAlive = false;
   place.ingress.follow([{ ...route, release: 2 }]);
-  expect(await answer).toMatchObject({ status: 200 });
+  expect(await response).toMatchObject({ status: 200 });
 });
 
 test('an ingress that does not know the routes yet answers 503, and later names no other application', async () => {

@@ -3,25 +3,25 @@ import type { Server } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Route } from '../../hosting/index.ts';
-import { readyLookMs, readyMsMax } from '../limits.ts';
-import { Affinity, SessionTable } from './affinity.ts';
-import { breakOff, isOver } from './answer.ts';
+import { readyMsMax, readyPollMs } from '../limits.ts';
 import type { Backend, Outcome } from './backend.ts';
+import { cookieFor } from './canaryRouting.ts';
 import { Certificates } from './certificates.ts';
 import { isRepeatable } from './forward.ts';
 import { passedHeaders, releaseHeader, sessionHeader } from './headers.ts';
+import { Listeners } from './listeners.ts';
 import type { PeerLinks } from './peerLinks.ts';
 import { type Handlers, openPlainPort, openPort, type Timeouts } from './port.ts';
-import { Reception } from './reception.ts';
 import type { RequestLog } from './requestLog.ts';
+import { abortResponse, isOver } from './response.ts';
 import { hostNameOf, RouteTable } from './routeTable.ts';
-import { cookieFor } from './stickiness.ts';
+import { Affinity, SessionTable } from './sessionAffinity.ts';
 import { type Choice, choose, chooseHere, isRemote, type Target } from './targetChoice.ts';
 import { TrustedProxies } from './trustedProxies.ts';
 import { passUpgrade, refuseUpgrade } from './upgrade.ts';
 
 /** A request on its way to an instance. */
-interface Passage {
+interface ProxiedRequest {
   readonly request: IncomingMessage;
   readonly route: Route;
   /** Another ingress has sent it. */
@@ -47,7 +47,7 @@ export class Ingress {
   readonly #sessions = new SessionTable<Target>();
   #hasRoutes = false;
   readonly certificates = new Certificates();
-  readonly reception = new Reception();
+  readonly listeners = new Listeners();
 
   constructor(backends: () => readonly Backend[], links: PeerLinks, log: RequestLog, proxies = new TrustedProxies()) {
     this.#backends = backends;
@@ -70,7 +70,7 @@ export class Ingress {
   open(isRedirected: boolean, timeouts?: Timeouts): Server {
     const handlers = this.#handlers((request) => this.#table.find(hostOf(request), request.url ?? '/'), 'client');
     const onRequest: Handlers['request'] = (request, response) => {
-      const challenge = this.certificates.answerTo(request.url);
+      const challenge = this.certificates.challengeResponse(request.url);
       const location = this.#redirectOf(request, isRedirected);
       if (challenge !== undefined) response.end(challenge);
       else if (location !== undefined) response.writeHead(308, { location }).end();
@@ -121,7 +121,7 @@ export class Ingress {
     const isRelayed = sender === 'ingress';
     // Other senders know of a route that this ingress will soon know too.
     const isUnknown = (): boolean => this.#hasRoutes && sender === 'client';
-    const passageOf = (request: IncomingMessage, route: Route, isLeft: () => boolean): Passage => {
+    const proxiedOf = (request: IncomingMessage, route: Route, isLeft: () => boolean): ProxiedRequest => {
       const affinity = new Affinity(request, route);
       const headers = passedHeaders(request, isRelayed ? undefined : this.#proxies.originOf(request));
       // The session ID is read from the response.
@@ -131,58 +131,58 @@ export class Ingress {
     return {
       request: (request, response) => {
         const isRepeated = isRelayed && isRepeatable(request);
-        this.reception.begin(response, isRepeated);
+        this.listeners.begin(response, isRepeated);
         const route = routeOf(request);
-        if (route === undefined) return isRepeated ? breakOff(response) : refuse(request, response, isUnknown());
+        if (route === undefined) return isRepeated ? abortResponse(response) : refuse(request, response, isUnknown());
         if (!isRelayed) this.#log.begin(route, request, response);
-        const passage = passageOf(request, route, () => isOver(response));
+        const proxied = proxiedOf(request, route, () => isOver(response));
         // What serves files throws at some requests, such as one for a range that ends before it begins.
-        this.#pass(passage, response).catch(() => breakOff(response));
+        this.#pass(proxied, response).catch(() => abortResponse(response));
       },
       upgrade: (request, client, head) => {
         client.on('error', () => client.destroy());
         const route = routeOf(request);
         if (route === undefined)
           return refuseUpgrade(client, isUnknown() ? '404 Not Found' : '503 Service Unavailable');
-        const passage = passageOf(request, route, () => client.destroyed);
-        this.#upgrade(passage, client, head).catch(() => client.destroy());
+        const proxied = proxiedOf(request, route, () => client.destroyed);
+        this.#upgrade(proxied, client, head).catch(() => client.destroy());
       },
     };
   }
 
-  async #pass(passage: Passage, response: ServerResponse): Promise<void> {
-    const { request, route, isRelayed, affinity, headers } = passage;
-    const outcome = await this.#try(passage, ({ target, meeting }) => {
+  async #pass(proxied: ProxiedRequest, response: ServerResponse): Promise<void> {
+    const { request, route, isRelayed, affinity, headers } = proxied;
+    const outcome = await this.#try(proxied, ({ target, releaseChoice }) => {
       response.removeHeader('set-cookie');
-      if (meeting.isNew) response.setHeader('set-cookie', cookieFor(target.release, route));
+      if (releaseChoice.isNew) response.setHeader('set-cookie', cookieFor(target.release, route));
       const key = isRemote(target) ? '' : target.affinityKey;
       const observer = affinity.observer(key, (session) => this.#sessions.set(route, session, target));
       return target.serve(request, response, headers, observer);
     });
-    if (outcome === 'done' || passage.isLeft()) return;
+    if (outcome === 'done' || proxied.isLeft()) return;
     // The ingress that passed it on finds another instance sooner.
-    if (isRelayed && isRepeatable(request)) breakOff(response);
+    if (isRelayed && isRepeatable(request)) abortResponse(response);
     else if (outcome === 'broken') response.writeHead(502).end('The application ended before it answered.\n');
     else response.writeHead(503, retrySoon).end(`No instance of ${route.app} is ready.\n`);
   }
 
-  async #upgrade(passage: Passage, client: Duplex, head: Buffer): Promise<void> {
-    const outcome = await this.#try(passage, ({ target }) =>
-      passUpgrade(passage.request, client, head, { ...passage.headers, ...target.headers }, target),
+  async #upgrade(proxied: ProxiedRequest, client: Duplex, head: Buffer): Promise<void> {
+    const outcome = await this.#try(proxied, ({ target }) =>
+      passUpgrade(proxied.request, client, head, { ...proxied.headers, ...target.headers }, target),
     );
     if (outcome === 'done') return;
-    if (passage.isRelayed) client.destroy();
+    if (proxied.isRelayed) client.destroy();
     else refuseUpgrade(client, outcome === 'broken' ? '502 Bad Gateway' : '503 Service Unavailable');
   }
 
   /** Tries one target after the other until one has taken the request. */
-  async #try(passage: Passage, attempt: (choice: Choice) => Promise<Outcome>): Promise<Outcome> {
-    const owner = passage.affinity.session === '' ? undefined : await this.#ownerOf(passage);
+  async #try(proxied: ProxiedRequest, attempt: (choice: Choice) => Promise<Outcome>): Promise<Outcome> {
+    const owner = proxied.affinity.session === '' ? undefined : await this.#ownerOf(proxied);
     const tried = new Set<Target>();
     // A page at which its instance ends must not end all of them.
-    let repeats = passage.isRelayed || !isRepeatable(passage.request) ? 0 : 1;
+    let repeats = proxied.isRelayed || !isRepeatable(proxied.request) ? 0 : 1;
     for (;;) {
-      const choice = await this.#find(passage, owner, tried);
+      const choice = await this.#find(proxied, owner, tried);
       if (choice === undefined) return 'again';
       const outcome = await attempt(choice);
       if (outcome === 'done' || (outcome === 'broken' && repeats-- === 0)) return outcome;
@@ -191,7 +191,7 @@ export class Ingress {
   }
 
   /** Returns where a Socket.IO session lives. Its handshake may have come through another ingress. */
-  async #ownerOf({ route, isRelayed, affinity: { session } }: Passage): Promise<Target | undefined> {
+  async #ownerOf({ route, isRelayed, affinity: { session } }: ProxiedRequest): Promise<Target | undefined> {
     const known = this.#sessions.get(route, session);
     const isCurrent = known !== undefined && (!isRemote(known) || this.#links.to(route).includes(known));
     if (isCurrent || isRelayed) return known;
@@ -201,11 +201,15 @@ export class Ingress {
   }
 
   /** Waits for an instance that can take the request. */
-  async #find(passage: Passage, owner: Target | undefined, tried: ReadonlySet<Target>): Promise<Choice | undefined> {
-    const { request, route, isRelayed, affinity } = passage;
+  async #find(
+    proxied: ProxiedRequest,
+    owner: Target | undefined,
+    tried: ReadonlySet<Target>,
+  ): Promise<Choice | undefined> {
+    const { request, route, isRelayed, affinity } = proxied;
     const endMs = performance.now() + (isRelayed && isRepeatable(request) ? 0 : readyMsMax);
     const isOwn = (one: Backend): boolean => one.app === route.app && one.service === route.service;
-    while (!passage.isLeft()) {
+    while (!proxied.isLeft()) {
       const here = this.#backends().filter((one) => isOwn(one) && !tried.has(one));
       const others = this.#links.to(route).filter((one) => !tried.has(one));
       const candidates = { here, others, affinity, owner };
@@ -213,7 +217,7 @@ export class Ingress {
         ? chooseHere(Number(String(request.headers[releaseHeader]).split(' ')[2]), candidates)
         : choose(request, route, candidates);
       if (choice !== undefined || performance.now() > endMs) return choice;
-      await pause(readyLookMs);
+      await pause(readyPollMs);
     }
     return undefined;
   }

@@ -4,15 +4,15 @@ import type { buildConnector, Pool } from 'undici';
 import type { Route } from '../../hosting/index.ts';
 import { dialSecured, type PeerCredential } from '../../security/index.ts';
 import { connectMsMax, responseHeaderBytesMax } from '../limits.ts';
-import { affinityKeyOf } from './affinity.ts';
 import type { Backend } from './backend.ts';
-import { Desk } from './desk.ts';
 import { forward, newPool } from './forward.ts';
 import { releaseHeader, sessionHeader } from './headers.ts';
 import { tcpOptions } from './port.ts';
+import { RequestTracker } from './requestTracker.ts';
+import { affinityKeyOf } from './sessionAffinity.ts';
 
 /** An instance on another peer, which the ingress there chooses. */
-export interface RemoteBackend extends Pick<Backend, 'headers' | 'desk' | 'serve' | 'connect'> {
+export interface RemoteBackend extends Pick<Backend, 'headers' | 'tracker' | 'serve' | 'connect'> {
   readonly relay: string;
   readonly release: number;
   /** Those of the instances of the release that are ready there. */
@@ -91,13 +91,13 @@ export class PeerLinks {
     return Promise.any([...new Set(targets.map(({ relay }) => relay))].map(findAt)).catch(() => undefined);
   }
 
-  #backend(relay: string, wish: string, release: number): RemoteBackend {
-    const desk = new Desk();
-    const wished = { [releaseHeader]: wish };
+  #backend(relay: string, wanted: string, release: number): RemoteBackend {
+    const tracker = new RequestTracker();
+    const releaseHeaders = { [releaseHeader]: wanted };
     return {
-      ...{ relay, release, desk, headers: wished, affinityKeys: [] },
-      serve: (asked, answer, headers, observer) =>
-        forward(this.#poolTo(relay), asked, answer, { ...headers, ...wished }, desk, observer),
+      ...{ relay, release, tracker, headers: releaseHeaders, affinityKeys: [] },
+      serve: (request, response, headers, observer) =>
+        forward(this.#poolTo(relay), request, response, { ...headers, ...releaseHeaders }, tracker, observer),
       connect: () => this.#connect(relay),
     };
   }

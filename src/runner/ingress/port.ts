@@ -7,8 +7,8 @@ import { SortedConnections } from '../../security/index.ts';
 import {
   connectionMegabytesMax,
   connectionWindowBytes,
-  headersLookMs,
   headersMsMax,
+  headersPollMs,
   keepAliveMs,
   requestHeaderBytesMax,
   responseHeaderBytesMax,
@@ -91,7 +91,7 @@ function findVersion(tcp: Socket, { headersMs }: Timeouts, onFound: (isHttp2: bo
 }
 
 function serveHttp1(port: Server, handlers: Handlers, timeouts: Timeouts, maxHeaderSize: number): Accept {
-  const limits = { requestTimeout: 0, headersTimeout: timeouts.headersMs, connectionsCheckingInterval: headersLookMs };
+  const limits = { requestTimeout: 0, headersTimeout: timeouts.headersMs, connectionsCheckingInterval: headersPollMs };
   const options = { ...limits, keepAliveTimeout: timeouts.idleMs, maxHeaderSize };
   const server = createHttp1Server(options, (request, response) => handlers.request(inOriginForm(request), response));
   // Node enforces the header timeout only on a server that listens.

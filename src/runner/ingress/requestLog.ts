@@ -13,14 +13,14 @@ export class RequestLog {
   }
 
   /** Logs a request as soon as its response is complete or its connection is closed. */
-  begin({ app, service }: Pick<Route, 'app' | 'service'>, asked: IncomingMessage, answer: ServerResponse): void {
+  begin({ app, service }: Pick<Route, 'app' | 'service'>, request: IncomingMessage, response: ServerResponse): void {
     const beganMs = performance.now();
     // The query may contain secrets.
-    const path = (asked.url ?? '/').replace(/\?.*$/s, '').slice(0, pathShownMax);
-    answer.once('close', () => {
+    const path = (request.url ?? '/').replace(/\?.*$/s, '').slice(0, pathShownMax);
+    response.once('close', () => {
       const ms = Math.round(performance.now() - beganMs);
-      const outcome = answer.writableEnded ? answer.statusCode : 'not completed';
-      this.#add(app, `${new Date().toISOString()} ${service} ${asked.method} ${path} ${outcome} ${ms} ms\n`);
+      const outcome = response.writableEnded ? response.statusCode : 'not completed';
+      this.#add(app, `${new Date().toISOString()} ${service} ${request.method} ${path} ${outcome} ${ms} ms\n`);
     });
   }
 

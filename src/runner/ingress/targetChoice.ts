@@ -1,16 +1,16 @@
 import type { IncomingMessage } from 'node:http';
 import type { Route } from '../../hosting/index.ts';
-import type { Affinity } from './affinity.ts';
 import type { Backend } from './backend.ts';
+import { chooseRelease, type ReleaseChoice } from './canaryRouting.ts';
 import type { RemoteBackend } from './peerLinks.ts';
-import { type Meeting, meet } from './stickiness.ts';
+import type { Affinity } from './sessionAffinity.ts';
 
 /** Where a request goes: an instance here, or the ingress of another peer for one of its instances. */
 export type Target = Backend | RemoteBackend;
 
 export interface Choice {
   readonly target: Target;
-  readonly meeting: Meeting;
+  readonly releaseChoice: ReleaseChoice;
 }
 
 /** The targets that a request has not tried yet. */
@@ -30,12 +30,13 @@ export function isRemote(target: Target): target is RemoteBackend {
 export function choose(request: IncomingMessage, route: Route, candidates: Candidates): Choice | undefined {
   const { here, others, affinity, owner } = candidates;
   const ready: readonly Target[] = [...here.filter(({ isReady }) => isReady), ...others];
-  if (owner !== undefined && ready.includes(owner)) return { target: owner, meeting: meetingOf(owner.release) };
-  const meeting = meet(request, route, new Set(ready.map(({ release }) => release)));
-  const isWanted = ({ release }: Target): boolean => meeting.release === 0 || release === meeting.release;
-  const ending = meeting.isPartOfPage ? here.filter((one) => one.isEnding && isWanted(one)) : [];
+  if (owner !== undefined && ready.includes(owner))
+    return { target: owner, releaseChoice: fixedRelease(owner.release) };
+  const releaseChoice = chooseRelease(request, route, new Set(ready.map(({ release }) => release)));
+  const isWanted = ({ release }: Target): boolean => releaseChoice.release === 0 || release === releaseChoice.release;
+  const ending = releaseChoice.isPartOfPage ? here.filter((one) => one.isEnding && isWanted(one)) : [];
   const target = pick([ready.filter(isWanted), ending, ready], affinity);
-  return target && { target, meeting };
+  return target && { target, releaseChoice };
 }
 
 /** Chooses for another ingress, which may not know yet that an instance ends. */
@@ -44,10 +45,10 @@ export function chooseHere(release: number, { here, affinity, owner }: Candidate
   const own = all.filter((one) => one.release === release);
   const ready = own.filter(({ isReady }) => isReady);
   const target = ready.find((one) => one === owner) ?? pick([ready, own, all], affinity);
-  return target && { target, meeting: meetingOf(release) };
+  return target && { target, releaseChoice: fixedRelease(release) };
 }
 
-function meetingOf(release: number): Meeting {
+function fixedRelease(release: number): ReleaseChoice {
   return { release, isPartOfPage: false, isNew: false };
 }
 
@@ -60,21 +61,21 @@ function pick(lists: readonly (readonly Target[])[], affinity: Affinity): Target
   const tied = affinity.key === '' ? undefined : all.find((one) => keysOf(one).includes(affinity.key));
   // A client that stays counts for all its later requests, so each instance gets the same chance, here or elsewhere.
   const slots = all.flatMap((one) => Array.from({ length: Math.max(1, keysOf(one).length) }, () => one));
-  return tied ?? lighter(slots, (one) => one.desk.inFlight / Math.max(1, keysOf(one).length));
+  return tied ?? lighter(slots, (one) => one.tracker.inFlight / Math.max(1, keysOf(one).length));
 }
 
 /** Of two at random the one with fewer requests in progress, unless an instance here has no more. */
 function nearOrLighter(all: readonly Target[]): Target {
-  const best = lighter(all, ({ desk }) => desk.inFlight);
-  const near = all.filter((one) => !isRemote(one) && one.desk.inFlight <= best.desk.inFlight);
-  return near.length > 0 ? drawn(near) : best;
+  const best = lighter(all, ({ tracker }) => tracker.inFlight);
+  const near = all.filter((one) => !isRemote(one) && one.tracker.inFlight <= best.tracker.inFlight);
+  return near.length > 0 ? randomOf(near) : best;
 }
 
 function lighter(all: readonly Target[], loadOf: (one: Target) => number): Target {
-  const [a, b] = [drawn(all), drawn(all)];
+  const [a, b] = [randomOf(all), randomOf(all)];
   return loadOf(b) < loadOf(a) ? b : a;
 }
 
-function drawn(all: readonly Target[]): Target {
+function randomOf(all: readonly Target[]): Target {
   return all[Math.floor(Math.random() * all.length)]!;
 }

@@ -3,8 +3,8 @@ import type { Socket } from 'node:net';
 import { type Duplex, pipeline } from 'node:stream';
 import { responseHeaderBytesMax } from '../limits.ts';
 import type { Backend, Outcome } from './backend.ts';
-import type { Desk } from './desk.ts';
 import { headOf, withoutConnection } from './headers.ts';
+import type { RequestTracker } from './requestTracker.ts';
 
 /** Answers a request that nobody takes. */
 export function refuseUpgrade(client: Duplex, status: string): void {
@@ -16,11 +16,11 @@ export function refuseUpgrade(client: Duplex, status: string): void {
  * Otherwise the client gets its answer, and the connection ends.
  */
 export async function passUpgrade(
-  asked: IncomingMessage,
+  incoming: IncomingMessage,
   client: Duplex,
   head: Buffer,
   headers: IncomingHttpHeaders,
-  backend: Pick<Backend, 'connect' | 'desk'>,
+  backend: Pick<Backend, 'connect' | 'tracker'>,
 ): Promise<Outcome> {
   const target = await backend.connect().catch(() => 'again' as const);
   if (target === 'again') return target;
@@ -28,24 +28,24 @@ export async function passUpgrade(
     refuseUpgrade(client, '404 Not Found');
     return 'done';
   }
-  const { method = 'GET', url = '/' } = asked;
-  const all = { ...headers, upgrade: asked.headers.upgrade, connection: 'Upgrade' };
+  const { method = 'GET', url = '/' } = incoming;
+  const all = { ...headers, upgrade: incoming.headers.upgrade, connection: 'Upgrade' };
   const options = { method, path: url, headers: all, maxHeaderSize: responseHeaderBytesMax };
   const sent = request({ ...options, createConnection: () => target as Socket }).end();
   const leave = (): void => void sent.destroy();
   client.once('close', leave);
   const outcome = new Promise<Outcome>((resolve) => {
     sent.on('error', ({ code }: NodeJS.ErrnoException) => resolve(code === 'ECONNREFUSED' ? 'again' : 'broken'));
-    sent.once('upgrade', (answer, _socket, first) => {
-      client.write(headOf(statusOf(answer), answer.headers));
+    sent.once('upgrade', (response, _socket, first) => {
+      client.write(headOf(statusOf(response), response.headers));
       client.write(first);
       target.write(head);
-      join(client, target, backend.desk);
+      join(client, target, backend.tracker);
       resolve('done');
     });
-    sent.once('response', (answer) => {
-      client.write(headOf(statusOf(answer), { ...withoutConnection(answer.headers), connection: 'close' }));
-      pipeline(answer, client, () => client.destroy());
+    sent.once('response', (response) => {
+      client.write(headOf(statusOf(response), { ...withoutConnection(response.headers), connection: 'close' }));
+      pipeline(response, client, () => client.destroy());
       resolve('done');
     });
   });
@@ -57,10 +57,10 @@ function statusOf({ statusCode, statusMessage }: IncomingMessage): string {
 }
 
 /** When one side ends, the other one still gets what it has said. */
-function join(client: Duplex, target: Duplex, desk: Desk): void {
+function join(client: Duplex, target: Duplex, tracker: RequestTracker): void {
   client.once(
     'close',
-    desk.stream(() => client.destroy()),
+    tracker.stream(() => client.destroy()),
   );
   for (const [from, to] of [
     [client, target],

@@ -1,15 +1,15 @@
 import type { Readable } from 'node:stream';
 import type { Task } from '../messages.ts';
 import { environmentOf } from './environment.ts';
+import { ErrorTail } from './errorTail.ts';
 import { Instance } from './instance.ts';
-import { LastWords } from './lastWords.ts';
 import type { Machine } from './machine.ts';
 import type { Print, ProcessGroup } from './processGroup.ts';
 
 /** A command that runs once: a job, the preparation of a release, or what an operator asked for. */
 export class Command extends Instance {
   readonly #folder: string;
-  readonly #words = new LastWords();
+  readonly #errorTail = new ErrorTail();
   #group: ProcessGroup | undefined;
   /** Its exit code. */
   readonly code: Promise<number>;
@@ -48,15 +48,15 @@ export class Command extends Instance {
     const isBuilding = this.task.buildIn !== '';
     const home = this.machine.makeHome(this.task, this.#folder, isBuilding);
     const env = environmentOf(this.task, { port: 0, release, home, services });
-    const heard: Print = (chunk, isError) => {
-      this.#words.hear(chunk);
+    const onOutput: Print = (chunk, isError) => {
+      this.#errorTail.append(chunk);
       return print(chunk, isError);
     };
-    this.#group = this.machine.start(this.task, { release, home, env, input, isBuilding }, heard);
+    this.#group = this.machine.start(this.task, { release, home, env, input, isBuilding }, onOutput);
     this.setState('ready', '', this.sinceMs);
     const { code, text } = await this.#group.ended;
     await this.#group.end(this.task.stopMs);
-    return { code, problem: code === 0 ? '' : this.#words.after(text) };
+    return { code, problem: code === 0 ? '' : this.#errorTail.explain(text) };
   }
 
   #end(code: number, problem: string): number {

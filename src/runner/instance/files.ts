@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Backend, Outcome } from '../ingress/backend.ts';
-import { Desk } from '../ingress/desk.ts';
+import { RequestTracker } from '../ingress/requestTracker.ts';
 import { restartMsMax } from '../limits.ts';
 import type { Task } from '../messages.ts';
 import { Instance } from './instance.ts';
@@ -10,7 +10,7 @@ import { Site } from './site.ts';
 
 /** An instance that serves the files of a folder. It needs no process of its own. */
 export class Files extends Instance implements Backend {
-  readonly desk = new Desk();
+  readonly tracker = new RequestTracker();
   readonly headers = {};
   readonly cpuMs = 0;
   /** Files are the same everywhere, so no client needs to come back. */
@@ -46,12 +46,12 @@ export class Files extends Instance implements Backend {
     return 'jail';
   }
 
-  async serve(asked: IncomingMessage, answer: ServerResponse, _headers: IncomingHttpHeaders): Promise<Outcome> {
+  async serve(request: IncomingMessage, response: ServerResponse, _headers: IncomingHttpHeaders): Promise<Outcome> {
     if (this.#site === undefined) return 'again';
-    const answered = this.desk.begin();
-    await this.#site.serve(asked, answer);
-    answered(answer.statusCode >= 500);
-    this.desk.end();
+    const onResponse = this.tracker.begin();
+    await this.#site.serve(request, response);
+    onResponse(response.statusCode >= 500);
+    this.tracker.end();
     return 'done';
   }
 
@@ -62,6 +62,6 @@ export class Files extends Instance implements Backend {
   async stop(): Promise<void> {
     this.isStopping = true;
     this.setState('stopping');
-    await this.desk.drain();
+    await this.tracker.drain();
   }
 }

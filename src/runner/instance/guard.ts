@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
-import { killRoundsMax, orphanLookMs, orphanMsMax } from '../limits.ts';
+import { killRoundsMax, orphanMsMax, orphanPollMs } from '../limits.ts';
 import { isAlive, type Mark, markVariable, processes, readProcFile } from './processTable.ts';
 
 /**
@@ -24,10 +24,10 @@ members() {
   done
 }
 send() { found=1; for p in $(members); do kill -s $1 -- "$p" && found=0; done; return $found; }
-repeat() { looks=$2; while [ $looks -gt 0 ] && send $1; do sleep ${orphanLookMs / 1_000}; looks=$((looks - 1)); done; }
+repeat() { polls=$2; while [ $polls -gt 0 ] && send $1; do sleep ${orphanPollMs / 1_000}; polls=$((polls - 1)); done; }
 send TERM
 sleep ${orphanMsMax / 1_000} & timer=$!
-while kill -s 0 $timer && send 0; do sleep ${orphanLookMs / 1_000}; done
+while kill -s 0 $timer && send 0; do sleep ${orphanPollMs / 1_000}; done
 kill $timer
 for x in $g; do kill -s KILL -- "-\${x%%:*}"; done
 repeat KILL ${killRoundsMax}`;
@@ -69,5 +69,5 @@ function guardsOf(folder: string): readonly number[] {
 
 /** A guard leads a group of its own. It ends soon after its runner, so this needs no limit. */
 async function endOf(guards: readonly number[]): Promise<void> {
-  while (guards.some(isAlive)) await pause(orphanLookMs);
+  while (guards.some(isAlive)) await pause(orphanPollMs);
 }

@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Launch } from '../isolation/launcher.ts';
-import { buildNiceness, endLookMs, killRoundsMax, outputLookMs, outputMsMax } from '../limits.ts';
+import { buildNiceness, exitPollMs, killRoundsMax, outputMsMax, outputPollMs } from '../limits.ts';
 import type { Guard } from './guard.ts';
 import {
   hasMark,
@@ -84,14 +84,14 @@ export class ProcessGroup {
       child.once('error', (error) => resolve({ code: 1, text: error.message }));
       child.once('exit', (code, signal) => {
         const end = (): void => {
-          clearInterval(looking);
+          clearInterval(poll);
           resolve({ code: code ?? 1, text: signal === null ? `exit code ${code}` : `signal ${signal}` });
         };
         child.once('close', end);
-        let looks = outputMsMax / outputLookMs;
-        const looking = setInterval(() => {
-          if (this.#untaken === 0 && --looks <= 0) end();
-        }, outputLookMs).unref();
+        let polls = outputMsMax / outputPollMs;
+        const poll = setInterval(() => {
+          if (this.#untaken === 0 && --polls <= 0) end();
+        }, outputPollMs).unref();
       });
     });
   }
@@ -123,9 +123,9 @@ export class ProcessGroup {
   async end(graceMs: number): Promise<void> {
     const endMs = performance.now() + graceMs;
     if (!this.#isTerminating) this.#terminate();
-    while (this.#programs().length > 0 && performance.now() < endMs) await pause(endLookMs);
+    while (this.#programs().length > 0 && performance.now() < endMs) await pause(exitPollMs);
     // A process may fork between the reading of the table and the signal.
-    for (let round = 0; round < killRoundsMax && this.#kill(); round++) await pause(endLookMs);
+    for (let round = 0; round < killRoundsMax && this.#kill(); round++) await pause(exitPollMs);
     this.#isOver = true;
     this.#guard.remove(this.id, this.#mark);
     this.#onGone();

@@ -4,10 +4,10 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Pool } from 'undici';
 import { type InstanceReport, type InstanceState, startMsDefault } from '../../hosting/index.ts';
-import { affinityKeyOf } from '../ingress/affinity.ts';
 import type { Backend, Outcome } from '../ingress/backend.ts';
-import { Desk } from '../ingress/desk.ts';
 import { forward, newPool, type ResponseObserver } from '../ingress/forward.ts';
+import { RequestTracker } from '../ingress/requestTracker.ts';
+import { affinityKeyOf } from '../ingress/sessionAffinity.ts';
 import type { MemoryGroup } from '../isolation/memoryGroups.ts';
 import {
   hardMemoryFactor,
@@ -16,28 +16,28 @@ import {
   outputMsMax,
   restartFirstMs,
   restartMsMax,
-  soundMs,
+  stableMs,
 } from '../limits.ts';
 import type { Task } from '../messages.ts';
 import { environmentOf } from './environment.ts';
+import { ErrorTail } from './errorTail.ts';
+import { runHealthChecks } from './healthCheck.ts';
 import { Instance } from './instance.ts';
 import type { InstanceLog } from './instanceLog.ts';
-import { LastWords } from './lastWords.ts';
 import type { Machine } from './machine.ts';
 import { memoryUseOf } from './memoryUse.ts';
 import { freePort } from './ports.ts';
 import type { ProcessGroup } from './processGroup.ts';
 import type { Process } from './processTable.ts';
-import { readiness } from './readiness.ts';
 
 /** An instance of a program: its processes, whether it answers, and its restarts. */
 export class Program extends Instance implements Backend {
-  readonly desk = new Desk();
+  readonly tracker = new RequestTracker();
   readonly headers = {};
   readonly affinityKey: string;
   readonly #folder: string;
   readonly #log: InstanceLog;
-  readonly #words = new LastWords();
+  readonly #errorTail = new ErrorTail();
   /** How it last ended: that still says why it was started again. */
   #ending = '';
   #group: ProcessGroup | undefined;
@@ -58,7 +58,7 @@ export class Program extends Instance implements Backend {
     this.affinityKey = affinityKeyOf(task.app, task.id);
     this.#folder = folder;
     this.#log = machine.logIn(folder);
-    void this.#live();
+    void this.#supervise();
   }
 
   get isEnding(): boolean {
@@ -80,7 +80,7 @@ export class Program extends Instance implements Backend {
     observer?: ResponseObserver,
   ): Promise<Outcome> {
     if (this.#pool === undefined) return Promise.resolve('again');
-    return forward(this.#pool, request, response, headers, this.desk, observer);
+    return forward(this.#pool, request, response, headers, this.tracker, observer);
   }
 
   connect(): Promise<Duplex | undefined> {
@@ -115,7 +115,7 @@ export class Program extends Instance implements Backend {
     this.isStopping = true;
     const hasServed = this.isReady;
     this.#update('stopping');
-    if (hasServed) await this.desk.drain();
+    if (hasServed) await this.tracker.drain();
     // Answers that go on may take until the program has ended.
     void this.#pool?.close().catch(() => undefined);
     const group = this.#group;
@@ -134,7 +134,7 @@ export class Program extends Instance implements Backend {
   }
 
   /** Starts it again and again until it is stopped. */
-  async #live(): Promise<void> {
+  async #supervise(): Promise<void> {
     let waitMs = restartFirstMs;
     while (!this.isStopping) {
       const beganMs = performance.now();
@@ -143,7 +143,7 @@ export class Program extends Instance implements Backend {
       this.#ending = problem;
       this.#update('failing', problem);
       this.#log.note(`The instance ended: ${problem}`);
-      if (performance.now() - beganMs > soundMs) waitMs = restartFirstMs;
+      if (performance.now() - beganMs > stableMs) waitMs = restartFirstMs;
       await pause(waitMs * (0.75 + Math.random() / 2));
       waitMs = Math.min(2 * waitMs, restartMsMax);
       this.restarts++;
@@ -182,7 +182,7 @@ export class Program extends Instance implements Backend {
     const memoryGroup = this.machine.memoryGroups?.create(this.#hardLimitBytes);
     this.#memoryGroup = memoryGroup;
     const group = this.machine.start(this.task, { release, home, env, memoryGroup }, (chunk) => {
-      this.#words.hear(chunk);
+      this.#errorTail.append(chunk);
       this.#log.write(chunk);
     });
     void group.isGone.then(() => this.isStopping && memoryGroup?.remove());
@@ -204,8 +204,8 @@ export class Program extends Instance implements Backend {
       this.#update(isReady ? 'ready' : 'starting', problem);
     };
     return Promise.race([
-      group.ended.then(({ text }) => this.#words.after(text)),
-      readiness({ path, port: this.#port, group, startMsMax, hungMsMax }, onResult).catch(
+      group.ended.then(({ text }) => this.#errorTail.explain(text)),
+      runHealthChecks({ path, port: this.#port, group, startMsMax, hungMsMax }, onResult).catch(
         (error: Error) => error.message,
       ),
     ]);

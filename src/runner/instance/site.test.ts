@@ -33,7 +33,7 @@ beforeEach(async () => {
   writeFileSync(join(release, 'public/docs/index.html'), 'docs');
   writeFileSync(join(release, 'public/digits.txt'), '0123456789');
   site = await Site.open(release, place);
-  server = createServer((asked, answer) => void site.serve(asked, answer)).listen(0, '127.0.0.1');
+  server = createServer((request, response) => void site.serve(request, response)).listen(0, '127.0.0.1');
   await new Promise((resolve) => server.once('listening', resolve));
   address = `http://127.0.0.1:${(server.address() as AddressInfo).port}/site`;
 });
@@ -45,25 +45,25 @@ afterEach(() => {
 });
 
 async function ask(path: string, headers: Record<string, string> = {}): Promise<string> {
-  const answer = await fetch(address + path, { headers });
-  return `${answer.status} ${await answer.text()}`;
+  const response = await fetch(address + path, { headers });
+  return `${response.status} ${await response.text()}`;
 }
 
 /** An answer as it is sent, not unpacked. */
-function rawAnswer(path: string, headers: Record<string, string>, method: string) {
+function rawResponse(path: string, headers: Record<string, string>, method: string) {
   return new Promise<{ headers: IncomingHttpHeaders; body: Buffer }>((resolve, reject) => {
-    const asked = request(address + path, { headers, method }, async (answer) => {
-      resolve({ headers: answer.headers, body: Buffer.concat(await answer.toArray()) });
+    const outgoing = request(address + path, { headers, method }, async (response) => {
+      resolve({ headers: response.headers, body: Buffer.concat(await response.toArray()) });
     });
-    asked.on('error', reject).end();
+    outgoing.on('error', reject).end();
   });
 }
 
 test('a browser finds pages, and pages that only the application knows', async () => {
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     ['', '/', '/docs', '/docs/', '/docs/index', '/cart/7', '/missing.png'].map((path) => ask(path)),
   );
-  expect(answers).toEqual([
+  expect(responses).toEqual([
     ...['200 home', '200 home', '200 docs', '200 docs', '200 docs', '200 home', '404 There is no such page.\n'],
   ]);
   const { headers } = await fetch(`${address}/digits.txt`);
@@ -107,8 +107,8 @@ test('a client that can read it gets texts compressed, and keeps them until they
   writeFileSync(join(release, 'public/site.css'), text);
   writeFileSync(join(release, 'public/photo.jpg'), text);
   const told = async (path: string, accepted: string, method = 'GET'): Promise<readonly unknown[]> => {
-    const { headers, ...answer } = await rawAnswer(path, { 'accept-encoding': accepted }, method);
-    return [headers['content-encoding'], headers['content-length'], answer.body.length < 1_000];
+    const { headers, ...response } = await rawResponse(path, { 'accept-encoding': accepted }, method);
+    return [headers['content-encoding'], headers['content-length'], response.body.length < 1_000];
   };
   expect(await told('/site.css', 'br, gzip;q=0.5')).toEqual(['gzip', undefined, true]);
   expect(await told('/site.css', 'br, gzip;q=0')).toEqual([undefined, `${text.length}`, false]);
@@ -118,7 +118,7 @@ test('a client that can read it gets texts compressed, and keeps them until they
   expect(await ask('/site.css')).toBe(`200 ${text}`);
   // A client that continues a download would add bytes of the file to compressed ones.
   const accepted = async (encoding: string): Promise<unknown> =>
-    (await rawAnswer('/site.css', { 'accept-encoding': encoding }, 'GET')).headers['accept-ranges'];
+    (await rawResponse('/site.css', { 'accept-encoding': encoding }, 'GET')).headers['accept-ranges'];
   expect([await accepted('gzip'), await accepted('identity')]).toEqual([undefined, 'bytes']);
   expect([headers.get('vary'), await ask('/site.css', { 'if-none-match': headers.get('etag')! })]).toEqual([
     ...['accept-encoding', '304 '],
@@ -136,8 +136,8 @@ test('the page of a folder is at a path with a slash, so that its links lead to 
 
 test('a folder can have a page of its own for paths that lead nowhere', async () => {
   writeFileSync(join(release, 'public/404.html'), '<p>lost');
-  const answer = await fetch(`${address}/missing.png`);
-  expect([answer.status, answer.headers.get('content-type'), await answer.text()]).toEqual([
+  const response = await fetch(`${address}/missing.png`);
+  expect([response.status, response.headers.get('content-type'), await response.text()]).toEqual([
     ...[404, 'text/html; charset=utf-8', '<p>lost'],
   ]);
   expect(await ask('/.env')).toBe('404 <p>lost');
@@ -181,14 +181,14 @@ test('a download that is aborted leaves no file open', async () => {
       }
     });
   await new Promise<void>((resolve) => {
-    const asked = get(`${address}/large.bin`, (answer) => {
-      answer.once('data', () => {
+    const request = get(`${address}/large.bin`, (response) => {
+      response.once('data', () => {
         expect(isOpen()).toBe(true);
-        asked.destroy();
+        request.destroy();
         resolve();
       });
     });
-    asked.on('error', () => undefined);
+    request.on('error', () => undefined);
   });
   await expect.poll(isOpen).toBe(false);
 });

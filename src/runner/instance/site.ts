@@ -4,7 +4,7 @@ import { open, realpath } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { join, posix, relative, sep } from 'node:path';
 import type { Task } from '../messages.ts';
-import { type FoundFile, send, sendMissing } from './fileAnswer.ts';
+import { type FoundFile, send, sendMissing } from './fileResponse.ts';
 
 /** Which files a service has, and at which path. `files`: the hash of all files of the release. */
 type Place = Pick<Task, 'files' | 'folder' | 'path' | 'fallback'>;
@@ -35,29 +35,29 @@ export class Site {
   }
 
   /** Resolves when the answer is complete or broken. */
-  async serve(asked: IncomingMessage, answer: ServerResponse): Promise<void> {
+  async serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     try {
-      await this.#answer(asked, answer);
+      await this.#response(request, response);
     } catch {
       // The client has left, or the disk fails. Half an answer must not look whole.
-      if (answer.headersSent) answer.destroy();
-      else answer.writeHead(500).end('The file cannot be read now.\n');
+      if (response.headersSent) response.destroy();
+      else response.writeHead(500).end('The file cannot be read now.\n');
     }
   }
 
-  async #answer(asked: IncomingMessage, answer: ServerResponse): Promise<void> {
-    const path = this.#pathOf(asked);
+  async #response(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const path = this.#pathOf(request);
     const page = await this.#find(path);
     const found = page ?? (await this.#open(missingPage));
     try {
       const isOfFolder = page !== undefined && posix.dirname(page.name) === path;
-      const location = isOfFolder ? withSlash(asked) : undefined;
-      const isRead = asked.method === 'GET' || asked.method === 'HEAD';
+      const location = isOfFolder ? withSlash(request) : undefined;
+      const isRead = request.method === 'GET' || request.method === 'HEAD';
       if (page !== undefined && !isRead)
-        answer.writeHead(asked.method === 'OPTIONS' ? 204 : 405, { allow: 'GET, HEAD, OPTIONS' }).end();
-      else if (location !== undefined) answer.writeHead(302, { location }).end();
-      else if (page !== undefined) await send(page, asked, answer);
-      else await sendMissing(found, asked, answer);
+        response.writeHead(request.method === 'OPTIONS' ? 204 : 405, { allow: 'GET, HEAD, OPTIONS' }).end();
+      else if (location !== undefined) response.writeHead(302, { location }).end();
+      else if (page !== undefined) await send(page, request, response);
+      else await sendMissing(found, request, response);
     } finally {
       await found?.file.close();
     }

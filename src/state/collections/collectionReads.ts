@@ -1,5 +1,12 @@
 import { type Bytes, fullRange, type Key, lowerBound, Random, unreachable } from '../../base/index.ts';
-import type { Combination, CommandOf, Element, Look, PlainAnswer, SimpleAnswer } from '../../command/index.ts';
+import type {
+  CollectionQuery,
+  Combination,
+  CommandOf,
+  Element,
+  PlainAnswer,
+  SimpleAnswer,
+} from '../../command/index.ts';
 import { type Item, noExpiry } from '../item.ts';
 import { answerOverheadBytes, drawsInVainMax, pagedElementsMax, shuffledMax, windowRows } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
@@ -9,7 +16,7 @@ import { elementsAnswer, tooMuch } from './elementsAnswer.ts';
 import { positionsIn, sliceOf } from './listEdits.ts';
 import { combineScores, inOrder } from './scoreCombination.ts';
 import { elementOfMember } from './sortedSet.ts';
-import { lookAtOrder } from './sortedSetReads.ts';
+import { answerSortedQuery } from './sortedSetReads.ts';
 
 export type CollectionRead = CommandOf<'collectionRead' | 'typeOf' | 'contents' | 'combine' | 'combineScores'>;
 
@@ -20,30 +27,30 @@ export const wrongType: SimpleAnswer & { readonly kind: 'error' } = {
 };
 
 /** Answers a read command for collections. */
-export function readCollection(data: StateData, asked: CollectionRead): SimpleAnswer {
-  switch (asked.kind) {
+export function readCollection(data: StateData, command: CollectionRead): SimpleAnswer {
+  switch (command.kind) {
     case 'collectionRead': {
-      const collection = Collection.of(data, asked.key, asked.of);
-      return collection === undefined ? wrongType : lookAt(data, collection, asked.at);
+      const collection = Collection.of(data, command.key, command.of);
+      return collection === undefined ? wrongType : answerQuery(data, collection, command.at);
     }
     case 'typeOf':
-      return { kind: 'type', type: data.live(asked.key)?.kind };
+      return { kind: 'type', type: data.live(command.key)?.kind };
     case 'contents':
-      return contentsOf(data, asked.key, data.live(asked.key));
+      return contentsOf(data, command.key, data.live(command.key));
     case 'combine': {
-      const refused = validateCombination(data, asked);
+      const refused = validateCombination(data, command);
       if (refused !== undefined) return refused;
-      const combined = combine(data, asked.keys, asked.how);
+      const combined = combine(data, command.keys, command.how);
       return combined === undefined ? wrongType : elementsAnswer(data, [...combined].sort().map(memberOf));
     }
     case 'combineScores': {
-      const refused = validateCombination(data, asked);
+      const refused = validateCombination(data, command);
       if (refused !== undefined) return refused;
-      const scores = combineScores(data, asked);
+      const scores = combineScores(data, command);
       return scores === undefined ? wrongType : elementsAnswer(data, inOrder(scores).map(elementOfMember));
     }
     default:
-      return unreachable(asked);
+      return unreachable(command);
   }
 }
 
@@ -140,30 +147,30 @@ function drawOne(collection: Collection, random: Random): Key {
   return random.pick(near);
 }
 
-function lookAt(data: StateData, collection: Collection, asked: Look): SimpleAnswer {
-  switch (asked.kind) {
+function answerQuery(data: StateData, collection: Collection, query: CollectionQuery): SimpleAnswer {
+  switch (query.kind) {
     case 'size':
       return { kind: 'integer', value: collection.count };
     case 'holds':
-      return { kind: 'flags', flags: asked.names.map((name) => collection.get(rowOfName(name)) !== undefined) };
+      return { kind: 'flags', flags: query.names.map((name) => collection.get(rowOfName(name)) !== undefined) };
     case 'values':
-      return values(data, collection, asked.names);
+      return values(data, collection, query.names);
     case 'elements':
       return elementsAnswer(data, mapped(collection.rows(fromPlace(0)), elementOf));
     case 'page':
-      return page(data, collection, asked.from, asked.rowsMax);
+      return page(data, collection, query.from, query.rowsMax);
     case 'slice':
-      return sliceOf(data, collection, asked);
+      return sliceOf(data, collection, query);
     case 'positions':
-      return positionsIn(data, collection, asked);
+      return positionsIn(data, collection, query);
     case 'random':
-      return someOf(data, collection, asked);
+      return someOf(data, collection, query);
     case 'selected':
     case 'countIn':
     case 'rank':
-      return lookAtOrder(data, collection, asked);
+      return answerSortedQuery(data, collection, query);
     default:
-      return unreachable(asked);
+      return unreachable(query);
   }
 }
 
@@ -198,7 +205,7 @@ function page(data: StateData, collection: Collection, from: number, rowsMax: nu
 function someOf(
   data: StateData,
   collection: Collection,
-  { count, repeats, seed }: Look & { kind: 'random' },
+  { count, repeats, seed }: CollectionQuery & { kind: 'random' },
 ): SimpleAnswer {
   const random = new Random(seed);
   if (collection.count === 0) return elementsAnswer(data, []);

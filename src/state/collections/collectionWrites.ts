@@ -32,10 +32,11 @@ const notOfKind: SimpleAnswer = {
   text: 'that cannot be done to a collection of this kind',
 };
 
-export function editCollection(data: StateData, asked: CommandOf<'collectionEdit'>): SimpleAnswer {
-  const collection = Collection.of(data, asked.key, asked.of);
+export function editCollection(data: StateData, command: CommandOf<'collectionEdit'>): SimpleAnswer {
+  const collection = Collection.of(data, command.key, command.of);
   if (collection === undefined) return wrongType;
-  const answer = validateEdit(asked) ?? validateGrowth(collection.count, asked.does) ?? change(data, collection, asked);
+  const answer =
+    validateEdit(command) ?? validateGrowth(collection.count, command.does) ?? change(data, collection, command);
   collection.close();
   return answer;
 }

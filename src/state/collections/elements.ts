@@ -68,8 +68,8 @@ export class Elements {
 
   /** The rows of a range in the order index of a sorted set. Change nothing during the iteration. */
   *ordered(owner: Key, { from, to }: Range, isDown: boolean): IterableIterator<Key> {
-    const asked = { from: orderPrefix + from, to: to === undefined ? orderEnd : orderPrefix + to };
-    for (const [row] of this.entries(owner, asked, isDown)) yield row.slice(orderPrefix.length);
+    const wanted = { from: orderPrefix + from, to: to === undefined ? orderEnd : orderPrefix + to };
+    for (const [row] of this.entries(owner, wanted, isDown)) yield row.slice(orderPrefix.length);
   }
 
   /** Removes all elements of a collection. The time for a large one does not depend on its size in the engine. */

@@ -1,9 +1,9 @@
 import { type Bytes, bytesEqual, type Key, type Range } from '../../base/index.ts';
 import {
+  type CollectionQuery,
   type Edit,
   type Element,
   expiryEntry,
-  type Look,
   type PlainAnswer,
   type SimpleAnswer,
   timeOf,
@@ -40,14 +40,22 @@ export function editList(data: StateData, list: Collection, does: ListEdit): Sim
 }
 
 /** The elements between two indexes. Negative indexes count from the end. */
-export function sliceOf(data: StateData, list: Collection, { first, last }: Look & { kind: 'slice' }): SimpleAnswer {
+export function sliceOf(
+  data: StateData,
+  list: Collection,
+  { first, last }: CollectionQuery & { kind: 'slice' },
+): SimpleAnswer {
   const [from, to] = bounds(list, first, last);
   return elementsAnswer(data, from > to ? [] : elementsIn(list, { from: rowAt(list, from), to: rowAt(list, to + 1) }));
 }
 
 /** The positions of a value in a list. */
-export function positionsIn(data: StateData, list: Collection, asked: Look & { kind: 'positions' }): SimpleAnswer {
-  const { value, rank, countMax = Number.POSITIVE_INFINITY, lengthMax } = asked;
+export function positionsIn(
+  data: StateData,
+  list: Collection,
+  query: CollectionQuery & { kind: 'positions' },
+): SimpleAnswer {
+  const { value, rank, countMax = Number.POSITIVE_INFINITY, lengthMax } = query;
   const isDown = rank < 0;
   const places: PlainAnswer[] = [];
   let [walked, met] = [0, 0];

@@ -1,8 +1,15 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { anySortedEdit, anySortedLook } from '../../../test/anySortedCommand.ts';
+import { anySortedEdit, anySortedQuery } from '../../../test/anySortedCommand.ts';
 import { LoggedState } from '../../../test/loggedState.ts';
-import { type Answer, type Edit, type Look, type Selection, type Span, scoreOf } from '../../command/index.ts';
+import {
+  type Answer,
+  type CollectionQuery,
+  type Edit,
+  type Selection,
+  type Span,
+  scoreOf,
+} from '../../command/index.ts';
 
 interface Member {
   readonly name: string;
@@ -35,7 +42,7 @@ class Model {
     }
   }
 
-  look(at: Look): string {
+  read(at: CollectionQuery): string {
     switch (at.kind) {
       case 'size':
         return String(this.scores.size);
@@ -127,12 +134,13 @@ function toldOf(answer: Answer | string): string {
 }
 
 test('every command for a sorted set has the same effect as on a sorted map, whether rows are in memory or on disk', () => {
-  const anyStep = fc.record({ does: anySortedEdit, at: anySortedLook, isSaved: fc.boolean() });
+  const anyStep = fc.record({ does: anySortedEdit, at: anySortedQuery, isSaved: fc.boolean() });
   fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 40 }), (steps) => {
       const state = new LoggedState();
       const model = new Model();
-      const look = (at: Look): string => toldOf(state.read({ kind: 'collectionRead', key: 'z', of: 'sortedSet', at }));
+      const read = (at: CollectionQuery): string =>
+        toldOf(state.read({ kind: 'collectionRead', key: 'z', of: 'sortedSet', at }));
       const all = {
         span: { kind: 'places', first: 0, last: -1 },
         isDown: false,
@@ -144,9 +152,9 @@ test('every command for a sorted set has the same effect as on a sorted map, whe
         expect(toldOf(state.run({ kind: 'collectionEdit', key: 'z', of: 'sortedSet', does: does as Edit }))).toBe(
           expected,
         );
-        expect(look({ kind: 'selected', selection: all })).toBe(model.look({ kind: 'selected', selection: all }));
+        expect(read({ kind: 'selected', selection: all })).toBe(model.read({ kind: 'selected', selection: all }));
         // Answers without a defined order are compared in any order.
-        const [mine, theirs] = [look(at as Look), model.look(at as Look)];
+        const [mine, theirs] = [read(at as CollectionQuery), model.read(at as CollectionQuery)];
         if (at.kind === 'elements') expect(mine.split(',').sort()).toEqual(theirs.split(',').sort());
         else expect(mine).toBe(theirs);
         expect(state.state.size.keys).toBe(model.scores.size === 0 ? 0 : 1);

@@ -10,10 +10,10 @@ import { type Member, SortedSet } from './sortedSet.ts';
 type Keep = SimpleCommand & { readonly kind: 'combineScoresInto' | 'keepSelected' };
 
 /** Stores the members that were found at another key, replacing its value. */
-export function keepScores(data: StateData, asked: Keep): SimpleAnswer {
-  const members = membersOf(data, asked);
+export function keepScores(data: StateData, command: Keep): SimpleAnswer {
+  const members = membersOf(data, command);
   if (members === undefined) return wrongType;
-  const { to } = asked;
+  const { to } = command;
   const refused = validateKey(to) ?? firstProblem(members, ({ name }) => validateNamed(to, 'sortedSet', name, 0));
   if (refused !== undefined) return refused;
   data.remove(to, data.find(to));
@@ -29,11 +29,11 @@ export function writeSorted(data: StateData, key: Key, members: Iterable<Member>
   rows.close();
 }
 
-function membersOf(data: StateData, asked: Keep): Member[] | undefined {
-  if (asked.kind === 'combineScoresInto') {
-    const scores = combineScores(data, asked);
+function membersOf(data: StateData, command: Keep): Member[] | undefined {
+  if (command.kind === 'combineScoresInto') {
+    const scores = combineScores(data, command);
     return scores === undefined ? undefined : [...scores].map(([name, score]) => ({ name, score }));
   }
-  const rows = Collection.of(data, asked.key, 'sortedSet');
-  return rows === undefined ? undefined : [...new SortedSet(rows).selected(asked.selection)];
+  const rows = Collection.of(data, command.key, 'sortedSet');
+  return rows === undefined ? undefined : [...new SortedSet(rows).selected(command.selection)];
 }

@@ -17,7 +17,9 @@ export function isWithinClockSkew({ openedMs }: OpenSession, timeMs: number): bo
  * The answer if there is no session. If the time in `openSession` differs too much from log time, the answer is log
  * time.
  */
-export function refusalOf(asked: Command | undefined, timeMs: number): Bytes {
-  if (asked?.kind !== 'openSession') return unknownSession;
-  return isWithinClockSkew(asked, timeMs) ? refusedSession : doneBytes({ kind: 'integer', value: Math.floor(timeMs) });
+export function refusalOf(command: Command | undefined, timeMs: number): Bytes {
+  if (command?.kind !== 'openSession') return unknownSession;
+  return isWithinClockSkew(command, timeMs)
+    ? refusedSession
+    : doneBytes({ kind: 'integer', value: Math.floor(timeMs) });
 }

@@ -28,9 +28,9 @@ export function resolveOutcome(sessions: Sessions, timeMs: number, id: string, s
 }
 
 /** Whether an operation asks for its own outcome, which can be neither answered nor cancelled. */
-export function asksForItself(asked: Command, session: string, sequence: number): boolean {
-  const asks = asked.kind === 'resolve' || asked.kind === 'resolveAt';
-  return asks && asked.session === session && asked.sequence === sequence;
+export function asksForItself(command: Command, session: string, sequence: number): boolean {
+  const asks = command.kind === 'resolve' || command.kind === 'resolveAt';
+  return asks && command.session === session && command.sequence === sequence;
 }
 
 /** The part of an answer that can be repeated. Undefined for commands that are not logged. */

@@ -16,26 +16,26 @@ const tooMuch: PlainAnswer = {
 };
 
 /** Answers a read command. Values in the answer are views of the state, so it must be encoded at once. */
-export function executeRead(data: StateData, asked: ReadCommand): SimpleAnswer {
-  switch (asked.kind) {
+export function executeRead(data: StateData, command: ReadCommand): SimpleAnswer {
+  switch (command.kind) {
     case 'get':
-      return valueOrMissing(data, data.live(asked.key));
+      return valueOrMissing(data, data.live(command.key));
     case 'getMany':
-      return answerMany(data, asked.keys);
+      return answerMany(data, command.keys);
     case 'range':
-      return answerRange(data, asked);
+      return answerRange(data, command);
     case 'exists':
-      return { kind: 'integer', value: countLive(data, asked.keys) };
+      return { kind: 'integer', value: countLive(data, command.keys) };
     case 'length': {
-      const item = data.live(asked.key);
+      const item = data.live(command.key);
       return item?.isPlain === false ? wrongType : { kind: 'integer', value: item?.valueLength ?? 0 };
     }
     case 'part':
-      return answerPart(data, asked);
+      return answerPart(data, command);
     case 'lifetime':
-      return answerLifetime(data, data.live(asked.key));
+      return answerLifetime(data, data.live(command.key));
     case 'versions':
-      return { kind: 'versions', versions: asked.keys.map((key) => data.live(key)?.version ?? 0) };
+      return { kind: 'versions', versions: command.keys.map((key) => data.live(key)?.version ?? 0) };
     case 'count':
       data.deferredLookups.resolveAll();
       // After a split or merge some keys may not be counted yet, and the members may differ in how many.
@@ -46,9 +46,9 @@ export function executeRead(data: StateData, asked: ReadCommand): SimpleAnswer {
     case 'contents':
     case 'combine':
     case 'combineScores':
-      return readCollection(data, asked);
+      return readCollection(data, command);
     default:
-      return unreachable(asked);
+      return unreachable(command);
   }
 }
 
@@ -72,14 +72,14 @@ function answerMany(data: StateData, keys: readonly Key[]): SimpleAnswer {
   return { kind: 'many', answers };
 }
 
-function answerRange(data: StateData, asked: CommandOf<'range'>): SimpleAnswer {
+function answerRange(data: StateData, command: CommandOf<'range'>): SimpleAnswer {
   const rows: RowAnswer[] = [];
-  const rowsMax = Math.min(asked.rowsMax, rangeRowsMax);
-  let bytesLeft = Math.min(asked.bytesMax, data.answerBytesLeft);
-  for (const [key, item] of data.liveItems({ from: asked.from, to: asked.to }, asked.isDown)) {
+  const rowsMax = Math.min(command.rowsMax, rangeRowsMax);
+  let bytesLeft = Math.min(command.bytesMax, data.answerBytesLeft);
+  for (const [key, item] of data.liveItems({ from: command.from, to: command.to }, command.isDown)) {
     // A range with values contains plain values only.
-    if (asked.withValues && !item.isPlain) continue;
-    const value = asked.withValues ? item.value : emptyBytes;
+    if (command.withValues && !item.isPlain) continue;
+    const value = command.withValues ? item.value : emptyBytes;
     const size = key.length + value.length + answerOverheadBytes;
     // The first row is always included, whatever its size. Otherwise reading page by page could get stuck.
     if (rows.length >= rowsMax || (size > bytesLeft && rows.length > 0)) return { kind: 'rows', rows, more: true };
@@ -91,13 +91,13 @@ function answerRange(data: StateData, asked: CommandOf<'range'>): SimpleAnswer {
   return { kind: 'rows', rows, more: false };
 }
 
-function answerPart(data: StateData, asked: CommandOf<'part'>): SimpleAnswer {
-  const item = data.live(asked.key);
+function answerPart(data: StateData, command: CommandOf<'part'>): SimpleAnswer {
+  const item = data.live(command.key);
   if (item?.isPlain === false) return wrongType;
   const length = item?.valueLength ?? 0;
-  const first = Math.max(0, asked.first < 0 ? length + asked.first : asked.first);
-  const last = Math.min(length - 1, Math.max(0, asked.last < 0 ? length + asked.last : asked.last));
-  const isBackward = asked.first < 0 && asked.last < 0 && asked.first > asked.last;
+  const first = Math.max(0, command.first < 0 ? length + command.first : command.first);
+  const last = Math.min(length - 1, Math.max(0, command.last < 0 ? length + command.last : command.last));
+  const isBackward = command.first < 0 && command.last < 0 && command.first > command.last;
   const isEmpty = item === undefined || isBackward || first > last;
   const value = isEmpty ? emptyBytes : item.value.subarray(first, last + 1);
   data.answerBytesLeft -= value.length;

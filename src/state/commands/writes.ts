@@ -27,74 +27,74 @@ const missing: SimpleAnswer = { kind: 'missing' };
 const noBytes = new Uint8Array(0);
 
 /** Executes one command at its position in the log. */
-export function executeWrite(data: StateData, asked: SimpleCommand): SimpleAnswer {
-  switch (asked.kind) {
+export function executeWrite(data: StateData, command: SimpleCommand): SimpleAnswer {
+  switch (command.kind) {
     case 'put':
-      return put(data, asked);
+      return put(data, command);
     case 'putMany':
-      return putMany(data, asked);
+      return putMany(data, command);
     case 'delete':
-      return { kind: 'integer', value: removeAll(data, asked.keys) };
+      return { kind: 'integer', value: removeAll(data, command.keys) };
     case 'take':
-      return take(data, asked.key);
+      return take(data, command.key);
     case 'increment':
-      return increment(data, asked);
+      return increment(data, command);
     case 'incrementDecimal':
-      return incrementDecimal(data, asked);
+      return incrementDecimal(data, command);
     case 'moveElement':
-      return moveElement(data, asked);
+      return moveElement(data, command);
     case 'popFirst':
-      return popFirst(data, asked);
+      return popFirst(data, command);
     case 'append':
-      return append(data, asked);
+      return append(data, command);
     case 'overwrite':
-      return overwrite(data, asked);
+      return overwrite(data, command);
     case 'setExpiry':
-      return setExpiry(data, asked);
+      return setExpiry(data, command);
     case 'getAndExpire':
-      return getAndExpire(data, asked);
+      return getAndExpire(data, command);
     case 'persist':
-      return setExpiry(data, { kind: 'setExpiry', key: asked.key, expiry: { kind: 'never' }, when: 'present' });
+      return setExpiry(data, { kind: 'setExpiry', key: command.key, expiry: { kind: 'never' }, when: 'present' });
     case 'rename':
-      return rename(data, asked);
+      return rename(data, command);
     case 'collectionEdit':
-      return editCollection(data, asked);
+      return editCollection(data, command);
     case 'replace':
-      return replace(data, asked);
+      return replace(data, command);
     case 'combineInto':
-      return validateCombination(data, asked) ?? combineInto(data, asked);
+      return validateCombination(data, command) ?? combineInto(data, command);
     case 'moveMember':
-      return moveMember(data, asked);
+      return moveMember(data, command);
     case 'copy':
-      return copy(data, asked);
+      return copy(data, command);
     case 'combineScoresInto':
     case 'keepSelected':
-      return validateCombination(data, asked) ?? keepScores(data, asked);
+      return validateCombination(data, command) ?? keepScores(data, command);
     case 'clear':
       data.clear();
       return done(data);
     case 'wait':
-      return wait(data, asked);
+      return wait(data, command);
     case 'renew':
-      return renew(data, asked);
+      return renew(data, command);
     default:
-      return executeRead(data, asked);
+      return executeRead(data, command);
   }
 }
 
-function put(data: StateData, asked: CommandOf<'put'>): SimpleAnswer {
-  const { key, value } = asked;
+function put(data: StateData, command: CommandOf<'put'>): SimpleAnswer {
+  const { key, value } = command;
   const refused = validateEntry(key, value.length, data.isReserved);
   if (refused !== undefined) return refused;
-  if (isBlind(asked) && data.putUnseen(key, value)) return done(data);
+  if (isBlind(command) && data.putUnseen(key, value)) return done(data);
   const old = data.find(key);
   const current = old !== undefined && data.isLive(old) ? old : undefined;
   // The previous value is read before it is overwritten. Rows are never modified in place, so the view stays valid.
-  const previous = asked.returnPrevious ? valueOrMissing(data, current) : undefined;
+  const previous = command.returnPrevious ? valueOrMissing(data, current) : undefined;
   // A value that cannot be returned is not overwritten either, because it would be lost.
   if (previous?.kind === 'error') return previous;
-  const holds = conditionHolds(asked.when, current);
-  if (holds) data.put(key, old, value, resolveExpiry(data, asked.expiry, current));
+  const holds = conditionHolds(command.when, current);
+  if (holds) data.put(key, old, value, resolveExpiry(data, command.expiry, current));
   return previous ?? (holds ? done(data) : notDone);
 }
 
@@ -103,15 +103,15 @@ export function isBlind({ when, expiry, returnPrevious }: CommandOf<'put'>): boo
   return when.kind === 'always' && expiry.kind === 'never' && !returnPrevious;
 }
 
-function putMany(data: StateData, asked: CommandOf<'putMany'>): SimpleAnswer {
-  for (const { key, value } of asked.entries) {
+function putMany(data: StateData, command: CommandOf<'putMany'>): SimpleAnswer {
+  for (const { key, value } of command.entries) {
     const refused = validateEntry(key, value.length, data.isReserved);
     if (refused !== undefined) return refused;
   }
-  if (asked.whenAllAbsent) {
-    for (const { key } of asked.entries) if (data.live(key) !== undefined) return notDone;
+  if (command.whenAllAbsent) {
+    for (const { key } of command.entries) if (data.live(key) !== undefined) return notDone;
   }
-  for (const { key, value } of asked.entries) data.put(key, data.find(key), value, noExpiry);
+  for (const { key, value } of command.entries) data.put(key, data.find(key), value, noExpiry);
   return done(data);
 }
 
@@ -133,17 +133,17 @@ function take(data: StateData, key: Key): SimpleAnswer {
   return taken;
 }
 
-function increment(data: StateData, asked: CommandOf<'increment'>): SimpleAnswer {
-  const refused = validateEntry(asked.key, 0, data.isReserved);
+function increment(data: StateData, command: CommandOf<'increment'>): SimpleAnswer {
+  const refused = validateEntry(command.key, 0, data.isReserved);
   if (refused !== undefined) return refused;
-  const old = data.find(asked.key);
+  const old = data.find(command.key);
   const current = old !== undefined && data.isLive(old) ? old : undefined;
   if (current?.isPlain === false) return wrongType;
   const before = current === undefined ? 0 : parseInteger(current.value);
   if (before === undefined) return problem('notAnInteger', 'the value is not an integer');
-  const value = addIntegers(before, asked.by);
+  const value = addIntegers(before, command.by);
   if (value === undefined) return problem('overflow', 'the sum does not fit 64 bits');
-  data.put(asked.key, old, bytesOfText(String(value)), current?.expiresAtMs ?? noExpiry);
+  data.put(command.key, old, bytesOfText(String(value)), current?.expiresAtMs ?? noExpiry);
   return { kind: 'integer', value };
 }
 
@@ -158,16 +158,16 @@ function incrementDecimal(data: StateData, { key, by }: CommandOf<'incrementDeci
   return sum;
 }
 
-function append(data: StateData, asked: CommandOf<'append'>): SimpleAnswer {
-  const current = data.live(asked.key);
+function append(data: StateData, command: CommandOf<'append'>): SimpleAnswer {
+  const current = data.live(command.key);
   if (current?.isPlain === false) return wrongType;
-  return writeAt(data, asked.key, current?.valueLength ?? 0, asked.value);
+  return writeAt(data, command.key, current?.valueLength ?? 0, command.value);
 }
 
-function overwrite(data: StateData, asked: CommandOf<'overwrite'>): SimpleAnswer {
-  const current = data.live(asked.key);
+function overwrite(data: StateData, command: CommandOf<'overwrite'>): SimpleAnswer {
+  const current = data.live(command.key);
   if (current?.isPlain === false) return wrongType;
-  if (asked.value.length > 0) return writeAt(data, asked.key, asked.offset, asked.value);
+  if (command.value.length > 0) return writeAt(data, command.key, command.offset, command.value);
   return { kind: 'integer', value: current?.valueLength ?? 0 };
 }
 
@@ -185,35 +185,35 @@ function writeAt(data: StateData, key: Key, offset: number, value: Bytes): Simpl
   return { kind: 'integer', value: length };
 }
 
-function setExpiry(data: StateData, asked: CommandOf<'setExpiry'>): SimpleAnswer {
-  const item = data.live(asked.key);
-  const expiresAtMs = resolveExpiry(data, asked.expiry, item);
-  if (item === undefined || !expiryHolds(asked.when, item.expiresAtMs, expiresAtMs))
+function setExpiry(data: StateData, command: CommandOf<'setExpiry'>): SimpleAnswer {
+  const item = data.live(command.key);
+  const expiresAtMs = resolveExpiry(data, command.expiry, item);
+  if (item === undefined || !expiryHolds(command.when, item.expiresAtMs, expiresAtMs))
     return { kind: 'integer', value: 0 };
-  data.expire(asked.key, item, expiresAtMs);
+  data.expire(command.key, item, expiresAtMs);
   return { kind: 'integer', value: 1 };
 }
 
-function getAndExpire(data: StateData, asked: CommandOf<'getAndExpire'>): SimpleAnswer {
-  const item = data.live(asked.key);
+function getAndExpire(data: StateData, command: CommandOf<'getAndExpire'>): SimpleAnswer {
+  const item = data.live(command.key);
   const current = valueOrMissing(data, item);
   if (item === undefined || current.kind !== 'value') return current;
-  const expiresAtMs = resolveExpiry(data, asked.expiry, item);
-  if (expiresAtMs !== item.expiresAtMs) data.put(asked.key, item, item.value, expiresAtMs);
+  const expiresAtMs = resolveExpiry(data, command.expiry, item);
+  if (expiresAtMs !== item.expiresAtMs) data.put(command.key, item, item.value, expiresAtMs);
   return current;
 }
 
-function rename(data: StateData, asked: CommandOf<'rename'>): SimpleAnswer {
-  const refused = validateEntry(asked.to, 0);
+function rename(data: StateData, command: CommandOf<'rename'>): SimpleAnswer {
+  const refused = validateEntry(command.to, 0);
   if (refused !== undefined) return refused;
-  const item = data.live(asked.key);
+  const item = data.live(command.key);
   if (item === undefined) return missing;
-  if (asked.whenAbsent && data.live(asked.to) !== undefined) return notDone;
-  if (asked.key === asked.to) return done(data);
-  const tooLong = item.isPlain ? undefined : validateRows(data, asked.key, asked.to);
+  if (command.whenAbsent && data.live(command.to) !== undefined) return notDone;
+  if (command.key === command.to) return done(data);
+  const tooLong = item.isPlain ? undefined : validateRows(data, command.key, command.to);
   if (tooLong !== undefined) return tooLong;
-  duplicate(data, asked.key, item, asked.to);
-  data.remove(asked.key, item);
+  duplicate(data, command.key, item, command.to);
+  data.remove(command.key, item);
   return done(data);
 }
 

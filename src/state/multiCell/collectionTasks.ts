@@ -10,41 +10,41 @@ const none: Answer = { kind: 'integer', value: 0 };
 const one: Answer = { kind: 'integer', value: 1 };
 
 /** Moves a value from one cell to another: it is read first, and must be unchanged when it is written. */
-export function renameTask(asked: CommandOf<'rename'>): MultiCellCommand {
+export function renameTask(command: CommandOf<'rename'>): MultiCellCommand {
   return reading(
     [
-      { kind: 'contents', key: asked.key },
-      { kind: 'exists', keys: [asked.to] },
+      { kind: 'contents', key: command.key },
+      { kind: 'exists', keys: [command.to] },
     ],
-    () => renameTask(asked),
+    () => renameTask(command),
     ([found, target]) => {
       if (!isFound(found)) return found ?? { kind: 'missing' };
-      if (asked.whenAbsent && isThere(target)) return { kind: 'notDone' };
-      const deletion: SimpleCommand = { kind: 'delete', keys: [asked.key] };
+      if (command.whenAbsent && isThere(target)) return { kind: 'notDone' };
+      const deletion: SimpleCommand = { kind: 'delete', keys: [command.key] };
       const done = (version: number): Answer => ({ kind: 'ok', version });
-      return writing(asked.key, asked.to, found, asked.whenAbsent, [deletion], done, () => renameTask(asked));
+      return writing(command.key, command.to, found, command.whenAbsent, [deletion], done, () => renameTask(command));
     },
   );
 }
 
-export function copyTask(asked: CommandOf<'copy'>): MultiCellCommand {
+export function copyTask(command: CommandOf<'copy'>): MultiCellCommand {
   return reading(
     [
-      { kind: 'contents', key: asked.key },
-      { kind: 'exists', keys: [asked.to] },
+      { kind: 'contents', key: command.key },
+      { kind: 'exists', keys: [command.to] },
     ],
-    () => copyTask(asked),
+    () => copyTask(command),
     ([found, target]) => {
       if (!isFound(found)) return found?.kind === 'error' ? found : none;
-      if (!asked.replaces && isThere(target)) return none;
+      if (!command.replaces && isThere(target)) return none;
       return writing(
-        asked.key,
-        asked.to,
+        command.key,
+        command.to,
         found,
-        !asked.replaces,
+        !command.replaces,
         [],
         () => one,
-        () => copyTask(asked),
+        () => copyTask(command),
       );
     },
   );
@@ -55,8 +55,8 @@ export function combineIntoTask({ keys, how, to }: CommandOf<'combineInto'>): Mu
   return keepTask(keys, { kind: 'combine', keys, how }, to, 'set');
 }
 
-export function combineScoresIntoTask({ to, ...asked }: CommandOf<'combineScoresInto'>): MultiCellCommand {
-  return keepTask(asked.keys, { ...asked, kind: 'combineScores' }, to, 'sortedSet');
+export function combineScoresIntoTask({ to, ...command }: CommandOf<'combineScoresInto'>): MultiCellCommand {
+  return keepTask(command.keys, { ...command, kind: 'combineScores' }, to, 'sortedSet');
 }
 
 export function keepSelectedTask({ key, selection, to }: CommandOf<'keepSelected'>): MultiCellCommand {
@@ -86,15 +86,15 @@ function keepTask(keys: readonly Key[], found: SimpleCommand, to: Key, of: Colle
   });
 }
 
-export function moveMemberTask(asked: CommandOf<'moveMember'>): MultiCellCommand {
-  const { key, to, member } = asked;
+export function moveMemberTask(command: CommandOf<'moveMember'>): MultiCellCommand {
+  const { key, to, member } = command;
   return reading(
     [
       { kind: 'versions', keys: [key, to] },
       { kind: 'collectionRead', key, of: 'set', at: { kind: 'holds', names: [member] } },
       { kind: 'collectionRead', key: to, of: 'set', at: { kind: 'size' } },
     ],
-    () => moveMemberTask(asked),
+    () => moveMemberTask(command),
     ([versions, held, target]) => {
       if (versions?.kind !== 'versions' || held?.kind !== 'flags') return held ?? none;
       if (versions.versions[0] === 0) return none;
@@ -116,7 +116,7 @@ export function moveMemberTask(asked: CommandOf<'moveMember'>): MultiCellCommand
         work: { checks, ranges: [], commands },
         isRead: false,
         answer: ([, added]) => (added?.kind === 'error' ? added : one),
-        conflict: () => moveMemberTask(asked),
+        conflict: () => moveMemberTask(command),
       };
     },
   );

@@ -4,15 +4,15 @@ import { validateContents } from '../validation.ts';
 import type { MultiCellCommand } from './multiCellCommand.ts';
 
 /** Moves an element from one cell to another: it is read first, and must be unchanged when it is written. */
-export function moveElementTask(asked: CommandOf<'moveElement'>): MultiCellCommand {
-  const { key, to, fromEnd, toEnd } = asked;
+export function moveElementTask(command: CommandOf<'moveElement'>): MultiCellCommand {
+  const { key, to, fromEnd, toEnd } = command;
   const at = fromEnd ? -1 : 0;
   const commands: SimpleCommand[] = [
     { kind: 'versions', keys: [key, to] },
     { kind: 'collectionRead', key, of: 'list', at: { kind: 'slice', first: at, last: at } },
     { kind: 'collectionRead', key: to, of: 'list', at: { kind: 'size' } },
   ];
-  const again = (): MultiCellCommand => moveElementTask(asked);
+  const again = (): MultiCellCommand => moveElementTask(command);
   return reading(commands, again, ([versions, found, target]) => {
     if (versions?.kind !== 'versions' || found?.kind !== 'elements') return found ?? missing;
     const [first] = found.elements;
@@ -41,10 +41,10 @@ export function moveElementTask(asked: CommandOf<'moveElement'>): MultiCellComma
 }
 
 /** Finds the first key that is not empty. It must still be the first one when an element is taken from it. */
-export function popFirstTask(asked: CommandOf<'popFirst'>): MultiCellCommand {
-  const { keys, of, count, atEnd } = asked;
+export function popFirstTask(command: CommandOf<'popFirst'>): MultiCellCommand {
+  const { keys, of, count, atEnd } = command;
   const sizes = keys.map((key): SimpleCommand => ({ kind: 'collectionRead', key, of, at: { kind: 'size' } }));
-  const again = (): MultiCellCommand => popFirstTask(asked);
+  const again = (): MultiCellCommand => popFirstTask(command);
   return reading([{ kind: 'versions', keys }, ...sizes], again, ([versions, ...found]) => {
     if (versions?.kind !== 'versions') return versions ?? missing;
     const place = found.findIndex((one) => one.kind !== 'integer' || one.value !== 0);

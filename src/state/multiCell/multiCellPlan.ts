@@ -12,51 +12,56 @@ import { moveElementTask, popFirstTask } from './moveTasks.ts';
 import type { MultiCellCommand } from './multiCellCommand.ts';
 
 /** Undefined for a command that only a single cell can execute. */
-export function planMultiCell(asked: Command): MultiCellCommand | undefined {
-  switch (asked.kind) {
+export function planMultiCell(request: Command): MultiCellCommand | undefined {
+  switch (request.kind) {
     case 'transaction':
       // The attempt of a blocked client to move an element to another cell. Such a client is not registered.
-      if (asked.commands[0]?.kind === 'wait' && asked.commands[1]?.kind === 'moveElement')
-        return moveElementTask(asked.commands[1]);
+      if (request.commands[0]?.kind === 'wait' && request.commands[1]?.kind === 'moveElement')
+        return moveElementTask(request.commands[1]);
       return {
-        work: asked,
-        isRead: isRead(asked),
+        work: request,
+        isRead: isRead(request),
         answer: (answers, version) => ({ kind: 'executed', answers, version }),
         conflict,
       };
     case 'putMany': {
-      const absent = asked.whenAllAbsent ? asked.entries.map(({ key }) => ({ key, version: 0 })) : [];
-      const command = asked.whenAllAbsent ? { ...asked, whenAllAbsent: false } : asked;
+      const absent = request.whenAllAbsent ? request.entries.map(({ key }) => ({ key, version: 0 })) : [];
+      const command = request.whenAllAbsent ? { ...request, whenAllAbsent: false } : request;
       const work = { checks: absent, ranges: [], commands: [command] };
       return { work, isRead: false, answer: firstOf, conflict: notDone };
     }
     case 'rename':
-      return renameTask(asked);
+      return renameTask(request);
     case 'copy':
-      return copyTask(asked);
+      return copyTask(request);
     case 'combineInto':
-      return combineIntoTask(asked);
+      return combineIntoTask(request);
     case 'combineScoresInto':
-      return combineScoresIntoTask(asked);
+      return combineScoresIntoTask(request);
     case 'keepSelected':
-      return keepSelectedTask(asked);
+      return keepSelectedTask(request);
     case 'moveElement':
-      return moveElementTask(asked);
+      return moveElementTask(request);
     case 'popFirst':
-      return popFirstTask(asked);
+      return popFirstTask(request);
     case 'moveMember':
-      return moveMemberTask(asked);
+      return moveMemberTask(request);
     default:
-      if (!canSplit(asked)) return undefined;
-      return { work: { checks: [], ranges: [], commands: [asked] }, isRead: isRead(asked), answer: firstOf, conflict };
+      if (!canSplit(request)) return undefined;
+      return {
+        work: { checks: [], ranges: [], commands: [request] },
+        isRead: isRead(request),
+        answer: firstOf,
+        conflict,
+      };
   }
 }
 
 /** An error for values that no cell accepts. It must be found before any part of the transaction is executed. */
 export function problemOf({ commands }: Work): Answer | undefined {
-  for (const asked of commands) {
-    if (asked.kind !== 'putMany') continue;
-    for (const { key, value } of asked.entries) {
+  for (const command of commands) {
+    if (command.kind !== 'putMany') continue;
+    for (const { key, value } of command.entries) {
       const refused = validateEntry(key, value.length);
       if (refused !== undefined) return refused;
     }

@@ -28,7 +28,7 @@ const anySteps = fc.array(fc.record({ passMs: fc.nat(20), commands: fc.array(any
 function run(cell: LoggedState, steps: readonly { readonly passMs: number; readonly commands: Command[] }[]): Answer[] {
   return steps.flatMap(({ passMs, commands }) => {
     cell.timeMs += passMs;
-    return commands.map((asked) => cell.run(asked));
+    return commands.map((command) => cell.run(command));
   });
 }
 

@@ -12,11 +12,11 @@ export class DeferredLookups {
   /** Whether keys may be added. */
   isOpen = false;
   readonly #keys = new Set<Key>();
-  readonly #look: (key: Key) => void;
+  readonly #lookUp: (key: Key) => void;
 
   /** `look` removes everything that is left of the old value. */
-  constructor(look: (key: Key) => void) {
-    this.#look = look;
+  constructor(lookUp: (key: Key) => void) {
+    this.#lookUp = lookUp;
   }
 
   get isEmpty(): boolean {
@@ -32,7 +32,7 @@ export class DeferredLookups {
   }
 
   resolve(key: Key): void {
-    if (this.#keys.size > 0 && this.#keys.delete(key)) this.#look(key);
+    if (this.#keys.size > 0 && this.#keys.delete(key)) this.#lookUp(key);
   }
 
   /** Looks up the first `keysMax` of them. */

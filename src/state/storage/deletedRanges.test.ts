@@ -51,8 +51,8 @@ test('taking the first key repeatedly does not read past the keys that were take
   engine.commit({ clear: [], rows });
   engine.settle();
   let scanned = 0;
-  const scan: MemoryStorage['scan'] = (...asked) => {
-    const found = engine.scan(...asked);
+  const scan: MemoryStorage['scan'] = (...args) => {
+    const found = engine.scan(...args);
     if (found !== 'damaged') scanned += found.rows.length;
     return found;
   };

@@ -33,8 +33,8 @@ function pair(at: Key = 'm'): { lower: LoggedState; upper: LoggedState } {
 }
 
 function rowsOf(cell: LoggedState): readonly RowAnswer[] {
-  const asked = { kind: 'range', ...whole, rowsMax: 1000, bytesMax: 1e7, isDown: false, withValues: true } as const;
-  const answer = cell.read(asked, 0);
+  const command = { kind: 'range', ...whole, rowsMax: 1000, bytesMax: 1e7, isDown: false, withValues: true } as const;
+  const answer = cell.read(command, 0);
   if (typeof answer === 'string' || answer.kind !== 'rows') throw new Error(JSON.stringify(answer));
   return answer.rows;
 }
@@ -87,11 +87,11 @@ test('a merged cell holds the collections of both cells, whatever was on disk', 
   fc.assert(
     fc.property(steps, fc.constantFrom(...collectionKeys.slice(1)), (story, at) => {
       const { lower, upper } = pair(at);
-      for (const { command: asked, isSettled } of story) {
-        const keys = keysOf(asked);
+      for (const { command, isSettled } of story) {
+        const keys = keysOf(command);
         const cell = keys.every((key) => key < at) ? lower : keys.every((key) => key >= at) ? upper : undefined;
         if (cell === undefined) continue;
-        cell.run(asked);
+        cell.run(command);
         if (isSettled) cell.checkpoint();
       }
       const [below, above] = [collectionKeys.filter((key) => key < at), collectionKeys.filter((key) => key >= at)];
@@ -107,8 +107,8 @@ test('a merged cell holds the collections of both cells, whatever was on disk', 
 
 function rowsOfPart(cell: LoggedState): readonly RowAnswer[] {
   const { from, to } = cell.range;
-  const asked = { kind: 'range', from, to, rowsMax: 1000, bytesMax: 1e7, isDown: false, withValues: true } as const;
-  const answer = cell.read(asked, 0);
+  const command = { kind: 'range', from, to, rowsMax: 1000, bytesMax: 1e7, isDown: false, withValues: true } as const;
+  const answer = cell.read(command, 0);
   return typeof answer !== 'string' && answer.kind === 'rows' ? answer.rows : [];
 }
 
@@ -260,7 +260,7 @@ test('a transaction of one of the cells and a third one is not changed', () => {
 function changesOf(cell: LoggedState, range: Range, since: { readonly index: number; readonly offset: number }) {
   const told: { key: string; version: number; kind: string }[] = [];
   for (let i = 0, place = since; i < 10; i++) {
-    const asked = {
+    const command = {
       kind: 'changes',
       ...range,
       since: place,
@@ -269,7 +269,7 @@ function changesOf(cell: LoggedState, range: Range, since: { readonly index: num
       waits: false,
       locks: false,
     } as const;
-    const answer = cell.read(asked);
+    const answer = cell.read(command);
     if (typeof answer === 'string' || answer.kind !== 'changes') throw new Error(JSON.stringify(answer));
     if (answer.missed) told.push({ key: '', version: 0, kind: 'missed' });
     told.push(...answer.changes.map(({ key, version, kind }) => ({ key, version, kind })));
@@ -292,7 +292,7 @@ test('positions of both cells stay valid, and a reader of both ranges gets the c
   const keys = (range: Range, since: typeof begun): string[] => changesOf(lower, range, since).map(({ key }) => key);
   expect(keys({ from: 'm', to: undefined }, upperPlace)).toEqual(['y0', 'y1', 'y2', 'x']);
   expect(keys({ from: '', to: 'm' }, lowerPlace)).toEqual(['a', 'b']);
-  const asked = {
+  const command = {
     kind: 'changes',
     ...whole,
     since: begun,
@@ -301,7 +301,7 @@ test('positions of both cells stay valid, and a reader of both ranges gets the c
     waits: true,
     locks: false,
   } as const;
-  expect(lower.read(asked)).toMatchObject({ from: '', to: 'm', missed: false });
+  expect(lower.read(command)).toMatchObject({ from: '', to: 'm', missed: false });
 });
 
 test('a reader that was away for longer than the history is told that changes are missing', () => {

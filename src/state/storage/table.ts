@@ -157,14 +157,14 @@ export class Table<V> {
 
   /** The keys of the range, in ascending or descending order. Change nothing during the iteration. */
   *entries(range: Range, isDown = false): IterableIterator<readonly [Key, V]> {
-    const asked = intersection(range, this.#range);
-    if (asked === undefined) return;
-    const within = this.#deletedRanges.behind(asked, isDown);
+    const wanted = intersection(range, this.#range);
+    if (wanted === undefined) return;
+    const within = this.#deletedRanges.behind(wanted, isDown);
     if (within === undefined) return;
     const layers = this.#layers(within, isDown);
     const heads = layers.map((layer) => layer.next());
     /** Removed keys before the first existing one. */
-    let passed: number | undefined = within === asked ? 0 : passedMin;
+    let passed: number | undefined = within === wanted ? 0 : passedMin;
     for (;;) {
       const top = firstHead(heads, isDown);
       const key = top?.[0];
@@ -175,7 +175,7 @@ export class Table<V> {
       const value = top?.[1];
       if (value === null && passed !== undefined) passed++;
       if (value === null) continue;
-      if (passed !== undefined && passed >= passedMin) this.#remember(asked, key, isDown);
+      if (passed !== undefined && passed >= passedMin) this.#remember(wanted, key, isDown);
       passed = undefined;
       if (key === undefined || value === undefined) return;
       yield [key, value];

@@ -11,15 +11,15 @@ import { holdersIn } from './reservationCommands.ts';
  */
 export function lockConflictOf(
   { intents, reservations, waiters, timeMs }: StateData,
-  asked: Command,
+  command: Command,
 ): Bytes | undefined {
   if (intents.isFree && reservations.isFree && waiters.claims === 0) return undefined;
   // A vote does not wait, unless the command says so.
-  if (asked.kind === 'prepare' && !asked.how.waits) return undefined;
-  if (waiters.blocks(asked)) return locked;
-  const footprint = footprintOf(asked);
+  if (command.kind === 'prepare' && !command.how.waits) return undefined;
+  if (waiters.blocks(command)) return locked;
+  const footprint = footprintOf(command);
   if (intents.blocking(footprint) !== undefined) return locked;
-  const rival = reservations.rivalOf(footprint, holdersIn(asked));
+  const rival = reservations.rivalOf(footprint, holdersIn(command));
   if (rival === undefined) return undefined;
   return encode(operationResult, { kind: 'reserved', label: rival.label, remainingMs: rival.untilMs - timeMs });
 }

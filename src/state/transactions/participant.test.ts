@@ -16,7 +16,7 @@ function nameOf(id: string, participants: readonly Range[] = [whole]): Transacti
   return { id, beganMs: startMs, participants };
 }
 
-interface Wish {
+interface PrepareOptions {
   readonly name?: TransactionName;
   readonly checks?: readonly { readonly key: Key; readonly version: number }[];
   readonly commands?: readonly SimpleCommand[];
@@ -24,8 +24,8 @@ interface Wish {
   readonly steps?: readonly number[];
 }
 
-function prepare(id: string, wish: Wish = {}): Command {
-  const { name = nameOf(id), checks = [], commands = [], waits = false, steps = [] } = wish;
+function prepare(id: string, options: PrepareOptions = {}): Command {
+  const { name = nameOf(id), checks = [], commands = [], waits = false, steps = [] } = options;
   return { kind: 'prepare', name, pieces: name.participants, checks, ranges: [], commands, how: { waits, steps } };
 }
 
@@ -74,12 +74,12 @@ test('prepared writes are not visible, and then take effect with the version of 
 test('a backup waits for the transactions that were voted for before it was requested, and for no others', () => {
   const cell = new LoggedState();
   cell.run(prepare('t', { commands: [put('a', '1')] }));
-  const wishedMs = cell.state.timeMs;
+  const requestedMs = cell.state.timeMs;
   cell.timeMs += 10;
   const later = cell.run(prepare('u', { commands: [put('b', '1')] }));
-  expect(cell.state.isDecidedUpTo(wishedMs)).toBe(false);
+  expect(cell.state.isDecidedUpTo(requestedMs)).toBe(false);
   cell.run(settle('t', versionOf(later)));
-  expect(cell.state.isDecidedUpTo(wishedMs)).toBe(true);
+  expect(cell.state.isDecidedUpTo(requestedMs)).toBe(true);
   expect(cell.state.isDecidedUpTo(cell.state.timeMs)).toBe(false);
 });
 
@@ -230,7 +230,7 @@ test('if many transactions are overdue, all of them are reported in turn', () =>
   const ids = Array.from({ length: 2 * overdueMax + 10 }, (_, i) => `t${i}`);
   for (const id of ids) cell.run(prepare(id, { commands: [put(id, '1')] }));
   const named = new Set<string>();
-  for (let look = 0; look < 3; look++) for (const { id } of cell.state.overdue(startMs + 60_000)) named.add(id);
+  for (let round = 0; round < 3; round++) for (const { id } of cell.state.overdue(startMs + 60_000)) named.add(id);
   expect(named).toEqual(new Set(ids));
 });
 
@@ -389,11 +389,11 @@ test('a key that has expired but is not removed yet is not locked by reading it 
 test('transactions that are committed as one and write the same key have one version and one change each', () => {
   const cell = new LoggedState();
   const increment: SimpleCommand = { kind: 'increment', key: 'a', by: 1n };
-  const asked = prepare('t', { commands: [increment, put('b', '1'), increment, increment], steps: [2, 1, 1] });
-  expect(cell.apply([{ sequence: cell.sequence++, command: asked }])).toMatchObject([{ answer: { kind: 'error' } }]);
+  const command = prepare('t', { commands: [increment, put('b', '1'), increment, increment], steps: [2, 1, 1] });
+  expect(cell.apply([{ sequence: cell.sequence++, command }])).toMatchObject([{ answer: { kind: 'error' } }]);
   cell.state.raise({ epoch: 1, index: ++cell.index }, 1);
 
-  const vote = cell.run(asked);
+  const vote = cell.run(command);
   expect(vote).toMatchObject({ vote: 'yes', answers: [{ value: 1 }, { kind: 'ok' }, { value: 2 }, { value: 3 }] });
   const limits = { rowsMax: 100, bytesMax: 1e6, waits: false, locks: false };
   // The write intents survive a restart unchanged.

@@ -28,39 +28,39 @@ const tooMuchIntended: Answer = {
 };
 
 /** The participant's side of a transaction over several cells: its vote, and how it handles the outcome. */
-export function participate(data: StateData, asked: CommandOf<'prepare' | 'inquire' | 'settle' | 'forget'>): Answer {
+export function participate(data: StateData, command: CommandOf<'prepare' | 'inquire' | 'settle' | 'forget'>): Answer {
   data.intents.sweep(data.timeMs);
-  switch (asked.kind) {
+  switch (command.kind) {
     case 'prepare':
-      return prepare(data, asked);
+      return prepare(data, command);
     case 'inquire':
-      return inquire(data, asked.name);
+      return inquire(data, command.name);
     case 'settle':
-      for (const outcome of asked.outcomes) settle(data, outcome);
+      for (const outcome of command.outcomes) settle(data, outcome);
       return { kind: 'ok', version: 0 };
     case 'forget':
-      for (const one of asked.over) forget(data, one);
+      for (const one of command.over) forget(data, one);
       return { kind: 'ok', version: 0 };
   }
 }
 
 /** The vote is computed at the position of the entry in the log, and the first vote counts (TX-9). It never waits. */
-function prepare(data: StateData, asked: CommandOf<'prepare'>): Answer {
-  const { name } = asked;
+function prepare(data: StateData, command: CommandOf<'prepare'>): Answer {
+  const { name } = command;
   const { intents } = data;
   const known = intents.get(name.id);
   if (known !== undefined) return voted(name, voteOf(known), known.version);
   if (!isTimely(data.timeMs, name)) return voted(name, 'closed', data.version);
   const isFull = intents.isFull || intents.bytes > transactionBytesMax;
-  const footprint = footprintOfWork(asked);
-  data.holders = holdersIn(asked);
+  const footprint = footprintOfWork(command);
+  data.holders = holdersIn(command);
   const isBlocked = intents.blocking(footprint) ?? data.reservations.rivalOf(footprint, data.holders);
-  if (isFull || isBlocked !== undefined || data.waiters.blocks(asked)) return voted(name, 'busy');
-  if (!checksHold(data, asked)) return voted(name, 'no');
+  if (isFull || isBlocked !== undefined || data.waiters.blocks(command)) return voted(name, 'busy');
+  if (!checksHold(data, command)) return voted(name, 'no');
   const { sharedKeys, ownKeys } = locksOf(data, footprint);
   const { version, timeMs: sinceMs } = data;
   const { answers, writes, elements } =
-    asked.how.steps.length === 0 ? tried(data, asked.commands) : triedInSteps(data, asked);
+    command.how.steps.length === 0 ? tried(data, command.commands) : triedInSteps(data, command);
   if (sizeOfIntended({ writes, elements }) > intendedBytesMax) return tooMuchIntended;
   // Every field is named, here and where the outcome is delivered. Records are created for each vote, and spreading
   // costs ten times as much.

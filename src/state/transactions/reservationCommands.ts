@@ -19,11 +19,11 @@ type Renew = CommandOf<'renew'>;
  * Reserves a key, without waiting. A client that is refused compares its age with that of the holder, and then either
  * retries or releases its own reservations.
  */
-export function reserve(data: StateData, asked: Reserve): Answer {
-  const { key, holder, label, isExclusive, leaseMs } = asked;
-  const refused = refuse(asked);
+export function reserve(data: StateData, command: Reserve): Answer {
+  const { key, holder, label, isExclusive, leaseMs } = command;
+  const refused = refuse(command);
   if (refused !== undefined) return refused;
-  const sinceMs = asked.sinceMs ?? data.timeMs;
+  const sinceMs = command.sinceMs ?? data.timeMs;
   const { reservations, timeMs } = data;
   const known = reservations.get(key);
   const others = (known?.holders ?? []).filter(({ id }) => id !== holder);
@@ -75,10 +75,10 @@ export function checkReservations({ reservations }: StateData, { commands }: Pic
 }
 
 /** The holders whose reservations a command may ignore. */
-export function holdersIn(asked: Command): readonly string[] {
-  if (asked.kind !== 'transaction' && asked.kind !== 'prepare') return nobody;
+export function holdersIn(command: Command): readonly string[] {
+  if (command.kind !== 'transaction' && command.kind !== 'prepare') return nobody;
   let holders = nobody;
-  for (const one of asked.commands)
+  for (const one of command.commands)
     if (one.kind === 'renew' && !holders.includes(one.holder)) holders = [...holders, one.holder];
   return holders;
 }

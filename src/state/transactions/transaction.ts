@@ -8,19 +8,19 @@ type Transaction = Command & { readonly kind: 'transaction' };
 /**
  * Executes all commands if every check holds. They have one position in the log, so a partial result is never visible.
  */
-export function executeTransaction(data: StateData, asked: Transaction): Answer {
-  if (!checksHold(data, asked)) return { kind: 'conflict' };
-  data.holders = holdersIn(asked);
+export function executeTransaction(data: StateData, work: Transaction): Answer {
+  if (!checksHold(data, work)) return { kind: 'conflict' };
+  data.holders = holdersIn(work);
   const answers: SimpleAnswer[] = [];
-  for (const one of asked.commands) answers.push(executeWrite(data, one));
+  for (const one of work.commands) answers.push(executeWrite(data, one));
   return { kind: 'executed', answers, version: data.version };
 }
 
 /** Whether everything that was read is unchanged, and all required reservations are still held. */
-export function checksHold(data: StateData, asked: Work): boolean {
-  for (const { key, version } of asked.checks) if ((data.live(key)?.version ?? 0) !== version) return false;
-  if (!checkReservations(data, asked)) return false;
-  for (const range of asked.ranges) if (!rangeHolds(data, range)) return false;
+export function checksHold(data: StateData, work: Work): boolean {
+  for (const { key, version } of work.checks) if ((data.live(key)?.version ?? 0) !== version) return false;
+  if (!checkReservations(data, work)) return false;
+  for (const range of work.ranges) if (!rangeHolds(data, range)) return false;
   return true;
 }
 

@@ -1,4 +1,4 @@
-import type { CollectionKind, Edit, Look } from '../../../command/index.ts';
+import type { CollectionKind, CollectionQuery, Edit } from '../../../command/index.ts';
 import type { CommandEntry } from '../../commandEntry.ts';
 import { randomCountMax, randomPairsMax } from '../../limits.ts';
 import { ask, type Failure, fail, notAnInteger, type Plan, type RenderReply, syntaxError } from '../../plan.ts';
@@ -10,7 +10,7 @@ import { renderName, renderNames } from './collectionRender.ts';
 /** Plans reads and edits of the collection that the first argument of a request names. */
 export function plansOf(of: CollectionKind) {
   return {
-    read: (request: Request, at: Look, renderReply: RenderReply = renderAnswer): Plan =>
+    read: (request: Request, at: CollectionQuery, renderReply: RenderReply = renderAnswer): Plan =>
       ask({ kind: 'collectionRead', key: request.key(1), of, at }, renderReply),
     edit: (request: Request, does: Edit, renderReply: RenderReply = renderAnswer): Plan =>
       ask({ kind: 'collectionEdit', key: request.key(1), of, does }, renderReply),

@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { InstanceReport, RunnerReport } from '../../../hosting/index.ts';
 import type {
-  ClientNews,
+  ClientEvent,
   CommandReport,
   Output,
   RunnerMessage,
@@ -68,7 +68,7 @@ export class RunnerProcess {
   run(task: Task, { print, left, begun }: Client): Promise<number> {
     if (!this.#process.connected) return Promise.reject(new Error('the runner of this peer starts again: try again'));
     const { id } = task;
-    const tell = (news: ClientNews): void => {
+    const tell = (news: ClientEvent): void => {
       if (this.#commands.has(id) && this.#process.connected) this.#process.send(news);
     };
     left.addEventListener('abort', () => tell({ kind: 'left', id }));

@@ -1,5 +1,5 @@
 import { failure, type Result, success } from '../../../base/index.ts';
-import type { Deed } from '../../../gateway/index.ts';
+import type { AuditEvent } from '../../../gateway/index.ts';
 import type { AuditReport } from '../../../httpApi/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import type { Log } from '../../../world/index.ts';
@@ -27,7 +27,7 @@ export class AuditTrail {
   }
 
   /** The same deed within a second becomes one entry. If very many wait, new ones are only in the log. */
-  note(deed: Deed): void {
+  note(deed: AuditEvent): void {
     const name = JSON.stringify(deed);
     const known = this.#waiting.get(name);
     if (known === undefined)

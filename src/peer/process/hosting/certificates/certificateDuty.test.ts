@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { web } from '../../../../../test/appTown.ts';
 import { openedRecords } from '../../../../../test/openedRecords.ts';
 import { newApp, withRelease } from '../../../../hosting/index.ts';
-import { listen } from '../../../../runner/ingress/reception.ts';
+import { listen } from '../../../../runner/ingress/listeners.ts';
 import { SecretSeal } from '../secretSeal.ts';
 import { CertificateDuty } from './certificateDuty.ts';
 import { CertificateRecords } from './certificateRecords.ts';

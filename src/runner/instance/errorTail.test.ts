@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LastWords } from './lastWords.ts';
+import { ErrorTail } from './errorTail.ts';
 
 test.each([
   ['an error in Node', 'at work\nError: no paper\n    at print.js:3\n\nNode.js v22.1.0\n', 'Error: no paper'],
@@ -11,11 +11,11 @@ test.each([
   ['any last line', 'begun\nno database\n\n', 'no database'],
   ['what stands before the notices of npm', 'no database\nnpm notice\nnpm notice New version of npm\n', 'no database'],
 ])('the reason of a failure is %s', (_what, printed, reason) => {
-  const words = new LastWords();
-  words.hear(Buffer.from(printed));
-  expect(words.after('exit code 1')).toBe(`exit code 1, ${reason}`);
+  const words = new ErrorTail();
+  words.append(Buffer.from(printed));
+  expect(words.explain('exit code 1')).toBe(`exit code 1, ${reason}`);
   // What was said before an earlier end does not explain the next one.
-  expect(words.after('exit code 1')).toBe('exit code 1');
+  expect(words.explain('exit code 1')).toBe('exit code 1');
 });
 
 test.each([
@@ -25,7 +25,7 @@ test.each([
   ["[Error: EROFS: read-only file system, open 'a.log'] {\n  errno: -30\n}", 'read-only'],
   ['SqliteError: unable to open database file', 'read-only'],
 ])('%j comes with what to change', (printed, advice) => {
-  const words = new LastWords();
-  words.hear(Buffer.from(printed));
-  expect(words.after('exit code 1')).toContain(advice);
+  const words = new ErrorTail();
+  words.append(Buffer.from(printed));
+  expect(words.explain('exit code 1')).toContain(advice);
 });

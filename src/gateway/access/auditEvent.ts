@@ -3,7 +3,7 @@ import type { Request } from '../protocol/request.ts';
 import { ruleNameOf } from './commandCategories.ts';
 
 /** Something that the audit trail remembers. It contains no password, key or value. */
-export interface Deed {
+export interface AuditEvent {
   readonly user: string;
   /** The machine that it came from. */
   readonly host: string;
@@ -17,7 +17,7 @@ const audited = new Set([
 ]);
 
 /** What the audit trail says about a command; undefined for most. */
-export function deedOf(entry: CommandEntry, request: Request): string | undefined {
+export function auditActionOf(entry: CommandEntry, request: Request): string | undefined {
   const name = ruleNameOf(entry, request.count > 1 ? request.word(1) : '');
   if (!audited.has(name)) return undefined;
   const subject = entry.name === 'acl' && request.count > 2 ? ` ${request.key(2)}` : '';

@@ -2,12 +2,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, test } from 'vitest';
 import { Guard } from './guard.ts';
+import { runHealthChecks } from './healthCheck.ts';
 import { freePort } from './ports.ts';
 import { ProcessGroup } from './processGroup.ts';
-import { readiness } from './readiness.ts';
 
 const program = `
-const server = require('node:http').createServer((asked, answer) => answer.end('ready', () => server.close()));
+const server = require('node:http').createServer((request, response) => response.end('ready', () => server.close()));
 server.listen(process.env.PORT, '127.0.0.1');
 setInterval(() => 0, 1000);`;
 
@@ -17,7 +17,7 @@ test('an instance that was ready and does not answer any more has failed, though
   const launch = { words: [process.execPath, '-e', program], uid: undefined };
   const group = new ProcessGroup(launch, { cwd: folder, env: { PORT: `${port}` } }, new Guard(folder), () => undefined);
   const told: string[] = [];
-  const failure = await readiness({ path: '/', port, group, startMsMax: 60_000, hungMsMax: 1_000 }, (isReady) =>
+  const failure = await runHealthChecks({ path: '/', port, group, startMsMax: 60_000, hungMsMax: 1_000 }, (isReady) =>
     told.push(`${isReady}`),
   );
   expect([failure, told[0], group.hasEnded]).toEqual(['it did not answer / for 1 s', 'true', false]);
@@ -30,7 +30,7 @@ test('the error for a slow start names the setting that extends the timeout', as
   const launch = { words: ['/bin/sleep', '600'], uid: undefined };
   const group = new ProcessGroup(launch, { cwd: folder, env: {} }, new Guard(folder), () => undefined);
   const check = { path: '/', port: await freePort(), group, startMsMax: 100, hungMsMax: 1_000 };
-  expect(await readiness(check, () => undefined)).toMatch(/within 0.1 s.* set start_timeout/);
+  expect(await runHealthChecks(check, () => undefined)).toMatch(/within 0.1 s.* set start_timeout/);
   await group.end(0);
   rmSync(folder, { recursive: true });
 });

@@ -1,13 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { lingerMs } from '../limits.ts';
-import { Desk } from './desk.ts';
+import { RequestTracker } from './requestTracker.ts';
 
 test('an instance that had no request yet still waits for those that others are sending', async () => {
   // Only then is the beginning of the process longer ago than an instance waits.
   await pause(Math.max(0, lingerMs + 1 - performance.now()));
   let isOver = false;
-  void new Desk().drain().then(() => (isOver = true));
+  void new RequestTracker().drain().then(() => (isOver = true));
   await pause(0);
   expect(isOver).toBe(false);
 });

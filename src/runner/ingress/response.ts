@@ -3,26 +3,26 @@ import { constants, type Http2ServerResponse } from 'node:http2';
 import { headOf } from './headers.ts';
 
 /** Answers in HTTP/2 look like those in HTTP/1.1, but know less: their stream has the rest. */
-function streamOf(answer: ServerResponse): Http2ServerResponse['stream'] | undefined {
-  return (answer as unknown as Partial<Http2ServerResponse>).stream;
+function streamOf(response: ServerResponse): Http2ServerResponse['stream'] | undefined {
+  return (response as unknown as Partial<Http2ServerResponse>).stream;
 }
 
 /** Whether nobody waits for more of it: it is complete, or the client has left. */
-export function isOver(answer: ServerResponse): boolean {
-  return (streamOf(answer) ?? answer).destroyed;
+export function isOver(response: ServerResponse): boolean {
+  return (streamOf(response) ?? response).destroyed;
 }
 
 /** Ends it so that the client does not take half an answer for a whole one. */
-export function breakOff(answer: ServerResponse): void {
-  const stream = streamOf(answer);
-  if (stream === undefined) answer.destroy();
+export function abortResponse(response: ServerResponse): void {
+  const stream = streamOf(response);
+  if (stream === undefined) response.destroy();
   else stream.close(constants.NGHTTP2_INTERNAL_ERROR);
 }
 
 /** The client opens a new connection for its next request. */
-export function makeLast(answer: ServerResponse): void {
-  const stream = streamOf(answer);
-  if (stream === undefined) answer.shouldKeepAlive = false;
+export function disableKeepAlive(response: ServerResponse): void {
+  const stream = streamOf(response);
+  if (stream === undefined) response.shouldKeepAlive = false;
   else stream.session?.close();
 }
 

@@ -1,19 +1,19 @@
 import { get } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import {
-  answerMsMax,
   failuresMax,
   faultyMsMax,
-  lookMs,
+  healthCheckMs,
+  healthCheckMsMax,
   responseHeaderBytesMax,
-  startLookMs,
+  startupCheckMs,
   workerMs,
 } from '../limits.ts';
 import { listeningPorts, loopbackHosts } from './ports.ts';
 import type { ProcessGroup } from './processGroup.ts';
 
 /** An instance that is asked whether it answers. */
-export interface Asked {
+export interface HealthCheck {
   /** Empty for one without requests. */
   readonly path: string;
   readonly port: number;
@@ -28,13 +28,13 @@ export interface Asked {
  * Asks an instance again and again whether it answers, and tells each result. Resolves only if it does not start, or hangs:
  * with the reason. A wrong or slow answer later takes it out of the routes, and does not end it.
  */
-export async function readiness(
-  { path, port, group, startMsMax, hungMsMax }: Asked,
-  tell: (isReady: boolean, problem: string, host: string) => void,
+export async function runHealthChecks(
+  { path, port, group, startMsMax, hungMsMax }: HealthCheck,
+  onResult: (isReady: boolean, problem: string, host: string) => void,
 ): Promise<string> {
   const beganMs = performance.now();
-  let [wasReady, failures, answeredMs] = [false, 0, beganMs];
-  const start = new Start(path, port, group, startMsMax);
+  let [wasReady, failures, respondedMs] = [false, 0, beganMs];
+  const start = new StartupCheck(path, port, group, startMsMax);
   let hosts = loopbackHosts;
   while (!group.hasEnded) {
     const workerStatus = performance.now() - beganMs > workerMs ? 200 : 0;
@@ -43,22 +43,22 @@ export async function readiness(
     if (status > 0) hosts = [host];
     const isReady = status > 0 && status < 500;
     failures = isReady ? 0 : failures + 1;
-    if (status > 0) answeredMs = performance.now();
-    if (isReady) tell(true, '', host);
-    else if (wasReady && failures >= failuresMax) tell(false, `it does not answer ${path}`, host);
+    if (status > 0) respondedMs = performance.now();
+    if (isReady) onResult(true, '', host);
+    else if (wasReady && failures >= failuresMax) onResult(false, `it does not answer ${path}`, host);
     wasReady ||= isReady;
     const problem = wasReady ? undefined : start.problem(status);
     if (problem !== undefined) return problem;
-    const isHung = wasReady && failures >= failuresMax && performance.now() - answeredMs > hungMsMax;
+    const isHung = wasReady && failures >= failuresMax && performance.now() - respondedMs > hungMsMax;
     if (isHung) return `it did not answer ${path} for ${hungMsMax / 1_000} s`;
-    await pause(wasReady ? lookMs : startLookMs);
+    await pause(wasReady ? healthCheckMs : startupCheckMs);
   }
   // The end of its processes says more.
   return new Promise(() => undefined);
 }
 
 /** An instance that has not been ready yet. */
-class Start {
+class StartupCheck {
   readonly #path: string;
   readonly #port: number;
   readonly #group: ProcessGroup;
@@ -102,12 +102,12 @@ async function firstStatus(hosts: readonly string[], port: number, path: string)
 function statusOf(host: string, port: number, path: string): Promise<number> {
   return new Promise((resolve) => {
     const headers = { 'x-forwarded-proto': 'https' };
-    const limits = { timeout: answerMsMax, maxHeaderSize: responseHeaderBytesMax };
-    const asked = get({ host, port, path, headers, ...limits }, (answer) => {
-      answer.destroy();
-      resolve(answer.statusCode ?? 500);
+    const limits = { timeout: healthCheckMsMax, maxHeaderSize: responseHeaderBytesMax };
+    const request = get({ host, port, path, headers, ...limits }, (response) => {
+      response.destroy();
+      resolve(response.statusCode ?? 500);
     });
-    asked.on('timeout', () => asked.destroy());
-    asked.on('error', () => resolve(0));
+    request.on('timeout', () => request.destroy());
+    request.on('error', () => resolve(0));
   });
 }

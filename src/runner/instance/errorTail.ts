@@ -1,4 +1,4 @@
-import { lastBytesMax, lastWordsMax } from '../limits.ts';
+import { errorLengthMax, errorTailBytesMax } from '../limits.ts';
 
 const error = /^(([A-Z]\w*)?(Error|Exception)\b|\[Error:|error:|ERROR:)/;
 
@@ -13,21 +13,21 @@ const advice: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** The end of what an instance or a run prints, where it says why it fails. */
-export class LastWords {
+export class ErrorTail {
   #text = '';
 
-  hear(chunk: Buffer): void {
-    this.#text = (this.#text + String(chunk)).slice(-lastBytesMax);
+  append(chunk: Buffer): void {
+    this.#text = (this.#text + String(chunk)).slice(-errorTailBytesMax);
   }
 
   /** How it ended, and the reason that it gave: the last line with an error, or the last one. */
-  after(ending: string): string {
+  explain(ending: string): string {
     const lines = this.#text.split('\n').map((line) => line.trim());
     this.#text = '';
-    const said = lines.filter((line) => line !== '' && !line.startsWith('npm notice'));
-    const reason = said.findLast((line) => error.test(line)) ?? said.at(-1);
+    const printed = lines.filter((line) => line !== '' && !line.startsWith('npm notice'));
+    const reason = printed.findLast((line) => error.test(line)) ?? printed.at(-1);
     if (reason === undefined) return ending;
     const hint = advice.find(([pattern]) => pattern.test(reason))?.[1];
-    return `${ending}, ${reason.slice(0, lastWordsMax)}${hint === undefined ? '' : `. ${hint}`}`;
+    return `${ending}, ${reason.slice(0, errorLengthMax)}${hint === undefined ? '' : `. ${hint}`}`;
   }
 }

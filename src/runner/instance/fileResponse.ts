@@ -23,31 +23,31 @@ interface Range {
 }
 
 /** Sends a file, or the range that the client asks for. */
-export async function send(found: FoundFile, asked: IncomingMessage, answer: ServerResponse): Promise<void> {
+export async function send(found: FoundFile, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const { bytes, etag } = found;
   // Clients ask each time whether there is a new release.
   const headers = { etag, 'cache-control': 'no-cache', ...typeOf(found) };
-  const { 'if-match': required, 'if-none-match': known } = asked.headers;
+  const { 'if-match': required, 'if-none-match': known } = request.headers;
   if (required !== undefined && required !== '*' && !required.split(/\s*,\s*/).includes(etag))
-    return void answer.writeHead(412).end();
+    return void response.writeHead(412).end();
   // The client may list several, and that of a compressed response is weak.
-  if (known === '*' || known?.includes(etag)) return void answer.writeHead(304, headers).end();
-  const range = rangeOf(asked.headers, found);
-  if (range === undefined) return sendWhole(found, 200, headers, asked, answer);
-  if (range.start >= bytes) return void answer.writeHead(416, { 'content-range': `bytes */${bytes}` }).end();
-  answer.writeHead(206, {
+  if (known === '*' || known?.includes(etag)) return void response.writeHead(304, headers).end();
+  const range = rangeOf(request.headers, found);
+  if (range === undefined) return sendWhole(found, 200, headers, request, response);
+  if (range.start >= bytes) return void response.writeHead(416, { 'content-range': `bytes */${bytes}` }).end();
+  response.writeHead(206, {
     ...headers,
     'content-range': `bytes ${range.start}-${range.end}/${bytes}`,
     'content-length': range.end - range.start + 1,
   });
-  if (asked.method === 'HEAD') return void answer.end();
-  await pipeline(found.file.createReadStream(range), answer);
+  if (request.method === 'HEAD') return void response.end();
+  await pipeline(found.file.createReadStream(range), response);
 }
 
 /** Sends the page for paths that lead nowhere, if there is one. */
-export async function sendMissing(page: FoundFile | undefined, asked: IncomingMessage, answer: ServerResponse) {
-  if (page === undefined) return void answer.writeHead(404).end('There is no such page.\n');
-  await sendWhole(page, 404, typeOf(page), asked, answer);
+export async function sendMissing(page: FoundFile | undefined, request: IncomingMessage, response: ServerResponse) {
+  if (page === undefined) return void response.writeHead(404).end('There is no such page.\n');
+  await sendWhole(page, 404, typeOf(page), request, response);
 }
 
 function typeOf({ name }: FoundFile): { readonly 'content-type'?: string } {
@@ -62,12 +62,12 @@ async function sendWhole(
   { file, bytes, etag }: FoundFile,
   status: number,
   headers: Headers,
-  asked: IncomingMessage,
-  answer: ServerResponse,
+  request: IncomingMessage,
+  response: ServerResponse,
 ): Promise<void> {
   const isText = bytes >= compressedBytesMin && compressible.test(headers['content-type'] ?? '');
-  const isCompressed = isText && takesGzip(asked);
-  answer.writeHead(status, {
+  const isCompressed = isText && takesGzip(request);
+  response.writeHead(status, {
     ...headers,
     ...(isText && { vary: 'accept-encoding' }),
     // Ranges are parts of the file, not of the compressed bytes.
@@ -75,9 +75,9 @@ async function sendWhole(
       ? { 'content-encoding': 'gzip', etag: `W/${etag}` }
       : { 'accept-ranges': 'bytes', 'content-length': bytes }),
   });
-  if (asked.method === 'HEAD' || bytes === 0) return void answer.end();
-  if (isCompressed) await pipeline(file.createReadStream(), createGzip(), answer);
-  else await pipeline(file.createReadStream({ end: bytes - 1 }), answer);
+  if (request.method === 'HEAD' || bytes === 0) return void response.end();
+  if (isCompressed) await pipeline(file.createReadStream(), createGzip(), response);
+  else await pipeline(file.createReadStream({ end: bytes - 1 }), response);
 }
 
 function takesGzip({ headers }: IncomingMessage): boolean {

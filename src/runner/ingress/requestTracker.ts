@@ -1,9 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { bucketOf, latencyBuckets, type Traffic } from '../../hosting/index.ts';
-import { drainLookMs, drainMsMax, lingerMs, streamsMs, warmRequests } from '../limits.ts';
+import { drainMsMax, drainPollMs, lingerMs, streamsMs, warmRequests } from '../limits.ts';
 
 /** Counts the requests to one instance, and knows those that are not answered yet. */
-export class Desk {
+export class RequestTracker {
   readonly #streams = new Set<() => void>();
   #requests = 0;
   #failures = 0;
@@ -49,7 +49,7 @@ export class Desk {
     while (performance.now() - beganMs < (this.#streams.size > 0 ? streamsMs + drainMsMax : drainMsMax)) {
       const isQuiet = this.inFlight === 0 && performance.now() - Math.max(this.#lastMs, beganMs) > lingerMs;
       if (isQuiet && this.#streams.size === 0) return;
-      await pause(drainLookMs);
+      await pause(drainPollMs);
     }
   }
 

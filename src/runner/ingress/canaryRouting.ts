@@ -4,7 +4,7 @@ import type { Route } from '../../hosting/index.ts';
 const cookieName = 'selfman-release';
 
 /** What a client should meet while two releases serve an application: always the one that it met first. */
-export interface Meeting {
+export interface ReleaseChoice {
   /** 0: any release. */
   readonly release: number;
   /** The client has begun a page with it, and gets the rest of it also from instances that end. */
@@ -13,10 +13,14 @@ export interface Meeting {
   readonly isNew: boolean;
 }
 
-const any: Meeting = { release: 0, isPartOfPage: false, isNew: false };
+const any: ReleaseChoice = { release: 0, isPartOfPage: false, isNew: false };
 
 /** `available`: the releases with instances that are ready. */
-export function meet({ headers }: IncomingMessage, route: Route, available: ReadonlySet<number>): Meeting {
+export function chooseRelease(
+  { headers }: IncomingMessage,
+  route: Route,
+  available: ReadonlySet<number>,
+): ReleaseChoice {
   const target = route.trial || route.release;
   const cookie = new RegExp(`(?:^|;\\s*)${cookieName}=(\\d+)\\.${target}(?:;|$)`).exec(headers.cookie ?? '');
   const known = Number(cookie?.[1] ?? 0);
@@ -27,8 +31,8 @@ export function meet({ headers }: IncomingMessage, route: Route, available: Read
   // The page of a client without a cookie is older than the rollout.
   const old = [...available].find((release) => release !== target)!;
   if (isPartOfPage) return { release: old, isPartOfPage, isNew: true };
-  const isTried = route.trial !== 0 && Math.random() < route.trialShare;
-  return { release: route.trial === 0 ? 0 : isTried ? route.trial : old, isPartOfPage, isNew: true };
+  const isCanary = route.trial !== 0 && Math.random() < route.trialShare;
+  return { release: route.trial === 0 ? 0 : isCanary ? route.trial : old, isPartOfPage, isNew: true };
 }
 
 /** The cookie by which a client is known again. */

@@ -1,8 +1,8 @@
 import type { ServerResponse } from 'node:http';
 import type { AddressInfo, Server } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
-import { closeMsMax, drainLookMs, lingerMs } from '../limits.ts';
-import { breakOff, makeLast } from './answer.ts';
+import { closeMsMax, drainPollMs, lingerMs } from '../limits.ts';
+import { abortResponse, disableKeepAlive } from './response.ts';
 
 /** Returns the address. */
 export function listen(server: Server, host: string, port: number): Promise<string> {
@@ -13,10 +13,10 @@ export function listen(server: Server, host: string, port: number): Promise<stri
 }
 
 /** The ports at which requests from outside arrive, and the answers that are not complete. */
-export class Reception {
+export class Listeners {
   readonly #servers: Server[] = [];
   /** Each with whether another ingress waits for it, which sends the request elsewhere if it breaks. */
-  readonly #answers = new Map<ServerResponse, boolean>();
+  readonly #responses = new Map<ServerResponse, boolean>();
   #isClosing = false;
 
   open(server: Server, host: string, port: number): Promise<string> {
@@ -24,16 +24,16 @@ export class Reception {
     return listen(server, host, port);
   }
 
-  begin(answer: ServerResponse, isRepeated: boolean): void {
-    this.#answers.set(answer, isRepeated);
-    answer.once('close', () => this.#answers.delete(answer));
-    if (this.#isClosing) this.#conclude(answer, isRepeated);
+  begin(response: ServerResponse, isRepeated: boolean): void {
+    this.#responses.set(response, isRepeated);
+    response.once('close', () => this.#responses.delete(response));
+    if (this.#isClosing) this.#finishEarly(response, isRepeated);
   }
 
   /** Without their peer instances have no store: what they answer now may only say that. */
-  #conclude(answer: ServerResponse, isRepeated: boolean): void {
-    if (isRepeated && !answer.headersSent) breakOff(answer);
-    else makeLast(answer);
+  #finishEarly(response: ServerResponse, isRepeated: boolean): void {
+    if (isRepeated && !response.headersSent) abortResponse(response);
+    else disableKeepAlive(response);
   }
 
   /**
@@ -43,10 +43,10 @@ export class Reception {
   async close(): Promise<void> {
     const beganMs = performance.now();
     this.#isClosing = true;
-    for (const [answer, isRepeated] of this.#answers) this.#conclude(answer, isRepeated);
+    for (const [response, isRepeated] of this.#responses) this.#finishEarly(response, isRepeated);
     let open = this.#servers.length;
     for (const server of this.#servers) server.close(() => open--);
-    while (open > 0 && performance.now() - beganMs < (this.#answers.size > 0 ? closeMsMax : lingerMs))
-      await pause(drainLookMs);
+    while (open > 0 && performance.now() - beganMs < (this.#responses.size > 0 ? closeMsMax : lingerMs))
+      await pause(drainPollMs);
   }
 }

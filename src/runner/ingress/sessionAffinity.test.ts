@@ -3,7 +3,7 @@ import type { OutgoingHttpHeaders } from 'node:http';
 import { expect, test } from 'vitest';
 import { ask, Instance, Place, route, say } from '../../../test/ingressRig.ts';
 import type { Route } from '../../hosting/index.ts';
-import { affinityKeyOf, SessionTable } from './affinity.ts';
+import { affinityKeyOf, SessionTable } from './sessionAffinity.ts';
 
 /** An instance that answers with its ID, and keeps sessions as Engine.IO does. */
 async function instance(id: string, release = 1): Promise<Instance> {
@@ -118,7 +118,7 @@ test('a Socket.IO client without cookies finds its session through every ingress
 test('a long poll does not count as a slow response', async () => {
   const [place] = await peers([['web.1']]);
   await times(30, () => ask(place!.port, { path: '/socket.io/?EIO=4&transport=polling&sid=any' }));
-  const { requests, latencies } = place!.instances[0]!.desk.figures;
+  const { requests, latencies } = place!.instances[0]!.tracker.figures;
   expect([requests, Math.max(...latencies)]).toEqual([30, 0]);
 });
 
