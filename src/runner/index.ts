@@ -1,4 +1,4 @@
-/** The process beside a peer that runs the instances of applications, and passes requests on to them. */
+/** The process beside a peer that runs the instances of applications, and proxies requests to them. */
 
 export { isNetwork } from './ingress/trustedProxies.ts';
 export { remove, removedName } from './instance/removal.ts';

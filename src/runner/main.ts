@@ -13,19 +13,19 @@ import { orphanMsMax } from './limits.ts';
 import type { PeerMessage, RunnerMessage, RunnerSettings, Task, TaskOrder } from './messages.ts';
 import { TaskList } from './taskList.ts';
 
-/** Standard input, output and error may be files too, and stay open: no other file may get their numbers. */
+/** Standard input, output and error may be files too. They stay open, so that no other file gets their descriptors. */
 const standardMax = 2;
 
 /**
- * LMDB does not close its files in child processes. Instances that had them could write to the store of their peer,
- * whatever keeps them apart from it.
+ * LMDB's file descriptors are inherited by child processes. With them, instances could write to the store of their peer
+ * despite any isolation.
  */
 function closeInheritedFiles(): void {
   for (const descriptor of readdirSync('/dev/fd').map(Number)) {
     try {
       if (descriptor > standardMax && fstatSync(descriptor).isFile()) closeSync(descriptor);
     } catch {
-      // The list itself was one of them.
+      // This was the descriptor of the listing itself.
     }
   }
 }
@@ -41,12 +41,14 @@ let [ingressAddress, relayAddress, problem] = ['', '', ''];
 let isReportPending = false;
 let followed: readonly Task[] = [];
 
-/** A write fails if the peer has just died. Without the callback that would end this process before its instances. */
+/**
+ * A write fails if the peer has just died. Without the callback, the error would end this process before its instances.
+ */
 function send(message: RunnerMessage): void {
   if (process.connected) process.send?.(message, () => undefined);
 }
 
-/** Changes of one turn are told together. */
+/** Changes of one turn are reported together. */
 function scheduleReport(): void {
   if (isReportPending) return;
   isReportPending = true;
@@ -86,7 +88,7 @@ const ingress = new Ingress(
 );
 const { listeners } = ingress;
 
-/** Takes requests from other peers; in a system with TLS only from those. */
+/** Accepts requests from other peers. In a system with TLS they must authenticate. */
 async function openRelay(): Promise<string> {
   const relay = ingress.openRelay();
   if (credential === undefined) return listeners.open(relay, settings.relayHost, 0);
@@ -109,7 +111,7 @@ async function openRelay(): Promise<string> {
 
 async function begin(): Promise<void> {
   relayAddress = await openRelay();
-  // With the usual port for TLS there is somewhere to send plain requests.
+  // Plain requests can be redirected only if the standard TLS port is served.
   const isRedirected = settings.ingress.some(({ port }) => port === tlsPort);
   const open = settings.ingress.map(({ host, port }) => listeners.open(ingress.open(isRedirected), host, port));
   ingressAddress = (await Promise.all(open))[0] ?? '';
@@ -140,8 +142,8 @@ function follow(order: PeerMessage): void {
 }
 
 /**
- * Runs when the peer has exited. Open requests complete, then the instances stop. Workers serve no requests and stop
- * at once, because their replacements may start soon.
+ * Graceful shutdown after the peer has exited. Open requests complete, then the instances stop. Workers serve no
+ * requests and stop at once, because their replacements may start soon.
  */
 function shutDownGracefully(): void {
   tasks.follow(followed.filter(({ check }) => check !== ''));

@@ -1,7 +1,7 @@
 import type { Assignment, Route, RunnerReport } from '../hosting/index.ts';
 import type { Admission } from '../security/index.ts';
 
-/** An assignment with what only the peer knows: where the packed files are, and the values of its secrets. */
+/** An assignment with data that only the peer has: the path of the archive, and the values of its secrets. */
 export interface Task extends Omit<Assignment, 'secrets'> {
   readonly archive: string;
   /** For a build: the folder in which it runs, and which it may change; otherwise empty. */
@@ -11,7 +11,7 @@ export interface Task extends Omit<Assignment, 'secrets'> {
   readonly stores: Readonly<Record<string, string>>;
 }
 
-/** What the peer tells the runner: all of it each time. */
+/** The desired state of the runner. The peer sends all of it each time. */
 export interface TaskOrder {
   readonly kind: 'order';
   readonly tasks: readonly Task[];
@@ -20,7 +20,7 @@ export interface TaskOrder {
   /** Missing until the peer has read them. */
   readonly routes?: readonly Route[];
   readonly certificates: readonly HostCertificate[];
-  /** What the authority for certificates is answered, by the names that it asks for. */
+  /** The responses to ACME challenges, by token. */
   readonly challenges: Readonly<Record<string, string>>;
   /** The peers that may send requests, and the id of their authority. Missing without TLS, and until they are known. */
   readonly admission?: Admission;
@@ -42,7 +42,7 @@ export interface CommandOrder {
   readonly hasInput: boolean;
 }
 
-/** The client of a command has taken a piece of its output, or has left: then the command ends. */
+/** The client of a command has received a chunk of output, or has left. In that case the command is stopped. */
 export interface ClientEvent {
   readonly kind: 'taken' | 'left';
   readonly id: string;
@@ -66,7 +66,9 @@ export interface Output {
   readonly isError: boolean;
 }
 
-/** What a command of an operator prints, and how it ended. The next piece comes when the client has taken this one. */
+/**
+ * The output and the exit code of an operator's command. The next chunk follows when the client has received this one.
+ */
 export interface CommandReport {
   readonly kind: 'command';
   readonly id: string;
@@ -79,14 +81,14 @@ export interface CommandReport {
 
 export type RunnerMessage = ({ readonly kind: 'report' } & RunnerReport) | CommandReport;
 
-/** Settings of a runner, for its whole life. */
+/** The settings of a runner. They do not change while it runs. */
 export interface RunnerSettings {
   readonly folder: string;
-  /** Where it serves applications. */
+  /** The addresses at which it serves applications. */
   readonly ingress: readonly { readonly host: string; readonly port: number }[];
-  /** Addresses and networks of proxies whose `X-Forwarded-*` headers are believed. */
+  /** Addresses and networks of proxies whose `X-Forwarded-*` headers are trusted. */
   readonly trustedProxies?: readonly string[];
-  /** Where it takes requests from other peers. */
+  /** The host at which it accepts requests from other peers. */
   readonly relayHost: string;
   /** The folder with the keys of the peer; empty in a system without TLS. */
   readonly keys: string;

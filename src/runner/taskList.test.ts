@@ -126,7 +126,7 @@ test('a run that fails says why', async () => {
   await expect.poll(() => tasks.report.instances[0]).toMatchObject(ended);
 });
 
-/** Sends an answer that never ends. */
+/** Sends a response that never ends. */
 const endless = `require('node:http').createServer((request, response) => {
   if (request.url === '/check') response.writeHead(503).end();
   else setInterval(() => response.write('more'), 10);

@@ -32,7 +32,7 @@ export class TaskList {
   #wanted = new Map<string, Task>();
   readonly #logs: KeptLogs;
   readonly #commands = new Map<string, ClientCommand>();
-  /** Processor time and requests of instances that have ended: counts never fall. */
+  /** Processor time and requests of ended instances, so that counters never decrease. */
   readonly #past = new Map<string, Traffic>();
   readonly #standby: Standby;
   #failures = 0;
@@ -48,14 +48,14 @@ export class TaskList {
     setInterval(() => this.#reportNewFailures(), failurePollMs).unref();
   }
 
-  /** A release that fails is taken back soon only if its failures are known at once. */
+  /** Failures are reported at once, so that a failing release or canary is rolled back quickly. */
   #reportNewFailures(): void {
     const failures = this.backends.reduce((sum, { tracker }) => sum + tracker.figures.failures, 0);
     if (failures > this.#failures) this.#machine.changed();
     this.#failures = failures;
   }
 
-  /** The instances that requests can go to. */
+  /** The instances that can serve requests. */
   get backends(): readonly (Program | Files)[] {
     return [...this.#instances.values()].filter(isBackend);
   }
@@ -78,7 +78,7 @@ export class TaskList {
     this.#machine.changed();
   }
 
-  /** What a runner has left that was here before may still write until its guard has ended it. */
+  /** Processes of a previous runner may still write until its guard has killed them. */
   async #clear(left: readonly string[]): Promise<void> {
     await this.#machine.isAlone;
     for (const name of left) if (!this.#instances.has(name)) this.#logs.keep(name);
@@ -139,7 +139,7 @@ export class TaskList {
     this.#instances.delete(name);
     this.#stopping.delete(name);
     this.#logs.keep(name);
-    // A run begins once (HOST-2). An instance may be wanted again since it was stopped.
+    // A run starts only once (HOST-2). An instance may have been requested again since it was stopped.
     if (instance instanceof Command) this.#wanted.delete(name);
     this.#beginWanted();
   }
@@ -152,7 +152,7 @@ export class TaskList {
     this.#machine.changed();
   }
 
-  /** What is reported of all of them. */
+  /** The report on all instances. */
   get report(): Pick<RunnerReport, 'instances' | 'traffic' | 'freeBytes' | 'hasRoom' | 'installing' | 'installed'> {
     const all = [...this.#instances.values()];
     const traffic = new Map(this.#past);
@@ -185,7 +185,7 @@ export class TaskList {
   }
 }
 
-/** Instances may ask for this share of the memory of a machine, or half of what is free. */
+/** Instances may reserve this share of the machine's memory, or half of the free memory. */
 const promisedShare = 0.8;
 
 function isBackend(instance: Instance): instance is Program | Files {

@@ -7,7 +7,7 @@ export interface Tool {
   readonly program: 'yarn' | 'pnpm';
   readonly name: string;
   readonly version: string;
-  /** Variables for each of its runs, as `NAME=value`. */
+  /** Environment variables for each run, as `NAME=value`. */
   readonly settings: readonly string[];
 }
 
@@ -18,7 +18,7 @@ interface PackageManager {
   readonly install: string;
   /** Keeps the installed packages, and runs the project's own install scripts. */
   readonly runOwnScripts: string;
-  /** Installs what the program needs on a peer. */
+  /** Installs the runtime dependencies on a peer. */
   readonly installOnPeer: string;
 }
 

@@ -1,4 +1,4 @@
-/** What a build adds to a release. Paths are relative to the release. */
+/** The files that a build adds to a release. Paths are relative to the release. */
 export const buildFolder = '.selfman-build';
 /** The build program and its input. Both are removed when it starts. */
 export const programFolder = `${buildFolder}/program`;

@@ -16,7 +16,7 @@ interface FileState {
   readonly hash: string;
 }
 
-/** What has changed among the packages, as paths relative to the project. */
+/** The changes among the packages, as paths relative to the project. */
 export interface PackageChanges {
   readonly written: readonly string[];
   readonly removed: readonly string[];
@@ -40,7 +40,7 @@ export class PackageSnapshot {
   #isWritten(path: string): boolean {
     if (generatedPattern.test(packagePattern.exec(path)?.[0] ?? '')) return true;
     if (!this.#isTouched(path)) return false;
-    // The same content counts too, unless the build has installed the whole package again.
+    // A rewrite with the same content counts too, unless the build has reinstalled the whole package.
     return hashOf(path) !== this.#files.get(path)?.hash || !this.#isTouched(manifestOf(path));
   }
 

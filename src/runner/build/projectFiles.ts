@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** What the build reads of a `package.json`. */
+/** The fields of a `package.json` that the build reads. */
 interface Manifest {
   readonly packageManager?: string;
   readonly scripts?: Readonly<Record<string, string>>;

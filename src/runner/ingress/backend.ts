@@ -3,22 +3,22 @@ import type { Duplex } from 'node:stream';
 import type { ResponseObserver } from './forward.ts';
 import type { RequestTracker } from './requestTracker.ts';
 
-/** `again`: nothing of the request was sent. `broken`: the connection broke before an answer began. */
+/** `again`: no part of the request was sent. `broken`: the connection broke before the response began. */
 export type Outcome = 'done' | 'again' | 'broken';
 
-/** An instance that requests can go to. */
+/** An instance that can serve requests. */
 export interface Backend {
   readonly app: string;
   readonly service: string;
   readonly release: number;
-  /** The value of the cookie that leads to it; empty: clients get none. */
+  /** The value of its session affinity cookie; empty: no cookie is set. */
   readonly affinityKey: string;
-  /** New clients may come. */
+  /** It accepts new clients. */
   readonly isReady: boolean;
-  /** It ends soon, and only completes pages that it has begun. */
+  /** It is draining, and only serves the remaining requests of pages that it has begun. */
   readonly isEnding: boolean;
   readonly tracker: RequestTracker;
-  /** For requests that leave HTTP. */
+  /** Extra headers for upgrade requests. */
   readonly headers: IncomingHttpHeaders;
   serve(
     request: IncomingMessage,
@@ -26,6 +26,6 @@ export interface Backend {
     headers: IncomingHttpHeaders,
     observer?: ResponseObserver,
   ): Promise<Outcome>;
-  /** A connection for a request that leaves HTTP; undefined if the instance has none. */
+  /** Opens a connection for an upgrade request; undefined if the instance supports none. */
   connect(): Promise<Duplex | undefined>;
 }

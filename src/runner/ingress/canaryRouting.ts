@@ -3,19 +3,19 @@ import type { Route } from '../../hosting/index.ts';
 
 const cookieName = 'selfman-release';
 
-/** What a client should meet while two releases serve an application: always the one that it met first. */
+/** The release that a client is routed to during a rollout or a canary. It stays the same for all its requests. */
 export interface ReleaseChoice {
   /** 0: any release. */
   readonly release: number;
-  /** The client has begun a page with it, and gets the rest of it also from instances that end. */
+  /** The request belongs to a page of this release, so draining instances may serve it too. */
   readonly isPartOfPage: boolean;
-  /** The client does not know yet which release it has met. */
+  /** The client has no cookie for this release yet. */
   readonly isNew: boolean;
 }
 
 const any: ReleaseChoice = { release: 0, isPartOfPage: false, isNew: false };
 
-/** `available`: the releases with instances that are ready. */
+/** Chooses between the old release and the new one or the canary. `available`: the releases with ready instances. */
 export function chooseRelease(
   { headers }: IncomingMessage,
   route: Route,
@@ -28,14 +28,14 @@ export function chooseRelease(
   const isPartOfPage = mode !== undefined && mode !== 'navigate';
   if (known !== 0 && (available.has(known) || isPartOfPage)) return { release: known, isPartOfPage, isNew: false };
   if (available.size < 2) return any;
-  // The page of a client without a cookie is older than the rollout.
+  // A page without a cookie was loaded before the rollout.
   const old = [...available].find((release) => release !== target)!;
   if (isPartOfPage) return { release: old, isPartOfPage, isNew: true };
   const isCanary = route.trial !== 0 && Math.random() < route.trialShare;
   return { release: route.trial === 0 ? 0 : isCanary ? route.trial : old, isPartOfPage, isNew: true };
 }
 
-/** The cookie by which a client is known again. */
+/** Returns the cookie that keeps a client on its release. */
 export function cookieFor(release: number, route: Route): string {
   return `${cookieName}=${release}.${route.trial || route.release}; Path=/; HttpOnly; SameSite=Lax`;
 }

@@ -4,7 +4,7 @@ import type { HostCertificate } from '../messages.ts';
 
 const challengePath = '/.well-known/acme-challenge/';
 
-/** The certificates of host names, and answers to the authority that makes them. */
+/** The certificates of host names, and the responses to ACME challenges. */
 export class Certificates {
   #contexts = new Map<string, SecureContext>();
   #challenges: Readonly<Record<string, string>> = {};
@@ -12,7 +12,7 @@ export class Certificates {
   follow(certificates: readonly HostCertificate[], challenges: Readonly<Record<string, string>>): void {
     this.#challenges = challenges;
     const all = certificates.flatMap(contextsOf);
-    // A certificate for the name itself comes last, and wins.
+    // A certificate for the exact name comes last, so it takes precedence.
     this.#contexts = new Map(
       all.sort((a, b) => Number(a.isOwn) - Number(b.isOwn)).map((one) => [one.name, one.context]),
     );
@@ -22,14 +22,17 @@ export class Certificates {
     return this.#contexts.get(domain.toLowerCase());
   }
 
-  /** The answer to a request of the authority; undefined for other requests. */
+  /** Returns the response to an ACME challenge; undefined for other requests. */
   challengeResponse(path = ''): string | undefined {
     const token = path.startsWith(challengePath) ? path.slice(challengePath.length) : '';
     return Object.hasOwn(this.#challenges, token) ? this.#challenges[token] : undefined;
   }
 }
 
-/** Returns its domain, and `www.` of it if it covers that. Nothing for a damaged one: the others are still served. */
+/**
+ * Returns TLS contexts for its domain, and for `www.` if it covers that. A damaged certificate has none, so the others
+ * are still served.
+ */
 function contextsOf({ domain, certificate, key }: HostCertificate) {
   try {
     const context = createSecureContext({ cert: certificate, key });

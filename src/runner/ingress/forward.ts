@@ -10,9 +10,9 @@ import { abortResponse, isOver, sendHead, sendInterim } from './response.ts';
 
 const repeatable = new Set(['GET', 'HEAD', 'OPTIONS']);
 
-/** What affinity adds to a response, and learns from it. */
+/** Lets session affinity read a response and add a cookie to it. */
 export interface ResponseObserver {
-  /** The response waits for an event, so its time says nothing about the instance. */
+  /** The response waits for an event, so its latency says nothing about the instance. */
   readonly isLongPoll: boolean;
   /** Returns a cookie to add to a response with these headers. */
   cookieFor(headers: IncomingHttpHeaders): string | undefined;
@@ -20,7 +20,7 @@ export interface ResponseObserver {
   onData?(chunk: Buffer): void;
 }
 
-/** Returns connections to `host:port`. Responses may take any time. */
+/** Returns a connection pool for `host:port`. Responses have no timeout. */
 export function newPool(address: string, options: Pool.Options = {}): Pool {
   const timeouts = { keepAliveTimeout: idleMsMax, keepAliveMaxTimeout: idleMsMax, headersTimeout: 0, bodyTimeout: 0 };
   return new Pool(`http://${address}`, { ...timeouts, maxHeaderSize: responseHeaderBytesMax, ...options });
@@ -38,19 +38,19 @@ export function isRepeatable(request: IncomingMessage): boolean {
   return repeatable.has(request.method ?? 'GET') && !hasBody(request);
 }
 
-/** Read only once there is a connection: a request that was refused goes elsewhere as a whole. */
+/** The body is read only once there is a connection, so a refused request can be retried elsewhere. */
 async function* bodyOf(request: IncomingMessage): AsyncGenerator<Buffer> {
   try {
     yield* request.iterator({ destroyOnReturn: false });
-    // In HTTP/2 half a body ends like a whole one.
+    // In HTTP/2 a truncated body ends like a complete one.
     if (request.aborted) throw new Error('the client left');
   } finally {
-    // An early answer leaves a rest. The next request of the client comes behind it.
+    // Discard the rest of the body after an early response. The client's next request follows it.
     request.resume();
   }
 }
 
-/** Passes a request on, and the answer back. Half an answer never looks whole: its connection breaks. */
+/** Proxies a request and its response. If the response is truncated, the client's connection is aborted. */
 export function forward(
   pool: Pool,
   request: IncomingMessage,
@@ -60,14 +60,14 @@ export function forward(
   observer?: ResponseObserver,
 ): Promise<Outcome> {
   const { method = 'GET', url: path = '/' } = request;
-  // The types of undici do not know that it takes generators.
+  // undici accepts generators, but its types do not say so.
   const body = hasBody(request) ? (bodyOf(request) as unknown as Readable) : null;
   return new Promise((resolve) => {
     pool.dispatch({ method: method as 'GET', path, headers, body }, new Exchange(response, tracker, observer, resolve));
   });
 }
 
-/** A request that is passed on, and its answer. */
+/** One proxied request and its response. */
 class Exchange implements Dispatcher.DispatchHandler {
   readonly #response: ServerResponse;
   readonly #tracker: RequestTracker | undefined;
@@ -109,11 +109,11 @@ class Exchange implements Dispatcher.DispatchHandler {
     const all = [response.getHeader('set-cookie'), upstream['set-cookie'], this.#observer?.cookieFor(upstream)];
     const cookies = all.flatMap((one) => one ?? []).map(String);
     const headers = withoutConnection(upstream);
-    // Some frameworks send the length of a body that they leave out (RFC 9110, 8.6).
+    // Some frameworks send the length of a body that they omit (RFC 9110, 8.6).
     if (status === 204) delete headers['content-length'];
     sendHead(response, status, { ...headers, ...(cookies.length > 0 && { 'set-cookie': cookies }) });
     if (isStream(upstream)) this.#endStream = this.#tracker?.stream(() => abortResponse(response)) ?? this.#endStream;
-    // These have no body, but may name a length, for which undici would wait.
+    // These may have a Content-Length but have no body. undici would wait for one.
     if (status === 304 || status === 204) response.end();
   }
 
@@ -147,7 +147,7 @@ class Exchange implements Dispatcher.DispatchHandler {
   }
 }
 
-/** Events arrive for as long as the client listens. */
+/** Server-sent events arrive for as long as the client listens. */
 function isStream(headers: IncomingHttpHeaders): boolean {
   return String(headers['content-type'] ?? '').startsWith('text/event-stream');
 }

@@ -2,23 +2,26 @@ import { randomUUID } from 'node:crypto';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Origin } from './trustedProxies.ts';
 
-/** They concern one connection, not the request. `expect` was answered here. */
+/** Hop-by-hop headers. `expect` is handled by this ingress. */
 const ofConnection = new Set([
   ...['connection', 'keep-alive', 'proxy-connection', 'te', 'trailer', 'transfer-encoding', 'upgrade', 'expect'],
   ...['http2-settings', 'proxy-authenticate', 'proxy-authorization'],
 ]);
 
-/** Which release a request should meet, for the ingress of another peer. */
+/** Names the release that the ingress of another peer should route a request to. */
 export const releaseHeader = 'x-selfman-release';
-/** Asks the ingress of another peer whether a Socket.IO session lives there. */
+/** Asks the ingress of another peer whether it has a Socket.IO session. */
 export const sessionHeader = 'x-selfman-session';
 
-/** Frameworks believe these about the client. Some read an underscore in a name as a dash. */
+/** Frameworks trust these headers about the client. Some read an underscore in a name as a dash. */
 const alwaysReplaced = /^(forwarded|x.real.ip|x.forwarded.(for|host|proto))$/;
 const onlyFromProxies =
   /^(x.forwarded.(port|prefix|protocol|scheme|server|ssl)|(x.|true.|x.cluster.)?client.ip|x.url.scheme|front.end.https)$/;
 
-/** The headers that are passed on. `origin` is undefined if another ingress has received the request, and added its own. */
+/**
+ * Returns the headers to forward. `origin` is undefined if another ingress received the request and has added its
+ * headers.
+ */
 export function passedHeaders({ headers }: IncomingMessage, origin: Origin | undefined): IncomingHttpHeaders {
   const kept = withoutConnection(headers);
   delete kept[releaseHeader];
@@ -45,7 +48,7 @@ export function headOf(status: string, headers: IncomingHttpHeaders): Buffer {
   return Buffer.from([`HTTP/1.1 ${status}`, ...lines, '', ''].join('\r\n'), 'latin1');
 }
 
-/** The headers without those of one connection, and those that `Connection` names. */
+/** Removes hop-by-hop headers, including those that `Connection` names. */
 export function withoutConnection(headers: IncomingHttpHeaders): IncomingHttpHeaders {
   const named = String(headers.connection ?? '')
     .toLowerCase()

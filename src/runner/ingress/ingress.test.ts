@@ -230,7 +230,9 @@ test('a page that an instance of a dead peer has begun comes from another peer',
   await closed;
 });
 
-/** A peer whose ingress does this with connections, and one beside it with an instance of the next release. */
+/**
+ * Starts a peer whose ingress handles connections in this way, and a second one with an instance of the next release.
+ */
 async function besidePeer(
   accept: (tcp: Socket) => void,
   credential: PeerCredential,

@@ -24,20 +24,20 @@ import { passUpgrade, refuseUpgrade } from './upgrade.ts';
 interface ProxiedRequest {
   readonly request: IncomingMessage;
   readonly route: Route;
-  /** Another ingress has sent it. */
+  /** It came from another ingress. */
   readonly isRelayed: boolean;
   readonly affinity: Affinity;
   readonly headers: IncomingHttpHeaders;
   isLeft(): boolean;
 }
 
-/** Who sends the requests to a port: clients, other services of an application, or other ingresses. */
+/** The source of the requests on a port: clients, other services of an application, or other ingresses. */
 type Sender = 'client' | 'service' | 'ingress';
 
 const retrySoon = { 'retry-after': '2' };
 const plainText = { 'content-type': 'text/plain; charset=utf-8' };
 
-/** Passes requests on to the instances of applications, here and on other peers. */
+/** The reverse proxy: forwards requests to the instances of applications, on this peer and on others. */
 export class Ingress {
   readonly #backends: () => readonly Backend[];
   readonly #links: PeerLinks;
@@ -64,8 +64,8 @@ export class Ingress {
   }
 
   /**
-   * Serves clients: the host and the path of a request say which service they want. `isRedirected`: plain requests to a
-   * host name with a certificate are sent to the port for TLS.
+   * Serves clients. The host and the path of a request select the service. `isRedirected`: plain requests to a host
+   * name with a certificate are redirected to the TLS port.
    */
   open(isRedirected: boolean, timeouts?: Timeouts): Server {
     const handlers = this.#handlers((request) => this.#table.find(hostOf(request), request.url ?? '/'), 'client');
@@ -84,7 +84,7 @@ export class Ingress {
     return openPlainPort(this.#handlers(() => this.#table.of(app, service), 'service'));
   }
 
-  /** Serves the ingresses of other peers, which say what they want. Their requests are not passed on again. */
+  /** Serves the ingresses of other peers, which name the service in a header. Their requests are not relayed again. */
   openRelay(): Server {
     const handlers = this.#handlers(({ headers }) => this.#routeNamed(headers[releaseHeader]), 'ingress');
     const onRequest: Handlers['request'] = (request, response) => {
@@ -105,7 +105,7 @@ export class Ingress {
     return this.#table.of(app, service);
   }
 
-  /** Returns where a request for `www.` of a domain, or one without TLS, is sent instead. */
+  /** Returns the redirect target for `www.` of a domain, or for a request without TLS. */
   #redirectOf(request: IncomingMessage, isRedirected: boolean): string | undefined {
     const [host, url = ''] = [hostOf(request), request.url];
     const domain = this.#table.domainBehindWww(host);
@@ -119,7 +119,7 @@ export class Ingress {
 
   #handlers(routeOf: (request: IncomingMessage) => Route | undefined, sender: Sender): Handlers {
     const isRelayed = sender === 'ingress';
-    // Other senders know of a route that this ingress will soon know too.
+    // Other senders use a route that has not reached this ingress yet.
     const isUnknown = (): boolean => this.#hasRoutes && sender === 'client';
     const proxiedOf = (request: IncomingMessage, route: Route, isLeft: () => boolean): ProxiedRequest => {
       const affinity = new Affinity(request, route);
@@ -136,7 +136,7 @@ export class Ingress {
         if (route === undefined) return isRepeated ? abortResponse(response) : refuse(request, response, isUnknown());
         if (!isRelayed) this.#log.begin(route, request, response);
         const proxied = proxiedOf(request, route, () => isOver(response));
-        // What serves files throws at some requests, such as one for a range that ends before it begins.
+        // Serving files can throw, for example for an invalid range.
         this.#pass(proxied, response).catch(() => abortResponse(response));
       },
       upgrade: (request, client, head) => {
@@ -160,7 +160,7 @@ export class Ingress {
       return target.serve(request, response, headers, observer);
     });
     if (outcome === 'done' || proxied.isLeft()) return;
-    // The ingress that passed it on finds another instance sooner.
+    // The relaying ingress finds another instance sooner.
     if (isRelayed && isRepeatable(request)) abortResponse(response);
     else if (outcome === 'broken') response.writeHead(502).end('The application ended before it answered.\n');
     else response.writeHead(503, retrySoon).end(`No instance of ${route.app} is ready.\n`);
@@ -175,11 +175,11 @@ export class Ingress {
     else refuseUpgrade(client, outcome === 'broken' ? '502 Bad Gateway' : '503 Service Unavailable');
   }
 
-  /** Tries one target after the other until one has taken the request. */
+  /** Tries one target after the other until one accepts the request. */
   async #try(proxied: ProxiedRequest, attempt: (choice: Choice) => Promise<Outcome>): Promise<Outcome> {
     const owner = proxied.affinity.session === '' ? undefined : await this.#ownerOf(proxied);
     const tried = new Set<Target>();
-    // A page at which its instance ends must not end all of them.
+    // Retry at most once: a request that crashes its instance must not crash all of them.
     let repeats = proxied.isRelayed || !isRepeatable(proxied.request) ? 0 : 1;
     for (;;) {
       const choice = await this.#find(proxied, owner, tried);
@@ -190,7 +190,7 @@ export class Ingress {
     }
   }
 
-  /** Returns where a Socket.IO session lives. Its handshake may have come through another ingress. */
+  /** Returns the owner of a Socket.IO session. Its handshake may have come through another ingress. */
   async #ownerOf({ route, isRelayed, affinity: { session } }: ProxiedRequest): Promise<Target | undefined> {
     const known = this.#sessions.get(route, session);
     const isCurrent = known !== undefined && (!isRemote(known) || this.#links.to(route).includes(known));

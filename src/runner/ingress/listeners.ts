@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { closeMsMax, drainPollMs, lingerMs } from '../limits.ts';
 import { abortResponse, disableKeepAlive } from './response.ts';
 
-/** Returns the address. */
+/** Starts listening, and returns the address. */
 export function listen(server: Server, host: string, port: number): Promise<string> {
   return new Promise((resolve, reject) => {
     server.on('error', reject);
@@ -12,10 +12,10 @@ export function listen(server: Server, host: string, port: number): Promise<stri
   });
 }
 
-/** The ports at which requests from outside arrive, and the answers that are not complete. */
+/** The listening ports and their open responses, for graceful shutdown. */
 export class Listeners {
   readonly #servers: Server[] = [];
-  /** Each with whether another ingress waits for it, which sends the request elsewhere if it breaks. */
+  /** The value is true if a relaying ingress retries the request elsewhere when the response is aborted. */
   readonly #responses = new Map<ServerResponse, boolean>();
   #isClosing = false;
 
@@ -30,15 +30,15 @@ export class Listeners {
     if (this.#isClosing) this.#finishEarly(response, isRepeated);
   }
 
-  /** Without their peer instances have no store: what they answer now may only say that. */
+  /** Instances have no store once their peer has exited, so a response from now on may be only an error. */
   #finishEarly(response: ServerResponse, isRepeated: boolean): void {
     if (isRepeated && !response.headersSent) abortResponse(response);
     else disableKeepAlive(response);
   }
 
   /**
-   * Takes no new connections, and waits for the answers. On an open connection the next request may be under way: it is
-   * answered too, as the last one there. So only connections that nobody uses are left in the end.
+   * Stops accepting connections, and waits for open responses. A request that is already under way on an open
+   * connection is served too, as the last one there. So only idle connections remain at the end.
    */
   async close(): Promise<void> {
     const beganMs = performance.now();

@@ -11,15 +11,15 @@ import { tcpOptions } from './port.ts';
 import { RequestTracker } from './requestTracker.ts';
 import { affinityKeyOf } from './sessionAffinity.ts';
 
-/** An instance on another peer, which the ingress there chooses. */
+/** An instance on another peer. The ingress there chooses which one. */
 export interface RemoteBackend extends Pick<Backend, 'headers' | 'tracker' | 'serve' | 'connect'> {
   readonly relay: string;
   readonly release: number;
-  /** Those of the instances of the release that are ready there. */
+  /** The affinity keys of the ready instances of the release on that peer. */
   affinityKeys: readonly string[];
 }
 
-/** Connections to the ingresses of other peers. In a system with TLS both sides prove who they are. */
+/** Connections to the ingresses of other peers. In a system with TLS both sides authenticate. */
 export class PeerLinks {
   readonly #credential: PeerCredential | undefined;
   readonly #waitMsMax: number;
@@ -62,7 +62,7 @@ export class PeerLinks {
     }
   }
 
-  /** A peer without instances still answers what it has begun. One that has died does not, and nobody else says so. */
+  /** A peer without instances still completes its open requests. A dead one does not, and only a probe detects that. */
   #forget(relay: string, pool: Pool): void {
     this.#connect(relay).then(
       (socket) => socket.destroy(),
@@ -76,7 +76,9 @@ export class PeerLinks {
     return this.#targets.get(`${app} ${service}`) ?? [];
   }
 
-  /** Asks the other peers with instances of a service where a Socket.IO session lives. Undefined: none knows it. */
+  /**
+   * Asks the other peers with instances of a service for the owner of a Socket.IO session. Undefined if none has it.
+   */
   findSession(route: Route, session: string): Promise<RemoteBackend | undefined> {
     const targets = this.to(route);
     const headers = { [sessionHeader]: `${route.app} ${route.service} ${session}` };

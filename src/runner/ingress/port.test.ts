@@ -21,7 +21,7 @@ import {
 } from '../../../test/ingressRig.ts';
 import { connectionWindowBytes, streamWindowBytes } from '../limits.ts';
 
-/** An ingress in front of another one, whose instance answers with these bytes. */
+/** Starts an ingress in front of another one, whose instance responds with these bytes. */
 async function relaying(head: string): Promise<Place> {
   const { relay } = await serve((request) => request.socket.end(`${head}\r\n\r\n`));
   return Place.start([], [{ others: [{ relay, releases: [1] }] }]);

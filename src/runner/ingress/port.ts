@@ -20,19 +20,19 @@ import {
 import type { Certificates } from './certificates.ts';
 import { hasBody } from './forward.ts';
 
-/** TCP keep-alive finds clients of websockets and event streams that have disappeared. */
+/** TCP keep-alive detects websocket and event stream clients that have disappeared. */
 export const tcpOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: tcpProbeMs } as const;
-/** How a connection begins that speaks HTTP/2 without TLS (RFC 9113, 3.4). */
+/** The start of the connection preface of HTTP/2 without TLS (RFC 9113, 3.4). */
 const http2Preface = 'PRI * HTTP/2.0';
 
-/** What is done with requests. */
+/** The request handlers of a port. */
 export interface Handlers {
   readonly request: (request: IncomingMessage, response: ServerResponse) => void;
-  /** For requests that leave HTTP. */
+  /** Handles upgrade requests, such as websockets. */
   readonly upgrade: (request: IncomingMessage, client: Duplex, head: Buffer) => void;
 }
 
-/** How long the head of a request may take, and how long a connection may stay idle. */
+/** Timeouts for the head of a request, and for an idle connection. */
 export interface Timeouts {
   readonly headersMs: number;
   readonly idleMs: number;
@@ -75,7 +75,7 @@ export function openPort(handlers: Handlers, certificates: Certificates, timeout
   });
 }
 
-/** Reads until the first bytes tell the version, and leaves them on the connection. */
+/** Detects the HTTP version from the first bytes, and leaves them unread on the connection. */
 function findVersion(tcp: Socket, { headersMs }: Timeouts, onFound: (isHttp2: boolean) => void): void {
   const timeout = setTimeout(() => tcp.destroy(), headersMs).unref();
   let read = Buffer.alloc(0);
@@ -102,7 +102,8 @@ function serveHttp1(port: Server, handlers: Handlers, timeouts: Timeouts, maxHea
     leaveUpgradeBodyUnread(socket);
     socket.resume();
   };
-  // Java offers HTTP/2 with each first request. That one, and those with a body, are read again without the offer.
+  // Java offers HTTP/2 with each first request. Such requests, and upgrades with a body, are parsed again without the
+  // offer.
   server.on('upgrade', (request, client, head) => {
     if (!hasBody(request) && !/\bh2c\b/i.test(request.headers.upgrade ?? ''))
       return handlers.upgrade(inOriginForm(request), client, head);
@@ -121,7 +122,7 @@ function inOriginForm(request: IncomingMessage): IncomingMessage {
   return request;
 }
 
-/** The parser of a connection. `onIncoming` gets each request head, and returns how to go on. */
+/** Node's parser of a connection. `onIncoming` gets each request head, and returns how to continue. */
 interface Parser {
   onIncoming(request: { readonly upgrade: boolean }, keepAlive: boolean): number;
 }

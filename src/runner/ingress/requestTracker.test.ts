@@ -4,7 +4,7 @@ import { lingerMs } from '../limits.ts';
 import { RequestTracker } from './requestTracker.ts';
 
 test('an instance that had no request yet still waits for those that others are sending', async () => {
-  // Only then is the beginning of the process longer ago than an instance waits.
+  // Wait until the process is older than the linger time.
   await pause(Math.max(0, lingerMs + 1 - performance.now()));
   let isOver = false;
   void new RequestTracker().drain().then(() => (isOver = true));

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { bucketOf, latencyBuckets, type Traffic } from '../../hosting/index.ts';
 import { drainMsMax, drainPollMs, lingerMs, streamsMs, warmRequests } from '../limits.ts';
 
-/** Counts the requests to one instance, and knows those that are not answered yet. */
+/** Counts the requests to one instance, and tracks those in flight. */
 export class RequestTracker {
   readonly #streams = new Set<() => void>();
   #requests = 0;
@@ -10,10 +10,10 @@ export class RequestTracker {
   readonly #latencies = new Array<number>(latencyBuckets).fill(0);
   readonly #idleLatencies = new Array<number>(latencyBuckets).fill(0);
   #lastMs = 0;
-  /** Requests that it has not answered yet. */
+  /** The number of requests without a complete response. */
   inFlight = 0;
 
-  /** A request begins. Call the result when the answer begins, and that one's when it is complete. */
+  /** Records the start of a request. Call the result when the response begins, and `end` when it is complete. */
   begin(isTimed = true): (isFailure: boolean) => void {
     const beganMs = performance.now();
     const wasIdle = this.inFlight === 0;
@@ -23,7 +23,7 @@ export class RequestTracker {
     const isWarm = this.#requests > warmRequests;
     return (isFailure) => {
       if (isFailure) this.#failures++;
-      // The first requests of an instance take longer than all others.
+      // The first requests of an instance are slower than all later ones.
       if (!isWarm || !isTimed) return;
       const bucket = bucketOf(performance.now() - beganMs);
       this.#latencies[bucket]!++;
@@ -35,15 +35,15 @@ export class RequestTracker {
     this.inFlight--;
   }
 
-  /** A connection that stays open, such as a websocket. Call the result when it is closed. */
+  /** Registers a long-lived connection, such as a websocket. Call the result when it is closed. */
   stream(close: () => void): () => void {
     this.#streams.add(close);
     return () => this.#streams.delete(close);
   }
 
-  /** Waits until everything is answered. Connections that would stay open are closed one after the other. */
+  /** Waits until all requests are complete. Long-lived connections are closed at random times. */
   async drain(): Promise<void> {
-    // Until all ingresses know that it ends it may also get its first request.
+    // Requests may still arrive until all ingresses know that the instance is stopping.
     const beganMs = performance.now();
     for (const close of this.#streams) setTimeout(close, lingerMs + Math.random() * streamsMs).unref();
     while (performance.now() - beganMs < (this.#streams.size > 0 ? streamsMs + drainMsMax : drainMsMax)) {

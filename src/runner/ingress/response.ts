@@ -2,17 +2,17 @@ import { type IncomingHttpHeaders, type ServerResponse, STATUS_CODES } from 'nod
 import { constants, type Http2ServerResponse } from 'node:http2';
 import { headOf } from './headers.ts';
 
-/** Answers in HTTP/2 look like those in HTTP/1.1, but know less: their stream has the rest. */
+/** An HTTP/2 response has the interface of HTTP/1.1, but part of its state is in its stream. */
 function streamOf(response: ServerResponse): Http2ServerResponse['stream'] | undefined {
   return (response as unknown as Partial<Http2ServerResponse>).stream;
 }
 
-/** Whether nobody waits for more of it: it is complete, or the client has left. */
+/** Whether the response is complete or the client has left. */
 export function isOver(response: ServerResponse): boolean {
   return (streamOf(response) ?? response).destroyed;
 }
 
-/** Ends it so that the client does not take half an answer for a whole one. */
+/** Aborts a response, so that the client does not mistake a truncated one for complete. */
 export function abortResponse(response: ServerResponse): void {
   const stream = streamOf(response);
   if (stream === undefined) response.destroy();
@@ -26,7 +26,7 @@ export function disableKeepAlive(response: ServerResponse): void {
   else stream.session?.close();
 }
 
-/** Sends the status and the headers at once. Their values are bytes, and stay as they are. */
+/** Sends the status and the headers at once. Header values are bytes, and are not recoded. */
 export function sendHead(response: ServerResponse, status: number, headers: IncomingHttpHeaders): void {
   if (streamOf(response) !== undefined) return void response.writeHead(status, combined(headers));
   // After a length Node recodes `Content-Disposition`, and `flushHeaders` encodes all values as UTF-8.
@@ -44,8 +44,8 @@ export function sendInterim(response: ServerResponse, status: number, headers: I
 }
 
 /**
- * In HTTP/2 Node refuses some headers more than once. One line with all values means the same (RFC 9110, 5.3). A value
- * that ends with a space is invalid there (RFC 9113, 8.2.1).
+ * In HTTP/2 Node rejects repeated values for some headers. One line with all values is equivalent (RFC 9110, 5.3). A
+ * value that ends with a space is invalid there (RFC 9113, 8.2.1).
  */
 function combined(headers: IncomingHttpHeaders): IncomingHttpHeaders {
   return Object.fromEntries(

@@ -1,6 +1,6 @@
 import type { Route } from '../../hosting/index.ts';
 
-/** Finds the service for a request by its host, then by the longest beginning of its path. */
+/** Finds the service for a request by its host, then by the longest prefix of its path. */
 export class RouteTable {
   #routes: readonly Route[] = [];
 
@@ -8,7 +8,9 @@ export class RouteTable {
     this.#routes = [...routes].sort((a, b) => b.path.length - a.path.length);
   }
 
-  /** `host`: as in the request. It is a domain of a service, or its first part is the name of the application. */
+  /**
+   * `host` is taken from the request. It is a domain of a service, or its first label is the name of the application.
+   */
   find(host: string, path: string): Route | undefined {
     const name = hostNameOf(host);
     const owner = this.#routes.find(({ domains }) => domains.includes(name))?.app;
@@ -23,7 +25,7 @@ export class RouteTable {
     return this.#routes.find((route) => route.app === app && route.service === service);
   }
 
-  /** Returns the domain of a service if `host` is `www.` of it, and no domain itself. */
+  /** Returns the domain of a service if `host` is that domain with `www.`, and is not a configured domain itself. */
   domainBehindWww(host: string): string | undefined {
     const name = hostNameOf(host);
     const isDomain = (one: string): boolean => this.#routes.some(({ domains }) => domains.includes(one));

@@ -5,7 +5,7 @@ import { ask, Instance, Place, route, say } from '../../../test/ingressRig.ts';
 import type { Route } from '../../hosting/index.ts';
 import { affinityKeyOf, SessionTable } from './sessionAffinity.ts';
 
-/** An instance that answers with its ID, and keeps sessions as Engine.IO does. */
+/** Starts an instance that responds with its ID, and keeps sessions as Engine.IO does. */
 async function instance(id: string, release = 1): Promise<Instance> {
   const sessions = new Set<string>();
   const started = await Instance.start((request, response) => {

@@ -7,12 +7,12 @@ import type { ResponseObserver } from './forward.ts';
 const keyLength = 12;
 const sessionPattern = /^[\w-]{1,64}$/;
 
-/** Returns the value of the cookie that leads to an instance. */
+/** Returns the value of the affinity cookie of an instance. */
 export function affinityKeyOf(app: string, id: string): string {
   return createHash('sha256').update(`${app} ${id}`).digest('hex').slice(0, keyLength);
 }
 
-/** The IDs of Socket.IO sessions, with where each one lives. The least recently used ones are dropped. */
+/** Maps the IDs of Socket.IO sessions to their owners. The least recently used ones are dropped. */
 export class SessionTable<T> {
   readonly #targets = new Map<string, T>();
   readonly #sizeMax: number;
@@ -38,13 +38,13 @@ export class SessionTable<T> {
   }
 }
 
-/** What ties a request to one instance. */
+/** Session affinity (sticky sessions): the cookie or the Socket.IO session that ties a request to one instance. */
 export class Affinity {
   /** From the cookie; empty without one. */
   readonly key: string;
   /** The Socket.IO session that the request belongs to; empty if it names none. */
   readonly session: string;
-  /** The request opens a Socket.IO session that goes on in further requests. */
+  /** The request opens a Socket.IO session that continues in further requests. */
   readonly isHandshake: boolean;
   readonly #request: IncomingMessage;
   readonly #cookieName: string;
@@ -69,7 +69,7 @@ export class Affinity {
     return this.isHandshake || this.key !== '' || isBrowser;
   }
 
-  /** `key`: of the instance that answers; empty if it is on another peer, whose ingress sets the cookie. */
+  /** `key` identifies the responding instance. It is empty for one on another peer, whose ingress sets the cookie. */
   observer(key: string, onSession: (session: string) => void): ResponseObserver {
     let handshake = '';
     const onData = (chunk: Buffer): void => {

@@ -5,7 +5,7 @@ import { chooseRelease, type ReleaseChoice } from './canaryRouting.ts';
 import type { RemoteBackend } from './peerLinks.ts';
 import type { Affinity } from './sessionAffinity.ts';
 
-/** Where a request goes: an instance here, or the ingress of another peer for one of its instances. */
+/** The destination of a request: a local instance, or the ingress of another peer. */
 export type Target = Backend | RemoteBackend;
 
 export interface Choice {
@@ -18,7 +18,7 @@ export interface Candidates {
   readonly here: readonly Backend[];
   readonly others: readonly RemoteBackend[];
   readonly affinity: Affinity;
-  /** Where its Socket.IO session lives, if that is known. */
+  /** The owner of its Socket.IO session, if known. */
   readonly owner: Target | undefined;
 }
 
@@ -26,7 +26,10 @@ export function isRemote(target: Target): target is RemoteBackend {
   return 'relay' in target;
 }
 
-/** Chooses for a client: first the release, then the instance that the client is tied to, else one with little load. */
+/**
+ * Load balancing for a client: chooses the release, then the instance that the client is tied to, or else one with
+ * little load.
+ */
 export function choose(request: IncomingMessage, route: Route, candidates: Candidates): Choice | undefined {
   const { here, others, affinity, owner } = candidates;
   const ready: readonly Target[] = [...here.filter(({ isReady }) => isReady), ...others];
@@ -39,7 +42,7 @@ export function choose(request: IncomingMessage, route: Route, candidates: Candi
   return target && { target, releaseChoice };
 }
 
-/** Chooses for another ingress, which may not know yet that an instance ends. */
+/** Chooses for another ingress, which may not know yet that an instance is draining. */
 export function chooseHere(release: number, { here, affinity, owner }: Candidates): Choice | undefined {
   const all = here.filter(({ isReady, isEnding }) => isReady || isEnding);
   const own = all.filter((one) => one.release === release);
@@ -59,12 +62,12 @@ function pick(lists: readonly (readonly Target[])[], affinity: Affinity): Target
   if (!affinity.isSticky) return nearOrLighter(all);
   const keysOf = (one: Target): readonly string[] => (isRemote(one) ? one.affinityKeys : [one.affinityKey]);
   const tied = affinity.key === '' ? undefined : all.find((one) => keysOf(one).includes(affinity.key));
-  // A client that stays counts for all its later requests, so each instance gets the same chance, here or elsewhere.
+  // A sticky client brings all its later requests, so each instance gets the same chance, local or remote.
   const slots = all.flatMap((one) => Array.from({ length: Math.max(1, keysOf(one).length) }, () => one));
   return tied ?? lighter(slots, (one) => one.tracker.inFlight / Math.max(1, keysOf(one).length));
 }
 
-/** Of two at random the one with fewer requests in progress, unless an instance here has no more. */
+/** Picks the less loaded of two random backends, and a local one if its load is no higher. */
 function nearOrLighter(all: readonly Target[]): Target {
   const best = lighter(all, ({ tracker }) => tracker.inFlight);
   const near = all.filter((one) => !isRemote(one) && one.tracker.inFlight <= best.tracker.inFlight);

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { BlockList, isIP } from 'node:net';
 
-/** Where a request comes from, and how the client addressed it. */
+/** The address of a client, and the scheme and host that it requested. */
 export interface Origin {
   readonly address: string;
   readonly scheme: 'http' | 'https';
@@ -27,7 +27,7 @@ function familyOf(address: string): 'ipv4' | 'ipv6' {
   return isIP(address) === 4 ? 'ipv4' : 'ipv6';
 }
 
-/** The proxies in front of the ingress whose `X-Forwarded-*` headers are believed. */
+/** The proxies in front of the ingress whose `X-Forwarded-*` headers are trusted. */
 export class TrustedProxies {
   readonly #list: BlockList | undefined;
 
@@ -45,7 +45,7 @@ export class TrustedProxies {
     const host = headers.host ?? (headers[':authority'] as string | undefined);
     const scheme = 'encrypted' in socket ? 'https' : 'http';
     if (!this.#isTrusted(sender)) return { address: sender, scheme, host, isProxied: false };
-    // Each proxy appends its sender. What stands before the last one that is not trusted may be made up.
+    // Each proxy appends its sender. Entries before the last untrusted one may be forged.
     const chain = listIn(headers['x-forwarded-for'] ?? headers['x-real-ip']).map(withoutPort);
     const client = chain.findLast((address) => !this.#isTrusted(address)) ?? chain[0] ?? '';
     // Traefik writes `ws` and `wss` for websockets.

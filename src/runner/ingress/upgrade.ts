@@ -6,14 +6,14 @@ import type { Backend, Outcome } from './backend.ts';
 import { headOf, withoutConnection } from './headers.ts';
 import type { RequestTracker } from './requestTracker.ts';
 
-/** Answers a request that nobody takes. */
+/** Rejects an upgrade request with a status. */
 export function refuseUpgrade(client: Duplex, status: string): void {
   client.end(`HTTP/1.1 ${status}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`, () => client.destroy());
 }
 
 /**
- * Passes on a request that leaves HTTP, such as a websocket. If the instance agrees, both sides are connected byte by byte.
- * Otherwise the client gets its answer, and the connection ends.
+ * Proxies an upgrade request, such as a websocket. If the instance accepts it, bytes are piped in both directions.
+ * Otherwise the client gets the response, and the connection is closed.
  */
 export async function passUpgrade(
   incoming: IncomingMessage,
@@ -56,7 +56,7 @@ function statusOf({ statusCode, statusMessage }: IncomingMessage): string {
   return `${statusCode} ${statusMessage}`;
 }
 
-/** When one side ends, the other one still gets what it has said. */
+/** When one side closes, the other one still gets the bytes that it has sent. */
 function join(client: Duplex, target: Duplex, tracker: RequestTracker): void {
   client.once(
     'close',

@@ -6,7 +6,7 @@ import { Instance } from './instance.ts';
 import type { Machine } from './machine.ts';
 import type { Print, ProcessGroup } from './processGroup.ts';
 
-/** A command that runs once: a job, the preparation of a release, or what an operator asked for. */
+/** A command that runs once: a job, the preparation of a release, or a command of an operator. */
 export class Command extends Instance {
   readonly #folder: string;
   readonly #errorTail = new ErrorTail();

@@ -3,25 +3,25 @@ import { urlVariablesOf } from '../../hosting/index.ts';
 import { binFolder } from '../build/layout.ts';
 import type { Task } from '../messages.ts';
 
-/** Where an instance finds what it uses. */
+/** The port, folders and service addresses of an instance. */
 export interface Surroundings {
   readonly port: number;
   /** The folder of its release. */
   readonly release: string;
-  /** A folder of its own. */
+  /** Its private folder. */
   readonly home: string;
   /** Addresses of the services that it uses, by their names. */
   readonly services: ReadonlyMap<string, string>;
 }
 
-/** Returns the variables of all commands, also of installations. Tools do not report to their makers. */
+/** Returns the variables for all commands, including installations. They turn off the telemetry of tools. */
 export function baseEnvironment(release: string, home: string): Record<string, string> {
   const system = process.env['PATH'] || '/usr/bin:/bin';
   const path = [join(release, binFolder), system, dirname(process.execPath), join(release, 'node_modules/.bin')];
   return { PATH: path.join(delimiter), HOME: home, TMPDIR: home, DO_NOT_TRACK: '1', NEXT_TELEMETRY_DISABLED: '1' };
 }
 
-/** The environment variables of an instance: nothing of its peer's environment is among them. */
+/** Returns the environment of an instance. It inherits no variable from its peer. */
 export function environmentOf(task: Task, { port, release, home, services }: Surroundings): Record<string, string> {
   const urls = task.uses.flatMap(({ service, isStore }) => {
     const url = (isStore ? task.stores[service] : services.get(service)) ?? '';
@@ -30,7 +30,7 @@ export function environmentOf(task: Task, { port, release, home, services }: Sur
   const heapMb = Math.floor((0.75 * task.memoryBytes) / 1_048_576);
   return {
     ...{ ...baseEnvironment(release, home), LANG: 'C.UTF-8', TZ: 'UTC' },
-    // Otherwise Python keeps what it prints until it ends.
+    // Otherwise Python buffers its output until it exits.
     PYTHONUNBUFFERED: '1',
     ...{ NODE_ENV: 'production', NODE_OPTIONS: `--max-old-space-size=${heapMb}` },
     ...(port !== 0 && { PORT: String(port), HOST: '127.0.0.1' }),

@@ -14,7 +14,7 @@ test.each([
   const words = new ErrorTail();
   words.append(Buffer.from(printed));
   expect(words.explain('exit code 1')).toBe(`exit code 1, ${reason}`);
-  // What was said before an earlier end does not explain the next one.
+  // Output from before an earlier exit does not explain the next one.
   expect(words.explain('exit code 1')).toBe('exit code 1');
 });
 

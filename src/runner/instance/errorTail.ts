@@ -2,17 +2,17 @@ import { errorLengthMax, errorTailBytesMax } from '../limits.ts';
 
 const error = /^(([A-Z]\w*)?(Error|Exception)\b|\[Error:|error:|ERROR:)/;
 
-/** Errors whose cause is a rule for instances, and what to change. */
+/** Errors that are caused by a rule for instances, each with advice. */
 const advice: readonly (readonly [RegExp, string])[] = [
   [/EADDRINUSE|[Aa]ddress already in use|listen EACCES/, 'It must listen on the port in PORT, not on a fixed one'],
   [
-    // A recursive mkdir of Node says ENOENT in a read-only folder.
+    // Node's recursive mkdir fails with ENOENT in a read-only folder.
     /EROFS|[Rr]ead-only file system|EACCES: permission denied|ENOENT.*mkdir|Errno 13|SQLITE_(CANTOPEN|READONLY)|readonly database|unable to open database/,
     'The files of a release are read-only: write to the folder in TMPDIR, or to a store',
   ],
 ];
 
-/** The end of what an instance or a run prints, where it says why it fails. */
+/** The last output of an instance or a run, which usually explains a failure. */
 export class ErrorTail {
   #text = '';
 
@@ -20,7 +20,7 @@ export class ErrorTail {
     this.#text = (this.#text + String(chunk)).slice(-errorTailBytesMax);
   }
 
-  /** How it ended, and the reason that it gave: the last line with an error, or the last one. */
+  /** Appends the reason to `ending`: the last line with an error, or else the last line. */
   explain(ending: string): string {
     const lines = this.#text.split('\n').map((line) => line.trim());
     this.#text = '';

@@ -7,30 +7,30 @@ import { COMPRESSIBLE_CONTENT_TYPE_REGEX as compressible } from 'hono/utils/comp
 import { getMimeType } from 'hono/utils/mime';
 import { compressedBytesMin } from '../limits.ts';
 
-/** A file that is open, so that it can be sent although it is removed meanwhile. */
+/** An open file. It can be sent even if it is removed meanwhile. */
 export interface FoundFile {
   readonly file: FileHandle;
   readonly name: string;
   readonly bytes: number;
-  /** Another one in each release with other files: their times say nothing. */
+  /** Differs between releases with different files. Modification times are the same in all releases. */
   readonly etag: string;
 }
 
-/** The first and the last byte that a client wants. */
+/** The first and the last requested byte. */
 interface Range {
   readonly start: number;
   readonly end: number;
 }
 
-/** Sends a file, or the range that the client asks for. */
+/** Sends a file, or the requested range of it. */
 export async function send(found: FoundFile, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const { bytes, etag } = found;
-  // Clients ask each time whether there is a new release.
+  // Clients revalidate each time, so they see a new release at once.
   const headers = { etag, 'cache-control': 'no-cache', ...typeOf(found) };
   const { 'if-match': required, 'if-none-match': known } = request.headers;
   if (required !== undefined && required !== '*' && !required.split(/\s*,\s*/).includes(etag))
     return void response.writeHead(412).end();
-  // The client may list several, and that of a compressed response is weak.
+  // The client may list several ETags, and that of a compressed response is weak.
   if (known === '*' || known?.includes(etag)) return void response.writeHead(304, headers).end();
   const range = rangeOf(request.headers, found);
   if (range === undefined) return sendWhole(found, 200, headers, request, response);
@@ -44,7 +44,7 @@ export async function send(found: FoundFile, request: IncomingMessage, response:
   await pipeline(found.file.createReadStream(range), response);
 }
 
-/** Sends the page for paths that lead nowhere, if there is one. */
+/** Sends a 404 response, with the site's own page if it has one. */
 export async function sendMissing(page: FoundFile | undefined, request: IncomingMessage, response: ServerResponse) {
   if (page === undefined) return void response.writeHead(404).end('There is no such page.\n');
   await sendWhole(page, 404, typeOf(page), request, response);
@@ -86,10 +86,10 @@ function takesGzip({ headers }: IncomingMessage): boolean {
   return found !== undefined && found.q > 0;
 }
 
-/** Undefined: the client gets the whole file, also if it asks for no valid range, or for several (RFC 9110, 14.2). */
+/** Undefined means the whole file. That also applies to an invalid range, and to several ranges (RFC 9110, 14.2). */
 function rangeOf(headers: IncomingMessage['headers'], { bytes, etag }: FoundFile): Range | undefined {
   const [, first = '', last = ''] = /^bytes=(\d*)-(\d*)$/.exec(headers.range ?? '') ?? [];
-  // What it has may be of another release.
+  // The part that the client has may be from another release.
   if ((headers['if-range'] ?? etag) !== etag || (first === '' && last === '')) return undefined;
   if (first === '') return { start: Math.max(0, bytes - Number(last)), end: bytes - 1 };
   const end = last === '' ? bytes - 1 : Math.min(Number(last), bytes - 1);

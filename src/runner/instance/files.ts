@@ -13,7 +13,7 @@ export class Files extends Instance implements Backend {
   readonly tracker = new RequestTracker();
   readonly headers = {};
   readonly cpuMs = 0;
-  /** Files are the same everywhere, so no client needs to come back. */
+  /** Files are the same on all instances, so no session affinity is needed. */
   readonly affinityKey = '';
   #site: Site | undefined;
 
@@ -22,7 +22,7 @@ export class Files extends Instance implements Backend {
     void this.#begin();
   }
 
-  /** Unpacks the release; again after a while if the disk was full. */
+  /** Unpacks the release. Retries after a pause, for example if the disk was full. */
   async #begin(): Promise<void> {
     while (this.#site === undefined && !this.isStopping) {
       try {

@@ -4,8 +4,8 @@ import { killRoundsMax, orphanMsMax, orphanPollMs } from '../limits.ts';
 import { isAlive, type Mark, markVariable, processes, readProcFile } from './processTable.ts';
 
 /**
- * Reads process groups as `GROUP:KIND:MARK`, and ends them all when its input ends: then the runner is gone, however it
- * ended. Debian's shell takes no `kill -TERM --`.
+ * Reads process groups as `GROUP:KIND:MARK`, and kills them all at the end of its input, which means that the runner
+ * has exited or crashed. Debian's shell does not accept `kill -TERM --`.
  */
 const script = `g=
 while read -r op id; do
@@ -32,13 +32,13 @@ kill $timer
 for x in $g; do kill -s KILL -- "-\${x%%:*}"; done
 repeat KILL ${killRoundsMax}`;
 
-/** A small process that outlives the runner, so that no instance does. */
+/** A small process that outlives the runner and kills its instances. */
 export class Guard {
   readonly #process: ChildProcess;
   /** Resolves when no instance of a former runner is left. */
   readonly isAlone: Promise<void>;
 
-  /** `folder`: that of the runner, by which the next one finds this guard. */
+  /** `folder` is the runner's folder. The next runner finds this guard by it. */
   constructor(folder: string) {
     this.isAlone = endOf(guardsOf(folder));
     this.#process = spawn('sh', ['-c', script, folder], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
@@ -59,7 +59,7 @@ function entryOf(group: number, mark: Mark | undefined): string {
   return `${group}:${mark?.kind ?? ''}:${mark?.id ?? ''}`;
 }
 
-/** Its first words and its last one tell a guard, also that of another version. */
+/** Finds guards, also those of other versions, by the start and end of their command line. */
 function guardsOf(folder: string): readonly number[] {
   return processes().flatMap(({ pid }) => {
     const command = readProcFile(pid, 'cmdline');
@@ -67,7 +67,7 @@ function guardsOf(folder: string): readonly number[] {
   });
 }
 
-/** A guard leads a group of its own. It ends soon after its runner, so this needs no limit. */
+/** A guard leads its own process group. It exits soon after its runner, so no timeout is needed. */
 async function endOf(guards: readonly number[]): Promise<void> {
   while (guards.some(isAlive)) await pause(orphanPollMs);
 }

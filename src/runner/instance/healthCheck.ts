@@ -12,21 +12,21 @@ import {
 import { listeningPorts, loopbackHosts } from './ports.ts';
 import type { ProcessGroup } from './processGroup.ts';
 
-/** An instance that is asked whether it answers. */
+/** The settings for the health checks of an instance. */
 export interface HealthCheck {
-  /** Empty for one without requests. */
+  /** Empty for a worker, which serves no requests. */
   readonly path: string;
   readonly port: number;
   readonly group: ProcessGroup;
-  /** One that is not ready after this time has failed to start. */
+  /** The start has failed if the instance is not ready after this time. */
   readonly startMsMax: number;
-  /** One that was ready, and then does not answer at all for so long, hangs. */
+  /** An instance that was ready counts as hung after this time without any response. */
   readonly hungMsMax: number;
 }
 
 /**
- * Asks an instance again and again whether it answers, and tells each result. Resolves only if it does not start, or hangs:
- * with the reason. A wrong or slow answer later takes it out of the routes, and does not end it.
+ * Runs health checks periodically and reports each result. Resolves with the reason only if the instance fails to start
+ * or hangs. Later failed or slow checks take it out of the routes, but do not stop it.
  */
 export async function runHealthChecks(
   { path, port, group, startMsMax, hungMsMax }: HealthCheck,
@@ -53,11 +53,11 @@ export async function runHealthChecks(
     if (isHung) return `it did not answer ${path} for ${hungMsMax / 1_000} s`;
     await pause(wasReady ? healthCheckMs : startupCheckMs);
   }
-  // The end of its processes says more.
+  // The exit of its processes gives a better reason.
   return new Promise(() => undefined);
 }
 
-/** An instance that has not been ready yet. */
+/** Decides whether an instance that has never been ready has failed to start. */
 class StartupCheck {
   readonly #path: string;
   readonly #port: number;
@@ -73,7 +73,10 @@ class StartupCheck {
     this.#group = group;
   }
 
-  /** Why it will not become ready. `status`: that of its last answer; 0 without one. 503 means that it needs time. */
+  /**
+   * Returns why it will not become ready. `status` is that of its last response, or 0 without one. 503 means that it
+   * needs more time.
+   */
   problem(status: number): string | undefined {
     const nowMs = performance.now();
     const others = listeningPorts(this.#group);
@@ -89,7 +92,7 @@ class StartupCheck {
   }
 }
 
-/** Returns the status at the first of the hosts that answers. */
+/** Returns the status from the first host that responds. */
 async function firstStatus(hosts: readonly string[], port: number, path: string) {
   for (const host of hosts) {
     const status = await statusOf(host, port, path);
@@ -98,7 +101,7 @@ async function firstStatus(hosts: readonly string[], port: number, path: string)
   return { status: 0, host: hosts[0]! };
 }
 
-/** The status with which an instance answers; 0 if it does not. */
+/** Sends one health check. Returns the status, or 0 without a response. */
 function statusOf(host: string, port: number, path: string): Promise<number> {
   return new Promise((resolve) => {
     const headers = { 'x-forwarded-proto': 'https' };

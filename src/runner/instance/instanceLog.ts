@@ -8,7 +8,7 @@ export class InstanceLog {
   readonly #file: string;
   #bytes = 0;
   #isInLine = false;
-  /** Why the newest output is missing; empty if it is not. */
+  /** The reason why the newest output is missing; empty if none is. */
   #gap = '';
 
   constructor(file: string) {
@@ -58,7 +58,7 @@ export class InstanceLog {
     return Buffer.from(whole, 'latin1');
   }
 
-  /** A full disk ends no instance. The log says later that something is missing. */
+  /** A full disk must not stop an instance. The log notes the gap later. */
   #try(act: () => void): void {
     try {
       act();
@@ -67,7 +67,7 @@ export class InstanceLog {
     }
   }
 
-  /** The oldest file makes room for the newest. */
+  /** Rotates the files and drops the oldest. */
   #begin(): void {
     for (let i = logFilesMax - 2; i >= 0; i--) {
       const from = i === 0 ? this.#file : `${this.#file}.${i}`;

@@ -15,7 +15,7 @@ beforeEach(() => {
 
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** Something that has printed its last line so long ago. */
+/** Creates a log that was last written `agoMs` ago. */
 function printed(name: string, agoMs: number): void {
   mkdirSync(join(folder, name, 'home'), { recursive: true });
   writeFileSync(join(folder, name, 'log'), 'done\n');

@@ -6,7 +6,7 @@ import { remove, removedName } from './removal.ts';
 /** The file with the newest output, in the folder of an instance or a run. */
 export const logName = 'log';
 
-/** What stays of instances and runs that have ended: their logs, for some time. */
+/** Keeps the logs of ended instances and runs for some time. */
 export class KeptLogs {
   readonly #folder: string;
   readonly #isRunning: (name: string) => boolean;
@@ -17,7 +17,7 @@ export class KeptLogs {
     this.#isRunning = isRunning;
   }
 
-  /** Removes all but the log of what has ended. */
+  /** Removes all files of an ended instance or run except its log. */
   keep(name: string): void {
     const own = join(this.#folder, name);
     if (name.startsWith(removedName) || !existsSync(join(own, logName))) return void remove(own);
@@ -35,7 +35,7 @@ export class KeptLogs {
     }
   }
 
-  /** What has ended and left a log, and when that was last written. */
+  /** The ended instances and runs that have a log, with the time of its last write. */
   get #ended(): { readonly name: string; readonly atMs: number }[] {
     const names = namesIn(this.#folder).filter((name) => !name.startsWith(removedName) && !this.#isRunning(name));
     return names.flatMap((name) => {

@@ -22,7 +22,7 @@ import { InstanceLog } from './instanceLog.ts';
 import { logName } from './keptLogs.ts';
 import { type Print, ProcessGroup, type StartOptions } from './processGroup.ts';
 
-/** How and where a task starts. */
+/** The options for starting a task. */
 interface StartRequest extends Pick<StartOptions, 'env' | 'input'> {
   readonly release: string;
   /** From `makeHome`. */
@@ -32,21 +32,24 @@ interface StartRequest extends Pick<StartOptions, 'env' | 'input'> {
   readonly memoryGroup?: MemoryGroup | undefined;
 }
 
-/** What a build needs to reach another registry: the peer's settings for npm, and the authorities that it trusts. */
+/**
+ * A build needs these files to reach another registry: the peer's npm settings, and the certificate authorities that it
+ * trusts.
+ */
 const authoritiesName = '.extra-ca.pem';
 const registryFiles = [
   ['.npmrc', join(homedir(), '.npmrc')],
   [authoritiesName, process.env['NODE_EXTRA_CA_CERTS'] ?? ''],
 ] as const;
 
-/** What instances need of the machine that they run on. */
+/** The services of this machine that instances use: folders, isolation and processes. */
 export class Machine implements ReleaseFoldersHost {
   /** Called when the state of an instance has changed. */
   readonly changed: () => void;
   /** The addresses of the services that an instance uses. */
   readonly servicesFor: (task: Task) => Promise<ReadonlyMap<string, string>>;
   readonly releases = new ReleaseFolders(this);
-  /** Undefined if the machine gives the peer none. */
+  /** Undefined if the peer has no delegated cgroup. */
   readonly memoryGroups = MemoryGroups.open();
   readonly #launcher: Launcher;
   readonly #guard: Guard;
@@ -54,7 +57,7 @@ export class Machine implements ReleaseFoldersHost {
   readonly #isSecured: boolean;
   readonly #apps: string;
 
-  /** `data`: the folder of the peer, `folder`: the one for instances, in that for applications. */
+  /** `data` is the peer's folder. `folder` is the one for instances, inside the folder for applications. */
   constructor(
     { data, folder, isSecured }: { readonly data: string; readonly folder: string; readonly isSecured: boolean },
     changed: () => void,
@@ -69,7 +72,7 @@ export class Machine implements ReleaseFoldersHost {
     this.#isSecured = isSecured;
   }
 
-  /** Resolves when nothing is left of a runner that was here before. */
+  /** Resolves when no process of a previous runner is left. */
   get isAlone(): Promise<void> {
     return this.#guard.isAlone;
   }
@@ -78,7 +81,7 @@ export class Machine implements ReleaseFoldersHost {
     return new InstanceLog(join(folder, logName));
   }
 
-  /** How a task is kept apart, for people. */
+  /** Returns the isolation of a task, for reports. */
   shownIsolation({ isolation }: Pick<Task, 'isolation'>): Isolation {
     return isolation === 'none' ? 'none' : this.#launcher.isolation;
   }
@@ -102,7 +105,7 @@ export class Machine implements ReleaseFoldersHost {
     return home;
   }
 
-  /** Lets a task write to a new folder while `change` runs. The folder around it must belong to the peer. */
+  /** Lets a task write to a new folder while `change` runs. The parent folder must belong to the peer. */
   async lend<T>(task: Task, folder: string, change: () => Promise<T>): Promise<T> {
     const uid = this.uidOf(task);
     if (uid !== undefined) await handOver(folder, uid);
@@ -112,7 +115,7 @@ export class Machine implements ReleaseFoldersHost {
     return result;
   }
 
-  /** Packages may run programs when they are installed: those are kept apart too. */
+  /** Packages may run scripts when they are installed, so the installation is isolated too. */
   install(task: Task, release: string, scratch: string): Promise<void> {
     const command = installCommand(release);
     return this.lend(task, release, async () => {
@@ -134,7 +137,7 @@ export class Machine implements ReleaseFoldersHost {
     });
   }
 
-  /** Throws if a system with TLS cannot keep the task apart, and its file does not allow that. */
+  /** Throws if a system with TLS cannot isolate the task, unless its application file allows that. */
   start(task: Task, { release, home, env, input, isBuilding, memoryGroup }: StartRequest, print: Print): ProcessGroup {
     const { app, command, shell } = task;
     const isolation = this.shownIsolation(task);
@@ -161,12 +164,12 @@ export class Machine implements ReleaseFoldersHost {
     return group;
   }
 
-  /** Ends all processes, each with at most this time after SIGTERM. */
+  /** Stops all processes. Each has `graceMs` after SIGTERM. */
   async endAll(graceMs: number): Promise<void> {
     await Promise.all([...this.#groups].map((group) => group.end(graceMs)));
   }
 
-  /** Returns the folder for downloaded packages. A user cannot share one. */
+  /** Returns the folder for downloaded packages. Users cannot share one. */
   #cacheOf(task: Task): string {
     const uid = this.uidOf(task);
     if (uid === undefined) return join(this.#apps, 'npm');

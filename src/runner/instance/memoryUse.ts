@@ -15,13 +15,13 @@ export function memoryUseOf(members: readonly Process[], exactFromBytes: number)
   return exact.reduce((sum: number, bytes) => sum + (bytes ?? 0), 0);
 }
 
-/** The kernel gives these sizes in KiB, whatever the size of a page. */
+/** The kernel reports these sizes in KiB, whatever the page size. */
 function bytesIn(text: string, field: string): number | undefined {
   const kibibytes = new RegExp(`^${field}:\\s*(\\d+) kB`, 'm').exec(text)?.[1];
   return kibibytes === undefined ? undefined : Number(kibibytes) * 1_024;
 }
 
-/** In a container root may not read it for another user, but that user may. */
+/** In a container root may be unable to read this for another user, but that user can. */
 function rollupOf(pid: number, status: string): string {
   const rollup = readProcFile(pid, 'smaps_rollup');
   const uid = Number(/^Uid:\s*(\d+)/m.exec(status)?.[1] ?? 0);
@@ -32,7 +32,7 @@ function rollupOf(pid: number, status: string): string {
 
 /** Returns the bytes of memory of the machine, or of the container that the peer runs in. */
 export function machineMemory(): { readonly total: number; readonly free: number } {
-  // Without a limit it is 0, undefined or 2 ** 64, by the version of Node.
+  // Without a limit it is 0, undefined or 2 ** 64, depending on the version of Node.
   const total = Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
   return { total, free: total < totalmem() ? Math.min(freemem(), process.availableMemory()) : freemem() };
 }

@@ -4,10 +4,10 @@ import { portFrom, portTo } from '../limits.ts';
 import type { ProcessGroup } from './processGroup.ts';
 import { processes } from './processTable.ts';
 
-/** Where an instance may listen. `localhost` is the second one on many machines. */
+/** The addresses on which an instance may listen. On many machines `localhost` is the second one. */
 export const loopbackHosts: readonly string[] = ['127.0.0.1', '::1'];
 
-/** A port on loopback that nobody uses. */
+/** Returns an unused port on loopback. */
 export async function freePort(): Promise<number> {
   for (;;) {
     const port = portFrom + Math.floor(Math.random() * (portTo - portFrom));
@@ -53,7 +53,7 @@ function socketsOf(pid: number): readonly string[] {
       return inode === undefined ? [] : [inode];
     });
   } catch {
-    // It has just ended.
+    // The process has just exited.
     return [];
   }
 }

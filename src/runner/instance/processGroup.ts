@@ -16,10 +16,10 @@ import {
   withDescendants,
 } from './processTable.ts';
 
-/** Takes what a command prints. It gets the next piece when the result resolves. */
+/** Receives the output of a command. The next chunk follows when the result resolves. */
 export type Print = (chunk: Buffer, isError: boolean) => void | Promise<void>;
 
-/** How a command is started. */
+/** The options for starting a command. */
 export interface StartOptions {
   readonly cwd: string;
   readonly env: Record<string, string>;
@@ -27,7 +27,7 @@ export interface StartOptions {
   readonly input?: Readable | undefined;
 }
 
-/** A package manager passes SIGTERM on to its script. A second signal would end many programs at once. */
+/** A package manager forwards SIGTERM to its script. A second signal would make many programs exit immediately. */
 const packageManagerPattern = /^(?:[^\0]*node\0)?(?:[^\0]*\/)?(?:npm|npx|pnpm|yarn)(?:-[\w.]+)?(?:\.[cm]?js)?[ \0]/;
 
 /** A command and all processes that it starts. It has ended when none of them is left. */
@@ -40,13 +40,13 @@ export class ProcessGroup {
   #isTerminating = false;
   #isOver = false;
   #onGone = (): void => undefined;
-  /** Resolves when `end` has left no process. */
+  /** Resolves when `end` has stopped all processes. */
   readonly isGone = new Promise<void>((resolve) => {
     this.#onGone = resolve;
   });
   /** Chunks of output that the client has not received yet. */
   #untaken = 0;
-  /** How the first process ended, after all that it has printed. */
+  /** The exit status of the first process. Resolves after all its output. */
   readonly ended: Promise<{ readonly code: number; readonly text: string }>;
 
   constructor(
@@ -96,7 +96,7 @@ export class ProcessGroup {
     });
   }
 
-  /** The number of the group; 0 if it did not start. */
+  /** The process group ID; 0 if the command did not start. */
   get id(): number {
     return this.#child.pid ?? 0;
   }
@@ -105,7 +105,7 @@ export class ProcessGroup {
     return this.#child.exitCode !== null || this.#child.signalCode !== null;
   }
 
-  /** Returns its processes in a table, also those that have started a group or a session of their own. */
+  /** Returns its processes in a process table, including those that have started their own group or session. */
   membersIn(all: readonly Process[]): readonly Process[] {
     const mark = this.#mark;
     const isMember = (one: Process): boolean =>
@@ -119,7 +119,7 @@ export class ProcessGroup {
     writeFile(`/proc/${this.id}/autogroup`, String(buildNiceness)).catch(() => undefined);
   }
 
-  /** Ends all processes: with SIGTERM, and after `graceMs` with SIGKILL. */
+  /** Stops all processes with SIGTERM, and after `graceMs` with SIGKILL. */
   async end(graceMs: number): Promise<void> {
     const endMs = performance.now() + graceMs;
     if (!this.#isTerminating) this.#terminate();
@@ -131,7 +131,7 @@ export class ProcessGroup {
     this.#onGone();
   }
 
-  /** Returns the IDs of its live processes without the jail; that of the group if there is no process table. */
+  /** Returns the IDs of its live processes, except the jail's own. Without a process table it returns the group ID. */
   #programs(all = processes()): readonly number[] {
     if (this.id === 0 || this.#isOver) return [];
     if (all.length === 0) return signal(-this.id, 0) ? [-this.id] : [];
@@ -143,7 +143,7 @@ export class ProcessGroup {
     this.#isTerminating = true;
     const all = processes();
     const programs = this.#programs(all);
-    // The jail would end with its first program, such as a shell, and kill the others.
+    // The jail would exit with its first program, such as a shell, and kill the others.
     if (this.#isJailed && programs.length > 0 && !this.hasEnded) signal(this.id, 'SIGSTOP');
     const isPassingOn = (pid: number): boolean =>
       all.some(({ parent }) => parent === pid) && packageManagerPattern.test(readProcFile(pid, 'cmdline'));

@@ -12,7 +12,7 @@ export interface Process {
   readonly startTicks: number;
 }
 
-/** What all descendants of a command inherit: a supplementary group, or the value of `markVariable`. */
+/** A value that all descendants of a command inherit: a supplementary group, or the value of `markVariable`. */
 export interface Mark {
   readonly kind: 'group' | 'variable';
   readonly id: number;
@@ -21,7 +21,9 @@ export interface Mark {
 export const markVariable = 'APP_START_ID';
 const ticksPerSecond = 100;
 
-/** All processes, from `/proc`; none on other systems than Linux, and while this process cannot open more files. */
+/**
+ * Returns all processes from `/proc`. Empty on systems other than Linux, and while this process cannot open more files.
+ */
 export function processes(): readonly Process[] {
   return entries().flatMap((name) => (/^\d+$/.test(name) ? (processWith(Number(name)) ?? []) : []));
 }
@@ -34,7 +36,7 @@ function entries(): readonly string[] {
   }
 }
 
-/** Returns an empty text if the process has ended, or is closed to this one. */
+/** Returns an empty text if the process has exited or access is denied. */
 export function readProcFile(pid: number | 'self', name: string): string {
   try {
     return readFileSync(`/proc/${pid}/${name}`, 'utf8');
@@ -47,7 +49,7 @@ export function readProcFile(pid: number | 'self', name: string): string {
 export function processWith(pid: number): Process | undefined {
   const stat = readProcFile(pid, 'stat');
   if (stat === '') return undefined;
-  // The name of the program is in parentheses, and may contain some itself.
+  // The name of the program is in parentheses, and may itself contain parentheses.
   const end = stat.lastIndexOf(')');
   const fields = stat.slice(end + 2).split(' ');
   const ticks = [11, 12, 13, 14].reduce((sum, at) => sum + Number(fields[at]), 0);
@@ -70,7 +72,7 @@ export function withDescendants(all: readonly Process[], isRoot: (one: Process) 
   return [...found];
 }
 
-/** The marks that were read for an entry of the table, which all instances search. */
+/** Caches the marks of each table entry, because all instances search the same table. */
 const marks = { group: new WeakMap<Process, number>(), variable: new WeakMap<Process, number>() };
 const markSources = {
   group: { file: 'status', pattern: /^Groups:\s*(\d+) *$/m },
@@ -87,7 +89,7 @@ export function isMarkInUse(mark: Mark): boolean {
   return processes().some((one) => hasMark(one, mark));
 }
 
-/** Whether a group still has a process that runs. Without the table it may be one that has ended. */
+/** Whether a group still has a running process. Without a process table, zombies count too. */
 export function isAlive(group: number): boolean {
   if (!signal(-group, 0)) return false;
   const all = processes();

@@ -30,7 +30,7 @@ import { freePort } from './ports.ts';
 import type { ProcessGroup } from './processGroup.ts';
 import type { Process } from './processTable.ts';
 
-/** An instance of a program: its processes, whether it answers, and its restarts. */
+/** An instance of a program: its processes, health checks and restarts. */
 export class Program extends Instance implements Backend {
   readonly tracker = new RequestTracker();
   readonly headers = {};
@@ -38,18 +38,18 @@ export class Program extends Instance implements Backend {
   readonly #folder: string;
   readonly #log: InstanceLog;
   readonly #errorTail = new ErrorTail();
-  /** How it last ended: that still says why it was started again. */
+  /** The reason for its last exit, which explains the restart. */
   #ending = '';
   #group: ProcessGroup | undefined;
   #pool: Pool | undefined;
   #memoryGroup: MemoryGroup | undefined;
   #host = '';
   #port = 0;
-  /** Processor time of the processes before this start, and of those that run. */
+  /** Processor time of earlier starts, and of the running processes. */
   #cpuMsBefore = 0;
   #cpuMs = 0;
   #largeMeasures = 0;
-  /** Why its processes were ended here; empty: they end by themselves. */
+  /** The reason why the runner stopped its processes; empty if it did not. */
   #endedFor = '';
 
   /** `folder`: for its log and its temporary files. */
@@ -87,7 +87,7 @@ export class Program extends Instance implements Backend {
     return Promise.resolve(connect({ host: this.#host, port: this.#port, noDelay: true }));
   }
 
-  /** An instance that uses more memory than it asked for is restarted after some time, at the hard limit at once. */
+  /** An instance that exceeds its memory is restarted after some time, or at once at the hard limit. */
   measure(all: readonly Process[]): void {
     const members = this.#group?.membersIn(all) ?? [];
     const cpuMs = members.reduce((sum, one) => sum + one.cpuMs, 0);
@@ -110,19 +110,19 @@ export class Program extends Instance implements Backend {
     return `it used ${used} MB of memory, and may use ${most} MB`;
   }
 
-  /** It gets no new clients, answers those that it has, and ends. */
+  /** Graceful shutdown: accepts no new clients, drains open requests, then stops the processes. */
   async stop(): Promise<void> {
     this.isStopping = true;
     const hasServed = this.isReady;
     this.#update('stopping');
     if (hasServed) await this.tracker.drain();
-    // Answers that go on may take until the program has ended.
+    // Open responses may continue until the program exits.
     void this.#pool?.close().catch(() => undefined);
     const group = this.#group;
     if (group === undefined) return;
     await group.end(this.task.stopMs);
     this.#group = undefined;
-    // What it printed last arrives a moment later.
+    // Its last output arrives a moment later.
     await Promise.race([group.ended, pause(outputMsMax)]);
     this.#log.note('The instance was stopped.');
   }
@@ -133,7 +133,7 @@ export class Program extends Instance implements Backend {
     else if (this.problem !== problem) this.setState(state, problem, this.sinceMs);
   }
 
-  /** Starts it again and again until it is stopped. */
+  /** Restarts the program with exponential backoff until the instance is stopped. */
   async #supervise(): Promise<void> {
     let waitMs = restartFirstMs;
     while (!this.isStopping) {
@@ -150,13 +150,13 @@ export class Program extends Instance implements Backend {
     }
   }
 
-  /** Runs it once. Returns how it ended. */
+  /** Runs the program once. Returns the reason for its exit. */
   async #run(): Promise<string> {
     const release = await this.machine.releases.folderOf(this.task);
     const services = await this.machine.servicesFor(this.task);
     this.#port = await freePort();
     if (this.task.isOnce) await this.machine.isAlone;
-    // Nobody would end what starts after a stop.
+    // A process that starts after `stop` would never be stopped.
     if (this.isStopping) return '';
     const group = this.#start(release, services);
     this.#group = group;
@@ -195,7 +195,7 @@ export class Program extends Instance implements Backend {
     this.#pool = newPool(`${host.includes(':') ? `[${host}]` : host}:${this.#port}`);
   }
 
-  /** Resolves when it has ended, or must be ended: with the reason. */
+  /** Resolves with the reason when the program exits or fails its health checks. */
   #failureOf(group: ProcessGroup): Promise<string> {
     const { check: path, startMs: startMsMax = startMsDefault } = this.task;
     const onResult = (isReady: boolean, problem: string, host: string): void => {

@@ -3,19 +3,19 @@ import { renameSync } from 'node:fs';
 import { chmod, lchown, lstat, readdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
-/** What is being deleted has a name that begins so. It is left if its process ends meanwhile. */
+/** The name prefix of files that are being deleted. They remain if the process exits meanwhile. */
 export const removedName = '.removed-';
 
 /**
- * Removes a folder or a file: its name is free at once, and its data is deleted after that. Never rejects: what cannot be
- * deleted is left too.
+ * Removes a folder or a file. Its name is free at once, and its data is deleted afterwards. Never rejects: files that
+ * cannot be deleted remain.
  */
 export async function remove(path: string): Promise<void> {
   const removed = join(dirname(path), removedName + randomBytes(8).toString('hex'));
   try {
     renameSync(path, removed);
   } catch {
-    // There is none.
+    // The path does not exist.
     return;
   }
   await claimFolders(removed)
@@ -25,8 +25,8 @@ export async function remove(path: string): Promise<void> {
 }
 
 /**
- * Gives the folders of a tree to the peer, from the top down. Programs make folders read-only, such as Go's module
- * cache, and one that still runs could swap a folder for a link to other files.
+ * Makes the peer the owner of all folders of a tree, from the top down. Programs make folders read-only, such as Go's
+ * module cache, and a running one could replace a folder by a link to other files.
  */
 async function claimFolders(path: string): Promise<void> {
   const stats = await lstat(path);

@@ -49,7 +49,7 @@ async function ask(path: string, headers: Record<string, string> = {}): Promise<
   return `${response.status} ${await response.text()}`;
 }
 
-/** An answer as it is sent, not unpacked. */
+/** Returns a response as it is sent, without decompressing it. */
 function rawResponse(path: string, headers: Record<string, string>, method: string) {
   return new Promise<{ headers: IncomingHttpHeaders; body: Buffer }>((resolve, reject) => {
     const outgoing = request(address + path, { headers, method }, async (response) => {

@@ -6,18 +6,18 @@ import { join, posix, relative, sep } from 'node:path';
 import type { Task } from '../messages.ts';
 import { type FoundFile, send, sendMissing } from './fileResponse.ts';
 
-/** Which files a service has, and at which path. `files`: the hash of all files of the release. */
+/** The files of a service and its URL path. `files` is the hash of all files of the release. */
 type Place = Pick<Task, 'files' | 'folder' | 'path' | 'fallback'>;
 
-/** What a path can lead to: a file, a page without its ending, or the page of a folder. */
+/** The extensions that are tried for a path, and for the index page of a folder. */
 const ends = ['', '.html', '.htm'];
 const hidden = /\/\.(?!well-known\/)/;
 /** Files of a release that say how it is built and run. */
 const ownFiles = new Set(['selfman.yaml', 'selfman.yml', 'Procfile', 'package.json', 'package-lock.json']);
-/** The page for paths that lead nowhere. */
+/** The page for 404 responses. */
 const missingPage = '404.html';
 
-/** Serves the files in a folder of a release. Links lead to other files of the release, and nowhere else. */
+/** Serves the files in a folder of a release. Symbolic links are followed only within the release. */
 export class Site {
   readonly #release: string;
   readonly #place: Place;
@@ -34,12 +34,12 @@ export class Site {
     return site;
   }
 
-  /** Resolves when the answer is complete or broken. */
+  /** Resolves when the response is complete or aborted. */
   async serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     try {
       await this.#response(request, response);
     } catch {
-      // The client has left, or the disk fails. Half an answer must not look whole.
+      // The client has left, or the disk has failed. A truncated response must not look complete.
       if (response.headersSent) response.destroy();
       else response.writeHead(500).end('The file cannot be read now.\n');
     }
@@ -63,7 +63,7 @@ export class Site {
     }
   }
 
-  /** The folder knows nothing of the path at which it is served. */
+  /** Returns the path within the folder, without the path at which the service is mounted. */
   #pathOf({ url = '/' }: IncomingMessage): string {
     const { path } = this.#place;
     const own = url.replace(/\?.*$/s, '').slice(path.length > 1 ? path.length : 0);
@@ -78,7 +78,7 @@ export class Site {
       if (found) return found;
     }
     const { fallback } = this.#place;
-    // Missing files are no pages of the application.
+    // A path with an extension is a missing file, not a page of the application.
     return fallback === '' || /\.\w+$/.test(path) ? undefined : this.#open(fallback);
   }
 
@@ -95,7 +95,7 @@ export class Site {
     return undefined;
   }
 
-  /** Where a file of the release really is; undefined if it is missing, outside, or one of its own files. */
+  /** Resolves links. Undefined if the file is missing, outside the release, or one of `ownFiles`. */
   async #realPathOf(name: string): Promise<string | undefined> {
     const real = await realpath(join(this.#release, this.#place.folder, name)).catch(() => undefined);
     if (real !== undefined && ownFiles.has(relative(this.#release, real))) return undefined;
@@ -112,8 +112,8 @@ function decoded(path: string): string {
 }
 
 /**
- * Where the page of a folder is asked for so that its links lead to the files beside it; undefined: it is. What clients
- * write can name no other host there.
+ * Redirect target for a folder without a trailing slash, so that relative links work; undefined: no redirect. The
+ * target is relative, so a client cannot make it name another host.
  */
 function withSlash({ url = '/' }: IncomingMessage): string | undefined {
   const [path = '', ...query] = url.split('?');

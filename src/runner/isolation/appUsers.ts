@@ -10,9 +10,9 @@ interface IdRange {
   readonly count: number;
 }
 
-/** IDs that distributions give to no user. */
+/** IDs that distributions assign to no user. */
 const wideRange: IdRange = { first: 0x7000_0000, count: 0x0f00_0000 };
-/** For containers that have only 65,536 IDs: those of systemd's dynamic users. */
+/** For containers that have only 65,536 IDs: the range of systemd's dynamic users. */
 const narrowRange: IdRange = { first: 61_184, count: 4_336 };
 
 /** Gives each application a user ID of its own, which stays the same across restarts. */
@@ -29,7 +29,7 @@ export class AppUsers {
   /** Returns the user and group ID of an application, from the lower half of the range. Throws if none is left. */
   uidOf(app: string): number {
     const count = this.#range.count / 2;
-    // Other peers on this machine begin elsewhere.
+    // Other peers on this machine start at a different ID.
     const start = createHash('sha256').update(`${this.#folder} ${app}`).digest().readUInt32BE();
     makePrivate(this.#folder);
     for (let i = 0; i < count; i++) {

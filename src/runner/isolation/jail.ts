@@ -2,11 +2,11 @@ import { lstatSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { privateDirectoryMode } from './permissions.ts';
 
-/** Where a command may read and write. */
+/** The folders that a command may read and write. */
 export interface Places {
   /** The files of the release: read-only, unless it is being built. */
   readonly release: string;
-  /** A folder of its own, for temporary files. */
+  /** Its private folder for temporary files. */
   readonly own: string;
   /** For a build or an installation: the folder with downloaded packages. */
   readonly packages?: string;
@@ -29,7 +29,7 @@ const caches = ['_cacache', '_npx', 'pnpm', 'yarn'];
 export function jailArguments({ release, own, packages }: Places, etc = '/etc'): readonly string[] {
   const prefix = dirname(dirname(process.execPath));
   const node = prefix.startsWith('/usr') ? [] : ['bin', 'lib', 'include', 'ssl'].map((name) => join(prefix, name));
-  // They may have the token of a registry.
+  // They may contain the token of a registry.
   const npmSettings = [join(etc, 'npmrc'), join(prefix, 'etc/npmrc')];
   return [
     ...['--unshare-user', '--uid', '1000', '--gid', '1000', '--unshare-pid', '--unshare-ipc', '--unshare-uts'],
@@ -58,7 +58,7 @@ function statsOf(path: string): ReturnType<typeof lstatSync> {
   try {
     return lstatSync(path);
   } catch {
-    // It is missing, or closed to the peer.
+    // It is missing, or the peer has no access.
     return undefined;
   }
 }
@@ -71,7 +71,7 @@ function hideFile(path: string): readonly string[] {
   return ['--dev-bind', '/dev/null', path];
 }
 
-/** The jail of a root peer can read files of root, so what other users cannot read is left out. */
+/** The jail of a root peer can read root's files, so files that other users cannot read are omitted. */
 function bindPublic(path: string): readonly string[] {
   return isPublic(path) ? [...bindReadOnly(path), ...hidePrivate(path)] : [];
 }
@@ -98,7 +98,7 @@ function bindCaches(packages: string): readonly string[] {
   });
 }
 
-/** Returns what an operator can do about a jail that does not start. `error`: from `bwrap`; undefined: it is missing. */
+/** Returns advice for a jail that does not start. `error` is the output of `bwrap`, or undefined if that is missing. */
 export function jailAdvice(error: string | undefined): string {
   if (error === undefined) return 'install bubblewrap';
   const quoted = `bubblewrap fails with "${error}"`;

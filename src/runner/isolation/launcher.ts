@@ -10,7 +10,7 @@ import { jailAdvice, jailArguments, type Places } from './jail.ts';
 import type { MemoryGroup } from './memoryGroups.ts';
 import { closeToOthers } from './permissions.ts';
 
-/** How a command is started. */
+/** The command line and user with which a command is started. */
 export interface Launch {
   readonly words: readonly string[];
   /** The user that the first process runs as; undefined: that of the peer. */
@@ -36,16 +36,16 @@ const hiddenPrefix = 'SELFMAN_ENV_';
 /** No application has this name. */
 const probeApp = '_probe';
 
-/** Starts commands apart from their peer and from other applications, as far as this machine can. */
+/** Isolates commands from their peer and from other applications, as far as this machine allows. */
 export class Launcher {
-  /** The best that this machine can do. */
+  /** The strongest isolation that this machine supports. */
   readonly isolation: Isolation;
-  /** What would give this machine a jail. */
+  /** Tells the operator how to enable jails on this machine. */
   readonly advice: string;
   readonly #users: AppUsers;
   readonly #bwrap = findProgram('bwrap');
   readonly #setpriv = findProgram('setpriv', systemFolders);
-  /** That of BusyBox only sets no-new-privileges. */
+  /** The `setpriv` of BusyBox only sets no-new-privileges. */
   readonly #canSetGroups = this.#setpriv !== undefined && /--groups/.test(helpOf(this.#setpriv));
 
   /** `data`: the folder of the peer, `apps`: the one for applications in it. */
@@ -70,8 +70,8 @@ export class Launcher {
   }
 
   /**
-   * Returns the launch and its environment. The first programs have the rights of the peer, so variables such as
-   * `LD_PRELOAD` pass them under other names. Values never appear among the arguments, which every user can read.
+   * Returns the launch and its environment. The wrapper programs run with the peer's rights, so variables such as
+   * `LD_PRELOAD` pass through them under other names. Values never appear in the arguments, which every user can read.
    */
   launch(request: LaunchRequest): Launch & { readonly env: Record<string, string> } {
     const { command, shell, places, memoryGroup } = request;

@@ -24,7 +24,7 @@ export class MemoryGroup {
     return /^oom_kill [1-9]/m.test(attempt(() => readFileSync(join(this.#path, 'memory.events'), 'utf8')) ?? '');
   }
 
-  /** One that still has processes stays until the next runner starts. */
+  /** A cgroup that still has processes stays until the next runner starts. */
   remove(): void {
     attempt(() => rmdirSync(this.#path));
   }

@@ -3,7 +3,7 @@ import { chmod, lchown, lstat, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { remove } from '../instance/removal.ts';
 
-/** Modes of what only the peer uses, and of directories on the way to what applications use. */
+/** Modes of the peer's private files, and of the parent directories of application files. */
 export const privateFileMode = 0o600;
 export const privateDirectoryMode = 0o700;
 const passageMode = 0o711;
@@ -11,13 +11,13 @@ const passageMode = 0o711;
 const ownUid = process.getuid?.() ?? 0;
 const ownGid = process.getgid?.() ?? 0;
 
-/** Creates a directory that others can pass through but not list. */
+/** Creates a directory that others can traverse but not list. */
 export function makePassage(path: string): void {
   mkdirSync(path, { recursive: true, mode: passageMode });
   claim(path, passageMode);
 }
 
-/** Creates a directory of the peer. The application with `uid` can pass through it; undefined: no other user can. */
+/** Creates a directory of the peer. Only the application with `uid`, if given, can traverse it. */
 export function makePrivate(path: string, uid?: number): void {
   mkdirSync(path, { recursive: true, mode: privateDirectoryMode });
   claim(path, uid === undefined ? privateDirectoryMode : 0o710, uid);
@@ -28,7 +28,7 @@ function claim(path: string, mode: number, gid = ownGid): void {
   chmodSync(path, mode);
 }
 
-/** Creates the directories for applications, and closes what an earlier version left open to other users. */
+/** Creates the directories for applications, and restricts those that an earlier version left open to other users. */
 export function restrictAppsFolder(folder: string): void {
   const [releases, run] = [join(folder, 'releases'), join(folder, 'run')];
   for (const path of [folder, releases, run]) makePassage(path);
@@ -36,7 +36,7 @@ export function restrictAppsFolder(folder: string): void {
   for (const path of pathsIn(releases)) closeToOthers(path);
   for (const path of pathsIn(run)) {
     const stats = lstatSync(path, { throwIfNoEntry: false });
-    // Programs could write here once, and may have left links.
+    // Earlier versions let programs write here, so they may have left links.
     if (!stats?.isDirectory() || stats.uid !== ownUid) void remove(path);
     else for (const one of [path, ...pathsIn(path)]) closeToOthers(one);
   }
@@ -51,7 +51,7 @@ function pathsIn(folder: string): readonly string[] {
   }
 }
 
-/** Takes all rights from other users, if they have any. */
+/** Removes all permissions of other users. */
 export function closeToOthers(path: string): void {
   try {
     const stats = lstatSync(path);
@@ -61,7 +61,7 @@ export function closeToOthers(path: string): void {
   }
 }
 
-/** Gives a tree to the user of an application. No other user may be able to write to it yet. */
+/** Makes the user of an application the owner of a tree. No other user may have write access to it yet. */
 export async function handOver(path: string, uid: number): Promise<void> {
   if ((await lstat(path)).isDirectory()) await forEntries(path, (inner) => handOver(inner, uid));
   await lchown(path, uid, uid);
@@ -69,7 +69,7 @@ export async function handOver(path: string, uid: number): Promise<void> {
 
 /**
  * Takes a tree back from a program that could write to it, and strips special mode bits. The application with `uid` can
- * still read it. Each directory is closed before its entries are read, so none can be swapped for a link meanwhile.
+ * still read it. Each directory is restricted before its entries are read, so none can be replaced by a link meanwhile.
  */
 export async function takeBack(path: string, uid: number | undefined): Promise<void> {
   const stats = await lstat(path);

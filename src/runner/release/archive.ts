@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { create, extract, type ReadEntry } from 'tar';
 import { makePrivate, privateDirectoryMode, privateFileMode } from '../isolation/permissions.ts';
 
-/** Not part of a release: packages are installed where it runs, and caches belong to one machine. */
+/** Not part of a release: packages are installed on each peer, and caches belong to one machine. */
 const leftOut = /^(\.\/)?(node_modules|\.next\/cache|\.git)(\/|$)/;
 
 function isExecutable(mode = 0): boolean {

@@ -5,9 +5,9 @@ import { makePrivate } from '../isolation/permissions.ts';
 import type { Task } from '../messages.ts';
 import { unpack } from './archive.ts';
 
-/** What the folders of releases need of their machine. */
+/** The services of the machine that release folders need. */
 export interface ReleaseFoldersHost {
-  /** Resolves when no installation of a former runner goes on. */
+  /** Resolves when no installation of a previous runner is in progress. */
   readonly isAlone: Promise<void>;
   /** Returns the user of a task; undefined: that of the peer. */
   uidOf(task: Task): number | undefined;
@@ -16,7 +16,7 @@ export interface ReleaseFoldersHost {
   changed(): void;
 }
 
-/** The folders with the files and packages of releases. Each is whole or missing. */
+/** The folders with the files and packages of releases. Each is complete or absent. */
 export class ReleaseFolders {
   readonly #host: ReleaseFoldersHost;
   /** By folder, so that two instances of a release install it once. */
