@@ -8,7 +8,7 @@ import type { Failure, Plan } from './plan.ts';
 /** The commands that a client queued between MULTI and EXEC. */
 export class Transaction {
   readonly plans: Plan[] = [];
-  /** Where users have rights: why the client may not run a queued command any more. */
+  /** Checks the permissions of each queued command again at EXEC. Empty in a system without users. */
   readonly checks: (() => Failure | undefined)[] = [];
   bytes = 0;
   /** A command could not be queued, so EXEC will refuse. */
@@ -19,7 +19,7 @@ export class Transaction {
   }
 }
 
-/** What WATCH found for a key. */
+/** The state of a key at the time of WATCH. */
 interface WatchedKey {
   readonly version: number;
   /** Set if the key did not exist: the position in the change feed of its cell. Every later change comes after it. */
@@ -33,11 +33,11 @@ export class Client {
   readonly openedMs: number;
   lastRequestMs: number;
   lastCommand = 'NULL';
-  /** Whose rights it has. */
+  /** The user whose rights it has. */
   user = defaultUser;
-  /** What its keys begin with in the store of the system: it belongs to an application, and sees no others. */
+  /** The key prefix of an application's store. Such a client sees no other keys. */
   space: Key = '';
-  /** It has proved to be that user. */
+  /** It has authenticated as that user. */
   isLoggedIn = false;
   /** RESET logs a client out, and connection pools keep it open after that. */
   hasEverLoggedIn = false;
@@ -69,7 +69,7 @@ export class Client {
     this.lastRequestMs = nowMs;
   }
 
-  /** `space`: what the keys of the user of a store begin with. */
+  /** `space`: the key prefix, for the user of a store. */
   logIn(user: string, space: Key = ''): void {
     this.user = user;
     this.space = space;

@@ -23,7 +23,7 @@ interface BlockedClientList {
   release(id: ConnectionId, error: string | undefined): boolean;
 }
 
-/** What commands can use besides their own client. */
+/** The services that commands can use besides their own client. */
 export interface CommandContext {
   readonly world: World;
   readonly identity: Identity;

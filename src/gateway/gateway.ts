@@ -43,7 +43,7 @@ export interface GatewayInit {
   readonly admission?: AdmissionPolicy;
   /** A lower limit for the number of clients, if the process may open few files. */
   readonly clientsMax?: number;
-  /** Who may log in. Without it everybody may do everything. */
+  /** The users that may log in. Without it all clients may run all commands. */
   readonly users?: UserDirectory | undefined;
   /** The stores of applications, whose users see only keys of their own. */
   readonly stores?: StoreUsers | undefined;
@@ -92,7 +92,7 @@ class ClientRegistry implements ConnectionHost {
   readonly #connections = new Map<ConnectionId, Connection>();
   /** Connections whose clients do not read what was written to them. */
   readonly #congested = new Set<Connection>();
-  /** Reply slots whose command is with the store, by the tag of the call. */
+  /** Reply slots whose command is in flight, by the tag of the call. */
   readonly #inFlight = new IntMap<ReplySlot>();
   readonly #admission: Admission;
   readonly #admissionQueue: AdmissionQueue;
@@ -153,7 +153,7 @@ class ClientRegistry implements ConnectionHost {
     this.#awaitLogin(client);
   }
 
-  /** Disconnects a client that does not log in: it would keep the place of one that does. */
+  /** Disconnects a client that does not log in in time, because it occupies a connection slot. */
   #awaitLogin(client: Client): void {
     const { users } = this.#commandContext;
     if (users === undefined) return;
@@ -177,8 +177,8 @@ class ClientRegistry implements ConnectionHost {
   }
 
   /**
-   * Of the connections that do not read, the one that holds most. Such a connection may hold more than others until
-   * memory runs short.
+   * Returns the congested connection that holds most memory. Such a connection may hold more than others until memory
+   * runs short.
    */
   #greediest(what: 'waitingBytes' | 'replyBytes'): Connection | undefined {
     let largestBacklog: Connection | undefined;
@@ -385,7 +385,7 @@ class ClientRegistry implements ConnectionHost {
     this.#later.tell(connection);
   }
 
-  /** Users have changed: clients of those that are gone or off are disconnected. */
+  /** Disconnects the clients of users that were deleted or disabled. */
   #dropStrangers(): void {
     const { users } = this.#commandContext;
     if (users === undefined) return;

@@ -20,7 +20,7 @@ export const wordBytesMax = 64;
 export const textBytesMax = 512;
 /** The longest pattern for names, and the longest total of all patterns in one request. */
 export const patternBytesMax = 16 * 1024;
-/** Bytes of one connection that are not parsed yet: an incomplete request and what follows it. */
+/** Bytes of one connection that are not parsed yet: an incomplete request and the data after it. */
 export const queryBytesMax = 32 * 1024 * 1024;
 /** The same for all connections together. */
 export const queryBytesTotalMax = 512 * 1024 * 1024;
@@ -37,11 +37,13 @@ export const passwordBitsMax = 4_096;
 export const loginBytesMax = 64 * 1024;
 /** A client that has not logged in after this time is disconnected. Longer than `loginDelayMsMax`. */
 export const loginMsMax = 15_000;
-/** Wrong passwords of a host that are answered at once. Later answers wait, each twice as long as the one before. */
+/** Wrong passwords from one host that are answered at once. The delay of later replies doubles each time. */
 export const wrongLoginsFree = 5;
 export const loginDelayFirstMs = 100;
 export const loginDelayMsMax = 10_000;
-/** After this time without a wrong password the host begins anew. Number of hosts that are remembered. */
+/**
+ * The count of a host is reset after this time without a wrong password. Below: the number of hosts that are tracked.
+ */
 export const loginForgetMs = 600_000;
 export const loginAddressesMax = 10_000;
 
@@ -51,11 +53,11 @@ export const clientsMax = 9_000;
 export const requestsMax = 1024;
 /** Bytes of requests that wait for their reply. */
 export const requestBytesMax = 16 * 1024 * 1024;
-/** Commands that a new connection may have with the store at once, before the size of its replies is known. */
+/** Commands that a new connection may have in flight, before the size of its replies is known. */
 export const windowInitial = 8;
 /** Target for the bytes of replies in progress for one connection. */
 export const repliesBytesMax = 16 * 1024 * 1024;
-/** Bytes of requests that a connection may have with the store at first, and at least. One request always may. */
+/** The initial and minimum window for the bytes of requests in flight. One request is always allowed. */
 export const windowBytesMin = 64 * 1024;
 /** That number is halved when a response takes this much longer than twice the fastest one of the connection. */
 export const queueingMsMax = 100;
@@ -71,7 +73,7 @@ export const replyBytesTotalMax = 256 * 1024 * 1024;
 export const sparingBytes = 64 * 1024 * 1024;
 /** A client with more than `repliesBytesMax` of held replies that reads nothing for this time is disconnected too. */
 export const deafMsMax = 10_000;
-/** The slowest rate at which a client may read. It gets more time if much is on its way to it. */
+/** The slowest rate at which a client may read. It gets more time if much data is in transit. */
 export const slowestBytesPerMs = 64;
 /** A reply writer whose buffer grew above this is not reused. */
 export const writerBytesMax = 1024 * 1024;
@@ -100,8 +102,8 @@ export const recheckMs = 250;
 // Overload.
 /**
  * See `AdmissionPolicy`. If a leader does not answer within its `leaderSilenceMs`, the store sends the command again,
- * so the target always stays below that. `callsMin` is what one connection may have in progress, so that a single
- * client is never refused.
+ * so the target always stays below that. `callsMin` is the limit of one connection, so that a single client is never
+ * refused.
  */
 export const admissionPolicy = {
   callsInitial: 2_048,
@@ -123,7 +125,7 @@ export const reviewMs = 50;
 // Listing keys.
 /** Scan positions that are remembered. */
 export const cursorsMax = 16_384;
-/** Keys that one step of a scan looks at. */
+/** Keys that one step of a scan examines. */
 export const scanRowsMax = 10_000;
 /** Bytes of keys that KEYS collects. */
 export const keysBytesMax = 32 * 1024 * 1024;

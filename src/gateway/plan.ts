@@ -5,7 +5,7 @@ import type { ReplyWriter } from './protocol/replyWriter.ts';
 /** Writes an answer of the store as a Redis reply. */
 export type RenderReply = (reply: ReplyWriter, answer: Answer) => void;
 
-/** How a request is executed. It copies what it needs of the request, because it outlives those bytes. */
+/** How a request is executed. It copies the arguments that it needs, because it outlives the bytes of the request. */
 export type Plan =
   /** Answered by this peer alone, after all earlier replies. */
   { readonly kind: 'say'; readonly say: (reply: ReplyWriter) => void } | Failure | Ask;
@@ -16,7 +16,7 @@ export interface Failure {
   readonly error: string;
   /** The command cannot be queued for EXEC, and EXEC will refuse the transaction. */
   readonly abortsTransaction?: boolean;
-  /** How long it waits before it begins: a wrong password. */
+  /** The delay before the reply, after a wrong password. */
   readonly delayMs?: number;
 }
 
@@ -32,11 +32,11 @@ export interface Ask {
    * may have arrived. Inside a transaction it does not wait.
    */
   readonly waitMs?: number;
-  /** How long it waits before it begins: a password that may be wrong. */
+  /** The delay before the command is sent, for a password that may be wrong. */
   readonly delayMs?: number;
   /** The command is about the system's own records, which users reach only through commands such as ACL. */
   readonly isRecord?: boolean;
-  /** Of many keys the reply shows only those that the user may use. */
+  /** The reply lists only the keys that the user may use. */
   readonly isFiltered?: boolean;
 }
 

@@ -3,7 +3,7 @@ import { failure, type Result, success } from '../base/index.ts';
 import { type Credential, newAuthority, publicKeyHashOf } from './certificate.ts';
 import { caWarningDays, earliestClockMs, retiredAuthoritiesMax } from './limits.ts';
 
-/** The authority of a system, and those that it has replaced. */
+/** The certificate authority of a system, and those that it has replaced. */
 export interface Authorities {
   readonly authority: Credential;
   /** The newest first. Missing if the authority was never replaced. */
@@ -14,7 +14,7 @@ const dayMs = 86_400_000;
 const keyPattern = /-----BEGIN PRIVATE KEY-----[^-]+-----END PRIVATE KEY-----/g;
 const certificatePattern = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
-/** All of them, the current one first. */
+/** Returns all authorities, the current one first. */
 export function listOf({ authority, retired = [] }: Authorities): readonly Credential[] {
   return [authority, ...retired];
 }
@@ -39,7 +39,7 @@ export function textOfAuthorities(authorities: Authorities): string {
 }
 
 /**
- * Parses what `textOfAuthorities` wrote, with any line ends. Undefined if a key is missing or damaged, or its
+ * Parses the output of `textOfAuthorities`, with any line endings. Undefined if a key is missing or damaged, or its
  * certificate was not made by Selfman: peers could not sign with it.
  */
 export function authoritiesIn(text: string): Authorities | undefined {
@@ -62,25 +62,27 @@ function unindented(pem: string): string {
   return pem.replaceAll(/\s*[\r\n]\s*/g, '\n');
 }
 
-/** Why certificates made now would be invalid; undefined if the clock may be right. */
+/** Returns why certificates created now would be invalid; undefined if the clock is plausible. */
 export function clockProblem(nowMs: number): string | undefined {
   if (nowMs >= earliestClockMs) return undefined;
   return `the clock of this machine says ${dayOf(nowMs)}, so its certificates are invalid. Set the clock`;
 }
 
-/** A new authority, unless the clock is wrong: its certificate would have expired when the clock is set. */
+/**
+ * Creates an authority. Fails if the clock is wrong, because the certificate would have expired once the clock is set.
+ */
 export function createAuthority(nowMs: number): Result<Credential, string> {
   const problem = clockProblem(nowMs);
   return problem === undefined ? success(newAuthority(nowMs)) : failure(`${problem} and try again`);
 }
 
-/** The same authority with a valid certificate, if an older version made it under a wrong clock; else undefined. */
+/** Reissues the certificate of an authority that an older version created under a wrong clock; else undefined. */
 export function repairedAuthority(authority: Credential, nowMs: number): Credential | undefined {
   const isVoid = expiryOf(authority) < earliestClockMs && clockProblem(nowMs) === undefined;
   return isVoid ? newAuthority(nowMs, authority.key) : undefined;
 }
 
-/** A sentence during the last year of an authority. */
+/** Returns a warning during the last year of an authority. */
 export function expiryWarning(authority: Credential, nowMs: number): string | undefined {
   const expiresMs = expiryOf(authority);
   if (expiresMs - nowMs > caWarningDays * dayMs) return undefined;

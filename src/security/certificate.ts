@@ -38,14 +38,14 @@ export function newKey(): string {
   return privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
 }
 
-/** A certificate authority: a key, and the certificate that it signed for itself. Its name is that of the system. */
+/** Creates a certificate authority: a key and a self-signed certificate. Its name identifies the system. */
 export function newAuthority(nowMs: number, key = newKey()): Credential {
   return { key, certificate: authorityCertificate(key, key, nowMs) };
 }
 
 /**
- * The certificates that lead from the first authority to the last, the oldest. Each is signed by the one before it in
- * time, so a client that trusts any of them accepts the chain.
+ * Returns the chain from the current authority to the oldest. Each certificate is signed by its predecessor, so a
+ * client that trusts any of them accepts the chain.
  */
 export function chainOf(authorities: readonly Credential[], nowMs: number): string {
   const links = authorities.map(({ key, certificate }, i) => {
@@ -58,7 +58,7 @@ export function chainOf(authorities: readonly Credential[], nowMs: number): stri
 function authorityCertificate(key: string, issuerKey: string, nowMs: number): string {
   const extensions = [
     extension(ids.basicConstraints, true, sequence(boolean(true))),
-    // Signs certificates and lists of removed ones.
+    // May sign certificates and revocation lists.
     extension(ids.keyUsage, true, bitString(Uint8Array.of(0b0000_0110), 1)),
   ];
   const validity = [nowMs - certificateDaysBack * dayMs, nowMs + caDaysMax * dayMs] as const;
@@ -71,8 +71,8 @@ function authorityNameOf(key: string): Uint8Array {
 }
 
 /**
- * A certificate for a peer, for connections that it makes and that it accepts. `names` are host names and IP addresses.
- * It began to hold long ago, so that clocks may differ.
+ * Creates a peer's certificate, for both client and server use. `names` are host names and IP addresses. It is
+ * backdated to tolerate clock skew.
  */
 export function newCertificate(authority: Credential, key: string, names: readonly string[], nowMs: number): string {
   const [first = ''] = names;
@@ -90,12 +90,12 @@ export function newCertificate(authority: Credential, key: string, names: readon
   return signed({ subject: nameOf(first), issuer, publicKey: publicKeyOf(key), validity, extensions }, authority.key);
 }
 
-/** SHA-256 of a public key as DER (SubjectPublicKeyInfo): what an invitation has of the authority. */
+/** SHA-256 of a public key as DER (SubjectPublicKeyInfo). Invitations identify the authority by it. */
 export function hashOfKey(publicKey: Uint8Array): Buffer {
   return createHash('sha256').update(publicKey).digest();
 }
 
-/** The hash by which the system remembers the key in a certificate. */
+/** The hash that identifies the key of a certificate. */
 export function keyHashIn({ publicKey }: X509Certificate): Buffer {
   return hashOfKey(publicKey.export({ type: 'spki', format: 'der' }));
 }
@@ -105,12 +105,12 @@ export function authorityHashOf({ certificate }: Pick<Credential, 'certificate'>
   return keyHashIn(new X509Certificate(certificate));
 }
 
-/** The hash by which the system remembers the key of a peer. */
+/** The hash that identifies the key of a peer. */
 export function publicKeyHashOf(key: string): string {
   return hashOfKey(publicKeyOf(key)).toString('hex');
 }
 
-/** The public half of a private key in PEM, as DER. */
+/** Returns the public key, as DER, of a private key in PEM. */
 export function publicKeyOf(key: string): Buffer {
   return createPublicKey(createPrivateKey(key)).export({ type: 'spki', format: 'der' });
 }

@@ -5,11 +5,11 @@ import { handshakeMsMax, localSilenceMsMax } from './limits.ts';
 import type { PeerCredential } from './peerCredential.ts';
 import { SecureAcceptor, SortedConnections } from './secureSocket.ts';
 
-/** What a port for clients does with a connection. */
+/** The handlers for the connections of a client port. */
 interface ClientPortHost {
-  /** It is encrypted, or comes from this machine. */
+  /** The connection is encrypted, or comes from this machine. */
   accepted(socket: Socket): void;
-  /** It is plain and comes from another machine: says what to do, and closes it. */
+  /** The connection is plain and comes from another machine. Replies with advice, and closes it. */
   refusePlain(socket: Socket): void;
   failed(reason: string): void;
 }
@@ -45,7 +45,7 @@ export class ClientPort {
   }
 }
 
-/** Within a machine both ends have the same address, or the other one is on the loopback. */
+/** A local connection has the same address at both ends, or comes from loopback. */
 function isOfThisMachine({ remoteAddress = '', localAddress }: Socket): boolean {
   return remoteAddress !== '' && (remoteAddress === localAddress || isLoopback(remoteAddress));
 }

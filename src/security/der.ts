@@ -30,12 +30,12 @@ export function set(...parts: readonly Uint8Array[]): Uint8Array {
   return element(tags.set, Buffer.concat(parts));
 }
 
-/** An element with a tag that only its place explains. `isWhole`: the content is an element itself. */
+/** An element with a context-specific tag. `isWhole`: the content is an element itself. */
 export function tagged(number: number, content: Uint8Array, isWhole: boolean): Uint8Array {
   return element((isWhole ? 0xa0 : 0x80) + number, content);
 }
 
-/** A number of any length, highest byte first. */
+/** An unsigned integer of any length, big-endian. */
 export function integer(bytes: Uint8Array): Uint8Array {
   return element(tags.integer, bytes[0]! >= 128 ? Uint8Array.of(0, ...bytes) : bytes);
 }
@@ -44,7 +44,7 @@ export function boolean(isTrue: boolean): Uint8Array {
   return element(tags.boolean, Uint8Array.of(isTrue ? 255 : 0));
 }
 
-/** Bits that do not fill their last byte leave its lowest ones unused. */
+/** `unusedBits`: the number of low bits of the last byte that are padding. */
 export function bitString(bytes: Uint8Array, unusedBits = 0): Uint8Array {
   return element(tags.bitString, Uint8Array.of(unusedBits, ...bytes));
 }

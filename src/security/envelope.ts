@@ -24,7 +24,7 @@ export function sealFor(publicKey: string, text: string): string {
   return [sender, content, encrypting.getAuthTag()].map((part) => part.toString('base64')).join('.');
 }
 
-/** Opens what `sealFor` made, with the private key as PEM. Undefined if it is for another key or was changed. */
+/** Decrypts the result of `sealFor` with the private key as PEM. Undefined if it is for another key or was modified. */
 export function openWith(key: string, envelope: string): string | undefined {
   const [sender = '', content = '', tag = ''] = envelope.split('.');
   try {

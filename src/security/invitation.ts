@@ -2,11 +2,11 @@ import { randomBytes } from 'node:crypto';
 import { failure, type Result, success } from '../base/index.ts';
 import { checked, checkedText } from './lineText.ts';
 
-/** What a machine needs to join a secured system: it can check the system before it says anything. */
+/** The data that a machine needs to join a secured system. It can authenticate the system before it sends a secret. */
 export interface Invitation {
   /** The first 160 bits of the SHA-256 of the authority's public key. */
   readonly authorityHash: Uint8Array;
-  /** Names the invitation in the records of the system. */
+  /** Identifies the invitation in the records of the system. */
   readonly id: string;
   /** 128 bits, known to the invited machine alone. */
   readonly secret: string;
@@ -25,14 +25,14 @@ export function newInvitation(authorityHash: Uint8Array, contacts: readonly stri
   return { authorityHash: authorityHash.subarray(0, authorityHashBytes), id, secret, contacts };
 }
 
-/** One word to copy: `sm1-…@host:port,host:port`. */
+/** Formats an invitation as one word to copy: `sm1-…@host:port,host:port`. */
 export function textOfInvitation({ authorityHash, id, secret, contacts }: Invitation): string {
   const bytes = Buffer.concat([authorityHash, Buffer.from(id + secret, 'hex')]);
   const addresses = contacts.join(',').toLowerCase();
   return `${prefix}${checkedText(bytes, addresses)}@${addresses}`;
 }
 
-/** Letters may be capital ones, and spaces around the text do not matter. */
+/** Accepts upper case, and ignores surrounding white space. */
 export function parseInvitation(text: string): Result<Invitation, string> {
   const match = /^sm(\d+)-([0-9a-z]+)@(\S+)$/.exec(text.trim().toLowerCase());
   if (match === null) return failure(incomplete);

@@ -18,7 +18,7 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.close();
 });
 
-/** A peer that accepts the newcomer with the key `welcomed`, and what it was asked. */
+/** Starts a peer that accepts the newcomer with the key `welcomed`, and records its requests. */
 async function peer(
   authority: Credential,
   retired: readonly Credential[] = [],
@@ -58,7 +58,7 @@ test('a system with another key is told nothing, and a forged chain neither', as
   expect(await redeemInvitation(newInvitation(hashOf(own), [foreign.at]), welcomed)).toMatchObject({
     error: expect.stringMatching(/^Another system answers at .*\. Nothing was sent/),
   });
-  // It shows the right certificate, but has signed its own with another key.
+  // It presents the right certificate, but has signed its own with another key.
   const forger = await peer({ key: other.key, certificate: own.certificate });
   const found = await redeemInvitation(newInvitation(hashOf(own), [forger.at]), welcomed);
   expect(found.ok).toBe(false);

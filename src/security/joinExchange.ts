@@ -10,25 +10,25 @@ import { readLine } from './lineSocket.ts';
 import { chainIn } from './peerChain.ts';
 import { peersName } from './peerCredential.ts';
 
-/** What a newcomer says once the system has proved its identity. */
+/** The request that a newcomer sends once it has authenticated the system. */
 export interface JoinRequest {
   readonly id: string;
   readonly secret: string;
   /** The hash of the newcomer's key. */
   readonly key: string;
   /**
-   * It has proved that it holds that key, so it may ask again if the answer did not arrive. Anybody can read the hash
-   * from a certificate. Version 0.3.0 sends no proof.
+   * It has proved that it holds that key, so it may retry if the reply was lost. The hash alone is no proof, because it
+   * can be read from a certificate. Version 0.3.0 sends no proof.
    */
   readonly isProven: boolean;
 }
 
-/** What a newcomer gets, and the address of its machine on the way to the system. */
+/** The reply that a newcomer got, and the local address from which it reached the system. */
 interface Joined extends Welcome {
   readonly ownHost: string;
 }
 
-/** What it gets: it can prove from then on that it belongs to the system. */
+/** The reply to a newcomer: the keys with which it proves that it belongs to the system. */
 export interface Welcome extends Authorities {
   /** Addresses of peers. */
   readonly contacts: readonly string[];
@@ -36,7 +36,7 @@ export interface Welcome extends Authorities {
 
 type Reply = { readonly welcome: Welcome } | { readonly refusal: string };
 
-/** Serves a connection that did not prove to be a peer: it may only redeem an invitation. */
+/** Serves a connection that did not authenticate as a peer. It may only redeem an invitation. */
 export async function serveNewcomer(
   socket: TLSSocket,
   redeem: (request: JoinRequest) => Promise<Result<Welcome, string>>,
@@ -48,7 +48,7 @@ export async function serveNewcomer(
   socket.end(`${JSON.stringify(reply)}\n`, () => socket.destroy());
 }
 
-/** Undefined if the line is invalid, or its proof is. */
+/** Returns undefined if the line or its proof is invalid. */
 function requestIn(line: string | undefined, socket: TLSSocket): JoinRequest | undefined {
   try {
     const { id, secret, key, publicKey, proof } = JSON.parse(line ?? '') as Record<string, unknown>;
@@ -71,8 +71,8 @@ function challengeOf(socket: TLSSocket): Buffer {
 }
 
 /**
- * Redeems an invitation at the first of its contacts that answers. First it looks whether the system there has the key
- * that the invitation names; a system that has another one learns nothing. `key`: the private key of this machine.
+ * Redeems an invitation at the first of its contacts that responds. It first checks that the system there has the key
+ * that the invitation names, so another system learns nothing. `key`: the private key of this machine.
  */
 export async function redeemInvitation(invitation: Invitation, key: string): Promise<Result<Joined, string>> {
   let reason = '';
@@ -96,7 +96,7 @@ function contactOf(contact: string): { readonly host: string; readonly port: num
   return { host: contact.slice(0, at).replace(/^\[|\]$/g, ''), port: Number(contact.slice(at + 1)) };
 }
 
-/** The certificate of the system that answers at an address, as PEM, if its key has this hash. */
+/** Returns the certificate of the system at an address, as PEM, if its key has this hash. */
 export async function findAuthority(
   contact: string,
   wanted: Uint8Array,

@@ -27,11 +27,11 @@ export interface KnownPeers {
   readonly expelled: readonly string[];
 }
 
-/** What a peer of a secured system needs to prove who it is. Every peer has the key of the authority. */
+/** The keys with which a peer of a secured system authenticates. Every peer has the key of the authority. */
 export interface PeerKeys extends Authorities {
   /** The private key of the peer, as PEM. */
   readonly key: string;
-  /** As the records last said. They count after a restart, until the records are read. */
+  /** The last known peers. They apply after a restart, until the records are read. */
   readonly peers?: KnownPeers;
 }
 
@@ -53,13 +53,16 @@ export function readKeys(folder: string): Result<PeerKeys | undefined, string> {
   );
 }
 
-/** Writes the keys whole or not at all. Only the user of the peer may read them. */
+/** Writes the keys atomically. Only the user of the peer may read them. */
 export function writeKeys(folder: string, keys: PeerKeys): void {
   writePrivate(folder, keyFileName, `${JSON.stringify(keys, undefined, 2)}\n`);
   rmSync(join(folder, joinKeyFileName), { force: true });
 }
 
-/** The key with which a machine redeems an invitation. It is stored first, because a second try must prove the same. */
+/**
+ * Returns the key with which a machine redeems an invitation. It is stored first, because a retry must use the same
+ * key.
+ */
 export function joinKeyIn(folder: string): string {
   const file = join(folder, joinKeyFileName);
   if (!existsSync(file)) writePrivate(folder, joinKeyFileName, newKey());
@@ -67,7 +70,7 @@ export function joinKeyIn(folder: string): string {
 }
 
 function writePrivate(folder: string, name: string, text: string): void {
-  // Instances of applications run as other users, and pass through the folder.
+  // Instances of applications run as other users, and must traverse the folder.
   mkdirSync(folder, { recursive: true, mode: 0o711 });
   const written = join(folder, newKeyFileName);
   synced(openSync(written, 'w', 0o600), (file) => writeFileSync(file, text));

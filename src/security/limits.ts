@@ -1,7 +1,10 @@
-/** How long a certificate of a peer holds, before and after it is made. Together below the 825 days that some clients accept. */
+/**
+ * The validity of a peer's certificate before and after its creation. The total is below the 825 days that some clients
+ * accept.
+ */
 export const certificateDaysBack = 400;
 export const certificateDaysAhead = 365;
-/** How long that of the authority holds: twenty years. */
+/** The validity of the authority's certificate: twenty years. */
 export const caDaysMax = 7_300;
 /** A warning appears this long before the certificate of the authority expires. */
 export const caWarningDays = 365;
@@ -10,14 +13,14 @@ export const retiredAuthoritiesMax = 8;
 /** How often a running peer renews its certificate. It checks every second, because its clock may jump. */
 export const certificateRenewMs = 30 * 86_400_000;
 export const certificateCheckMs = 1_000;
-/** A clock that says less is wrong: this program was released later. */
+/** An earlier time is invalid: this program was released later. */
 export const earliestClockMs = Date.UTC(2026, 0, 1);
 /** How long a failed handshake explains why other peers are missing. Peers dial again sooner than that. */
 export const obstacleKeptMs = 10_000;
 /** A client on the same machine is disconnected if it sends nothing for this time after it has connected. */
 export const localSilenceMsMax = 15_000;
-/** How long the two sides of a connection may take to prove who they are. */
+/** The timeout for mutual authentication. */
 export const handshakeMsMax = 5_000;
-/** Maximum length of what a newcomer and a peer say to each other, and how long the peer may take to answer. */
+/** The maximum size of a message in the join exchange, and the timeout for the peer's reply. */
 export const joinBytesMax = 16_384;
 export const joinReplyMsMax = 15_000;

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 
-/** The next line from a connection; undefined if it is too long, does not come in time, or the connection ends. */
+/** Reads the next line. Undefined if it is too long, on timeout, or if the connection ends. */
 export function readLine(socket: Socket, bytesMax: number, waitMsMax: number): Promise<string | undefined> {
   return new Promise((resolve) => {
     let text = '';

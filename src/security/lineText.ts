@@ -1,16 +1,16 @@
 import { createHash } from 'node:crypto';
 
-/** Without letters that look like digits or like each other. */
+/** Omits letters that resemble digits or each other. */
 const alphabet = '0123456789abcdefghjkmnpqrstvwxyz';
 const checkLength = 3;
 
-/** Bytes as letters and digits for people to copy, with letters at the end by which a mistake shows, also one in the rest of the line. */
+/** Encodes bytes in base32, with a checksum that also covers the rest of the line. */
 export function checkedText(bytes: Uint8Array, rest: string): string {
   const body = encode(bytes);
   return body + checkOf(body + rest);
 }
 
-/** The bytes in such a text; undefined if it is incomplete or has a typing error. */
+/** Decodes such a text; undefined if it is incomplete or the checksum does not match. */
 export function checked(text: string, byteCount: number, rest: string): Uint8Array | undefined {
   const bodyLength = Math.ceil((byteCount * 8) / 5);
   const body = text.slice(0, bodyLength);

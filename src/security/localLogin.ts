@@ -2,7 +2,7 @@ import { createHmac } from 'node:crypto';
 import { listOf } from './authorities.ts';
 import type { PeerKeys } from './keyFile.ts';
 
-/** The user of commands on the machine of a peer. Whoever can read the peer's folder may do everything. */
+/** The user of commands on the machine of a peer. Read access to the peer's folder grants all permissions. */
 export const localUser = 'selfman';
 
 /** Its password on the machine of one peer. */

@@ -2,7 +2,7 @@ import { failure, type Result, success } from '../base/index.ts';
 import { authorityHashBytes } from './invitation.ts';
 import { checked, checkedText } from './lineText.ts';
 
-/** What a machine needs to use a system from afar: a user, and how to know the peers. */
+/** The data that a remote machine needs to use a system: a login, and the means to find and authenticate the peers. */
 interface LoginLine {
   readonly authorityHash: Uint8Array;
   readonly user: string;
@@ -11,7 +11,7 @@ interface LoginLine {
   readonly contacts: readonly string[];
 }
 
-/** One word to copy: `sl1-…:user:password@host:port,host:port`. */
+/** Formats a login as one word to copy: `sl1-…:user:password@host:port,host:port`. */
 export function textOfLogin({ authorityHash, user, password, contacts }: LoginLine): string {
   const rest = `:${user}:${password}@${contacts.join(',')}`;
   return `sl1-${checkedText(authorityHash.subarray(0, authorityHashBytes), rest)}${rest}`;

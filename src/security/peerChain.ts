@@ -2,7 +2,10 @@ import { X509Certificate } from 'node:crypto';
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
 import { retiredAuthoritiesMax } from './limits.ts';
 
-/** The certificates that the other side has shown, its own first; empty if there are none. They are not verified. */
+/**
+ * Returns the certificates that the other side has presented, its own first; empty if there are none. They are not
+ * verified.
+ */
 export function chainIn(socket: TLSSocket): readonly X509Certificate[] {
   const chain: X509Certificate[] = [];
   // Null after the connection has closed.
@@ -14,7 +17,7 @@ export function chainIn(socket: TLSSocket): readonly X509Certificate[] {
   return chain;
 }
 
-/** Whether an authority has signed the first certificate of a chain, itself or through its successors. */
+/** Whether an authority has signed the first certificate of a chain, directly or through its successors. */
 export function descendsFrom(chain: readonly X509Certificate[], authority: X509Certificate): boolean {
   for (const [i, certificate] of chain.entries()) {
     if (certificate.verify(authority.publicKey)) return true;

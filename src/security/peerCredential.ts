@@ -11,13 +11,13 @@ const dayMs = 86_400_000;
 /** Every certificate of a peer has this name, whatever its address is. */
 export const peersName = 'peer.selfman';
 
-/** Which peers may connect, as the records of the system say. */
+/** The peers that may connect, according to the records of the system. */
 export interface Admission extends KnownPeers {
   /** An expelled peer knows the authority's key, so the key alone no longer lets a peer join. */
   readonly isClosed: boolean;
 }
 
-/** Why a peer with a valid certificate is refused. The refused peer is told. */
+/** The reasons for refusing a peer with a valid certificate. The refused peer gets the reason. */
 export const refusals = {
   expelled: 'it was removed from this system',
   unknown: 'it is new, and its key of the system was replaced or is also on an expelled machine',
@@ -35,8 +35,8 @@ interface Remote {
 }
 
 /**
- * The certificate with which a peer proves who it is. The peer signs it itself, so none can expire while a peer is away.
- * It is renewed while the peer runs: connections that are open keep the old one.
+ * The certificate with which a peer authenticates. The peer signs it itself, so it cannot expire while the peer is
+ * down. It is renewed while the peer runs, and open connections keep the old one.
  */
 export class PeerCredential {
   readonly #names: readonly string[];
@@ -50,9 +50,9 @@ export class PeerCredential {
   #obstacle: { readonly text: string; readonly atMs: number } | undefined;
   #madeMs = 0;
   #options: SecureContextOptions = {};
-  /** Called after the admission or the keys have changed: other processes of this peer follow. */
+  /** Called after the admission or the keys have changed, so that other processes of this peer can be updated. */
   onChange: (admission: Admission) => void = () => undefined;
-  /** Called when a peer that this one knows says that this one was expelled. */
+  /** Called when a known peer reports that this one was expelled. */
   onExpelled: () => void = () => undefined;
 
   /** `names`: further host names and IP addresses, at which clients reach the peer. */
@@ -75,7 +75,7 @@ export class PeerCredential {
     return this.#options;
   }
 
-  /** Why TLS keeps this peer from others, with what to do; undefined if nothing is known. */
+  /** The TLS problem that keeps this peer from reaching others, with advice; undefined if none is known. */
   get obstacle(): string | undefined {
     const isRecent = performance.now() - (this.#obstacle?.atMs ?? Number.NEGATIVE_INFINITY) < obstacleKeptMs;
     return clockProblem(this.#wallMs()) ?? (isRecent ? this.#obstacle?.text : undefined);
@@ -87,11 +87,11 @@ export class PeerCredential {
     use(this.#options);
   }
 
-  /** Why the other side of a connection is no peer of this system; undefined if it is one. */
+  /** Returns why the other side of a connection is not a peer of this system; undefined if it is one. */
   objection(socket: TLSSocket, side: 'accepted' | 'dialled' = 'accepted'): string | undefined {
     const chain = chainIn(socket);
     const [certificate] = chain;
-    // An expired certificate may be a forged one as well: only `authorized` tells.
+    // An expired certificate may also be forged: only `authorized` is reliable.
     if (!socket.authorized || certificate === undefined) {
       const clock = this.#clockProblem(socket, certificate);
       if (clock !== undefined && side === 'dialled') this.#recordObstacle(`another peer is refused, because ${clock}`);
@@ -100,7 +100,7 @@ export class PeerCredential {
     const remote = { key: keyHashIn(certificate).toString('hex'), chain };
     const refusal = this.#refusalOf(remote);
     if (refusal !== undefined) return refusals[refusal];
-    // The authority may have been replaced while this peer was down. It still calls others, and learns that from them.
+    // The authority may have been replaced while this peer was down. It still dials others, and learns that from them.
     const isUnsure = this.#admission === undefined && this.#keys.peers?.present.includes(remote.key) === false;
     if (isUnsure && side === 'accepted') return 'it is new, and this peer has not read the list of peers yet';
     this.#connected.set(socket, remote);
@@ -108,14 +108,14 @@ export class PeerCredential {
     return undefined;
   }
 
-  /** The peer at the other end of a connection that this one dialled has refused it. */
+  /** Called when a peer that this one dialled has refused it. */
   onRefused(socket: TLSSocket, refusal: Refusal): void {
     const by = this.#connected.get(socket)?.key;
     if (refusal === 'unknown') this.#recordObstacle(unknownAdvice);
     else if (by !== undefined && (this.#keys.peers?.present.includes(by) ?? true)) this.onExpelled();
   }
 
-  /** Follows the records, and closes the connections of peers that they no longer admit. */
+  /** Applies the records, and closes the connections of peers that they no longer admit. */
   update(keys: PeerKeys, admission: Admission): void {
     const isReplaced = keys.authority.key !== this.#keys.authority.key;
     if (!isReplaced && JSON.stringify(admission) === JSON.stringify(this.#admission)) return;
@@ -130,7 +130,7 @@ export class PeerCredential {
     const { authority, key } = this.#keys;
     const authorities = listOf(this.#keys);
     this.#madeMs = this.#wallMs();
-    // Newcomers look at the certificate of the authority before they say anything.
+    // Newcomers check the certificate of the authority before they send anything.
     const cert = newCertificate(authority, key, this.#names, this.#madeMs) + chainOf(authorities, this.#madeMs);
     this.#options = { key, cert, ca: authorities.map(({ certificate }) => certificate), minVersion: 'TLSv1.3' };
     for (const use of this.#users) use(this.#options);
@@ -141,7 +141,7 @@ export class PeerCredential {
     this.#users.clear();
   }
 
-  /** A known key gets in with a certificate of any authority of the system. A new key needs the current one. */
+  /** A known key is admitted with a certificate of any authority of the system. A new key needs the current one. */
   #refusalOf({ key, chain }: Remote): Refusal | undefined {
     const peers = this.#admission ?? this.#keys.peers;
     if (peers?.expelled.includes(key)) return 'expelled';
@@ -154,7 +154,9 @@ export class PeerCredential {
     this.#obstacle = { text, atMs: performance.now() };
   }
 
-  /** Certificates hold for a year and more in both directions, so one that does not was made by a clock that is far off. */
+  /**
+   * Certificates are valid for more than a year in both directions, so an invalid date means that a clock is far off.
+   */
   #clockProblem(socket: TLSSocket, certificate: X509Certificate | undefined): string | undefined {
     if (!/^CERT_(HAS_EXPIRED|NOT_YET_VALID)$/.test(String(socket.authorizationError))) return undefined;
     const beginMs = Date.parse(certificate?.validFrom ?? '');

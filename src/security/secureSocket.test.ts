@@ -21,7 +21,7 @@ function credential(of = authority, wallMs?: () => number): PeerCredential {
 
 const hashOf = ({ keys }: PeerCredential): string => publicKeyHashOf(keys.key);
 
-/** A port that echoes what peers send, in capitals, and says to others what they are. */
+/** Opens a port that echoes the data of peers in upper case, and tells other clients their status. */
 async function listen(own: PeerCredential): Promise<number> {
   const acceptor = new SecureAcceptor(
     own,
@@ -56,7 +56,7 @@ function replyOf(socket: Socket): Promise<string> {
   return new Promise((resolve) => socket.once('data', (text) => resolve(String(text))).resume());
 }
 
-/** The answer of the peer at a port, or why there is none. */
+/** Returns the reply of the peer at a port, or the reason why there is none. */
 async function say(port: number, own: PeerCredential): Promise<string> {
   const tcp = await dial(port);
   return new Promise((resolve) => {

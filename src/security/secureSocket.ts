@@ -5,21 +5,21 @@ import { type PeerCredential, peersName, type Refusal, refusals } from './peerCr
 
 /** The first byte of a connection that begins with a TLS handshake. */
 const tlsBegin = 0x16;
-/** Sent by the side that was dialled once it has accepted the other one. In TLS 1.3 that one cannot know it sooner. */
+/** Sent by the server once it has accepted the client. In TLS 1.3 the client cannot know that sooner. */
 const welcome = Buffer.of(1);
-/** Sent in its place to a peer that is refused. */
+/** Sent instead to a peer that is refused. */
 const refusalBytes: Readonly<Record<Refusal, number>> = { expelled: 2, unknown: 3 };
 const refusalNames = Object.keys(refusalBytes) as readonly Refusal[];
-/** Offered by ALPN by peers that know those bytes. Older ones take any byte for a welcome. */
+/** The ALPN protocol of peers that know those bytes. Older ones treat any byte as a welcome. */
 const withRefusals = 'selfman/2';
 
-/** The connections that a port has accepted, sorted by their first byte. */
+/** The accepted connections of a port, classified as TLS or plain by their first byte. */
 export class SortedConnections {
   readonly #open = new Set<Socket>();
 
   /**
-   * Whether a connection begins with TLS. Its bytes stay unread. `done` is not called if it ends without any, or sends none
-   * within `waitMsMax`.
+   * Detects whether a connection begins with TLS. Its bytes stay unread. `done` is not called if it closes without
+   * data, or sends none within `waitMsMax`.
    */
   sort(tcp: Socket, done: (isTls: boolean) => void, waitMsMax = handshakeMsMax): void {
     this.#open.add(tcp);
@@ -33,7 +33,7 @@ export class SortedConnections {
     });
   }
 
-  /** Closes all that are still open, whatever they are used for. */
+  /** Closes all connections that are still open. */
   close(): void {
     for (const tcp of this.#open) tcp.destroy();
   }
@@ -44,8 +44,9 @@ export class SecureAcceptor {
   readonly #server: Server;
 
   /**
-   * `accepted` gets each connection when it is encrypted; `authorized` says whether the other side is a peer of this
-   * system. `failed` gets the reason why one is not. With `asksForPeers` the other side may show a certificate.
+   * `accepted` gets each connection after its handshake, and `authorized` says whether the other side is a peer of this
+   * system. `failed` gets the reason of a failed handshake. With `asksForPeers` the other side may present a
+   * certificate.
    */
   constructor(
     credential: PeerCredential,
@@ -57,7 +58,7 @@ export class SecureAcceptor {
     const protocols = asksForPeers && { ALPNProtocols: [withRefusals] };
     this.#server = createServer({ ...options, ...protocols, noDelay: true }, accepted);
     this.#server.on('tlsClientError', (error, socket) => {
-      // After a timeout nobody else does.
+      // Node does not close the socket after a handshake timeout.
       socket.destroy();
       failed(error.message);
     });
@@ -94,7 +95,7 @@ export function dialSecured(
 ): void {
   const names = { servername: peersName, ALPNProtocols: [withRefusals] };
   const socket = connect({ ...credential.options, ...names, socket: tcp, rejectUnauthorized: false });
-  // The connection below reports what happened.
+  // The underlying TCP socket reports the error.
   socket.on('error', () => undefined);
   socket.once('secureConnect', () => {
     const objection = credential.objection(socket, 'dialled');

@@ -11,14 +11,14 @@ import type { UserDirectory } from './userDirectory.ts';
 const noLogin = noCommand('NOAUTH Authentication required.');
 export const noKey = noCommand('NOPERM No permissions to access a key');
 
-/** What a client may do; undefined before it has logged in, and when its user is gone or off. */
+/** Returns the rights of a client; undefined before it has logged in, or if its user is deleted or disabled. */
 export function rightsOf({ user, isLoggedIn, space }: Client, users: UserDirectory | undefined): Rights | undefined {
   if (space !== '') return storeRights;
   const rights = users?.rightsOf(user);
   return rights?.user.isOn && (isLoggedIn || rights.user.isOpen) ? rights : undefined;
 }
 
-/** Why a client may not run a command; undefined if it may. `part` is the second word of the request. */
+/** Returns an error if a client may not run a command. `part` is the second word of the request. */
 export function refuseCommand(
   entry: CommandEntry,
   part: string,
@@ -33,8 +33,8 @@ export function refuseCommand(
 }
 
 /**
- * Why a client may not use the keys of a command; undefined if it may. The keys are those that the store will touch, so
- * it does not matter where in the request they stand.
+ * Returns an error if a client may not use the keys of a command. It checks the keys that the store will touch, so
+ * their position in the request does not matter.
  */
 export function refuseKeys(plan: Plan, client: Client, users: UserDirectory | undefined): Failure | undefined {
   if (plan.kind !== 'ask' || plan.isFiltered || plan.isRecord) return undefined;
@@ -42,7 +42,7 @@ export function refuseKeys(plan: Plan, client: Client, users: UserDirectory | un
   return rights?.mayUse(rangesOf(footprintOf(plan.command))) ? undefined : noKey;
 }
 
-/** Says which keys a client may see in a list of many. */
+/** Returns a filter for the keys that a client may see in a listing. */
 export function usableKeys(client: Client, users: UserDirectory | undefined): (key: Key) => boolean {
   if (users === undefined) return () => true;
   const rights = rightsOf(client, users);

@@ -20,7 +20,7 @@ const serverEntry = entriesOf('server', noKeys);
 type Table = ReadonlyMap<string, CommandEntry>;
 
 const passwordBits = 256;
-/** The one user of a system without passwords. */
+/** The only user of a system without passwords. */
 const everybody: User = {
   ...newUser(defaultUser),
   isOn: true,
@@ -30,7 +30,7 @@ const everybody: User = {
   channels: ['*'],
 };
 
-/** ACL: the users of the system and what they may do. `table` are the commands that rules may name, this one too. */
+/** ACL: manages users and their permissions. `table` holds the commands that rules may name, including this one. */
 export function aclCommand(table: Table): CommandEntry {
   const subcommands: ReadonlyMap<string, Subcommand> = new Map<string, Subcommand>([
     ['whoami', { arity: 2, plan: (_request, client) => replyWith((reply) => reply.bulkKey(client.user)) }],
@@ -42,7 +42,7 @@ export function aclCommand(table: Table): CommandEntry {
     ['cat', { arity: -2, plan: (request) => planCategories(request, table) }],
     ['genpass', { arity: -2, plan: planPassword }],
     ['dryrun', { arity: -4, plan: (request, _client, context) => planDryRun(request, table, context) }],
-    // Users are in the store, on every peer.
+    // There is nothing to save: users are replicated in the store.
     ['save', { arity: 2, plan: () => sayOk }],
     ['load', { arity: 2, plan: () => sayOk }],
   ]);
@@ -144,7 +144,7 @@ function planPassword(request: Request, _client: Client, { world }: CommandConte
   return replyWith((reply) => reply.bulkKey(world.entropy.hex(Math.ceil(bits / 4))));
 }
 
-/** DRYRUN user command [argument ...]: says whether the user may do that, without doing it. */
+/** DRYRUN user command [argument ...]: checks whether the user may run a command, without running it. */
 function planDryRun(request: Request, table: Table, context: CommandContext): Plan {
   const user = usersIn(context).find(({ name }) => name === request.key(2));
   if (user === undefined) return fail(`ERR User '${request.key(2).slice(0, 128)}' not found`);

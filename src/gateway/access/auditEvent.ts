@@ -2,10 +2,10 @@ import type { CommandEntry } from '../commandEntry.ts';
 import type { Request } from '../protocol/request.ts';
 import { ruleNameOf } from './commandCategories.ts';
 
-/** Something that the audit trail remembers. It contains no password, key or value. */
+/** An entry of the audit trail. It contains no password, key or value. */
 export interface AuditEvent {
   readonly user: string;
-  /** The machine that it came from. */
+  /** The address of the client's machine. */
   readonly host: string;
   readonly what: string;
 }
@@ -16,7 +16,7 @@ const audited = new Set([
   ...['client|kill', 'flushall', 'flushdb', 'shutdown', 'debug'],
 ]);
 
-/** What the audit trail says about a command; undefined for most. */
+/** Returns the action that the audit trail records for a command; undefined for most commands. */
 export function auditActionOf(entry: CommandEntry, request: Request): string | undefined {
   const name = ruleNameOf(entry, request.count > 1 ? request.word(1) : '');
   if (!audited.has(name)) return undefined;
@@ -24,7 +24,7 @@ export function auditActionOf(entry: CommandEntry, request: Request): string | u
   return name.replace('|', ' ').toUpperCase() + subject;
 }
 
-/** The machine at the other end of a connection, from its address. */
+/** Returns the host of a `host:port` address. */
 export function hostOf(remote: string): string {
   return remote.slice(0, remote.lastIndexOf(':'));
 }

@@ -12,7 +12,7 @@ const ofGroup: Readonly<Record<string, string>> = {
   transactions: 'transaction',
 };
 
-/** Commands whose categories do not follow from their group and flags, as Redis sorts them. */
+/** Commands whose categories in Redis do not follow from their group and flags. */
 const special: Readonly<Record<string, readonly string[]>> = {
   keys: ['keyspace', 'read', 'slow', 'dangerous'],
   dbsize: ['keyspace', 'read', 'fast'],

@@ -9,7 +9,7 @@ import { UserDirectory } from './userDirectory.ts';
 const hash = (text: string): string => createHash('sha256').update(text).digest('hex');
 const all = { isOn: true, commands: ['+@all'], keys: ['*'], channels: ['*'] };
 
-/** Keys that the user may not use: it knows the names of the first, and must not even learn those of the others. */
+/** Keys that the user may not use. It knows the names of the first ones, and must not learn those of the others. */
 const foreign = [
   ...['SET other MARKER', 'RPUSH other:list MARKER', 'SADD other:set MARKER', 'HSET other:hash f MARKER'],
   ...['ZADD other:sorted 1 MARKER', 'SET hidden:1 MARKER', 'SADD hidden:set MARKER'],

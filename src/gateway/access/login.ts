@@ -39,7 +39,7 @@ export function planAuth(request: Request, client: Client, context: CommandConte
   return afterLogin({ user, password: request.key(request.count - 1) }, client, context, (reply) => reply.ok());
 }
 
-/** Replies once the client is logged in. In a system without passwords there is one user, who needs none. */
+/** Replies once the client is logged in. A system without passwords has one user, which needs no password. */
 export function afterLogin(
   { user, password }: Login,
   client: Client,
@@ -65,7 +65,7 @@ export function afterLogin(
     refuse();
     return { ...wrongPassword, delayMs };
   }
-  // The user or the password may be new: the record decides.
+  // The user or the password may be new, so the stored record is checked.
   return {
     kind: 'ask',
     isRecord: true,

@@ -7,7 +7,7 @@ interface Failures {
 }
 
 /**
- * How long answers to wrong passwords wait, by the address that they come from. Right ones never wait, so nobody can
+ * Delays the replies to wrong passwords, per client address. Correct passwords are never delayed, so an attacker cannot
  * lock others out.
  */
 export class LoginDelays {
@@ -18,7 +18,7 @@ export class LoginDelays {
     this.#protection = protection;
   }
 
-  /** Counts a wrong password from a host, and returns how long its answer waits. */
+  /** Counts a wrong password from a host, and returns the delay of its reply. */
   wrong(host: string, nowMs: number): number {
     this.#protection.wrongLogin(host);
     const known = this.#failures.get(host);

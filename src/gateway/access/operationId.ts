@@ -6,7 +6,10 @@ import { type OperationId, parseInteger } from '../../command/index.ts';
  * could ask for the replies to the commands of another.
  */
 export interface IdSigner {
-  /** The signatures of a text that peers accept, the current one first. Empty while older peers run, which know none. */
+  /**
+   * Returns the signatures of a text that peers accept, the current one first. Empty while older peers run, which do
+   * not support signatures.
+   */
   signatures(text: string): readonly string[];
 }
 

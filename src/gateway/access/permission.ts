@@ -7,14 +7,17 @@ import type { Rights } from './rights.ts';
  */
 const categoryOfWork = { read: 'read', operate: 'dangerous', admin: 'admin' } as const;
 
-/** What a request needs that is not a Redis command. */
+/** The permission that a request outside the Redis protocol needs. */
 export interface Permission {
   readonly role: keyof typeof categoryOfWork;
   /** Keys that the request reads, changes or names. */
   readonly keys?: Range;
 }
 
-/** What a user lacks for a request, as the end of a sentence; undefined if the request is allowed. */
+/**
+ * Returns the permission that a user lacks for a request, as the end of a sentence; undefined if the request is
+ * allowed.
+ */
 export function missingPermission(rights: Rights, { role, keys }: Permission): string | undefined {
   if (!rights.mayDo(categoryOfWork[role])) return `it needs the role ${role}`;
   if (keys === undefined || rights.mayUse([keys])) return undefined;

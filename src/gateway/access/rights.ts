@@ -4,15 +4,15 @@ import { Glob } from '../protocol/glob.ts';
 import { categoriesOf, ruleNameOf } from './commandCategories.ts';
 import type { User } from './user.ts';
 
-/** Commands for which the answer is remembered. A client may make up subcommands. */
+/** The size limit of the cache of decisions. A client can invent any number of subcommands. */
 const knownMax = 1_024;
 
-/** What a user may do. Made anew when the user changes. */
+/** The permissions of a user. Each change of the user creates a new object. */
 export class Rights {
   readonly user: User;
   readonly #patterns: readonly Glob[];
   readonly #isForAll: boolean;
-  /** Answers by command, because each is asked for again and again. */
+  /** Caches the decision for each command, because every request needs one. */
   readonly #known = new Map<string, boolean>();
 
   constructor(user: User) {
@@ -32,12 +32,12 @@ export class Rights {
     return mayRun;
   }
 
-  /** Whether the user may do what commands of this category do, by any way. */
+  /** Whether the user may run the commands of a category, on any port. */
   mayDo(category: string): boolean {
     return this.#decide(new Set([`@${category}`]));
   }
 
-  /** The last rule that is about one of these decides. */
+  /** The last rule that names one of these decides. */
   #decide(names: ReadonlySet<string>): boolean {
     const isAbout = (rule: string): boolean => rule.endsWith('@all') || names.has(rule.slice(1));
     return this.user.commands.findLast(isAbout)?.startsWith('+') ?? false;

@@ -4,25 +4,25 @@ import type { Ask, Plan } from '../plan.ts';
 import { Rights } from './rights.ts';
 import { newUser } from './user.ts';
 
-/** Who may use the stores of applications: each has a user, and keys that only this user sees. */
+/** Authenticates the stores of applications. Each store has a user, and keys that only this user sees. */
 export interface StoreUsers {
   /** Whether this is the name and the password of a store. */
   accepts(user: string, password: string): boolean;
 }
 
-/** What the user of a store may do: everything that concerns its own keys, and nothing that concerns the system. */
+/** The rights of a store's user: all commands on its own keys, and none that concern the system. */
 export const storeRights = new Rights({
   ...newUser('store'),
   ...{ isOn: true, keys: ['*'], channels: ['*'] },
   commands: ['+@all', '-@admin', '-@dangerous', '-selfman', '+keys', '+flushdb', '+flushall', '+info'],
 });
 
-/** What all keys of a store begin with, in the store of the system. */
+/** Returns the prefix of all keys of an application's store. */
 export function prefixOf(user: string): Key {
   return `selfman:store:${user}:`;
 }
 
-/** The same plan for a client that only sees the keys with a prefix, without it. */
+/** Adapts a plan to a client with a key prefix: adds the prefix to commands, and removes it from answers. */
 export function inSpace(plan: Plan, prefix: Key): Plan {
   if (plan.kind !== 'ask' || plan.isRecord) return plan;
   const { command, renderReply, next } = plan;

@@ -1,6 +1,6 @@
 import type { Key } from '../../base/index.ts';
 
-/** A user of the system, as its records have it. The same one logs in to Redis, HTTP and the command line. */
+/** A user of the system, as it is stored. The same user logs in to Redis, HTTP and the command line. */
 export interface User {
   readonly name: string;
   readonly isOn: boolean;
@@ -8,13 +8,13 @@ export interface User {
   readonly isOpen: boolean;
   /** The SHA-256 of each password, in hex. */
   readonly passwords: readonly string[];
-  /** What it may run, as rules of Redis that apply from left to right: `+@read`, `-keys`, `+client|setname`. */
+  /** The allowed commands, as Redis ACL rules that apply from left to right: `+@read`, `-keys`, `+client|setname`. */
   readonly commands: readonly string[];
   /** Patterns of the keys that it may use. */
   readonly keys: readonly Key[];
-  /** Patterns of channels. They are kept, and there are no channels yet. */
+  /** Patterns of channels. They are stored, but channels are not supported. */
   readonly channels: readonly string[];
-  /** A rule of Redis about RESTORE, which is only shown: there is no such command here. */
+  /** A Redis rule about RESTORE. It is only shown, because that command is not supported. */
   readonly payload?: string;
 }
 
@@ -23,11 +23,11 @@ export function newUser(name: string): User {
   return { name, isOn: false, isOpen: false, passwords: [], commands: [], keys: [], channels: [] };
 }
 
-/** What a user is for, in a word. Each role may do all that those before it may. */
+/** Predefined sets of permissions. Each role includes those before it. */
 export const roles = ['read', 'write', 'operate', 'admin'] as const;
 export type Role = (typeof roles)[number];
 
-/** What every user may do: say who it is, and watch the system. */
+/** The rules for all roles: a user may identify itself and monitor the system. */
 const always = ['-@dangerous', '+info', '+time', '+acl|whoami'];
 const reading = ['+@connection', '+@read', '+@transaction'];
 const writing = [...reading, '+@write', '+@blocking'];

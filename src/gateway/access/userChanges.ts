@@ -13,7 +13,7 @@ import { withRules } from './userRules.ts';
 
 const noUsers = fail('ERR this system has no users, because it was created without TLS');
 
-/** SETUSER name [rule ...]: makes or changes a user. */
+/** SETUSER name [rule ...]: creates or changes a user. */
 export function planSetUser(
   request: Request,
   table: ReadonlyMap<string, CommandEntry>,
@@ -23,7 +23,7 @@ export function planSetUser(
   return changeUser(request.key(2), request.keys(3), table, users);
 }
 
-/** Applies rules to the record of a user, in one transaction with reading it. */
+/** Reads the record of a user and applies rules to it, in one transaction. */
 function changeUser(
   name: string,
   rules: readonly string[],
@@ -70,7 +70,7 @@ function changeUser(
   return { ...plan, isRecord: true };
 }
 
-/** CONFIG SET requirepass: a password for clients that name no user. They may do everything unless ACL says otherwise. */
+/** CONFIG SET requirepass: sets the password of the default user, which may do everything unless ACL restricts it. */
 export function setDefaultPassword(password: string, users: UserDirectory): Plan {
   if (password === '')
     return fail('ERR a system with TLS needs passwords. To let in nobody without a user, use ACL SETUSER default off');

@@ -9,12 +9,12 @@ import { newUser, type User } from './user.ts';
 export const defaultUser = 'default';
 
 /**
- * The users as this peer knows them. Their records are in the store; this copy counts while those cannot be read. The
- * peers' own user is no record: nobody can change it.
+ * This peer's copy of the users. Their records are in the store, and the copy stays in force while those cannot be
+ * read. The peers' own user has no record and cannot be changed.
  */
 export class UserDirectory {
   readonly hash: (password: string) => string;
-  /** What the ports of this peer do against wrong passwords and crowds. */
+  /** Counts how the ports of this peer react to wrong passwords and too many connections. */
   readonly protection = new Protection();
   readonly loginDelays = new LoginDelays(this.protection);
   readonly signer: IdSigner;
@@ -23,7 +23,7 @@ export class UserDirectory {
   readonly #followers = new Set<() => void>();
   #witness: (event: AuditEvent) => void = () => undefined;
 
-  /** `hash`: SHA-256 in hex. `own`: with which the peers, and commands on their machines, log in. */
+  /** `hash`: SHA-256 in hex. `own`: the user with which peers, and commands on their machines, log in. */
   constructor(hash: (password: string) => string, own: User, signer = unsigned) {
     this.hash = hash;
     this.signer = signer;
@@ -41,12 +41,12 @@ export class UserDirectory {
     return name === this.#own.name;
   }
 
-  /** The rights of a user. They are another object after each change. */
+  /** Returns the rights of a user. The object is replaced after each change. */
   rightsOf(name: string): Rights | undefined {
     return this.#rights.get(name);
   }
 
-  /** Whether the password, or any for an open user, lets somebody in as the user. */
+  /** Whether the password is valid for the user. An open user accepts any password. */
   accepts(name: string, password: string): boolean {
     const user = this.#rights.get(name)?.user;
     if (user?.isOn !== true) return false;
@@ -54,7 +54,7 @@ export class UserDirectory {
     return user.isOpen || user.passwords.some((hash) => isSame(hash, given));
   }
 
-  /** A record was read or written; undefined if there is none. */
+  /** Updates a user after its record was read or written. Undefined removes it. */
   learn(name: string, user: User | undefined): void {
     if (this.isOwn(name)) return;
     if (user !== undefined || name === defaultUser) this.#put(user ?? newUser(name));
@@ -62,7 +62,7 @@ export class UserDirectory {
     for (const told of this.#followers) told();
   }
 
-  /** All records were read. */
+  /** Replaces all users after their records were read. */
   replaceAll(users: readonly User[]): void {
     const names = new Set(users.map(({ name }) => name));
     for (const name of this.#rights.keys()) if (!names.has(name)) this.#rights.delete(name);
@@ -70,7 +70,7 @@ export class UserDirectory {
     for (const told of this.#followers) told();
   }
 
-  /** The peers have changed: these are the hashes of their passwords. */
+  /** Updates the hashes of the peers' passwords after the membership has changed. */
   learnOwn(passwords: readonly string[]): void {
     this.#own = { ...this.#own, passwords };
     this.#put(this.#own);
@@ -82,12 +82,12 @@ export class UserDirectory {
     return this.isOwn(name) && !this.#own.passwords.includes(passwordHash);
   }
 
-  /** Something happened that the audit trail remembers. Unknown names are left out: they may be passwords. */
+  /** Reports an event to the audit trail. Unknown user names are omitted: they may be passwords. */
   report(event: AuditEvent): void {
     this.#witness({ ...event, user: this.#rights.has(event.user) ? event.user : '' });
   }
 
-  /** Passes all that is reported on to `witness`. */
+  /** Passes all reported events to `witness`. */
   watch(witness: (event: AuditEvent) => void): void {
     this.#witness = witness;
   }
@@ -103,7 +103,7 @@ export class UserDirectory {
   }
 }
 
-/** Compares in the same time wherever the texts differ. */
+/** Compares in constant time. */
 function isSame(a: string, b: string): boolean {
   let difference = a.length ^ b.length;
   for (let i = 0; i < a.length; i++) difference |= a.charCodeAt(i) ^ b.charCodeAt(i);

@@ -3,7 +3,7 @@ import type { CommandEntry } from '../commandEntry.ts';
 import { categories } from './commandCategories.ts';
 import { newUser, type User } from './user.ts';
 
-/** What rules need besides the user: the commands that there are, and the hash of a password. */
+/** The context for applying rules: the known commands, and the hash function for passwords. */
 interface RuleContext {
   readonly table: ReadonlyMap<string, CommandEntry>;
   hash(password: string): string;
@@ -12,7 +12,10 @@ interface RuleContext {
 const unknownCommand = 'Unknown command or category name in ACL';
 const syntax = 'Syntax error';
 
-/** Applies the rules of ACL SETUSER from left to right. A failure has the words of Redis, and nothing changes. */
+/**
+ * Applies the rules of ACL SETUSER from left to right. An invalid rule gives the error text of Redis, and nothing
+ * changes.
+ */
 export function withRules(user: User, rules: readonly string[], context: RuleContext): Result<User, string> {
   let changed = user;
   for (const rule of rules) {
@@ -93,7 +96,7 @@ function withoutPassword(user: User, hash: string): User | string {
   return { ...user, passwords: user.passwords.filter((one) => one !== hash) };
 }
 
-/** A rule replaces earlier ones about the same, and one about all commands replaces all. */
+/** A rule replaces earlier rules for the same command or category. A rule for all commands replaces all rules. */
 function withCommand(commands: readonly string[], rule: string): readonly string[] {
   if (rule === '-@all') return [];
   if (rule === '+@all') return [rule];

@@ -2,7 +2,7 @@ import { assert } from '../../base/index.ts';
 import type { Answer, Command } from '../../command/index.ts';
 import type { Ask, RenderReply } from '../plan.ts';
 
-/** Sends one command after the other. It receives each answer, and ends with the one that becomes the reply. */
+/** Sends commands one after the other. It receives each answer, and returns the one that becomes the reply. */
 export type Questions = Generator<Command, undefined, Answer>;
 
 export function askAll(questions: Questions, renderReply: RenderReply): Ask {

@@ -36,8 +36,8 @@ export function planWatch(request: Request, client: Client, { users }: CommandCo
 /**
  * Executes the transaction, unless a key that did not exist has been written since WATCH, even if it was deleted again.
  * The version check of the transaction cannot detect that, because all missing keys have the same version. A key that
- * is written and deleted after these questions changes while EXEC is on its way. By then the client has read everything
- * that its decision depends on.
+ * is written and deleted after these reads changes while EXEC is in flight. By then the client has read everything that
+ * its decision depends on.
  */
 export function unlessTouched(places: ReadonlyMap<Key, ChangePosition>, { command, renderReply }: Ask): Ask {
   return askAll(compare(places, command), (reply, answer) => {

@@ -117,7 +117,10 @@ test('the limit grows if commands wait and responses are fast', () => {
   expect(limit).toBeGreaterThan(admissionPolicy.callsInitial);
 });
 
-/** Who gets a turn, as letters, when each client wants to send so many commands. Clients of a user have the same letter. */
+/**
+ * Returns the order of admission, as letters, when each client sends a number of commands. Clients of one user have the
+ * same letter.
+ */
 function turns(clients: readonly (readonly [user: string, commands: number])[], protection?: Protection): string {
   const admission = new Admission({ ...admissionPolicy, callsInitial: 1, callsMin: 1 }, 0);
   const admissionQueue = new AdmissionQueue(admission, protection);

@@ -1,6 +1,6 @@
 /** Limits for the commands that go to the store, and for how long the others may wait. */
 export interface AdmissionPolicy {
-  /** Number of commands that may be with the store at once: initial, minimum and maximum. */
+  /** Number of commands that may be in flight at once: initial, minimum and maximum. */
   readonly callsInitial: number;
   readonly callsMin: number;
   readonly callsMax: number;
@@ -21,8 +21,8 @@ export interface AdmissionPolicy {
   readonly burstWaitMs: number;
   readonly standingWaitMs: number;
   /**
-   * A standing queue is no longer than what the store executes in this time. A longer one would only make every command
-   * wait longer.
+   * A standing queue is limited to the commands that the store executes in this time. A longer one would only make
+   * every command wait longer.
    */
   readonly queueMs: number;
 }
@@ -68,7 +68,7 @@ export class Admission {
     this.#easyMs = nowMs;
   }
 
-  /** How many commands may be with the store at once now. */
+  /** The current limit for commands in flight. */
   get limit(): number {
     return this.#limit;
   }
@@ -109,7 +109,7 @@ export class Admission {
     return Math.max(1, (this.#perMs * this.#policy.queueMs) / Math.max(1, clients));
   }
 
-  /** The first command has to wait. Until now there was free capacity. */
+  /** Called when the first command has to wait. Until now there was free capacity. */
   begins(nowMs: number): void {
     this.#ease(nowMs);
     this.#hardMs = nowMs;

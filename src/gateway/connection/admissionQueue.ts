@@ -17,7 +17,7 @@ interface WaitingClient {
 export class AdmissionQueue {
   readonly #admission: Admission;
   readonly #protection: Protection | undefined;
-  /** Who waits, by user, those whose turn is next first. */
+  /** The waiting clients by user, in round-robin order. */
   readonly #waiting = new Map<string, Set<WaitingClient>>();
   readonly #groups = new Map<WaitingClient, string>();
   #turn: WaitingClient | undefined;
@@ -64,7 +64,7 @@ export class AdmissionQueue {
     }
   }
 
-  /** Takes the first client of the first user, who is the last one then. */
+  /** Takes the first client of the first user, and moves that user to the end. */
   #next(): WaitingClient | undefined {
     const [first] = this.#waiting;
     if (first === undefined) return undefined;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { TestGateway } from '../../../test/testGateway.ts';
 import { recheckMs, waitersMax } from '../limits.ts';
 
-/** Long enough for every client to be served that can be. */
+/** Long enough to serve every client that can be served. */
 const whileMs = 3 * recheckMs;
 const taken = (key: string, value: string): string =>
   `*2\r\n$${key.length}\r\n${key}\r\n$${value.length}\r\n${value}\r\n`;

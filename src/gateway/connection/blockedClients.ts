@@ -6,7 +6,7 @@ import { awaitedBytesMax, awaitedKeysMax, awaitedRowsMax, recheckMs, waitersMax 
 import type { ReplySlot, ReplyTarget } from './replySlot.ts';
 import { type Taking, WaitRegistration } from './waitRegistration.ts';
 
-/** What `BlockedClients` needs of its gateway. */
+/** The services of the gateway that `BlockedClients` needs. */
 interface BlockedClientsHost {
   readonly nowMs: number;
   /** Sends a command again for a slot. The reply comes back through its connection. */
@@ -30,7 +30,7 @@ interface Waiter {
   untilMs: number;
   /** The error that the client gets instead of an empty reply when its wait ends. */
   error: string | undefined;
-  /** The key for which its command is with the store. */
+  /** The key for which its command is in flight. */
   tried: AwaitedKey | undefined;
   readonly registration: WaitRegistration | undefined;
   /** Keys that changed since the last attempt. */
@@ -105,8 +105,8 @@ export class BlockedClients {
   }
 
   /**
-   * The client is gone. If its command was with the store at that moment, the element may be taken, as with any command
-   * of a client that disconnects.
+   * Removes a client that has disconnected. If its command was in flight, the element may still be taken, as with any
+   * command of such a client.
    */
   forget(connection: ReplyTarget): void {
     const waiter = this.#waiters.get(connection);
@@ -232,7 +232,7 @@ export class BlockedClients {
     if (first.tried === undefined) this.#try(first);
   }
 
-  /** Tries only the key that changed. What another key holds by now must not interfere. */
+  /** Tries only the key that changed. The current contents of other keys must not interfere. */
   #try(waiter: Waiter): void {
     const [awaitedKey] = waiter.news;
     const { plan } = waiter.replySlot;

@@ -32,7 +32,7 @@ import { refuseSize } from './requestSize.ts';
 import { RequestWindow } from './requestWindow.ts';
 import { SlowReaderCheck } from './slowReaderCheck.ts';
 
-/** What a connection needs of its gateway. */
+/** The services of the gateway that a connection needs. */
 export interface ConnectionHost {
   /** Whether one more command may go to the store. If not, `proceed` of the connection is called when it may. */
   admits(connection: Connection): boolean;
@@ -87,7 +87,7 @@ export class Connection {
   #heldBytes = 0;
   readonly #reading: SlowReaderCheck;
   isClosed = false;
-  /** What the gateway has counted for this connection: bytes of requests, and below bytes of replies. */
+  /** The bytes of requests, and below those of replies, that the gateway has counted for this connection. */
   countedBytes = 0;
   countedReplyBytes = 0;
 
@@ -412,7 +412,7 @@ export class Connection {
     };
   }
 
-  /** Why the user may not do this; undefined if it may. The rights may have changed since commands were queued. */
+  /** Returns an error if the user may not run this command. The rights may have changed since commands were queued. */
   #deny(entry: CommandEntry, request: Request, users: UserDirectory | undefined): Failure | undefined {
     const { client } = this;
     const denied = refuseCommand(entry, request.count > 1 ? request.word(1) : '', client, users);
@@ -457,7 +457,7 @@ export class Connection {
   }
 }
 
-/** Whether the command only asks the store for certain keys, and changes nothing of its connection. */
+/** Whether the command only accesses certain keys in the store, and changes no state of its connection. */
 function isOfKeys({ order, keys }: CommandEntry): boolean {
   return order === 'free' && keys[0] > 0;
 }

@@ -15,7 +15,7 @@ export interface ParsedCommand {
   readonly sentMs: number;
 }
 
-/** The connection that a request came from, as those who answer it see it. */
+/** The connection that a request came from, as the code that replies to it sees it. */
 export interface ReplyTarget {
   readonly client: Client;
   /** The client has sent its last byte. */

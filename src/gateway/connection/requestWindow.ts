@@ -16,9 +16,9 @@ export interface Answered {
 }
 
 /**
- * Limits the commands that one connection has with the store, by number and by bytes. Like the window of TCP it grows
- * while responses are fast and is halved when they queue up. So a client that sends more than the store executes waits
- * in its socket, where its commands have no timeout.
+ * Limits the commands that one connection has in flight, by number and by bytes. Like the window of TCP it grows while
+ * responses are fast and is halved when they queue up. So a client that sends more than the store executes waits in its
+ * socket, where its commands have no timeout.
  */
 export class RequestWindow {
   #commands = 0;

@@ -1,10 +1,10 @@
 import type { Timeout } from '../../world/index.ts';
 import { deafMsMax, slowestBytesPerMs } from '../limits.ts';
 
-/** What the check needs of its connection. */
+/** The services of the connection that the check needs. */
 interface ReadingHost {
   after(delayMs: number, then: () => void): Timeout;
-  /** The client does not read: disconnects it. */
+  /** Disconnects a client that does not read. */
   cut(): void;
 }
 
@@ -34,7 +34,10 @@ export class SlowReaderCheck {
     this.#drains++;
   }
 
-  /** Much more is held for this client. Gives it time to read what is on its way, then checks again. */
+  /**
+   * Called when many more replies are held for this client. Gives it time to read the bytes in transit, then checks
+   * again.
+   */
   begin(): void {
     if (this.#timeout !== undefined || !this.isCongested) return;
     const drains = this.#drains;

@@ -14,7 +14,7 @@ export class WaitRegistration {
   /** When the registration must be sent again. */
   renewMs = 0;
 
-  /** `waiter` names the client among those of all peers. `untilMs`: its timeout. */
+  /** `waiter` identifies the client across all peers. `untilMs`: its timeout. */
   constructor(waiter: string, taking: Taking, untilMs: number) {
     this.#waiter = waiter;
     this.#taking = taking;
@@ -32,7 +32,7 @@ export class WaitRegistration {
     return this.#wait(key, 0);
   }
 
-  /** An attempt on a key, in the name of the client. `replyToTaking` gives its result. */
+  /** Returns an attempt on a key on behalf of the client. `replyToTaking` extracts its result. */
   attempt(key: Key, taking: Taking, nowMs: number): Command {
     return { kind: 'transaction', checks: [], ranges: [], commands: [this.#wait(key, this.#leaseMs(nowMs)), taking] };
   }
@@ -48,7 +48,10 @@ export class WaitRegistration {
   }
 }
 
-/** The reply to the taking command within the reply to an attempt. That of a move between cells comes as it is. */
+/**
+ * Extracts the reply to the taking command from the reply to an attempt. The reply to a move between cells is not
+ * wrapped.
+ */
 export function replyToTaking(reply: Reply): Reply {
   const answer = reply.kind === 'done' && reply.answer.kind === 'executed' ? reply.answer.answers[1] : undefined;
   return answer === undefined ? reply : { kind: 'done', tag: reply.tag, answer };

@@ -9,10 +9,7 @@ const backslash = 0x5c;
 const caret = 0x5e;
 const dash = 0x2d;
 
-/**
- * What a step of a pattern may be besides a literal byte: any byte (`?`), and from `firstClass` on the character
- * classes.
- */
+/** The steps of a pattern besides literal bytes: any byte (`?`), and from `firstClass` on the character classes. */
 const anyByte = 0x100;
 const firstClass = 0x101;
 /** A class has one bit for each byte, in this many 32-bit numbers. */

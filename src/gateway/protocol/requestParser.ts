@@ -15,7 +15,9 @@ const keptBufferBytesMax = 64 * 1024;
 const noBytes: Bytes = new Uint8Array(0);
 const noSpans: readonly number[] = [];
 
-/** What the parser found: a request, nothing complete yet, or a protocol error, after which nothing follows. */
+/**
+ * The result of parsing: a request, undefined while it is incomplete, or a protocol error, after which nothing follows.
+ */
 export type Parsed = Request | undefined | { readonly error: string };
 
 /**

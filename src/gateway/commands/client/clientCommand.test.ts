@@ -6,7 +6,7 @@ function open(): { gateway: TestGateway; client: TestClient } {
   return { gateway, client: gateway.connect() };
 }
 
-/** The reply to each line. */
+/** Returns the reply to each line. */
 function each(client: TestClient, ...lines: string[]): string[] {
   return lines.map((line) => {
     client.send(`${line}\r\n`);
