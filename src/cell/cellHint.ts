@@ -3,7 +3,7 @@ import type { CellConfig } from './cellConfig.ts';
 import type { Ballot } from './consensus/ballot.ts';
 import { replicationFactors } from './placement/replicationFactor.ts';
 
-/** What a leader publishes about its cell (topic `cell/ID`). All peers route by key with it. */
+/** The description that a leader publishes of its cell (topic `cell/ID`). All peers route by key with it. */
 export const cellHint = record({
   cell: text,
   epoch: varint,

@@ -47,7 +47,7 @@ export type Beat = Infer<typeof beat>;
 const scrubPart = union({
   /** Pin your rows as they are after the entry at this index. */
   pin: variant(1, { round: varint, index: varint }),
-  /** What is the checksum of your rows after one key, up to and including another? */
+  /** Requests the checksum of the rows after one key, up to and including another. */
   ask: variant(2, { round: varint, after: optional(key), upTo: optional(key) }),
   sum: variant(3, { round: varint, after: optional(key), sum: text }),
   /** Your checksum differs from that of a majority. */

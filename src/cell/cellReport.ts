@@ -6,7 +6,7 @@ import type { Degrees } from './placement/replicationFactor.ts';
 
 export type ReplicaRole = 'leader' | 'candidate' | 'follower' | 'learner' | 'installing' | 'damaged';
 
-/** What one replica knows about its cell, for `status`, metrics and checks. Built on request. */
+/** One replica's view of its cell, for `status`, metrics and checks. Built on request. */
 export interface CellReport {
   readonly cell: string;
   readonly from: string;

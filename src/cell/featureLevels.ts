@@ -12,7 +12,7 @@ import type { CellHint } from './cellHint.ts';
 import type { CellMessage } from './cellMessages.ts';
 import { highestLevelOf } from './consensus/entry.ts';
 
-/** What the feature levels need from the peer. */
+/** The services of the peer that the feature levels need. */
 export interface FeatureLevelsHost {
   /** The level that this program supports. */
   readonly own: number;

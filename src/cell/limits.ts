@@ -45,7 +45,7 @@ export const entryOverheadBytes = 32;
 export const waitingBytesMax = 64 * 1024 * 1024;
 /** Maximum number of reads that wait for a quorum or for log time. */
 export const waitingReadsMax = 65_536;
-/** How long a peer answers reads in one turn, and after how many reads it looks at the clock. */
+/** How long a peer answers reads in one turn, and after how many reads it checks the clock. */
 export const readTurnMs = 20;
 export const readsPerClockCheck = 8;
 /**

@@ -46,7 +46,7 @@ export interface SplitOffCell {
   readonly past: History;
 }
 
-/** What a replica needs from another one of this peer: to merge the two cells, or to replace it by a snapshot. */
+/** The interface to another replica on this peer: to merge the two cells, or to replace it by a snapshot. */
 export interface LocalReplica {
   readonly config: CellConfig;
   /** Whether it is closed: its rows are being deleted, or taken over by another cell. */
@@ -75,7 +75,7 @@ export interface LocalReplica {
   close(): void;
 }
 
-/** What a replica needs from the peer that hosts it. The protocol classes use nothing else outside. */
+/** The services of the hosting peer that a replica needs. The protocol classes use nothing else outside. */
 export interface ReplicaContext {
   readonly self: PeerId;
   readonly address: Address;

@@ -17,7 +17,9 @@ import { runTransaction, type TransactOptions } from './transactions/transaction
 import type { ValueCodec } from './valueCodec.ts';
 import { Watch } from './watch.ts';
 
-/** What to watch: the keys of a range from now on, or the continuation of an earlier watch (`resume`). */
+/**
+ * Selects the changes to watch: the keys of a range from now on, or the continuation of an earlier watch (`resume`).
+ */
 export interface WatchQuery<K> extends Pick<RangeQuery<K>, 'from' | 'to' | 'prefix'> {
   readonly resume?: string;
   /** Also report when keys are reserved for writing and released: `locked` and `released`. */

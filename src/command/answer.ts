@@ -142,7 +142,7 @@ const changeRow = record({
 });
 export type ChangeRow = Infer<typeof changeRow>;
 
-/** What is known about an operation. 'forgotten': it is too old. 'unknownSession': its session is not known either. */
+/** The known outcome of an operation. 'forgotten': it is too old. 'unknownSession': its session is not known either. */
 const outcomeState = oneOf(['executed', 'never', 'forgotten', 'unknownSession']);
 export type OutcomeState = Infer<typeof outcomeState>;
 

@@ -71,7 +71,7 @@ const steppedRecord = record({
   steps: list(varint),
 });
 
-/** What a cell knows of a transaction over several cells. Stored as a row of its state. */
+/** A cell's record of a transaction over several cells. Stored as a row of its state. */
 export type TransactionRecord = Omit<Infer<typeof plainRecord>, 'writes'> & Intended;
 
 /** The record of a cancelled transaction, which has no locks and no write intents. */

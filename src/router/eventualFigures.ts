@@ -4,8 +4,8 @@ export class EventualFigures {
   calls = 0;
   /** Writes that were answered before they were chosen. */
   taken = 0;
-  /** Those of them that are not chosen yet. */
+  /** Acknowledged writes that are not chosen yet. */
   owed = 0;
-  /** Those that were given up: their cell refused them, or did not execute them in time. */
+  /** Acknowledged writes that were given up: their cell refused them, or did not execute them in time. */
   lost = 0;
 }

@@ -8,7 +8,7 @@ import type { RunnerSettings } from './messages.ts';
 
 const program = join(import.meta.dirname, '../../dist/runner/main.js');
 
-test('a runner begins if the peer writes its messages to a file', async () => {
+test('a runner starts if the peer writes its messages to a file', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'selfman-runner-'));
   const log = openSync(join(folder, 'log'), 'w');
   const settings: RunnerSettings = { folder: join(folder, 'apps'), ingress: [], relayHost: '127.0.0.1', keys: '' };

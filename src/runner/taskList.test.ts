@@ -64,7 +64,7 @@ const states = (): readonly string[] => tasks.report.instances.map(({ id, state 
 /** Without the times of its lines. */
 const logOf = (id: string): string => readFileSync(join(run, `shop.${id}`, 'log'), 'utf8').replaceAll(/^\S+Z /gm, '');
 
-test('a worker that is wanted again while it ends begins again, and not before', async () => {
+test('a worker that is requested again while it stops restarts after it has stopped', async () => {
   const worker = task('work.1', 'trap "sleep 1; echo end; exit" TERM; echo begin; while :; do sleep 0.1; done');
   tellServices();
   tasks.follow([worker]);
@@ -87,7 +87,7 @@ function sleeps(seconds: string): boolean {
   });
 }
 
-test('nothing begins that was stopped while it was prepared', async () => {
+test('a task that is stopped during its preparation never starts', async () => {
   const [program, command, other] = [1, 2, 3].map((i) => `${process.pid}.${i}`) as [string, string, string];
   const open = { isolation: 'none' } as const;
   tasks.follow([
@@ -101,14 +101,14 @@ test('nothing begins that was stopped while it was prepared', async () => {
   expect([sleeps(program), sleeps(command)]).toEqual([false, false]);
 });
 
-test('what a crashed runner left is removed, except the logs', async () => {
+test('the files of a crashed runner are removed, except the logs', async () => {
   tellServices();
   tasks.follow([task('web.1', 'echo after it; exec sleep 60')]);
   await expect.poll(() => readdirSync(join(run, 'shop.lost.1'))).toEqual(['log']);
   await expect.poll(() => logOf('web.1')).toBe('before the crash\nafter it\n');
 });
 
-test('an instance that was started again still says how it ended', async () => {
+test('a restarted instance still reports why it exited', async () => {
   tellServices();
   const command = 'test -e $HOME/been && exec sleep 60; touch $HOME/been; echo "Error: no table"; exit 1';
   tasks.follow([task('web.1', command)]);
@@ -132,7 +132,7 @@ const endless = `require('node:http').createServer((request, response) => {
   else setInterval(() => response.write('more'), 10);
 }).listen(process.env.PORT, '127.0.0.1')`;
 
-test('a download does not keep an instance from ending', async () => {
+test('an open download does not block the graceful shutdown of an instance', async () => {
   tellServices();
   const command = `exec ${process.execPath} -e "${endless}"`;
   tasks.follow([task('web.1', command, { check: '/check', stopMs: 500 })]);
@@ -149,14 +149,14 @@ test('a download does not keep an instance from ending', async () => {
   front.close();
 });
 
-test('the runner reports that it has no room if its disk is gone', () => {
+test('the runner reports no free space if its disk is gone', () => {
   expect(tasks.report.hasRoom).toBeTypeOf('boolean');
   rmSync(run, { recursive: true });
   expect(tasks.report.hasRoom).toBe(false);
   mkdirSync(run);
 });
 
-test('a command reads what its client sends, also if that is no text, and need not read all of it', async () => {
+test('a command gets the input of its client, even binary input, and need not read all of it', async () => {
   tellServices();
   const run = (id: string, command: string, printed: Buffer[]): Promise<number> =>
     tasks.run({ kind: 'command', task: task(id, command, { kind: 'run' }), hasInput: true }, (chunk, isError) => {

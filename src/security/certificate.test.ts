@@ -44,7 +44,7 @@ test('OpenSSL accepts it with its strictest checks, also in 20 years, when the y
   expect(new Date(new X509Certificate(late.certificate).validTo).getUTCFullYear()).toBeGreaterThan(2070);
 });
 
-test('two peers prove to each other who they are, and a stranger with a name of theirs proves nothing', async () => {
+test('two peers authenticate each other, and a forged certificate with the same name is rejected', async () => {
   const own = { key, cert: certificate, ca: authority.certificate };
   const other = newAuthority(nowMs);
   const forged = newCertificate(other, key, names, nowMs);

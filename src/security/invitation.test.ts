@@ -15,7 +15,7 @@ test('an invitation is one word of 73 letters with the addresses of peers, and r
   });
 });
 
-test('a line that was cut or mistyped is told from a wrong one', () => {
+test('a truncated or mistyped line gets another error than an invalid one', () => {
   const at = 20;
   const other = text[at] === 'a' ? 'b' : 'a';
   for (const wrong of [

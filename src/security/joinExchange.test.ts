@@ -52,7 +52,7 @@ test('a newcomer gets the keys of the system that its invitation names, also whe
   expect(await redeemInvitation(invitation, newKey())).toEqual(failure('It was used.'));
 });
 
-test('a system with another key is told nothing, and a forged chain neither', async () => {
+test('no request is sent to a system with another key or a forged chain', async () => {
   const [own, other] = [newAuthority(Date.now()), newAuthority(Date.now())];
   const foreign = await peer(other);
   expect(await redeemInvitation(newInvitation(hashOf(own), [foreign.at]), welcomed)).toMatchObject({
@@ -71,7 +71,7 @@ test('an invitation works at a system whose authority was replaced twice', async
   expect((await redeemInvitation(newInvitation(hashOf(third!), [at]), welcomed)).ok).toBe(true);
 });
 
-test('a request that names the key of another machine has no proof, and one with a forged proof is not heard', async () => {
+test('a request that names the key of another machine has no proof, and one with a forged proof is ignored', async () => {
   const { at, requests } = await peer(newAuthority(Date.now()));
   const send = async (rest: object): Promise<void> => {
     const socket = connect({ host: '127.0.0.1', port: Number(at.split(':')[1]), rejectUnauthorized: false });

@@ -69,7 +69,7 @@ async function say(port: number, own: PeerCredential): Promise<string> {
   });
 }
 
-test('peers of one system talk, and one port tells them from those that speak plainly', async () => {
+test('peers of one system connect, and one port distinguishes them from plain clients', async () => {
   const port = await listen(credential());
   expect(await say(port, credential())).toBe('HELLO');
   const plain = await dial(port);
@@ -77,7 +77,7 @@ test('peers of one system talk, and one port tells them from those that speak pl
   expect(await replyOf(plain)).toBe('plain');
 });
 
-test('a peer of another system hears nothing, and does not take this one for its own', async () => {
+test('a peer of another system receives nothing, and rejects this one', async () => {
   const port = await listen(credential());
   expect(await say(port, credential(newAuthority(nowMs)))).toMatch(/did not prove that it belongs to this system/);
 });
@@ -119,7 +119,7 @@ test('a peer that was removed is cut off at once and let in no more, and so is a
   expect(await say(port, other)).toBe('HELLO');
 });
 
-test('a connection that breaks below ends above, and one that is reset above ends below', async () => {
+test('a TCP error closes the TLS socket, and a TLS reset closes the TCP socket', async () => {
   const port = await listen(credential());
   const tcp = await dial(port);
   const socket = await new Promise<TLSSocket>((resolve) => dialSecured(tcp, credential(), resolve));
@@ -133,7 +133,7 @@ test('a connection that breaks below ends above, and one that is reset above end
   await below;
 });
 
-test('a client that begins to encrypt and says no more is disconnected', async () => {
+test('a client that stalls in the handshake is disconnected', async () => {
   const client = await dial(await listen(credential()));
   const ended = new Promise((resolve) => client.once('end', resolve).resume());
   client.write(Buffer.of(0x16, 3, 1, 0));

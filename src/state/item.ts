@@ -18,7 +18,7 @@ const plainHeaderBytes = 9;
 const expiringHeaderBytes = 17;
 
 /**
- * What the state holds for one key: a value, its version and its expiry. It is kept as the bytes of its row (flags,
+ * The entry of the state for one key: a value, its version and its expiry. It is kept as the bytes of its row (flags,
  * version, expiry if any, value), so a value is copied once when it is written and never again. For a collection the
  * value is its head, and the elements have their own rows.
  *

@@ -36,7 +36,7 @@ export const shuffledMax = 256;
 export const windowRows = 64;
 /** Consecutive random choices without a new element. With randomly distributed names this never happens. */
 export const drawsInVainMax = 128;
-/** Rows that one range command looks at. */
+/** Rows that one range command examines. */
 export const rangeRowsMax = 10_000;
 // Sessions, which ensure that no operation is executed twice.
 /** From this number on idle sessions are removed. Each start of a peer opens one, so many more may be in use. */

@@ -13,7 +13,7 @@ import type { ReplicaContext } from '../replicaContext.ts';
 import { trimPositionRow } from '../storage/journalTrim.ts';
 import type { ReplicaRows } from '../storage/replicaRows.ts';
 
-/** What this class needs from the replica. */
+/** The services of the replica that this class needs. */
 export interface CatchUpHost {
   readonly cell: string;
   readonly config: CellConfig;

@@ -136,7 +136,7 @@ export class CatchUpServer {
     return !isMember(config, peer) && !this.#lagging.has(peer) && hasEnoughMembers(config, this.#context.view());
   }
 
-  /** The snapshot that a peer is fetching, unless so much was written meanwhile that the log after it is gone. */
+  /** The snapshot that a peer is fetching, unless the log after it has been trimmed meanwhile. */
   #timelyTransfer(peer: PeerId): Transfer | undefined {
     const transfer = this.#transfers.get(peer);
     if (transfer === undefined || !this.#isLate(transfer)) return transfer;

@@ -10,7 +10,7 @@ import type { Reconfigurer } from '../placement/reconfigurer.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
 import { supersedes } from '../splitMerge/cellDirectory.ts';
 
-/** What this class needs from the replica. */
+/** The services of the replica that this class needs. */
 export interface ReplicaGcHost {
   readonly leadership: Leadership | undefined;
   /** The copy here is not needed any more: deletes it. */

@@ -9,8 +9,8 @@ import { CellLog } from './cellLog.ts';
 import { type Entry, endsEpoch, keptEntry, sameEntry } from './entry.ts';
 
 /**
- * What one replica has promised and accepted: the part of Sequence Paxos that must survive a crash. Everything is
- * written to the journal, in the order in which it happened, and counts for others only once it is synced (CELL-1).
+ * The promise and the accepted entries of one replica: the part of Sequence Paxos that must survive a crash. Everything
+ * is written to the journal, in the order in which it happened, and counts for others only once it is synced (CELL-1).
  */
 export class Acceptor {
   readonly #context: ReplicaContext;

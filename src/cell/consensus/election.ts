@@ -2,7 +2,7 @@ import type { PeerId } from '../../membership/index.ts';
 import { beatMs, hearingMs, roundLateMs } from '../limits.ts';
 import { type Ballot, compareBallots, noBallot, sameBallot } from './ballot.ts';
 
-/** What a member reports about itself in the election. */
+/** The state that a member reports in the election. */
 interface Candidacy {
   readonly ballot: Ballot;
   readonly hasQuorum: boolean;

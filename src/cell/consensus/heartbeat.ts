@@ -20,7 +20,7 @@ export interface HeartbeatHost {
   readonly granter: LeaseGranter;
 }
 
-/** What a replica sends and receives in heartbeats: ballots for the election, leases, and how far the log is chosen. */
+/** Handles the heartbeats of a replica: ballots for the election, leases, and how far the log is chosen. */
 export class Heartbeat {
   readonly #context: ReplicaContext;
   readonly #acceptor: Acceptor;
@@ -39,7 +39,7 @@ export class Heartbeat {
     this.stalenessBound = new StalenessBound(context.world.clock);
   }
 
-  /** What this replica reports about itself now. */
+  /** The current heartbeat of this replica. */
   get own(): Beat {
     return this.#beat(false);
   }

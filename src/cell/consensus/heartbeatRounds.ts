@@ -7,7 +7,7 @@ import type { Replica } from '../replica.ts';
 import { type Moment, momentOf } from './lease.ts';
 import { StallHistory } from './stallHistory.ts';
 
-/** What this class needs from the peer that hosts the replicas. */
+/** The services of the hosting peer that this class needs. */
 interface HeartbeatRoundsHost {
   readonly self: PeerId;
   addressOf(member: Member): Address;

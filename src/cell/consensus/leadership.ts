@@ -11,7 +11,7 @@ import { Follower, type Promised } from './follower.ts';
 import { LeaseHolder } from './lease.ts';
 import { LogClock } from './logClock.ts';
 
-/** What a leadership needs from its replica. */
+/** The services of the replica that a leadership needs. */
 export interface LeadershipHost {
   /** A majority has synced everything up to this index in this ballot. */
   choose(upTo: number): void;

@@ -44,7 +44,7 @@ export class LeaseHolder {
     this.#isGivenUp = true;
   }
 
-  /** Whether a majority, including this leader, is still bound to promise nobody else. */
+  /** Whether a majority, including this leader, is still bound not to promise another candidate. */
   isValid(): boolean {
     if (this.#isGivenUp) return false;
     let holders = 1;

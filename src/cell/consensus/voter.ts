@@ -10,7 +10,7 @@ import { type Ballot, compareBallots, sameBallot } from './ballot.ts';
 import { endsEpoch, keptEntry } from './entry.ts';
 import type { LeaseGranter } from './lease.ts';
 
-/** What a voter needs from its replica. */
+/** The services of the replica that a voter needs. */
 export interface VoterHost {
   /** 'no' while the state or the promise is missing; 'afresh' if only a leader's whole log may be accepted. */
   readonly mayVote: 'yes' | 'afresh' | 'no';
@@ -131,8 +131,8 @@ export class Voter {
     this.#acceptor.choose(upTo);
     const { log } = this.#acceptor;
     const { applier } = this.#host;
-    // Nobody waits for what a follower applies, and applying many entries at once costs less. The end of an epoch
-    // cannot wait.
+    // No client waits for a follower to apply entries, and applying many at once costs less. The end of an epoch cannot
+    // wait.
     const isMuch = log.bytesFrom(applier.state.applied.index + 1, appliedBytesMin) > appliedBytesMin;
     if (isMuch || endsEpoch(log.get(upTo))) applier.applyChosen();
   }

@@ -15,8 +15,8 @@ const outgrown =
   'Run the command at another member, or restore a backup';
 
 /**
- * What this peer has heard about others and about cells. It may have missed epochs, and the new epoch must be higher
- * than all of them.
+ * This peer's knowledge of other peers and of cells. It may have missed epochs, and the new epoch must be higher than
+ * all of them.
  */
 interface Known {
   readonly view: View | undefined;
@@ -26,7 +26,8 @@ interface Known {
 type Latest = Pick<CellConfig, 'epoch' | 'members'>;
 
 /**
- * What would be lost if the cell continued without a majority, and the sentence with which the operator accepts that.
+ * The data that would be lost if the cell continued without a majority, and the sentence with which the operator
+ * accepts that.
  */
 export interface DataLoss {
   readonly cell: string;

@@ -6,7 +6,7 @@ import type { Applier } from '../applier.ts';
 import type { Heartbeat } from '../consensus/heartbeat.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
 
-/** What follower reads need from the replica. */
+/** The services of the replica that follower reads need. */
 export interface FollowerReadsHost {
   readonly applier: Pick<Applier, 'applyChosen' | 'mayLead'>;
   readonly heartbeat: Pick<Heartbeat, 'stalenessBound' | 'logNowMs'>;

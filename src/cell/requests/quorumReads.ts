@@ -19,7 +19,7 @@ interface Read {
   readonly sinceMs: number;
 }
 
-/** What reads need from the replica at which they wait. */
+/** The services of the replica that waiting reads need. */
 interface QuorumReadsHost {
   /** Asks the members whether this replica still leads. */
   confirm(round: number): void;

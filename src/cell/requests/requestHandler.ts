@@ -28,7 +28,7 @@ import { Watchers } from './watchers.ts';
 type ForwardMessage = Extract<RequestMessage, { kind: 'forward' }>;
 type ReadMessage = Extract<RequestMessage, { kind: 'read' }>;
 
-/** What this class needs from the replica. */
+/** The services of the replica that this class needs. */
 export interface RequestHandlerHost extends Pick<FollowerReadsHost, 'applier' | 'heartbeat' | 'damaged'> {
   readonly leadership: Leadership | undefined;
   /** The address of the leader; empty if unknown. */

@@ -19,7 +19,7 @@ import type { LocalReplica, ReplicaContext } from '../replicaContext.ts';
 
 type Absorb = Extract<Entry, { kind: 'absorb' }>;
 
-/** What this class needs from the applier of the lower cell. */
+/** The services of the lower cell's applier that this class needs. */
 export interface MergeApplierHost {
   /** Whether the state here is whole, and no other commit of it is in progress. */
   readonly isAtRest: boolean;

@@ -33,7 +33,7 @@ interface OfflineData {
   readonly records: readonly { readonly position: number; readonly bytes: Bytes }[];
 }
 
-/** What one replica left on disk. */
+/** The data that one replica left on disk. */
 export interface CellRemains {
   readonly checkpoint: CheckpointRow;
   readonly slot: SlotLayout;

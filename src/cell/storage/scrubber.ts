@@ -31,7 +31,7 @@ import {
 import type { ReplicaContext } from '../replicaContext.ts';
 import type { Checkpointer } from './checkpointer.ts';
 
-/** What this class needs from the applier of its replica. */
+/** The services of the replica's applier that this class needs. */
 export interface ScrubberHost {
   readonly state: CellState;
   /** The slot that holds the state. */

@@ -75,7 +75,7 @@ test('calls after the body has returned throw, and a read that is never awaited 
   expect([await valuesIn(store), uncaught]).toEqual([[1, 1], []]);
 });
 
-test('what an aborted attempt left running finishes, and the next attempt counts', async () => {
+test('the open calls of an aborted attempt finish, and the next attempt counts', async () => {
   const store = await openStore();
   let tries = 0;
   /** A resource that other code may wait for, such as a slot of a limiter. */

@@ -43,7 +43,7 @@ test('a client that has not logged in is disconnected when it sends much', () =>
   expect(client.isClosed).toBe(true);
 });
 
-test('a user does what its rules say, from the moment on in which it is made', () => {
+test('the rules of a user apply as soon as it is created', () => {
   expect(said(admin, 'ACL SETUSER app on >secret ~app:* +@read +@write -del')).toBe('+OK');
   const app = gateway.connect();
   expect(said(app, 'HELLO 2 AUTH app secret')).toMatch(/^\*16/);
@@ -110,7 +110,7 @@ test('a right that is taken away counts for commands that wait for EXEC', () => 
   expect(said(app, 'GET app:1')).toBe('$-1');
 });
 
-test('who changes users, or tries passwords, is reported without a secret', () => {
+test('changes of users and failed logins are reported without secrets', () => {
   const events: string[] = [];
   users.watch(({ user, host, what }) => events.push(`${user} ${host} ${what}`));
   said(admin, 'ACL SETUSER app on >secret ~app:* +@all');

@@ -25,7 +25,7 @@ test('a new user may do nothing, and the last rule about a command decides', () 
   expect(mayRun(rights('+@all', '-@dangerous'), 'keys')).toBe(false);
 });
 
-test('roles may do more from one to the next, and every user may look at the figures of a peer', () => {
+test('roles may do more from one to the next, and every user may read the statistics of a peer', () => {
   const commands = ['info', 'get', 'multi', 'set', 'blpop', 'keys', 'flushall', 'config|set'];
   const allowed = Object.values(rulesOfRole).map((rules) => commands.filter((one) => mayRun(rights(...rules), one)));
   expect(allowed).toEqual([

@@ -14,7 +14,7 @@ export const defaultUser = 'default';
  */
 export class UserDirectory {
   readonly hash: (password: string) => string;
-  /** Counts how the ports of this peer react to wrong passwords and too many connections. */
+  /** The defences of this peer's ports against password guessing and against users that crowd out others. */
   readonly protection = new Protection();
   readonly loginDelays = new LoginDelays(this.protection);
   readonly signer: IdSigner;

@@ -8,7 +8,7 @@ import { type Pending, timedOut } from '../pending.ts';
 import type { Call, Reply } from '../storePort.ts';
 import { EventualWriteChain } from './eventualWriteChain.ts';
 
-/** What eventual writes need from the router. */
+/** The services of the router that eventual writes need. */
 interface EventualWritesHost {
   /** Receives the replies to the writes that are sent from here. */
   readonly replies: Ref<Reply>;

@@ -5,7 +5,7 @@ import type { Reply } from '../storePort.ts';
 import { type BlockedResult, cancelWrite, fullDisk, reasonOf, type WriteObstacle } from './cancelWrite.ts';
 import type { Route } from './route.ts';
 
-/** What `CallTimeouts` needs from the router. */
+/** The services of the router that `CallTimeouts` needs. */
 interface CallTimeoutsHost {
   /** Removes a call from its route: its reply follows. */
   settle(route: Route, id: number, pending: Pending): void;

@@ -3,13 +3,13 @@ import type { Command, OperationId, OperationResult } from '../../command/index.
 import { barPatienceMs } from '../limits.ts';
 import type { Call, Reply } from '../storePort.ts';
 
-/** What blocks the keys of a call: an undecided transaction, or a reservation. */
+/** The result of a call whose keys are blocked by an undecided transaction or a reservation. */
 export type BlockedResult = OperationResult & { readonly kind: 'locked' | 'reserved' };
 
 /** Why a write is not executed: its keys are blocked, or its cell has a full disk. */
 export type WriteObstacle = BlockedResult | { readonly kind: 'full'; readonly reason: string };
 
-/** What cancelling a write needs from the router. */
+/** The services of the router that cancelling a write needs. */
 interface BarringHost {
   readonly nowMs: number;
   ask(command: Command, deadlineMs: number, then: (reply: Reply) => void): void;

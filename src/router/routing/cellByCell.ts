@@ -5,7 +5,7 @@ import type { Call, Reply } from '../storePort.ts';
 /** A command that can be sent to one cell after the other. */
 export type TourCommand = Extract<Command, { kind: 'range' | 'count' | 'countCell' | 'clear' | 'clearCell' }>;
 
-/** What this class needs from the router. */
+/** The services of the router that this class needs. */
 interface CellByCellHost {
   /** The first part of the range that a single cell holds, as far as is known; the last part if `isDown`. */
   firstPart(range: Range, isDown: boolean): Range;

@@ -9,7 +9,7 @@ import { OutcomeSearch } from './outcomeSearch.ts';
 import type { Route } from './route.ts';
 import type { Routes } from './routes.ts';
 
-/** What a dispatcher needs from the router. */
+/** The services of the router that a dispatcher needs. */
 interface DispatcherHost {
   /** Sends the call to that cell. */
   send(route: Route, pending: Pending): void;

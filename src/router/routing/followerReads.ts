@@ -8,7 +8,7 @@ import type { Reply } from '../storePort.ts';
 import type { RequestBatchHost } from './requestBatch.ts';
 import type { Route } from './route.ts';
 
-/** What follower reads need from the router. */
+/** The services of the router that follower reads need. */
 interface FollowerReadCallsHost extends RequestBatchHost {
   /** Replies to the call. */
   done(pending: Pending, reply: Reply): void;

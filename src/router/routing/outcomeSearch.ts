@@ -2,7 +2,7 @@ import type { Key } from '../../base/index.ts';
 import type { Command } from '../../command/index.ts';
 import type { Reply } from '../storePort.ts';
 
-/** What a search needs from the router. */
+/** The services of the router that a search needs. */
 interface SearchHost {
   ask(command: Command, then: (reply: Reply) => void): void;
 }

@@ -2,7 +2,7 @@ import { type RequestMessage, splitMessage } from '../../command/index.ts';
 import type { Address, World } from '../../world/index.ts';
 import type { Route } from './route.ts';
 
-/** What a batch needs from the router. */
+/** The services of the router that a batch needs. */
 export interface RequestBatchHost {
   send(to: Address, message: RequestMessage): void;
   atTurnEnd(run: () => void): void;

@@ -6,7 +6,7 @@ import type { Pending } from '../pending.ts';
 import type { Reply } from '../storePort.ts';
 import type { Route } from './route.ts';
 
-/** What a session opener needs from the router. */
+/** The services of the router that a session opener needs. */
 interface SessionOpenerHost {
   /** Sends a write that needs no earlier one. */
   ask(route: Route, command: Command, timeoutMs: number, then: (reply: Reply) => void): void;

@@ -4,7 +4,7 @@ import { type Answer, type Command, within } from '../../command/index.ts';
 import type { Address } from '../../world/index.ts';
 import type { Reply } from '../storePort.ts';
 
-/** What transactions over several cells need from the router. */
+/** The services of the router that transactions over several cells need. */
 export interface TransactionsHost {
   /** The address of this peer. */
   readonly address: Address;

@@ -85,7 +85,7 @@ test('outcomes that are added while cells are busy do not wait forever', () => {
   expect(sent.map(ids)).toEqual(['s', 't']);
 });
 
-test('if a cell cannot be asked, all its outcomes are reported as undelivered', () => {
+test('if a cell is unreachable, all its outcomes are reported as undelivered', () => {
   const { add, flush, sent, heard } = batcherRig('', 'm');
   add('s', 'a', 'z');
   add('t', 'b');

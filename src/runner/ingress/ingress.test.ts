@@ -24,12 +24,12 @@ import { newAuthority, newKey, PeerCredential, SecureAcceptor, welcomePeer } fro
 import { listen } from './listeners.ts';
 import { PeerLinks } from './peerLinks.ts';
 
-test('a name that every object has is no challenge of an authority', async () => {
+test('a property of Object.prototype is not an ACME challenge', async () => {
   const { port } = await serve(hello);
   expect(await ask(port, { path: '/.well-known/acme-challenge/__proto__' })).toMatchObject({ text: 'hello' });
 });
 
-test('the log has each request once, without what may be secret in it', async () => {
+test('the access log has each request once, without its query', async () => {
   const half: RequestListener = (request, response) => {
     if (request.url === '/half')
       response.writeHead(200, { 'content-length': 9 }).write('half', () => response.destroy());
@@ -47,7 +47,7 @@ test('the log has each request once, without what may be secret in it', async ()
   expect(place.accessLog).toBe('');
 });
 
-test('a request at which an instance throws breaks off, and the next one is answered', async () => {
+test('a request that makes an instance throw is aborted, and the next one is served', async () => {
   const place = await serve(hello);
   const [instance] = place.instances;
   const { serve: well } = instance!;
@@ -74,7 +74,7 @@ test('a request that one instance refuses reaches the next one with its whole bo
   expect(gone.tracker.figures.requests).toBe(1);
 });
 
-test('a page at which its instance ends is asked for twice, and not of every instance', async () => {
+test('a request that crashes its instance is retried once, not on every instance', async () => {
   const place = await serve(crash, crash, crash, crash);
   expect(await ask(place.port)).toMatchObject({ status: 502 });
   const counts = place.instances.map(({ tracker }) => tracker.figures.requests);
@@ -88,7 +88,7 @@ test('the cookies of an application stay beside the one for its release', async 
   expect(headers['set-cookie']).toEqual([expect.stringMatching(/^selfman-release=1\.2;/), 'a=1', 'b=2']);
 });
 
-test('a page that has not changed may say how long it is', async () => {
+test('a 304 response may have a Content-Length', async () => {
   const { port } = await serve((_request, response) => response.writeHead(304, { 'content-length': 50 }).end());
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
   for (let i = 0; i < 2; i++) expect(await ask(port, { agent })).toMatchObject({ status: 304, text: '' });
@@ -106,7 +106,7 @@ test('a client whose upload is refused early can go on with its connection', asy
   agent.destroy();
 });
 
-test('an upload that its client leaves breaks off at the instance too, and is no failure', async () => {
+test('an upload that its client aborts is aborted at the instance too, and is no failure', async () => {
   let ended = (_how: string): void => undefined;
   const end = new Promise<string>((resolve) => (ended = resolve));
   const place = await serve((request) => {
@@ -120,7 +120,7 @@ test('an upload that its client leaves breaks off at the instance too, and is no
   expect(place.instances[0]!.tracker.figures.failures).toBe(0);
 });
 
-test('in HTTP/2 a body needs no length, and half an answer is an error', async () => {
+test('in HTTP/2 a body needs no length, and a truncated response is an error', async () => {
   const place = await serve((request, response) => {
     if (request.method === 'POST') return void request.pipe(response);
     response.write('half', () => request.socket.destroy());
@@ -132,7 +132,7 @@ test('in HTTP/2 a body needs no length, and half an answer is an error', async (
   await expect(text(session.request(toShop))).rejects.toThrow(/INTERNAL_ERROR/);
 });
 
-test('a client that leaves in HTTP/2 is no failure of the instance, and is not asked for again', async () => {
+test('an HTTP/2 request that its client aborts is no failure of the instance, and is not retried', async () => {
   let arrived = (): void => undefined;
   const place = await serve(...[1, 2].map((): RequestListener => () => arrived()));
   const session = await http2To(place);
@@ -140,16 +140,16 @@ test('a client that leaves in HTTP/2 is no failure of the instance, and is not a
   const get = session.request(toShop);
   await arrival;
   get.close(constants.NGHTTP2_CANCEL);
-  const desks = place.instances.map(({ tracker }) => tracker);
-  while (desks.some(({ inFlight }) => inFlight > 0)) await pause(1);
+  const trackers = place.instances.map(({ tracker }) => tracker);
+  while (trackers.some(({ inFlight }) => inFlight > 0)) await pause(1);
   // A second attempt would begin in the same turn.
-  expect(desks.map(({ figures }) => figures.failures)).toEqual([0, 0]);
-  expect(desks[0]!.figures.requests + desks[1]!.figures.requests).toBe(1);
+  expect(trackers.map(({ figures }) => figures.failures)).toEqual([0, 0]);
+  expect(trackers[0]!.figures.requests + trackers[1]!.figures.requests).toBe(1);
 });
 
 const upgrade = ['Host: shop.test', 'Connection: Upgrade', 'Upgrade: websocket'];
 
-test('a websocket that is refused gets the answer of the application, and its connection ends', async () => {
+test('a refused websocket gets the response of the application, and its connection is closed', async () => {
   const { port } = await serve((_request, response) => response.writeHead(401).end('log in first'));
   const response = await say(port, 'GET / HTTP/1.1', ...upgrade, '', 'GET /second HTTP/1.1', 'Host: shop.test');
   expect(response).toMatch(/^HTTP\/1\.1 401 Unauthorized\r\n.*connection: close\r\n.*log in first/s);
@@ -194,7 +194,7 @@ test('a websocket whose first peer has died reaches another one', async () => {
   expect(onOutput).toMatch(/^HTTP\/1\.1 101 .*\r\n\r\nearly and late$/s);
 });
 
-test('a peer that stops answers what has begun and what is under way, and has no connections left', async () => {
+test('graceful shutdown completes open and arriving requests, and leaves no connections', async () => {
   let finish = (): void => undefined;
   let arrived = (): void => undefined;
   const place = await serve((request, response) => {
@@ -262,7 +262,7 @@ test('a request to a peer that has no power, or closes the connection, soon goes
   expect(await ask(closing.port, { method: 'POST', headers: first }, 'body')).toMatchObject({ text: 'body' });
 });
 
-test('what a peer has begun is asked for elsewhere when the peer has lost its power', async () => {
+test('an open request is retried elsewhere when its peer loses power', async () => {
   const credential = credentialOf();
   let arrived = (): void => undefined;
   const arrival = new Promise<void>((resolve) => (arrived = resolve));
@@ -284,7 +284,7 @@ test('what a peer has begun is asked for elsewhere when the peer has lost its po
   expect(await response).toMatchObject({ status: 200 });
 });
 
-test('an ingress that does not know the routes yet answers 503, and later names no other application', async () => {
+test('an ingress without routes responds with 503, and later names no other application', async () => {
   const place = await Place.start([await Instance.start(hello)], 'unknown');
   expect(await ask(place.port)).toMatchObject({ status: 503, headers: { 'retry-after': '2' } });
   expect(await say(place.port, 'GET / HTTP/1.1', ...upgrade)).toMatch(/^HTTP\/1\.1 503 /);

@@ -16,7 +16,7 @@ async function behind(proxies: readonly string[]): Promise<Place> {
   return Place.start([instance], [route], undefined, { proxies, isRedirected: true });
 }
 
-test('a client cannot say where it comes from', async () => {
+test('a client cannot forge its address', async () => {
   const { text } = await ask((await behind(['203.0.113.0/24'])).port, { headers });
   expect(JSON.parse(text)).toEqual(['127.0.0.1', 'http', 'shop.test', '', '127.0.0.1', '', '']);
 });

@@ -11,11 +11,11 @@ test.each([
   ['any last line', 'begun\nno database\n\n', 'no database'],
   ['what stands before the notices of npm', 'no database\nnpm notice\nnpm notice New version of npm\n', 'no database'],
 ])('the reason of a failure is %s', (_what, printed, reason) => {
-  const words = new ErrorTail();
-  words.append(Buffer.from(printed));
-  expect(words.explain('exit code 1')).toBe(`exit code 1, ${reason}`);
+  const tail = new ErrorTail();
+  tail.append(Buffer.from(printed));
+  expect(tail.explain('exit code 1')).toBe(`exit code 1, ${reason}`);
   // Output from before an earlier exit does not explain the next one.
-  expect(words.explain('exit code 1')).toBe('exit code 1');
+  expect(tail.explain('exit code 1')).toBe('exit code 1');
 });
 
 test.each([
@@ -24,8 +24,8 @@ test.each([
   ["Error: ENOENT: no such file or directory, mkdir 'uploads'", 'read-only'],
   ["[Error: EROFS: read-only file system, open 'a.log'] {\n  errno: -30\n}", 'read-only'],
   ['SqliteError: unable to open database file', 'read-only'],
-])('%j comes with what to change', (printed, advice) => {
-  const words = new ErrorTail();
-  words.append(Buffer.from(printed));
-  expect(words.explain('exit code 1')).toContain(advice);
+])('%j comes with advice', (printed, advice) => {
+  const tail = new ErrorTail();
+  tail.append(Buffer.from(printed));
+  expect(tail.explain('exit code 1')).toContain(advice);
 });

@@ -11,7 +11,7 @@ const server = require('node:http').createServer((request, response) => response
 server.listen(process.env.PORT, '127.0.0.1');
 setInterval(() => 0, 1000);`;
 
-test('an instance that was ready and does not answer any more has failed, though its process lives', async () => {
+test('an instance that stops responding to health checks has failed, although its process runs', async () => {
   const folder = mkdtempSync(`${tmpdir()}/selfman-ready-`);
   const port = await freePort();
   const launch = { words: [process.execPath, '-e', program], uid: undefined };

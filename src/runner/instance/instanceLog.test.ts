@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { InstanceLog } from './instanceLog.ts';
 
-test('an instance goes on although its output cannot be written, and the log says what is missing', () => {
+test('an instance keeps running if its output cannot be written, and the log notes the gap', () => {
   const folder = mkdtempSync(join(tmpdir(), 'selfman-log-'));
   const file = join(folder, 'shop.web.1/log');
   const log = new InstanceLog(file);

@@ -23,7 +23,7 @@ function printed(name: string, agoMs: number): void {
   utimesSync(join(folder, name, 'log'), atS, atS);
 }
 
-test('of what has ended only the log stays, and nothing if it has printed nothing', async () => {
+test('only the log of an ended task stays, and nothing if it had no output', async () => {
   printed('shop.web.2', 0);
   writeFileSync(join(folder, 'shop.web.2/log.1'), 'before\n');
   mkdirSync(join(folder, 'shop.quiet.3/home'), { recursive: true });

@@ -91,7 +91,7 @@ test('a browser gets the page of a new release, and keeps that of the same one, 
   expect(await ask('/', { 'if-none-match': old })).toBe('200 new page');
 });
 
-test('a client gets the part that it asks for, and the whole file if that is none', async () => {
+test('a client gets the requested range, and the whole file if the range is invalid', async () => {
   const part = (range: string): Promise<string> => ask('/digits.txt', { range });
   expect(await part('bytes=2-4')).toBe('206 234');
   expect(await part('bytes=7-')).toBe('206 789');
@@ -134,7 +134,7 @@ test('the page of a folder is at a path with a slash, so that its links lead to 
   expect((await fetch(`${address}/docs?a=/b`)).url).toBe(`${address}/docs/?a=/b`);
 });
 
-test('a folder can have a page of its own for paths that lead nowhere', async () => {
+test('a site can have its own 404 page', async () => {
   writeFileSync(join(release, 'public/404.html'), '<p>lost');
   const response = await fetch(`${address}/missing.png`);
   expect([response.status, response.headers.get('content-type'), await response.text()]).toEqual([
@@ -144,7 +144,7 @@ test('a folder can have a page of its own for paths that lead nowhere', async ()
   expect((await fetch(`${address}/missing.png`, { method: 'HEAD' })).status).toBe(404);
 });
 
-test('a release that is served as a whole keeps to itself how it is built and run', async () => {
+test('a release that is served as a whole hides its build and run settings', async () => {
   const own = ['selfman.yaml', 'selfman.yml', 'package.json', 'package-lock.json', 'Procfile', '.npmrc'];
   for (const name of [...own, 'public/package.json']) writeFileSync(join(release, name), 'settings');
   site = await Site.open(release, { ...place, folder: '.', fallback: '' });

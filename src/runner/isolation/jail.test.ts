@@ -30,7 +30,7 @@ test('a jail gets the trusted certificates of Debian and Fedora, no private key,
   expect(bound(join(etc, 'cache'))).toContain('npmrc npmrc');
 });
 
-test('a jail that does not start is explained by what bwrap said', () => {
+test('a jail that does not start is explained by the error of bwrap', () => {
   expect(jailAdvice(undefined)).toBe('install bubblewrap');
   expect(jailAdvice('bwrap: setting up uid map: Permission denied')).toMatch(
     /"bwrap: setting up uid map: Permission denied".*AppArmor profile \S+bwrap-userns-restrict/,

@@ -24,7 +24,7 @@ const none: readonly never[] = [];
 const tooMuchIntended: Answer = {
   kind: 'error',
   problem: 'tooLarge',
-  text: `what it would write in one cell takes more than ${intendedBytesMax} bytes until it is decided: do less at once`,
+  text: `a transaction may write at most ${intendedBytesMax} bytes in a single cell. Split it into smaller transactions`,
 };
 
 /** The participant's side of a transaction over several cells: its vote, and how it handles the outcome. */

@@ -35,7 +35,7 @@ function hasIt(answer: Answer): boolean {
   return answer.kind === 'reserved' && answer.obstacle === undefined;
 }
 
-/** What a watch of all keys reports, from the first change on. */
+/** Returns the changes that a watch of all keys reports, from the first one on. */
 function told(cell: LoggedState, locks: boolean): string[] {
   const limits = { rowsMax: 100, bytesMax: 1e6, waits: false };
   const answer = cell.read({ kind: 'changes', ...fullRange, since: { index: 1, offset: 0 }, ...limits, locks });

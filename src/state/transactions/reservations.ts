@@ -49,8 +49,8 @@ export class Reservations {
   }
 
   /**
-   * A holder whose reservation prevents a write by the given holders. A shared key can be written by nobody, and an
-   * exclusive one only by its holder (TX-20).
+   * A holder whose reservation prevents a write by the given holders. A shared key cannot be written, and an exclusive
+   * one only by its holder (TX-20).
    */
   rivalOf(
     { writes, clears }: Pick<Footprint, 'writes' | 'clears'>,
