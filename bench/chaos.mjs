@@ -11,7 +11,7 @@ import { Gauges } from './chaos/gauges.mjs';
 import { Load } from './chaos/load.mjs';
 import { Nemesis } from './chaos/nemesis.mjs';
 import { save } from './chaos/report.mjs';
-import { pause, Town } from './chaos/town.mjs';
+import { pause, Cluster } from './chaos/cluster.mjs';
 
 const calmMs = 5_000;
 const healMsMax = 240_000;
@@ -37,43 +37,43 @@ if (!(minutes > 0) || !Number.isInteger(seed) || !(peers >= 3 && peers <= 7) || 
 }
 
 /** Torments a town for as long as was asked for, and says what was wrong. */
-async function torment(town) {
+async function torment(cluster) {
   const random = new Random(seed);
-  for (let i = 0; i < peers; i++) await town.add();
-  const formed = await town.untilWhole(healMsMax);
+  for (let i = 0; i < peers; i++) await cluster.add();
+  const formed = await cluster.untilWhole(healMsMax);
   if (formed !== undefined) throw new Error(`the system does not form: ${formed}`);
-  const gauges = new Gauges(town);
-  const load = new Load(town, random, clients);
+  const gauges = new Gauges(cluster);
+  const load = new Load(cluster, random, clients);
   await pause(calmMs);
-  const nemesis = new Nemesis(town, random, options.faults?.split(','));
+  const nemesis = new Nemesis(cluster, random, options.faults?.split(','));
   await nemesis.run(minutes * 60_000);
   console.log('All faults are over.');
   const violations = [...nemesis.violations];
   const startedMs = performance.now();
-  const ailment = await town.untilWhole(healMsMax);
+  const ailment = await cluster.untilWhole(healMsMax);
   const healedMs = performance.now() - startedMs;
   if (ailment !== undefined) {
     violations.push(`not well again within ${healMsMax / 1000} s: ${ailment}`);
-    await town.keepViews('the end');
+    await cluster.keepViews('the end');
   }
   await pause(calmMs);
   await load.stop();
   if (ailment === undefined) await load.readAll();
   await gauges.stop();
-  violations.push(...load.judge(), ...gauges.judge(), ...town.unexpectedEnds());
+  violations.push(...load.judge(), ...gauges.judge(), ...cluster.unexpectedEnds());
   return { violations, nemesis, load, gauges, healedMs };
 }
 
-const town = new Town(options.folder, words);
-if (town.hindrance !== undefined) console.log(`No links are cut and no disks filled: ${town.hindrance}`);
+const cluster = new Cluster(options.folder, words);
+if (cluster.hindrance !== undefined) console.log(`No links are cut and no disks filled: ${cluster.hindrance}`);
 let outcome;
 try {
-  outcome = await torment(town);
+  outcome = await torment(cluster);
 } finally {
-  await town.stop(outcome === undefined || outcome.violations.length > 0);
+  await cluster.stop(outcome === undefined || outcome.violations.length > 0);
 }
-const text = save({ ...outcome, minutes, seed, peers, clients, isKept: options.save, hindrance: town.hindrance });
+const text = save({ ...outcome, minutes, seed, peers, clients, isKept: options.save, hindrance: cluster.hindrance });
 console.log(text);
 for (const violation of outcome.violations) console.log(`VIOLATION: ${violation}`);
-if (outcome.violations.length > 0) console.log(`What the peers said is in ${town.folder}/logs.`);
+if (outcome.violations.length > 0) console.log(`What the peers said is in ${cluster.folder}/logs.`);
 process.exit(outcome.violations.length > 0 ? 1 : 0);

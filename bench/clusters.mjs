@@ -204,8 +204,8 @@ class Peers extends Cluster {
 
   /** Has a cell begin at this key, and waits until it is led. */
   async split(key) {
-    const answer = await fetch(`http://${this.#http}/split?key=${encodeURIComponent(key)}`, { method: 'POST' });
-    if (!answer.ok) throw new Error(`no split at ${key}: ${await answer.text()}`);
+    const response = await fetch(`http://${this.#http}/split?key=${encodeURIComponent(key)}`, { method: 'POST' });
+    if (!response.ok) throw new Error(`no split at ${key}: ${await response.text()}`);
     for (;;) {
       const { cells } = await this.status();
       if (cells.length > 1 && cells.every(({ leader }) => leader !== '')) return;
@@ -216,8 +216,8 @@ class Peers extends Cluster {
   /** Has the keys of a prefix held by so many peers, and waits until they are. */
   async setDegree(prefix, replicas) {
     const url = `http://${this.#http}/replicas?prefix=${encodeURIComponent(prefix)}&n=${replicas}`;
-    const answer = await fetch(url, { method: 'POST' });
-    if (!answer.ok) throw new Error(`no ${replicas} copies of ${prefix}: ${await answer.text()}`);
+    const response = await fetch(url, { method: 'POST' });
+    if (!response.ok) throw new Error(`no ${replicas} copies of ${prefix}: ${await response.text()}`);
     for (;;) {
       const cell = (await this.status()).cells.find(({ from }) => from === prefix);
       if (cell?.members.length === replicas && cell.leader !== '' && cell.repairs.length === 0) return;
@@ -233,9 +233,9 @@ class Peers extends Cluster {
   /** Asks for a change by its path, again while that says that it is not so yet. */
   async ask(path) {
     for (let tries = 0; ; tries++) {
-      const answer = await fetch(`http://${this.#http}${path}`, { method: 'POST' });
-      if (answer.ok) return;
-      if (tries === 20) throw new Error(`${path}: ${await answer.text()}`);
+      const response = await fetch(`http://${this.#http}${path}`, { method: 'POST' });
+      if (response.ok) return;
+      if (tries === 20) throw new Error(`${path}: ${await response.text()}`);
       await new Promise((resolve) => setTimeout(resolve, 200));
     }
   }

@@ -7,7 +7,7 @@ import { appendFileSync } from 'node:fs';
 import { cpus, release } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { Town } from './chaos/town.mjs';
+import { Cluster } from './chaos/cluster.mjs';
 import { Patient, pause } from './growth/patient.mjs';
 
 const [most, least] = [9, 3];
@@ -29,7 +29,7 @@ if (!(clients > 0)) {
   process.exit(2);
 }
 
-async function leave(town, peer) {
+async function leave(cluster, peer) {
   const deadline = performance.now() + leaveMsMax;
   while (peer.isRunning) {
     await fetch(`http://${peer.http}/leave`, { method: 'POST' }).catch(() => undefined);
@@ -37,11 +37,11 @@ async function leave(town, peer) {
     await pause(200);
   }
   // Its folder stays until the end: to take it away would make the clients wait, who live in this process.
-  town.forget(peer);
+  cluster.forget(peer);
 }
 
-async function settle(town) {
-  const ailment = await town.untilWhole(wholeMsMax);
+async function settle(cluster) {
+  const ailment = await cluster.untilWhole(wholeMsMax);
   if (ailment !== undefined) throw new Error(`not well: ${ailment}`);
 }
 
@@ -73,46 +73,46 @@ function wayOf(rows) {
   return { name: 'all the way', seconds: sum('seconds'), taken, retries: sum('retries'), errors: sum('errors') };
 }
 
-const town = new Town(options.folder, [], { isApart: false });
+const cluster = new Cluster(options.folder, [], { isApart: false });
 const rows = [];
 let lost = 0;
 try {
-  await town.add();
-  await settle(town);
-  const patients = Array.from({ length: clients }, (_, index) => new Patient(town, index));
+  await cluster.add();
+  await settle(cluster);
+  const patients = Array.from({ length: clients }, (_, index) => new Patient(cluster, index));
   rows.push(await phase('one peer', patients, () => pause(steadyMs)));
   rows.push(
     await phase('from one to three', patients, async () => {
-      while (town.peers.length < least) await town.add();
-      await settle(town);
+      while (cluster.peers.length < least) await cluster.add();
+      await settle(cluster);
     }),
   );
   rows.push(await phase('three peers', patients, () => pause(steadyMs)));
   rows.push(
     await phase('from three to nine', patients, async () => {
-      while (town.peers.length < most) {
-        await town.add();
+      while (cluster.peers.length < most) {
+        await cluster.add();
         await pause(stepMs);
       }
-      await settle(town);
+      await settle(cluster);
     }),
   );
   rows.push(await phase('nine peers', patients, () => pause(steadyMs)));
   rows.push(
     await phase('from nine to three', patients, async () => {
       // The oldest go first: they lead, and hold the only copies.
-      while (town.peers.length > least) {
-        await leave(town, town.peers[0]);
+      while (cluster.peers.length > least) {
+        await leave(cluster, cluster.peers[0]);
         await pause(stepMs);
       }
-      await settle(town);
+      await settle(cluster);
     }),
   );
   rows.push(await phase('three again', patients, () => pause(steadyMs)));
   await Promise.all(patients.map((patient) => patient.end()));
   for (const patient of patients) lost += await patient.countLost();
 } finally {
-  await town.stop();
+  await cluster.stop();
 }
 const errors = rows.reduce((sum, row) => sum + row.errors, 0);
 function line({ name, seconds, taken, retries, errors: seen }) {

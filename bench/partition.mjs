@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Random } from '../dist/base/index.js';
 import { Registers } from './chaos/registers.mjs';
-import { pause, Town } from './chaos/town.mjs';
+import { pause, Cluster } from './chaos/cluster.mjs';
 import { Probe } from './partition/probe.mjs';
 
 const calmMs = 2_000;
@@ -35,15 +35,15 @@ if (!(tries > 0)) {
 }
 
 /** The leader of the only cell, and who else has a vote in it. */
-async function rolesIn(town) {
+async function rolesIn(cluster) {
   for (;;) {
-    const reports = await Promise.all(town.peers.map((peer) => peer.status()));
+    const reports = await Promise.all(cluster.peers.map((peer) => peer.status()));
     const names = new Set(reports.map((report) => report?.cells[0]?.leader));
-    const leader = town.peers.find(({ name }) => names.size === 1 && names.has(name));
+    const leader = cluster.peers.find(({ name }) => names.size === 1 && names.has(name));
     if (leader !== undefined) {
       const { members } = reports[0].cells[0];
-      const others = town.peers.filter((peer) => peer !== leader && members.includes(peer.name));
-      return { leader, others, rest: town.peers.filter((peer) => !members.includes(peer.name)) };
+      const others = cluster.peers.filter((peer) => peer !== leader && members.includes(peer.name));
+      return { leader, others, rest: cluster.peers.filter((peer) => !members.includes(peer.name)) };
     }
     await pause(100);
   }
@@ -53,16 +53,16 @@ const halves = {
   name: 'two halves: the leader and a peer without a vote, cut from two members and another peer',
   peers: 5,
   needsCuts: true,
-  begin(town, { leader, others, rest: [first, ...more] }) {
+  begin(cluster, { leader, others, rest: [first, ...more] }) {
     const [small, large] = [
       [leader, first],
       [...others, ...more],
     ];
     const hostsOf = (peers) => peers.map(({ host }) => host);
-    town.network.cutGroups([hostsOf(small), hostsOf(large)]);
+    cluster.network.cutGroups([hostsOf(small), hostsOf(large)]);
     return { goesOn: large, stops: small };
   },
-  end: (town) => town.network.heal(),
+  end: (cluster) => cluster.network.heal(),
 };
 
 /** The first that stands still is the leader, the next are members. */
@@ -70,31 +70,31 @@ function pauses(count) {
   return {
     name: `${count} of four peers stand still, ${count === 1 ? 'the leader' : 'the leader among them'}`,
     peers: 4,
-    begin(town, { leader, others, rest }) {
+    begin(cluster, { leader, others, rest }) {
       const stopped = [leader, ...others, ...rest].slice(0, count);
       for (const peer of stopped) peer.pause();
-      const awake = town.peers.filter((peer) => !stopped.includes(peer));
+      const awake = cluster.peers.filter((peer) => !stopped.includes(peer));
       // Three have votes: with two of them asleep there is no majority.
       return count === 1 ? { goesOn: awake, stops: [] } : { goesOn: [], stops: awake };
     },
-    end(town) {
-      for (const peer of town.peers) if (peer.isPaused) peer.resume();
+    end(cluster) {
+      for (const peer of cluster.peers) if (peer.isPaused) peer.resume();
     },
   };
 }
 
 /** Does it once: how long those were without an answer who should go on, and all others until they were served again. */
-async function tryOnce(town, one, violations) {
-  const ailment = await town.untilWhole(healMsMax);
+async function tryOnce(cluster, one, violations) {
+  const ailment = await cluster.untilWhole(healMsMax);
   if (ailment !== undefined) throw new Error(`before ${one.name}: ${ailment}`);
-  const roles = await rolesIn(town);
-  const probes = new Map(town.peers.map((peer) => [peer, new Probe(peer)]));
+  const roles = await rolesIn(cluster);
+  const probes = new Map(cluster.peers.map((peer) => [peer, new Probe(peer)]));
   await pause(calmMs);
   const begunMs = performance.now();
-  const { goesOn, stops } = one.begin(town, roles);
+  const { goesOn, stops } = one.begin(cluster, roles);
   await pause(wrongMs);
   const healedMs = performance.now();
-  one.end(town);
+  one.end(cluster);
   const backMs = [];
   for (const probe of probes.values()) backMs.push((await probe.untilServed(healedMs, healMsMax)) - healedMs);
   await Promise.all([...probes.values()].map((probe) => probe.end()));
@@ -110,13 +110,13 @@ async function tryOnce(town, one, violations) {
 }
 
 async function runCase(one) {
-  const town = new Town(options.folder, words);
+  const cluster = new Cluster(options.folder, words);
   const violations = [];
   const outcomes = [];
   try {
-    if (one.needsCuts && town.hindrance !== undefined) return { skipped: town.hindrance };
-    for (let i = 0; i < one.peers; i++) await town.add();
-    const registers = new Registers(town, new Random(1));
+    if (one.needsCuts && cluster.hindrance !== undefined) return { skipped: cluster.hindrance };
+    for (let i = 0; i < one.peers; i++) await cluster.add();
+    const registers = new Registers(cluster, new Random(1));
     let isOver = false;
     const running = Array.from({ length: clients }, async (_, index) => {
       const client = registers.client(index);
@@ -127,18 +127,18 @@ async function runCase(one) {
       client.close();
     });
     for (let i = 0; i < tries; i++) {
-      outcomes.push(await tryOnce(town, one, violations));
+      outcomes.push(await tryOnce(cluster, one, violations));
       const { gapMs, backMs } = outcomes.at(-1);
       const gap = Number.isFinite(gapMs) ? `${Math.round(gapMs)} ms` : 'nobody goes on';
       console.log(`${one.name}: ${gap}, back ${Math.round(backMs)} ms`);
     }
     isOver = true;
     await Promise.all(running);
-    for (const peer of town.peers) await registers.readAll(peer);
-    violations.push(...registers.judge(), ...town.unexpectedEnds());
+    for (const peer of cluster.peers) await registers.readAll(peer);
+    violations.push(...registers.judge(), ...cluster.unexpectedEnds());
     return { outcomes, violations, done: registers.figures.done };
   } finally {
-    await town.stop();
+    await cluster.stop();
   }
 }
 

@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Random } from '../dist/base/index.js';
 import { Registers } from './chaos/registers.mjs';
-import { pause, Town } from './chaos/town.mjs';
+import { pause, Cluster } from './chaos/cluster.mjs';
 import { Transfers } from './chaos/transfers.mjs';
 import { losePower, watchedBy } from './powerloss/loss.mjs';
 
@@ -41,11 +41,11 @@ if (!(times > 0) || !Number.isInteger(seed)) {
 }
 const random = new Random(seed);
 let library = '';
-const town = new Town(options.folder, [], {
+const cluster = new Cluster(options.folder, [], {
   isApart: false,
   environment: (folder) => watchedBy(library, folder, options.lies),
 });
-library = join(town.folder, 'unsynced.so');
+library = join(cluster.folder, 'unsynced.so');
 const source = join(import.meta.dirname, 'powerloss/unsynced.c');
 const built = spawnSync('gcc', ['-O2', '-shared', '-fPIC', '-o', library, source, '-ldl', '-lpthread'], {
   encoding: 'utf8',
@@ -57,7 +57,7 @@ if (built.status !== 0) {
 
 /** Lets clients write until the power goes, and reads all of it when it is back. */
 async function loseOnce(number) {
-  const workloads = [new Registers(town, random, `${number}.`), new Transfers(town, random, `${number}.`)];
+  const workloads = [new Registers(cluster, random, `${number}.`), new Transfers(cluster, random, `${number}.`)];
   let isOver = false;
   const running = Array.from({ length: clients }, async (_, index) => {
     const client = workloads[index % 2].client(index);
@@ -68,30 +68,30 @@ async function loseOnce(number) {
     client.close();
   });
   await pause(random.between(...loadMs));
-  for (const peer of town.peers) peer.pause();
-  await Promise.all(town.peers.map((peer) => peer.end('SIGKILL')));
+  for (const peer of cluster.peers) peer.pause();
+  await Promise.all(cluster.peers.map((peer) => peer.end('SIGKILL')));
   isOver = true;
-  const lost = town.peers.map((peer) => losePower(peer.disk.folder, random));
+  const lost = cluster.peers.map((peer) => losePower(peer.disk.folder, random));
   await start();
   await Promise.all(running);
-  for (const workload of workloads) await workload.readAll(random.pick(town.peers));
+  for (const workload of workloads) await workload.readAll(random.pick(cluster.peers));
   return { lost, workloads, violations: workloads.flatMap((workload) => workload.judge()) };
 }
 
 async function start() {
-  await Promise.all(town.peers.map((peer) => town.start(peer)));
+  await Promise.all(cluster.peers.map((peer) => cluster.start(peer)));
   await settle();
 }
 
 async function settle() {
-  for (const peer of town.peers) await peer.set('//cells/@checkpointBytes', checkpointBytes);
-  const ailment = await town.untilWhole(wholeMsMax);
+  for (const peer of cluster.peers) await peer.set('//cells/@checkpointBytes', checkpointBytes);
+  const ailment = await cluster.untilWhole(wholeMsMax);
   if (ailment !== undefined) throw new Error(`not well again: ${ailment}`);
 }
 
 /** Two cells, so that transactions go over both. */
 async function isSplit() {
-  const response = await fetch(`http://${town.peers[0].http}/split?key=k`, { method: 'POST' }).catch(() => undefined);
+  const response = await fetch(`http://${cluster.peers[0].http}/split?key=k`, { method: 'POST' }).catch(() => undefined);
   return response?.ok === true;
 }
 
@@ -100,7 +100,7 @@ const all = [];
 const violations = [];
 let done = 0;
 try {
-  for (let i = 0; i < 3; i++) await town.add();
+  for (let i = 0; i < 3; i++) await cluster.add();
   await settle();
   while (!(await isSplit())) await pause(askAgainMs);
   for (; done < times && violations.length === 0; done++) {
@@ -112,7 +112,7 @@ try {
       console.log(`${done + 1} times, ${totals.journal + totals.engine} writes taken back`);
   }
   // What was acknowledged before the first loss is there behind the last one.
-  for (const workload of all) await workload.readAll(town.peers[0]);
+  for (const workload of all) await workload.readAll(cluster.peers[0]);
 } catch (error) {
   violations.push(error.stack);
 }
@@ -121,7 +121,7 @@ for (const workload of all) {
   totals.acknowledged += workload.figures.done;
   totals.unknown += workload.figures.unknown;
 }
-await town.stop(violations.length > 0);
+await cluster.stop(violations.length > 0);
 const report = `
 ## ${done} times, seed ${seed}
 
@@ -140,6 +140,6 @@ Command: \`npm run bench -- powerloss --times ${times} --seed ${seed}\`
 `;
 console.log(report);
 for (const violation of violations) console.log(`VIOLATION: ${violation}`);
-if (violations.length > 0) console.log(`What the peers said is in ${town.folder}/logs.`);
+if (violations.length > 0) console.log(`What the peers said is in ${cluster.folder}/logs.`);
 if (options.save) appendFileSync(join(import.meta.dirname, 'results/powerloss.md'), report);
 process.exit(violations.length > 0 ? 1 : 0);

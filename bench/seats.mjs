@@ -34,7 +34,7 @@ if (!(seconds >= 1) || !(rounds >= 1) || !callers.every((one) => one >= 1)) {
 }
 
 /** Three programs of so many seats, with all cells dealt over them. */
-async function town(folder, lab, seats) {
+async function startCluster(folder, lab, seats) {
   const own = join(folder, String(seats));
   mkdirSync(own);
   const cluster = await startPeers(own, basePorts[seats], ['--seats', String(seats)]);
@@ -62,10 +62,10 @@ async function deal(cluster, index, seats) {
   await cluster.ask(`/lead?${key}&peer=${encodeURIComponent(leader)}`);
 }
 
-async function compared(lab, towns, job) {
-  const seen = towns.map(() => []);
+async function compared(lab, clusters, job) {
+  const seen = clusters.map(() => []);
   for (let round = 0; round < rounds; round++) {
-    for (const [i, cluster] of towns.entries()) seen[i].push(await lab.measure(cluster, job));
+    for (const [i, cluster] of clusters.entries()) seen[i].push(await lab.measure(cluster, job));
   }
   const ratio = median(seen[0].map(({ rate }, round) => seen[1][round].rate / rate));
   const middle = seen.map((list) => [...list].sort((a, b) => a.rate - b.rate)[list.length >> 1]);
@@ -74,13 +74,13 @@ async function compared(lab, towns, job) {
 
 const folder = mkdtempSync(join(process.cwd(), 'bench-data-'));
 const startedMs = performance.now();
-const towns = [];
+const clusters = [];
 try {
   const lab = new Lab(folder, { seconds, rounds });
-  for (const seats of [1, 2]) towns.push(await town(folder, lab, seats));
+  for (const seats of [1, 2]) clusters.push(await startCluster(folder, lab, seats));
   const rows = [];
   for (const work of ['put', 'get'])
-    for (const many of callers) rows.push(await compared(lab, towns, { work, callers: many }));
+    for (const many of callers) rows.push(await compared(lab, clusters, { work, callers: many }));
   const columns = ['work', 'callers', ...cellNames('one seat'), ...cellNames('two seats'), 'ratio', 'generator'];
   const few =
     availableParallelism() < 8 ? ' There are too few cores here for the second seats to have any of their own.' : '';
@@ -93,6 +93,6 @@ try {
   console.log(text);
   if (options.save) appendFileSync(join(import.meta.dirname, 'results/seats.md'), text);
 } finally {
-  for (const cluster of towns) await cluster.stop();
+  for (const cluster of clusters) await cluster.stop();
   rmSync(folder, { recursive: true, force: true });
 }

@@ -25,7 +25,7 @@ const anyEdit = fc.oneof(
   fc.record({ kind: fc.constant('takeRandom' as const), count: fc.nat(3), seed: anySeed }),
   fc.record({ kind: fc.constant('increment' as const), name: anyName, by: fc.integer({ min: -9, max: 9 }) }),
 );
-const anyLook = fc.oneof(
+const anyRead = fc.oneof(
   fc.constant({ kind: 'size' as const }),
   fc.constant({ kind: 'elements' as const }),
   fc.record({ kind: fc.constant('holds' as const), names: anyNames }),
@@ -39,12 +39,12 @@ const anyLook = fc.oneof(
 );
 
 /** The members of sets have no values, and no integers. */
-function fitting(asked: Command): Command {
-  if (asked.kind !== 'collectionEdit' || asked.of !== 'set') return asked;
-  if (asked.does.kind === 'increment') return { ...asked, does: { kind: 'remove', names: [asked.does.name] } };
-  if (asked.does.kind !== 'add') return asked;
-  const elements = asked.does.elements.map(({ name }) => ({ name, value: emptyBytes }));
-  return { ...asked, does: { ...asked.does, elements } };
+function fitting(request: Command): Command {
+  if (request.kind !== 'collectionEdit' || request.of !== 'set') return request;
+  if (request.does.kind === 'increment') return { ...request, does: { kind: 'remove', names: [request.does.name] } };
+  if (request.does.kind !== 'add') return request;
+  const elements = request.does.elements.map(({ name }) => ({ name, value: emptyBytes }));
+  return { ...request, does: { ...request.does, elements } };
 }
 
 /** Commands about few collections, and others on their keys, so that they meet. */
@@ -53,9 +53,9 @@ export const anyCollectionCommand = fc.oneof(
     weight: 6,
     arbitrary: fc
       .record({ kind: fc.constant('collectionEdit'), key: anyKey, of: anyKind, does: anyEdit })
-      .map((asked) => fitting(asked as Command)),
+      .map((request) => fitting(request as Command)),
   },
-  { weight: 2, arbitrary: fc.record({ kind: fc.constant('collectionRead'), key: anyKey, of: anyKind, at: anyLook }) },
+  { weight: 2, arbitrary: fc.record({ kind: fc.constant('collectionRead'), key: anyKey, of: anyKind, at: anyRead }) },
   fc.record({ kind: fc.constant('typeOf'), key: anyKey }),
   fc.record({ kind: fc.constant('combine'), keys: fc.array(anyKey, { minLength: 1, maxLength: 3 }), how: anyHow }),
   fc.record({

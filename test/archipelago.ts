@@ -30,7 +30,7 @@ export class Archipelago {
   constructor(parts: Readonly<Record<string, Part>>, network = {}) {
     this.universe = new Universe({ seed: 1, network });
     for (const [name, part] of Object.entries(parts)) {
-      const host = this.universe.addHost(name, (life) => board(life, part));
+      const host = this.universe.addHost(name, (run) => board(run, part));
       this.hosts[name] = host;
       host.start();
     }

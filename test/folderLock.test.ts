@@ -6,10 +6,10 @@ import { pathToFileURL } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
 
 const folder = mkdtempSync(join(tmpdir(), 'selfman-lock-'));
-const door = pathToFileURL(resolve(import.meta.dirname, '../dist/world/real/index.js'));
-const looks = `import { OfflineFolder } from '${door}';
+const entryPoint = pathToFileURL(resolve(import.meta.dirname, '../dist/world/real/index.js'));
+const reader = `import { OfflineFolder } from '${entryPoint}';
 console.log('held by', OfflineFolder.holder('${folder}/data'));`;
-const holds = `import { Folder } from '${door}';
+const holds = `import { Folder } from '${entryPoint}';
 const folder = Folder.open('${folder}/data', 'a');
 console.log(folder.ok ? 'opened' : folder.error);
 setInterval(() => folder, 1000);`;
@@ -52,7 +52,7 @@ test.each([
   const second = await openElsewhere(around);
   expect(second.said).toMatch(/is in use by process \d+, .* in another container: stop that peer/);
   expect((await openElsewhere([])).said).toMatch(/is in use by process \d+/);
-  expect((await openElsewhere(around, looks)).said).toMatch(/held by \d+/);
+  expect((await openElsewhere(around, reader)).said).toMatch(/held by \d+/);
   await first.kill();
   const third = await openElsewhere(around);
   expect(third.said).toBe('opened');
@@ -61,19 +61,19 @@ test.each([
 
 /** Opens the folder as a peer does, closes a copy of every file, and lives on. */
 const copies = `import { cpSync } from 'node:fs';
-import { openPlatform } from '${door}';
+import { openPlatform } from '${entryPoint}';
 const log = { note: () => {} };
 const opened = await openPlatform({ data: '${folder}/data', name: 'a', listen: '127.0.0.1:0', log });
 cpSync('${folder}/data', '${folder}/copy', { recursive: true, force: true });
 console.log(opened.ok ? 'opened' : opened.error);`;
 const starts = copies.replace(/cpSync\(.*\n/, '');
-const looksLater = looks.replace('console', 'await new Promise((done) => setTimeout(done, 1000));\nconsole');
+const lateReader = reader.replace('console', 'await new Promise((done) => setTimeout(done, 1000));\nconsole');
 
 test('a process that copied its own folder keeps it, until it is killed', async () => {
   const first = await openElsewhere([], copies);
   expect(first.said).toBe('opened');
   expect((await openElsewhere([])).said).toMatch(/is in use by process \d+/);
-  expect((await openElsewhere([], looks)).said).toMatch(/held by \d+/);
+  expect((await openElsewhere([], reader)).said).toMatch(/held by \d+/);
   await first.kill();
   const second = await openElsewhere([]);
   expect(second.said).toBe('opened');
@@ -95,6 +95,6 @@ test('the lock that a copy has removed is there again for programs that know not
   const first = await openElsewhere([], copies);
   expect(first.said).toBe('opened');
   rmSync(`${folder}/data/holder/process.json`);
-  expect((await openElsewhere([], looksLater)).said).toMatch(/held by \d+/);
+  expect((await openElsewhere([], lateReader)).said).toMatch(/held by \d+/);
   await first.kill();
 });

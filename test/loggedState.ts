@@ -77,10 +77,10 @@ export class LoggedState {
   }
 
   apply(operations: readonly Operation[], acknowledgedBelow = 0, from = this.session): OperationResult[] {
-    const encoded = operations.map(({ sequence, after = 0, command: asked }) => ({
+    const encoded = operations.map(({ sequence, after = 0, command: request }) => ({
       sequence,
       after,
-      command: encode(command, asked),
+      command: encode(command, request),
     }));
     const group = encode(operationGroup, { session: from, acknowledgedBelow, operations: encoded });
     const bytes = encode(batch, { timeMs: this.timeMs, groups: [group] });
@@ -90,18 +90,18 @@ export class LoggedState {
 
   /** What a sealed cell answers to operations that come too late. */
   close(from: string, sequences: readonly number[]): OperationResult[] {
-    const asked = encode(command, { kind: 'take', key: 'z' });
-    const operations = sequences.map((sequence) => ({ sequence, after: 0, command: asked }));
+    const request = encode(command, { kind: 'take', key: 'z' });
+    const operations = sequences.map((sequence) => ({ sequence, after: 0, command: request }));
     const closing = this.state.closing(encode(operationGroup, { session: from, acknowledgedBelow: 0, operations }));
     return (closing?.results ?? []).map(({ result }) => decode(result));
   }
 
-  run(asked: Command): Answer {
-    return answerOf(this.apply([{ sequence: this.sequence++, command: asked }])[0]!);
+  run(request: Command): Answer {
+    return answerOf(this.apply([{ sequence: this.sequence++, command: request }])[0]!);
   }
 
-  read(asked: Command, nowMs = this.timeMs): Answer | Exclude<ReadResult, Uint8Array> {
-    const result = this.state.read(encode(command, asked), nowMs);
+  read(request: Command, nowMs = this.timeMs): Answer | Exclude<ReadResult, Uint8Array> {
+    const result = this.state.read(encode(command, request), nowMs);
     return typeof result === 'string' ? result : answerOf(decode(result));
   }
 

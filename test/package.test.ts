@@ -56,10 +56,10 @@ test('the package brings its program, and its types', () => {
 });
 
 test('the types of every entry point compile in the strictest settings, without @types/node', () => {
-  cpSync(join(root, 'test/installed/everyDoor.ts'), join(folder, 'everyDoor.ts'));
+  cpSync(join(root, 'test/installed/everyEntryPoint.ts'), join(folder, 'everyEntryPoint.ts'));
   const compiler = join(root, 'node_modules/typescript/bin/tsc');
   const settings = '--strict --exactOptionalPropertyTypes --noEmit --module nodenext --target es2023';
-  const words = [compiler, ...settings.split(' '), 'everyDoor.ts'];
+  const words = [compiler, ...settings.split(' '), 'everyEntryPoint.ts'];
   expect(spawnSync(process.execPath, words, { cwd: folder, encoding: 'utf8' }).stdout).toBe('');
 });
 

@@ -31,12 +31,12 @@ export class StateBridge implements Bridge {
   }
 
   #turn(): void {
-    const asked = this.#waiting;
+    const waiting = this.#waiting;
     this.#waiting = [];
-    const writes = asked.filter(({ command }) => !isRead(command));
+    const writes = waiting.filter(({ command }) => !isRead(command));
     const operations = writes.map(({ command }) => ({ sequence: this.cell.sequence++, command }));
     const results = operations.length === 0 ? [] : this.cell.apply(operations);
-    for (const { command, done } of asked.filter(({ command: one }) => isRead(one))) {
+    for (const { command, done } of waiting.filter(({ command: one }) => isRead(one))) {
       const answer = this.cell.read(command);
       if (typeof answer === 'string') throw new Error(`a read ${answer}`);
       done({ kind: 'done', tag: 0, answer });

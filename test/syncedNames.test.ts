@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 
-const door = pathToFileURL(resolve(import.meta.dirname, '../dist/world/real/index.js'));
+const entryPoint = pathToFileURL(resolve(import.meta.dirname, '../dist/world/real/index.js'));
 
 /** Starts a peer's platform in a new folder and prints the path of everything that was synced, in order, and which names were there then. */
 const starts = (data: string) => `import fs from 'node:fs';
@@ -19,7 +19,7 @@ const { fsync, fsyncSync } = fs;
 fs.fsync = (file, done) => (note(file), fsync(file, done));
 fs.fsyncSync = (file) => (note(file), fsyncSync(file));
 syncBuiltinESMExports();
-const { openPlatform } = await import('${door}');
+const { openPlatform } = await import('${entryPoint}');
 const opened = await openPlatform({ data: '${data}', name: 'a', listen: '127.0.0.1:0', log: { note: () => {} } });
 await opened.value.close();
 console.log(JSON.stringify(synced));`;

@@ -251,11 +251,11 @@ class TestCell {
   }
 
   /** Undefined where somebody waits for a change that has not come. */
-  take({ command: asked, tag }: Call, loss: Loss): Reply | undefined {
+  take({ command: request, tag }: Call, loss: Loss): Reply | undefined {
     if (loss === 'refuse') return { kind: 'refused', tag, reason: 'no leader is known' };
-    const bytes = encode(command, asked);
+    const bytes = encode(command, request);
     if (loss === 'call') return { kind: 'unknown', tag, operation: { session, sequence: this.#sequence++ } };
-    const result = isRead(asked) ? this.#state.read(bytes, startMs) : this.#apply(bytes);
+    const result = isRead(request) ? this.#state.read(bytes, startMs) : this.#apply(bytes);
     if (loss === 'reply') return { kind: 'unknown', tag, operation: { session, sequence: this.#sequence - 1 } };
     if (result === 'needs change') return undefined;
     if (typeof result === 'string') throw new Error(`the read ${result}`);
@@ -264,8 +264,8 @@ class TestCell {
     return { kind: 'done', tag, answer: parsed.value.answer };
   }
 
-  #apply(asked: Bytes): Bytes {
-    const operations = [{ sequence: this.#sequence++, after: 0, command: asked }];
+  #apply(request: Bytes): Bytes {
+    const operations = [{ sequence: this.#sequence++, after: 0, command: request }];
     const group = encode(operationGroup, { session, acknowledgedBelow: 0, operations });
     const bytes = encode(batch, { timeMs: startMs, groups: [group] });
     return this.#state.apply({ epoch: 1, index: ++this.#index }, bytes)[0]!.results[0]!.result;

@@ -113,7 +113,7 @@ export class LoadedSystem {
       const { members: ids, leader } = this.cells().find((cell) => cell.from === from);
       return { names: ids.map(({ id }) => id.split('#')[0]), leader: leader.split('#')[0] };
     };
-    const wishes = () => {
+    const nextRequest = () => {
       const { names, leader } = members();
       const missing = wanted.find((name) => !names.includes(name));
       // The members must never share a zone, not even on the way.
@@ -123,9 +123,9 @@ export class LoadedSystem {
     };
     let answer;
     for (let tries = 0; tries < placeTriesMax; tries++) {
-      const wish = wishes();
-      if (wish === undefined) return;
-      answer = this.#ask({ kind: 'arrange', at: from, wish });
+      const request = nextRequest();
+      if (request === undefined) return;
+      answer = this.#ask({ kind: 'arrange', at: from, wish: request });
       this.universe.runFor(500);
     }
     throw new Error(`cell at ${from}: ${JSON.stringify(answer)}`);
@@ -139,7 +139,7 @@ export class LoadedSystem {
   #watchLeaders() {
     const leaders = new Map();
     const left = new Map();
-    const look = () => {
+    const poll = () => {
       for (const { cell, leader } of this.subject.leaders()) {
         const before = leaders.get(cell);
         leaders.set(cell, leader);
@@ -148,9 +148,9 @@ export class LoadedSystem {
         if (this.universe.nowMs - (left.get(`${cell} ${leader}`) ?? -1e9) < 600_000) this.returns++;
         left.set(`${cell} ${before}`, this.universe.nowMs);
       }
-      this.subject.after(2_000, look);
+      this.subject.after(2_000, poll);
     };
-    look();
+    poll();
   }
 
   /** Keeps all peers together busy for this share of their cores. `draw` gives the number of the next key. */
@@ -164,11 +164,11 @@ export class LoadedSystem {
     const next = () => {
       const key = keyOf(this.draw(this.random, at++));
       const isWrite = this.random.chance(writeShare);
-      const askedMs = this.universe.nowMs;
+      const sentMs = this.universe.nowMs;
       const done = (reply) => {
         if (reply === 'lost' || reply.kind !== 'done') return void this.failed++;
         this.done++;
-        if (isWrite) this.latencies.push(this.universe.nowMs - askedMs);
+        if (isWrite) this.latencies.push(this.universe.nowMs - sentMs);
       };
       this.subject.ask(
         isWrite ? { kind: 'put', key, value: new Uint8Array(16), ...always } : { kind: 'get', key },
@@ -183,7 +183,7 @@ export class LoadedSystem {
 
   #busy() {
     const running = this.subject.hosts.filter(({ isRunning }) => isRunning);
-    return new Map(running.map((host) => [host.name, host.life.platform.meter.read().busyMs]));
+    return new Map(running.map((host) => [host.name, host.currentRun.platform.meter.read().busyMs]));
   }
 
   /** Runs for some minutes and returns the load of each peer in each of them, as shares of a core. */

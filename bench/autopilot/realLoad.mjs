@@ -123,7 +123,7 @@ export class LeaderWatch {
   #timer;
 
   constructor(system) {
-    this.#timer = setInterval(async () => this.#look(await system.cells()), 1_000);
+    this.#timer = setInterval(async () => this.#poll(await system.cells()), 1_000);
   }
 
   get changes() {
@@ -139,7 +139,7 @@ export class LeaderWatch {
     clearInterval(this.#timer);
   }
 
-  #look(cells) {
+  #poll(cells) {
     const nowMs = performance.now();
     const leads = (peer) => cells.filter(({ leader }) => leader === peer).length;
     this.highest.push(Math.max(0, ...cells.map(({ leader }) => leads(leader))));

@@ -6,7 +6,7 @@ import { nodeFlags } from '../../dist/cli/nodeFlags.js';
 
 const program = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 const firstPort = 7_900;
-const lookMs = 250;
+const pollMs = 250;
 const answerMsMax = 5_000;
 const startMsMax = 60_000;
 
@@ -43,7 +43,7 @@ export class RealSystem {
     // It ends with this process, however this one ends.
     const bound = ['--pdeathsig', 'TERM', process.execPath, ...nodeFlags, program, ...words, ...this.#options];
     peer.process = spawn('setpriv', bound, { stdio: ['ignore', 'ignore', 'inherit'] });
-    await this.until(`${peer.name} is ready`, () => ask(peer, '/ready').then((answer) => answer?.ok), startMsMax);
+    await this.until(`${peer.name} is ready`, () => ask(peer, '/ready').then((response) => response?.ok), startMsMax);
   }
 
   /** Ends a peer as a power cut does, or with SIGTERM as a restart does. */
@@ -63,8 +63,8 @@ export class RealSystem {
   /** What the first peer that answers says. */
   async ask(path, method = 'GET') {
     for (const peer of this.peers) {
-      const answer = await ask(peer, path, method);
-      if (answer?.ok) return answer.headers.get('content-type')?.includes('json') ? answer.json() : answer.text();
+      const response = await ask(peer, path, method);
+      if (response?.ok) return response.headers.get('content-type')?.includes('json') ? response.json() : response.text();
     }
     return undefined;
   }
@@ -76,21 +76,21 @@ export class RealSystem {
   }
 
   /** Waits, and returns how many seconds that took. */
-  async until(what, look, limitMs) {
+  async until(what, poll, limitMs) {
     const startedMs = performance.now();
-    while (!(await look())) {
+    while (!(await poll())) {
       if (performance.now() - startedMs > limitMs) throw new Error(`${what}: not within ${limitMs / 1_000} s`);
-      await pause(lookMs);
+      await pause(pollMs);
     }
     return (performance.now() - startedMs) / 1_000;
   }
 
   untilCells(what, isWanted, limitMs) {
-    const look = async () => {
+    const poll = async () => {
       const cells = await this.cells();
       return cells.length > 0 && cells.every((cell) => cell.leader !== '' && isWanted(cell));
     };
-    return this.until(what, look, limitMs);
+    return this.until(what, poll, limitMs);
   }
 
   /** Seconds of CPU that the process of a peer has used so far. */

@@ -41,7 +41,7 @@ async function run(isOn) {
 
 /** One look in ten is enough for a plot. */
 const line = (name, { highest }) =>
-  highest.flatMap((load, look) => (look % 10 === 0 ? [{ name, minute: look / 60, load }] : []));
+  highest.flatMap((load, sample) => (sample % 10 === 0 ? [{ name, minute: sample / 60, load }] : []));
 
 export const experiment = {
   title: 'A rolling restart of real peers',

@@ -2,7 +2,7 @@ import { imbalance, LoadedSystem, mean } from './loadedSystem.mjs';
 
 export const keys = 5_000;
 const returnMs = 600_000;
-const lookMs = 500;
+const pollMs = 500;
 
 /** Draws one of `count` neighbouring keys. */
 export const among = (from, count) => (random) => from + Math.floor(random.fraction() * count);
@@ -20,11 +20,11 @@ class MemberWatch {
   #leftMs = new Map();
 
   constructor({ subject }, target) {
-    const look = () => {
+    const poll = () => {
       for (const cell of subject.allLeaders()) this.#see(cell, target, subject.nowMs);
-      subject.after(lookMs, look);
+      subject.after(pollMs, poll);
     };
-    look();
+    poll();
   }
 
   #see({ cell, to, members }, target, nowMs) {

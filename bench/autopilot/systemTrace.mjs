@@ -1,6 +1,6 @@
 import { pause } from './realSystem.mjs';
 
-const lookMs = 200;
+const pollMs = 200;
 /** A change shows in the status of a peer within this time. */
 const lagMs = 5_000;
 const nameOf = (peer) => peer.split('#')[0];
@@ -11,7 +11,7 @@ const areSame = (one, other) => one.length === other.length && one.every((name) 
  * loads that decisions name are not in the status.
  */
 export class SystemTrace {
-  #looks = [];
+  #samples = [];
   #isOver = false;
   #running;
 
@@ -35,16 +35,16 @@ export class SystemTrace {
       if (report !== undefined) {
         const alive = report.peers.filter(({ status }) => status === 'alive').length;
         const cells = [...report.cells, report.reservedCell].filter((cell) => cell !== undefined);
-        this.#looks.push({ atMs: Date.now(), alive, cells: new Map(cells.map((cell) => [cell.cell, cell])) });
+        this.#samples.push({ atMs: Date.now(), alive, cells: new Map(cells.map((cell) => [cell.cell, cell])) });
       }
-      await pause(lookMs);
+      await pause(pollMs);
     }
   }
 
   #confirms({ action, evidence, state, atMs, tookMs = 0 }) {
     if (state === 'advice' || state === 'failed' || state === 'begun') return true;
-    const looks = this.#looks.filter((look) => look.atMs > atMs - lagMs && look.atMs < atMs + tookMs + lagMs);
-    const ofCell = looks.flatMap(({ cells }) => cells.get(action.cell) ?? []);
+    const samples = this.#samples.filter((sample) => sample.atMs > atMs - lagMs && sample.atMs < atMs + tookMs + lagMs);
+    const ofCell = samples.flatMap(({ cells }) => cells.get(action.cell) ?? []);
     const some = (isSo) => ofCell.some((before, i) => ofCell.slice(i + 1).some((after) => isSo(before, after)));
     const replaced = (added, removed) =>
       some(({ members }, after) => {
@@ -68,11 +68,11 @@ export class SystemTrace {
         return isSeen && some((before, after) => before.from === after.from && before.to !== after.to);
       }
       case 'merge':
-        return looks.some(
-          ({ cells }, i) => cells.has(action.cell) && looks.slice(i + 1).some((after) => !after.cells.has(action.cell)),
+        return samples.some(
+          ({ cells }, i) => cells.has(action.cell) && samples.slice(i + 1).some((after) => !after.cells.has(action.cell)),
         );
       case 'copies':
-        return looks.some(({ alive }) => alive === evidence.peers);
+        return samples.some(({ alive }) => alive === evidence.peers);
       default:
         return true;
     }

@@ -1,5 +1,5 @@
 import { Redis } from 'ioredis';
-import { pause } from './town.mjs';
+import { pause } from './cluster.mjs';
 
 const connectMsMax = 1_000;
 const replyMsMax = 8_000;
@@ -20,13 +20,13 @@ export class Failed extends Error {
 
 /** A client that turns to the next peer when one fails it, and never sends a command twice. */
 export class Caller {
-  #town;
+  #cluster;
   #at;
   #redis;
   #timeoutMs;
 
-  constructor(town, at, timeoutMs = replyMsMax) {
-    this.#town = town;
+  constructor(cluster, at, timeoutMs = replyMsMax) {
+    this.#cluster = cluster;
     this.#timeoutMs = timeoutMs;
     this.#at = at;
   }
@@ -56,7 +56,7 @@ export class Caller {
 
   async #connected() {
     if (this.#redis !== undefined) return this.#redis;
-    const { peers } = this.#town;
+    const { peers } = this.#cluster;
     const [host, port] = peers[this.#at % peers.length].redis.split(':');
     const redis = new Redis({
       host,

@@ -1,5 +1,5 @@
 import { cutTail, damageMiddle, tearTail } from './journals.mjs';
-import { pause } from './town.mjs';
+import { pause } from './cluster.mjs';
 
 /** How long something is wrong, in milliseconds; now and then so long that who is away counts as dead. */
 const lastsMs = [300, 6_000];
@@ -21,10 +21,10 @@ function lasting(random) {
   return pause(random.between(from, to));
 }
 
-async function killed(town, random, peer) {
+async function killed(cluster, random, peer) {
   await peer.end('SIGKILL');
   await lasting(random);
-  await town.start(peer);
+  await cluster.start(peer);
 }
 
 async function paused(random, peer) {
@@ -34,16 +34,16 @@ async function paused(random, peer) {
 }
 
 /** Waits for all to be well again; a system that does not heal is a finding. */
-async function healed(town) {
-  const ailment = await town.untilWhole(wholeMsMax);
+async function healed(cluster) {
+  const ailment = await cluster.untilWhole(wholeMsMax);
   if (ailment !== undefined) throw new Error(`not well again within ${wholeMsMax / 1000} s: ${ailment}`);
 }
 
-async function spoilt(town, peer, spoil) {
+async function spoilt(cluster, peer, spoil) {
   await peer.end('SIGKILL');
   await spoil(peer.disk.folder);
-  await town.start(peer);
-  await healed(town);
+  await cluster.start(peer);
+  await healed(cluster);
 }
 
 /** Faults of processes. Each takes the town, chance, and peers that nobody else does anything to meanwhile; `ends`: their processes end. */
@@ -53,7 +53,7 @@ export const endings = [
     weight: 4,
     peers: 1,
     ends: true,
-    inflict: ({ town, random, peers: [peer] }) => killed(town, random, peer),
+    inflict: ({ cluster, random, peers: [peer] }) => killed(cluster, random, peer),
   },
   { name: 'SIGSTOP', weight: 4, peers: 1, inflict: ({ random, peers: [peer] }) => paused(random, peer) },
   {
@@ -67,16 +67,16 @@ export const endings = [
     weight: 1,
     peers: 2,
     ends: true,
-    inflict: ({ town, random, peers }) => Promise.all(peers.map((peer) => killed(town, random, peer))),
+    inflict: ({ cluster, random, peers }) => Promise.all(peers.map((peer) => killed(cluster, random, peer))),
   },
   {
     name: 'rolling restart',
     weight: 1,
     isAlone: true,
-    async inflict({ town }) {
-      for (const peer of town.mortal) {
+    async inflict({ cluster }) {
+      for (const peer of cluster.mortal) {
         await peer.end('SIGTERM');
-        await town.start(peer);
+        await cluster.start(peer);
       }
     },
   },
@@ -84,22 +84,22 @@ export const endings = [
     name: 'kill -9 of all',
     weight: 1,
     isAlone: true,
-    async inflict({ town }) {
-      const all = town.mortal;
+    async inflict({ cluster }) {
+      const all = cluster.mortal;
       await Promise.all(all.map((peer) => peer.end('SIGKILL')));
-      await Promise.all(all.map((peer) => town.start(peer)));
+      await Promise.all(all.map((peer) => cluster.start(peer)));
     },
   },
 ];
 
-function hostsOf(town, random) {
-  return random.shuffle(town.peers.map(({ host }) => host));
+function hostsOf(cluster, random) {
+  return random.shuffle(cluster.peers.map(({ host }) => host));
 }
 
-async function cut(town, random, act) {
-  act(town.network);
+async function cut(cluster, random, act) {
+  act(cluster.network);
   await lasting(random);
-  town.network.heal();
+  cluster.network.heal();
 }
 
 /** Faults of links; they need network namespaces. */
@@ -107,35 +107,35 @@ export const links = [
   {
     name: 'one-way cut',
     weight: 3,
-    inflict({ town, random }) {
-      const [from, to] = hostsOf(town, random);
-      return cut(town, random, (network) => network.cutOneWay(from, to));
+    inflict({ cluster, random }) {
+      const [from, to] = hostsOf(cluster, random);
+      return cut(cluster, random, (network) => network.cutOneWay(from, to));
     },
   },
   {
     name: 'two halves',
     weight: 3,
-    inflict({ town, random }) {
-      const hosts = hostsOf(town, random);
+    inflict({ cluster, random }) {
+      const hosts = hostsOf(cluster, random);
       const at = random.between(1, hosts.length - 1);
-      return cut(town, random, (network) => network.cutGroups([hosts.slice(0, at), hosts.slice(at)]));
+      return cut(cluster, random, (network) => network.cutGroups([hosts.slice(0, at), hosts.slice(at)]));
     },
   },
   {
     name: 'a bridge',
     weight: 2,
-    inflict({ town, random }) {
-      const [, ...hosts] = hostsOf(town, random);
+    inflict({ cluster, random }) {
+      const [, ...hosts] = hostsOf(cluster, random);
       const at = random.between(1, hosts.length - 1);
-      return cut(town, random, (network) => network.cutGroups([hosts.slice(0, at), hosts.slice(at)]));
+      return cut(cluster, random, (network) => network.cutGroups([hosts.slice(0, at), hosts.slice(at)]));
     },
   },
   {
     name: 'deaf peer',
     weight: 2,
-    inflict({ town, random }) {
-      const [deaf, ...others] = hostsOf(town, random);
-      return cut(town, random, (network) => {
+    inflict({ cluster, random }) {
+      const [deaf, ...others] = hostsOf(cluster, random);
+      return cut(cluster, random, (network) => {
         for (const other of others) network.cutOneWay(other, deaf);
       });
     },
@@ -149,11 +149,11 @@ export const disks = [
     weight: 2,
     peers: 1,
     ends: true,
-    async inflict({ town, peers: [peer] }) {
+    async inflict({ cluster, peers: [peer] }) {
       await peer.end('SIGKILL');
       peer.disk.wipe();
-      await town.start(peer);
-      await healed(town);
+      await cluster.start(peer);
+      await healed(cluster);
     },
   },
   {
@@ -161,14 +161,14 @@ export const disks = [
     weight: 2,
     peers: 1,
     ends: true,
-    inflict: ({ town, peers: [peer] }) => spoilt(town, peer, damageMiddle),
+    inflict: ({ cluster, peers: [peer] }) => spoilt(cluster, peer, damageMiddle),
   },
   {
     name: 'torn journal',
     weight: 2,
     peers: 1,
     ends: true,
-    inflict: ({ town, random, peers: [peer] }) => spoilt(town, peer, (folder) => tearTail(folder, random)),
+    inflict: ({ cluster, random, peers: [peer] }) => spoilt(cluster, peer, (folder) => tearTail(folder, random)),
   },
   {
     name: 'journal without its end',
@@ -176,13 +176,13 @@ export const disks = [
     peers: 1,
     ends: true,
     isAlone: true,
-    async inflict({ town, random, peers: [peer] }) {
-      await healed(town);
+    async inflict({ cluster, random, peers: [peer] }) {
+      await healed(cluster);
       await peer.end('SIGKILL');
       await pause(aheadMs);
       cutTail(peer.disk.folder, random.between(1, tailBytesMax));
-      await town.start(peer);
-      await healed(town);
+      await cluster.start(peer);
+      await healed(cluster);
     },
   },
 ];
@@ -204,10 +204,10 @@ export const changes = [
   {
     name: 'split',
     weight: 2,
-    async inflict({ town, random }) {
-      const report = await town.serving[0]?.status();
+    async inflict({ cluster, random }) {
+      const report = await cluster.serving[0]?.status();
       if ((report?.cells.length ?? cellsMax) >= cellsMax) return false;
-      const url = `http://${random.pick(town.serving).http}/split?key=${random.pick([...borders])}`;
+      const url = `http://${random.pick(cluster.serving).http}/split?key=${random.pick([...borders])}`;
       const response = await fetch(url, { method: 'POST' }).catch(() => undefined);
       return response?.ok === true;
     },
@@ -216,17 +216,17 @@ export const changes = [
     name: 'join or leave',
     weight: 3,
     ends: true,
-    inflict: (means) => (means.town.peers.length > peersMin ? leave(means) : join(means)),
+    inflict: (means) => (means.cluster.peers.length > peersMin ? leave(means) : join(means)),
   },
 ];
 
-async function join({ town }) {
-  if (town.peers.length < peersMax) await town.add();
+async function join({ cluster }) {
+  if (cluster.peers.length < peersMax) await cluster.add();
 }
 
-async function leave({ town, random, claim }) {
+async function leave({ cluster, random, claim }) {
   const [peer] = claim(1);
-  if (peer === undefined || random.chance(0.2)) return join({ town });
+  if (peer === undefined || random.chance(0.2)) return join({ cluster });
   peer.isLeaving = true;
   const deadline = performance.now() + wholeMsMax;
   while (peer.isRunning) {
@@ -234,6 +234,6 @@ async function leave({ town, random, claim }) {
     if (performance.now() > deadline) throw new Error(`${peer.name} could not leave within ${wholeMsMax / 1000} s`);
     await pause(500);
   }
-  town.forget(peer);
+  cluster.forget(peer);
   peer.disk.remove();
 }

@@ -1,7 +1,7 @@
-const lookEveryMs = 5_000;
+const pollMs = 5_000;
 /** The first minute of a process is its warming up; the lowest of so many looks stands for what it holds when garbage is gone. */
 const warmMs = 60_000;
-const looksAtOnce = 6;
+const samplesPerWindow = 6;
 /** A process that holds so much more at its end than when it was warm leaks: its cells, nine at most, may hold 16 MiB of changes each between two checkpoints. */
 const residentGrowthMax = 1.5;
 const residentFreeBytes = 9 * 16 * 1024 * 1024;
@@ -9,39 +9,39 @@ const handlesGrowthMax = 30;
 
 /** Looks at memory, handles and disks of all peers while they run. */
 export class Gauges {
-  #town;
+  #cluster;
   #timer;
   /** By process: what it took at each look. */
-  #lives = new Map();
+  #processes = new Map();
 
-  constructor(town) {
-    this.#town = town;
-    this.#timer = setInterval(() => this.#look(), lookEveryMs);
+  constructor(cluster) {
+    this.#cluster = cluster;
+    this.#timer = setInterval(() => this.#sample(), pollMs);
   }
 
   async stop() {
-    this.#look();
+    this.#sample();
     clearInterval(this.#timer);
   }
 
-  #look() {
-    for (const peer of this.#town.peers) {
+  #sample() {
+    for (const peer of this.#cluster.peers) {
       const gauge = peer.isServing ? peer.gauge() : undefined;
       if (gauge === undefined) continue;
-      const life = this.#lives.get(peer.pid) ?? { name: peer.name, looks: [] };
-      this.#lives.set(peer.pid, life);
-      life.looks.push({ ageMs: performance.now() - peer.startedMs, ...gauge });
+      const history = this.#processes.get(peer.pid) ?? { name: peer.name, samples: [] };
+      this.#processes.set(peer.pid, history);
+      history.samples.push({ ageMs: performance.now() - peer.startedMs, ...gauge });
     }
   }
 
   /** The processes that lived longest: what each took when it was warm, and at its end. */
   get rows() {
-    return [...this.#lives.values()]
-      .map(({ name, looks }) => {
-        const warm = looks.filter(({ ageMs }) => ageMs > warmMs);
-        if (warm.length < 2 * looksAtOnce) return undefined;
-        const [early, late] = [warm.slice(0, looksAtOnce), warm.slice(-looksAtOnce)].map(least);
-        return { name, minutes: looks.at(-1).ageMs / 60_000, early, late };
+    return [...this.#processes.values()]
+      .map(({ name, samples }) => {
+        const warm = samples.filter(({ ageMs }) => ageMs > warmMs);
+        if (warm.length < 2 * samplesPerWindow) return undefined;
+        const [early, late] = [warm.slice(0, samplesPerWindow), warm.slice(-samplesPerWindow)].map(least);
+        return { name, minutes: samples.at(-1).ageMs / 60_000, early, late };
       })
       .filter((row) => row !== undefined)
       .sort((a, b) => b.minutes - a.minutes);
@@ -63,7 +63,7 @@ export class Gauges {
   }
 }
 
-function least(looks) {
-  const lowest = (name) => Math.min(...looks.map((look) => look[name]));
+function least(samples) {
+  const lowest = (name) => Math.min(...samples.map((sample) => sample[name]));
   return { resident: lowest('resident'), handles: lowest('handles'), disk: lowest('disk') };
 }

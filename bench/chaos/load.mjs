@@ -1,6 +1,6 @@
 import { Ranges } from './ranges.mjs';
 import { Registers } from './registers.mjs';
-import { pause } from './town.mjs';
+import { pause } from './cluster.mjs';
 import { Transfers } from './transfers.mjs';
 import { Watchers } from './watchers.mjs';
 
@@ -12,15 +12,15 @@ export class Load {
   workloads;
   #isStopping = false;
   #running;
-  #town;
+  #cluster;
 
-  constructor(town, random, clients) {
-    this.#town = town;
+  constructor(cluster, random, clients) {
+    this.#cluster = cluster;
     const [registers, transfers, ranges, watchers] = [
-      new Registers(town, random),
-      new Transfers(town, random),
-      new Ranges(town, random),
-      new Watchers(town),
+      new Registers(cluster, random),
+      new Transfers(cluster, random),
+      new Ranges(cluster, random),
+      new Watchers(cluster),
     ];
     this.workloads = [registers, transfers, ranges, watchers];
     const eighth = Math.max(1, Math.round(clients / 8));
@@ -44,7 +44,7 @@ export class Load {
 
   /** Reads all through every peer. */
   async readAll() {
-    for (const workload of this.workloads) for (const peer of this.#town.peers) await workload.readAll(peer);
+    for (const workload of this.workloads) for (const peer of this.#cluster.peers) await workload.readAll(peer);
   }
 
   judge() {

@@ -14,7 +14,7 @@ export class Loopback {
     return `${this.#net}.${i}`;
   }
 
-  lookAddress(i) {
+  controlAddress(i) {
     return `${this.#net}.${i}`;
   }
 

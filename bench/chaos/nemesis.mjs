@@ -1,6 +1,6 @@
 import { changes, disks, endings, fullness, links } from './faults.mjs';
 import { Gate } from './gate.mjs';
-import { pause } from './town.mjs';
+import { pause } from './cluster.mjs';
 
 const restMs = [500, 5_000];
 /** As long as that, of the whole time, one process is spared what ends it: whether it leaks can be told only of one that lives for long. */
@@ -12,25 +12,25 @@ export class Nemesis {
   counts = new Map();
   /** What should not have happened, as sentences. */
   violations = [];
-  #town;
+  #cluster;
   #random;
   #claimed = new Set();
   #gate = new Gate();
   #isOver = false;
   #only;
 
-  constructor(town, random, only) {
-    this.#town = town;
+  constructor(cluster, random, only) {
+    this.#cluster = cluster;
     this.#random = random;
     this.#only = only;
   }
 
   /** Resolves when all that it began is taken back. */
   async run(ms) {
-    const isCuttable = this.#town.hindrance === undefined;
-    [this.#town.spared] = this.#town.peers;
+    const isCuttable = this.#cluster.hindrance === undefined;
+    [this.#cluster.spared] = this.#cluster.peers;
     const release = setTimeout(() => {
-      this.#town.spared = undefined;
+      this.#cluster.spared = undefined;
     }, ms * sparedShare);
     const lanes = [endings, isCuttable ? links : [], [...disks, ...(isCuttable ? [fullness] : [])], changes];
     const running = lanes
@@ -53,7 +53,7 @@ export class Nemesis {
         else await this.#gate.beside(() => this.#inflict(fault));
       } catch (error) {
         this.violations.push(`${fault.name}: ${error.message}`);
-        await this.#town.keepViews(fault.name);
+        await this.#cluster.keepViews(fault.name);
         this.#isOver = true;
       }
     }
@@ -67,7 +67,7 @@ export class Nemesis {
   async #inflict(fault) {
     const claimed = [];
     const claim = (count) => {
-      const free = (fault.ends ? this.#town.mortal : this.#town.serving).filter((peer) => !this.#claimed.has(peer));
+      const free = (fault.ends ? this.#cluster.mortal : this.#cluster.serving).filter((peer) => !this.#claimed.has(peer));
       if (free.length < count) return [];
       const peers = this.#random.shuffle(free).slice(0, count);
       for (const peer of peers) this.#claimed.add(peer);
@@ -78,7 +78,7 @@ export class Nemesis {
       const peers = claim(fault.peers ?? 0);
       if (peers.length < (fault.peers ?? 0)) return;
       console.log(`${stamp()} ${fault.name} ${peers.map(({ name }) => name).join(' ')}`);
-      const isDone = await fault.inflict({ town: this.#town, random: this.#random, peers, claim });
+      const isDone = await fault.inflict({ cluster: this.#cluster, random: this.#random, peers, claim });
       if (isDone !== false) this.counts.set(fault.name, (this.counts.get(fault.name) ?? 0) + 1);
       console.log(`${stamp()} ${fault.name} is over`);
     } finally {

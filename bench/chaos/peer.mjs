@@ -40,11 +40,11 @@ export class Peer {
   }
 
   get redis() {
-    return `${this.#network.lookAddress(this.host)}:${redisPort}`;
+    return `${this.#network.controlAddress(this.host)}:${redisPort}`;
   }
 
   get http() {
-    return `${this.#network.lookAddress(this.host)}:${httpPort}`;
+    return `${this.#network.controlAddress(this.host)}:${httpPort}`;
   }
 
   get pid() {

@@ -9,18 +9,18 @@ const pageRows = 100;
 export class Ranges {
   name = 'ranges';
   figures = { done: 0, refused: 0, unknown: 0, scans: 0 };
-  #town;
+  #cluster;
   #random;
   #keys = [];
   #violations = [];
 
-  constructor(town, random) {
-    this.#town = town;
+  constructor(cluster, random) {
+    this.#cluster = cluster;
     this.#random = random;
   }
 
   client(index) {
-    const caller = new Caller(this.#town, index);
+    const caller = new Caller(this.#cluster, index);
     return {
       step: () => this.#step(caller),
       close: () => caller.close(),

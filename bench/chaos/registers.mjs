@@ -14,21 +14,21 @@ export class Registers {
   name = 'single keys';
   history = new History();
   figures = { done: 0, refused: 0, unknown: 0, resolved: 0 };
-  #town;
+  #cluster;
   #label;
   #random;
   #begun = 0;
   #keys = new Set();
 
   /** `label` tells its keys from those of others. */
-  constructor(town, random, label = '') {
-    this.#town = town;
+  constructor(cluster, random, label = '') {
+    this.#cluster = cluster;
     this.#label = label;
     this.#random = random;
   }
 
   client(index) {
-    const caller = new Caller(this.#town, index);
+    const caller = new Caller(this.#cluster, index);
     return {
       step: () => this.#step(caller, index),
       close: () => caller.close(),

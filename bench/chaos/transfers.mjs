@@ -16,7 +16,7 @@ const check = strictlySerializable({ transaction: (call, answer) => (answer === 
 export class Transfers {
   name = 'transfers';
   figures = { done: 0, refused: 0, unknown: 0, conflicts: 0 };
-  #town;
+  #cluster;
   #label;
   #random;
   #banks = [];
@@ -24,14 +24,14 @@ export class Transfers {
   #wrongSums = [];
 
   /** `label` tells its keys from those of others. */
-  constructor(town, random, label = '') {
-    this.#town = town;
+  constructor(cluster, random, label = '') {
+    this.#cluster = cluster;
     this.#label = label;
     this.#random = random;
   }
 
   client(index) {
-    const caller = new Caller(this.#town, index);
+    const caller = new Caller(this.#cluster, index);
     return {
       step: () => this.#step(caller, index),
       close: () => caller.close(),

@@ -1,5 +1,5 @@
 import { Caller } from './caller.mjs';
-import { pause } from './town.mjs';
+import { pause } from './cluster.mjs';
 
 const prefix = 'o:watched:';
 const keys = 8;
@@ -8,7 +8,7 @@ const lastMs = 10_000;
 
 /** What one watch was told, over all connections that it took. */
 class Spectator {
-  #town;
+  #cluster;
   #at;
   #resume;
   #isOver = false;
@@ -18,8 +18,8 @@ class Spectator {
   connections = 0;
   running;
 
-  constructor(town, at) {
-    this.#town = town;
+  constructor(cluster, at) {
+    this.#cluster = cluster;
     this.#at = at;
     this.running = this.#live();
   }
@@ -43,7 +43,7 @@ class Spectator {
   }
 
   async #follow() {
-    const { peers } = this.#town;
+    const { peers } = this.#cluster;
     const url = `http://${peers[this.#at % peers.length].http}/watch?prefix=${prefix}`;
     const headers = this.#resume === undefined ? {} : { 'last-event-id': this.#resume };
     const silence = new AbortController();
@@ -95,20 +95,20 @@ class Spectator {
 export class Watchers {
   name = 'watches';
   figures = { done: 0, refused: 0, unknown: 0, told: 0, missed: 0, connections: 0 };
-  #town;
+  #cluster;
   #spectators;
   #hasEnded = false;
   /** By key: the numbers that were written, and whether each was acknowledged. */
   #written = new Map(Array.from({ length: keys }, (_, n) => [`${prefix}${n}`, []]));
 
-  constructor(town) {
-    this.#town = town;
-    this.#spectators = [0, 2].map((at) => new Spectator(town, at));
+  constructor(cluster) {
+    this.#cluster = cluster;
+    this.#spectators = [0, 2].map((at) => new Spectator(cluster, at));
   }
 
   /** Client `index` alone writes the keys whose numbers are its own. */
   client(index, clients) {
-    const caller = new Caller(this.#town, index);
+    const caller = new Caller(this.#cluster, index);
     const own = [...this.#written.keys()].filter((_key, n) => n % clients === index);
     let turn = 0;
     return {
@@ -137,7 +137,7 @@ export class Watchers {
   async readAll() {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
-    const caller = new Caller(this.#town, 0);
+    const caller = new Caller(this.#cluster, 0);
     for (const key of this.#written.keys()) await this.#write(caller, key);
     caller.close();
     await pause(lastMs / 2);

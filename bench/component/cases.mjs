@@ -31,7 +31,7 @@ function pingPong({ pairs = 1, pipe = 1, depth = 0, count = 500_000 }) {
 }
 
 /** Events a second of one pair while somebody looks: nobody, who counts events, or a query that is asked continuously. */
-function observed(look) {
+function observed(observe) {
   const root = component('root', {
     setup: (context) => {
       const ponger = context.create(Ponger);
@@ -42,7 +42,7 @@ function observed(look) {
   const rates = Array.from({ length: repeats }, () => {
     const { system, runAll } = makeSystem();
     const handle = system.create(root);
-    const end = look(system);
+    const end = observe(system);
     const us = cpuUs(() => {
       handle.start();
       runAll();
@@ -129,7 +129,7 @@ function memory() {
 }
 
 /** Milliseconds of processor time for one part of the life of 100,000 components. */
-function crowdLife(part) {
+function crowdPhase(part) {
   const count = 100_000;
   const { system, runAll } = makeSystem();
   const handle = system.create(crowd(count));
@@ -300,9 +300,9 @@ export const cases = {
   'Chameneos, 128 creatures, meetings': () => ({ value: chameneos(), unit: 'M/s' }),
   'idle component': () => ({ value: { median: memory().bytesEach }, unit: 'bytes', goal: '1024 or less' }),
   'replacement with state': () => ({ value: replacement(), unit: 'us', goal: '1000 or less' }),
-  '100,000 components, created, connected, started': () => ({ value: crowdLife('created'), unit: 'ms' }),
-  '100,000 components, queried by a path': () => ({ value: crowdLife('queried'), unit: 'ms' }),
-  '100,000 components, stopped': () => ({ value: crowdLife('stopped'), unit: 'ms' }),
-  '100,000 components, killed': () => ({ value: crowdLife('killed'), unit: 'ms' }),
+  '100,000 components, created, connected, started': () => ({ value: crowdPhase('created'), unit: 'ms' }),
+  '100,000 components, queried by a path': () => ({ value: crowdPhase('queried'), unit: 'ms' }),
+  '100,000 components, stopped': () => ({ value: crowdPhase('stopped'), unit: 'ms' }),
+  '100,000 components, killed': () => ({ value: crowdPhase('killed'), unit: 'ms' }),
   '100,000 components, the process': () => ({ value: { median: memory().processMb }, unit: 'MB', goal: '200 or less' }),
 };

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 const program = join(import.meta.dirname, '../../dist/cli/main.js');
-const lookEveryMs = 50;
+const pollMs = 50;
 const timeoutMs = 60_000;
 
 export function pause(ms) {
@@ -11,13 +11,13 @@ export function pause(ms) {
 }
 
 /** Asks again and again until there is an answer. */
-export async function until(what, look) {
+export async function until(what, poll) {
   const deadline = performance.now() + timeoutMs;
   for (;;) {
-    const found = await look();
+    const found = await poll();
     if (found) return found;
     if (performance.now() > deadline) throw new Error(`${what}: not within ${timeoutMs / 1000} s`);
-    await pause(lookEveryMs);
+    await pause(pollMs);
   }
 }
 

@@ -16,16 +16,16 @@ export class Patient {
   errors = 0;
   #kept = new Map();
   #caller;
-  #town;
+  #cluster;
   #isOver = false;
   #running;
   #keyOf;
 
   /** `keyOf` gives the key of each operation by its number. */
-  constructor(town, index, keyOf = (n) => `growth:${index}:${n % keys}`) {
-    this.#town = town;
+  constructor(cluster, index, keyOf = (n) => `growth:${index}:${n % keys}`) {
+    this.#cluster = cluster;
     this.#keyOf = keyOf;
-    this.#caller = new Caller(town, index, tryMs);
+    this.#caller = new Caller(cluster, index, tryMs);
     this.#running = this.#live();
   }
 
@@ -43,7 +43,7 @@ export class Patient {
 
   /** Reads all that was acknowledged, and counts what is not there. */
   async countLost() {
-    const caller = new Caller(this.#town, 0);
+    const caller = new Caller(this.#cluster, 0);
     let lost = 0;
     for (const [key, value] of this.#kept) if ((await caller.call('GET', key)) !== value) lost++;
     caller.close();

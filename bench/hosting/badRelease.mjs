@@ -1,10 +1,10 @@
 import { DeployedApps, goal, Requests, server } from './deployedApps.mjs';
 
 /** It answers its check, and fails with everything else. */
-const failing = server("answer.statusCode = asked.headers['x-request-id'] ? 500 : 200; answer.end('bad')");
+const failing = server("response.statusCode = request.headers['x-request-id'] ? 500 : 200; response.end('bad')");
 const cases = [
   { name: 'answers 500', text: failing, most: 5, failuresMost: 40 },
-  { name: 'takes twice as long', text: server("answer.end('slow')", 45), most: 15, failuresMost: 0 },
+  { name: 'takes twice as long', text: server("response.end('slow')", 45), most: 15, failuresMost: 0 },
   { name: 'listens on port 3000', text: server('').replace(/process\.env\.PORT/, '3000'), most: 15, failuresMost: 0 },
 ];
 
@@ -13,7 +13,7 @@ export const experiment = {
   async run() {
     const apps = new DeployedApps();
     await apps.start();
-    await apps.deploy(server("answer.end('v1')"));
+    await apps.deploy(server("response.end('v1')"));
     const ingress = await apps.ingress();
     const [rows, goals] = [[], []];
     for (const { name, text, most, failuresMost } of cases) {

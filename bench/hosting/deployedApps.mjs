@@ -10,8 +10,8 @@ import { pause, RealSystem } from '../autopilot/realSystem.mjs';
 export const program = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 
 /** A server that answers after some time, and ends at once when it is told to. */
-export const server = (answer, ms = 20) =>
-  `require('http').createServer((asked, answer) => setTimeout(() => { ${answer} }, ${ms})).listen(process.env.PORT, process.env.HOST);`;
+export const server = (handler, ms = 20) =>
+  `require('http').createServer((request, response) => setTimeout(() => { ${handler} }, ${ms})).listen(process.env.PORT, process.env.HOST);`;
 
 /** Three peers that run applications. */
 export class DeployedApps {
@@ -62,7 +62,7 @@ export class DeployedApps {
 
 /** Sends requests at a steady rate, whatever becomes of them, a quarter of them POST. */
 export class Requests {
-  answers = new Map();
+  responses = new Map();
   failures = [];
   #agent = new Agent({ keepAlive: true });
   #isOver = false;
@@ -89,23 +89,23 @@ export class Requests {
     const options = { host: ingress.slice(0, at), port: ingress.slice(at + 1), method, agent: this.#agent };
     this.#open++;
     let isTold = false;
-    const end = (answer, isFailure) => {
+    const end = (outcome, isFailure) => {
       if (isTold) return;
       isTold = true;
       this.#open--;
-      this.answers.set(answer, (this.answers.get(answer) ?? 0) + 1);
-      if (isFailure) this.failures.push({ method, answer, atMs: performance.now() });
+      this.responses.set(outcome, (this.responses.get(outcome) ?? 0) + 1);
+      if (isFailure) this.failures.push({ method, outcome, atMs: performance.now() });
     };
-    const asked = request({ ...options, headers: { host: `${app}.localhost` } }, (answer) => {
+    const outgoing = request({ ...options, headers: { host: `${app}.localhost` } }, (response) => {
       let text = '';
-      answer.on('data', (chunk) => (text += chunk));
-      answer.on('end', () =>
-        end(answer.statusCode < 400 ? text : `status ${answer.statusCode}`, answer.statusCode >= 500),
+      response.on('data', (chunk) => (text += chunk));
+      response.on('end', () =>
+        end(response.statusCode < 400 ? text : `status ${response.statusCode}`, response.statusCode >= 500),
       );
-      answer.on('error', (error) => end(error.code, true));
+      response.on('error', (error) => end(error.code, true));
     });
-    asked.on('error', (error) => end(error.code, true));
-    asked.end(method === 'POST' ? 'body' : undefined);
+    outgoing.on('error', (error) => end(error.code, true));
+    outgoing.end(method === 'POST' ? 'body' : undefined);
   }
 
   async end() {

@@ -9,7 +9,7 @@ const connections = 16;
 const seconds = 5;
 const rounds = 5;
 const text = `${'answer '.repeat(47)}#`;
-const code = `require('http').createServer((asked, answer) => answer.end('${text}')).listen(process.env.PORT, '127.0.0.1', function () { process.send?.(this.address().port); });`;
+const code = `require('http').createServer((request, response) => response.end('${text}')).listen(process.env.PORT, '127.0.0.1', function () { process.send?.(this.address().port); });`;
 
 /** Keeps one request in flight on each connection. Returns the number of responses. */
 async function load(port) {

@@ -2,7 +2,7 @@ import { goal } from './deployedApps.mjs';
 import { goalMs, HostedService, lines } from './hostedService.mjs';
 
 const [usual, high] = [20, 100];
-const lookSeconds = 5;
+const stepSeconds = 5;
 
 /** How long the 99th percentile stays above the goal after the load has grown. */
 function run(seed, isOn) {
@@ -10,11 +10,11 @@ function run(seed, isOn) {
   service.run(600, usual);
   const seen = [];
   let overSeconds = 0;
-  for (let second = 0; second < 600; second += lookSeconds) {
+  for (let second = 0; second < 600; second += stepSeconds) {
     const before = service.latenciesNow();
-    service.run(lookSeconds, high);
+    service.run(stepSeconds, high);
     const p99 = service.p99Since(before);
-    if (p99 > goalMs) overSeconds = second + lookSeconds;
+    if (p99 > goalMs) overSeconds = second + stepSeconds;
     seen.push({ minute: second / 60, value: Math.min(p99, 2_000), name: isOn ? 'on' : 'off' });
   }
   return { seen, overSeconds, instances: service.instances };

@@ -5,11 +5,11 @@ export const experiment = {
   async run() {
     const apps = new DeployedApps();
     await apps.start();
-    await apps.deploy(server("answer.end('v1')"));
+    await apps.deploy(server("response.end('v1')"));
     const { reservedCell } = await apps.system.ask('/status');
     const manager = apps.system.peers.find(({ name }) => name === reservedCell.leader);
     const requests = new Requests(await apps.ingress(manager.name), 20);
-    const deploying = apps.deploy(server("answer.end('v2')"));
+    const deploying = apps.deploy(server("response.end('v2')"));
     await apps.system.until('the rollout', async () => (await apps.app())?.rollout?.to === 2, 20_000);
     await pause(2_000);
     await apps.system.lose(manager);

@@ -40,9 +40,9 @@ export const experiment = {
     const apps = new DeployedApps();
     await apps.start();
     const [peer] = apps.system.peers;
-    await apps.deploy(server("answer.end('quiet')"));
+    await apps.deploy(server("response.end('quiet')"));
     const quietMs = await slowPutMs(peer.redis);
-    await apps.deploy(`${server("answer.end('loud')")}${printing}`);
+    await apps.deploy(`${server("response.end('loud')")}${printing}`);
     const loudMs = await slowPutMs(peer.redis);
     const instances = await apps.ready();
     const sizes = instances.map(({ id, peer: name }) => {

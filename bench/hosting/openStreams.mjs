@@ -4,10 +4,10 @@ import { DeployedApps, goal, pause } from './deployedApps.mjs';
 const each = 100;
 const closedMsMax = 120_000;
 /** A server with an event stream and a websocket, which both stay open. */
-const server = (text) => `require('http').createServer((asked, answer) => {
-  if (asked.url === '/events') answer.writeHead(200, { 'content-type': 'text/event-stream' }).write('data: ${text}\\n\\n');
-  else answer.end('${text}');
-}).on('upgrade', (asked, socket) => socket.on('error', () => socket.destroy()).write(
+const server = (text) => `require('http').createServer((request, response) => {
+  if (request.url === '/events') response.writeHead(200, { 'content-type': 'text/event-stream' }).write('data: ${text}\\n\\n');
+  else response.end('${text}');
+}).on('upgrade', (request, socket) => socket.on('error', () => socket.destroy()).write(
   'HTTP/1.1 101 Switching Protocols\\r\\nupgrade: websocket\\r\\nconnection: upgrade\\r\\n\\r\\n',
 )).listen(process.env.PORT, process.env.HOST);`;
 

@@ -7,7 +7,7 @@ import { Namespaces } from './network.mjs';
 
 const program = join(import.meta.dirname, '../../dist/cli/main.js');
 const [peerPort, redisPort, httpPort] = [7401, 6401, 8401];
-const lookEveryMs = 200;
+const pollMs = 200;
 
 export const pause = (ms) => new Promise((done) => setTimeout(done, ms));
 
@@ -33,9 +33,9 @@ export class Hosts {
       '--listen',
       `${network.peerAddress(i)}:${peerPort}`,
       '--redis',
-      `${network.lookAddress(i)}:${redisPort}`,
+      `${network.controlAddress(i)}:${redisPort}`,
     );
-    words.push('--http', `${network.lookAddress(i)}:${httpPort}`);
+    words.push('--http', `${network.controlAddress(i)}:${httpPort}`);
     words.push(...this.#words(i, network));
     if (i > 1) words.push('--join', `${network.peerAddress(1)}:${peerPort}`);
     const [command, all] = network.command(i, process.execPath, [program, ...words]);
@@ -46,7 +46,7 @@ export class Hosts {
 
   async status(i) {
     try {
-      const url = `http://${this.network.lookAddress(i)}:${httpPort}/status`;
+      const url = `http://${this.network.controlAddress(i)}:${httpPort}/status`;
       return await (await fetch(url, { signal: AbortSignal.timeout(2_000) })).json();
     } catch {
       return undefined;
@@ -54,7 +54,7 @@ export class Hosts {
   }
 
   client(i) {
-    return new RedisClient(`${this.network.lookAddress(i)}:${redisPort}`);
+    return new RedisClient(`${this.network.controlAddress(i)}:${redisPort}`);
   }
 
   /** Whether all of these see one ring, all alive on it, and one table of cells with leaders. */
@@ -75,7 +75,7 @@ export class Hosts {
     const startedMs = performance.now();
     while (!(await holds())) {
       if (performance.now() - startedMs > timeoutMs) throw new Error(`${what}: not within ${timeoutMs / 1_000} s`);
-      await pause(lookEveryMs);
+      await pause(pollMs);
     }
     return Math.round(performance.now() - startedMs);
   }

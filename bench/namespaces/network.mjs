@@ -78,7 +78,7 @@ export class Namespaces {
     return `${this.#nets[0]}.${i}`;
   }
 
-  lookAddress(i) {
+  controlAddress(i) {
     return `${this.#nets[1]}.${i}`;
   }
 

@@ -6,11 +6,11 @@ const roundsMax = 60;
 
 /** Rounds until every peer knows who stands behind it, and what they cost. */
 function approach(seed, count) {
-  const town = new Gossipers({ seed, count, parts: ['approaches'], periods: { sampleMs: 5_000 } });
-  const order = town.inOrder();
+  const cluster = new Gossipers({ seed, count, parts: ['approaches'], periods: { sampleMs: 5_000 } });
+  const order = cluster.inOrder();
   const points = [];
   for (let round = 1; round <= roundsMax; round++) {
-    town.universe.run(round * roundMs);
+    cluster.universe.run(round * roundMs);
     const arrived = order.filter(({ arrived: at }, i) => at?.behind[0]?.id === order[(i + 1) % count].self.id).length;
     const wrong = order.filter(
       ({ arrived: at }, i) => at !== undefined && at.behind[0]?.id !== order[(i + 1) % count].self.id,
@@ -18,7 +18,7 @@ function approach(seed, count) {
     points.push({ peers: count.toLocaleString('en'), round, arrived: arrived / count, wrong: wrong / count });
     if (arrived === count) break;
   }
-  return { count, points, frames: town.universe.network.framesSent / count };
+  return { count, points, frames: cluster.universe.network.framesSent / count };
 }
 
 export const experiment = {

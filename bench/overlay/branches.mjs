@@ -1,5 +1,5 @@
 import { isBetween } from '../../dist/overlay/ring/index.js';
-import { RingTown } from './ringTown.mjs';
+import { RingCluster } from './ringCluster.mjs';
 
 const peers = 10_000;
 const everyMs = 5;
@@ -50,26 +50,26 @@ const overlap = (one, next) =>
 
 /** A ring that peers join one after the other; each can talk to the holder of its place, and joins through it. */
 function grown(seed, connectivity) {
-  const town = new RingTown(seed, { periods: joining });
+  const cluster = new RingCluster(seed, { periods: joining });
   const bound = new Set();
   const apart = (a, b) => areApart(seed, connectivity, a, b) && !bound.has(`${a} ${b}`);
-  if (connectivity < 1) town.universe.network.setConditions({ apart });
+  if (connectivity < 1) cluster.universe.network.setConditions({ apart });
   const order = new Order();
-  order.peers.push(town.add(undefined));
+  order.peers.push(cluster.add(undefined));
   let overlapping = 0;
-  while (town.residents.length < peers) {
-    const id = town.freshKey();
+  while (cluster.residents.length < peers) {
+    const id = cluster.freshKey();
     const at = order.at(id);
     const holder = order.next(at);
-    const joiner = town.add(holder, id, ({ host }) => {
+    const joiner = cluster.add(holder, id, ({ host }) => {
       bound.add(`${host.name} ${holder.host.name}`).add(`${holder.host.name} ${host.name}`);
     });
-    town.universe.runFor(20_000, () => joiner.place?.successor !== undefined);
-    town.universe.runFor(everyMs);
+    cluster.universe.runFor(20_000, () => joiner.place?.successor !== undefined);
+    cluster.universe.runFor(everyMs);
     order.peers.splice(at, 0, joiner);
     for (const i of [at - 1, at]) if (overlap(order.next(i), order.next(i + 1))) overlapping++;
   }
-  return { town, order, overlapping };
+  return { cluster, order, overlapping };
 }
 
 /** The core is the cycle of successors; what hangs on it by one pointer is a branch. */
@@ -94,33 +94,33 @@ function branchesOf(residents) {
 }
 
 function joined(seed, connectivity) {
-  const { town, order, overlapping } = grown(seed, connectivity);
-  const sizes = branchesOf(town.residents);
+  const { cluster, order, overlapping } = grown(seed, connectivity);
+  const sizes = branchesOf(cluster.residents);
   const inBranches = sizes.reduce((sum, size) => sum + size, 0);
-  const messages = joinKinds.reduce((sum, kind) => sum + (town.said[kind] ?? 0), 0) / peers;
+  const messages = joinKinds.reduce((sum, kind) => sum + (cluster.said[kind] ?? 0), 0) / peers;
   const figures = { branches: sizes.length, size: sizes.length === 0 ? 0 : inBranches / sizes.length };
   return { connectivity, ...figures, overall: inBranches / peers, messages, overlapping, order };
 }
 
 /** Links between neighbours fail for a while in a ring that is whole: those who are cut off suspect who lives. */
 function suspected(seed) {
-  const town = new RingTown(seed, { periods: undefined });
-  const ring = town.found(suspecting.peers);
-  town.universe.runFor(20_000);
+  const cluster = new RingCluster(seed, { periods: undefined });
+  const ring = cluster.found(suspecting.peers);
+  cluster.universe.runFor(20_000);
   const order = [...ring].sort((a, b) => (a.self.id < b.self.id ? -1 : 1));
   const overlaps = () => order.filter((one, i) => overlap(one, order[(i + 1) % order.length])).length;
   const chosen = new Set();
-  while (chosen.size < suspecting.pairs) chosen.add(town.random.below(order.length));
-  for (const i of chosen) town.universe.network.cut(order[i].host, order[(i + 1) % order.length].host);
+  while (chosen.size < suspecting.pairs) chosen.add(cluster.random.below(order.length));
+  for (const i of chosen) cluster.universe.network.cut(order[i].host, order[(i + 1) % order.length].host);
   let most = 0;
   const watch = (ms) => {
     for (let spent = 0; spent < ms; spent += 100) {
-      town.universe.runFor(100);
+      cluster.universe.runFor(100);
       most = Math.max(most, overlaps());
     }
   };
   watch(suspecting.cutMs);
-  town.universe.network.heal();
+  cluster.universe.network.heal();
   watch(suspecting.restMs);
   return { most, left: overlaps() };
 }

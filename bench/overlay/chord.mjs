@@ -1,6 +1,6 @@
-import { ChordTown, overlapping } from './chordTown.mjs';
+import { ChordCluster, overlapping } from './chordCluster.mjs';
 import { churn, meterBytes } from './churn.mjs';
-import { RoutedTown } from './routedTown.mjs';
+import { RoutedCluster } from './routedCluster.mjs';
 
 const rates = [5, 6, 7, 8];
 const settledPeers = 10_000;
@@ -8,77 +8,77 @@ const settledJoins = 120;
 const grownPeers = 1_000;
 const gapsMs = [10, 1, 0.1];
 const churningPeers = 300;
-const livesMs = [10 * 60_000, 2 * 60_000];
+const lifetimesMs = [10 * 60_000, 2 * 60_000];
 const churnMs = 60_000;
 
 /** A big ring that was left alone gets newcomers, one after the other; all peers stabilise once every so many joins. */
 function settled(seed, rate) {
-  const town = new ChordTown({ seed });
-  town.settle(settledPeers - settledJoins);
+  const cluster = new ChordCluster({ seed });
+  cluster.settle(settledPeers - settledJoins);
   const seen = [];
   for (let i = 1; i <= settledJoins; i++) {
-    town.add(town.random.pick(town.residents).self.address);
-    town.universe.runFor(20);
+    cluster.add(cluster.random.pick(cluster.residents).self.address);
+    cluster.universe.runFor(20);
     if (i % rate !== 0) continue;
-    seen.push(town.overlapsBySuccessor());
-    town.stabiliseAll();
+    seen.push(cluster.overlapsBySuccessor());
+    cluster.stabiliseAll();
   }
-  const [most, frames] = [Math.max(...seen), town.universe.network.framesSent];
+  const [most, frames] = [Math.max(...seen), cluster.universe.network.framesSent];
   const each = `a settled ring of ${settledPeers.toLocaleString('en')}, each join ends first`;
   return { each, rate, most, last: '', frames };
 }
 
 /** A ring grows from one peer, whether joins have ended or not; lookups of joiners go over successors, and every 64th peer is a way in. */
 function grown(seed, rate, gapMs) {
-  const town = new ChordTown({ seed });
-  const contacts = [town.add(undefined)];
+  const cluster = new ChordCluster({ seed });
+  const contacts = [cluster.add(undefined)];
   let most = 0;
   for (let i = 1; i < grownPeers; i++) {
-    town.universe.runFor(gapMs);
+    cluster.universe.runFor(gapMs);
     const contact = contacts.shift();
-    const newcomer = town.add(contact.self.address);
+    const newcomer = cluster.add(contact.self.address);
     contacts.push(contact);
     if (i % 64 === 0) contacts.push(newcomer);
     if (i % rate !== 0) continue;
-    if (i % 40 < rate) most = Math.max(most, town.overlapsBySuccessor());
-    town.stabiliseAll();
+    if (i % 40 < rate) most = Math.max(most, cluster.overlapsBySuccessor());
+    cluster.stabiliseAll();
   }
-  town.universe.runFor(5_000);
-  const { framesSent } = town.universe.network;
+  cluster.universe.runFor(5_000);
+  const { framesSent } = cluster.universe.network;
   const each = `from 1 to ${grownPeers.toLocaleString('en')}, a join every ${gapMs} ms`;
-  return { each, rate, gapMs, most, last: town.overlapsBySuccessor(), frames: framesSent };
+  return { each, rate, gapMs, most, last: cluster.overlapsBySuccessor(), frames: framesSent };
 }
 
 /** The relaxed ring with the same newcomers. It is told nothing by anybody: it has its own periods. */
 function relaxed(seed, gapMs) {
-  const town = new RoutedTown({ seed });
-  const contacts = [town.add(undefined)];
+  const cluster = new RoutedCluster({ seed });
+  const contacts = [cluster.add(undefined)];
   let most = 0;
   for (let i = 1; i < grownPeers; i++) {
-    town.universe.runFor(gapMs);
+    cluster.universe.runFor(gapMs);
     const contact = contacts.shift();
-    const newcomer = town.add(contact.self.address);
+    const newcomer = cluster.add(contact.self.address);
     contacts.push(contact);
     if (i % 64 === 0) contacts.push(newcomer);
-    if (i % 10 === 0) most = Math.max(most, relaxedOverlaps(town));
+    if (i % 10 === 0) most = Math.max(most, relaxedOverlaps(cluster));
   }
-  town.universe.runFor(5_000);
-  const { framesSent } = town.universe.network;
+  cluster.universe.runFor(5_000);
+  const { framesSent } = cluster.universe.network;
   const each = `from 1 to ${grownPeers.toLocaleString('en')}, a join every ${gapMs} ms`;
-  return { each, rate: 'relaxed ring', gapMs, most, last: relaxedOverlaps(town), frames: framesSent };
+  return { each, rate: 'relaxed ring', gapMs, most, last: relaxedOverlaps(cluster), frames: framesSent };
 }
 
-const relaxedOverlaps = (town) =>
+const relaxedOverlaps = (cluster) =>
   overlapping(
-    town
+    cluster
       .inOrder()
       .filter(({ place }) => place?.predecessor !== undefined)
       .map(({ self, place }) => ({ self, predecessor: place.predecessor })),
   );
 
 /** Both rings under the same churn, each peer stabilising once a second; all bytes are counted. */
-function churned(seed, lifeMs) {
-  const chord = new ChordTown({ seed });
+function churned(seed, lifetimeMs) {
+  const chord = new ChordCluster({ seed });
   chord.settle(churningPeers);
   const tick = () => {
     for (const { stabilise, fixFinger } of chord.alive) {
@@ -88,18 +88,18 @@ function churned(seed, lifeMs) {
     chord.universe.after(1_000, tick);
   };
   tick();
-  const ring = new RoutedTown({ seed });
+  const ring = new RoutedCluster({ seed });
   ring.grow(churningPeers);
   ring.universe.runFor(20_000);
-  const options = { lifeMs, forMs: churnMs, lookupsPerSecond: 10 };
-  const run = (name, town, overlaps) => {
-    const meter = meterBytes(town);
-    const result = churn(town, { ...options, overlaps });
+  const options = { lifetimeMs, forMs: churnMs, lookupsPerSecond: 10 };
+  const run = (name, cluster, overlaps) => {
+    const meter = meterBytes(cluster);
+    const result = churn(cluster, { ...options, overlaps });
     const seconds = (churnMs + 15_000) / 1_000;
-    return { name, lifeMs, ...result, bytes: meter.bytes / seconds / churningPeers };
+    return { name, lifetimeMs, ...result, bytes: meter.bytes / seconds / churningPeers };
   };
   return [
-    run('Chord, by successor', chord, (town) => town.overlapsBySuccessor()),
+    run('Chord, by successor', chord, (cluster) => cluster.overlapsBySuccessor()),
     run('relaxed ring', ring, relaxedOverlaps),
   ];
 }
@@ -112,7 +112,7 @@ export const experiment = {
       ...gapsMs.flatMap((gapMs) => rates.map((rate) => grown(seed, rate, gapMs))),
     ];
     const ring = gapsMs.map((gapMs) => relaxed(seed, gapMs));
-    const churns = livesMs.flatMap((lifeMs) => churned(seed, lifeMs));
+    const churns = lifetimesMs.flatMap((lifetimeMs) => churned(seed, lifetimeMs));
     return described(chord, ring, churns);
   },
 };
@@ -121,9 +121,9 @@ function described(chord, ring, churns) {
   const worst = Math.max(...chord.map(({ last }) => Number(last)));
   const ringWorst = Math.max(...ring.flatMap(({ most, last }) => [most, last]));
   const churnText = churns.map(
-    ({ name, lifeMs, overlapping: mean, overlappingMost, bytes, asked, right, wrong }) =>
-      `${name}, lives of ${lifeMs / 60_000} min: on the average ${mean.toFixed(2)} pairs both took a key (${overlappingMost} at most), \
-${bytes.toFixed(0)} B/s a peer, of ${asked} lookups ${right} right and ${wrong} wrong`,
+    ({ name, lifetimeMs, overlapping: mean, overlappingMost, bytes, sent, right, wrong }) =>
+      `${name}, lives of ${lifetimeMs / 60_000} min: on the average ${mean.toFixed(2)} pairs both took a key (${overlappingMost} at most), \
+${bytes.toFixed(0)} B/s a peer, of ${sent} lookups ${right} right and ${wrong} wrong`,
   );
   return {
     method: `Chord (Stoica and others 2001) as components in the same simulated world: \`join\` finds the successor, \`stabilise\` and

@@ -4,8 +4,8 @@ import { roundTripMs } from '../../dist/overlay/gossip/index.js';
 import { Gossipers } from './gossipers.mjs';
 
 const count = 1_000;
-const lookMs = 60_000;
-const looks = 10;
+const pollMs = 60_000;
+const samples = 10;
 /** Kilometres of glass that light passes in a millisecond, and how much longer than the great circle cables are. */
 const kmPerMs = 200;
 const detour = 1.6;
@@ -85,13 +85,13 @@ export const experiment = {
     const trips = matrix(seed);
     const latency = (from, to) => trips[from.index][to.index] / 2;
     const periods = { sampleMs: 5_000 };
-    const town = new Gossipers({ seed, count, parts: ['distances'], network: { latency }, periods });
+    const cluster = new Gossipers({ seed, count, parts: ['distances'], network: { latency }, periods });
     const points = [];
-    for (let look = 1; look <= looks; look++) {
-      town.universe.runFor(lookMs);
-      const seconds = (look * lookMs) / 1_000;
-      const foretoldMs = (i, j) => roundTripMs(town.all[i].located.coordinate, town.all[j].located.coordinate);
-      points.push({ seconds, ...errors(town.universe.random, trips, foretoldMs) });
+    for (let sample = 1; sample <= samples; sample++) {
+      cluster.universe.runFor(pollMs);
+      const seconds = (sample * pollMs) / 1_000;
+      const foretoldMs = (i, j) => roundTripMs(cluster.all[i].located.coordinate, cluster.all[j].located.coordinate);
+      points.push({ seconds, ...errors(cluster.universe.random, trips, foretoldMs) });
     }
     const { median, ninth, seconds } = points.at(-1);
     const before = published(trips, seconds, new Random(seed + 1));

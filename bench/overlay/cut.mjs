@@ -1,49 +1,49 @@
-import { MembershipTown, mean, openBuild, quantile } from './membershipTown.mjs';
+import { MembershipCluster, mean, openBuild, quantile } from './membershipCluster.mjs';
 
 const peers = 1_000;
 const crashes = 10;
 const quietMs = 30_000;
 const watchedMs = 60_000;
-const lookEveryMs = 100;
+const pollMs = 100;
 
 /** Ten of a thousand lose power at once: how the views of the others change, when, and what that costs. */
 async function run({ seed }) {
-  const town = new MembershipTown(await openBuild(), seed);
-  town.grow(peers, { atOnce: 25 });
-  town.settle();
-  town.resetTraffic();
-  town.universe.runFor(quietMs);
-  const quiet = town.traffic();
-  const crashedMs = town.nowMs;
-  const changes = new Map(town.residents.map(({ name }) => [name, []]));
+  const cluster = new MembershipCluster(await openBuild(), seed);
+  cluster.grow(peers, { atOnce: 25 });
+  cluster.settle();
+  cluster.resetTraffic();
+  cluster.universe.runFor(quietMs);
+  const quiet = cluster.traffic();
+  const crashedMs = cluster.nowMs;
+  const changes = new Map(cluster.residents.map(({ name }) => [name, []]));
   const suspectedMs = new Map();
-  town.onView = (resident, view, before) => {
-    const atMs = town.nowMs - crashedMs;
+  cluster.onView = (resident, view, before) => {
+    const atMs = cluster.nowMs - crashedMs;
     const isChange = deadIn(view) !== deadIn(before) || view.number !== before.number;
     if (isChange) changes.get(resident.name).push({ atMs, dead: deadIn(view), number: view.number });
     for (const { name, status } of view.peers) {
       if (status === 'suspected' && !suspectedMs.has(name)) suspectedMs.set(name, atMs);
     }
   };
-  town.resetTraffic();
-  const victims = new Set(town.universe.random.shuffle(town.residents).slice(0, crashes));
+  cluster.resetTraffic();
+  const victims = new Set(cluster.universe.random.shuffle(cluster.residents).slice(0, crashes));
   for (const { host } of victims) host.crash();
-  const curve = watch(town, crashedMs, changes);
-  const stormy = town.traffic();
-  return report({ town, victims, changes, suspectedMs, quiet, stormy, curve });
+  const curve = watch(cluster, crashedMs, changes);
+  const stormy = cluster.traffic();
+  return report({ cluster, victims, changes, suspectedMs, quiet, stormy, curve });
 }
 
 /** How many peers still have the old view, as time goes on. */
-function watch(town, crashedMs, changes) {
+function watch(cluster, crashedMs, changes) {
   const curve = [];
-  while (town.nowMs - crashedMs < watchedMs) {
-    town.universe.runFor(lookEveryMs);
-    const seconds = (town.nowMs - crashedMs) / 1_000;
-    const old = town.alive.filter(({ name }) => changes.get(name).length === 0).length;
+  while (cluster.nowMs - crashedMs < watchedMs) {
+    cluster.universe.runFor(pollMs);
+    const seconds = (cluster.nowMs - crashedMs) / 1_000;
+    const old = cluster.alive.filter(({ name }) => changes.get(name).length === 0).length;
     if (seconds <= 10)
       curve.push(
         { seconds, peers: old, view: 'before the crash' },
-        { seconds, peers: town.alive.length - old, view: 'after it' },
+        { seconds, peers: cluster.alive.length - old, view: 'after it' },
       );
   }
   return curve;
@@ -53,13 +53,13 @@ function deadIn({ peers: known }) {
   return known.filter(({ status }) => status === 'dead').length;
 }
 
-function report({ town, victims, changes, suspectedMs, quiet, stormy, curve }) {
+function report({ cluster, victims, changes, suspectedMs, quiet, stormy, curve }) {
   const names = new Set([...victims].map(({ name }) => name));
   const seen = [...names].map((name) => suspectedMs.get(name)).sort((a, b) => a - b);
-  const others = town.alive.map(({ name }) => changes.get(name));
+  const others = cluster.alive.map(({ name }) => changes.get(name));
   const counts = others.map((list) => list.length);
   const cutMs = others.map((list) => list.at(-1)?.atMs ?? Number.NaN).sort((a, b) => a - b);
-  const isExact = town.alive.every(({ view }) =>
+  const isExact = cluster.alive.every(({ view }) =>
     view.peers.every(({ name, status }) => (status === 'dead') === names.has(name)),
   );
   const most = Math.max(...counts);

@@ -1,4 +1,4 @@
-import { MembershipTown, mean, openBuild } from './membershipTown.mjs';
+import { MembershipCluster, mean, openBuild } from './membershipCluster.mjs';
 
 const peers = 300;
 const faulty = 3;
@@ -6,54 +6,54 @@ const flipMs = 20_000;
 const flips = 3;
 const lossMs = 60_000;
 const loss = 0.8;
-const lookEveryMs = 500;
+const pollMs = 500;
 
 /** One in a hundred of three hundred peers hears nothing now and then, or loses most of what it sends and hears: who is cut out. */
 async function run({ seed }) {
-  const town = new MembershipTown(await openBuild(), seed);
-  town.grow(peers, { atOnce: 25 });
-  town.settle(5_000);
-  const shuffled = town.universe.random.shuffle(town.residents).map(({ name }) => name);
-  const deaf = suffer(town, new Set(shuffled.slice(0, faulty)), flips * flipMs, (sick) => {
-    const startMs = town.nowMs;
-    return (_from, to) => sick.has(to) && Math.floor((town.nowMs - startMs) / flipMs) % 2 === 0;
+  const cluster = new MembershipCluster(await openBuild(), seed);
+  cluster.grow(peers, { atOnce: 25 });
+  cluster.settle(5_000);
+  const shuffled = cluster.universe.random.shuffle(cluster.residents).map(({ name }) => name);
+  const deaf = suffer(cluster, new Set(shuffled.slice(0, faulty)), flips * flipMs, (sick) => {
+    const startMs = cluster.nowMs;
+    return (_from, to) => sick.has(to) && Math.floor((cluster.nowMs - startMs) / flipMs) % 2 === 0;
   });
-  town.isLost = () => false;
-  town.universe.runFor(20_000);
-  const lossy = suffer(town, new Set(shuffled.slice(faulty, 2 * faulty)), lossMs, (sick) => {
-    const { random } = town.universe;
+  cluster.isLost = () => false;
+  cluster.universe.runFor(20_000);
+  const lossy = suffer(cluster, new Set(shuffled.slice(faulty, 2 * faulty)), lossMs, (sick) => {
+    const { random } = cluster.universe;
     return (from, to) => (sick.has(from) || sick.has(to)) && random.chance(loss);
   });
   return report(deaf, lossy);
 }
 
 /** Lets some peers suffer for a time, and writes down what the others think of whom. */
-function suffer(town, sick, durationMs, lossOf) {
-  const startMs = town.nowMs;
+function suffer(cluster, sick, durationMs, lossOf) {
+  const startMs = cluster.nowMs;
   const cut = new Map();
-  town.onView = ({ name }, view, before) => {
+  cluster.onView = ({ name }, view, before) => {
     if (sick.has(name) || view.number === before.number) return;
     for (const peer of view.peers) {
-      if (peer.status === 'dead' && !cut.has(peer.name)) cut.set(peer.name, (town.nowMs - startMs) / 1_000);
+      if (peer.status === 'dead' && !cut.has(peer.name)) cut.set(peer.name, (cluster.nowMs - startMs) / 1_000);
     }
   };
-  town.resetTraffic();
-  town.isLost = lossOf(sick);
+  cluster.resetTraffic();
+  cluster.isLost = lossOf(sick);
   const curve = [];
-  while (town.nowMs - startMs < durationMs) {
-    town.universe.runFor(lookEveryMs);
-    curve.push({ seconds: (town.nowMs - startMs) / 1_000, peers: meanDead(town, sick) });
+  while (cluster.nowMs - startMs < durationMs) {
+    cluster.universe.runFor(pollMs);
+    curve.push({ seconds: (cluster.nowMs - startMs) / 1_000, peers: meanDead(cluster, sick) });
   }
-  const traffic = mean(town.traffic());
-  town.onView = undefined;
+  const traffic = mean(cluster.traffic());
+  cluster.onView = undefined;
   const innocents = [...cut.keys()].filter((name) => !sick.has(name));
   const guilty = [...cut].filter(([name]) => sick.has(name)).map(([, seconds]) => seconds);
   return { innocents, guilty: guilty.sort((a, b) => a - b), curve, traffic };
 }
 
 /** How many a healthy peer counts as dead, on the average. */
-function meanDead(town, sick) {
-  const healthy = town.residents.filter(({ name }) => !sick.has(name));
+function meanDead(cluster, sick) {
+  const healthy = cluster.residents.filter(({ name }) => !sick.has(name));
   return mean(healthy.map(({ view }) => view.peers.filter(({ status }) => status === 'dead').length));
 }
 

@@ -1,7 +1,7 @@
 import { bytesOfText, fullRange } from '../../dist/base/index.js';
 import { arc, keySetOf } from '../../dist/overlay/multicast/index.js';
-import { groupTown, heardIn } from './groupTown.mjs';
-import { holderIn } from './routedTown.mjs';
+import { groupCluster, heardIn } from './groupCluster.mjs';
+import { holderIn } from './routedCluster.mjs';
 
 const peers = 10_000;
 const inRange = 500;
@@ -13,19 +13,19 @@ const mendMs = 30_000;
 const payload = bytesOfText('hello, everybody');
 
 /** Tells or asks, lets it come to its end, and adds up what was heard. */
-function measured(town, name, keys, wanted, isAsked) {
-  heardIn(town);
-  const startMs = town.universe.nowMs;
-  const from = town.random.pick(town.alive);
+function measured(cluster, name, keys, wanted, isQuery) {
+  heardIn(cluster);
+  const startMs = cluster.universe.nowMs;
+  const from = cluster.random.pick(cluster.alive);
   let gathered;
-  if (isAsked) {
+  if (isQuery) {
     const done = (found) => {
-      gathered = { ...found, ms: town.universe.nowMs - startMs };
+      gathered = { ...found, ms: cluster.universe.nowMs - startMs };
     };
     from.ask.tell({ topic: 'bench', keys, payload, done });
   } else from.tell.tell({ topic: 'bench', keys, payload });
-  town.universe.runFor(isAsked ? 40_000 : 1_000, () => gathered !== undefined);
-  const heard = heardIn(town);
+  cluster.universe.runFor(isQuery ? 40_000 : 1_000, () => gathered !== undefined);
+  const heard = heardIn(cluster);
   return {
     name,
     wanted,
@@ -36,51 +36,51 @@ function measured(town, name, keys, wanted, isAsked) {
   };
 }
 
-function range(town) {
-  const order = town.inOrder();
-  const first = town.random.below(peers - inRange);
+function range(cluster) {
+  const order = cluster.inOrder();
+  const first = cluster.random.below(peers - inRange);
   return arc(order[first].self.id, order[first + inRange].self.id);
 }
 
-function someKeys(town) {
-  const keys = Array.from({ length: keysInSet }, () => town.drawKey());
-  const order = town.inOrder();
+function someKeys(cluster) {
+  const keys = Array.from({ length: keysInSet }, () => cluster.drawKey());
+  const order = cluster.inOrder();
   const holders = new Set(keys.map((key) => holderIn(order, key)));
   return { keys: keySetOf(keys.map((key) => ({ from: key, to: `${key}\0` }))), wanted: holders.size };
 }
 
 /** Peers that crash while the message is on its way: one part before it is sent, the same again a millisecond later. */
-function withCrashes(town, percent, isAsked) {
-  const victims = Math.round((town.alive.length * percent) / 200);
+function withCrashes(cluster, percent, isQuery) {
+  const victims = Math.round((cluster.alive.length * percent) / 200);
   const crash = () => {
-    for (let i = 0; i < victims; i++) town.random.pick(town.alive).host.crash();
+    for (let i = 0; i < victims; i++) cluster.random.pick(cluster.alive).host.crash();
   };
   crash();
-  town.universe.after(1, crash);
-  const name = `${isAsked ? 'question' : 'broadcast'}, ${percent}% crash`;
-  const result = measured(town, name, [fullRange], undefined, isAsked);
-  return { ...result, wanted: town.alive.length };
+  cluster.universe.after(1, crash);
+  const name = `${isQuery ? 'question' : 'broadcast'}, ${percent}% crash`;
+  const result = measured(cluster, name, [fullRange], undefined, isQuery);
+  return { ...result, wanted: cluster.alive.length };
 }
 
 export const experiment = {
   title: 'Group communication',
   run: ({ seed }) => {
-    const town = groupTown({ seed, periods: { stabiliseMs: 5_000, pointersMs: roundMs } });
-    town.grow(peers);
-    town.universe.runFor(rounds * roundMs);
-    const set = someKeys(town);
+    const cluster = groupCluster({ seed, periods: { stabiliseMs: 5_000, pointersMs: roundMs } });
+    cluster.grow(peers);
+    cluster.universe.runFor(rounds * roundMs);
+    const set = someKeys(cluster);
     const results = [
-      measured(town, 'broadcast', [fullRange], peers, false),
-      measured(town, `message for a range of ${inRange} peers`, range(town), inRange, false),
-      measured(town, `message for ${keysInSet} keys`, set.keys, set.wanted, false),
-      measured(town, 'question to everybody', [fullRange], peers, true),
-      measured(town, `question to a range of ${inRange} peers`, range(town), inRange, true),
+      measured(cluster, 'broadcast', [fullRange], peers, false),
+      measured(cluster, `message for a range of ${inRange} peers`, range(cluster), inRange, false),
+      measured(cluster, `message for ${keysInSet} keys`, set.keys, set.wanted, false),
+      measured(cluster, 'question to everybody', [fullRange], peers, true),
+      measured(cluster, `question to a range of ${inRange} peers`, range(cluster), inRange, true),
     ];
     for (const percent of crashes) {
-      results.push(withCrashes(town, percent, false));
-      town.universe.runFor(mendMs);
-      results.push(withCrashes(town, percent, true));
-      town.universe.runFor(mendMs);
+      results.push(withCrashes(cluster, percent, false));
+      cluster.universe.runFor(mendMs);
+      results.push(withCrashes(cluster, percent, true));
+      cluster.universe.runFor(mendMs);
     }
     return { ...described(results), plots: {} };
   },
@@ -88,9 +88,9 @@ export const experiment = {
 
 function described(results) {
   const [broadcast] = results;
-  const asked = results.filter(({ answers }) => answers !== undefined);
+  const queries = results.filter(({ answers }) => answers !== undefined);
   const duplicates = results.reduce((sum, one) => sum + one.duplicates, 0);
-  const all = asked.filter(({ reached, wanted, missing }) => reached >= wanted && missing === 0);
+  const all = queries.filter(({ reached, wanted, missing }) => reached >= wanted && missing === 0);
   return {
     method: `${peers.toLocaleString('en')} simulated peers with pointers of arity 4 that have settled. Messages are those of group
 communication alone, counted where they arrive; in questions the answers count too. Depth is the most messages in a row from
@@ -126,9 +126,9 @@ goes around them, and is asked again for keys that nobody answered for.`,
       { what: 'delivered twice, in all cases', figure: duplicates, goal: '0', isMet: duplicates === 0 },
       {
         what: 'questions that reached everybody who lives, crashes or not',
-        figure: `${all.length} of ${asked.length}`,
+        figure: `${all.length} of ${queries.length}`,
         goal: 'all',
-        isMet: all.length === asked.length,
+        isMet: all.length === queries.length,
       },
     ],
   };

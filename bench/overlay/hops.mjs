@@ -1,4 +1,4 @@
-import { RoutedTown, skewed, uniform } from './routedTown.mjs';
+import { RoutedCluster, skewed, uniform } from './routedCluster.mjs';
 
 const peers = 10_000;
 const lookups = 5_000;
@@ -15,13 +15,13 @@ const expected = (arity) => (((arity - 1) / arity) * Math.log(peers)) / Math.log
 
 /** One ring for each way to spread keys; the arity of all peers is set anew, and pointers are asked for. */
 function measured(seed, drawKey, name, arities) {
-  const town = new RoutedTown({ seed, drawKey, periods: { stabiliseMs: roundMs, pointersMs: roundMs } });
-  town.grow(peers);
+  const cluster = new RoutedCluster({ seed, drawKey, periods: { stabiliseMs: roundMs, pointersMs: roundMs } });
+  cluster.grow(peers);
   return arities.map((arity) => {
-    for (const { peer } of town.residents) peer.attributes.arity.set(arity);
-    town.universe.runFor(rounds.get(arity) * roundMs);
-    const table = town.tableSize();
-    const { right, hops, hopsMost } = town.lookups(lookups, 15_000);
+    for (const { peer } of cluster.residents) peer.attributes.arity.set(arity);
+    cluster.universe.runFor(rounds.get(arity) * roundMs);
+    const table = cluster.tableSize();
+    const { right, hops, hopsMost } = cluster.lookups(lookups, 15_000);
     return { name, arity, table, hops, hopsMost, right };
   });
 }

@@ -1,4 +1,4 @@
-import { inOrder, misplaced, RingTown } from './ringTown.mjs';
+import { inOrder, misplaced, RingCluster } from './ringCluster.mjs';
 
 /** A unit of time is what every message takes. It is short beside the rounds of stabilisation, which would help. */
 const unitMs = 0.1;
@@ -35,19 +35,19 @@ const said = (heard) => mergeKinds.reduce((sum, kind) => sum + (heard[kind] ?? 0
 
 /** Rings whose pointers have settled, in a town where a message takes one unit. */
 function settled(seed, fanOut, sizes) {
-  const town = new RingTown(seed, { periods: { stabiliseMs, pointersMs }, merging: { fanOut, everyMs: unitMs } });
-  const rings = sizes.map((size) => town.found(size));
-  do town.universe.runFor(stabiliseMs);
+  const cluster = new RingCluster(seed, { periods: { stabiliseMs, pointersMs }, merging: { fanOut, everyMs: unitMs } });
+  const rings = sizes.map((size) => cluster.found(size));
+  do cluster.universe.runFor(stabiliseMs);
   while (rings.some((ring) => misplaced(ring).length > 0));
-  town.universe.runFor(pointersMs * 1.2);
-  town.setUnit(unitMs);
-  town.universe.runFor(1);
-  return { town, rings };
+  cluster.universe.runFor(pointersMs * 1.2);
+  cluster.setUnit(unitMs);
+  cluster.universe.runFor(1);
+  return { cluster, rings };
 }
 
 /** How many peers are not where they belong, kept up to date by what they tell. */
-function watch(town) {
-  const order = inOrder(town.residents);
+function watch(cluster) {
+  const order = inOrder(cluster.residents);
   const neighbours = new Map(
     order.map(({ self }, i) => [
       self.id,
@@ -59,32 +59,32 @@ function watch(town) {
     return place.predecessor?.id !== before || place.successor?.id !== behind;
   };
   const wrong = new Set(order.filter(isWrong));
-  town.onMove = (one) => (isWrong(one) ? wrong.add(one) : wrong.delete(one));
+  cluster.onMove = (one) => (isWrong(one) ? wrong.add(one) : wrong.delete(one));
   return wrong;
 }
 
 function merged(seed, { peers, fanOut, detectors }) {
-  const { town, rings } = settled(seed, fanOut, [peers / 2, peers / 2]);
-  const wrong = watch(town);
-  const [startedMs, before] = [town.universe.nowMs, said(town.heard)];
-  for (let i = 0; i < detectors; i++) town.random.pick(rings[0]).meet.tell(town.random.pick(rings[1]).self);
-  town.universe.runFor(runMsMax, () => wrong.size === 0);
-  const units = (town.universe.nowMs - startedMs) / unitMs;
-  town.universe.runFor(quietUnits * unitMs);
-  const messages = (said(town.heard) - before) / peers;
-  return { units, messages, wrong: wrong.size, town };
+  const { cluster, rings } = settled(seed, fanOut, [peers / 2, peers / 2]);
+  const wrong = watch(cluster);
+  const [startedMs, before] = [cluster.universe.nowMs, said(cluster.heard)];
+  for (let i = 0; i < detectors; i++) cluster.random.pick(rings[0]).meet.tell(cluster.random.pick(rings[1]).self);
+  cluster.universe.runFor(runMsMax, () => wrong.size === 0);
+  const units = (cluster.universe.nowMs - startedMs) / unitMs;
+  cluster.universe.runFor(quietUnits * unitMs);
+  const messages = (said(cluster.heard) - before) / peers;
+  return { units, messages, wrong: wrong.size, cluster };
 }
 
 /** In the ring that came of merging, once pointers have settled, a peer of it is taken for one of another. */
-function falseAlarm(town) {
-  town.universe.runFor(pointersMs * 1.2);
-  const before = said(town.heard);
-  town.random.pick(town.residents).meet.tell(town.random.pick(town.residents).self);
-  const [startedMs, last] = [town.universe.nowMs, { count: before, atMs: 0 }];
+function falseAlarm(cluster) {
+  cluster.universe.runFor(pointersMs * 1.2);
+  const before = said(cluster.heard);
+  cluster.random.pick(cluster.residents).meet.tell(cluster.random.pick(cluster.residents).self);
+  const [startedMs, last] = [cluster.universe.nowMs, { count: before, atMs: 0 }];
   for (let i = 0; i < quietUnits; i++) {
-    town.universe.runFor(unitMs);
-    const count = said(town.heard);
-    if (count > last.count) Object.assign(last, { count, atMs: town.universe.nowMs });
+    cluster.universe.runFor(unitMs);
+    const count = said(cluster.heard);
+    if (count > last.count) Object.assign(last, { count, atMs: cluster.universe.nowMs });
   }
   return { messages: last.count - before, units: Math.max(0, (last.atMs - startedMs) / unitMs) };
 }
@@ -95,9 +95,9 @@ export const experiment = {
     const measured = [];
     let alarm;
     for (const one of cases) {
-      const { town, ...figures } = merged(seed, one);
+      const { cluster, ...figures } = merged(seed, one);
       measured.push({ ...one, ...figures });
-      if (one.peers === peersMost && one.fanOut === 3) alarm = falseAlarm(town);
+      if (one.peers === peersMost && one.fanOut === 3) alarm = falseAlarm(cluster);
     }
     const rows = measured.map(({ peers, fanOut, detectors, units, messages, wrong }) => {
       const [theirUnits, theirMessages] = reproduced[`${peers}/${fanOut}/${detectors}`];

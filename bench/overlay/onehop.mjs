@@ -1,14 +1,14 @@
 import { frameBytes, MessageCursor } from '../../dist/world/index.js';
 import { churn } from './churn.mjs';
-import { RoutedTown } from './routedTown.mjs';
+import { RoutedCluster } from './routedCluster.mjs';
 
 const peers = 500;
 /** As many come and go in a second among 500 peers as among 10,000 that live for an hour. */
-const lifeMs = 3 * 60_000;
+const lifetimeMs = 3 * 60_000;
 /** Long enough for views to be compared; a ring with pointers does the same every few seconds. */
 const periodsOfView = { settleMs: 120_000, churnMs: 180_000 };
 const periodsOfPointers = { settleMs: 40_000, churnMs: 60_000 };
-const floorKbits = 1.8;
+const lowerBoundKbits = 1.8;
 const tcpBytes = 40;
 
 /** What a message of the ring is for, by its tag. */
@@ -27,8 +27,8 @@ const purposes = new Map([
 ]);
 
 /** Bytes by what they are for: each message has its part of the frame's header and of those of IP and TCP. */
-function meter(town) {
-  const { network } = town.universe;
+function meter(cluster) {
+  const { network } = cluster.universe;
   const bytes = new Map([...new Set(purposes.values()), 'joining and leaving'].map((purpose) => [purpose, 0]));
   const transmit = network.transmit.bind(network);
   network.transmit = (from, to, frame) => {
@@ -52,7 +52,7 @@ function messagesOf({ bytes, at, end }) {
   return said;
 }
 
-class OneHopTown extends RoutedTown {
+class OneHopCluster extends RoutedCluster {
   estimate = 0;
 
   add(contact) {
@@ -68,17 +68,17 @@ class OneHopTown extends RoutedTown {
 }
 
 function measured(seed, estimate, { settleMs, churnMs }) {
-  const town = new OneHopTown({ seed, periods: { stabiliseMs: 5_000, pointersMs: 5_000 } });
-  town.grow(peers);
-  town.setEstimate(estimate);
-  town.universe.runFor(settleMs);
-  const quiet = town.lookups(2_000, 5_000);
-  const bytes = meter(town);
-  const startMs = town.universe.nowMs;
-  const churned = churn(town, { lifeMs, forMs: churnMs, lookupsPerSecond: 20, overlaps: () => 0 });
-  const seconds = (town.universe.nowMs - startMs) / 1_000;
+  const cluster = new OneHopCluster({ seed, periods: { stabiliseMs: 5_000, pointersMs: 5_000 } });
+  cluster.grow(peers);
+  cluster.setEstimate(estimate);
+  cluster.universe.runFor(settleMs);
+  const quiet = cluster.lookups(2_000, 5_000);
+  const bytes = meter(cluster);
+  const startMs = cluster.universe.nowMs;
+  const churned = churn(cluster, { lifetimeMs, forMs: churnMs, lookupsPerSecond: 20, overlaps: () => 0 });
+  const seconds = (cluster.universe.nowMs - startMs) / 1_000;
   const kbits = new Map([...bytes].map(([purpose, sum]) => [purpose, (sum * 8) / 1_000 / peers / seconds]));
-  const after = town.lookups(2_000, 15_000);
+  const after = cluster.lookups(2_000, 15_000);
   return { quiet, churned, after, kbits };
 }
 
@@ -97,8 +97,8 @@ export const experiment = {
     ]);
     const hops = ({ quiet, after }) => [quiet.hops, after.hops];
     return {
-      method: `${peers.toLocaleString('en')} simulated peers whose lives last ${lifeMs / 60_000} minutes on the average: as many come and go in a
-second (5.6) as among 10,000 with lives of an hour, for which the floor of ${floorKbits} kbit/s stands (40 B for each event, received once). 10,000
+      method: `${peers.toLocaleString('en')} simulated peers whose lives last ${lifetimeMs / 60_000} minutes on the average: as many come and go in a
+second (5.6) as among 10,000 with lives of an hour, for which the floor of ${lowerBoundKbits} kbit/s stands (40 B for each event, received once). 10,000
 full views of 10,000 peers do not fit into the memory of one machine; what the scale changes is named here. News go out every 2.5 s, the interval
 for 10,000 peers and one hour. A newcomer fetches a twentieth of the table, twenty times as often. News have 9 steps to go in place of 14: so a few
 of the rarest messages are missing. Bytes are those that a peer sends, which on the average it receives, for ${periodsOfView.churnMs / 1_000} s of churn
@@ -113,22 +113,22 @@ eleven is new or gone here, and one in two hundred of 10,000.`,
         ['hops right after it', hops(full)[1], hops(pointers)[1]],
         [
           'right, of lookups during churn',
-          `${full.churned.right} of ${full.churned.asked}`,
-          `${pointers.churned.right} of ${pointers.churned.asked}`,
+          `${full.churned.right} of ${full.churned.sent}`,
+          `${pointers.churned.right} of ${pointers.churned.sent}`,
         ],
       ],
       goals: [
         {
           what: 'kbit/s for the full view: news, fetching, comparing',
           figure: viewKbits.toFixed(2),
-          goal: `below ${2 * floorKbits} (floor ${floorKbits})`,
-          isMet: viewKbits < 2 * floorKbits,
+          goal: `below ${2 * lowerBoundKbits} (floor ${lowerBoundKbits})`,
+          isMet: viewKbits < 2 * lowerBoundKbits,
         },
         {
           what: 'kbit/s for everything, stabilising and lookups too',
           figure: total(full).toFixed(2),
-          goal: `below ${2 * floorKbits}`,
-          isMet: total(full) < 2 * floorKbits,
+          goal: `below ${2 * lowerBoundKbits}`,
+          isMet: total(full) < 2 * lowerBoundKbits,
         },
         {
           what: 'hops of a lookup before the churn',

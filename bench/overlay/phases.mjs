@@ -1,4 +1,4 @@
-import { RingTown } from './ringTown.mjs';
+import { RingCluster } from './ringCluster.mjs';
 
 const peers = 200;
 /** Of a hundred peers so many are replaced each second: up, and down again. */
@@ -6,51 +6,51 @@ const rates = [0, 0.5, 1, 2, 4, 8, 16, 8, 4, 2, 1, 0.5, 0];
 const stepMs = 60_000;
 /** What a step is measured over: its second part, once the rate before has worn off. */
 const settleMs = 20_000;
-const lookMs = 250;
+const pollMs = 250;
 const spares = 400;
 const calmMs = 60_000;
 const phases = ['solid', 'liquid1', 'liquid2', 'liquid3', 'gas'];
 
 /** One peer goes without a word, and another joins at another place: on a host of which nobody expects anything any more. */
-function replaceOne(town, ended) {
-  const alive = town.residents.filter(({ host }) => host.isRunning);
-  const gone = town.random.pick(alive);
+function replaceOne(cluster, ended) {
+  const alive = cluster.residents.filter(({ host }) => host.isRunning);
+  const gone = cluster.random.pick(alive);
   gone.host.kill();
   ended.push(gone);
   const placed = alive.filter(({ host, place }) => host.isRunning && place?.successor !== undefined);
-  if (ended.length > spares) town.renew(ended.shift(), town.random.pick(placed));
-  else town.add(town.random.pick(placed));
+  if (ended.length > spares) cluster.renew(ended.shift(), cluster.random.pick(placed));
+  else cluster.add(cluster.random.pick(placed));
 }
 
 /** A peer whose way in died before it had a place is told another one by its program. */
-function showOthersIn(town) {
-  const { hosts } = town.universe;
-  const alive = town.residents.filter(({ host }) => host.isRunning);
+function showOthersIn(cluster) {
+  const { hosts } = cluster.universe;
+  const alive = cluster.residents.filter(({ host }) => host.isRunning);
   const placed = alive.filter(({ place }) => place?.successor !== undefined);
   for (const one of alive) {
     const isLost = one.place?.successor === undefined && !hosts.get(one.contact?.split(':')[0])?.isRunning;
     if (!isLost) continue;
     one.host.kill();
-    town.renew(one, town.random.pick(placed));
+    cluster.renew(one, cluster.random.pick(placed));
   }
 }
 
-function shares(town) {
-  const alive = town.residents.filter(({ host }) => host.isRunning);
+function shares(cluster) {
+  const alive = cluster.residents.filter(({ host }) => host.isRunning);
   return Object.fromEntries(
     phases.map((phase) => [phase, alive.filter((one) => one.phase === phase).length / alive.length]),
   );
 }
 
 /** How often peers change their phase, and what share is in each, over one step. */
-function step(town, rate, looks, ended) {
-  const { universe } = town;
+function step(cluster, rate, samples, ended) {
+  const { universe } = cluster;
   const endMs = universe.nowMs + stepMs;
   const churn = () => {
-    const pauseMs = (-Math.log(1 - town.random.fraction()) * 1_000) / ((rate * peers) / 100);
+    const pauseMs = (-Math.log(1 - cluster.random.fraction()) * 1_000) / ((rate * peers) / 100);
     if (universe.nowMs + pauseMs < endMs) {
       universe.after(pauseMs, () => {
-        replaceOne(town, ended);
+        replaceOne(cluster, ended);
         churn();
       });
     }
@@ -60,10 +60,10 @@ function step(town, rate, looks, ended) {
   let count = 0;
   const fromMs = universe.nowMs + settleMs;
   while (universe.nowMs < endMs - 1) {
-    universe.runFor(lookMs);
-    showOthersIn(town);
-    const now = shares(town);
-    for (const phase of phases) looks.push({ s: universe.nowMs / 1_000, phase, share: now[phase] });
+    universe.runFor(pollMs);
+    showOthersIn(cluster);
+    const now = shares(cluster);
+    for (const phase of phases) samples.push({ s: universe.nowMs / 1_000, phase, share: now[phase] });
     if (universe.nowMs < fromMs) continue;
     sum += 1 - now.solid;
     count++;
@@ -87,19 +87,19 @@ function hysteresis(steps) {
 export const experiment = {
   title: 'Phases under churn that rises and falls',
   run({ seed }) {
-    const town = new RingTown(seed, { periods: undefined });
-    town.found(peers);
-    town.universe.runFor(30_000);
-    const looks = [];
+    const cluster = new RingCluster(seed, { periods: undefined });
+    cluster.found(peers);
+    cluster.universe.runFor(30_000);
+    const samples = [];
     const ended = [];
-    const steps = rates.map((rate) => step(town, rate, looks, ended));
-    const startedMs = town.universe.nowMs;
-    const isSolid = () => shares(town).solid === 1;
-    while (!isSolid() && town.universe.nowMs - startedMs < calmMs) {
-      town.universe.runFor(lookMs);
-      showOthersIn(town);
+    const steps = rates.map((rate) => step(cluster, rate, samples, ended));
+    const startedMs = cluster.universe.nowMs;
+    const isSolid = () => shares(cluster).solid === 1;
+    while (!isSolid() && cluster.universe.nowMs - startedMs < calmMs) {
+      cluster.universe.runFor(pollMs);
+      showOthersIn(cluster);
     }
-    const toSolid = stepMs + (town.universe.nowMs - startedMs);
+    const toSolid = stepMs + (cluster.universe.nowMs - startedMs);
     const area = hysteresis(steps);
     const half = (rates.length - 1) / 2;
     return {
@@ -115,21 +115,21 @@ export const experiment = {
           what: 'all solid again after the stress',
           figure: isSolid()
             ? `all, within ${Math.round(toSolid / 1_000)} s of the last replacement`
-            : `${Math.round(shares(town).solid * 100)}%`,
+            : `${Math.round(shares(cluster).solid * 100)}%`,
           goal: 'all',
           isMet: isSolid(),
         },
         { what: 'hysteresis area', figure: `${(area * 100).toFixed(1)}%`, goal: 'below 5%', isMet: area < 0.05 },
       ],
-      plots: { time: timePlot(looks), hysteresis: ramp(steps) },
+      plots: { time: timePlot(samples), hysteresis: ramp(steps) },
     };
   },
 };
 
-function timePlot(looks) {
+function timePlot(samples) {
   return {
     title: 'Phases of the peers while churn rises and falls',
-    data: { values: looks.filter((_, i) => i % (phases.length * 4) < phases.length) },
+    data: { values: samples.filter((_, i) => i % (phases.length * 4) < phases.length) },
     mark: 'area',
     encoding: {
       x: { field: 's', type: 'quantitative', title: 'simulated seconds' },

@@ -4,7 +4,7 @@ const count = 10_000;
 const cycleMs = 1_000;
 /** An epoch has 30 cycles; some have passed when the last peer begins it, and the first one ends it for all. */
 const lastCycle = 25;
-const lookMs = 20;
+const pollMs = 20;
 const figures = { 10: 0.0024, 15: 0.00011 };
 
 /** The mean of all estimates, and their deviation, as parts of the number that is right. */
@@ -19,41 +19,41 @@ const percent = (part) => `${(part * 100).toPrecision(2)}%`;
 
 /** Peers in their second epoch, which all of them have just begun: the first one began before anything was reported. */
 function begun(seed) {
-  const town = new Gossipers({ seed, count, parts: ['averages'], periods: { sampleMs: 5_000 } });
-  town.universe.runFor(1);
-  town.reportGaps();
-  untilEpoch(town, 2);
-  return town;
+  const cluster = new Gossipers({ seed, count, parts: ['averages'], periods: { sampleMs: 5_000 } });
+  cluster.universe.runFor(1);
+  cluster.reportGaps();
+  untilEpoch(cluster, 2);
+  return cluster;
 }
 
 /** Until all have begun an epoch. */
-function untilEpoch(town, epoch) {
-  while (!town.alive.every(({ estimate }) => estimate?.epoch >= epoch)) town.universe.runFor(lookMs);
+function untilEpoch(cluster, epoch) {
+  while (!cluster.alive.every(({ estimate }) => estimate?.epoch >= epoch)) cluster.universe.runFor(pollMs);
 }
 
 function undisturbed(seed) {
-  const town = begun(seed);
-  const beganMs = town.universe.nowMs;
+  const cluster = begun(seed);
+  const beganMs = cluster.universe.nowMs;
   const points = [];
   for (let cycle = 1; cycle <= 20; cycle++) {
-    town.universe.run(beganMs + cycle * cycleMs);
-    points.push({ cycle, ...spreadOf(town.all, count) });
+    cluster.universe.run(beganMs + cycle * cycleMs);
+    points.push({ cycle, ...spreadOf(cluster.all, count) });
   }
   return points;
 }
 
 /** Half of the peers die at a cycle of the epoch; what is held at its end, and at the end of the next. */
 function halved(seed, cycle) {
-  const town = begun(seed);
-  const beganMs = town.universe.nowMs;
-  town.universe.run(beganMs + cycle * cycleMs);
-  for (const { host } of town.universe.random.shuffle(town.all).slice(0, count / 2)) host.crash();
-  town.reportGaps();
-  town.universe.run(beganMs + lastCycle * cycleMs);
-  const atEnd = spreadOf(town.alive, count);
-  untilEpoch(town, 3);
-  town.universe.runFor(lastCycle * cycleMs);
-  return { cycle, atEnd, next: spreadOf(town.alive, count / 2) };
+  const cluster = begun(seed);
+  const beganMs = cluster.universe.nowMs;
+  cluster.universe.run(beganMs + cycle * cycleMs);
+  for (const { host } of cluster.universe.random.shuffle(cluster.all).slice(0, count / 2)) host.crash();
+  cluster.reportGaps();
+  cluster.universe.run(beganMs + lastCycle * cycleMs);
+  const atEnd = spreadOf(cluster.alive, count);
+  untilEpoch(cluster, 3);
+  cluster.universe.runFor(lastCycle * cycleMs);
+  return { cycle, atEnd, next: spreadOf(cluster.alive, count / 2) };
 }
 
 export const experiment = {

@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { MembershipTown, openBuild, quantile } from './membershipTown.mjs';
+import { MembershipCluster, openBuild, quantile } from './membershipCluster.mjs';
 
 const peers = 30;
 const rounds = 12;
@@ -16,12 +16,12 @@ const slowForMs = 600_000;
 /** Peers stall, peers vanish, peers are slow: who is suspected, who is cut out, and how soon a crash is seen. */
 async function run({ seed }) {
   const usual = await openBuild();
-  const seen = vanishing(new MembershipTown(usual, seed));
-  const stalls = stalling(new MembershipTown(usual, seed));
+  const seen = vanishing(new MembershipCluster(usual, seed));
+  const stalls = stalling(new MembershipCluster(usual, seed));
   const folder = mkdtempSync(join(tmpdir(), 'selfman-stall-'));
   try {
     const bare = await openBuild(withoutLifeguard(folder));
-    const [careful, careless] = [usual, bare].map((build) => slowness(new MembershipTown(build, seed)));
+    const [careful, careless] = [usual, bare].map((build) => slowness(new MembershipCluster(build, seed)));
     return report({ seen, stalls, careful, careless });
   } finally {
     rmSync(folder, { recursive: true, force: true });
@@ -31,8 +31,8 @@ async function run({ seed }) {
 /** The same build without the local health multiplier: everybody is as patient as if it heard well. */
 function withoutLifeguard(folder) {
   const dist = fileURLToPath(new URL('../../dist/', import.meta.url));
-  for (const room of ['base', 'component', 'overlay', 'world'])
-    cpSync(join(dist, room), join(folder, room), { recursive: true });
+  for (const name of ['base', 'component', 'overlay', 'world'])
+    cpSync(join(dist, name), join(folder, name), { recursive: true });
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n');
   const file = join(folder, 'membership/failureDetection/localHealth.js');
@@ -43,29 +43,29 @@ function withoutLifeguard(folder) {
   return pathToFileURL(`${folder}/`);
 }
 
-function grown(town, count = peers) {
-  town.grow(count, { atOnce: 2 });
-  town.settle(5_000);
-  return town;
+function grown(cluster, count = peers) {
+  cluster.grow(count, { atOnce: 2 });
+  cluster.settle(5_000);
+  return cluster;
 }
 
 /** One peer after another is cut off on all sides, so that no broken link tells of it: how soon all others doubt it. */
-function vanishing(town) {
-  grown(town);
+function vanishing(cluster) {
+  grown(cluster);
   const [first, all] = [[], []];
   for (let round = 0; round < rounds; round++) {
-    const victim = town.universe.random.pick(town.residents);
-    const startMs = town.nowMs;
+    const victim = cluster.universe.random.pick(cluster.residents);
+    const startMs = cluster.nowMs;
     const seen = new Map();
-    town.onView = ({ name }, view) => {
+    cluster.onView = ({ name }, view) => {
       const status = view.peers.find((peer) => peer.name === victim.name)?.status;
-      if (name !== victim.name && status !== 'alive' && !seen.has(name)) seen.set(name, town.nowMs - startMs);
+      if (name !== victim.name && status !== 'alive' && !seen.has(name)) seen.set(name, cluster.nowMs - startMs);
     };
-    town.isLost = (from, to) => from === victim.name || to === victim.name;
-    town.universe.runFor(2_500);
-    town.isLost = () => false;
-    town.onView = undefined;
-    town.universe.runFor(roundMs);
+    cluster.isLost = (from, to) => from === victim.name || to === victim.name;
+    cluster.universe.runFor(2_500);
+    cluster.isLost = () => false;
+    cluster.onView = undefined;
+    cluster.universe.runFor(roundMs);
     const times = [...seen.values()].sort((a, b) => a - b);
     first.push(times[0] ?? Number.POSITIVE_INFINITY);
     all.push(...times);
@@ -74,31 +74,31 @@ function vanishing(town) {
 }
 
 /** One peer after another stands still for two seconds. */
-function stalling(town) {
-  grown(town);
+function stalling(cluster) {
+  grown(cluster);
   let cut = 0;
-  town.onView = (_resident, view, before) => {
+  cluster.onView = (_resident, view, before) => {
     if (deadIn(view) > deadIn(before)) cut++;
   };
   for (let round = 0; round < rounds; round++) {
-    town.universe.random.pick(town.residents).host.stall(stallMs);
-    town.universe.runFor(roundMs);
+    cluster.universe.random.pick(cluster.residents).host.stall(stallMs);
+    cluster.universe.runFor(roundMs);
   }
   return { cut };
 }
 
 /** One of a few hears everything late, now more and now less: how often a healthy peer is suspected by anybody. */
-function slowness(town) {
-  grown(town, fewPeers);
-  const [slow, ...healthy] = town.residents;
+function slowness(cluster) {
+  grown(cluster, fewPeers);
+  const [slow, ...healthy] = cluster.residents;
   let falsePositives = 0;
   const suspectedIn = (view) => view.peers.filter(({ name, status }) => status === 'suspected' && name !== slow.name);
-  town.onView = (_resident, view, before) => {
+  cluster.onView = (_resident, view, before) => {
     const known = new Set(suspectedIn(before).map(({ name }) => name));
     falsePositives += suspectedIn(view).filter(({ name }) => !known.has(name)).length;
   };
-  const { random, network } = town.universe;
-  for (const endMs = town.nowMs + slowForMs; town.nowMs < endMs; town.universe.runFor(1_000)) {
+  const { random, network } = cluster.universe;
+  for (const endMs = cluster.nowMs + slowForMs; cluster.nowMs < endMs; cluster.universe.runFor(1_000)) {
     const delayMs = random.below(slowMsMax);
     for (const { host } of healthy) network.clog(host, slow.host, delayMs);
   }

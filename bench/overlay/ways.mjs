@@ -1,4 +1,4 @@
-import { RoutedTown } from './routedTown.mjs';
+import { RoutedCluster } from './routedCluster.mjs';
 
 const peers = 500;
 const lookups = 1_000;
@@ -21,23 +21,23 @@ const claim = (self) => (message) => {
 };
 
 function measured(seed, wickedness) {
-  const town = new RoutedTown({ seed, mayLie: true, periods: { stabiliseMs: 60_000, pointersMs: 20_000 } });
-  town.grow(peers);
-  town.universe.runFor(90_000);
-  const wickedFirst = [...town.residents].sort((a, b) => (a.self.address < b.self.address ? -1 : 1));
+  const cluster = new RoutedCluster({ seed, mayLie: true, periods: { stabiliseMs: 60_000, pointersMs: 20_000 } });
+  cluster.grow(peers);
+  cluster.universe.runFor(90_000);
+  const wickedFirst = [...cluster.residents].sort((a, b) => (a.self.address < b.self.address ? -1 : 1));
   return shares.flatMap((share) => {
     const wicked = wickedFirst.slice(0, (peers * share) / 100);
     return manners.map((manner) => {
       for (const one of wicked) one.lie = wickedness(one.self);
-      const { right, wrong, hops } = lookUp(town, manner);
+      const { right, wrong, hops } = lookUp(cluster, manner);
       for (const one of wicked) one.lie = undefined;
       return { wickedness: wickedness.name, share, manner, right: right / lookups, wrong: wrong / lookups, hops };
     });
   });
 }
 
-function lookUp(town, manner) {
-  return town.lookups(lookups, timeoutMs, { manner, keyOf: (order) => town.random.pick(order).self.id });
+function lookUp(cluster, manner) {
+  return cluster.lookups(lookups, timeoutMs, { manner, keyOf: (order) => cluster.random.pick(order).self.id });
 }
 
 export const experiment = {

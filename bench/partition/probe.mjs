@@ -1,5 +1,5 @@
 import { Caller } from '../chaos/caller.mjs';
-import { pause } from '../chaos/town.mjs';
+import { pause } from '../chaos/cluster.mjs';
 
 const thinkMs = 10;
 const timeoutMs = 1_000;
@@ -23,12 +23,12 @@ export class Probe {
 
   /** When the first write was answered that was asked after a moment: infinity where none was. */
   firstServedAfter(ms) {
-    return this.#served.find(({ askedMs }) => askedMs > ms)?.answeredMs ?? Number.POSITIVE_INFINITY;
+    return this.#served.find(({ sentMs }) => sentMs > ms)?.answeredMs ?? Number.POSITIVE_INFINITY;
   }
 
   /** How many were asked and answered between two moments. */
   servedWithin(fromMs, toMs) {
-    return this.#served.filter(({ askedMs, answeredMs }) => askedMs > fromMs && answeredMs < toMs).length;
+    return this.#served.filter(({ sentMs, answeredMs }) => sentMs > fromMs && answeredMs < toMs).length;
   }
 
   async untilServed(ms, limitMs) {
@@ -42,10 +42,10 @@ export class Probe {
   async #live() {
     let caller = new Caller({ peers: [this.#peer] }, 0, timeoutMs);
     for (let n = 0; !this.#isOver; n++) {
-      const askedMs = performance.now();
+      const sentMs = performance.now();
       try {
         await caller.call('SET', `probe:${this.#peer.name}:${n % 100}`, String(n));
-        this.#served.push({ askedMs, answeredMs: performance.now() });
+        this.#served.push({ sentMs, answeredMs: performance.now() });
         await pause(thinkMs);
       } catch (failed) {
         if (failed.mayHaveHappened === undefined) throw failed;

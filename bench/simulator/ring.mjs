@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks';
-import { Town } from './town.mjs';
+import { Cluster } from './cluster.mjs';
 
 const lookups = 10_000;
 const roundMs = 20_000;
@@ -16,9 +16,9 @@ export function ring(peers = '100000') {
     process.exit(2);
   }
   const startedMs = performance.now();
-  const town = new Town(1, { stabiliseMs: 5_000, pointersMs: roundMs });
+  const cluster = new Cluster(1, { stabiliseMs: 5_000, pointersMs: roundMs });
   const say = (text) => {
-    const { universe } = town;
+    const { universe } = cluster;
     const memory = `${Math.round(process.memoryUsage().rss / 1e6)} MB`;
     const seconds = ((performance.now() - startedMs) / 1_000).toFixed(0);
     const frames = universe.network.framesSent.toLocaleString('en');
@@ -26,28 +26,28 @@ export function ring(peers = '100000') {
       `${seconds} s, ${memory}, ${(universe.nowMs / 1_000).toFixed(0)} s simulated, ${frames} frames: ${text}`,
     );
   };
-  town.add(undefined);
-  while (town.residents.length < wanted) {
-    wave(town, Math.min(town.residents.length, wanted - town.residents.length));
-    if (town.residents.length >= 1_000) say(`${town.residents.length} peers, ${town.misplaced()} misplaced`);
+  cluster.add(undefined);
+  while (cluster.residents.length < wanted) {
+    wave(cluster, Math.min(cluster.residents.length, wanted - cluster.residents.length));
+    if (cluster.residents.length >= 1_000) say(`${cluster.residents.length} peers, ${cluster.misplaced()} misplaced`);
   }
   for (let round = 0; round < roundsMax; round++) {
-    town.universe.runFor(roundMs);
-    const { right, hops, hopsMost } = town.lookups(lookups / 10, 5_000);
+    cluster.universe.runFor(roundMs);
+    const { right, hops, hopsMost } = cluster.lookups(lookups / 10, 5_000);
     say(
-      `${town.misplaced()} misplaced; of ${lookups / 10} lookups ${right} right, ${hops.toFixed(2)} hops, ${hopsMost} at most`,
+      `${cluster.misplaced()} misplaced; of ${lookups / 10} lookups ${right} right, ${hops.toFixed(2)} hops, ${hopsMost} at most`,
     );
-    if (town.misplaced() === 0 && hopsMost <= Math.log2(wanted)) break;
+    if (cluster.misplaced() === 0 && hopsMost <= Math.log2(wanted)) break;
   }
-  const { right, hops, hopsMost } = town.lookups(lookups, 15_000);
+  const { right, hops, hopsMost } = cluster.lookups(lookups, 15_000);
   say(`of ${lookups} lookups ${right} were right, over ${hops.toFixed(2)} hops on average and ${hopsMost} at most`);
 }
 
-function wave(town, count) {
-  const known = town.residents.length;
+function wave(cluster, count) {
+  const known = cluster.residents.length;
   for (let i = 0; i < count; i++) {
-    const contact = town.residents[town.random.below(known)].host.address;
-    town.universe.after(town.random.fraction() * 2_000, () => town.add(contact));
+    const contact = cluster.residents[cluster.random.below(known)].host.address;
+    cluster.universe.after(cluster.random.fraction() * 2_000, () => cluster.add(contact));
   }
-  town.universe.runFor(4_000);
+  cluster.universe.runFor(4_000);
 }

@@ -40,7 +40,7 @@ function accountOf(burst, i) {
   return burst < bursts / 4 ? `early ${i}` : `account ${i}`;
 }
 
-const Town = component('town', {
+const Cluster = component('town', {
   setup: ({ create, connect }, init) => {
     const ledger = create(LedgerV1);
     connect(ledger.provides.payments, create(Shop, init).requires.payments);
@@ -83,4 +83,4 @@ const onBurst = (burst) => {
   if (burst === (bursts * 3) / 4) replace(LedgerV2, LedgerV3);
 };
 const system = new System({ scheduler });
-system.create(Town, { onBurst, onEnd: proof }).start();
+system.create(Cluster, { onBurst, onEnd: proof }).start();

@@ -61,7 +61,7 @@ export function textOfBytes(bytes: Bytes): string {
 
 /** Like `textOfBytes`, for the bytes from `at` (included) to `end` (excluded). */
 export function textIn(bytes: Bytes, at: number, end: number): string {
-  if (end - at <= asciiLookMax && areAscii(bytes, at, end)) return latin1FromBytes(bytes, at, end);
+  if (end - at <= asciiScanMax && areAscii(bytes, at, end)) return latin1FromBytes(bytes, at, end);
   return decoded(bytes.subarray(at, end));
 }
 
@@ -96,7 +96,7 @@ function decoded(bytes: Bytes): string {
 const sliceLength = 4096;
 
 /** Texts up to this length are checked for non-ASCII characters. Most have none and are converted with one call. */
-const asciiLookMax = 256;
+const asciiScanMax = 256;
 
 function areAscii(bytes: Bytes, at: number, end: number): boolean {
   for (let i = at; i < end; i++) if (bytes[i]! >= 0x80) return false;

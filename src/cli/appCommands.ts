@@ -79,7 +79,7 @@ function addCertificateCommand(program: Command, add: Add): void {
 
 function addSecretsCommand(program: Command, add: Add): void {
   const secrets = add(program, 'secrets', 'Set values that only the instances of an application see.');
-  add(secrets, 'set <name> [secret]', 'set a secret to what standard input says')
+  add(secrets, 'set <name> [secret]', 'set a secret to the value from standard input')
     .option('--file <file>', 'set all secrets of a file with lines such as NAME=value')
     .action(async (name, secret, options) => (await import('./apps/secrets.ts')).setSecrets(name, secret, options));
   add(secrets, 'remove <name> <secret>', 'remove a secret').action(async (name, secret, options) =>

@@ -2,7 +2,7 @@ import { refusalIn } from '../httpApi/client/index.ts';
 import { otherSystemStatus, type StatusReport } from '../httpApi/index.ts';
 import { Exit } from './exit.ts';
 import { shellWord } from './format.ts';
-import { answerMsMax, workMsMax } from './limits.ts';
+import { responseMsMax, workMsMax } from './limits.ts';
 import { dataDefault, type LocalPeer, localPeers } from './localPeers.ts';
 import { fetchPeer, learnLocalLogin, loginFor, useLogin, useSystem } from './peerLogin.ts';
 import {
@@ -88,7 +88,7 @@ export async function fetchFirst(
   body?: Uint8Array<ArrayBuffer>,
   headers?: Readonly<Record<string, string>>,
 ): Promise<Response | undefined> {
-  const timeoutMs = method === 'GET' ? answerMsMax : workMsMax;
+  const timeoutMs = method === 'GET' ? responseMsMax : workMsMax;
   let busy: Response | undefined;
   for (const url of urls) {
     try {
@@ -111,7 +111,7 @@ export async function fetchFirst(
 }
 
 /** For commands that only this one peer can execute. */
-export function noAnswerMessage(url: string): Exit {
+export function noResponseError(url: string): Exit {
   return new Exit(3, causeOf(url) ?? `No peer answers at ${url}. Start it, or try again if it is busy.`);
 }
 
@@ -125,7 +125,7 @@ export interface PeerFlags {
  * The first successful response. Throws an `Exit` with the text of an error response: code 2 for status 400, 3 if the
  * peer is busy or none answers, else 1.
  */
-export async function answerTo(
+export async function fetchText(
   path: string,
   flags: PeerFlags,
   method: Method = 'GET',
@@ -149,5 +149,5 @@ async function lostMajorities(urls: readonly string[]): Promise<readonly string[
 
 /** Sends a GET like `answerTo` and parses the JSON response. */
 export async function fetchJson<T>(path: string, flags: PeerFlags): Promise<T> {
-  return (await answerTo(path, flags)).json() as Promise<T>;
+  return (await fetchText(path, flags)).json() as Promise<T>;
 }

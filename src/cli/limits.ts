@@ -1,7 +1,7 @@
 /* Timeouts and sizes of the commands. */
 
 /** Timeout of an HTTP GET to a peer. */
-export const answerMsMax = 3_000;
+export const responseMsMax = 3_000;
 /** Timeout of an HTTP POST, which may change cells. */
 export const workMsMax = 40_000;
 /** How long `selfman redis` waits for a reply. */
@@ -53,7 +53,7 @@ export const restartPauseMs = 1_000;
 export const steadyMs = 60_000;
 /** How long a new cluster waits until its cells have all their members, and the pause between checks. */
 export const settleMsMax = 4_000;
-export const settleLookMs = 100;
+export const settlePollMs = 100;
 /** Time after which a peer that does not stop is killed. */
 export const stopMsMax = 10_000;
 export const portMax = 65_535;
@@ -65,12 +65,12 @@ export const httpPortsAbove = 2_000;
  * without repairs.
  */
 export const wholeMsMax = 600_000;
-export const wholeLookMs = 250;
+export const statusPollMs = 250;
 export const wholeSteadyMs = 2_000;
 /** Number of peers that a login line names. */
 export const contactsMax = 3;
 /** How often a deployment looks whether it is done, and for how long. */
-export const deployLookMs = 300;
+export const deployPollMs = 300;
 export const deployMsMax = 7_200_000;
 /** A peer that has sent heartbeats during a build or a command counts as dead after this time without any. */
 export const heartbeatMsMax = 120_000;
@@ -83,7 +83,7 @@ export const largestShownMax = 5;
 /** How many of the last lines of the logs are shown by default. */
 export const logLinesDefault = 100;
 /** How often new lines of logs are asked for. */
-export const logLookMs = 500;
+export const logPollMs = 500;
 /** The ingress of a peer of `selfman cluster` has a port that is higher than its Redis port by this. */
 export const ingressPortsAbove = 1_679;
 /** Where a peer serves applications unless it is told otherwise. */

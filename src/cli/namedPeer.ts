@@ -5,7 +5,7 @@ import {
   candidates,
   fetchFirst,
   httpDefault,
-  noAnswerMessage,
+  noResponseError,
   type PeerFlags,
   presentPeers,
   urlOf,
@@ -23,7 +23,7 @@ export async function namedPeer(flags: NamedFlags): Promise<{ readonly name: str
   const { name, url } =
     flags.http === undefined ? found(flags) : { name: flags.name, url: candidates(flags.http, flags.data)[0]! };
   const response = await fetchFirst([url], '/status?all');
-  if (response === undefined) throw noAnswerMessage(url);
+  if (response === undefined) throw noResponseError(url);
   if (!response.ok) throw new Exit(1, await refusalIn(response));
   const { self, peers } = (await response.json()) as StatusReport;
   if (name === undefined || name === self.name) return { name: self.name, url };

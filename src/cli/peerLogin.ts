@@ -57,25 +57,25 @@ export function loginFor(address: string): PeerLogin | undefined {
  * Sends a request to a peer. The login goes only to peers that prove to belong to its system, and peers of other systems
  * refuse the request.
  */
-export async function fetchPeer(address: string, asked: PeerRequest = {}): Promise<Response> {
-  const headers = { ...(systemId !== '' && { [systemHeader]: systemId }), ...asked.headers };
-  const response = await send(new URL(address), { ...asked, headers });
+export async function fetchPeer(address: string, request: PeerRequest = {}): Promise<Response> {
+  const headers = { ...(systemId !== '' && { [systemHeader]: systemId }), ...request.headers };
+  const response = await send(new URL(address), { ...request, headers });
   useSystem(response.headers.get(systemHeader) ?? '');
   return response;
 }
 
-async function send(url: URL, asked: PeerRequest): Promise<Response> {
+async function send(url: URL, request: PeerRequest): Promise<Response> {
   const login = loginFor(url.host);
   if (login !== undefined) {
     try {
-      return await securedFetch(url, login, asked);
+      return await securedFetch(url, login, request);
     } catch (error) {
       // The peer may belong to a system without TLS, or a proxy may have its own certificate. Nothing was sent.
       if (!isHandshakeError(error)) throw error;
       if (ownLogins.has(url.host)) throw new LoginNeeded();
     }
   }
-  const response = await fetch(url, asked as RequestInit).catch((error: Error) => {
+  const response = await fetch(url, request as RequestInit).catch((error: Error) => {
     throw isCertificateError(error.cause) ? new LoginNeeded() : error;
   });
   const needsTls = response.status === 400 && (await response.clone().text()).startsWith('This port needs TLS');

@@ -93,8 +93,8 @@ describe('asking', () => {
 
   test('each question has its own timeout, and a later answer counts as late', () => {
     check(Alone, { init: {} }, ({ provides: { user }, requires: { store }, wait, quiet, inspect }) => {
-      const asked: Correlated[] = [];
-      const note = (one: Correlated): boolean => asked.push(one) > 0;
+      const requests: Correlated[] = [];
+      const note = (one: Correlated): boolean => requests.push(one) > 0;
       user.trigger.ask('a');
       store.expect.get(note);
       wait(30);
@@ -103,8 +103,8 @@ describe('asking', () => {
       quiet(19);
       wait(1);
       user.expect.heard('a: nothing in 50 ms');
-      store.trigger.value(() => ({ ...asked[0]!, value: 'too late' }));
-      store.trigger.value(() => ({ ...asked[1]!, value: 'b!' }));
+      store.trigger.value(() => ({ ...requests[0]!, value: 'too late' }));
+      store.trigger.value(() => ({ ...requests[1]!, value: 'b!' }));
       user.expect.heard('b: b!');
       inspect(({ open, late }) => open === 0 && late === 1);
       quiet(1000);

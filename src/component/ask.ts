@@ -89,9 +89,9 @@ export function ask<
     () => `ask(${question}) needs one of the component's own ports, as passed to its setup`,
   );
   const asker = new Asker(EmitApi.gateOf(emit), question, answer, options);
-  const asked = (payload: object, hear: Hear): void => asker.ask(payload, hear);
-  Object.defineProperties(asked, { open: { get: () => asker.open }, late: { get: () => asker.late } });
-  return asked as unknown as Ask<RequestPayload<PayloadOf<Says[Q]>>, PayloadOf<Hears[A]>>;
+  const send = (payload: object, hear: Hear): void => asker.ask(payload, hear);
+  Object.defineProperties(send, { open: { get: () => asker.open }, late: { get: () => asker.late } });
+  return send as unknown as Ask<RequestPayload<PayloadOf<Says[Q]>>, PayloadOf<Hears[A]>>;
 }
 
 type Hear = (outcome: Result<unknown, RequestError>) => void;

@@ -10,7 +10,7 @@ export const heldEventsMax = 65_536;
 /** Maximum duration of a turn before the platform can handle its own events. */
 export const turnMs = 8;
 /** Number of events handled between two checks of the clock. */
-export const eventsPerLook = 256;
+export const eventsPerCheck = 256;
 /**
  * Maximum number of nodes that an external path may visit: a minimum, and a number for each component. The system
  * handles no events during a search.

@@ -2,7 +2,7 @@ import type { Result } from '../base/index.ts';
 import type { Attributes } from './attribute.ts';
 import type { Context } from './context.ts';
 import type { AnyDefinition, CreateOptions, Definition, Handle } from './definition.ts';
-import { defaultDrainMs, eventsPerLook, turnMs } from './limits.ts';
+import { defaultDrainMs, eventsPerCheck, turnMs } from './limits.ts';
 import type { Ports } from './port.ts';
 import { Drain, PendingDrains } from './reconfiguration/drain.ts';
 import { type MakeChange, type ReconfigureOptions, reconfigure } from './reconfiguration/reconfiguration.ts';
@@ -61,7 +61,7 @@ export class System {
   #eventsHandled = 0;
   #lastGeneration: number;
   /** Smaller than usual while a change waits for the current handler to return. */
-  #batchMax = eventsPerLook;
+  #batchMax = eventsPerCheck;
   readonly #changes: (() => void)[] = [];
   /** One function for all wake-ups, so that a scheduler can recognize it. */
   readonly #runOnce = (): void => this.run();
@@ -175,7 +175,7 @@ export class System {
    * Counting has a small cost.
    */
   observe(): () => void {
-    return this.#lookedAt().observe(this.nowMs());
+    return this.#ensureObservers().observe(this.nowMs());
   }
 
   /** Handles events until none is left or the time limit of a turn is reached. Then it schedules the rest. */
@@ -211,18 +211,18 @@ export class System {
    */
   #change(): void {
     if (this.#turnEnd.length > 0) this.#runTurnEndEarly();
-    this.#batchMax = eventsPerLook;
+    this.#batchMax = eventsPerCheck;
     for (const change of this.#changes.splice(0)) change();
   }
 
   /** @internal */
   observer(observer: Observer): () => void {
-    const end = this.#lookedAt().add(observer);
+    const end = this.#ensureObservers().add(observer);
     this.changed();
     return end;
   }
 
-  #lookedAt(): Observers {
+  #ensureObservers(): Observers {
     return (this.#observers ??= new Observers(() => {
       this.#observers = undefined;
     }));
@@ -345,13 +345,13 @@ export class System {
 
   /** While event rates are observed, each event is a batch of its own, so that every event is counted. */
   #handleCounted(observers: Observers): boolean {
-    for (let i = 0; i < eventsPerLook && this.#changes.length === 0; i++) {
+    for (let i = 0; i < eventsPerCheck && this.#changes.length === 0; i++) {
       const { listener } = this.#ready;
       if (listener !== undefined) observers.count(listener);
       this.#batchMax = 1;
       if (!this.#handleSome()) break;
     }
-    if (this.#changes.length === 0) this.#batchMax = eventsPerLook;
+    if (this.#changes.length === 0) this.#batchMax = eventsPerCheck;
     return this.#ready.length > 0;
   }
 

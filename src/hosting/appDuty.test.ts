@@ -1,38 +1,38 @@
 import { expect, test } from 'vitest';
-import { AppTown, web } from '../../test/appTown.ts';
+import { AppCluster, web } from '../../test/appCluster.ts';
 import { orderFor } from './order.ts';
 import { place } from './placement.ts';
 
-function running(peers: string, instances: number): AppTown {
-  const town = new AppTown(peers);
-  town.deploy({ services: [{ ...web, instances: { min: instances, max: instances } }], files: 'hash' } as object);
-  town.run(10);
-  return town;
+function running(peers: string, instances: number): AppCluster {
+  const cluster = new AppCluster(peers);
+  cluster.deploy({ services: [{ ...web, instances: { min: instances, max: instances } }], files: 'hash' } as object);
+  cluster.run(10);
+  return cluster;
 }
 
 test('nothing is replaced while most peers are silent at once, and return one after the other', () => {
-  const town = running('abcde', 5);
-  const before = town.shown;
+  const cluster = running('abcde', 5);
+  const before = cluster.shown;
   for (let round = 0; round < 4; round++) {
-    for (const peer of 'bcde') town.suspect(peer, true);
-    town.run(25);
+    for (const peer of 'bcde') cluster.suspect(peer, true);
+    cluster.run(25);
     for (const peer of 'bcde') {
-      town.suspect(peer, false);
-      town.run(3);
+      cluster.suspect(peer, false);
+      cluster.run(3);
     }
   }
-  expect(town.shown).toBe(before);
+  expect(cluster.shown).toBe(before);
 });
 
 test('peers that stay silent lose their instances after all, and a minority does at once', () => {
-  const town = running('abcde', 5);
-  const peers = () => new Set(town.placed.instances.map(({ peer }) => peer));
-  town.kill('e');
-  town.run(2);
+  const cluster = running('abcde', 5);
+  const peers = () => new Set(cluster.placed.instances.map(({ peer }) => peer));
+  cluster.kill('e');
+  cluster.run(2);
   expect(peers()).toEqual(new Set('abcd'));
-  for (const peer of 'bcd') town.kill(peer);
-  town.run(65);
-  expect([peers(), town.stage.ready('shop', 'web')]).toEqual([new Set('a'), 5]);
+  for (const peer of 'bcd') cluster.kill(peer);
+  cluster.run(65);
+  expect([peers(), cluster.stage.ready('shop', 'web')]).toEqual([new Set('a'), 5]);
 });
 
 test('two peers without an instance install the release in advance, and such a peer takes over', () => {

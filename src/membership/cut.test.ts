@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { OverlayTown } from '../../test/overlayTown.ts';
+import { OverlayCluster } from '../../test/overlayCluster.ts';
 import { Reader } from '../base/index.ts';
 import { MessageCursor } from '../world/index.ts';
 import { overlayProtocol } from './messages.ts';
 
 /** Counts the messages that the overlays of a town send, by kind. */
-function listen({ universe: { network } }: OverlayTown): Map<string, number> {
+function listen({ universe: { network } }: OverlayCluster): Map<string, number> {
   const said = new Map<string, number>();
   const transmit = network.transmit.bind(network);
   network.transmit = (from, to, frame) => {
@@ -20,16 +20,16 @@ function listen({ universe: { network } }: OverlayTown): Map<string, number> {
 }
 
 test('several peers crash at once: a peer that missed the removal is told of it, and all views agree afterwards', () => {
-  const town = new OverlayTown(1);
-  town.grow(40);
-  const said = listen(town);
-  for (const name of ['p7', 'p19', 'p31']) town.host(name).crash();
-  town.universe.runFor(10_000);
-  expect(town.deadTo('p0')).toEqual(['p19', 'p31', 'p7']);
+  const cluster = new OverlayCluster(1);
+  cluster.grow(40);
+  const said = listen(cluster);
+  for (const name of ['p7', 'p19', 'p31']) cluster.host(name).crash();
+  cluster.universe.runFor(10_000);
+  expect(cluster.deadTo('p0')).toEqual(['p19', 'p31', 'p7']);
   expect(said.get('votes')).toBeGreaterThan(0);
   expect(said.get('difference') ?? 0).toBeLessThan(10);
   said.clear();
-  town.universe.runFor(30_000);
+  cluster.universe.runFor(30_000);
   expect(said.get('digest')).toBeGreaterThan(300);
   expect(said.get('sections')).toBeUndefined();
 });

@@ -19,7 +19,7 @@ interface Twin {
 export class DuplicateIdentity {
   readonly #table: PeerTable;
   readonly #send: (to: Address, message: OverlayMessage) => void;
-  readonly #asked = new Map<number, Twin>();
+  readonly #probed = new Map<number, Twin>();
   #sequence = twinSequenceFirst;
 
   constructor(table: PeerTable, send: (to: Address, message: OverlayMessage) => void) {
@@ -30,8 +30,8 @@ export class DuplicateIdentity {
   /** A peer started at `address` with the identity of a peer that was alive elsewhere a moment ago. */
   suspect(address: Address, original: PeerInfo): void {
     const sequence = this.#sequence++;
-    this.#asked.set(sequence, { address, original });
-    if (this.#asked.size > twinsMax) this.#asked.delete(this.#asked.keys().next().value!);
+    this.#probed.set(sequence, { address, original });
+    if (this.#probed.size > twinsMax) this.#probed.delete(this.#probed.keys().next().value!);
     const { generation } = this.#table.self;
     this.#send(original.address, {
       kind: 'ping',
@@ -44,9 +44,9 @@ export class DuplicateIdentity {
 
   /** Returns true if the answer belongs to a probe of this class. The peer that started later is then told to stop. */
   acknowledged(sequence: number): boolean {
-    const twin = this.#asked.get(sequence);
+    const twin = this.#probed.get(sequence);
     if (twin === undefined) return false;
-    this.#asked.delete(sequence);
+    this.#probed.delete(sequence);
     const { id, address } = twin.original;
     const reason =
       `this data folder is a copy of that of the peer at ${address}, for example from the image of a volume. ` +

@@ -60,7 +60,7 @@ export const failuresUp = 4;
  * Minimum number of helper outcomes, and the minimum share of failures among them. Below these only the link is to
  * blame.
  */
-export const helpersAsked = 4;
+export const helperSamplesMin = 4;
 export const helpersFailed = 0.6;
 
 // Agreement on removals.

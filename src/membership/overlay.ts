@@ -146,7 +146,7 @@ class OwnMembership {
       sendNews: (to) => this.#sendNews(to),
       learn: (news) => this.#learn(news),
       shown: (info) => this.#shown(info),
-      wasCutOut: () => this.#beginLife(0),
+      wasCutOut: () => this.#beginGeneration(0),
       outnumbered: (number) => this.#catchUp(number),
       trouble: (reason, isFinal) => provides.membership.emit.trouble({ reason, isFinal }),
       sendFounding: (to, message) => this.#context.requires.founding.emit.send({ to, message }),
@@ -389,7 +389,7 @@ class OwnMembership {
     for (const info of news.peers) {
       if (info.id === this.#table.self.id) this.#object(info);
       else this.#hearOf(info);
-      if (info.generation === this.#table.self.generation && info.id < this.#table.self.id) this.#beginLife(0);
+      if (info.generation === this.#table.self.generation && info.id < this.#table.self.id) this.#beginGeneration(0);
     }
     for (const report of news.reports) this.#membershipMonitor.hear(report);
     for (const fact of news.facts) {
@@ -410,7 +410,7 @@ class OwnMembership {
   #object(said: PeerInfo): void {
     const { self } = this.#table;
     if (self.status === 'left') return;
-    if (said.generation === self.generation && said.cut > 0) return this.#beginLife(said.revision);
+    if (said.generation === self.generation && said.cut > 0) return this.#beginGeneration(said.revision);
     const isSame = said.generation === self.generation && said.status === self.status && said.address === self.address;
     if (said.revision < self.revision || (said.revision === self.revision && isSame)) return;
     this.#objectTo(said.revision);
@@ -422,7 +422,7 @@ class OwnMembership {
   }
 
   /** The generation of this peer was removed, or another peer uses it too: begins a new one (MEM-3). */
-  #beginLife(above: number): void {
+  #beginGeneration(above: number): void {
     if (this.#table.self.status === 'left') return;
     this.#restate({ generation: this.#world.entropy.u32() }, above);
     this.#versions.say();

@@ -28,7 +28,7 @@ interface LocalDeath {
  */
 export class PeerTable {
   readonly #entries = new Map<PeerId, Entry>();
-  readonly #byLife = new Map<number, Entry>();
+  readonly #byGeneration = new Map<number, Entry>();
   /** Sorted by ring position. */
   readonly #sorted: Entry[] = [];
   readonly #doubted = new Set<number>();
@@ -69,7 +69,7 @@ export class PeerTable {
   }
 
   byGeneration(generation: number): PeerInfo | undefined {
-    return this.#byLife.get(generation)?.info;
+    return this.#byGeneration.get(generation)?.info;
   }
 
   all(): PeerInfo[] {
@@ -149,7 +149,7 @@ export class PeerTable {
     this.number = Math.max(this.number, number);
     const ended: PeerInfo[] = [];
     for (const generation of generations) {
-      const known = this.#byLife.get(generation)?.info;
+      const known = this.#byGeneration.get(generation)?.info;
       if (known === undefined || known.id === this.#self || !isElector(known)) continue;
       const next = { ...known, status: 'dead' as const, cut: number };
       this.#set(next);
@@ -191,7 +191,7 @@ export class PeerTable {
     return true;
   }
 
-  get doubtedLives(): readonly number[] {
+  get doubtedGenerations(): readonly number[] {
     return [...this.#doubted];
   }
 
@@ -245,8 +245,8 @@ export class PeerTable {
       this.#sorted.splice(this.#placeOf(entry), 0, entry);
     }
     entry.info = info;
-    const namesake = this.#byLife.get(info.generation);
-    if (namesake === undefined || namesake.info.id >= info.id) this.#byLife.set(info.generation, entry);
+    const namesake = this.#byGeneration.get(info.generation);
+    if (namesake === undefined || namesake.info.id >= info.id) this.#byGeneration.set(info.generation, entry);
     this.#count(entry);
     if (old === undefined || isPresent(old.status) !== isPresent(info.status) || old.generation !== info.generation)
       this.#takesPartNow();
@@ -263,7 +263,7 @@ export class PeerTable {
       this.#takesPartNow();
     }
     if (next?.generation !== old.generation) {
-      if (this.#byLife.get(old.generation) === entry) this.#byLife.delete(old.generation);
+      if (this.#byGeneration.get(old.generation) === entry) this.#byGeneration.delete(old.generation);
       this.#doubted.delete(old.generation);
     }
     this.#count(entry);

@@ -56,7 +56,7 @@ export class Coverage {
   }
 
   /** Reads the report of the peer on a host. */
-  look(host: string, state: PeerState | undefined): void {
+  observe(host: string, state: PeerState | undefined): void {
     for (const report of state?.replicas ?? []) {
       const { counters, transactions, role, epoch, ballot, leader, members } = report;
       if (role === 'leader') this.#spans(report);

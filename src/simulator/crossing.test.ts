@@ -170,7 +170,7 @@ test('transactions on the same keys of several cells, in different orders, all h
   ask(subject, { kind: 'border', at: 't' });
   ask(subject, putMany({ a: '0', n: '0', z: '0' }));
   let done = 0;
-  let asked = 0;
+  let sent = 0;
   const orders = [
     ['a', 'n', 'z'],
     ['z', 'a'],
@@ -180,7 +180,7 @@ test('transactions on the same keys of several cells, in different orders, all h
   for (let client = 0; client < 12; client++) {
     const next = (round: number): void => {
       if (round === 0) return;
-      asked++;
+      sent++;
       const increments = orders[client % 4]!.map((key) => ({ kind: 'increment', key, by: 1 }) as const);
       subject.ask(multi(...increments), timeoutMs, (reply) => {
         expect(answerOf(reply)).toMatchObject({ kind: 'executed' });
@@ -191,7 +191,7 @@ test('transactions on the same keys of several cells, in different orders, all h
     next(8);
   }
   subject.universe.runFor(60_000, () => done === 96);
-  expect([asked, done]).toEqual([96, 96]);
+  expect([sent, done]).toEqual([96, 96]);
   // Three quarters of the clients increment each key except z, which all of them increment.
   expect(valuesOf(subject, 'a', 'n', 'z')).toEqual(['72', '72', '96']);
   expect(problems(subject)).toEqual([]);

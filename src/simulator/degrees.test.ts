@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { answerOf, ask, problems, put, servingSystem, timeoutMs } from '../../test/askedSubject.ts';
+import { answerOf, ask, problems, put, servingSystem, timeoutMs } from '../../test/servingSystem.ts';
 import { bytesOfText } from '../base/index.ts';
 import type { Reply } from '../router/index.ts';
 import type { SimulatedSystem } from './simulatedSystem.ts';
 
 /** Sets the replication factor of a prefix. 0 removes the setting. */
-function wish(subject: SimulatedSystem, prefix: string, replicas: number, at = prefix): Reply | 'lost' {
+function setReplicas(subject: SimulatedSystem, prefix: string, replicas: number, at = prefix): Reply | 'lost' {
   return ask(subject, { kind: 'arrange', at, wish: { kind: 'degree', prefix, replicas } });
 }
 
@@ -36,7 +36,7 @@ test('the replication factor of a prefix rises and falls during writes, and othe
   };
   write(0);
   for (const replicas of [3, 5, 1, 3, 7, 3]) {
-    expect(answerOf(wish(subject, 'n', replicas))).toEqual({ kind: 'arranged', upTo: 'o' });
+    expect(answerOf(setReplicas(subject, 'n', replicas))).toEqual({ kind: 'arranged', upTo: 'o' });
     settle(subject, `:3 n:${Math.min(replicas, 5)} o:3`);
   }
   isOver = true;
@@ -52,27 +52,27 @@ test('the replication factor of a prefix rises and falls during writes, and othe
 
 test('the longer of two prefixes decides, and the shorter one does once the longer one has no setting', () => {
   const subject = servingSystem(2, 6);
-  expect(answerOf(wish(subject, 'n', 5))).toMatchObject({ kind: 'arranged' });
-  expect(answerOf(wish(subject, 'nn', 1))).toEqual({ kind: 'arranged', upTo: 'no' });
+  expect(answerOf(setReplicas(subject, 'n', 5))).toMatchObject({ kind: 'arranged' });
+  expect(answerOf(setReplicas(subject, 'nn', 1))).toEqual({ kind: 'arranged', upTo: 'no' });
   settle(subject, ':3 n:5 nn:1 no:5 o:3');
   // The request goes to the cells below, in and above the longer prefix, one after the other.
-  for (const at of ['n', 'nn', 'no']) expect(answerOf(wish(subject, 'n', 3, at))).toMatchObject({ kind: 'arranged' });
+  for (const at of ['n', 'nn', 'no']) expect(answerOf(setReplicas(subject, 'n', 3, at))).toMatchObject({ kind: 'arranged' });
   settle(subject, ':3 n:3 nn:1 no:3 o:3');
-  expect(answerOf(wish(subject, 'nn', 0))).toEqual({ kind: 'arranged', upTo: 'no' });
+  expect(answerOf(setReplicas(subject, 'nn', 0))).toEqual({ kind: 'arranged', upTo: 'no' });
   settle(subject, ':3 n:3 nn:3 no:3 o:3');
   expect(problems(subject)).toEqual([]);
 });
 
 test('cells with different replication factors are not merged, and cells with the same one are', () => {
   const subject = servingSystem(3, 5);
-  expect(answerOf(wish(subject, 'n', 5))).toMatchObject({ kind: 'arranged' });
+  expect(answerOf(setReplicas(subject, 'n', 5))).toMatchObject({ kind: 'arranged' });
   settle(subject, ':3 n:5 o:3');
   expect(answerOf(ask(subject, { kind: 'merge', at: 'n' }))).toMatchObject({ kind: 'declined' });
   expect(answerOf(ask(subject, { kind: 'border', at: 'nn' }))).toMatchObject({ kind: 'ok' });
   settle(subject, ':3 n:5 nn:5 o:3');
   expect(answerOf(ask(subject, { kind: 'merge', at: 'nn' }))).toMatchObject({ kind: 'ok' });
   settle(subject, ':3 n:5 o:3');
-  expect(answerOf(wish(subject, 'n', 0))).toMatchObject({ kind: 'arranged' });
+  expect(answerOf(setReplicas(subject, 'n', 0))).toMatchObject({ kind: 'arranged' });
   settle(subject, ':3 n:3 o:3');
   expect(answerOf(ask(subject, { kind: 'merge', at: 'n' }))).toMatchObject({ kind: 'ok' });
   settle(subject, ':3 o:3');
@@ -81,13 +81,13 @@ test('cells with different replication factors are not merged, and cells with th
 
 test('an invalid replication factor is declined', () => {
   const subject = servingSystem(4, 3);
-  expect(answerOf(wish(subject, 'n', 2))).toEqual({ kind: 'declined', reason: 'a cell has 1, 3, 5, 7 members, not 2' });
+  expect(answerOf(setReplicas(subject, 'n', 2))).toEqual({ kind: 'declined', reason: 'a cell has 1, 3, 5, 7 members, not 2' });
   expect(subject.cells).toBe(1);
 });
 
 test('replication factors survive a power failure of all peers', () => {
   const subject = servingSystem(5, 5);
-  expect(answerOf(wish(subject, 'n', 5))).toMatchObject({ kind: 'arranged' });
+  expect(answerOf(setReplicas(subject, 'n', 5))).toMatchObject({ kind: 'arranged' });
   settle(subject, ':3 n:5 o:3');
   for (const host of subject.hosts) subject.crash(host);
   for (const host of subject.hosts) subject.start(host);

@@ -69,10 +69,10 @@ test('a cell with too much load splits where the load is halved, but not for a s
     const subject = system(3, { cellCommandsMax: 100, mergeBytesMax: 0 });
     fill(subject, 0, 300);
     const stop = subject.nowMs + 100_000;
-    let asked = 0;
+    let sent = 0;
     const ask = (): void => {
       if (subject.nowMs > stop) return;
-      const key = `key ${String(100 + (asked++ % hot)).padStart(4, '0')}`;
+      const key = `key ${String(100 + (sent++ % hot)).padStart(4, '0')}`;
       subject.ask({ kind: 'get', key }, timeoutMs, () => subject.after(1, ask));
     };
     ask();

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { answerOf, ask, problems, put, servingSystem, timeoutMs } from '../../test/askedSubject.ts';
+import { answerOf, ask, problems, put, servingSystem, timeoutMs } from '../../test/servingSystem.ts';
 import { bytesOfText, textOfBytes } from '../base/index.ts';
 import type { Command } from '../command/index.ts';
 import type { Reply } from '../router/index.ts';
@@ -19,12 +19,12 @@ function putMany(values: Record<string, string>): Command {
 }
 
 /** Sends all commands at the same moment, each through the named peer, and returns the answers. */
-function askAll(subject: SimulatedSystem, asked: readonly (readonly [string, Command])[]): unknown[] {
+function askAll(subject: SimulatedSystem, requests: readonly (readonly [string, Command])[]): unknown[] {
   const replies: (Reply | 'lost')[] = [];
-  asked.forEach(([via, command], i) => {
+  requests.forEach(([via, command], i) => {
     subject.ask(command, timeoutMs, (reply) => void (replies[i] = reply), via);
   });
-  subject.universe.runFor(timeoutMs + 1_000, () => Object.keys(replies).length === asked.length);
+  subject.universe.runFor(timeoutMs + 1_000, () => Object.keys(replies).length === requests.length);
   return replies.map(answerOf);
 }
 
@@ -100,11 +100,11 @@ test('two transactions on the same key have different versions, and the key has 
 test('all transactions of a group succeed, even if some of them conflict with others', () => {
   const subject = system(4);
   const names = ['a', 'b', 'c'];
-  const asked = Array.from({ length: 30 }, (_, i): [string, Command] => {
+  const requests = Array.from({ length: 30 }, (_, i): [string, Command] => {
     const text = String(i);
     return [names[i % 3]!, putMany({ [`a${i % 7}`]: text, [`z${i % 7}`]: text })];
   });
-  expect(askAll(subject, asked)).toMatchObject(asked.map(() => ({ kind: 'ok' })));
+  expect(askAll(subject, requests)).toMatchObject(requests.map(() => ({ kind: 'ok' })));
   const keys = Array.from({ length: 7 }, (_, i) => i);
   expect(
     valuesOf(

@@ -19,7 +19,7 @@ export const longFaultMsMax = 20_000;
 /** How long a leader is cut off from the voters: until it considers them dead and would replace them. */
 export const outvotedMs = 15_000;
 /** Interval at which the peers report their state. */
-export const lookEveryMs = 250;
+export const observeEveryMs = 250;
 /** Time after which a dead member is replaced. Shorter than in production, so that runs include replacements. */
 export const memberDeadMs = 6_000;
 /** How long all peers run the program of the first release, in scenarios with an upgrade. */
@@ -30,7 +30,7 @@ export const upgradeBeginsMs = 5_000;
  */
 export const lateStartMsMax = 10_000;
 export const beginCutMsMax = 10_000;
-export const beginLookMs = 100;
+export const beginPollMs = 100;
 /**
  * Maximum time for a peer to hand over before it stops, and how long it redirects commands after that. As in
  * production.

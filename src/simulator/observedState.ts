@@ -3,7 +3,7 @@ import type { AppliedGroup, CellRow, CellState, LogPosition, MergeStage, SplitOf
 import type { ChangeRecord } from './workloads/watchClients.ts';
 
 /** What an entry in the log of a cell does to its state. Configurations are left out. */
-export type Deed = { readonly cell: string; readonly position: LogPosition } & (
+export type AppliedEntry = { readonly cell: string; readonly position: LogPosition } & (
   | { readonly kind: 'apply'; readonly batch: Bytes }
   | { readonly kind: 'skip'; readonly now: MergeStage | undefined }
   | { readonly kind: 'raise'; readonly level: number }
@@ -19,15 +19,15 @@ export class AppliedLog {
   readonly violations: string[] = [];
   /** The cell of each state. */
   readonly cells = new WeakMap<CellState, string>();
-  readonly #onDeed: ((deed: Deed) => void) | undefined;
+  readonly #onApplied: ((entry: AppliedEntry) => void) | undefined;
 
   /** `onDeed` is called once for each entry, when the first replica applies it. */
-  constructor(onDeed?: (deed: Deed) => void) {
-    this.#onDeed = onDeed;
+  constructor(onApplied?: (entry: AppliedEntry) => void) {
+    this.#onApplied = onApplied;
   }
 
-  did(deed: Deed): void {
-    if (!this.#entries.has(`${deed.cell}/${deed.position.index}`)) this.#onDeed?.(deed);
+  report(entry: AppliedEntry): void {
+    if (!this.#entries.has(`${entry.cell}/${entry.position.index}`)) this.#onApplied?.(entry);
   }
 
   note(cell: string, peer: string, { epoch, index }: LogPosition, mark: number): void {
@@ -81,7 +81,7 @@ function changesOf({ history }: CellState) {
  * The methods that change the state, which also record what they did. Nothing is recorded for a damaged state: it is
  * discarded, and its results are never used.
  */
-function deedsOf(
+function loggedMethods(
   state: CellState,
   cell: string,
   peer: string,
@@ -91,32 +91,32 @@ function deedsOf(
     apply: (position, batch): readonly AppliedGroup[] => {
       const groups = state.apply(position, batch);
       if (state.isDamaged) return groups;
-      log.did({ kind: 'apply', cell, position, batch });
+      log.report({ kind: 'apply', cell, position, batch });
       log.note(cell, peer, position, markOf(batch, groups));
       log.changes?.note(cell, position.index, () => state.changes(changesOf(state)));
       return groups;
     },
     skip: (position, now) => {
-      log.did({ kind: 'skip', cell, position, now });
+      log.report({ kind: 'skip', cell, position, now });
       log.note(cell, peer, position, -1);
       state.skip(position, now);
     },
     raise: (position, level) => {
-      log.did({ kind: 'raise', cell, position, level });
+      log.report({ kind: 'raise', cell, position, level });
       log.note(cell, peer, position, -1 - level);
       state.raise(position, level);
     },
     unite: (position, upper) => {
       const united = state.unite(position, upper);
       if (state.isDamaged) return united;
-      log.did({ kind: 'unite', cell, position, upper: log.cells.get(upper.itself)! });
+      log.report({ kind: 'unite', cell, position, upper: log.cells.get(upper.itself)! });
       log.note(cell, peer, position, markOfSplit(cell, united.taken));
       return united;
     },
     split: (position, upper) => {
       const given = state.split(position, upper);
       if (state.isDamaged) return given;
-      log.did({ kind: 'split', cell, position, upper });
+      log.report({ kind: 'split', cell, position, upper });
       log.note(cell, peer, position, markOfSplit(upper.cell, given.rows));
       return given;
     },
@@ -134,7 +134,7 @@ function countingOf(state: CellState): Pick<CellState, 'countSome' | 'hurry' | '
 
 /** Wraps a state so that it records what it applies. Otherwise it behaves like the wrapped one. */
 export function observed(state: CellState, cell: string, peer: string, log: AppliedLog): CellState {
-  const deeds = deedsOf(state, cell, peer, log);
+  const methods = loggedMethods(state, cell, peer, log);
   log.cells.set(state.itself, cell);
   return {
     get applied() {
@@ -183,10 +183,10 @@ export function observed(state: CellState, cell: string, peer: string, log: Appl
     get pendingBytes() {
       return state.pendingBytes;
     },
-    ...deeds,
-    changes: (asked) => state.changes(asked),
+    ...methods,
+    changes: (request) => state.changes(request),
     read: (command, nowMs) => state.read(command, nowMs),
-    find: (asked, clock) => state.find(asked, clock),
+    find: (request, clock) => state.find(request, clock),
     ...countingOf(state),
     ...storingOf(state),
     isDecidedUpTo: (timeMs) => state.isDecidedUpTo(timeMs),
@@ -220,15 +220,15 @@ export function charged(state: CellState, charge: (what: 'readMs' | 'writeMs', c
       },
     },
     read: {
-      value: (...asked: Parameters<CellState['read']>) => {
+      value: (...args: Parameters<CellState['read']>) => {
         charge('readMs', 1);
-        return read(...asked);
+        return read(...args);
       },
     },
     find: {
-      value: (...asked: Parameters<CellState['find']>) => {
+      value: (...args: Parameters<CellState['find']>) => {
         charge('readMs', 1);
-        return find(...asked);
+        return find(...args);
       },
     },
   });

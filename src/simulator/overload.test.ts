@@ -69,8 +69,8 @@ test.each([1, 2, 3])(
 
 function membersOf(subject: SimulatedSystem): string[] {
   let members: string[] | undefined;
-  const look = { kind: 'collectionRead', key: 'set', of: 'set', at: { kind: 'elements' } } as const;
-  subject.ask(look, 5_000, (reply) => {
+  const read = { kind: 'collectionRead', key: 'set', of: 'set', at: { kind: 'elements' } } as const;
+  subject.ask(read, 5_000, (reply) => {
     if (reply === 'lost' || reply.kind !== 'done' || reply.answer.kind !== 'elements') return;
     members = reply.answer.elements.map(({ name }) => name).sort();
   });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { answerOf, ask, problems, put, servingSystem } from '../../test/askedSubject.ts';
+import { answerOf, ask, problems, put, servingSystem } from '../../test/servingSystem.ts';
 import { bytesOfText } from '../base/index.ts';
 import type { Answer, Command, SimpleCommand } from '../command/index.ts';
 import type { Reply } from '../router/index.ts';
@@ -10,8 +10,8 @@ const seed = 1;
 const leaseMs = 15_000;
 
 function reserve(subject: SimulatedSystem, key: string, holder: string, isExclusive = true): Answer {
-  const asked = { kind: 'reserve', key, holder, label: holder, sinceMs: undefined, isExclusive, leaseMs } as const;
-  return answerOf(ask(subject, asked)) as Answer;
+  const request = { kind: 'reserve', key, holder, label: holder, sinceMs: undefined, isExclusive, leaseMs } as const;
+  return answerOf(ask(subject, request)) as Answer;
 }
 
 function renew(key: string, holder: string): SimpleCommand {

@@ -7,7 +7,7 @@ import { coverageNames, type Seen } from './coverage.ts';
 import { Nemesis } from './faults/nemesis.ts';
 import { chaosMs, historyLinesMax, quietMsMax, settleMs, upgradeBeginsMs } from './limits.ts';
 import { localitiesOf } from './localities.ts';
-import type { Deed } from './observedState.ts';
+import type { AppliedEntry } from './observedState.ts';
 import { RingRun } from './rings/ringRun.ts';
 import type { Scenario } from './scenario.ts';
 import { SimulatedSystem } from './simulatedSystem.ts';
@@ -54,7 +54,9 @@ export interface RunOptions {
   /** The feature level of that program instead. Default: 0. */
   readonly releasedLevel?: number | undefined;
   /** Called once for each entry that a cell applies. */
-  readonly onDeed?: ((deed: Deed) => void) | undefined;
+  readonly onApplied?: ((entry: AppliedEntry) => void) | undefined;
+  /** @deprecated Use `onApplied`. */
+  readonly onDeed?: ((entry: AppliedEntry) => void) | undefined;
 }
 
 /** Runs one seed: a phase with faults, then a quiet phase, then every check. */
@@ -144,6 +146,7 @@ class Run {
       beginsTogether: scenario.beginsTogether,
       ...(scenario.isUpgraded ? { upgradesFromMs: upgradeBeginsMs } : {}),
       ...options,
+      onApplied: options.onApplied ?? options.onDeed,
     });
     const { random } = this.#subject.universe;
     const record = (step: Step): void => void this.#steps.push(step);

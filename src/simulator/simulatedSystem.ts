@@ -18,7 +18,7 @@ import { DiskDamageLimit } from './faults/diskDamageLimit.ts';
 import type { FaultTarget } from './faults/nemesis.ts';
 import {
   checkpointBytes,
-  lookEveryMs,
+  observeEveryMs,
   memberDeadMs,
   peersMost,
   policyMsMax,
@@ -26,7 +26,7 @@ import {
   standDownMsMax,
   usualCosts,
 } from './limits.ts';
-import { AppliedLog, charged, type Deed, observed } from './observedState.ts';
+import { AppliedLog, charged, type AppliedEntry, observed } from './observedState.ts';
 import { type Ask, type AskWay, EmbeddedClient } from './workloads/embeddedClient.ts';
 import type { Subject } from './workloads/workload.ts';
 
@@ -61,7 +61,7 @@ export interface SubjectOptions {
   /** Runs the applications of the peers. Default: there are none. */
   readonly machines?: AppMachines | undefined;
   /** Called once for each entry that a cell applies. */
-  readonly onDeed?: ((deed: Deed) => void) | undefined;
+  readonly onApplied?: ((entry: AppliedEntry) => void) | undefined;
   readonly trace?: TraceFilter | undefined;
   readonly until?: Moment | undefined;
 }
@@ -120,13 +120,13 @@ export class SimulatedSystem implements Subject, FaultTarget {
 
   constructor(options: SubjectOptions) {
     this.#options = options;
-    this.log = new AppliedLog(options.onDeed);
+    this.log = new AppliedLog(options.onApplied);
     this.universe = new Universe({ seed: options.seed, trace: options.trace, until: options.until });
     for (let i = 0; i < options.peers; i++) {
       const { host } = this.#add();
       if (options.beginsTogether !== true) host.start();
     }
-    this.#lookAgain();
+    this.#observeAgain();
   }
 
   get nowMs(): number {
@@ -207,9 +207,9 @@ export class SimulatedSystem implements Subject, FaultTarget {
   stop(host: SimulatedHost): boolean {
     const resident = this.#residents.find((one) => one.host === host);
     if (resident?.standDown === undefined || !host.isRunning) return false;
-    const { life } = host;
+    const { currentRun: run } = host;
     const end = (): void => {
-      if (host.life === life && host.isRunning) this.kill(host);
+      if (host.currentRun === run && host.isRunning) this.kill(host);
     };
     resident.standDown.tell((hasLed) => this.universe.after(hasLed ? redirectMs : 0, end));
     this.universe.after(standDownMsMax, end);
@@ -379,7 +379,7 @@ export class SimulatedSystem implements Subject, FaultTarget {
   #add(holds = true): Resident {
     const name = String.fromCharCode(97 + this.#residents.length);
     const isFirst = this.#residents.length === 0;
-    const host = this.universe.addHost(name, (life) => this.#boot(resident, life, isFirst));
+    const host = this.universe.addHost(name, (run) => this.#boot(resident, run, isFirst));
     const resident: Resident = {
       host,
       holds,
@@ -425,23 +425,23 @@ export class SimulatedSystem implements Subject, FaultTarget {
         const records = (ref: Ref<Ask>): void => void (resident.askRecords = ref);
         const operator = context.create(EmbeddedClient, { hand: records }, { name: 'operator' });
         context.connect(peer.provides.records, operator.requires.access);
-        const life = context.attach(peer.provides.life);
-        life.on.ended(({ kind }) => this.#ended(resident, kind));
-        life.on.trouble(({ reason, isFinal }) => {
+        const lifecycle = context.attach(peer.provides.life);
+        lifecycle.on.ended(({ kind }) => this.#ended(resident, kind));
+        lifecycle.on.trouble(({ reason, isFinal }) => {
           if (!isFinal) return;
           // A peer that died between its goodbye and its end comes back, learns that it has left, and ends for good.
           if (resident.isLeaving) this.#ended(resident, 'left');
           else if (resident.level < featureLevel) this.#upgrade(resident);
           else this.refusals.push(`${resident.host.name}: ${reason}`);
         });
-        resident.leave = context.ref(() => life.emit.leave());
-        resident.standDown = context.ref((done) => life.emit.standDown({ reply: context.ref(done) }));
+        resident.leave = context.ref(() => lifecycle.emit.leave());
+        resident.standDown = context.ref((done) => lifecycle.emit.standDown({ reply: context.ref(done) }));
         const loops = context.attach(peer.provides.loops);
         resident.loops = context.ref((done) => loops.emit.report({ reply: context.ref(done) }));
         resident.explain = context.ref(({ question, done }) =>
           loops.emit.explain({ question, reply: context.ref(done) }),
         );
-        resident.report = context.ref((done) => life.emit.report({ reply: context.ref(done) }));
+        resident.report = context.ref((done) => lifecycle.emit.report({ reply: context.ref(done) }));
       },
     });
     system.create(root).start();
@@ -513,7 +513,7 @@ export class SimulatedSystem implements Subject, FaultTarget {
   /** Commands without an answer from a peer that is gone are lost. */
   #settle(host: SimulatedHost): void {
     const resident = this.#residents.find((one) => one.host === host)!;
-    this.coverage.look(host.name, resident.state);
+    this.coverage.observe(host.name, resident.state);
     resident.ask = undefined;
     resident.report = undefined;
     resident.leave = undefined;
@@ -525,16 +525,16 @@ export class SimulatedSystem implements Subject, FaultTarget {
     for (const lost of open) lost('lost');
   }
 
-  #lookAgain(): void {
+  #observeAgain(): void {
     for (const resident of this.#residents) {
       if (!resident.host.isRunning) continue;
       resident.report?.tell((state) => {
         resident.state = state;
-        this.coverage.look(resident.host.name, state);
+        this.coverage.observe(resident.host.name, state);
         if (this.diskDamageLimit.weak !== resident.host) this.coverage.isWhole(resident.host.name, state);
       });
     }
-    this.universe.after(lookEveryMs, () => this.#lookAgain());
+    this.universe.after(observeEveryMs, () => this.#observeAgain());
   }
 }
 

@@ -100,10 +100,10 @@ export type TrialStep<Call> = FaultStep | AskStep<Call> | ChangeStep;
 
 /** A step as one readable line. */
 export function stepText(step: Step | TrialStep<unknown>): string {
-  return `${step.atMs.toFixed(3).padStart(11)}  ${deedText(step)}`;
+  return `${step.atMs.toFixed(3).padStart(11)}  ${actionText(step)}`;
 }
 
-function deedText(step: Step | TrialStep<unknown>): string {
+function actionText(step: Step | TrialStep<unknown>): string {
   switch (step.kind) {
     case 'fault':
       return `fault     ${faultText(step.fault)} for ${step.lastsMs} ms`;

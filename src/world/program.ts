@@ -3,20 +3,20 @@ import type { Address } from './network.ts';
 import type { Platform } from './platform.ts';
 
 /** A call to one peer, and the reference that receives the answer: at most once, and perhaps never. */
-export interface Asked<Call, Answer> {
+export interface ServiceRequest<Call, Answer> {
   readonly call: Call;
   readonly reply: Ref<Answer>;
 }
 
 /** The port through which code outside of a system calls one of its peers. */
 export type ServicePort<Call, Answer> = PortType<
-  { readonly ask: EventType<Asked<Call, Answer>> },
+  { readonly ask: EventType<ServiceRequest<Call, Answer>> },
   Readonly<Record<never, never>>
 >;
 
 /** Declares the port of a service with the types of its calls and answers, both readonly data. */
 export function service<Call, Answer>(name: string): ServicePort<Call, Answer> {
-  return port(name, { requests: { ask: event<Asked<Call, Answer>>() } });
+  return port(name, { requests: { ask: event<ServiceRequest<Call, Answer>>() } });
 }
 
 /** What the setup of a program receives. It is the same in every world. */

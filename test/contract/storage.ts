@@ -5,7 +5,7 @@ import { Durability, recordBytesMax, rowKeyBytesMax, type Scan, type Storage } f
 import { type Arena, type ArenaPeer, type Run, until, within } from './arena.ts';
 
 /** A peer's disk in the hands of a test: what was indicated, in order. */
-class Desk {
+class Reports {
   readonly told: string[] = [];
   durable = 0;
   committed = 0;
@@ -36,8 +36,8 @@ class Desk {
   }
 }
 
-async function desk(arena: Arena): Promise<{ told: Desk; peer: ArenaPeer; storage: () => Storage }> {
-  const told = new Desk();
+async function startListener(arena: Arena): Promise<{ told: Reports; peer: ArenaPeer; storage: () => Storage }> {
+  const told = new Reports();
   const peer = await arena.peer('a', (run) => told.boot(run));
   return { told, peer, storage: () => peer.platform.world.storage };
 }
@@ -56,7 +56,7 @@ export function journalContract(make: () => Promise<Arena>): void {
   test(
     'appended records are indicated as durable later, and found again in order after a restart',
     within(make, async (arena) => {
-      const { told, peer, storage } = await desk(arena);
+      const { told, peer, storage } = await startListener(arena);
       const ends: number[] = [];
       for (let i = 0; i < 100; i++) ends.push(storage().append(bytesOfText(`record ${i}`)));
       expect(told.durable).toBe(0);
@@ -84,7 +84,7 @@ export function journalContract(make: () => Promise<Arena>): void {
   test(
     'positions go on growing over restarts and trims, and what is behind the trim mark stays',
     within(make, async (arena) => {
-      const { told, peer, storage } = await desk(arena);
+      const { told, peer, storage } = await startListener(arena);
       const record = new Uint8Array(1024 * 1024);
       const ends: number[] = [];
       for (let i = 0; i < 20; i++) {
@@ -110,7 +110,7 @@ export function engineContract(make: () => Promise<Arena>): void {
   test(
     'rows come in the order of their bytes, also the empty key and those above 7f, both ways',
     within(make, async (arena) => {
-      const { told, storage } = await desk(arena);
+      const { told, storage } = await startListener(arena);
       storage().commit({ clear: [], rows: rowsOf(keys.toReversed()) });
       await until(arena, () => told.committed === 1);
       const s = storage();
@@ -131,7 +131,7 @@ export function engineContract(make: () => Promise<Arena>): void {
   test(
     'keys and bounds that nobody could have written are looked for like any others',
     within(make, async (arena) => {
-      const { told, storage } = await desk(arena);
+      const { told, storage } = await startListener(arena);
       const longest = 'k'.repeat(rowKeyBytesMax);
       storage().commit({ clear: [], rows: rowsOf(['a', longest, 'l']) });
       await until(arena, () => told.committed === 1);
@@ -151,7 +151,7 @@ export function engineContract(make: () => Promise<Arena>): void {
   test(
     'limits end a scan before the row that would pass them, but one row always comes',
     within(make, async (arena) => {
-      const { told, storage } = await desk(arena);
+      const { told, storage } = await startListener(arena);
       const names = ['a', 'b', 'c', 'd'];
       storage().commit({ clear: [], rows: names.map((key) => ({ key, value: new Uint8Array(99) })) });
       await until(arena, () => told.committed === 1);
@@ -173,7 +173,7 @@ export function engineContract(make: () => Promise<Arena>): void {
   test(
     'batches are atomic, keep their order, are read once indicated and survive a restart',
     within(make, async (arena) => {
-      const { told, peer, storage } = await desk(arena);
+      const { told, peer, storage } = await startListener(arena);
       const one = storage().commit({ clear: [], rows: rowsOf(['a', 'b', 'c', 'd']) });
       expect(storage().get('a')).toBeUndefined();
       const two = storage().commit({
@@ -197,7 +197,7 @@ export function engineContract(make: () => Promise<Arena>): void {
   test(
     'a snapshot stands still while others commit',
     within(make, async (arena) => {
-      const { told, storage } = await desk(arena);
+      const { told, storage } = await startListener(arena);
       storage().commit({ clear: [], rows: rowsOf(['a', 'b', 'c']) });
       await until(arena, () => told.committed === 1);
       const before = storage().snapshot();

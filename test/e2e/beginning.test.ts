@@ -79,8 +79,8 @@ class Machine {
   }
 
   async status(): Promise<StatusReport | undefined> {
-    const answer = await fetch(`http://127.0.0.1:${this.http}/status`).catch(() => undefined);
-    return answer?.ok ? ((await answer.json()) as StatusReport) : undefined;
+    const response = await fetch(`http://127.0.0.1:${this.http}/status`).catch(() => undefined);
+    return response?.ok ? ((await response.json()) as StatusReport) : undefined;
   }
 
   redisCall(...words: string[]): Promise<string> {

@@ -58,8 +58,8 @@ export class HostedApps {
 
   async app(name: string): Promise<AppReport | undefined> {
     for (const { http, isRunning } of this.processes.peers) {
-      const answer = isRunning ? await fetch(`http://${http}/apps`).catch(() => undefined) : undefined;
-      if (answer?.ok) return ((await answer.json()) as AppReport[]).find((one) => one.name === name);
+      const response = isRunning ? await fetch(`http://${http}/apps`).catch(() => undefined) : undefined;
+      if (response?.ok) return ((await response.json()) as AppReport[]).find((one) => one.name === name);
     }
     return undefined;
   }
@@ -76,19 +76,19 @@ export class HostedApps {
 export function ask(ingress: string, app: string, path = '/', method = 'GET', body = 'body'): Promise<string> {
   const [host, port] = ingress.split(':');
   return new Promise((resolve) => {
-    const asked = request({ host, port, method, path, headers: { host: `${app}.localhost` } }, (answer) => {
+    const sent = request({ host, port, method, path, headers: { host: `${app}.localhost` } }, (response) => {
       let text = '';
-      answer.on('data', (chunk) => (text += chunk));
-      answer.on('end', () => resolve(answer.statusCode === 200 ? text : `status ${answer.statusCode}`));
-      answer.on('error', (error) => resolve(error.message));
+      response.on('data', (chunk) => (text += chunk));
+      response.on('end', () => resolve(response.statusCode === 200 ? text : `status ${response.statusCode}`));
+      response.on('error', (error) => resolve(error.message));
     });
-    asked.on('error', (error) => resolve(error.message));
-    asked.end(method === 'POST' ? body : undefined);
+    sent.on('error', (error) => resolve(error.message));
+    sent.end(method === 'POST' ? body : undefined);
   });
 }
 
 /** Asks again and again, a quarter of the time with POST, until `act` is done. Returns how often each answer came. */
-export async function whileAsked(
+export async function duringRequests(
   ingress: string,
   app: string,
   act: () => Promise<unknown>,
@@ -97,8 +97,8 @@ export async function whileAsked(
   let isOver = false;
   const client = async (method: string): Promise<void> => {
     while (!isOver) {
-      const answer = await ask(ingress, app, '/', method);
-      seen[answer] = (seen[answer] ?? 0) + 1;
+      const response = await ask(ingress, app, '/', method);
+      seen[response] = (seen[response] ?? 0) + 1;
     }
   };
   const clients = ['GET', 'GET', 'GET', 'POST'].map(client);

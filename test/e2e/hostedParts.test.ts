@@ -41,17 +41,17 @@ const redis = (line) => new Promise((resolve) => {
   const socket = connect(port, hostname, () => socket.write('AUTH ' + username + ' ' + password + '\\r\\n' + line + '\\r\\n'));
   socket.on('data', (text) => { if (/:\\d+/.test(text)) { resolve(String(text).match(/:(\\d+)/)[1]); socket.end(); } });
 });
-const server = createServer(async (asked, answer) => {
-  if (asked.url === '/api') return answer.end(await (await fetch(process.env.API_URL)).text());
-  if (asked.url === '/count') return answer.end(await redis('INCR visits'));
-  if (asked.url === '/token') return answer.end(process.env.TOKEN);
-  if (asked.url === '/events') {
-    answer.writeHead(200, { 'content-type': 'text/event-stream' });
-    return setInterval(() => answer.write('data: ' + process.env.APP_RELEASE + '\\n\\n'), 100);
+const server = createServer(async (request, response) => {
+  if (request.url === '/api') return response.end(await (await fetch(process.env.API_URL)).text());
+  if (request.url === '/count') return response.end(await redis('INCR visits'));
+  if (request.url === '/token') return response.end(process.env.TOKEN);
+  if (request.url === '/events') {
+    response.writeHead(200, { 'content-type': 'text/event-stream' });
+    return setInterval(() => response.write('data: ' + process.env.APP_RELEASE + '\\n\\n'), 100);
   }
-  answer.end('web');
+  response.end('web');
 });
-server.on('upgrade', (asked, socket) => {
+server.on('upgrade', (request, socket) => {
   socket.write('HTTP/1.1 101 Switching Protocols\\r\\nConnection: Upgrade\\r\\nUpgrade: echo\\r\\n\\r\\n');
   socket.on('data', (text) => socket.write(String(text).toUpperCase()));
   socket.on('error', () => socket.destroy());

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ask, HostedApps, processesWith, whileAsked } from './hostedApps.ts';
+import { ask, HostedApps, processesWith, duringRequests } from './hostedApps.ts';
 import { until } from './processes.ts';
 
 let apps: HostedApps;
@@ -9,11 +9,11 @@ beforeAll(async () => {
 afterAll(() => apps?.stop());
 
 /** A server whose process ends at once when it is told to, also within an answer. */
-const server = (answer: string): Readonly<Record<string, string>> => ({
-  'shop.js': `require('http').createServer((asked, answer) => { ${answer} }).listen(process.env.PORT, process.env.HOST);\n`,
+const server = (handler: string): Readonly<Record<string, string>> => ({
+  'shop.js': `require('http').createServer((request, response) => { ${handler} }).listen(process.env.PORT, process.env.HOST);\n`,
   'package.json': '{ "main": "shop.js" }',
 });
-const good = (text: string) => server(`setTimeout(() => answer.end('${text}'), 20);`);
+const good = (text: string) => server(`setTimeout(() => response.end('${text}'), 20);`);
 
 test('a folder with a server runs on two peers after one command, and every peer serves it', async () => {
   expect(await apps.deploy('shop', good('v1'))).toMatch(/v1 is live: http:\/\/shop\.localhost:\d+/);
@@ -27,7 +27,7 @@ test('a folder with a server runs on two peers after one command, and every peer
 
 test('a good release replaces the old one without a lost request', async () => {
   const ingress = await apps.ingress('shop');
-  const seen = await whileAsked(ingress, 'shop', () => apps.deploy('shop', good('v2')));
+  const seen = await duringRequests(ingress, 'shop', () => apps.deploy('shop', good('v2')));
   expect(Object.keys(seen).sort()).toEqual(['v1', 'v2']);
   expect(await ask(ingress, 'shop')).toBe('v2');
   expect(await apps.selfman('why', 'shop')).toContain('v2 replaces v1, because it was deployed. Done in');
@@ -35,14 +35,14 @@ test('a good release replaces the old one without a lost request', async () => {
 
 test('a release that fails, is slow or listens elsewhere is taken back, and the reason is said', async () => {
   const ingress = await apps.ingress('shop');
-  const failing = server('answer.statusCode = 500; setTimeout(() => answer.end(), 20);');
-  const seen = await whileAsked(ingress, 'shop', async () => {
+  const failing = server('response.statusCode = 500; setTimeout(() => response.end(), 20);');
+  const seen = await duringRequests(ingress, 'shop', async () => {
     await expect(apps.deploy('shop', failing)).rejects.toThrow(/v3 was taken back: .* answers \/ with status 500/);
-    const afterStart = `if (asked.url === '/' && asked.headers['x-request-id']) answer.statusCode = 500; answer.end('v4');`;
+    const afterStart = `if (request.url === '/' && request.headers['x-request-id']) response.statusCode = 500; response.end('v4');`;
     await expect(apps.deploy('shop', server(afterStart))).rejects.toThrow(
       /v4 was taken back: \d+ of \d+ requests failed/,
     );
-    const slow = server("setTimeout(() => answer.end('slow'), 100);");
+    const slow = server("setTimeout(() => response.end('slow'), 100);");
     await expect(apps.deploy('shop', slow)).rejects.toThrow(/v5 was taken back: nine of ten answers took up to/);
     const elsewhere = { 'server.js': "require('http').createServer(() => 0).listen(3999);" };
     await expect(apps.deploy('shop', elsewhere)).rejects.toThrow(
@@ -62,7 +62,7 @@ test('before a peer stops its instances run elsewhere, and after kill -9 they do
   };
   const leaving = await victim();
   const ingress = await apps.ingress('shop', leaving.name);
-  expect(Object.keys(await whileAsked(ingress, 'shop', () => leaving.stop()))).toEqual(['v2']);
+  expect(Object.keys(await duringRequests(ingress, 'shop', () => leaving.stop()))).toEqual(['v2']);
   await leaving.start();
   const before = processesWith('node shop.js').length;
   const dying = await victim();
@@ -97,7 +97,7 @@ test('who cannot read the folder of a peer cannot change applications', async ()
     ['PUT', 'certificates/example.org'],
     ['DELETE', 'certificates/example.org'],
   ]) {
-    const answer = await fetch(`http://${http}/${path}`, { method: method! });
-    expect([answer.status, await answer.text()]).toEqual([403, expect.stringContaining('Nothing was changed')]);
+    const response = await fetch(`http://${http}/${path}`, { method: method! });
+    expect([response.status, await response.text()]).toEqual([403, expect.stringContaining('Nothing was changed')]);
   }
 });

@@ -3,7 +3,7 @@ import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Processes, run } from './processes.ts';
 
-const looksMs = 30_000;
+const pollMs = 30_000;
 const quiet = ['--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update'];
 
 let processes: Processes;
@@ -41,7 +41,7 @@ test('the page shows the peers alive and who leads, and that one of them has die
   const leader = await processes.leader();
   const other = processes.peers.find((peer) => peer !== leader)!;
   await page.goto(`http://${other.http}/`);
-  await page.getByText('3 peers are one system, which survives 1 failure now.').waitFor({ timeout: looksMs });
+  await page.getByText('3 peers are one system, which survives 1 failure now.').waitFor({ timeout: pollMs });
   expect(await page.locator('#peers td.good').allTextContents()).toEqual(['alive', 'alive', 'alive']);
   expect(await page.locator('#ring text').allTextContents()).toContain(`${leader.name} (leader)`);
   expect(await page.locator('#ring circle.seat').count()).toBe(3);
@@ -58,28 +58,28 @@ test('the page shows the peers alive and who leads, and that one of them has die
   );
 
   await leader.kill();
-  await page.getByText('survives no failure now').waitFor({ timeout: looksMs });
-  await page.locator('#peers td.bad', { hasText: 'dead' }).waitFor({ timeout: looksMs });
-  await page.locator('#ring text', { hasText: '(leader)' }).waitFor({ timeout: looksMs });
+  await page.getByText('survives no failure now').waitFor({ timeout: pollMs });
+  await page.locator('#peers td.bad', { hasText: 'dead' }).waitFor({ timeout: pollMs });
+  await page.locator('#ring text', { hasText: '(leader)' }).waitFor({ timeout: pollMs });
   expect(await page.locator('#cells').textContent()).toContain(`${leader.name} is away`);
   await picture('one-dead');
 
   await leader.start();
-  await page.getByText('3 peers are one system, which survives 1 failure now.').waitFor({ timeout: looksMs });
+  await page.getByText('3 peers are one system, which survives 1 failure now.').waitFor({ timeout: pollMs });
   expect(complaints).toEqual([]);
 });
 
 test('the page shows the load over time, what the loops decided and why, and that one of them is held', async () => {
   const peer = processes.peers[0]!;
   const mark = page.locator('#load [data-number]').first();
-  await mark.hover({ timeout: looksMs });
-  await page.locator('#load div', { hasText: 'added, because it should have 3 copies' }).waitFor({ timeout: looksMs });
-  await page.locator('#decisions li', { hasText: 'repair' }).first().waitFor({ timeout: looksMs });
+  await mark.hover({ timeout: pollMs });
+  await page.locator('#load div', { hasText: 'added, because it should have 3 copies' }).waitFor({ timeout: pollMs });
+  await page.locator('#decisions li', { hasText: 'repair' }).first().waitFor({ timeout: pollMs });
   await page.locator('#peers').getByRole('link', { name: 'b', exact: true }).click();
-  await page.getByText('Decisions about b').waitFor({ timeout: looksMs });
+  await page.getByText('Decisions about b').waitFor({ timeout: pollMs });
 
   expect((await fetch(`http://${peer.http}/hold?loop=merge`, { method: 'POST' })).status).toBe(200);
-  await page.getByText('Held on all peers: merge. selfman resume lets them go on.').waitFor({ timeout: looksMs });
+  await page.getByText('Held on all peers: merge. selfman resume lets them go on.').waitFor({ timeout: pollMs });
   expect((await fetch(`http://${peer.http}/resume`, { method: 'POST' })).status).toBe(200);
   // The peers store their load once a minute.
   await page.locator('#load-legend', { hasText: /\d+ %/ }).waitFor({ timeout: 100_000 });
@@ -90,7 +90,7 @@ test('the page shows the load over time, what the loops decided and why, and tha
 test('it reads well in the dark and on a small screen', async () => {
   await page.emulateMedia({ colorScheme: 'dark' });
   await page.setViewportSize({ width: 390, height: 800 });
-  await page.locator('#peers td.good').first().waitFor({ timeout: looksMs });
+  await page.locator('#peers td.good').first().waitFor({ timeout: pollMs });
   const overflow = await page.evaluate(() => document.documentElement.scrollWidth - window.innerWidth);
   expect(overflow).toBeLessThanOrEqual(0);
   await picture('small-dark');
@@ -103,14 +103,14 @@ test('a page of another site cannot have the browser tell a peer to leave', asyn
     `<form method="post" action="http://${peer.http}/leave"><button>Win a prize</button></form>`,
   );
   await stranger.getByText('Win a prize').click();
-  await stranger.getByText('Rejected, because the request comes from another web site').waitFor({ timeout: looksMs });
+  await stranger.getByText('Rejected, because the request comes from another web site').waitFor({ timeout: pollMs });
   expect((await processes.status())?.peers.map(({ status }) => status)).toEqual(['alive', 'alive', 'alive']);
 });
 
 test('keys that are to have one copy do not hide how many failures the others survive', async () => {
   const [peer] = processes.peers;
-  const asked = await fetch(`http://${peer!.http}/replicas?prefix=one/&n=1`, { method: 'POST' });
-  expect(asked.status).toBe(200);
+  const sent = await fetch(`http://${peer!.http}/replicas?prefix=one/&n=1`, { method: 'POST' });
+  expect(sent.status).toBe(200);
   const text = '3 peers are one system, which survives 1 failure now, except for keys with a single copy.';
-  await page.getByText(text).waitFor({ timeout: looksMs });
+  await page.getByText(text).waitFor({ timeout: pollMs });
 });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { StatusReport } from '../../src/httpApi/index.ts';
 
 const readyMsMax = 30_000;
-const answerMsMax = 3_000;
+const responseMsMax = 3_000;
 
 export interface PeerOptions {
   readonly name: string;
@@ -114,7 +114,7 @@ export class PeerProcess {
   async status(): Promise<StatusReport | undefined> {
     if (!this.isRunning || this.isPaused) return undefined;
     try {
-      const response = await fetch(`http://${this.http}/status`, { signal: AbortSignal.timeout(answerMsMax) });
+      const response = await fetch(`http://${this.http}/status`, { signal: AbortSignal.timeout(responseMsMax) });
       return response.ok ? ((await response.json()) as StatusReport) : undefined;
     } catch {
       return undefined;

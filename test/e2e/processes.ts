@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import type { StatusReport } from '../../src/httpApi/index.ts';
 import { type Addresses, PeerProcess } from './peerProcess.ts';
 
-const lookEveryMs = 50;
+const pollMs = 50;
 
 /** Some peers of one system, each a process, in folders that go with them. */
 export class Processes {
@@ -83,13 +83,13 @@ export class Processes {
 }
 
 /** Asks again and again until there is an answer; fails with what was waited for. */
-export async function until<T>(what: string, look: () => Promise<T | undefined>, limitMs = 30_000): Promise<T> {
+export async function until<T>(what: string, poll: () => Promise<T | undefined>, limitMs = 30_000): Promise<T> {
   const deadline = performance.now() + limitMs;
   for (;;) {
-    const found = await look();
+    const found = await poll();
     if (found !== undefined) return found;
     if (performance.now() > deadline) throw new Error(`${what}: not within ${limitMs / 1000} s`);
-    await pause(lookEveryMs);
+    await pause(pollMs);
   }
 }
 

@@ -285,9 +285,9 @@ test.each(Object.keys(scripts))('every answer about %s is that of Redis', async 
   const [told, expected]: [string[], string[]] = [[], []];
   for (const line of scripts[name]!.trim().split('\n')) {
     const [who = '', ...words] = line.trim().split(' ');
-    const asked = words.join(' ');
-    told.push(`${line.trim()}: ${await ours.say(who, asked)}`);
-    expected.push(`${line.trim()}: ${await others.say(who, asked)}`);
+    const commandText = words.join(' ');
+    told.push(`${line.trim()}: ${await ours.say(who, commandText)}`);
+    expected.push(`${line.trim()}: ${await others.say(who, commandText)}`);
   }
   for (const clients of [ours, others]) clients.end();
   expect(told).toEqual(expected);

@@ -36,8 +36,8 @@ test.each(scripts)('every answer about %s is that of Redis', (_name, script) => 
 
 test('cells begin between the keys', async () => {
   for (const key of ['i', 'o', 't']) {
-    const answer = await fetch(`http://${processes.peers[0]!.http}/split?key=${key}`, { method: 'POST' });
-    expect(answer.status).toBe(200);
+    const response = await fetch(`http://${processes.peers[0]!.http}/split?key=${key}`, { method: 'POST' });
+    expect(response.status).toBe(200);
   }
 });
 

@@ -2,7 +2,7 @@ import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ViewedRun } from './viewedRun.ts';
 
-const looksMs = 60_000;
+const pollMs = 60_000;
 
 let viewed: ViewedRun;
 let page: Page;
@@ -54,12 +54,12 @@ function drawnRings(): Promise<string[][]> {
 
 function sizes(...wanted: number[]): Promise<void> {
   const drawn = async (): Promise<number[]> => (await drawnRings()).map(({ length }) => length).sort((a, b) => a - b);
-  return expect.poll(drawn, { timeout: looksMs }).toEqual(wanted) as unknown as Promise<void>;
+  return expect.poll(drawn, { timeout: pollMs }).toEqual(wanted) as unknown as Promise<void>;
 }
 
 function says(id: string, text: string | RegExp): Promise<void> {
   const said = (): Promise<string | null> => page.locator(`#${id}`).textContent();
-  return expect.poll(said, { timeout: looksMs }).toMatch(text) as unknown as Promise<void>;
+  return expect.poll(said, { timeout: pollMs }).toMatch(text) as unknown as Promise<void>;
 }
 
 function markOf(peer: string): Promise<string | null> {
@@ -73,7 +73,7 @@ function marks(...wanted: string[]): Promise<void> {
       ...new Set(await found.evaluateAll((peers) => peers.map((peer) => peer.getAttribute('data-mark')!))),
     ].sort();
   };
-  return expect.poll(drawn, { timeout: looksMs }).toEqual(wanted) as unknown as Promise<void>;
+  return expect.poll(drawn, { timeout: pollMs }).toEqual(wanted) as unknown as Promise<void>;
 }
 
 async function choose(peer: string): Promise<void> {
@@ -81,7 +81,7 @@ async function choose(peer: string): Promise<void> {
   await page.evaluate(() => window.scrollTo(0, 0));
 }
 
-function deed(name: string): Promise<void> {
+function clickAction(name: string): Promise<void> {
   return page.locator('#deeds').getByRole('button', { name }).click();
 }
 
@@ -96,7 +96,7 @@ test('two rings are two circles, and become one when they are introduced', async
   await page.selectOption('#speed', '0.001');
   twoRingsMs = Math.floor(Number.parseFloat((await page.locator('#time').textContent())!));
   await page.getByRole('button', { name: 'Introduce the rings' }).click();
-  await page.locator('#ring line.hangs').first().waitFor({ timeout: looksMs });
+  await page.locator('#ring line.hangs').first().waitFor({ timeout: pollMs });
   await viewed.picture('rings-merging');
   await page.selectOption('#speed', '5');
   await sizes(16);
@@ -108,15 +108,15 @@ test('two rings are two circles, and become one when they are introduced', async
 test('neighbours of a peer that crashes melt and freeze again, and it comes back', async () => {
   await page.selectOption('#speed', '1');
   await choose('p3');
-  await deed('Crash');
-  await expect.poll(() => markOf('p3'), { timeout: looksMs }).toBe('down');
-  await page.locator('#ring g[data-mark="liquid3"]').first().waitFor({ state: 'attached', timeout: looksMs });
+  await clickAction('Crash');
+  await expect.poll(() => markOf('p3'), { timeout: pollMs }).toBe('down');
+  await page.locator('#ring g[data-mark="liquid3"]').first().waitFor({ state: 'attached', timeout: pollMs });
   await says('nobody', /\d %/);
   await viewed.picture('rings-crashed');
   await page.selectOption('#speed', '5');
   await marks('down', 'solid');
   await sizes(15);
-  await deed('Start');
+  await clickAction('Start');
   await sizes(16);
   await marks('solid');
 });
@@ -149,17 +149,17 @@ test('what is parted makes two rings, and one again by itself when the network h
   await page.getByRole('button', { name: 'Add a peer' }).click();
   await sizes(11);
   await choose('p10');
-  await deed('Leave');
+  await clickAction('Leave');
   await sizes(10);
 });
 
 test('who is cut off loses all, is a ring by itself, and joins the others again', async () => {
   await choose('p2');
-  await deed('Cut off');
-  await deed('Pause');
+  await clickAction('Cut off');
+  await clickAction('Pause');
   await says('facts', 'paused, cut from 9 peers');
   expect(await page.locator('#ring line.cut').count()).toBe(9);
-  await expect.poll(() => markOf('p2'), { timeout: looksMs }).toBe('gas');
+  await expect.poll(() => markOf('p2'), { timeout: pollMs }).toBe('gas');
   await says('rings-count', '2');
   await viewed.picture('rings-cut');
   await page.getByRole('button', { name: 'Heal the network' }).click();
@@ -168,7 +168,7 @@ test('who is cut off loses all, is a ring by itself, and joins the others again'
 
 test('faults come by chance until they are stopped, and then all are in one ring again', async () => {
   await begin({ seed: 6, peers: 20, rings: 1, faults: 'chance' });
-  await page.locator('#ring g[data-mark="down"]').first().waitFor({ state: 'attached', timeout: looksMs });
+  await page.locator('#ring g[data-mark="down"]').first().waitFor({ state: 'attached', timeout: pollMs });
   await page.waitForTimeout(2_000);
   await viewed.picture('rings-chance');
   await page.getByRole('button', { name: 'Stop the faults' }).click();
@@ -197,7 +197,7 @@ test('branches stand outside the circle of fifty peers, and whom one can never t
     const hangs = await page.locator(`#ring line.hangs[data-from="${name}"]`).count();
     return { isNamed: name !== undefined, hangs, isApart: (await page.locator('#ring line.apart').count()) > 0 };
   };
-  await expect.poll(whatIsSeen, { timeout: looksMs }).toEqual({ isNamed: true, hangs: 1, isApart: true });
+  await expect.poll(whatIsSeen, { timeout: pollMs }).toEqual({ isNamed: true, hangs: 1, isApart: true });
   await viewed.picture('rings-fifty');
   await page.mouse.move(0, 0);
 });

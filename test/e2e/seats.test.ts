@@ -199,8 +199,8 @@ describe('seats inside of somebody’s program', () => {
   });
 
   test('a thread that dies of a bug is told of with its error', async () => {
-    const door = join(dist, 'peer/process/threads/peerThreads.js');
-    const { PeerThread } = (await import(door)) as typeof import('../../src/peer/process/threads/peerThreads.ts');
+    const entryPoint = join(dist, 'peer/process/threads/peerThreads.js');
+    const { PeerThread } = (await import(entryPoint)) as typeof import('../../src/peer/process/threads/peerThreads.ts');
     const broken = { options: { name: 'x/2' } } as ConstructorParameters<typeof PeerThread>[0];
     const ended = await new PeerThread(broken, () => {}).ended;
     expect(ended).toMatchObject({ kind: 'failed', reason: expect.stringMatching(/^its thread died: /) });
@@ -246,8 +246,8 @@ describe('numbers of seats', () => {
     await leaving.stop();
     const { child, ended } = begin('start', '--name', 'b', '--data', leaving.data, ...wordsOf(leaving));
     await until('an answer of the one seat', async () => {
-      const answer = await fetch(`http://${leaving.http}/ready`).catch(() => undefined);
-      return answer?.ok || undefined;
+      const response = await fetch(`http://${leaving.http}/ready`).catch(() => undefined);
+      return response?.ok || undefined;
     });
     child.kill('SIGTERM');
     expect((await ended).code).toBe(0);

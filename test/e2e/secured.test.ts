@@ -43,8 +43,8 @@ test('a client logs in with what user add printed, and does no more than its rol
 });
 
 test('without a login the page of a peer shows nothing, and a peer without the keys is refused', async () => {
-  const answer = await fetch(`http://127.0.0.1:${port + 2}/status`);
-  expect([answer.status, await answer.text()]).toEqual([401, expect.stringContaining('Log in')]);
+  const response = await fetch(`http://127.0.0.1:${port + 2}/status`);
+  expect([response.status, await response.text()]).toEqual([401, expect.stringContaining('Log in')]);
   const stranger = peers.spawn(
     'x',
     'start',

@@ -101,9 +101,9 @@ test('no log, page, metric, list of processes or backup has a password, a key or
   await peers.selfman('a', 'backup', 'all.backup');
   const commands = [['status', '--json'], ['audit'], ['decisions'], ['user', 'list'], ['components']];
   const shown = await Promise.all(commands.map((words) => peers.selfman('a', ...words)));
-  const asked = [['CONFIG', 'GET', '*'], ['INFO'], ['CLIENT', 'LIST'], ['ACL', 'LIST'], ['AUTH', 'shop', 'x']];
+  const requests = [['CONFIG', 'GET', '*'], ['INFO'], ['CLIENT', 'LIST'], ['ACL', 'LIST'], ['AUTH', 'shop', 'x']];
   const told = await Promise.all(
-    asked.map((words) =>
+    requests.map((words) =>
       peers.selfman('a', 'redis', '-h', '127.0.0.1', '-p', String(port + 1), ...words).catch(String),
     ),
   );

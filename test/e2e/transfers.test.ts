@@ -80,23 +80,23 @@ test('a long backup is restored from a pipe without a second copy, and one that 
   for (let i = 0; i < 80; i++) await store.set(`large:${i}`, Buffer.alloc(2 ** 20, i));
   await shell('selfman backup all.backup');
   await store.flushall();
-  const withoutRoom = { TMPDIR: '/nonexistent' };
-  expect((await shell('head -c 1000000 all.backup | selfman restore -', withoutRoom)).errors).toMatch(
+  const withFullDisk = { TMPDIR: '/nonexistent' };
+  expect((await shell('head -c 1000000 all.backup | selfman restore -', withFullDisk)).errors).toMatch(
     /is incomplete.* Nothing was written/,
   );
   expect(await store.dbsize()).toBe(0);
-  const cut = await shell('head -c 75000000 all.backup | selfman restore -', withoutRoom);
+  const cut = await shell('head -c 75000000 all.backup | selfman restore -', withFullDisk);
   expect(cut).toMatchObject({
     code: 1,
     errors: expect.stringMatching(/is incomplete: .*\. At least \d+ keys have been written.*--into-filled/),
   });
-  expect(await shell('cat all.backup | selfman restore - --into-filled', withoutRoom)).toMatchObject({ code: 0 });
+  expect(await shell('cat all.backup | selfman restore - --into-filled', withFullDisk)).toMatchObject({ code: 0 });
   expect([await store.dbsize(), (await store.getBuffer('large:79'))?.equals(Buffer.alloc(2 ** 20, 79))]).toEqual([
     80,
     true,
   ]);
-  expect((await shell('yes | selfman restore -', withoutRoom)).errors).toMatch(/is not a backup/);
-  expect((await shell('yes | selfman import -', withoutRoom)).errors).toMatch(/at least 10000 invalid rows/);
+  expect((await shell('yes | selfman restore -', withFullDisk)).errors).toMatch(/is not a backup/);
+  expect((await shell('yes | selfman import -', withFullDisk)).errors).toMatch(/at least 10000 invalid rows/);
 });
 
 test('selfman watch does not grow while its reader stalls, and reports what it has missed', async () => {

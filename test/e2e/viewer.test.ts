@@ -3,7 +3,7 @@ import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ViewedRun } from './viewedRun.ts';
 
-const looksMs = 60_000;
+const pollMs = 60_000;
 
 let viewed: ViewedRun;
 let page: Page;
@@ -30,10 +30,10 @@ function drawnRing(): Promise<string[]> {
 }
 
 function ringIs(...names: string[]): Promise<void> {
-  return expect.poll(drawnRing, { timeout: looksMs }).toEqual(names) as unknown as Promise<void>;
+  return expect.poll(drawnRing, { timeout: pollMs }).toEqual(names) as unknown as Promise<void>;
 }
 
-function deed(peer: string, name: string): Promise<void> {
+function clickAction(peer: string, name: string): Promise<void> {
   return page.locator(`#peers tr[data-peer="${peer}"]`).getByRole('button', { name }).click();
 }
 
@@ -56,23 +56,23 @@ test.each([
 test('peers become a ring in the browser; one is crashed and the ring closes around it; it comes back', async () => {
   await page.selectOption('#speed', '5');
   await ringIs('a', 'b', 'c', 'd', 'e');
-  await page.getByText(/\d\d commands done/).waitFor({ timeout: looksMs });
+  await page.getByText(/\d\d commands done/).waitFor({ timeout: pollMs });
   await viewed.picture('viewer-whole');
 
-  await deed('c', 'Crash');
-  await page.locator('#ring circle.seat.bad').waitFor({ timeout: looksMs });
+  await clickAction('c', 'Crash');
+  await page.locator('#ring circle.seat.bad').waitFor({ timeout: pollMs });
   await ringIs('a', 'b', 'd', 'e');
   await viewed.picture('viewer-crashed');
 
-  await deed('c', 'Start');
+  await clickAction('c', 'Start');
   await ringIs('a', 'b', 'c', 'd', 'e');
 });
 
 test('a peer is cut off, which shows, and the network heals', async () => {
-  await deed('b', 'Cut off');
+  await clickAction('b', 'Cut off');
   expect(await page.locator('#ring line.cut').count()).toBe(4);
   await expect
-    .poll(() => page.locator('#peers tr[data-peer="b"]').textContent(), { timeout: looksMs })
+    .poll(() => page.locator('#peers tr[data-peer="b"]').textContent(), { timeout: pollMs })
     .toContain('a, c');
   await viewed.picture('viewer-cut');
   await page.getByRole('button', { name: 'Heal the network' }).click();
@@ -81,7 +81,7 @@ test('a peer is cut off, which shows, and the network heals', async () => {
 
 test('time can be gone back in and stepped through, and what clients saw is judged', async () => {
   await page.getByRole('button', { name: 'Check history' }).click();
-  await page.getByText('the history so far is linearizable').waitFor({ timeout: looksMs });
+  await page.getByText('the history so far is linearizable').waitFor({ timeout: pollMs });
   await page.locator('#slider').fill('4000');
   await expect.poll(() => page.locator('#time').textContent()).toBe('4000.000 ms');
   const before = await page.locator('#trace tr').first().textContent();
@@ -93,7 +93,7 @@ test('time can be gone back in and stepped through, and what clients saw is judg
   await page.selectOption('#filter', '');
   await page.selectOption('#speed', '0.001');
   await page.getByRole('button', { name: 'Play' }).click();
-  await page.locator('#ring circle.message').first().waitFor({ timeout: looksMs });
+  await page.locator('#ring circle.message').first().waitFor({ timeout: pollMs });
   await viewed.picture('viewer-messages');
 });
 

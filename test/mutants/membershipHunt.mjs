@@ -1,7 +1,7 @@
 // Tells a story about membership on a build: node membershipHunt.mjs DIST STORY SEEDS, with the seeds from 1 on.
 // Prints one line of JSON: how many seeds it told it with, and what the last of them violated, if it did.
 import { pathToFileURL } from 'node:url';
-import { MembershipTown, openBuild } from '../../bench/overlay/membershipTown.mjs';
+import { MembershipCluster, openBuild } from '../../bench/overlay/membershipCluster.mjs';
 
 const [dist, name, count] = process.argv.slice(2);
 const build = await openBuild(pathToFileURL(`${dist}/`));
@@ -11,15 +11,15 @@ function must(isSo, text) {
   if (!isSo) throw new Error(text);
 }
 
-function townOf(seed, peers) {
-  const town = new MembershipTown(build, seed);
-  town.grow(peers, { atOnce: 1, pauseMs: 50 });
-  town.universe.runFor(5_000);
-  town.changes = new Map(town.residents.map((resident) => [resident, 0]));
-  town.onView = (resident, view, before) => {
-    if (deadTo({ view }) !== deadTo({ view: before })) town.changes.set(resident, town.changes.get(resident) + 1);
+function clusterOf(seed, peers) {
+  const cluster = new MembershipCluster(build, seed);
+  cluster.grow(peers, { atOnce: 1, pauseMs: 50 });
+  cluster.universe.runFor(5_000);
+  cluster.changes = new Map(cluster.residents.map((resident) => [resident, 0]));
+  cluster.onView = (resident, view, before) => {
+    if (deadTo({ view }) !== deadTo({ view: before })) cluster.changes.set(resident, cluster.changes.get(resident) + 1);
   };
-  return town;
+  return cluster;
 }
 
 function deadTo({ view }) {
@@ -27,14 +27,14 @@ function deadTo({ view }) {
   return dead.map((peer) => peer.name).join(' ');
 }
 
-function crash(town, numbers) {
-  for (const number of numbers) town.residents[number].host.crash();
+function crash(cluster, numbers) {
+  for (const number of numbers) cluster.residents[number].host.crash();
 }
 
 /** All who run count these, and nobody else, as dead, after this number of agreements. */
-function mustHaveCut(town, numbers, agreements) {
+function mustHaveCut(cluster, numbers, agreements) {
   const names = numbers.map((number) => `p${number}`).sort();
-  for (const resident of town.alive) {
+  for (const resident of cluster.alive) {
     const dead = deadTo(resident).split(' ').sort().join(' ');
     must(dead === names.join(' '), `MEM-6: to ${resident.name} those dead are ${dead}, not ${names}`);
     const { number } = resident.view;
@@ -42,8 +42,8 @@ function mustHaveCut(town, numbers, agreements) {
   }
 }
 
-function mustAllBeThere(town) {
-  for (const { name: to, view } of town.alive) {
+function mustAllBeThere(cluster) {
+  for (const { name: to, view } of cluster.alive) {
     for (const peer of view.peers) must(peer.status === 'alive', `MEM-2: to ${to} ${peer.name} is ${peer.status}`);
     must(view.number === 0, `MEM-6: ${to} has seen a cut`);
   }
@@ -51,47 +51,47 @@ function mustAllBeThere(town) {
 
 const stories = {
   blackout(seed) {
-    const town = townOf(seed, 40);
+    const cluster = clusterOf(seed, 40);
     const crashed = [3, 9, 14, 22, 31, 38];
-    crash(town, crashed);
-    town.universe.runFor(12_000);
-    mustHaveCut(town, crashed, 1);
-    for (const resident of town.alive) must(town.changes.get(resident) === 1, `MEM-9: ${resident.name} saw two cuts`);
-    return town;
+    crash(cluster, crashed);
+    cluster.universe.runFor(12_000);
+    mustHaveCut(cluster, crashed, 1);
+    for (const resident of cluster.alive) must(cluster.changes.get(resident) === 1, `MEM-9: ${resident.name} saw two cuts`);
+    return cluster;
   },
   neighbours(seed) {
-    const town = townOf(seed, 5);
-    crash(town, [1, 4]);
-    town.universe.runFor(12_000);
-    mustHaveCut(town, [1, 4], 1);
-    return town;
+    const cluster = clusterOf(seed, 5);
+    crash(cluster, [1, 4]);
+    cluster.universe.runFor(12_000);
+    mustHaveCut(cluster, [1, 4], 1);
+    return cluster;
   },
   stall(seed) {
-    const town = townOf(seed, 7);
+    const cluster = clusterOf(seed, 7);
     for (const number of [2, 5]) {
-      town.residents[number].host.stall(1_500);
-      town.universe.runFor(6_000);
+      cluster.residents[number].host.stall(1_500);
+      cluster.universe.runFor(6_000);
     }
-    mustAllBeThere(town);
-    return town;
+    mustAllBeThere(cluster);
+    return cluster;
   },
   deaf(seed) {
-    const town = townOf(seed, 3);
-    const { network } = town.universe;
-    for (const number of [0, 2]) network.cutOneWay(town.residents[number].host, town.residents[1].host);
-    town.universe.runFor(6_000);
-    for (const number of [0, 2]) must(deadTo(town.residents[number]) === 'p1', `MEM-6: to p${number} p1 is not dead`);
-    return town;
+    const cluster = clusterOf(seed, 3);
+    const { network } = cluster.universe;
+    for (const number of [0, 2]) network.cutOneWay(cluster.residents[number].host, cluster.residents[1].host);
+    cluster.universe.runFor(6_000);
+    for (const number of [0, 2]) must(deadTo(cluster.residents[number]) === 'p1', `MEM-6: to p${number} p1 is not dead`);
+    return cluster;
   },
   'second blackout'(seed) {
-    const town = townOf(seed, 7);
-    crash(town, [3]);
-    town.universe.runFor(8_000);
-    mustHaveCut(town, [3], 1);
-    crash(town, [5]);
-    town.universe.runFor(8_000);
-    mustHaveCut(town, [3, 5], 2);
-    return town;
+    const cluster = clusterOf(seed, 7);
+    crash(cluster, [3]);
+    cluster.universe.runFor(8_000);
+    mustHaveCut(cluster, [3], 1);
+    crash(cluster, [5]);
+    cluster.universe.runFor(8_000);
+    mustHaveCut(cluster, [3, 5], 2);
+    return cluster;
   },
 };
 

@@ -21,7 +21,7 @@ const readyMsMax = 60_000;
 /** Peers die at the failpoint that this file names. */
 const marks = join(mkdtempSync(join(tmpdir(), 'selfman-marks-')), 'failpoint');
 let processes: Processes;
-let deeds = 0;
+let operations = 0;
 
 beforeAll(async () => {
   processes = await Processes.start(4, ['--member-dead-ms', String(memberDeadMs)], { SELFMAN_DIE_AT: marks });
@@ -80,8 +80,8 @@ async function replaceMember(): Promise<void> {
 
 /** Splits a cell, and makes one of the two again. Who dies of it answers nobody. */
 async function mergeAgain(): Promise<void> {
-  await ask('POST', `/split?key=s${++deeds}`);
-  await Promise.race([ask('POST', `/merge?key=s${deeds}`), pause(3_000)]);
+  await ask('POST', `/split?key=s${++operations}`);
+  await Promise.race([ask('POST', `/merge?key=s${operations}`), pause(3_000)]);
 }
 
 /** Has another member of the first cell lead it. */
@@ -93,18 +93,18 @@ async function handOver(): Promise<void> {
 
 /** What leads to each kind of step. */
 const triggers: Readonly<Record<string, () => Promise<unknown>>> = {
-  split: () => ask('POST', `/split?key=s${++deeds}`),
+  split: () => ask('POST', `/split?key=s${++operations}`),
   merge: mergeAgain,
   members: replaceMember,
   lead: handOver,
   snapshot: replaceMember,
-  commit: () => redis('MSET', `a${++deeds}`, 'both', `z${deeds}`, 'both'),
+  commit: () => redis('MSET', `a${++operations}`, 'both', `z${operations}`, 'both'),
   checkpoint: () => pause(500),
   backup: () => run('node', [program, 'backup', backupFile(), '--data', processes.folder]).catch(String),
 };
 
 function backupFile(): string {
-  return join(processes.folder, `${++deeds}.backup`);
+  return join(processes.folder, `${++operations}.backup`);
 }
 
 /** Does what leads to the step until somebody has died there; all who get there die. How many did. */
@@ -156,7 +156,7 @@ describe('every peer that reaches a step dies there', () => {
       await swarm.stop();
       for (const peer of processes.peers) expect(await swarm.readAll(peer.redis)).toBeGreaterThan(0);
       expect(checkLinearizable(swarm.history)).toEqual([]);
-      for (let n = 1; n <= deeds; n++) {
+      for (let n = 1; n <= operations; n++) {
         // What was written to two cells at once is in both or in neither.
         const both = await redis('MGET', `a${n}`, `z${n}`);
         expect(['both\nboth\n', '\n\n']).toContain(both);

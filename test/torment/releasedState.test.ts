@@ -4,7 +4,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { builtCommit } from '../../bench/builtCommit.mjs';
 import { type Bytes, fullRange, type Key, type Range } from '../../src/base/index.ts';
 import { type Command, type Edit, type SimpleCommand, sessionNameOf } from '../../src/command/index.ts';
-import type { Deed } from '../../src/simulator/observedState.ts';
+import type { AppliedEntry } from '../../src/simulator/observedState.ts';
 import { runSeed } from '../../src/simulator/run.ts';
 import { scenarios } from '../../src/simulator/scenario.ts';
 import { type CellState, makeState, stateRanges } from '../../src/state/index.ts';
@@ -39,19 +39,19 @@ class Replay {
   }
 
   /** Does what an entry does, and returns what came of it. */
-  follow(deed: Deed): unknown {
-    const { state } = this.#cells.get(deed.cell)!;
-    switch (deed.kind) {
+  follow(entry: AppliedEntry): unknown {
+    const { state } = this.#cells.get(entry.cell)!;
+    switch (entry.kind) {
       case 'apply':
-        return state.apply(deed.position, deed.batch);
+        return state.apply(entry.position, entry.batch);
       case 'skip':
-        return state.skip(deed.position, deed.now);
+        return state.skip(entry.position, entry.now);
       case 'raise':
-        return state.raise(deed.position, deed.level);
+        return state.raise(entry.position, entry.level);
       case 'split':
-        return this.#split(deed);
+        return this.#split(entry);
       case 'unite':
-        return this.#unite(deed);
+        return this.#unite(entry);
     }
   }
 
@@ -71,7 +71,7 @@ class Replay {
     this.#cells.set(cell, { state: this.#make({ storage: this.#storage, cell, range }), range });
   }
 
-  #split({ cell, position, upper }: Deed & { kind: 'split' }): void {
+  #split({ cell, position, upper }: AppliedEntry & { kind: 'split' }): void {
     this.checkpoint();
     const lower = this.#cells.get(cell)!;
     const { past, clear, rows } = lower.state.split(position, upper);
@@ -82,7 +82,7 @@ class Replay {
     lower.range = { from: lower.range.from, to: upper.from };
   }
 
-  #unite({ cell, position, upper: name }: Deed & { kind: 'unite' }): void {
+  #unite({ cell, position, upper: name }: AppliedEntry & { kind: 'unite' }): void {
     this.checkpoint();
     const [lower, upper] = [this.#cells.get(cell)!, this.#cells.get(name)!];
     lower.state.examine(upper.state);
@@ -111,14 +111,14 @@ describe.each(releases)('at feature level $level this build computes what $commi
   test.each(['cells', 'transfers', 'eager'])('logs of simulated systems, scenario %s', (name) => {
     const scenario = scenarios.find((one) => one.name === name)!;
     for (const seed of [1, 2]) {
-      const deeds: Deed[] = [];
+      const entries: AppliedEntry[] = [];
       const program = { upgradesFromMs: Number.POSITIVE_INFINITY, releasedLevel: level };
-      runSeed(scenario, seed, { ...program, onDeed: (deed) => deeds.push(deed) });
-      expect(Math.max(0, ...deeds.map((deed) => (deed.kind === 'raise' ? deed.level : 0)))).toBe(level);
-      expect(deeds.length).toBeGreaterThan(100);
+      runSeed(scenario, seed, { ...program, onApplied: (entry) => entries.push(entry) });
+      expect(Math.max(0, ...entries.map((entry) => (entry.kind === 'raise' ? entry.level : 0)))).toBe(level);
+      expect(entries.length).toBeGreaterThan(100);
       const [released, current] = [new Replay(makeReleased), new Replay(makeState)];
-      deeds.forEach((deed, i) => {
-        expect(current.follow(deed)).toEqual(released.follow(deed));
+      entries.forEach((entry, i) => {
+        expect(current.follow(entry)).toEqual(released.follow(entry));
         if (i % checkpointEvery === 0) expect(current.checkpoint()).toEqual(released.checkpoint());
       });
       expect(current.checkpoint()).toEqual(released.checkpoint());

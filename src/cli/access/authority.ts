@@ -3,8 +3,8 @@ import type { RotationReport } from '../../httpApi/index.ts';
 import { type Authorities, createAuthority, readKeys, textOfAuthorities } from '../../security/index.ts';
 import { readAuthorityFile } from '../authorityFile.ts';
 import { Exit } from '../exit.ts';
-import { answerTo, dataWords, fetchJson, type PeerFlags, presentPeers } from '../httpClient.ts';
-import { wholeLookMs, wholeMsMax } from '../limits.ts';
+import { fetchText, dataWords, fetchJson, type PeerFlags, presentPeers } from '../httpClient.ts';
+import { statusPollMs, wholeMsMax } from '../limits.ts';
 import { makeOutputPrivate } from '../privateOutput.ts';
 
 interface AuthorityFlags {
@@ -43,7 +43,7 @@ export async function rotate(flags: PeerFlags & { readonly ca?: string }): Promi
   const given = flags.ca === undefined ? '' : readAuthorityFile(flags.ca);
   if (flags.ca !== undefined && given.trim() === '')
     throw new Exit(2, `${flags.ca} is empty. Use what selfman ca --new prints.`);
-  console.error((await (await answerTo('/authority', flags, 'POST', Buffer.from(given))).text()).trim());
+  console.error((await (await fetchText('/authority', flags, 'POST', Buffer.from(given))).text()).trim());
   await untilRotated(flags);
   const where = dataWords(flags);
   console.log(
@@ -55,7 +55,7 @@ export async function rotate(flags: PeerFlags & { readonly ca?: string }): Promi
 
 async function untilRotated(flags: PeerFlags): Promise<void> {
   const endMs = performance.now() + wholeMsMax;
-  for (let told = ''; performance.now() < endMs; await pause(wholeLookMs)) {
+  for (let told = ''; performance.now() < endMs; await pause(statusPollMs)) {
     const report = await fetchJson<RotationReport>('/authority', flags).catch((error: unknown) => {
       if (error instanceof Exit && error.code === 3) return error.message;
       throw error;

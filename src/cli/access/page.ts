@@ -77,14 +77,14 @@ async function pass(request: IncomingMessage, response: ServerResponse, url: str
   response.once('close', () => gone.abort());
   try {
     const body = method === 'GET' || method === 'HEAD' ? {} : { body: await buffer(request) };
-    const answer = await fetchPeer(`${url}${path}`, { method, ...body, signal: gone.signal });
-    response.writeHead(answer.status, {
-      'content-type': answer.headers.get('content-type') ?? 'text/plain',
+    const upstream = await fetchPeer(`${url}${path}`, { method, ...body, signal: gone.signal });
+    response.writeHead(upstream.status, {
+      'content-type': upstream.headers.get('content-type') ?? 'text/plain',
       'referrer-policy': 'same-origin',
     });
-    if (answer.body === null) response.end();
+    if (upstream.body === null) response.end();
     else
-      Readable.fromWeb(answer.body as ReadableStream)
+      Readable.fromWeb(upstream.body as ReadableStream)
         .on('error', () => response.destroy())
         .pipe(response);
   } catch (error) {

@@ -17,7 +17,7 @@ interface AddFlags extends PeerFlags {
 }
 
 const passwordBytes = 24;
-const deeds: Readonly<Record<Role, string>> = {
+const roleRights: Readonly<Record<Role, string>> = {
   read: 'read',
   write: 'read and write',
   operate: 'read and write, and operate the system with,',
@@ -32,9 +32,9 @@ export async function addUser(name: string, flags: AddFlags): Promise<void> {
   const patterns = (flags.keys ?? '*').split(',').map((pattern) => `~${pattern}`);
   const rules = ['reset', 'on', `>${password}`, '&*', ...patterns, ...rulesOfRole[role]];
   const report = await fetchJson<StatusReport>('/status', flags);
-  const [address] = await asked(report, flags, ['ACL', 'SETUSER', name, ...rules]);
+  const [address] = await sendCommand(report, flags, ['ACL', 'SETUSER', name, ...rules]);
   const which = flags.keys === undefined ? 'all keys' : `the keys ${flags.keys.replaceAll(',', ', ')}`;
-  console.log(`User ${name} can ${deeds[role]} ${which}. The password is shown once:`);
+  console.log(`User ${name} can ${roleRights[role]} ${which}. The password is shown once:`);
   console.log(`rediss://${name}:${password}@${announcedAddress(report, address)}`);
   console.log(`Clients also need the certificate of the system: selfman ca${dataWords(flags)} > selfman-ca.pem`);
   console.log(`For commands from another machine: selfman login ${loginLine(name, password, report)}`);
@@ -42,7 +42,7 @@ export async function addUser(name: string, flags: AddFlags): Promise<void> {
 
 export async function removeUser(name: string, flags: PeerFlags): Promise<void> {
   const report = await fetchJson<StatusReport>('/status', flags);
-  const [, reply] = await asked(report, flags, ['ACL', 'DELUSER', name]);
+  const [, reply] = await sendCommand(report, flags, ['ACL', 'DELUSER', name]);
   if (reply.kind === 'integer' && reply.text === '0') throw new Exit(1, `There is no user ${name}.`);
   console.log(`User ${name} is removed, and its clients are disconnected.`);
 }
@@ -50,7 +50,7 @@ export async function removeUser(name: string, flags: PeerFlags): Promise<void> 
 /** Prints each user with its rules, as Redis writes them, but without hashes of passwords. */
 export async function listUsers(flags: PeerFlags & { readonly json?: boolean }): Promise<void> {
   const report = await fetchJson<StatusReport>('/status', flags);
-  const [, reply] = await asked(report, flags, ['ACL', 'LIST']);
+  const [, reply] = await sendCommand(report, flags, ['ACL', 'LIST']);
   const lines =
     reply.kind === 'list' ? reply.items.flatMap((one) => (one.kind === 'bulk' ? one.bytes.toString() : [])) : [];
   const users = lines.map((line) => {
@@ -62,7 +62,7 @@ export async function listUsers(flags: PeerFlags & { readonly json?: boolean }):
 }
 
 /** Sends a command to a peer as this machine's user. Returns the address too. */
-async function asked(
+async function sendCommand(
   report: StatusReport,
   flags: PeerFlags,
   words: Words,

@@ -1,5 +1,5 @@
 import type { AppReport, CertificateReport } from '../../httpApi/index.ts';
-import { answerTo, type PeerFlags, presentPeers } from '../httpClient.ts';
+import { fetchText, type PeerFlags, presentPeers } from '../httpClient.ts';
 
 const usualPorts = ['80', '443'];
 
@@ -7,7 +7,7 @@ const usualPorts = ['80', '443'];
 export async function addressesOf(app: AppReport, flags: PeerFlags): Promise<readonly string[]> {
   const hasDomains = app.services.some(({ domains }) => domains.length > 0);
   // The address is still of use without its scheme being certain.
-  const response = hasDomains ? await answerTo('/certificates', flags).catch(() => undefined) : undefined;
+  const response = hasDomains ? await fetchText('/certificates', flags).catch(() => undefined) : undefined;
   const certificates = ((await response?.json()) ?? []) as readonly CertificateReport[];
   return addressesWith(app, certificates, flags.http === undefined && presentPeers(flags.data).length > 0);
 }

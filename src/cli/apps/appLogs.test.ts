@@ -15,5 +15,5 @@ test('a user without the permission gets the refusal, not an empty log', async (
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const flags = { http: `127.0.0.1:${(server.address() as AddressInfo).port}`, data: '/no such folder' };
   const logs = new AppLogs('shop', undefined, { lines: 5, sinceMs: 0 }, flags);
-  await expect(logs.look(() => undefined)).rejects.toThrow(refusal);
+  await expect(logs.poll(() => undefined)).rejects.toThrow(refusal);
 });

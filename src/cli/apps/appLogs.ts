@@ -2,7 +2,7 @@ import { refusalIn } from '../../httpApi/client/index.ts';
 import type { LogReport, PeerReport, StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, type PeerFlags, urlOf } from '../httpClient.ts';
-import { answerMsMax } from '../limits.ts';
+import { responseMsMax } from '../limits.ts';
 import { fetchPeer } from '../peerLogin.ts';
 
 interface PeerLog extends LogReport {
@@ -44,7 +44,7 @@ export class AppLogs {
   readonly #name: string;
   readonly #isWanted: (id: string) => boolean;
   readonly #window: LogWindow;
-  #hasLooked = false;
+  #hasPolled = false;
   readonly #flags: PeerFlags;
   /** How many bytes of each log were shown, for each peer that has answered. */
   readonly #shown = new Map<string, Map<string, number>>();
@@ -62,14 +62,14 @@ export class AppLogs {
    * Prints the new lines since the last look, sorted by time, each with its time, instance and peer. Returns whether
    * there are logs.
    */
-  async look(say: (line: string) => void): Promise<boolean> {
+  async poll(say: (line: string) => void): Promise<boolean> {
     const { peers } = await fetchJson<StatusReport>('/status', this.#flags);
     const logs = (await Promise.all(peers.map((peer) => this.#logsOf(peer)))).flat();
     const lines = (await Promise.all(logs.map((log) => this.#linesOf(log)))).flat();
     lines.sort((a, b) => (a.time < b.time ? -1 : a.time > b.time ? 1 : 0));
     const recent = lines.filter(({ time }) => !(Date.parse(time) < this.#window.sinceMs));
-    const shown = this.#hasLooked ? recent : recent.slice(Math.max(0, recent.length - this.#window.lines));
-    this.#hasLooked = true;
+    const shown = this.#hasPolled ? recent : recent.slice(Math.max(0, recent.length - this.#window.lines));
+    this.#hasPolled = true;
     for (const { time, text } of shown) say(`${time.slice(0, -1).replace('T', ' ')} ${text}`);
     return logs.length > 0;
   }
@@ -110,9 +110,9 @@ export class AppLogs {
 /** Undefined if the peer does not answer, or has no such log any more. Throws an `Exit` if it forbids the request. */
 async function bytesAt(url: string): Promise<Buffer | undefined> {
   try {
-    const answer = await fetchPeer(url, { signal: AbortSignal.timeout(answerMsMax) });
-    if (answer.status === 403) throw new Exit(1, await refusalIn(answer));
-    return answer.ok ? Buffer.from(await answer.arrayBuffer()) : undefined;
+    const response = await fetchPeer(url, { signal: AbortSignal.timeout(responseMsMax) });
+    if (response.status === 403) throw new Exit(1, await refusalIn(response));
+    return response.ok ? Buffer.from(await response.arrayBuffer()) : undefined;
   } catch (error) {
     if (error instanceof Exit) throw error;
     return undefined;

@@ -4,8 +4,8 @@ import { minuteText, shellWord } from '../../hosting/index.ts';
 import type { AppReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { table } from '../format.ts';
-import { answerTo, fetchJson, type PeerFlags } from '../httpClient.ts';
-import { logLinesDefault, logLookMs } from '../limits.ts';
+import { fetchText, fetchJson, type PeerFlags } from '../httpClient.ts';
+import { logLinesDefault, logPollMs } from '../limits.ts';
 import { fetchPeer } from '../peerLogin.ts';
 import { addressesOf } from './appAddress.ts';
 import { AppLogs, sinceMsOf } from './appLogs.ts';
@@ -97,8 +97,8 @@ const done = { start: 'starts', stop: 'stops', restart: 'restarts, one instance 
 /** Sends a change to the system, and returns what came of it. */
 export async function change(path: string, flags: PeerFlags, body?: string, method: 'POST' | 'DELETE' = 'POST') {
   const bytes = body === undefined ? undefined : new TextEncoder().encode(body);
-  const answer = await answerTo(path, flags, method, bytes, deployKeyIn(flags.data));
-  return (await answer.json()) as {
+  const text = await fetchText(path, flags, method, bytes, deployKeyIn(flags.data));
+  return (await text.json()) as {
     readonly release?: number;
     readonly instances?: Range;
     readonly unused?: readonly string[];
@@ -123,11 +123,11 @@ export async function rollback(name: string, { to, ...flags }: PeerFlags & { rea
 }
 
 /** Sets numbers of instances, such as `web=3-40`. */
-export async function scale(name: string, wishes: readonly string[], flags: PeerFlags): Promise<void> {
-  for (const wish of wishes) {
-    const [service = '', instances = ''] = wish.split('=');
+export async function scale(name: string, assignments: readonly string[], flags: PeerFlags): Promise<void> {
+  for (const assignment of assignments) {
+    const [service = '', instances = ''] = assignment.split('=');
     if (instances === '')
-      throw new Exit(2, `Invalid number of instances: ${wish}. Write SERVICE=NUMBER, such as web=3-10.`);
+      throw new Exit(2, `Invalid number of instances: ${assignment}. Write SERVICE=NUMBER, such as web=3-10.`);
     const given = await change(`/apps/${name}/scale?${new URLSearchParams({ service, instances })}`, flags);
     const { min, max } = given.instances!;
     const range = min === max ? `${min}` : `${min}-${max}`;
@@ -186,13 +186,13 @@ export async function logs(
   const byDefault = since !== undefined ? Number.POSITIVE_INFINITY : follow ? 0 : logLinesDefault;
   const sinceMs = since === undefined ? 0 : sinceMsOf(since, Date.now());
   const all = new AppLogs(name, part, { lines: lines ?? byDefault, sinceMs }, flags);
-  const hasLogs = await all.look(console.log);
+  const hasLogs = await all.poll(console.log);
   // Logs stay for some time after their application was removed.
   if (!hasLogs) await appNamed(name, flags);
   if (!hasLogs && !follow && part !== undefined) throw new Exit(1, `${name} has no logs of ${part}.`);
   while (follow) {
-    await pause(logLookMs);
-    await all.look(console.log);
+    await pause(logPollMs);
+    await all.poll(console.log);
   }
 }
 

@@ -1,7 +1,7 @@
 import { minuteText } from '../../hosting/index.ts';
 import type { CertificateReport } from '../../httpApi/index.ts';
 import { table } from '../format.ts';
-import { answerTo, fetchJson, type PeerFlags } from '../httpClient.ts';
+import { fetchText, fetchJson, type PeerFlags } from '../httpClient.ts';
 import { textIn } from './appFolder.ts';
 import { deployKeyIn } from './deployKey.ts';
 
@@ -9,7 +9,7 @@ const letsEncrypt = 'https://acme-v02.api.letsencrypt.org/directory';
 
 function put(path: string, value: object, flags: PeerFlags): Promise<Response> {
   const body = new TextEncoder().encode(JSON.stringify(value));
-  return answerTo(path, flags, 'PUT', body, { ...deployKeyIn(flags.data), 'content-type': 'application/json' });
+  return fetchText(path, flags, 'PUT', body, { ...deployKeyIn(flags.data), 'content-type': 'application/json' });
 }
 
 export async function setCertificate(
@@ -22,7 +22,7 @@ export async function setCertificate(
 }
 
 export async function removeCertificate(domain: string, flags: PeerFlags): Promise<void> {
-  await answerTo(`/certificates/${encodeURIComponent(domain)}`, flags, 'DELETE', undefined, deployKeyIn(flags.data));
+  await fetchText(`/certificates/${encodeURIComponent(domain)}`, flags, 'DELETE', undefined, deployKeyIn(flags.data));
   console.log(
     `The certificate of ${domain} is removed. After certificate request, a domain of a service gets a new one.`,
   );

@@ -23,7 +23,7 @@ export async function followLines(
   form?: Form,
   begun?: (id: string, url: string) => void,
 ): Promise<Extract<DeployLine, { readonly kind: 'release' | 'exit' | 'error' }>> {
-  const { response, url } = await firstAnswer(path, method, flags, form);
+  const { response, url } = await firstResponse(path, method, flags, form);
   if (!response.ok) throw new Exit(response.status === 400 ? 2 : 1, await refusalIn(response));
   for await (const line of linesOf(response)) {
     if (line.kind === 'text') process.stdout.write(line.text);
@@ -60,7 +60,7 @@ export async function* linesOf(response: Response, silentMsMax = heartbeatMsMax)
   }
 }
 
-async function firstAnswer(
+async function firstResponse(
   path: string,
   method: 'PUT' | 'POST',
   flags: PeerFlags,

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { AppReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
-import { deployLookMs, deployMsMax, peersFollowMs } from '../limits.ts';
+import { deployPollMs, deployMsMax, peersFollowMs } from '../limits.ts';
 import { addressesOf } from './appAddress.ts';
 
 type Rollout = NonNullable<AppReport['rollout']>;
@@ -33,7 +33,7 @@ export async function followRollout(name: string, release: number, flags: PeerFl
 async function waitUntilLive(name: string, release: number, flags: PeerFlags): Promise<void> {
   const endMs = performance.now() + deployMsMax;
   let said = '';
-  for (; performance.now() < endMs; await pause(deployLookMs)) {
+  for (; performance.now() < endMs; await pause(deployPollMs)) {
     const app = (await fetchJson<readonly AppReport[]>('/apps', flags)).find((one) => one.name === name);
     if (app === undefined) throw new Exit(1, `${name} was removed meanwhile.`);
     const { rollout } = app;

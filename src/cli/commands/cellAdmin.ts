@@ -1,7 +1,7 @@
 import type { StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';
-import { answerTo, fetchJson } from '../httpClient.ts';
+import { fetchText, fetchJson } from '../httpClient.ts';
 
 /** Splits a cell at a key. Nothing changes if a cell already begins there, so repeating it is safe. */
 export async function split(key: string, flags: PeerFlags): Promise<void> {
@@ -44,6 +44,6 @@ export async function request(path: string, words: Record<string, string>, flags
 }
 
 async function answerOf(path: string, words: Record<string, string>, flags: PeerFlags): Promise<string> {
-  const response = await answerTo(`${path}?${new URLSearchParams(words)}`, flags, 'POST');
+  const response = await fetchText(`${path}?${new URLSearchParams(words)}`, flags, 'POST');
   return (await response.text()).trim();
 }

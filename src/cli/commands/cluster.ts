@@ -14,7 +14,7 @@ import {
   portMax,
   restartPauseMs,
   restartsMax,
-  settleLookMs,
+  settlePollMs,
   settleMsMax,
   steadyMs,
   stopMsMax,
@@ -276,7 +276,7 @@ class ClusterRun {
       const isWhole =
         alive >= this.#members.length && survives >= Math.min(1, Math.floor((this.#members.length - 1) / 2));
       if (isWhole || performance.now() > until) return report;
-      await new Promise((resolve) => setTimeout(resolve, settleLookMs));
+      await new Promise((resolve) => setTimeout(resolve, settlePollMs));
     }
     return undefined;
   }

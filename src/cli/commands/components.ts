@@ -1,7 +1,7 @@
 import type { InventoryEntry } from '../../component/index.ts';
 import type { NodeReport, NodesReport } from '../../httpApi/index.ts';
 import { table } from '../format.ts';
-import { answerTo } from '../httpClient.ts';
+import { fetchText } from '../httpClient.ts';
 
 export interface ComponentsFlags {
   readonly json?: boolean;
@@ -12,16 +12,16 @@ export interface ComponentsFlags {
 /** Prints the component types of one peer, or the nodes that a path selects. */
 export async function components(path: string | undefined, flags: ComponentsFlags): Promise<void> {
   const query = path === undefined ? '' : `?${new URLSearchParams({ path })}`;
-  const answer = await answerTo(`/components${query}`, flags);
-  const known = (await answer.json()) as readonly InventoryEntry[] | NodesReport;
+  const body = await fetchText(`/components${query}`, flags);
+  const known = (await body.json()) as readonly InventoryEntry[] | NodesReport;
   if (flags.json) console.log(JSON.stringify(known, undefined, 2));
   else console.log('nodes' in known ? nodesTable(known) : inventoryTable(known));
 }
 
 /** Sets the attributes that a path selects at one peer. */
 export async function setAttributes(path: string, value: string, flags: ComponentsFlags): Promise<void> {
-  const answer = await answerTo(`/components?${new URLSearchParams({ path, value })}`, flags, 'POST');
-  const { set } = (await answer.json()) as { readonly set: number };
+  const body = await fetchText(`/components?${new URLSearchParams({ path, value })}`, flags, 'POST');
+  const { set } = (await body.json()) as { readonly set: number };
   console.log(`Set ${set === 1 ? 'one attribute' : `${set} attributes`} to ${value} until the peer restarts.`);
 }
 

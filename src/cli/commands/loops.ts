@@ -1,7 +1,7 @@
 import type { LoopsReport, StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { printJson, table } from '../format.ts';
-import { answerTo, fetchJson, type PeerFlags } from '../httpClient.ts';
+import { fetchText, fetchJson, type PeerFlags } from '../httpClient.ts';
 
 /** Lists the loops of a peer: what each aims for, and whether it may act. */
 export async function loops(flags: PeerFlags & { readonly json?: boolean }): Promise<void> {
@@ -21,7 +21,7 @@ export async function loops(flags: PeerFlags & { readonly json?: boolean }): Pro
 /** Stops a loop of all peers, or all loops, until `resume`. Repairs go on. */
 export async function hold(loop: string | undefined, isHeld: boolean, flags: PeerFlags): Promise<void> {
   const query = loop === undefined ? '' : `?${new URLSearchParams({ loop })}`;
-  const response = await answerTo(`/${isHeld ? 'hold' : 'resume'}${query}`, flags, 'POST');
+  const response = await fetchText(`/${isHeld ? 'hold' : 'resume'}${query}`, flags, 'POST');
   process.stdout.write(await response.text());
 }
 

@@ -3,7 +3,7 @@ import { type PolicyReport, policyBytesMax, type SettingReport } from '../../htt
 import { utf8Of } from '../data/utf8.ts';
 import { Exit } from '../exit.ts';
 import { table } from '../format.ts';
-import { answerTo, fetchJson, type PeerFlags } from '../httpClient.ts';
+import { fetchText, fetchJson, type PeerFlags } from '../httpClient.ts';
 
 interface PolicyFlags extends PeerFlags {
   readonly json?: boolean;
@@ -14,7 +14,7 @@ const sources = { policy: 'policy', option: 'option of this peer', default: 'def
 
 /** Prints the settings of a peer, or the document of the policy. */
 export async function policy({ json, text, ...flags }: PolicyFlags): Promise<void> {
-  if (text) return print(await answerTo('/policy?text', flags));
+  if (text) return print(await fetchText('/policy?text', flags));
   const report = await fetchJson<PolicyReport>('/policy', flags);
   if (json) return console.log(JSON.stringify(report, undefined, 2));
   const rows = report.settings.map(({ name, value, from }) => [name, value, sources[from]]);
@@ -23,17 +23,17 @@ export async function policy({ json, text, ...flags }: PolicyFlags): Promise<voi
 
 /** Stores the document in a file, or in standard input, as the policy for all peers. Prints what changed. */
 export async function setPolicy(path: string, flags: PeerFlags): Promise<void> {
-  await print(await answerTo('/policy', flags, 'PUT', await documentIn(path)));
+  await print(await fetchText('/policy', flags, 'PUT', await documentIn(path)));
 }
 
 /** Prints what a document would change. */
 export async function diffPolicy(path: string, flags: PeerFlags): Promise<void> {
-  await print(await answerTo('/policy?check', flags, 'PUT', await documentIn(path)));
+  await print(await fetchText('/policy?check', flags, 'PUT', await documentIn(path)));
 }
 
 /** Prints what the loops would have done in the last day if a document had been the policy. */
 export async function testPolicy(path: string, flags: PeerFlags): Promise<void> {
-  await print(await answerTo('/policy?test', flags, 'PUT', await documentIn(path)));
+  await print(await fetchText('/policy?test', flags, 'PUT', await documentIn(path)));
 }
 
 async function print(response: Response): Promise<void> {

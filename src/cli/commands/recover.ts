@@ -1,7 +1,7 @@
 import { refusalIn } from '../../httpApi/client/index.ts';
 import type { CellReport, StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
-import { noAnswerMessage } from '../httpClient.ts';
+import { noResponseError } from '../httpClient.ts';
 import { type NamedFlags, namedPeer } from '../namedPeer.ts';
 import { fetchPeer } from '../peerLogin.ts';
 import { majorityAdvice } from '../silence.ts';
@@ -23,14 +23,14 @@ export async function recover(cell: string, flags: RecoverFlags): Promise<void> 
   const { name, url } = await namedPeer(flags);
   const query = `cell=${encodeURIComponent(cell)}`;
   if (flags.loss === undefined) {
-    const { lost, index, sentence } = JSON.parse(await asked(`${url}/recover?${query}`, 'GET')) as Loss;
+    const { lost, index, sentence } = JSON.parse(await fetchBody(`${url}/recover?${query}`, 'GET')) as Loss;
     throw new Exit(
       1,
       `${describe(cell, name, lost, index)}\nTo accept this loss and recover the cell, add --loss "${sentence}"`,
     );
   }
-  console.log(await asked(`${url}/recover?${query}&loss=${encodeURIComponent(flags.loss)}`, 'POST'));
-  const report = JSON.parse(await asked(`${url}/status`, 'GET')) as StatusReport;
+  console.log(await fetchBody(`${url}/recover?${query}&loss=${encodeURIComponent(flags.loss)}`, 'POST'));
+  const report = JSON.parse(await fetchBody(`${url}/status`, 'GET')) as StatusReport;
   // The status may not show the recovery yet.
   const others = (one: CellReport | undefined): boolean => one?.cell !== cell;
   const rest = {
@@ -58,9 +58,9 @@ function describe(cell: string, name: string, lost: readonly string[], index: nu
   ].join('\n');
 }
 
-async function asked(url: string, method: 'GET' | 'POST'): Promise<string> {
+async function fetchBody(url: string, method: 'GET' | 'POST'): Promise<string> {
   const response = await fetchPeer(url, { method }).catch(() => undefined);
-  if (response === undefined) throw noAnswerMessage(url);
+  if (response === undefined) throw noResponseError(url);
   if (!response.ok) throw new Exit(1, await refusalIn(response));
   return (await response.text()).trim();
 }

@@ -58,8 +58,8 @@ function describe(report: StatusReport): string {
   const present = seats.filter(({ status }) => status !== 'dead');
   const rows = seats.map((peer) => {
     const share = shareOf(peer, present);
-    const duties = cells.flatMap((cell) => dutyOf(peer, cell));
-    return [peer.seat.slice(0, placeDigits), peer.name, peer.status, bar(share), percent(share), duties.join(', ')];
+    const roles = cells.flatMap((cell) => roleOf(peer, cell));
+    return [peer.seat.slice(0, placeDigits), peer.name, peer.status, bar(share), percent(share), roles.join(', ')];
   });
   const head = `system ${report.systemId}, as peer ${self.name} sees it: ${present.length} peers, in the order of the ring`;
   return `${head}\n\n${table(['PLACE', 'PEER', 'STATE', 'SHARE OF THE RING', '', 'CELLS'], rows)}`;
@@ -80,7 +80,7 @@ function fractionOf(seat: string): number {
   return Number.parseInt(digits, 16) / 16 ** digits.length;
 }
 
-function dutyOf({ name }: PeerReport, { cell, leader, members }: CellReport): string[] {
+function roleOf({ name }: PeerReport, { cell, leader, members }: CellReport): string[] {
   if (leader === name) return [`leads ${cell}`];
   return members.includes(name) ? [`member of ${cell}`] : [];
 }

@@ -1,7 +1,7 @@
 import { allCells, type StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { candidates, fetchFirst, type PeerFlags, unreachable, urlOf } from '../httpClient.ts';
-import { wholeLookMs, wholeMsMax, wholeSteadyMs } from '../limits.ts';
+import { statusPollMs, wholeMsMax, wholeSteadyMs } from '../limits.ts';
 
 /**
  * Resolves with the status after the system has had all its copies for two seconds: a peer that has just been stopped
@@ -21,7 +21,7 @@ export async function whole(flags: PeerFlags, path: string): Promise<StatusRepor
     if (missing !== '' && missing !== told) console.error(`Waiting: ${missing}`);
     if (missing !== '') told = missing;
     if (now > endMs) throw new Exit(1, `Gave up after ${wholeMsMax / 60_000} minutes: ${missing}`);
-    await new Promise((resolve) => setTimeout(resolve, wholeLookMs));
+    await new Promise((resolve) => setTimeout(resolve, statusPollMs));
   }
 }
 

@@ -82,7 +82,7 @@ const Post = component('post', {
 });
 
 /** Forwards requests from other hosts to the rollout target of its own host, and returns the answers. */
-const Desk = component('desk', {
+const Counter = component('desk', {
   requires: { sites: RolloutTargets, letters: letters.port },
   setup: ({ requires: { sites, letters } }) => {
     letters.on.received(({ message }) => {
@@ -108,7 +108,7 @@ class Fleet {
     this.universe = new Universe({ seed, network });
     for (const name of names) {
       this.totals.set(name, 0);
-      this.universe.addHost(name, (life) => this.#boot(name, life, firstTotals[name] ?? 0)).start();
+      this.universe.addHost(name, (run) => this.#boot(name, run, firstTotals[name] ?? 0)).start();
     }
   }
 
@@ -125,9 +125,9 @@ class Fleet {
           ...{ name, system, catalogue: [CounterV1, CounterV2] },
           check: (graph) => this.#check(name, graph),
         });
-        const desk = context.create(Desk);
-        context.connect(site.provides.sites, desk.requires.sites);
-        context.connect(transport.provides.letters, desk.requires.letters);
+        const receiver = context.create(Counter);
+        context.connect(site.provides.sites, receiver.requires.sites);
+        context.connect(transport.provides.letters, receiver.requires.letters);
         for (const counter of ['left', 'right']) {
           const { on, emit } = context.attach(context.create(CounterV1, undefined, { name: counter }).provides.count);
           on.total((total) => this.totals.set(name, total));

@@ -83,7 +83,7 @@ class Run {
   /** Systems that run the new version, or may run it. */
   readonly #changed: string[] = [];
   readonly #silent: string[] = [];
-  #asked: { readonly kind: SiteRequest['kind']; readonly site: string; readonly then: Answered } | undefined;
+  #pending: { readonly kind: SiteRequest['kind']; readonly site: string; readonly then: Answered } | undefined;
 
   constructor(
     plan: RolloutPlan,
@@ -102,10 +102,10 @@ class Run {
   }
 
   hear({ kind, site, number, reason }: SiteAnswer): void {
-    const asked = this.#asked;
-    if (number !== this.#plan.number || kind !== asked?.kind || site !== asked.site) return;
-    this.#asked = undefined;
-    asked.then(reason);
+    const pending = this.#pending;
+    if (number !== this.#plan.number || kind !== pending?.kind || site !== pending.site) return;
+    this.#pending = undefined;
+    pending.then(reason);
   }
 
   #change(index: number): void {
@@ -114,12 +114,12 @@ class Run {
     this.#ask('change', site, (reason) => {
       // A system that did not answer may have made the change. One that refused did not.
       if (reason === undefined || reason === '') this.#changed.push(site);
-      if (reason === '') this.#later(this.#plan.soakMs, () => this.#look(index, site));
+      if (reason === '') this.#later(this.#plan.soakMs, () => this.#checkSite(index, site));
       else this.#undo(reason ?? 'it does not answer', site);
     });
   }
 
-  #look(index: number, site: string): void {
+  #checkSite(index: number, site: string): void {
     this.#ask('look', site, (reason) => {
       if (reason === '') this.#change(index + 1);
       else this.#undo(reason ?? 'it does not answer', site);
@@ -142,12 +142,12 @@ class Run {
   /** Asks until an answer arrives, up to the maximum number of attempts. `undefined` means no answer. */
   #ask(kind: SiteRequest['kind'], site: string, then: Answered): void {
     const { number, definition, from, to } = this.#plan;
-    const asked = { kind, site, then };
-    this.#asked = asked;
+    const pending = { kind, site, then };
+    this.#pending = pending;
     const again = (tries: number): void => {
-      if (this.#asked !== asked) return;
+      if (this.#pending !== pending) return;
       if (tries > siteTriesMax) {
-        this.#asked = undefined;
+        this.#pending = undefined;
         then(undefined);
         return;
       }

@@ -161,8 +161,8 @@ describe('a continuous query', () => {
       fc.property(fc.array(fc.array(kept, { minLength: 1, maxLength: 5 }), { maxLength: 25 }), (turns) => {
         const building = new Building();
         const { system } = building.rig;
-        const asked = [...paths.map((path) => system.query(path)), system.query(Room), system.query(NewRoom)];
-        const watched = asked.map((query) => {
+        const queries = [...paths.map((path) => system.query(path)), system.query(Room), system.query(NewRoom)];
+        const watched = queries.map((query) => {
           const believer = new Believer();
           (query as { watch(hearer: Believer): void }).watch(believer);
           return { query, believer };

@@ -27,7 +27,7 @@ export class ContinuousQuery<T> implements Observer {
     const { local } = this.#question;
     if (this.#isFollowing && touched !== undefined && local !== undefined) {
       const answersOf = local.begin();
-      for (const one of local.looksUp ? allWithin(touched) : touched) this.#put(one, answersOf(one), found);
+      for (const one of local.readsAncestors ? allWithin(touched) : touched) this.#put(one, answersOf(one), found);
     } else this.#askAll(found);
     if (found.added.length > 0 || found.removed.length > 0) this.#recipient.tell(found);
   }

@@ -8,7 +8,7 @@ export interface LocalPath {
   /** The results at the last of these nodes. `line` begins with the system and contains all ancestors. */
   answersOf(line: readonly GraphNode[]): readonly GraphNode[];
   /** It has conditions on ancestors: a change there can affect the results at all descendants. */
-  readonly looksUp: boolean;
+  readonly readsAncestors: boolean;
 }
 
 const downward = ['child', 'descendant', 'self', 'descendant-or-self'];
@@ -34,7 +34,7 @@ export function localPathOf(path: Path): LocalPath | undefined {
   if (left === undefined || right === undefined) return undefined;
   const { kind } = path;
   return {
-    looksUp: left.looksUp || right.looksUp,
+    readsAncestors: left.readsAncestors || right.readsAncestors,
     answersOf: (line) => {
       const [some, others] = [left.answersOf(line), right.answersOf(line)];
       if (kind === '|') return [...new Set([...some, ...others])];
@@ -51,7 +51,7 @@ function localSteps(steps: readonly PathStep[]): LocalPath | undefined {
   if (!steps.every(({ conditions }) => conditions.every(isAnnounced))) return undefined;
   const asksAbove = part === undefined ? way.slice(0, -1) : way;
   return {
-    looksUp: asksAbove.some(({ conditions }) => conditions.length > 0),
+    readsAncestors: asksAbove.some(({ conditions }) => conditions.length > 0),
     answersOf: (line) => {
       const here = line.at(-1);
       if (here === undefined || !leadsTo(way, line)) return [];

@@ -74,7 +74,7 @@ export function instancesOf(system: Runtime, definition: AnyDefinition): Questio
   return {
     all: () => allWithin(system.roots).filter(isOne).map(answer),
     local: {
-      looksUp: false,
+      readsAncestors: false,
       canFollow: () => !sharesAny(system),
       begin: () => (instance) => (isOne(instance) && lineOf(instance) !== undefined ? [answer(instance)] : []),
     },
@@ -94,7 +94,7 @@ export function nodesAt(system: Runtime, path: Path): Question<GraphNode> {
       return local.answersOf([graph.root, ...line.map((one) => graph.nodeOf(one))]).map(answerOf);
     };
   };
-  return { all, local: { looksUp: local.looksUp, canFollow: () => !sharesAny(system), begin } };
+  return { all, local: { readsAncestors: local.readsAncestors, canFollow: () => !sharesAny(system), begin } };
 }
 
 function sharesAny({ roots }: Runtime): boolean {

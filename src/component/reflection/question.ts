@@ -13,7 +13,7 @@ export interface Answer<T> {
 /** A query that can be evaluated for one component at a time. */
 export interface LocalQuestion<T> {
   /** Whether results depend on ancestors. */
-  readonly looksUp: boolean;
+  readonly readsAncestors: boolean;
   /** False if components are shared, because they then have several lines of ancestors. */
   canFollow(): boolean;
   /** Begins an evaluation. Returns a function that gives the results at one component. */

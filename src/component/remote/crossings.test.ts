@@ -20,13 +20,13 @@ const Names = port('names', {
   requests: { seek: event(record({ number: varint, correlation })) },
   indications: { found: event(record({ name: text, correlation })) },
 });
-const Wishes = port('wishes', { requests: { wish: event(varint) }, indications: { heard: event(text) } });
+const Orders = port('wishes', { requests: { wish: event(varint) }, indications: { heard: event(text) } });
 
 test('an answer reaches its asker, even if askers on two peers have the same number', () => {
-  const asked: Correlation[] = [];
+  const correlations: Correlation[] = [];
   const heard: string[] = [];
   const Asker = component('asker', {
-    provides: { wishes: Wishes },
+    provides: { wishes: Orders },
     requires: { names: Names },
     setup: ({ provides: { wishes }, requires: { names } }) => {
       const find = ask(names, 'seek', 'found', { timeoutMs: 5000 });
@@ -39,7 +39,7 @@ test('an answer reaches its asker, even if askers on two peers have the same num
     provides: { names: Names },
     setup: ({ provides: { names } }) => {
       names.on.seek((question) => {
-        asked.push(question.correlation);
+        correlations.push(question.correlation);
         names.emit.found({ correlation: question.correlation, name: `number ${question.number}` });
       });
     },
@@ -71,8 +71,8 @@ test('an answer reaches its asker, even if askers on two peers have the same num
     [0, 1, 2, 3, 4, 5, 6, 7].flatMap((i) => [`here ${i}: number ${i}`, `there ${i}: number ${i + 100}`]).sort(),
   );
   const [mine, theirs] = [
-    asked.filter(({ home }) => home === undefined),
-    asked.filter(({ home }) => home !== undefined),
+    correlations.filter(({ home }) => home === undefined),
+    correlations.filter(({ home }) => home !== undefined),
   ];
   expect([mine.length, theirs.length]).toEqual([8, 8]);
   expect(mine.some((one) => theirs.some(({ asker, number }) => asker === one.asker && number === one.number))).toBe(

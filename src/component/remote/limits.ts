@@ -5,7 +5,7 @@ export const itemBytesMax = 1_048_576;
 /** Maximum size of a message, unless a single event is larger. */
 export const messageBytesGoal = 262_144;
 /** Interval at which connections are checked. */
-export const lookMs = 100;
+export const tickMs = 100;
 /** Time without a confirmation after which events are sent again. */
 export const resendMs = 200;
 /** Interval of heartbeats on an idle connection. */

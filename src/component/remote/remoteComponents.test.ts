@@ -40,9 +40,9 @@ class Strait {
   constructor(seed: number, network = {}, offered = true, to = 'b:7000', by = 'b') {
     this.#by = by;
     this.universe = new Universe({ seed, network });
-    this.b = this.universe.addHost('b', (life) => this.#boot(life, offered ? [hostable(Summer, summerInit)] : []));
+    this.b = this.universe.addHost('b', (run) => this.#boot(run, offered ? [hostable(Summer, summerInit)] : []));
     this.b.start();
-    this.a = this.universe.addHost('a', (life) => this.#boot(life, offered ? [hostable(Summer, summerInit)] : [], to));
+    this.a = this.universe.addHost('a', (run) => this.#boot(run, offered ? [hostable(Summer, summerInit)] : [], to));
     this.a.start();
   }
 

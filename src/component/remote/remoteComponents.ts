@@ -12,7 +12,7 @@ import {
 } from '../index.ts';
 import { ExchangedRefs } from './exchangedRefs.ts';
 import { hostComponent } from './hostedComponent.ts';
-import { guestsMax, itemBytesMax, lookMs, silenceMs } from './limits.ts';
+import { guestsMax, itemBytesMax, tickMs, silenceMs } from './limits.ts';
 import { type FerryMessage, ferryProtocol, type Item } from './messages.ts';
 import { ReliableStream } from './reliableStream.ts';
 import type { RemoteEndpoint } from './remoteEndpoint.ts';
@@ -130,11 +130,11 @@ export class RemoteComponents {
     this.#context = context;
     const { network } = context.requires;
     network.on.received(({ from, message }) => this.#hear(from, message));
-    const look = context.ref(() => {
-      this.#look();
-      this.#world.timer.after(lookMs, look);
+    const tick = context.ref(() => {
+      this.#tick();
+      this.#world.timer.after(tickMs, tick);
     });
-    context.onStart(() => look.tell(undefined));
+    context.onStart(() => tick.tell(undefined));
   }
 
   #nowMs(): number {
@@ -170,7 +170,7 @@ export class RemoteComponents {
     }
   }
 
-  #look(): void {
+  #tick(): void {
     const nowMs = this.#nowMs();
     for (const passage of [...this.#passages.values()]) {
       const silentMs = nowMs - passage.reliableStream.lastHeardMs;

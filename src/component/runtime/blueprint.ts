@@ -52,7 +52,7 @@ export function checkSubstitute(old: AnyDefinition, substitute: AnyDefinition, p
     for (const name of new Set([...Object.keys(from), ...Object.keys(to)])) {
       assert(
         from[name] === to[name],
-        () => `${substitute.name} cannot stand for ${path}: they differ in what it ${kind} as ${name}`,
+        () => `${substitute.name} cannot replace ${path}: the type of the port ${name} that it ${kind} differs`,
       );
     }
   }

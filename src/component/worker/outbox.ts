@@ -53,10 +53,10 @@ export class Outbox {
     this.#writer.varint(index);
     schema.write(this.#writer, event);
     const length = this.#writer.length - before;
-    const room = this.#sharedRingBuffer.chunkMax - this.#chunkMax;
+    const freeBytes = this.#sharedRingBuffer.chunkMax - this.#chunkMax;
     assert(
-      length <= room,
-      () => `${this.#owner.path}: ${port}.${name} is ${length} bytes: the maximum for this ring buffer is ${room}`,
+      length <= freeBytes,
+      () => `${this.#owner.path}: ${port}.${name} is ${length} bytes: the maximum for this ring buffer is ${freeBytes}`,
     );
   }
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { AppTown } from '../../../test/appTown.ts';
+import { AppCluster } from '../../../test/appCluster.ts';
 import type { Job } from '../app.ts';
 import { jobStatusesOf } from './jobStatus.ts';
 import { lastDue, minuteText, parseSchedule } from './schedule.ts';
@@ -10,78 +10,78 @@ const nightly: Job = {
 };
 
 test('a job runs once each time, also when another peer becomes the manager, or the one that runs it dies', () => {
-  const town = new AppTown('abc', { runMs: 30_000 });
-  town.deploy({ jobs: [nightly] });
+  const cluster = new AppCluster('abc', { runMs: 30_000 });
+  cluster.deploy({ jobs: [nightly] });
   for (let i = 0; i < 40; i++) {
-    town.run(30);
-    town.takeOver();
+    cluster.run(30);
+    cluster.takeOver();
   }
-  expect(town.stage.violations).toEqual([]);
-  expect(town.stage.runs).toHaveLength(4);
-  const { peer } = town.placed.runs.at(-1)!;
-  town.run(295, () => {
-    if (town.placed.runs.at(-1)?.state === 'begun') town.kill(town.placed.runs.at(-1)!.peer);
+  expect(cluster.stage.violations).toEqual([]);
+  expect(cluster.stage.runs).toHaveLength(4);
+  const { peer } = cluster.placed.runs.at(-1)!;
+  cluster.run(295, () => {
+    if (cluster.placed.runs.at(-1)?.state === 'begun') cluster.kill(cluster.placed.runs.at(-1)!.peer);
   });
   expect(peer).not.toBe('');
-  expect([town.placed.runs.at(-1)?.state, town.stage.runs.length]).toEqual(['lost', 5]);
+  expect([cluster.placed.runs.at(-1)?.state, cluster.stage.runs.length]).toEqual(['lost', 5]);
 });
 
 test('nothing is written while a run goes on', () => {
-  const town = new AppTown('abc', { runMs: 30_000 });
-  town.deploy({ prepare: 'migrate' });
-  town.run(3);
-  const before = town.changes.length;
-  town.run(10);
-  expect(town.changes.length).toBe(before);
+  const cluster = new AppCluster('abc', { runMs: 30_000 });
+  cluster.deploy({ prepare: 'migrate' });
+  cluster.run(3);
+  const before = cluster.changes.length;
+  cluster.run(10);
+  expect(cluster.changes.length).toBe(before);
 });
 
 test('a run is left out while the one before has not ended', () => {
-  const town = new AppTown('abc', { runMs: 700_000 });
-  town.deploy({ jobs: [nightly] });
-  town.run(1_500);
-  expect(town.stage.runs).toHaveLength(2);
+  const cluster = new AppCluster('abc', { runMs: 700_000 });
+  cluster.deploy({ jobs: [nightly] });
+  cluster.run(1_500);
+  expect(cluster.stage.runs).toHaveLength(2);
 });
 
 test('a job whose run does not end is stuck, and keeps the time of its last success', () => {
-  const town = new AppTown('abc', { runMs: 10 ** 9 });
-  town.deploy({ jobs: [nightly] });
-  town.run(300);
-  const [run] = town.placed.runs;
-  expect(jobStatusesOf(town.app, town.placed)).toEqual([{ app: 'shop', name: 'nightly', hasFailed: false }]);
+  const cluster = new AppCluster('abc', { runMs: 10 ** 9 });
+  cluster.deploy({ jobs: [nightly] });
+  cluster.run(300);
+  const [run] = cluster.placed.runs;
+  expect(jobStatusesOf(cluster.app, cluster.placed)).toEqual([{ app: 'shop', name: 'nightly', hasFailed: false }]);
   const earlier = Array.from({ length: 40 }, (_, i) => {
     return { ...run!, id: `nightly@${i}`, atMs: i + 1, state: i === 0 ? 'done' : 'failed' } as const;
   });
-  town.placed = { ...town.placed, runs: [...earlier, run!] };
-  town.run(900);
+  cluster.placed = { ...cluster.placed, runs: [...earlier, run!] };
+  cluster.run(900);
   const stuck = { id: run!.id, sinceMs: run!.atMs, skipped: 3 };
-  expect(jobStatusesOf(town.app, town.placed)).toMatchObject([{ succeededAtMs: 1, hasFailed: true, stuck }]);
+  expect(jobStatusesOf(cluster.app, cluster.placed)).toMatchObject([{ succeededAtMs: 1, hasFailed: true, stuck }]);
 });
 
 test('a run that takes long is remembered, however many others end meanwhile', () => {
-  const town = new AppTown('abc', { runMs: 2_700_000 });
-  town.deploy({ prepare: 'migrate' });
-  town.run(3);
+  const cluster = new AppCluster('abc', { runMs: 2_700_000 });
+  cluster.deploy({ prepare: 'migrate' });
+  cluster.run(3);
   const ended = Array.from({ length: 40 }, (_, i) => ({
-    ...town.placed.runs[0]!,
+    ...cluster.placed.runs[0]!,
     id: `tick@${i}`,
     state: 'done' as const,
   }));
-  town.placed = { ...town.placed, runs: [...town.placed.runs, ...ended] };
-  town.app = { ...town.app, releases: town.app.releases.map((one) => ({ ...one, jobs: [nightly] })) };
-  town.run(1_000);
-  expect(town.stage.violations).toEqual([]);
-  expect(town.placed.runs.map(({ id }) => id)).toContain('prepare@v1');
+  cluster.placed = { ...cluster.placed, runs: [...cluster.placed.runs, ...ended] };
+  cluster.app = { ...cluster.app, releases: cluster.app.releases.map((one) => ({ ...one, jobs: [nightly] })) };
+  cluster.run(1_000);
+  expect(cluster.stage.violations).toEqual([]);
+  expect(cluster.placed.runs.map(({ id }) => id)).toContain('prepare@v1');
 });
 
 test('the last run of a job that is seldom due is remembered, however many others end meanwhile', () => {
-  const town = new AppTown('abc');
-  town.deploy({ jobs: [nightly, { ...nightly, name: 'yearly', schedule: '0 0 1 1 *' }] });
-  town.run(400);
-  const [run] = town.placed.runs;
+  const cluster = new AppCluster('abc');
+  cluster.deploy({ jobs: [nightly, { ...nightly, name: 'yearly', schedule: '0 0 1 1 *' }] });
+  cluster.run(400);
+  const [run] = cluster.placed.runs;
   const ended = ['yearly@1', 'yearly@2', ...Array.from({ length: 40 }, (_, i) => `nightly@${i}`)];
-  town.placed = { ...town.placed, runs: ended.map((id) => ({ ...run!, id, state: 'failed' })) };
-  town.run(400);
-  expect(town.placed.runs.map(({ id }) => id).filter((id) => id.startsWith('yearly'))).toEqual(['yearly@2']);
+  cluster.placed = { ...cluster.placed, runs: ended.map((id) => ({ ...run!, id, state: 'failed' })) };
+  cluster.run(400);
+  expect(cluster.placed.runs.map(({ id }) => id).filter((id) => id.startsWith('yearly'))).toEqual(['yearly@2']);
 });
 
 const at = (text: string): number => Date.parse(text);

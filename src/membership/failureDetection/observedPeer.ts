@@ -1,7 +1,7 @@
 import {
   failuresDown,
   failuresUp,
-  helpersAsked,
+  helperSamplesMin,
   helpersFailed,
   outcomesKept,
   patienceDeviations,
@@ -112,7 +112,7 @@ export class ObservedPeer {
       return;
     }
     const { count } = this.#helped;
-    const helpersFail = count >= helpersAsked && this.#helped.failures >= count * helpersFailed;
+    const helpersFail = count >= helperSamplesMin && this.#helped.failures >= count * helpersFailed;
     this.#isLossy = failures >= failuresDown && this.#direct.isBroken && helpersFail;
   }
 

@@ -76,12 +76,12 @@ export class Eviction {
     this.#isTicking = false;
     const now = this.#world.clock.monotonicMs();
     const { generations } = this.#reports;
-    for (const generation of [...generations, ...this.#table.doubtedLives]) this.#showDoubts(generation);
+    for (const generation of [...generations, ...this.#table.doubtedGenerations]) this.#showDoubts(generation);
     const cut = this.#detector.detect(now);
     for (const generation of cut.stuck) this.#effects.reinforce(generation);
     const buried = this.#table.buriedBefore(now - buriedMs);
     this.#settle(cut.isOpen ? [] : cut.generations, buried, now);
-    const isOverdue = this.#wait.isOver(cut.lost, this.#table.doubtedLives, this.#table.changes, now);
+    const isOverdue = this.#wait.isOver(cut.lost, this.#table.doubtedGenerations, this.#table.changes, now);
     if (isOverdue) for (const generation of cut.lost) this.#bury(generation, now);
     if (generations.length > 0 || cut.lost.length > 0 || this.#table.hasGraves) this.#tickSoon();
   }

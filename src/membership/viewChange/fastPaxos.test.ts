@@ -57,9 +57,9 @@ describe('a coordinator', () => {
           const other = dissent[i];
           return other === undefined ? undefined : { ballot: fast, generations: [other] };
         });
-        const asked = [...votes.keys()].sort((a, b) => order[a]! - order[b]!).slice(0, majority(electors));
+        const quorum = [...votes.keys()].sort((a, b) => order[a]! - order[b]!).slice(0, majority(electors));
         const round = new FastPaxosRound({ round: 1, coordinator: 5 }, electors, [9]);
-        const proposals = asked.map((voter) => round.promised(voter, votes[voter]));
+        const proposals = quorum.map((voter) => round.promised(voter, votes[voter]));
         expect(proposals.at(-1)).toEqual([100]);
       }),
     );

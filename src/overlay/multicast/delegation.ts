@@ -47,9 +47,9 @@ function errandsAhead(surroundings: Surroundings, delegatedRange: DelegatedRange
     const to = known[i]!;
     const before = known[i - 1] ?? self;
     const beyond = common(ahead, arc(to.id, limit));
-    const isAsked = isLimitTold ? without(beyond, [keyOnly(limit)]).length > 0 : beyond.length > 0;
+    const needsAnswer = isLimitTold ? without(beyond, [keyOnly(limit)]).length > 0 : beyond.length > 0;
     const isHolder = common(ahead, [keyOnly(to.id)]).length > 0;
-    const isAcknowledged = isAsked || isHolder;
+    const isAcknowledged = needsAnswer || isHolder;
     if (isAcknowledged) delegations.push({ to, keys: common(ahead, arc(before.id, limit)), limit, isLimitTold });
     limit = to.id;
     isLimitTold = isAcknowledged;

@@ -189,14 +189,14 @@ class Peer {
     if (!isNew) return;
     const reply = this.#context.ref((value: Bytes) => this.#recentMessages.answer(id, value));
     const { origin } = id;
-    const isAsked = answerCollector !== undefined;
+    const isQuery = answerCollector !== undefined;
     this.#context.provides.groups.emit.delivered({
       origin,
       topic,
       payload,
       keys,
       depth,
-      reply: isAsked ? reply : undefined,
+      reply: isQuery ? reply : undefined,
     });
   }
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RingTown } from '../../../test/ringTown.ts';
+import { RingCluster } from '../../../test/ringCluster.ts';
 import type { Contact } from './contact.ts';
 import { Merging } from './merging.ts';
 import type { RingMessage } from './messages.ts';
@@ -87,38 +87,38 @@ test('a peer at the address of a lost one is not mistaken for it', () => {
 });
 
 /** Divides the peers of a ring into several groups, by the order in which they joined. */
-function split(town: RingTown, parts: number) {
+function split(cluster: RingCluster, parts: number) {
   return Array.from({ length: parts }, (_, part) =>
-    town.residents.filter((_one, i) => i % parts === part).map(({ host }) => host),
+    cluster.residents.filter((_one, i) => i % parts === part).map(({ host }) => host),
   );
 }
 
 test('a partitioned ring becomes two rings, and one ring again after the network heals', () => {
-  const town = new RingTown(11);
-  town.grow(40);
-  town.universe.runFor(5_000);
-  town.universe.network.partition(split(town, 2));
-  town.universe.runFor(40_000);
-  expect(town.misplaced().length).toBeGreaterThan(10);
-  town.universe.network.heal();
-  town.universe.runFor(20_000);
-  expect(town.misplaced()).toEqual([]);
-  expect(town.overlaps()).toBe(0);
+  const cluster = new RingCluster(11);
+  cluster.grow(40);
+  cluster.universe.runFor(5_000);
+  cluster.universe.network.partition(split(cluster, 2));
+  cluster.universe.runFor(40_000);
+  expect(cluster.misplaced().length).toBeGreaterThan(10);
+  cluster.universe.network.heal();
+  cluster.universe.runFor(20_000);
+  expect(cluster.misplaced()).toEqual([]);
+  expect(cluster.overlaps()).toBe(0);
 });
 
 test('four rings become one, even if peers join and crash meanwhile', () => {
-  const town = new RingTown(12);
-  town.grow(48);
-  town.universe.runFor(5_000);
-  town.universe.network.partition(split(town, 4));
-  town.universe.runFor(40_000);
-  town.universe.network.heal();
+  const cluster = new RingCluster(12);
+  cluster.grow(48);
+  cluster.universe.runFor(5_000);
+  cluster.universe.network.partition(split(cluster, 4));
+  cluster.universe.runFor(40_000);
+  cluster.universe.network.heal();
   for (let i = 0; i < 5; i++) {
-    town.universe.random.pick(town.alive).host.crash();
-    town.add(town.universe.random.pick(town.alive).host);
-    town.universe.runFor(500);
+    cluster.universe.random.pick(cluster.alive).host.crash();
+    cluster.add(cluster.universe.random.pick(cluster.alive).host);
+    cluster.universe.runFor(500);
   }
-  town.universe.runFor(30_000);
-  expect(town.misplaced()).toEqual([]);
-  expect(town.overlaps()).toBe(0);
+  cluster.universe.runFor(30_000);
+  expect(cluster.misplaced()).toEqual([]);
+  expect(cluster.overlaps()).toBe(0);
 });

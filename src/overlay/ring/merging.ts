@@ -67,7 +67,7 @@ export class Merging {
   #isWorking = false;
   readonly #handlers: Handlers = {
     detect: ({ stranger, fanOut }) => this.detect(stranger, fanOut),
-    seekSeam: (message) => this.#look(message.stranger, message.fanOut, message.hops),
+    seekSeam: (message) => this.#seekSeam(message.stranger, message.fanOut, message.hops),
     tryMerge: (message) => this.#tryMerge(message),
     ping: (_, from) =>
       this.#effects.send(from, { kind: 'pong', self: this.#self, beside: this.#ring.neighbours.beside }),
@@ -140,7 +140,7 @@ export class Merging {
     this.#strangers.clear();
     this.#isWorking = waiting.length > 0;
     for (const { stranger, fanOut } of waiting) {
-      this.#look(stranger, fanOut, 0);
+      this.#seekSeam(stranger, fanOut, 0);
       this.#say(stranger, { kind: 'seekSeam', stranger: this.#self, fanOut, hops: 0 }, this.#self.id);
     }
     if (this.#isWorking) this.#effects.after(this.#pace.everyMs, () => this.#work());
@@ -172,7 +172,7 @@ export class Merging {
    * Searches for the position of a peer of another ring. A peer next to this position tells it so; others pass the
    * question on.
    */
-  #look(stranger: Contact, fanOut: number, hops: number, isAtSeam = false): void {
+  #seekSeam(stranger: Contact, fanOut: number, hops: number, isAtSeam = false): void {
     const { self, predecessor, successor, successors } = this.#ring.neighbours;
     if (successor === undefined || predecessor === undefined || hops > hopsMax) return;
     if (stranger.id === self.id || stranger.id === successor.id || stranger.id === predecessor.id) return;
@@ -206,8 +206,8 @@ export class Merging {
    * adopted, the search for it would end here, and the merge point would never move on.
    */
   #tryMerge({ self: teller, predecessor, successor, successors }: RingMessageOf<'tryMerge'>): void {
-    this.#look(successor, this.#pace.fanOut, 0, true);
-    this.#look(predecessor, this.#pace.fanOut, 0, true);
+    this.#seekSeam(successor, this.#pace.fanOut, 0, true);
+    this.#seekSeam(predecessor, this.#pace.fanOut, 0, true);
     if (teller.id === successor.id) this.#ring.offerSuccessor(teller, successors);
     if (teller.id === predecessor.id) this.#ring.offerPredecessor(teller);
   }

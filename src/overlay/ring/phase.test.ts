@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RingTown } from '../../../test/ringTown.ts';
+import { RingCluster } from '../../../test/ringCluster.ts';
 import { type Phase, phaseOf, SmoothedPhase } from './phase.ts';
 
 const well = {
@@ -46,21 +46,21 @@ test('between two rounds it can only get worse', () => {
 });
 
 test('a ring is solid, melts if peers crash, evaporates if all are separated, and becomes solid again', () => {
-  const town = new RingTown(21);
-  town.grow(12);
-  town.universe.runFor(10_000);
-  const phases = () => new Set(town.alive.map(({ phase }) => phase));
+  const cluster = new RingCluster(21);
+  cluster.grow(12);
+  cluster.universe.runFor(10_000);
+  const phases = () => new Set(cluster.alive.map(({ phase }) => phase));
   expect(phases()).toEqual(new Set(['solid']));
-  town.residents[3]!.host.crash();
-  town.universe.runFor(2_500);
+  cluster.residents[3]!.host.crash();
+  cluster.universe.runFor(2_500);
   expect(phases().size).toBeGreaterThan(1);
-  town.universe.runFor(15_000);
+  cluster.universe.runFor(15_000);
   expect(phases()).toEqual(new Set(['solid']));
-  town.universe.network.partition(town.alive.map(({ host }) => [host]));
-  town.universe.runFor(60_000);
+  cluster.universe.network.partition(cluster.alive.map(({ host }) => [host]));
+  cluster.universe.runFor(60_000);
   expect(phases()).toEqual(new Set(['gas']));
-  town.universe.network.heal();
-  town.universe.runFor(40_000);
+  cluster.universe.network.heal();
+  cluster.universe.runFor(40_000);
   expect(phases()).toEqual(new Set(['solid']));
-  expect(town.misplaced()).toEqual([]);
+  expect(cluster.misplaced()).toEqual([]);
 });

@@ -26,7 +26,7 @@ interface Operated extends Subject {
 }
 
 const timeoutMs = 3_000;
-const lookMs = 200;
+const pollMs = 200;
 const actMs = 15_000;
 const names = ['shop', 'blog'] as const;
 const behaviour = { startMs: 1_500, stopMs: 1_000, runMs: 14_000 };
@@ -134,7 +134,7 @@ export class AppOperators implements AppMachines {
   /** Reads an application and writes it back changed, unless another operator was faster. */
   #change(name: string, change: (app: App) => App): void {
     const { key } = systemRecords.apps.at(name);
-    const again = (): void => this.#subject().after(lookMs, () => this.#change(name, change));
+    const again = (): void => this.#subject().after(pollMs, () => this.#change(name, change));
     this.#ask({ kind: 'get', key }, (answer) => {
       if (answer?.kind !== 'value' && answer?.kind !== 'missing') return again();
       const [app, version] = answer.kind === 'value' ? [parsed<App>(answer.value), answer.version] : [newApp(name), 0];
@@ -152,7 +152,7 @@ export class AppOperators implements AppMachines {
     const told = (reply: Reply | 'lost'): void =>
       done(reply !== 'lost' && reply.kind === 'done' ? reply.answer : undefined);
     if (via === undefined || !subject.askRecords(via, command, timeoutMs, told))
-      subject.after(lookMs, () => done(undefined));
+      subject.after(pollMs, () => done(undefined));
   }
 
   /** What is decided while a manager has a term is decided in that term (HOST-1). */
@@ -175,7 +175,7 @@ export class AppOperators implements AppMachines {
         if (manager?.kind === 'value' && placed?.kind === 'value')
           this.#checkTerm(name, parsed(manager.value), parsed(placed.value));
       }
-      this.#subject().after(lookMs, () => this.#watch());
+      this.#subject().after(pollMs, () => this.#watch());
     });
   }
 }

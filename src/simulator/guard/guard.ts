@@ -59,7 +59,7 @@ function putBack(traps: readonly Trap[]): void {
 
 class Watch {
   readonly #nondeterminisms = new Map<string, Nondeterminism>();
-  #isLooking = false;
+  #isInspecting = false;
 
   get escapes(): readonly Nondeterminism[] {
     return [...this.#nondeterminisms.values()];
@@ -68,12 +68,12 @@ class Watch {
   /** `trap` is the function that was called: the stack begins with its caller. */
   see(what: string, trap: (...words: never[]) => unknown): void {
     // Reading the stack may itself use a file or a clock, for example to apply source maps.
-    if (this.#isLooking) return;
-    this.#isLooking = true;
+    if (this.#isInspecting) return;
+    this.#isInspecting = true;
     const holder: { stack?: string } = {};
     Error.captureStackTrace(holder, trap);
     const stack = (holder.stack ?? '').split('\n').slice(1).join('\n');
-    this.#isLooking = false;
+    this.#isInspecting = false;
     const place = `${what}\n${stack}`;
     const known = this.#nondeterminisms.get(place);
     if (known !== undefined) known.times++;

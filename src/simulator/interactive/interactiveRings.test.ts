@@ -2,20 +2,20 @@ import { expect, test } from 'vitest';
 import { InteractiveRings } from './interactiveRings.ts';
 
 function phasesOf(run: InteractiveRings): ReadonlySet<string | undefined> {
-  return new Set(run.look().peers.map(({ phase }) => phase));
+  return new Set(run.snapshot().peers.map(({ phase }) => phase));
 }
 
 test('two rings merge when a peer of one is introduced to a peer of the other', () => {
   const run = new InteractiveRings({ seed: 3, peers: 16, rings: 2, links: 'all', faults: 'mine' });
   run.advanceTo(8_000);
-  expect(run.look().rings.map(({ names }) => names.length)).toEqual([8, 8]);
-  expect(run.look().missing.length).toBeGreaterThan(0);
-  expect(run.look().heldTwice).toBeCloseTo(1);
+  expect(run.snapshot().rings.map(({ names }) => names.length)).toEqual([8, 8]);
+  expect(run.snapshot().missing.length).toBeGreaterThan(0);
+  expect(run.snapshot().heldTwice).toBeCloseTo(1);
 
-  const [one, other] = run.look().rings;
+  const [one, other] = run.snapshot().rings;
   expect(run.perform({ kind: 'introduce', peer: one!.names[0]!, to: other!.names[0]! })).toBeUndefined();
   run.advanceTo(28_000);
-  const { rings, missing, violations, heldTwice, heldByNobody } = run.look();
+  const { rings, missing, violations, heldTwice, heldByNobody } = run.snapshot();
   expect({ rings, heldTwice, heldByNobody }).toMatchObject({ rings: [{ hanging: [] }], heldTwice: 0, heldByNobody: 0 });
   expect(rings[0]!.names).toHaveLength(16);
   expect({ missing, violations }).toEqual({ missing: [], violations: [] });
@@ -25,11 +25,11 @@ test('neighbours of a crashed peer become liquid and then solid again, and it re
   const run = new InteractiveRings({ seed: 5, peers: 8, rings: 1, links: 'all', faults: 'mine' });
   run.advanceTo(10_000);
   expect(phasesOf(run)).toEqual(new Set(['solid']));
-  const before = run.look().peers.find(({ name }) => name === 'p3')!;
+  const before = run.snapshot().peers.find(({ name }) => name === 'p3')!;
   run.perform({ kind: 'crash', peer: 'p3' });
-  expect(run.look().peers.find(({ name }) => name === 'p3')).toMatchObject({ isUp: false, phase: undefined, share: 0 });
-  expect(run.look().rings[0]!.names).toContain('p3');
-  expect(run.look().heldByNobody).toBeCloseTo(before.share);
+  expect(run.snapshot().peers.find(({ name }) => name === 'p3')).toMatchObject({ isUp: false, phase: undefined, share: 0 });
+  expect(run.snapshot().rings[0]!.names).toContain('p3');
+  expect(run.snapshot().heldByNobody).toBeCloseTo(before.share);
   const seen = new Set<string | undefined>();
   for (let ms = 10_000; ms < 25_000; ms += 100) {
     run.advanceTo(ms);
@@ -40,14 +40,14 @@ test('neighbours of a crashed peer become liquid and then solid again, and it re
 
   run.perform({ kind: 'start', peer: 'p3' });
   run.advanceTo(35_000);
-  expect(run.look()).toMatchObject({ missing: [], violations: [] });
-  expect(run.look().peers.find(({ name }) => name === 'p3')!.place).not.toBe(before.place);
+  expect(run.snapshot()).toMatchObject({ missing: [], violations: [] });
+  expect(run.snapshot().peers.find(({ name }) => name === 'p3')!.place).not.toBe(before.place);
 });
 
 test('if some pairs can never communicate, the ring has branches and is complete all the same', () => {
   const run = new InteractiveRings({ seed: 2, peers: 24, rings: 1, links: 'eightInTen', faults: 'mine' });
   run.advanceTo(60_000);
-  const { rings, peers, missing } = run.look();
+  const { rings, peers, missing } = run.snapshot();
   expect(missing).toEqual([]);
   expect(rings[0]!.hanging.length).toBeGreaterThan(0);
   for (const { name, by } of rings[0]!.hanging) {
@@ -59,14 +59,14 @@ test('if some pairs can never communicate, the ring has branches and is complete
 test('a partitioned ring becomes one ring again by itself', () => {
   const run = new InteractiveRings({ seed: 7, peers: 10, rings: 1, links: 'all', faults: 'mine' });
   run.advanceTo(8_000);
-  const names = run.look().peers.map(({ name }) => name);
+  const names = run.snapshot().peers.map(({ name }) => name);
   const [left, right] = [names.slice(0, 5), names.slice(5)];
   for (const peer of left) run.perform({ kind: 'cut', peer, from: right });
   run.advanceTo(40_000);
-  expect(run.look().rings).toHaveLength(2);
+  expect(run.snapshot().rings).toHaveLength(2);
   run.perform({ kind: 'heal' });
   run.advanceTo(90_000);
-  expect(run.look()).toMatchObject({ rings: [{}], missing: [], violations: [] });
+  expect(run.snapshot()).toMatchObject({ rings: [{}], missing: [], violations: [] });
 });
 
 test('peers join beside the given peer, and impossible interventions are refused with a reason', () => {
@@ -74,7 +74,7 @@ test('peers join beside the given peer, and impossible interventions are refused
   run.advanceTo(8_000);
   expect(run.perform({ kind: 'join', beside: 'p1' })).toBeUndefined();
   run.advanceTo(11_000);
-  expect(run.look().rings[1]!.names).toContain('p6');
+  expect(run.snapshot().rings[1]!.names).toContain('p6');
   expect(run.perform({ kind: 'introduce', peer: 'p1', to: 'p9' })).toBe('p9 does not run.');
   run.perform({ kind: 'cut', peer: 'p0', from: ['p1'] });
   expect(run.perform({ kind: 'introduce', peer: 'p0', to: 'p1' })).toBe('p0 and p1 cannot talk to each other.');
@@ -108,7 +108,7 @@ test('random faults break rings, and after the last fault all peers are in one r
     expect(seen.size).toBeGreaterThan(3);
     run.perform({ kind: 'quieten' });
     for (let ms = 45_000; ms <= 120_000 && run.judge().length > 0; ms += 5_000) run.advanceTo(ms);
-    expect(run.look()).toMatchObject({ missing: [], violations: [], rings: [{}] });
-    expect(run.look().peers.flatMap(({ cutFrom }) => cutFrom)).toEqual([]);
+    expect(run.snapshot()).toMatchObject({ missing: [], violations: [], rings: [{}] });
+    expect(run.snapshot().peers.flatMap(({ cutFrom }) => cutFrom)).toEqual([]);
   }
 });

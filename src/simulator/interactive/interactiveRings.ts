@@ -105,8 +105,13 @@ export class InteractiveRings implements InteractiveRun<RingScene, RingIntervent
     return refusal;
   }
 
+  snapshot(): RingScene {
+    return this.#scenes.snapshot(this.#oracle.missing().map(byName), this.#violations());
+  }
+
+  /** @deprecated Use `snapshot`. */
   look(): RingScene {
-    return this.#scenes.look(this.#oracle.missing().map(byName), this.#violations());
+    return this.snapshot();
   }
 
   /** Violations, and conditions that must hold once nothing fails but do not hold yet. */
@@ -116,9 +121,9 @@ export class InteractiveRings implements InteractiveRun<RingScene, RingIntervent
 
   /** Called after every event. */
   #watch(): false {
-    this.#chronicle.look();
+    this.#chronicle.observe();
     // A violation can be reported again after every later event.
-    if (this.#oracle.violations.length < watchedViolationsMax) this.#oracle.look();
+    if (this.#oracle.violations.length < watchedViolationsMax) this.#oracle.observe();
     else this.#subject.changed.clear();
     return false;
   }

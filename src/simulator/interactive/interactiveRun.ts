@@ -1,7 +1,7 @@
 import type { TraceLine } from '../../world/simulated/index.ts';
 
 /** A run that a user watches and changes while it happens. */
-export interface InteractiveRun<Scene extends { readonly atMs: number }, Deed> {
+export interface InteractiveRun<Scene extends { readonly atMs: number }, Intervention> {
   readonly nowMs: number;
   /** Continues the run up to a moment of virtual time. */
   advanceTo(ms: number): void;
@@ -10,8 +10,10 @@ export interface InteractiveRun<Scene extends { readonly atMs: number }, Deed> {
   /** The trace lines since the last call. */
   takeLines(): readonly TraceLine[];
   /** Intervenes now. Returns a sentence if that is impossible. */
-  perform(deed: Deed): string | undefined;
+  perform(intervention: Intervention): string | undefined;
   /** The current state. */
+  snapshot(): Scene;
+  /** @deprecated Use `snapshot`. */
   look(): Scene;
   /** The violations so far, one sentence each. */
   judge(): readonly string[];

@@ -3,7 +3,7 @@ import { InteractiveStore } from './interactiveStore.ts';
 
 /** The ring as its peers see it: from each running peer to its successor. */
 function ringOf(run: InteractiveStore): string[] {
-  const { peers } = run.look();
+  const { peers } = run.snapshot();
   const next = new Map(peers.map(({ name, successor }) => [name, successor]));
   const first = peers.find(({ isUp }) => isUp)!.name;
   const ring = [first];
@@ -18,13 +18,13 @@ test('the ring closes around a crashed peer, and includes it again when it is ba
   const run = new InteractiveStore({ seed: 3, peers: 5 });
   run.advanceTo(8_000);
   expect(ringOf(run)).toHaveLength(5);
-  expect(run.look().commands.done).toBeGreaterThan(10);
+  expect(run.snapshot().commands.done).toBeGreaterThan(10);
 
   expect(run.perform({ kind: 'crash', peer: 'c' })).toBeUndefined();
   run.advanceTo(18_000);
   expect(ringOf(run)).toHaveLength(4);
   expect(ringOf(run)).not.toContain('c');
-  expect(run.look().peers.find(({ name }) => name === 'a')!.misses).toEqual(['c']);
+  expect(run.snapshot().peers.find(({ name }) => name === 'a')!.misses).toEqual(['c']);
 
   expect(run.perform({ kind: 'start', peer: 'c' })).toBeUndefined();
   run.advanceTo(26_000);
@@ -37,7 +37,7 @@ test('a peer that is cut off counts as dead, and returns when the network heals'
   run.advanceTo(6_000);
   run.perform({ kind: 'cut', peer: 'b', from: ['a', 'c'] });
   run.advanceTo(12_000);
-  const { peers } = run.look();
+  const { peers } = run.snapshot();
   expect(peers.find(({ name }) => name === 'b')).toMatchObject({ cutFrom: ['a', 'c'], misses: ['a', 'c'] });
   run.perform({ kind: 'heal' });
   run.advanceTo(18_000);

@@ -87,7 +87,7 @@ export class InteractiveStore implements InteractiveRun<Scene, Intervention> {
   }
 
   /** The current state, from the last reports of the peers. */
-  look(): Scene {
+  snapshot(): Scene {
     const residents = this.#subject.witnesses();
     const known = residents.flatMap(({ view }) => view?.peers ?? []);
     for (const { name, seat } of known) this.#places.set(name, placeOf(seat));
@@ -98,6 +98,11 @@ export class InteractiveStore implements InteractiveRun<Scene, Intervention> {
       commands: { done, refused, unknown },
       violations: this.#violations(),
     };
+  }
+
+  /** @deprecated Use `snapshot`. */
+  look(): Scene {
+    return this.snapshot();
   }
 
   /** The violations so far, and the histories of keys that are not linearizable. One sentence each. */

@@ -14,7 +14,7 @@ interface Exchange {
 }
 
 /** What was found at a peer when it was last checked. */
-interface Look {
+interface Observation {
   epoch: number;
   held: number | undefined;
   open: Exchange | undefined;
@@ -30,7 +30,7 @@ interface Look {
 export class GossipOracle {
   readonly violations: string[] = [];
   readonly #subject: RingPeers;
-  readonly #looks = new Map<Gossiper, Look>();
+  readonly #observations = new Map<Gossiper, Observation>();
   /** The mass that an epoch must have. */
   readonly #sums = new Map<number, number>();
   /** Requests that were given up before a peer answered. They may still be answered. */
@@ -43,12 +43,12 @@ export class GossipOracle {
 
   /** Called when the mass of a peer may have changed, or the peer ended. */
   #see(one: Gossiper, by: 'message' | 'cycle' | 'end'): void {
-    const look = this.#looks.get(one) ?? { epoch: 0, held: undefined, open: undefined, answered: new Map() };
-    const { epoch } = look;
-    if (by === 'end') this.#part(one, look);
-    else this.#follow(one, look, by === 'message');
+    const observation = this.#observations.get(one) ?? { epoch: 0, held: undefined, open: undefined, answered: new Map() };
+    const { epoch } = observation;
+    if (by === 'end') this.#part(one, observation);
+    else this.#follow(one, observation, by === 'message');
     this.#check(epoch);
-    if (look.epoch !== epoch) this.#check(look.epoch);
+    if (observation.epoch !== epoch) this.#check(observation.epoch);
   }
 
   /** Peers that have no correct estimate of the number of peers and the load, from an epoch after the given one. */
@@ -69,54 +69,54 @@ export class GossipOracle {
     return Math.max(0, ...this.#subject.gossipers.map(({ view }) => view.epoch));
   }
 
-  #follow(one: Gossiper, look: Look, isHearing: boolean): void {
+  #follow(one: Gossiper, observation: Observation, isHearing: boolean): void {
     const { view } = one;
-    this.#looks.set(one, look);
-    if (view.epoch !== look.epoch || (look.held === undefined && view.mass !== undefined)) this.#enter(one, look);
-    else if (look.open !== undefined && look.open.nonce !== view.question?.message.nonce)
-      this.#close(one, look, isHearing);
-    look.held = heldBy(view);
+    this.#observations.set(one, observation);
+    if (view.epoch !== observation.epoch || (observation.held === undefined && view.mass !== undefined)) this.#enter(one, observation);
+    else if (observation.open !== undefined && observation.open.nonce !== view.question?.message.nonce)
+      this.#close(one, observation, isHearing);
+    observation.held = heldBy(view);
     const { question } = view;
-    if (question !== undefined && look.open === undefined) {
+    if (question !== undefined && observation.open === undefined) {
       const offered = question.message.mass.means[loadAt]!;
-      look.open = { nonce: question.message.nonce, offered, taken: undefined };
+      observation.open = { nonce: question.message.nonce, offered, taken: undefined };
     }
     for (const [asker, answer] of view.answers) {
-      if (look.answered.get(asker) === answer.nonce) continue;
-      look.answered.set(asker, answer.nonce);
+      if (observation.answered.get(asker) === answer.nonce) continue;
+      observation.answered.set(asker, answer.nonce);
       if (answer.kind === 'averaged') this.#take(one, asker, answer.nonce, answer.mass.means[loadAt]!);
     }
   }
 
   /** The peer begins an epoch. Its mass of the previous one does not count any more. */
-  #enter(one: Gossiper, look: Look): void {
-    this.#part(one, look);
-    this.#looks.set(one, look);
-    look.epoch = one.view.epoch;
-    look.answered.clear();
-    if (one.view.mass !== undefined) this.#add(look.epoch, one.view.input!.means[loadAt]!);
+  #enter(one: Gossiper, observation: Observation): void {
+    this.#part(one, observation);
+    this.#observations.set(one, observation);
+    observation.epoch = one.view.epoch;
+    observation.answered.clear();
+    if (one.view.mass !== undefined) this.#add(observation.epoch, one.view.input!.means[loadAt]!);
   }
 
-  #part(one: Gossiper, look: Look): void {
-    if (look.open !== undefined) this.#giveUp(one, look, look.open);
-    this.#add(look.epoch, -(look.held ?? 0));
-    look.held = undefined;
-    this.#looks.delete(one);
+  #part(one: Gossiper, observation: Observation): void {
+    if (observation.open !== undefined) this.#giveUp(one, observation, observation.open);
+    this.#add(observation.epoch, -(observation.held ?? 0));
+    observation.held = undefined;
+    this.#observations.delete(one);
   }
 
   /** A request is over: it was answered or refused, or all tries failed. */
-  #close(one: Gossiper, look: Look, isHearing: boolean): void {
-    const { taken } = look.open!;
+  #close(one: Gossiper, observation: Observation, isHearing: boolean): void {
+    const { taken } = observation.open!;
     // The peer that answered is dead, and the one at its address now knows nothing about it.
-    const isRefused = taken !== undefined && heldBy(one.view) === look.held && !this.#subject.isGossiping(taken.by);
-    if (!isHearing || isRefused) this.#giveUp(one, look, look.open!);
-    look.open = undefined;
+    const isRefused = taken !== undefined && heldBy(one.view) === observation.held && !this.#subject.isGossiping(taken.by);
+    if (!isHearing || isRefused) this.#giveUp(one, observation, observation.open!);
+    observation.open = undefined;
   }
 
-  #giveUp({ host }: Gossiper, look: Look, { nonce, offered, taken }: Exchange): void {
-    if (taken === undefined) this.#forsaken.set(nameOf(host.address, look.epoch, nonce), offered);
-    else this.#add(look.epoch, -taken.due);
-    look.open = undefined;
+  #giveUp({ host }: Gossiper, observation: Observation, { nonce, offered, taken }: Exchange): void {
+    if (taken === undefined) this.#forsaken.set(nameOf(host.address, observation.epoch, nonce), offered);
+    else this.#add(observation.epoch, -taken.due);
+    observation.open = undefined;
   }
 
   /**
@@ -124,7 +124,7 @@ export class GossipOracle {
    */
   #take(by: Gossiper, asker: string, nonce: number, held: number): void {
     const { epoch } = by.view;
-    for (const [{ host }, { epoch: own, open }] of this.#looks) {
+    for (const [{ host }, { epoch: own, open }] of this.#observations) {
       if (host.address !== asker || own !== epoch || open?.nonce !== nonce) continue;
       open.taken ??= { by, due: (held - open.offered) / 2 };
       return;
@@ -142,8 +142,8 @@ export class GossipOracle {
   #check(epoch: number): void {
     const expected = this.#sums.get(epoch) ?? 0;
     let sum = 0;
-    for (const look of this.#looks.values()) {
-      if (look.epoch === epoch) sum += (look.held ?? 0) + (look.open?.taken?.due ?? 0);
+    for (const observation of this.#observations.values()) {
+      if (observation.epoch === epoch) sum += (observation.held ?? 0) + (observation.open?.taken?.due ?? 0);
     }
     if (Math.abs(sum - expected) <= 1e-6 * (1 + Math.abs(expected))) return;
     const { nowMs } = this.#subject.universe;

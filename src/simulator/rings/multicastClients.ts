@@ -10,7 +10,7 @@ const spreadMs = 500;
 
 /** A message to all peers. */
 interface Word {
-  readonly isAsked: boolean;
+  readonly isQuery: boolean;
   /** The peers that had a position when it was sent. */
   readonly placed: readonly RunningPeer[];
   /** How often each generation of a peer received it. */
@@ -72,14 +72,14 @@ export class MulticastClients {
     if (one === undefined) return;
     const words = [this.#say(one, false), this.#say(this.#random.pick(residents), true)];
     universe.runFor(spreadMs);
-    universe.runFor(ringTalkMs, () => words.every(({ isAsked, gathered }) => !isAsked || gathered !== undefined));
+    universe.runFor(ringTalkMs, () => words.every(({ isQuery, gathered }) => !isQuery || gathered !== undefined));
     if (universe.isStopped) return;
     for (const word of words) {
       if (isExact) this.#judgeHearing(word, residents);
       if (isExact && isFirst && word.spreads !== residents.length - 1) {
         this.#violate(`GROUP-2: what ${residents.length} were told took ${word.spreads} messages`);
       }
-      if (word.isAsked) this.#judgeAnswers(word, residents, isExact);
+      if (word.isQuery) this.#judgeAnswers(word, residents, isExact);
     }
   }
 
@@ -98,7 +98,7 @@ export class MulticastClients {
   }
 
   #judgeHearing(word: Word, residents: readonly RunningPeer[]): void {
-    const kind = word.isAsked ? 'asked' : 'told';
+    const kind = word.isQuery ? 'asked' : 'told';
     for (const one of residents) {
       const times = word.heardBy.get(one) ?? 0;
       if (times !== 1) this.#violate(`GROUP-2: ${one.host.name} received what all peers were ${kind} ${times} times`);
@@ -133,9 +133,9 @@ export class MulticastClients {
     }
   }
 
-  #say({ host, self }: RunningPeer, isAsked: boolean): Word {
+  #say({ host, self }: RunningPeer, isQuery: boolean): Word {
     const placed = this.#placed;
-    const word: Word = { isAsked, placed, heardBy: new Map(), spreads: 0, gathered: undefined };
+    const word: Word = { isQuery, placed, heardBy: new Map(), spreads: 0, gathered: undefined };
     const payload = bytesOfText(String(this.#words.push(word) - 1));
     this.#subject.universe.note(self.address, 'says', () => `to all, as number ${textOfBytes(payload)}`);
     const ways = this.#subject.waysOf(host)?.group;
@@ -144,7 +144,7 @@ export class MulticastClients {
       word.gathered = gathered;
       this.#judgeInPassing(word);
     };
-    if (isAsked) ways?.ask.tell({ ...message, done });
+    if (isQuery) ways?.ask.tell({ ...message, done });
     else ways?.tell.tell(message);
     return word;
   }

@@ -5,7 +5,7 @@ import { type Follower, mapRings } from './ringMap.ts';
  * Peers by their positions, each with its successor and the peers after that. `-` means no successor, and 'down' that
  * the peer does not run.
  */
-function town(...peers: readonly (readonly [place: string, behind: string, isDown?: 'down'])[]): readonly Follower[] {
+function cluster(...peers: readonly (readonly [place: string, behind: string, isDown?: 'down'])[]): readonly Follower[] {
   return peers.map(([place, behind, isDown]) => ({
     name: place,
     place,
@@ -16,7 +16,7 @@ function town(...peers: readonly (readonly [place: string, behind: string, isDow
 }
 
 test('two rings are told apart by the successors of their peers', () => {
-  const rings = mapRings(town(['a', 'c'], ['b', 'd'], ['c', 'e'], ['d', 'b'], ['e', 'a']));
+  const rings = mapRings(cluster(['a', 'c'], ['b', 'd'], ['c', 'e'], ['d', 'b'], ['e', 'a']));
   expect(rings.map(({ names }) => names)).toEqual([
     ['a', 'c', 'e'],
     ['b', 'd'],
@@ -24,7 +24,7 @@ test('two rings are told apart by the successors of their peers', () => {
 });
 
 test('a peer that no pointer of the ring leads to is on a branch', () => {
-  const [ring, ...others] = mapRings(town(['a', 'b'], ['b', 'e'], ['c', 'd'], ['d', 'e'], ['e', 'a']));
+  const [ring, ...others] = mapRings(cluster(['a', 'b'], ['b', 'e'], ['c', 'd'], ['d', 'e'], ['e', 'a']));
   expect(others).toEqual([]);
   expect(ring!.names).toEqual(['a', 'b', 'c', 'd', 'e']);
   expect(ring!.hanging).toEqual([
@@ -34,20 +34,20 @@ test('a peer that no pointer of the ring leads to is on a branch', () => {
 });
 
 test('a ring that lost a peer is still one ring, and the peer that is down keeps its position in it', () => {
-  const rings = mapRings(town(['a', 'b c d'], ['b', 'c d a', 'down'], ['c', 'd a'], ['d', 'a b c']));
+  const rings = mapRings(cluster(['a', 'b c d'], ['b', 'c d a', 'down'], ['c', 'd a'], ['d', 'a b c']));
   expect(rings).toEqual([{ names: ['a', 'b', 'c', 'd'], hanging: [] }]);
 });
 
 test('a ring is open if one peer has lost all peers after it', () => {
-  const rings = mapRings(town(['a', 'b'], ['b', '-'], ['c', 'a']));
+  const rings = mapRings(cluster(['a', 'b'], ['b', '-'], ['c', 'a']));
   expect(rings).toEqual([{ names: ['a', 'b', 'c'], hanging: [] }]);
 });
 
 test('a single peer is a ring, and a peer without a successor is in none', () => {
-  expect(mapRings(town(['a', 'a'], ['b', '-']))).toEqual([{ names: ['a'], hanging: [] }]);
+  expect(mapRings(cluster(['a', 'a'], ['b', '-']))).toEqual([{ names: ['a'], hanging: [] }]);
 });
 
 test('a peer that lost its successor while others close the ring is on a branch without a successor', () => {
-  const [ring] = mapRings(town(['a', 'b c d'], ['b', 'd a'], ['c', '- d a'], ['d', 'a b']));
+  const [ring] = mapRings(cluster(['a', 'b c d'], ['b', 'd a'], ['c', '- d a'], ['d', 'a b']));
   expect(ring!.hanging).toEqual([{ name: 'c', by: undefined, root: 'd', depth: 1 }]);
 });

@@ -3,7 +3,7 @@ import { goodbyeHeardMsMax, solidMsMax, strandedMsMax } from '../limits.ts';
 import type { RingPeers, RunningPeer } from './ringPeers.ts';
 
 /** The neighbours of a peer when it was last checked. */
-interface Look {
+interface Observation {
   readonly predecessor: string | undefined;
   readonly successor: string | undefined;
 }
@@ -24,7 +24,7 @@ export class RingOracle {
   readonly #subject: RingPeers;
   readonly #isClean: () => boolean;
   readonly #isGrowing: () => boolean;
-  readonly #looks = new Map<RunningPeer, Look>();
+  readonly #observations = new Map<RunningPeer, Observation>();
   /** Since when a peer has called itself solid although a neighbour does not know it or does not run. */
   readonly #looseSinceMs = new Map<RunningPeer, number>();
   /** Since when a peer has had no living successor although it could reach others. */
@@ -52,23 +52,23 @@ export class RingOracle {
   }
 
   /** Checks what changed with the last event. Returns true if there is a violation. */
-  look(): boolean {
+  observe(): boolean {
     const { changed } = this.#subject;
     if (changed.size === 0) return this.violations.length > 0;
     this.#checkDepartures();
     let isMoved = false;
-    for (const one of changed) isMoved = this.#lookAt(one) || isMoved;
+    for (const one of changed) isMoved = this.#observePeer(one) || isMoved;
     changed.clear();
-    if (isMoved) this.#lookAtAll();
+    if (isMoved) this.#observeAll();
     return this.violations.length > 0;
   }
 
-  #lookAt(one: RunningPeer): boolean {
+  #observePeer(one: RunningPeer): boolean {
     const { host, view } = one;
     if (!this.#subject.isLiving(one)) {
       this.#strandedSinceMs.delete(one);
       this.#looseSinceMs.delete(one);
-      return this.#looks.delete(one);
+      return this.#observations.delete(one);
     }
     const { self, successor, predecessor, successors } = view;
     if (successor !== undefined && successor.id !== self.id && !one.heard.has(successor.id)) {
@@ -82,10 +82,10 @@ export class RingOracle {
     this.#checkStranded(one);
     this.#checkSolid(one);
     this.#checkAdmitted(one);
-    const known = this.#looks.get(one);
-    const look = { predecessor: predecessor?.id, successor: successor?.id };
-    this.#looks.set(one, look);
-    return known?.predecessor !== look.predecessor || known?.successor !== look.successor;
+    const known = this.#observations.get(one);
+    const observation = { predecessor: predecessor?.id, successor: successor?.id };
+    this.#observations.set(one, observation);
+    return known?.predecessor !== observation.predecessor || known?.successor !== observation.successor;
   }
 
   /** A joiner gets neighbours only from the holder of its position. The first peer of a ring is its own neighbour. */
@@ -155,7 +155,7 @@ export class RingOracle {
     }
   }
 
-  #lookAtAll(): void {
+  #observeAll(): void {
     const { universe } = this.#subject;
     const placed = this.#placed();
     const pairs = overlaps(placed);

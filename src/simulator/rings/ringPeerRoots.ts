@@ -19,7 +19,7 @@ export interface RootInit {
 
 // biome-ignore lint/complexity/noBannedTypes: a root has no ports, which is what {} says.
 type Root = Definition<{}, {}, void>;
-interface Wish {
+interface FindRequest {
   readonly key: Key;
   readonly done: (found: Found) => void;
 }
@@ -39,7 +39,7 @@ export function ringPeerRoot({ platform, ringPeerOptions, witness, self, contact
       ring.on.moved(() => witness.moved(self.address));
       ring.on.outOfReach(({ near }) => witness.outOfReach(self.id, near));
       hand({
-        find: ref(({ key, done }: Wish) => ring.emit.find({ key, reply: ref(done) })),
+        find: ref(({ key, done }: FindRequest) => ring.emit.find({ key, reply: ref(done) })),
         leave: ref(() => ring.emit.leave()),
         meet: ref((stranger) => ring.emit.meet({ stranger })),
       });
@@ -78,9 +78,9 @@ export function virtualNodeRoot({ platform, ringPeerOptions, witness, self, cont
       seats.on.holds(({ seat }) => witness.moved(seat.address));
       seats.on.refused(({ id, near }) => witness.outOfReach(id, near));
       hand({
-        find: ref(({ key, done }: Wish) => seats.emit.find({ key, reply: ref(done) })),
+        find: ref(({ key, done }: FindRequest) => seats.emit.find({ key, reply: ref(done) })),
         meet: ref((stranger) => seats.emit.meet({ stranger })),
-        take: ref((wish) => seats.emit.take(wish)),
+        take: ref((request) => seats.emit.take(request)),
         giveUp: ref((id) => seats.emit.giveUp({ id })),
       });
       if (!ringPeerOptions.hasGossip) return;

@@ -84,7 +84,7 @@ export class RingPeers implements FaultTarget {
   readonly #hasGaps: boolean;
   readonly #gone = new Set<SimulatedHost>();
   /** By the addresses of the peers or of their virtual nodes. */
-  readonly #lives = new Map<string, RunningPeer>();
+  readonly #byAddress = new Map<string, RunningPeer>();
   readonly #ways = new Map<SimulatedHost, Partial<PeerRefs>>();
   readonly #gossipers = new Map<SimulatedHost, Gossiper>();
   /** The next positions of peers that did not get theirs. */
@@ -121,7 +121,7 @@ export class RingPeers implements FaultTarget {
 
   /** The peers that run now. */
   get residents(): readonly RunningPeer[] {
-    return [...this.#lives.values()];
+    return [...this.#byAddress.values()];
   }
 
   get gossipers(): readonly Gossiper[] {
@@ -130,7 +130,7 @@ export class RingPeers implements FaultTarget {
 
   /** Whether this generation of a peer still runs. */
   isLiving(resident: RunningPeer): boolean {
-    return this.#lives.get(resident.self.address) === resident;
+    return this.#byAddress.get(resident.self.address) === resident;
   }
 
   isGossiping(gossiper: Gossiper): boolean {
@@ -144,7 +144,7 @@ export class RingPeers implements FaultTarget {
 
   /** The peer that runs at this position. */
   at(contact: Contact | undefined): RunningPeer | undefined {
-    const resident = contact && this.#lives.get(contact.address);
+    const resident = contact && this.#byAddress.get(contact.address);
     return resident?.self.id === contact?.id ? resident : undefined;
   }
 
@@ -272,7 +272,7 @@ export class RingPeers implements FaultTarget {
   #endSeat(resident: RunningPeer): void {
     if (!this.isLiving(resident)) return;
     this.changed.add(resident);
-    this.#lives.delete(resident.self.address);
+    this.#byAddress.delete(resident.self.address);
   }
 
   /**
@@ -292,9 +292,9 @@ export class RingPeers implements FaultTarget {
 
   #add(contacts: () => readonly string[]): SimulatedHost {
     let isNew = true;
-    const host: SimulatedHost = this.universe.addHost(`p${this.universe.hosts.size}`, (life) => {
+    const host: SimulatedHost = this.universe.addHost(`p${this.universe.hosts.size}`, (run) => {
       // A peer that comes back has another position, and joins again.
-      this.#boot(host, life, isNew ? contacts() : this.#contacts(this.#random));
+      this.#boot(host, run, isNew ? contacts() : this.#contacts(this.#random));
       isNew = false;
     });
     return host;
@@ -348,7 +348,7 @@ export class RingPeers implements FaultTarget {
     };
     const admitted = new Set<string>();
     const touch = (address: string): void => {
-      const resident = this.#lives.get(address);
+      const resident = this.#byAddress.get(address);
       if (resident !== undefined) this.changed.add(resident);
     };
     return {
@@ -361,7 +361,7 @@ export class RingPeers implements FaultTarget {
       shows: (view) => {
         const { self } = view;
         const wasAdmitted = (): boolean => admitted.has(self.address);
-        this.#lives.set(self.address, { host, self, view, heard: heardBy(self.address), wasAdmitted });
+        this.#byAddress.set(self.address, { host, self, view, heard: heardBy(self.address), wasAdmitted });
       },
       moved: (address) => {
         touch(address);

@@ -21,7 +21,7 @@ export class RingRun {
   readonly #random: Random;
   readonly #subject: RingPeers;
   readonly #oracle: RingOracle;
-  readonly #life: RingWorkloads;
+  readonly #workloads: RingWorkloads;
   readonly #nemesis: Nemesis;
   readonly #steps: Step[] = [];
   readonly #violations: string[] = [];
@@ -47,7 +47,7 @@ export class RingRun {
     const isClean = (): boolean => shape.rings === 1 && !this.#subject.hasGaps && hasOnly(harmless);
     const isGrowing = (): boolean => shape.rings === 1 && this.#subject.movesOn === 0 && hasOnly(new Set(['join']));
     this.#oracle = new RingOracle(this.#subject, isClean, isGrowing);
-    this.#life = new RingWorkloads(this.#subject, seed, isClean);
+    this.#workloads = new RingWorkloads(this.#subject, seed, isClean);
     this.#populate(peers, Math.min(shape.rings, peers));
   }
 
@@ -59,7 +59,7 @@ export class RingRun {
   improvise(): void {
     const { universe } = this.#subject;
     this.#nemesis.start();
-    universe.runFor(ringChaosMs, () => this.#look());
+    universe.runFor(ringChaosMs, () => this.#observe());
     this.#quieten();
   }
 
@@ -70,7 +70,7 @@ export class RingRun {
     const faults = steps.filter((step) => step.kind === 'fault');
     for (const step of faults) universe.after(step.atMs - universe.nowMs, () => this.#nemesis.perform(step));
     const ends = faults.map(({ atMs, lastsMs }) => atMs + lastsMs);
-    universe.run(Math.max(universe.nowMs, ...ends), () => this.#look());
+    universe.run(Math.max(universe.nowMs, ...ends), () => this.#observe());
     this.#quieten();
   }
 
@@ -84,7 +84,7 @@ export class RingRun {
     return {
       scenario: this.#scenario.name,
       seed: this.#seed,
-      violations: universe.isStopped ? [] : [...this.#violations, ...this.#oracle.violations, ...this.#life.violations],
+      violations: universe.isStopped ? [] : [...this.#violations, ...this.#oracle.violations, ...this.#workloads.violations],
       seen: this.#seen(),
       operations: this.#lookups,
       faults: this.#nemesis.faults,
@@ -112,16 +112,16 @@ export class RingRun {
     for (let i = 0; i < rings; i++) this.#founders.push(this.#subject.found().name);
     for (let i = rings; i < peers; i++)
       universe.after(this.#random.fraction() * ringJoinMs, () => this.#subject.join());
-    universe.runFor(ringJoinMs + settleMs, () => this.#look());
-    this.#life.begin(this.#oracle.missing().length === 0);
+    universe.runFor(ringJoinMs + settleMs, () => this.#observe());
+    this.#workloads.begin(this.#oracle.missing().length === 0);
     for (const founder of this.#founders) {
       universe.after(this.#random.fraction() * ringChaosMs, () => this.#introduce(founder));
     }
-    const lookAgain = (): void => {
+    const observeAgain = (): void => {
       this.#lookUp(() => undefined);
-      universe.after(ringLookupEveryMs, lookAgain);
+      universe.after(ringLookupEveryMs, observeAgain);
     };
-    lookAgain();
+    observeAgain();
   }
 
   /** Tells the first peer of a ring about another peer, which may be in another ring. */
@@ -137,14 +137,14 @@ export class RingRun {
     const { universe } = this.#subject;
     if (universe.isStopped || this.#isWrong()) return;
     this.#nemesis.stop();
-    this.#life.rest();
+    this.#workloads.rest();
     const isWhole = (): boolean => this.#isWrong() || this.#oracle.missing().length === 0;
     // At least one round in any case. A ring may look complete before its broken links are noticed, and a peer that was
     // just started has no position yet.
     let spentMs = 0;
     do {
       for (const founder of this.#founders) this.#introduce(founder);
-      universe.runFor(settleMs, () => this.#look());
+      universe.runFor(settleMs, () => this.#observe());
       spentMs += settleMs;
     } while (spentMs < ringQuietMsMax && !isWhole());
     if (universe.isStopped || this.#isWrong()) return;
@@ -153,19 +153,19 @@ export class RingRun {
       this.#violations.push(`liveness: ${ringQuietMsMax / 1000} s after the last fault ${text}`);
     if (missing.length > 0) return;
     this.#lookUpAll();
-    if (!universe.isStopped && !this.#isWrong()) this.#life.end(() => this.#look());
+    if (!universe.isStopped && !this.#isWrong()) this.#workloads.end(() => this.#observe());
   }
 
   /** Checks what changed with the last event. Returns true if there is a violation. */
-  #look(): boolean {
-    return this.#oracle.look() || this.#life.isWrong;
+  #observe(): boolean {
+    return this.#oracle.observe() || this.#workloads.isWrong;
   }
 
   #lookUpAll(): void {
     const { universe, residents } = this.#subject;
     let open = residents.length;
     for (const from of residents) this.#lookUp(() => open--, from);
-    universe.runFor(ringLookupMs, () => this.#look() || open === 0);
+    universe.runFor(ringLookupMs, () => this.#observe() || open === 0);
     if (open > 0) this.#violations.push(`liveness: ${open} of ${residents.length} lookups have no correct answer`);
   }
 
@@ -180,18 +180,18 @@ export class RingRun {
     const holderOf = (wanted: string): RunningPeer | undefined =>
       reachable.find(({ self, view: { predecessor } }) => predecessor && isWithin(predecessor.id, wanted, self.id));
     const wanted = holderOf(key) === undefined ? this.#random.pick([one, ...reachable]).self.id : key;
-    const asked = holderOf(wanted)?.self.id;
+    const holderBefore = holderOf(wanted)?.self.id;
     this.#subject.find(one, wanted, (found) => {
       this.#lookups++;
       // A peer may join before the holder while the answer is on its way. Then the answer is still correct.
-      const isRight = found.kind === 'found' && [asked, holderOf(wanted)?.self.id].includes(found.owner.id);
+      const isRight = found.kind === 'found' && [holderBefore, holderOf(wanted)?.self.id].includes(found.owner.id);
       if (isRight) done();
     });
   }
 
   #isWrong(): boolean {
     return (
-      this.#subject.universe.faults.length > 0 || this.#oracle.violations.length > 0 || this.#life.violations.length > 0
+      this.#subject.universe.faults.length > 0 || this.#oracle.violations.length > 0 || this.#workloads.violations.length > 0
     );
   }
 }

@@ -59,7 +59,7 @@ const keysMost = 256 ** keyBytes;
 export class RingScenes {
   readonly #subject: RingPeers;
   /** The last known generation of each peer, by its name. */
-  readonly #lives = new Map<string, RunningPeer>();
+  readonly #lastRuns = new Map<string, RunningPeer>();
   readonly #peers = new Map<string, { readonly text: string; readonly peer: RingPeerScene }>();
   #apart = new Map<string, readonly string[]>();
 
@@ -67,20 +67,20 @@ export class RingScenes {
     this.#subject = subject;
   }
 
-  look(missing: readonly string[], violations: readonly string[]): RingScene {
+  snapshot(missing: readonly string[], violations: readonly string[]): RingScene {
     const { hosts, residents, universe } = this.#subject;
     if (this.#apart.size !== universe.hosts.size) this.#measureApart();
-    for (const one of residents) this.#lives.set(one.host.name, one);
-    const names = new Map([...this.#lives].map(([name, { self }]) => [self.id, name]));
-    const lives = hosts.flatMap(({ name }) => this.#lives.get(name) ?? []);
+    for (const one of residents) this.#lastRuns.set(one.host.name, one);
+    const names = new Map([...this.#lastRuns].map(([name, { self }]) => [self.id, name]));
+    const lastRuns = hosts.flatMap(({ name }) => this.#lastRuns.get(name) ?? []);
     const { twice, never } = coverageOf(
       residents.flatMap((one) => this.#holding(one) ?? []),
       keysMost,
     );
     return {
       atMs: universe.nowMs,
-      peers: lives.map((one) => this.#same(this.#peer(one, names))),
-      rings: mapRings(lives.map((one) => this.#follower(one))),
+      peers: lastRuns.map((one) => this.#same(this.#peer(one, names))),
+      rings: mapRings(lastRuns.map((one) => this.#follower(one))),
       heldTwice: twice,
       heldByNobody: never,
       missing,

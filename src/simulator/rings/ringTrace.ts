@@ -16,7 +16,7 @@ export class RingTrace {
   }
 
   /** Checks the peers that changed with the last event. */
-  look(): void {
+  observe(): void {
     for (const one of this.#subject.changed) {
       if (this.#subject.isLiving(one)) this.#tell(one);
       else this.#said.delete(one);

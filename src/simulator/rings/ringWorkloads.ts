@@ -54,13 +54,13 @@ export class RingWorkloads {
    * The ring is complete and nothing fails any more. Now every message must reach all peers, and every peer must know
    * how many there are.
    */
-  end(look: () => boolean): void {
+  end(observe: () => boolean): void {
     this.#talk?.verifyQuiet({ isExact: !this.#subject.hasGaps, isFirst: false });
     const gossip = this.#gossip;
     if (gossip === undefined || this.violations.length > 0) return;
     const sinceEpoch = gossip.epoch;
     const { universe } = this.#subject;
-    universe.runFor(quietMsMax, () => look() || gossip.missing(sinceEpoch).length === 0);
+    universe.runFor(quietMsMax, () => observe() || gossip.missing(sinceEpoch).length === 0);
     if (universe.isStopped) return;
     this.#violations.push(...gossip.missing(sinceEpoch).map((text) => `GOS-2: ${text}`));
   }

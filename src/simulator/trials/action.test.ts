@@ -28,20 +28,20 @@ function trialOf(does: Action<number>, times = 1): Trial<number, number, View> {
 }
 
 /** What the action did according to the trace: the kind of each line and the first word of its text. */
-function deedsOf(does: Action<number>): string[] {
+function stepsOf(does: Action<number>): string[] {
   const { trace } = simulate(trialOf(does), 1, { trace: {}, until: { ms: 110 } });
   const lines = trace.map((line) => line.trim().split(/ +/));
   return lines.filter(([, atMs]) => Number(atMs) > 0).map((words) => words.slice(3, 5).join(' '));
 }
 
 test('each action does what it says', () => {
-  expect(deedsOf(join())).toContain('start incarnation');
-  expect(deedsOf(leave())).toContain('kill after');
-  expect(deedsOf(crash())).toContain('crash after');
-  expect(deedsOf(pause(constant(700)))).toContain('stall 700');
-  expect(deedsOf(partition()).filter((deed) => deed.startsWith('cut')).length).toBeGreaterThan(3);
-  expect(deedsOf(heal())).toContain('heal everywhere');
-  expect(deedsOf(fault('slowDisks'))).toContain('fault slowDisks');
+  expect(stepsOf(join())).toContain('start incarnation');
+  expect(stepsOf(leave())).toContain('kill after');
+  expect(stepsOf(crash())).toContain('crash after');
+  expect(stepsOf(pause(constant(700)))).toContain('stall 700');
+  expect(stepsOf(partition()).filter((step) => step.startsWith('cut')).length).toBeGreaterThan(3);
+  expect(stepsOf(heal())).toContain('heal everywhere');
+  expect(stepsOf(fault('slowDisks'))).toContain('fault slowDisks');
 });
 
 /** Everything that the peers of a trial ever showed. */

@@ -36,8 +36,8 @@ const holder = component('holder', {
     show({ value });
     context.provides.service.on.ask(({ call, reply }) => {
       open.set(++round, reply);
-      const asked = { round, isWrite: call.value === undefined ? 0 : 1, value: call.value ?? '' };
-      network.emit.send({ to: peers[0]!, message: asked });
+      const request = { round, isWrite: call.value === undefined ? 0 : 1, value: call.value ?? '' };
+      network.emit.send({ to: peers[0]!, message: request });
     });
     network.on.received(({ from, message: heard }) => {
       const reply = open.get(heard.round);

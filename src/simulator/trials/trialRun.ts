@@ -115,12 +115,12 @@ export class TrialRun<Call, Answer, View> {
     const { change, peer } = step;
     const make = this.#trial.changes?.[change];
     assert(make !== undefined, () => `${this.#trial.name} has no change ${change}: name it in its changes`);
-    const life = universe.hosts.get(peer)?.life;
-    if (life === undefined) return;
+    const run = universe.hosts.get(peer)?.currentRun;
+    if (run === undefined) return;
     universe.note(peer, 'change', () => change);
     this.#steps.push(step);
     this.#changes++;
-    make(life.system);
+    make(run.system);
   }
 
   #ask(step: AskStep<Call>): void {
@@ -130,20 +130,20 @@ export class TrialRun<Call, Answer, View> {
       ...{ client, call, via, invokedMs: universe.nowMs },
       ...{ returnedMs: Number.POSITIVE_INFINITY, answer: undefined },
     };
-    const isAsked = this.#subject.ask(via, call, (answer) => {
+    const isSent = this.#subject.ask(via, call, (answer) => {
       universe.note(`client-${client}`, 'told', () => `${JSON.stringify(call)}: ${JSON.stringify(answer)}`);
       exchange.answer = answer;
       exchange.returnedMs = universe.nowMs;
     });
-    if (!isAsked) return;
+    if (!isSent) return;
     universe.note(`client-${client}`, 'asks', () => `${JSON.stringify(call)} through ${via}`);
     this.#steps.push(step);
     this.#exchanges.push(exchange);
     const host = universe.hosts.get(via);
-    const life = host?.life;
+    const run = host?.currentRun;
     this.#waiting.set(client, (patienceMs) => {
       const isPatient = universe.nowMs - exchange.invokedMs < patienceMs;
-      return !isAnswered(exchange) && host?.life === life && isPatient;
+      return !isAnswered(exchange) && host?.currentRun === run && isPatient;
     });
   }
 

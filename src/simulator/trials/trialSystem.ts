@@ -97,20 +97,20 @@ export class TrialSystem<Call, Answer, View> implements FaultTarget {
   }
 
   #add(): SimulatedHost {
-    const host: SimulatedHost = this.universe.addHost(nameOf(this.universe.hosts.size), (life) =>
-      this.#boot(host, life),
+    const host: SimulatedHost = this.universe.addHost(nameOf(this.universe.hosts.size), (run) =>
+      this.#boot(host, run),
     );
     return host;
   }
 
   #boot(host: SimulatedHost, { system, platform }: PeerRun): void {
     this.#asks.delete(host);
-    const { life } = host;
+    const { currentRun: run } = host;
     const init = {
       platform,
       peers: this.hosts.map(({ address }) => address),
       show: (view: View) => {
-        if (host.life === life) this.#views.set(host.name, view);
+        if (host.currentRun === run) this.#views.set(host.name, view);
       },
     };
     system.create(programRoot(this.#program, init, (ask) => this.#asks.set(host, ask))).start();

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { answerOf, ask, problems, put, servingSystem, timeoutMs } from '../../../test/askedSubject.ts';
+import { answerOf, ask, problems, put, servingSystem, timeoutMs } from '../../../test/servingSystem.ts';
 import { bytesOfText } from '../../base/index.ts';
 import type { AdminRequest } from '../../command/index.ts';
 import type { Reply } from '../../router/index.ts';
 import type { SimulatedSystem } from '../simulatedSystem.ts';
 
-function arrange(subject: SimulatedSystem, wish: AdminRequest): unknown {
-  return answerOf(ask(subject, { kind: 'arrange', at: 'k', wish }));
+function arrange(subject: SimulatedSystem, request: AdminRequest): unknown {
+  return answerOf(ask(subject, { kind: 'arrange', at: 'k', wish: request }));
 }
 
 function namesIn(subject: SimulatedSystem): { leader: string; members: string } {
@@ -80,7 +80,7 @@ test('impossible requests, and those that would be undone, are declined with a r
   const { leader, members } = namesIn(subject);
   const other = [...members].find((name) => name !== leader)!;
   const outside = [...'abcd'].find((name) => !members.includes(name))!;
-  const why = (wish: AdminRequest): unknown => (arrange(subject, wish) as { reason?: string }).reason;
+  const why = (request: AdminRequest): unknown => (arrange(subject, request) as { reason?: string }).reason;
   expect(why({ kind: 'lead', peer: outside })).toMatch(`${outside} is not a member. The members of this cell are `);
   expect(why({ kind: 'move', from: other, to: 'x' })).toMatch('no peer x is alive.');
   expect(why({ kind: 'move', from: leader, to: other })).toMatch(`${other} is already a member.`);

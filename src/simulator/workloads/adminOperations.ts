@@ -42,14 +42,14 @@ export class AdminOperations {
   }
 
   /** Sends the request to the leader of the cell that holds the key. */
-  perform({ at, wish }: ArrangeStep): void {
-    const text = `${JSON.stringify(wish)} at ${at}`;
+  perform({ at, wish: request }: ArrangeStep): void {
+    const text = `${JSON.stringify(request)} at ${at}`;
     this.#subject.note('operator', 'asks', () => text);
     const done = (reply: Reply | 'lost'): void => {
       const what = reply === 'lost' ? reply : reply.kind === 'done' ? JSON.stringify(reply.answer) : reply.kind;
       this.#subject.note('operator', 'told', () => `${text}: ${what}`);
     };
-    this.#subject.ask({ kind: 'arrange', at, wish }, arrangePatienceMs, done);
+    this.#subject.ask({ kind: 'arrange', at, wish: request }, arrangePatienceMs, done);
   }
 
   stop(): void {
@@ -61,9 +61,9 @@ export class AdminOperations {
       const cells = [...this.#subject.leaders()].sort((a, b) => (a.from < b.from ? -1 : 1));
       if (!this.#isRunning || cells.length === 0) return;
       const cell = this.#random.pick(cells);
-      const wish = this.#draw(cell);
-      const at = wish.kind === 'degree' ? wish.prefix : cell.from;
-      const step: ArrangeStep = { kind: 'arrange', atMs: this.#subject.nowMs, at, wish };
+      const request = this.#draw(cell);
+      const at = request.kind === 'degree' ? request.prefix : cell.from;
+      const step: ArrangeStep = { kind: 'arrange', atMs: this.#subject.nowMs, at, wish: request };
       this.#record(step);
       this.perform(step);
     });

@@ -180,10 +180,10 @@ export class Bank {
   }
 
   #ask(command: Command, then: (answer: Answer | undefined) => void): void {
-    const asked = this.#subject.ask(command, this.#options.timeoutMs, (reply: Reply | 'lost') =>
+    const via = this.#subject.ask(command, this.#options.timeoutMs, (reply: Reply | 'lost') =>
       then(reply !== 'lost' && reply.kind === 'done' ? reply.answer : undefined),
     );
-    if (asked === undefined) this.#subject.after(this.#options.pauseMs, () => then(undefined));
+    if (via === undefined) this.#subject.after(this.#options.pauseMs, () => then(undefined));
   }
 }
 

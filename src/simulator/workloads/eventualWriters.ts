@@ -17,7 +17,7 @@ export interface EventualSubject extends Subject {
 interface Diary {
   readonly key: string;
   readonly peer: string;
-  readonly life: EventualFigures;
+  readonly figures: EventualFigures;
   written: number;
   /** The last write that was answered. */
   answered: number;
@@ -75,8 +75,8 @@ export class EventualWriters {
   }
 
   #living(): readonly EventualFigures[] {
-    const living = this.#diaries.filter(({ peer, life }) => this.#subject.eventualOf(peer) === life);
-    return [...new Set(living.map(({ life }) => life))];
+    const living = this.#diaries.filter(({ peer, figures }) => this.#subject.eventualOf(peer) === figures);
+    return [...new Set(living.map(({ figures }) => figures))];
   }
 
   /** Reads every key, once no write is pending. `then` is told whether all could be read. */
@@ -110,10 +110,10 @@ export class EventualWriters {
 
   #begin(): Diary | undefined {
     const peer = this.#subject.serving(this.#random.fraction());
-    const life = peer === undefined ? undefined : this.#subject.eventualOf(peer);
-    if (peer === undefined || life === undefined) return undefined;
+    const figures = peer === undefined ? undefined : this.#subject.eventualOf(peer);
+    if (peer === undefined || figures === undefined) return undefined;
     const key = `e${String(this.#diaries.length).padStart(4, '0')}`;
-    const diary = { key, peer, life, written: 0, answered: 0, seen: 0, isUnsure: false };
+    const diary = { key, peer, life: figures, written: 0, answered: 0, seen: 0, isUnsure: false };
     this.#diaries.push(diary);
     return diary;
   }
@@ -153,8 +153,8 @@ export class EventualWriters {
   }
 
   /** Whether all answered writes have taken effect, or will. */
-  #isSure({ peer, life, isUnsure }: Diary): boolean {
-    return !isUnsure && life.lost === 0 && this.#subject.eventualOf(peer) === life;
+  #isSure({ peer, figures, isUnsure }: Diary): boolean {
+    return !isUnsure && figures.lost === 0 && this.#subject.eventualOf(peer) === figures;
   }
 
   #ask(via: string | undefined, command: Command, how: AskWay, done: (reply: Reply | 'lost') => void): void {

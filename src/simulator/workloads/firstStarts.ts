@@ -2,7 +2,7 @@ import { Random } from '../../base/index.ts';
 import { beginFailpoints } from '../../membership/index.ts';
 import type { SimulatedHost } from '../../world/simulated/index.ts';
 import type { FaultTarget } from '../faults/nemesis.ts';
-import { beginCutMsMax, beginLookMs, lateStartMsMax } from '../limits.ts';
+import { beginCutMsMax, beginPollMs, lateStartMsMax } from '../limits.ts';
 
 /** A system whose peers start with the same list of addresses. */
 export interface Begun extends FaultTarget {
@@ -39,7 +39,7 @@ export class Beginnings {
     if (random.chance(0.5)) this.#slowDown(random.pick(hosts));
     if (random.chance(0.6)) this.#delay(hosts, lateStartMsMax + beginCutMsMax);
     if (random.chance(0.8)) this.#strike(random.chance(0.7) ? hosts[0]! : random.pick(hosts));
-    this.#look();
+    this.#poll();
   }
 
   /** Some machines cannot reach the others for a while. */
@@ -100,9 +100,9 @@ export class Beginnings {
     wait();
   }
 
-  #look(): void {
+  #poll(): void {
     const systems = this.#subject.systems();
     if (systems.size > 1) this.violations.push(`FND-2: there are ${systems.size} systems: ${[...systems].join(', ')}`);
-    else this.#subject.after(beginLookMs, () => this.#look());
+    else this.#subject.after(beginPollMs, () => this.#poll());
   }
 }

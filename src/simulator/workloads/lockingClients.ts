@@ -14,7 +14,7 @@ const leaseMs = 900;
 /** Some clients take longer than their lease lasts, and some do not renew it. */
 const thoughtMsMax = 1_400;
 const forgetful = 0.3;
-const looksMax = 12;
+const readsMax = 12;
 
 /** One task of a client, from its first reservation to its last attempt. */
 interface Plan {
@@ -22,7 +22,7 @@ interface Plan {
   readonly isExclusive: boolean;
   readonly order: readonly string[];
   sinceMs: number | undefined;
-  looksLeft: number;
+  readsLeft: number;
 }
 
 interface Attempt {
@@ -75,7 +75,7 @@ export class LockingClients {
   #begin(editor: number): void {
     const isExclusive = this.#random.chance(0.7);
     const order = this.#random.shuffle(documents).slice(0, isExclusive ? 2 : documents.length);
-    this.#later(() => this.#try({ editor, isExclusive, order, sinceMs: undefined, looksLeft: looksMax }));
+    this.#later(() => this.#try({ editor, isExclusive, order, sinceMs: undefined, readsLeft: readsMax }));
   }
 
   #try(plan: Plan): void {
@@ -93,7 +93,7 @@ export class LockingClients {
       plan.sinceMs ??= answer.sinceMs;
       const { obstacle } = answer;
       if (obstacle !== undefined) {
-        if (plan.looksLeft-- === 0) return this.#end(attempt);
+        if (plan.readsLeft-- === 0) return this.#end(attempt);
         const isOlder = (plan.sinceMs - obstacle.sinceMs || (holder < obstacle.holder ? -1 : 1)) < 0;
         if (at > 0 && !isOlder) return this.#release(attempt, () => this.#later(() => this.#try(plan)));
         return this.#subject.after(20 + 60 * this.#random.fraction(), () => this.#reserve(attempt, at));
@@ -126,11 +126,11 @@ export class LockingClients {
   #commit(attempt: Attempt): void {
     const { plan, read } = attempt;
     const renewals = plan.order.map((key) => renewal(attempt, key));
-    const looks = plan.order.map((key): SimpleCommand => ({ kind: 'get', key }));
+    const reads = plan.order.map((key): SimpleCommand => ({ kind: 'get', key }));
     const moved = this.#random.between(1, 9);
     const [from, to] = plan.order;
     const writes = plan.isExclusive ? [put(from!, read.get(from!)! - moved), put(to!, read.get(to!)! + moved)] : [];
-    const commands = [...renewals, ...looks, ...writes];
+    const commands = [...renewals, ...reads, ...writes];
     this.#ask({ kind: 'transaction', checks: [], ranges: [], commands }, (answer) => {
       if (answer?.kind === 'executed') this.#judge(attempt, answer.answers.slice(renewals.length));
       this.#end(attempt);
@@ -187,10 +187,10 @@ export class LockingClients {
 
   /** Calls `then` with undefined if the outcome is unknown, or nothing was done. */
   #ask(command: Command, then: (answer: Answer | undefined) => void): void {
-    const asked = this.#subject.ask(command, timeoutMs, (reply: Reply | 'lost') =>
+    const via = this.#subject.ask(command, timeoutMs, (reply: Reply | 'lost') =>
       then(reply !== 'lost' && reply.kind === 'done' ? reply.answer : undefined),
     );
-    if (asked === undefined) this.#subject.after(pauseMs, () => then(undefined));
+    if (via === undefined) this.#subject.after(pauseMs, () => then(undefined));
   }
 }
 

@@ -14,7 +14,7 @@ const pauseMs = 300;
 const timeoutMs = 2_000;
 
 /** What a client asked for. The values that it writes are unique. */
-interface Wish {
+interface TransactionRequest {
   readonly command: Command;
   readonly reads: readonly string[];
   readonly writes: readonly (readonly [key: string, value: string])[];
@@ -24,7 +24,7 @@ interface Told {
   readonly reads: readonly (readonly [key: string, value: string | undefined])[];
 }
 
-type Crossing = Exchange<Wish, Told>;
+type Crossing = Exchange<TransactionRequest, Told>;
 type CrossingOptions = Pick<Scenario, 'commit' | 'company'>;
 
 /**
@@ -39,7 +39,7 @@ export class MultiCellTransactions {
   readonly #exchanges = new Map<number, Crossing>();
   #isRunning = false;
   #values = 0;
-  #asked = 0;
+  #lastId = 0;
   /** Number of transactions whose outcome is still being asked for. */
   unresolved = 0;
   done = 0;
@@ -65,7 +65,7 @@ export class MultiCellTransactions {
   }
 
   violations(): readonly string[] {
-    const transaction = ({ writes }: Wish, told: Told | undefined) => ({ reads: told?.reads ?? [], writes });
+    const transaction = ({ writes }: TransactionRequest, told: Told | undefined) => ({ reads: told?.reads ?? [], writes });
     return strictlySerializable({ transaction }).judge([...this.#exchanges.values()]);
   }
 
@@ -73,9 +73,9 @@ export class MultiCellTransactions {
     this.#subject.after(-Math.log(1 - this.#random.fraction()) * pauseMs, () => {
       if (!this.#isRunning) return;
       const [own = keys, ...others] = this.#lots();
-      const via = this.#run(client, this.#wish(own), () => this.#pause(client));
+      const via = this.#run(client, this.#drawRequest(own), () => this.#pause(client));
       // The others ask the same peer at the same moment, and never start on their own.
-      others.forEach((lot, i) => void this.#run(client + 10 * (i + 1), this.#wish(lot), () => undefined, via));
+      others.forEach((lot, i) => void this.#run(client + 10 * (i + 1), this.#drawRequest(lot), () => undefined, via));
     });
   }
 
@@ -90,7 +90,7 @@ export class MultiCellTransactions {
     return Array.from({ length: company }, (_, i) => shuffled.filter((_, at) => at % company === i));
   }
 
-  #wish(from: readonly string[]): Wish {
+  #drawRequest(from: readonly string[]): TransactionRequest {
     const chosen = this.#random.shuffle(from).slice(0, this.#random.between(2, 3));
     const draw = this.#random.fraction();
     if (draw < 0.25) return this.#read(draw < 0.1 ? from : chosen);
@@ -100,11 +100,11 @@ export class MultiCellTransactions {
     return this.#write(chosen, chosen.slice(0, this.#random.between(1, chosen.length)));
   }
 
-  #read(reads: readonly string[]): Wish {
+  #read(reads: readonly string[]): TransactionRequest {
     return { command: { kind: 'getMany', keys: reads }, reads, writes: [] };
   }
 
-  #write(reads: readonly string[], written: readonly string[]): Wish {
+  #write(reads: readonly string[], written: readonly string[]): TransactionRequest {
     const writes = written.map((key) => [key, `${++this.#values}`] as const);
     const commands: SimpleCommand[] = reads.length > 0 ? [{ kind: 'getMany', keys: reads }] : [];
     const entries = writes.map(([key, value]) => ({ key, value: bytesOfText(value) }));
@@ -113,22 +113,22 @@ export class MultiCellTransactions {
   }
 
   /** Returns the name of the peer that received the command. */
-  #run(client: number, wish: Wish, then: (reply: Reply | 'lost') => void, at?: string): string | undefined {
+  #run(client: number, request: TransactionRequest, then: (reply: Reply | 'lost') => void, at?: string): string | undefined {
     const { nowMs } = this.#subject;
-    const id = ++this.#asked;
+    const id = ++this.#lastId;
     const done = (reply: Reply | 'lost'): void => {
       this.#subject.note(`crosser-${client}`, 'told', () => `${id}: ${reply === 'lost' ? reply : reply.kind}`);
       this.#settle(id, reply);
       then(reply);
     };
-    const via = this.#subject.ask(wish.command, timeoutMs, done, at, { commit: this.#options.commit });
+    const via = this.#subject.ask(request.command, timeoutMs, done, at, { commit: this.#options.commit });
     if (via === undefined) {
       then('lost');
       return undefined;
     }
-    this.#subject.note(`crosser-${client}`, 'asks', () => `${id}: ${JSON.stringify({ ...wish, command: undefined })}`);
+    this.#subject.note(`crosser-${client}`, 'asks', () => `${id}: ${JSON.stringify({ ...request, command: undefined })}`);
     const open = { invokedMs: nowMs, returnedMs: Number.POSITIVE_INFINITY, answer: undefined };
-    this.#exchanges.set(id, { client, call: wish, via, ...open });
+    this.#exchanges.set(id, { client, call: request, via, ...open });
     return via;
   }
 
@@ -155,20 +155,20 @@ export class MultiCellTransactions {
       else this.unresolved--;
     };
     this.#subject.after(resolveEveryMs, () => {
-      const asked = this.#subject.ask({ kind: 'resolve', ...operation }, timeoutMs, (reply) => {
+      const via = this.#subject.ask({ kind: 'resolve', ...operation }, timeoutMs, (reply) => {
         const answer = reply !== 'lost' && reply.kind === 'done' ? reply.answer : undefined;
         if (answer?.kind !== 'outcome') return again();
         this.unresolved--;
         if (answer.state === 'never') this.#exchanges.delete(id);
         if (answer.state === 'executed') this.#told(id, []);
       });
-      if (asked === undefined) again();
+      if (via === undefined) again();
     });
   }
 }
 
 /** The values in an answer, for the keys that were read. */
-function readIn({ reads }: Wish, answer: Answer): Told['reads'] {
+function readIn({ reads }: TransactionRequest, answer: Answer): Told['reads'] {
   const many = answer.kind === 'executed' ? answer.answers[0] : answer;
   if (reads.length === 0) return [];
   if (many?.kind !== 'many') throw new Error(`unexpected answer to a read: ${answer.kind}`);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { answerOf, ask, problems, put, servingSystem, timeoutMs } from '../../../test/askedSubject.ts';
+import { answerOf, ask, problems, put, servingSystem, timeoutMs } from '../../../test/servingSystem.ts';
 import { bytesOfText, textOfBytes } from '../../base/index.ts';
 import type { Reply } from '../../router/index.ts';
 import type { SimulatedSystem } from '../simulatedSystem.ts';
@@ -187,9 +187,9 @@ test('the outcome of an operation of a cell that was split off is known through 
   subject.universe.runFor(10_000, () => unknown !== undefined);
   if (unknown === undefined || unknown === 'lost' || unknown.kind !== 'unknown') throw new Error('it is known');
   expect(unknown.operation.session).toContain('.');
-  const asked = { kind: 'resolve', ...unknown.operation } as const;
+  const request = { kind: 'resolve', ...unknown.operation } as const;
   const third = subject.hosts.find((host) => host !== leader && host !== other)!;
-  const outcome = answerOf(ask(subject, asked, third.name)) as { state: string };
+  const outcome = answerOf(ask(subject, request, third.name)) as { state: string };
   expect(['executed', 'never']).toContain(outcome.state);
   const value = outcome.state === 'executed' ? '1' : '0';
   expect(answerOf(ask(subject, { kind: 'get', key: 'z' }))).toMatchObject({ value: bytesOfText(value) });
@@ -223,17 +223,17 @@ test('while a cell splits, a pipeline sees its own writes, and other clients nev
   });
   subject.after(500, () => subject.ask({ kind: 'border', at: 'm' }, timeoutMs, () => undefined));
   const last: Record<string, number> = { a: 0, z: 0 };
-  const look = (key: string): void => {
+  const read = (key: string): void => {
     const told = (reply: Reply | 'lost'): void => {
       const { value } = answerOf(reply) as { value?: Uint8Array };
       const seen = value === undefined ? 0 : Number.parseInt(textOfBytes(value), 10);
       if (seen < last[key]!) wrong.push(`${key} went back from round ${last[key]} to ${seen}`);
       last[key] = seen;
-      if (round <= rounds) subject.after(1, () => look(key));
+      if (round <= rounds) subject.after(1, () => read(key));
     };
     subject.ask({ kind: 'get', key }, timeoutMs, told, reader!.name);
   };
-  for (const key of ['a', 'z']) look(key);
+  for (const key of ['a', 'z']) read(key);
   subject.universe.runFor(120_000, () => round > rounds);
   expect(round).toBe(rounds + 1);
   expect(subject.cells).toBe(2);

@@ -58,11 +58,11 @@ export class StaleReaders {
     const commands = chosen.map((key): SimpleCommand => ({ kind: 'increment', key, by: 1 }));
     for (const key of chosen) this.#begun.set(key, (this.#begun.get(key) ?? 0) + 1);
     const again = (): void => this.#pause(() => this.#count());
-    const asked = this.#subject.ask({ kind: 'transaction', checks: [], ranges: [], commands }, timeoutMs, (reply) => {
+    const via = this.#subject.ask({ kind: 'transaction', checks: [], ranges: [], commands }, timeoutMs, (reply) => {
       this.#note(chosen, reply);
       again();
     });
-    if (asked === undefined) again();
+    if (via === undefined) again();
   }
 
   #note(keys: readonly string[], reply: Reply | 'lost'): void {
@@ -79,22 +79,22 @@ export class StaleReaders {
   #read(): void {
     const maxStalenessMs = this.#random.pick(agesMs);
     const key = this.#random.chance(0.7) ? this.#random.pick(counters) : undefined;
-    const askedMs = this.#subject.nowMs;
+    const sentMs = this.#subject.nowMs;
     const again = (): void => this.#pause(() => this.#read());
     const done = (reply: Reply | 'lost'): void => {
-      for (const [one, value] of valuesIn(key, reply)) this.#judge(one, value, askedMs, maxStalenessMs);
+      for (const [one, value] of valuesIn(key, reply)) this.#judge(one, value, sentMs, maxStalenessMs);
       again();
     };
-    const asked = this.#subject.ask(key === undefined ? all : { kind: 'get', key }, timeoutMs, done, undefined, {
+    const via = this.#subject.ask(key === undefined ? all : { kind: 'get', key }, timeoutMs, done, undefined, {
       maxStalenessMs,
     });
-    if (asked === undefined) again();
+    if (via === undefined) again();
   }
 
-  #judge(key: string, value: number, askedMs: number, maxStalenessMs: number): void {
-    const known = (this.#told.get(key) ?? []).filter(({ atMs }) => atMs < askedMs - maxStalenessMs).at(-1)?.value ?? 0;
+  #judge(key: string, value: number, sentMs: number, maxStalenessMs: number): void {
+    const known = (this.#told.get(key) ?? []).filter(({ atMs }) => atMs < sentMs - maxStalenessMs).at(-1)?.value ?? 0;
     const begun = this.#begun.get(key) ?? 0;
-    const about = `${key} was read at ${askedMs.toFixed(1)} as ${value}`;
+    const about = `${key} was read at ${sentMs.toFixed(1)} as ${value}`;
     if (value < known) this.violations.push(`TX-18: ${about}, and was ${known} more than ${maxStalenessMs} ms before`);
     if (value > begun) this.violations.push(`TX-18: ${about}, and counted ${begun} times`);
   }

@@ -22,7 +22,7 @@ import type { Subject } from './workload.ts';
 
 const timeoutMs = 4_000;
 const retryMs = 300;
-const lookMs = 200;
+const pollMs = 200;
 /** The watched ranges: everything, including reservations; a part of the clients' keys; one key. */
 const watched: readonly Wanted[] = [
   { ...fullRange, locks: true },
@@ -92,7 +92,7 @@ export class WatchClients {
   readonly #random: Random;
   readonly #record: ChangeRecord;
   readonly #accounts: Account[] = [];
-  #lookedMs = Number.NEGATIVE_INFINITY;
+  #checkedMs = Number.NEGATIVE_INFINITY;
   #untold = 0;
 
   constructor(subject: Subject, seed: number, record: ChangeRecord) {
@@ -109,8 +109,8 @@ export class WatchClients {
 
   /** Number of changes that watch clients were not told yet. It is updated at intervals. */
   get untold(): number {
-    if (this.#subject.nowMs >= this.#lookedMs + lookMs) {
-      this.#lookedMs = this.#subject.nowMs;
+    if (this.#subject.nowMs >= this.#checkedMs + pollMs) {
+      this.#checkedMs = this.#subject.nowMs;
       this.#untold = this.#judge((left) => (typeof left === 'number' ? left : 0)).reduce((sum, one) => sum + one, 0);
     }
     return this.#untold;

@@ -149,8 +149,8 @@ export class Workload {
       this.#settle(operation, reply);
       then();
     };
-    const asked = this.#subject.ask(commandFor(key, act), this.#options.timeoutMs, done, via);
-    if (asked !== undefined) return asked;
+    const sentVia = this.#subject.ask(commandFor(key, act), this.#options.timeoutMs, done, via);
+    if (sentVia !== undefined) return sentVia;
     this.#history.forget(operation);
     then();
     return undefined;
@@ -196,10 +196,10 @@ export class Workload {
     };
     this.#subject.after(resolveEveryMs, () => {
       const command: Command = { kind: 'resolve', session: id.session, sequence: id.sequence };
-      const asked = this.#subject.ask(command, this.#options.timeoutMs, (reply) => {
+      const via = this.#subject.ask(command, this.#options.timeoutMs, (reply) => {
         if (reply === 'lost' || reply.kind !== 'done' || !this.#learn(operation, reply.answer)) again();
       });
-      if (asked === undefined) again();
+      if (via === undefined) again();
     });
   }
 

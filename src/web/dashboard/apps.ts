@@ -3,7 +3,7 @@ import { element } from './element.ts';
 import { linkAbout } from './loops.ts';
 import { type Field, fill } from './table.ts';
 
-const lookMs = 3_000;
+const pollMs = 3_000;
 const timeoutMs = 10_000;
 
 /** Shows the applications, as long as there are any. */
@@ -13,7 +13,7 @@ export function watchApps(): void {
 
 async function refresh(): Promise<void> {
   if (!document.hidden) await show().catch(() => undefined);
-  setTimeout(() => void refresh(), lookMs);
+  setTimeout(() => void refresh(), pollMs);
 }
 
 async function show(): Promise<void> {

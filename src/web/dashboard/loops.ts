@@ -7,7 +7,7 @@ import { LoadHistory } from './loadHistory.ts';
 const hourMs = 3_600_000;
 const timeoutMs = 30_000;
 /** How often the last decisions are read. */
-const lookMs = 10_000;
+const pollMs = 10_000;
 /** Loads change once a minute. If it takes long to read them, the peer rests for this many times as long. */
 const loadsMs = 60_000;
 const restTimes = 10;
@@ -37,7 +37,7 @@ let readMs = 0;
 let nextMs = 0;
 let latest: readonly DecisionReport[] | undefined;
 let selection: Selection | undefined;
-let looks = Promise.resolve();
+let refreshes = Promise.resolve();
 
 /** The link that shows the decisions about a cell or a peer. */
 export function linkAbout(subject: string): string {
@@ -46,29 +46,29 @@ export function linkAbout(subject: string): string {
 
 /** Shows from now on what the feedback loops do. */
 export function watchLoops(): void {
-  range.addEventListener('change', () => void look());
+  range.addEventListener('change', () => void refresh());
   addEventListener('hashchange', () => {
-    void look();
+    void refresh();
     element('decisions-title').scrollIntoView({ block: 'nearest' });
   });
   addEventListener('resize', draw);
-  document.addEventListener('visibilitychange', () => void look());
-  void refresh();
+  document.addEventListener('visibilitychange', () => void refresh());
+  void poll();
 }
 
 /** Asks again and again while the page is visible. */
-async function refresh(): Promise<void> {
-  await look();
-  setTimeout(() => void refresh(), lookMs);
+async function poll(): Promise<void> {
+  await refresh();
+  setTimeout(() => void poll(), pollMs);
 }
 
-/** Reads and shows what is new. One look ends before the next one begins. */
-function look(): Promise<void> {
-  looks = looks.then(lookNow);
-  return looks;
+/** Reads and shows what is new. One refresh ends before the next one begins. */
+function refresh(): Promise<void> {
+  refreshes = refreshes.then(refreshNow);
+  return refreshes;
 }
 
-async function lookNow(): Promise<void> {
+async function refreshNow(): Promise<void> {
   if (document.hidden) return;
   if (hours !== Number(range.value)) {
     hours = Number(range.value);

@@ -6,7 +6,7 @@ import { Player } from './player.ts';
 import { drawRing } from './ring.ts';
 import { UrlOptions } from './urlOptions.ts';
 
-const wishes = new UrlOptions();
+const urlOptions = new UrlOptions();
 const table = new PeerTable(element('peers'), (intervention) => player.perform(intervention));
 const player = new Player<Scene, Intervention>(begin(), (playback, trailMs) => {
   const scene = playback.scene();
@@ -18,7 +18,7 @@ const player = new Player<Scene, Intervention>(begin(), (playback, trailMs) => {
 
 function begin(): Playback<Scene, Intervention> {
   table.clear();
-  const [seed, peers] = [wishes.number('seed', 1), wishes.number('peers', 5)];
+  const [seed, peers] = [urlOptions.number('seed', 1), urlOptions.number('peers', 5)];
   return new Playback(new InteractiveStore({ seed, peers }));
 }
 
@@ -34,7 +34,7 @@ function summarise({ peers, commands, violations }: Scene): void {
     `${refused} refused, ${unknown} with unknown outcome.${wrong}`;
 }
 
-wishes.onAgain(() => player.begin(begin()));
+urlOptions.onAgain(() => player.begin(begin()));
 element('join').addEventListener('click', () => player.perform({ kind: 'join' }));
 element('heal').addEventListener('click', () => player.perform({ kind: 'heal' }));
 element('judge').addEventListener('click', () => {

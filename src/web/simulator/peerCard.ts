@@ -4,7 +4,7 @@ import { stallMs } from './limits.ts';
 import { percent } from './ringFigures.ts';
 import { neighbourText, stateText } from './ringTable.ts';
 
-type Perform = (deed: RingIntervention) => void;
+type Perform = (action: RingIntervention) => void;
 
 /** Shows the selected peer, with buttons for faults and other actions. */
 export class PeerCard {
@@ -54,9 +54,9 @@ export class PeerCard {
     return this.#scene?.peers.find(({ name }) => name === this.#selected);
   }
 
-  #withPeer(deed: (peer: RingPeerScene) => RingIntervention): void {
+  #withPeer(action: (peer: RingPeerScene) => RingIntervention): void {
     const peer = this.#peer;
-    if (peer !== undefined) this.#perform(deed(peer));
+    if (peer !== undefined) this.#perform(action(peer));
   }
 
   #namesBut(name: string): readonly string[] {

@@ -5,14 +5,14 @@ import { letteredRadiusMin } from './limits.ts';
 /** How a peer is drawn: its phase, or that it is down. */
 export type Mark = NonNullable<RingPeerScene['phase']> | 'down';
 
-interface Look {
+interface MarkStyle {
   /** The letter in the mark, if the mark is large enough. */
   readonly letter: string;
   readonly words: string;
 }
 
 /** Each phase has its own shape, letter and colour. Any one of the three identifies it. */
-export const looks: Readonly<Record<Mark, Look>> = {
+export const markStyles: Readonly<Record<Mark, MarkStyle>> = {
   solid: { letter: 'S', words: 'solid: connected to both neighbours' },
   liquid1: { letter: '1', words: 'liquid 1: on a branch, or the root of one' },
   liquid2: { letter: '2', words: 'liquid 2: a neighbour is silent, or reached through others only' },
@@ -21,7 +21,7 @@ export const looks: Readonly<Record<Mark, Look>> = {
   down: { letter: '×', words: 'down' },
 };
 
-export const marks = Object.keys(looks) as readonly Mark[];
+export const marks = Object.keys(markStyles) as readonly Mark[];
 
 export function markOf({ phase }: RingPeerScene): Mark {
   return phase ?? 'down';
@@ -34,7 +34,7 @@ export function drawMark(mark: Mark, x: number, y: number, r: number): Element[]
   const size = r * 1.25;
   const lift = mark === 'liquid3' ? 0.22 : 0.36;
   const letter = shape('text', { class: `letter ${mark}`, x, y: y + size * lift, 'font-size': size.toFixed(1) });
-  letter.textContent = looks[mark].letter;
+  letter.textContent = markStyles[mark].letter;
   return [outline, letter];
 }
 

@@ -14,15 +14,15 @@ export interface Message {
  * A run in which time can go forward and back. It is computed a little ahead of the time that is shown. Computed scenes
  * are kept, and going back changes nothing. Interventions happen at the end of the computed time.
  */
-export class Playback<Scene extends { readonly atMs: number }, Deed> {
-  readonly #run: InteractiveRun<Scene, Deed>;
+export class Playback<Scene extends { readonly atMs: number }, Action> {
+  readonly #run: InteractiveRun<Scene, Action>;
   readonly #lines: TraceLine[] = [];
   readonly #scenes: Scene[] = [];
   #shownMs = 0;
   /** Number of lines that have happened at the time that is shown. */
   #cursor = 0;
 
-  constructor(run: InteractiveRun<Scene, Deed>) {
+  constructor(run: InteractiveRun<Scene, Action>) {
     this.#run = run;
     this.#compute(0);
   }
@@ -67,8 +67,8 @@ export class Playback<Scene extends { readonly atMs: number }, Deed> {
   }
 
   /** Intervenes in the run and shows the result. Returns the reason if it is impossible. */
-  perform(deed: Deed): string | undefined {
-    const refusal = this.#run.perform(deed);
+  perform(action: Action): string | undefined {
+    const refusal = this.#run.perform(action);
     this.#remember();
     this.seek(this.headMs);
     return refusal;
@@ -112,7 +112,7 @@ export class Playback<Scene extends { readonly atMs: number }, Deed> {
 
   #remember(): void {
     this.#lines.push(...this.#run.takeLines());
-    this.#scenes.push(this.#run.look());
+    this.#scenes.push(this.#run.snapshot());
     const surplus = this.#lines.length - linesMax;
     if (surplus > linesMax / 10) {
       this.#lines.splice(0, surplus);

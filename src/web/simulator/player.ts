@@ -6,26 +6,26 @@ import type { Playback } from './playback.ts';
 const trailRealMs = 150;
 
 /** Draws the time that is shown. Returns true while the drawing still moves, even if time stands still. */
-export type Draw<Scene extends { readonly atMs: number }, Deed> = (
-  playback: Playback<Scene, Deed>,
+export type Draw<Scene extends { readonly atMs: number }, Action> = (
+  playback: Playback<Scene, Action>,
   trailMs: number,
 ) => boolean;
 
 /** The controls of every page with a run: play, step, speed, time slider, trace, and the results of interventions. */
-export class Player<Scene extends { readonly atMs: number }, Deed> {
+export class Player<Scene extends { readonly atMs: number }, Action> {
   readonly #play = element<HTMLButtonElement>('play');
   readonly #speed = element<HTMLSelectElement>('speed');
   readonly #slider = element<HTMLInputElement>('slider');
   readonly #filter = element<HTMLSelectElement>('filter');
-  readonly #draw: Draw<Scene, Deed>;
-  #playback: Playback<Scene, Deed>;
+  readonly #draw: Draw<Scene, Action>;
+  #playback: Playback<Scene, Action>;
   /** The lines of the trace that are on the page. */
   #shown: readonly TraceLine[] = [];
   #isPlaying = true;
   #isMoving = false;
   #lastFrameMs = performance.now();
 
-  constructor(playback: Playback<Scene, Deed>, draw: Draw<Scene, Deed>) {
+  constructor(playback: Playback<Scene, Action>, draw: Draw<Scene, Action>) {
     this.#playback = playback;
     this.#draw = draw;
     this.#play.addEventListener('click', () => this.#setPlaying(!this.#isPlaying));
@@ -35,20 +35,20 @@ export class Player<Scene extends { readonly atMs: number }, Deed> {
     requestAnimationFrame((nowMs) => this.#frame(nowMs));
   }
 
-  get playback(): Playback<Scene, Deed> {
+  get playback(): Playback<Scene, Action> {
     return this.#playback;
   }
 
   /** Starts another run. */
-  begin(playback: Playback<Scene, Deed>): void {
+  begin(playback: Playback<Scene, Action>): void {
     this.#playback = playback;
     this.answer('');
     this.#setPlaying(true);
   }
 
   /** Performs interventions one after the other, and shows which are impossible. */
-  perform(...deeds: readonly Deed[]): void {
-    this.answer(deeds.flatMap((deed) => this.#playback.perform(deed) ?? []).join(' '));
+  perform(...actions: readonly Action[]): void {
+    this.answer(actions.flatMap((action) => this.#playback.perform(action) ?? []).join(' '));
     this.show();
   }
 

@@ -1,7 +1,7 @@
 import type { RingScene } from '../../simulator/index.ts';
 import { element, make, shape, write } from './element.ts';
 import { sentencesMax } from './limits.ts';
-import { drawMark, looks, type Mark, markOf, marks } from './phaseMark.ts';
+import { drawMark, markStyles, type Mark, markOf, marks } from './phaseMark.ts';
 
 /** The counters, the verdict of the checks, and the legend with the number of peers in each phase. */
 export class RingFigures {
@@ -56,7 +56,7 @@ export class RingFigures {
     svg.append(...drawMark(mark, 0, 0, 9));
     const count = make('b', '0');
     this.#counts.set(mark, count);
-    return make('li', '', svg, count, make('span', looks[mark].words));
+    return make('li', '', svg, count, make('span', markStyles[mark].words));
   }
 }
 

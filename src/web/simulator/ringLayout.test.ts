@@ -4,10 +4,10 @@ import { Easing } from './easing.ts';
 import { fitting } from './labels.ts';
 import { layOut } from './ringLayout.ts';
 
-function townAt(ms: number, peers: number, rings: number): RingScene {
+function clusterAt(ms: number, peers: number, rings: number): RingScene {
   const run = new InteractiveRings({ seed: 3, peers, rings, links: 'all', faults: 'mine' });
   run.advanceTo(ms);
-  return run.look();
+  return run.snapshot();
 }
 
 function distance(a: { x: number; y: number }, b: { x: number; y: number }): number {
@@ -15,7 +15,7 @@ function distance(a: { x: number; y: number }, b: { x: number; y: number }): num
 }
 
 test('rings are separate circles, and marks do not overlap', () => {
-  const { circles, spots, markRadius } = layOut(townAt(9_000, 24, 3), 640, 600);
+  const { circles, spots, markRadius } = layOut(clusterAt(9_000, 24, 3), 640, 600);
   expect(circles).toHaveLength(3);
   for (const [i, a] of circles.entries()) {
     for (const b of circles.slice(i + 1)) expect(distance(a, b)).toBeGreaterThan(a.radius + b.radius);
@@ -29,7 +29,7 @@ test('rings are separate circles, and marks do not overlap', () => {
 });
 
 test('peers are drawn in key order, those on branches outside, and those in no ring below', () => {
-  const scene = townAt(9_000, 6, 1);
+  const scene = clusterAt(9_000, 6, 1);
   const [ring] = scene.rings;
   const [hangs, root, ...others] = ring!.names.slice(0, 5);
   const hanging: MappedRing['hanging'] = [{ name: hangs!, by: root, root: root!, depth: 1 }];
@@ -44,10 +44,10 @@ test('peers are drawn in key order, those on branches outside, and those in no r
 test('rings of one or two peers are drawn below a large ring', () => {
   const run = new InteractiveRings({ seed: 3, peers: 8, rings: 1, links: 'all', faults: 'mine' });
   run.advanceTo(9_000);
-  const names = run.look().peers.map(({ name }) => name);
+  const names = run.snapshot().peers.map(({ name }) => name);
   run.perform({ kind: 'cut', peer: 'p3', from: names.filter((name) => name !== 'p3') });
   run.advanceTo(60_000);
-  const { circles } = layOut(run.look(), 600, 600);
+  const { circles } = layOut(run.snapshot(), 600, 600);
   expect(circles.map(({ isSmall, ring }) => [isSmall, ring.names.length])).toEqual([
     [false, 7],
     [true, 1],

@@ -41,14 +41,14 @@ export function layOut({ peers, rings }: RingScene, width: number, height: numbe
   const [small, big] = [rings.filter(isSmall), rings.filter((ring) => !isSmall(ring))];
   const homeless = peers.filter(({ name }) => !rings.some(({ names }) => names.includes(name)));
   const shelved = small.length + homeless.length;
-  const room = { width, height: shelved > 0 ? height - shelfPx : height };
+  const area = { width, height: shelved > 0 ? height - shelfPx : height };
   const slots = Array.from({ length: shelved }, (_, i) => ({
     x: width * ((i + 0.5) / shelved),
     y: height - shelfPx / 2,
   }));
   const smallPx = Math.min(14, width / (shelved * 3));
   const circles = [
-    ...big.map((ring, i) => ({ key: oldest(ring), ring, isSmall: false, ...cell(i, big, room) })),
+    ...big.map((ring, i) => ({ key: oldest(ring), ring, isSmall: false, ...cell(i, big, area) })),
     ...small.map((ring, i) => ({ key: oldest(ring), ring, isSmall: true, ...slots[i]!, radius: smallPx, orbitPx: 8 })),
   ];
   const spots = new Map<string, Spot>();
@@ -59,7 +59,7 @@ export function layOut({ peers, rings }: RingScene, width: number, height: numbe
   return { circles, spots, markRadius: markRadiusOf(circles) };
 }
 
-interface Room {
+interface Area {
   readonly width: number;
   readonly height: number;
 }
@@ -68,7 +68,7 @@ interface Room {
 function cell(
   index: number,
   rings: readonly MappedRing[],
-  { width, height }: Room,
+  { width, height }: Area,
 ): Point & Pick<Circle, 'radius' | 'orbitPx'> {
   const count = rings.length;
   const sizeIn = (columns: number): number => Math.min(width / columns, height / Math.ceil(count / columns));

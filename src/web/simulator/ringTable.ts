@@ -1,6 +1,6 @@
 import type { RingPeerScene, RingScene } from '../../simulator/index.ts';
 import { button, make, write } from './element.ts';
-import { looks, markOf } from './phaseMark.ts';
+import { markStyles, markOf } from './phaseMark.ts';
 import { percent } from './ringFigures.ts';
 
 const namedMax = 2;
@@ -68,7 +68,7 @@ export class RingTable {
 
 /** The state of a peer in a few words. */
 export function stateText(peer: RingPeerScene): string {
-  const [phase] = looks[markOf(peer)].words.split(':');
+  const [phase] = markStyles[markOf(peer)].words.split(':');
   const { length } = peer.cutFrom;
   const cut =
     length === 0 ? '' : length > namedMax ? `, cut from ${length} peers` : `, cut from ${peer.cutFrom.join(', ')}`;

@@ -14,11 +14,11 @@ import { RingPicture } from './ringPicture.ts';
 import { RingTable, stateText } from './ringTable.ts';
 import { UrlOptions } from './urlOptions.ts';
 
-const wishes = new UrlOptions();
+const urlOptions = new UrlOptions();
 const svg = element<SVGElement>('ring');
 const picture = new RingPicture(svg);
 const figures = new RingFigures();
-const card = new PeerCard((deed) => player.perform(deed));
+const card = new PeerCard((action) => player.perform(action));
 const table = new RingTable(element('peers'), select, hover);
 let selected: string | undefined;
 let hovered: string | undefined;
@@ -37,9 +37,9 @@ function begin(): Playback<RingScene, RingIntervention> {
   table.clear();
   selected = undefined;
   hovered = undefined;
-  const [seed, peers] = [wishes.number('seed', 1), wishes.number('peers', 16)];
-  const [rings, links] = [wishes.number('rings', 2), wishes.choice('links', ringLinks)];
-  const faults = wishes.choice('faults', ringFaults);
+  const [seed, peers] = [urlOptions.number('seed', 1), urlOptions.number('peers', 16)];
+  const [rings, links] = [urlOptions.number('rings', 2), urlOptions.choice('links', ringLinks)];
+  const faults = urlOptions.choice('faults', ringFaults);
   element('quieten').hidden = faults === 'mine';
   return new Playback(new InteractiveRings({ seed, peers, rings: Math.min(rings, peers), links, faults }));
 }
@@ -85,10 +85,10 @@ function pairOf(one: readonly string[], other: readonly string[], { peers }: Rin
 function introduceRings(): void {
   const scene = player.playback.scene();
   const [first, ...others] = scene.rings;
-  const deeds = others.flatMap(({ names }) => pairOf(first!.names, names, scene) ?? []);
-  player.perform(...deeds);
+  const actions = others.flatMap(({ names }) => pairOf(first!.names, names, scene) ?? []);
+  player.perform(...actions);
   if (others.length === 0) player.answer('There is only one ring.');
-  else if (deeds.length < others.length) player.answer('Some rings have no peer that can reach the first ring.');
+  else if (actions.length < others.length) player.answer('Some rings have no peer that can reach the first ring.');
 }
 
 /** Cuts off every second peer from the others. */
@@ -99,7 +99,7 @@ function part(): void {
   player.perform(...left.map((peer): RingIntervention => ({ kind: 'cut', peer, from: right })));
 }
 
-wishes.onAgain(() => player.begin(begin()));
+urlOptions.onAgain(() => player.begin(begin()));
 svg.addEventListener('pointermove', ({ clientX, clientY }) => hover(picture.peerAt(clientX, clientY)));
 svg.addEventListener('pointerleave', () => hover(undefined));
 svg.addEventListener('click', ({ clientX, clientY }) => select(picture.peerAt(clientX, clientY)));

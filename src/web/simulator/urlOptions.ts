@@ -7,7 +7,7 @@ export class UrlOptions {
   /** A whole number within the bounds of its field, or `usual` if none is given. */
   number(name: string, usual: number): number {
     const field = this.#field(name);
-    const wanted = Number(this.#asked(name) ?? usual);
+    const wanted = Number(this.#given(name) ?? usual);
     const number = Number.isInteger(wanted) ? Math.min(Number(field.max), Math.max(Number(field.min), wanted)) : usual;
     field.value = String(number);
     return number;
@@ -15,7 +15,7 @@ export class UrlOptions {
 
   /** One of the choices of its field, or the first one if none is given. */
   choice<T extends string>(name: string, choices: readonly T[]): T {
-    const found = choices.find((one) => one === this.#asked(name)) ?? choices[0]!;
+    const found = choices.find((one) => one === this.#given(name)) ?? choices[0]!;
     this.#field(name).value = found;
     return found;
   }
@@ -30,7 +30,7 @@ export class UrlOptions {
     });
   }
 
-  #asked(name: string): string | null {
+  #given(name: string): string | null {
     return new URLSearchParams(location.search).get(name);
   }
 

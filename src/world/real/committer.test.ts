@@ -44,9 +44,9 @@ function underQuota(number: number) {
       };
     },
   });
-  const room = { isFree: async () => true, isGiven: async () => !quota.isUsedUp };
+  const space = { isFree: async () => true, isGiven: async () => !quota.isUsedUp };
   const reports: DiskReport[] = [];
-  return { quota, reports, committer: new Committer(limited, reader, room, (report) => reports.push(report)) };
+  return { quota, reports, committer: new Committer(limited, reader, space, (report) => reports.push(report)) };
 }
 
 // If a write is cut short, the engine reports a broken disk.

@@ -2,7 +2,7 @@ import type { Range } from '../../base/index.ts';
 import type { Batch, DiskReport } from '../index.ts';
 import { Pacer } from './disk/pacer.ts';
 import { checkBatch, type Database, EngineView, rowPrefix, sealRow } from './engine.ts';
-import { type DiskRoom, isDiskFullError } from './freeSpace.ts';
+import { type FreeSpace, isDiskFullError } from './freeSpace.ts';
 import { commitSliceRows, diskRetryMs } from './limits.ts';
 
 interface Commit {
@@ -31,7 +31,7 @@ const growthOnFullDisk = 1.25;
 export class Committer {
   readonly #writer: Database;
   readonly #reader: Database;
-  readonly #room: DiskRoom;
+  readonly #space: FreeSpace;
   readonly #report: (report: DiskReport) => void;
   readonly #queue: Commit[] = [];
   readonly #pacer = new Pacer();
@@ -41,8 +41,8 @@ export class Committer {
   #isFull = false;
   #isClosed = false;
 
-  constructor(writer: Database, reader: Database, room: DiskRoom, report: (report: DiskReport) => void) {
-    this.#room = room;
+  constructor(writer: Database, reader: Database, space: FreeSpace, report: (report: DiskReport) => void) {
+    this.#space = space;
     this.#writer = writer;
     this.#reader = reader;
     this.#report = report;
@@ -76,7 +76,7 @@ export class Committer {
 
   async #run({ ticket, batch }: Commit): Promise<void> {
     while (!(await this.#attempt(batch))) {
-      if (!this.#isClosed) await this.#waitForRoom();
+      if (!this.#isClosed) await this.#waitForSpace();
       if (this.#isClosed) return;
     }
     if (this.#isFull) this.#report({ kind: 'resumed' });
@@ -84,7 +84,7 @@ export class Committer {
     this.#report({ kind: 'committed', ticket });
   }
 
-  async #waitForRoom(): Promise<void> {
+  async #waitForSpace(): Promise<void> {
     if (!this.#isFull) this.#report({ kind: 'full', reason: 'there is no space for the engine' });
     this.#isFull = true;
     await new Promise((resolve) => setTimeout(resolve, diskRetryMs));
@@ -96,14 +96,14 @@ export class Committer {
    * several errors, some of which can mean a broken disk: a second check of the free space distinguishes the two.
    */
   async #attempt(batch: Batch): Promise<boolean> {
-    if (!(await this.#hasRoom(batch, this.#isFull))) return false;
+    if (!(await this.#hasSpace(batch, this.#isFull))) return false;
     try {
       await this.#writer.childTransaction(() => this.#write(batch));
       return true;
     } catch (error) {
       // Always caught: an unhandled rejection would end the process.
       const cause = await (error as CommitError).commitError?.catch((reason: Error) => reason);
-      if (isDiskFullError(cause ?? error) || !(await this.#hasRoom(batch, true))) return false;
+      if (isDiskFullError(cause ?? error) || !(await this.#hasSpace(batch, true))) return false;
       this.#isClosed = true;
       this.#report({ kind: 'failed', reason: `the engine: ${(cause ?? (error as Error)).message}` });
       return false;
@@ -111,9 +111,9 @@ export class Committer {
   }
 
   /** Checks whether there is space for a batch. In doubt it writes test data, which costs as much as the commit. */
-  async #hasRoom(batch: Batch, isDoubtful: boolean): Promise<boolean> {
+  async #hasSpace(batch: Batch, isDoubtful: boolean): Promise<boolean> {
     const bytes = sizeOf(batch) * (this.#isFull ? growthOnFullDisk : growth) + spareBytes;
-    return (await this.#room.isFree(bytes)) && (!isDoubtful || (await this.#room.isGiven(bytes)));
+    return (await this.#space.isFree(bytes)) && (!isDoubtful || (await this.#space.isGiven(bytes)));
   }
 
   /** Runs within a transaction, where writes take effect at once. */

@@ -4,12 +4,12 @@ import { type FileHandle, open, rename, rm, statfs } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 
-const trialName = 'room';
-const trialBytes = 1024 * 1024;
+const probeName = 'room';
+const probeBytes = 1024 * 1024;
 const { ENOSPC, EDQUOT } = constants.errno;
 
 /** The free space of a disk for files in a folder. */
-export interface DiskRoom {
+export interface FreeSpace {
   /** Whether the file system reports more free bytes than this. A quota may allow less. */
   isFree(bytes: number): Promise<boolean>;
   /** Whether this number of bytes can really be written: writes them to a temporary file. */
@@ -44,8 +44,8 @@ export async function writeFiller(path: string, bytes: number): Promise<boolean>
 }
 
 /** `reusable`: bytes within existing files that can be written again. They count for all but the last MiB. */
-export function freeSpaceIn(folder: string, reusable: () => number = () => 0): DiskRoom {
-  const beyond = (bytes: number): number => Math.max(Math.min(bytes, trialBytes), bytes - reusable());
+export function freeSpaceIn(folder: string, reusable: () => number = () => 0): FreeSpace {
+  const beyond = (bytes: number): number => Math.max(Math.min(bytes, probeBytes), bytes - reusable());
   return {
     isFree: async (bytes) => {
       const { bavail, bsize } = await statfs(folder);
@@ -53,7 +53,7 @@ export function freeSpaceIn(folder: string, reusable: () => number = () => 0): D
     },
     isGiven: async (bytes) => {
       try {
-        await tryOut(join(folder, trialName), beyond(bytes));
+        await tryOut(join(folder, probeName), beyond(bytes));
         return true;
       } catch (error) {
         return !isDiskFullError(error);
@@ -84,7 +84,7 @@ async function tryOut(path: string, bytes: number): Promise<void> {
 
 /** The content is random, because zeros need no space on disks that compress. */
 async function fill(file: FileHandle, bytes: number): Promise<void> {
-  const piece = randomBytes(trialBytes);
+  const piece = randomBytes(probeBytes);
   for (let written = 0; written < bytes; written += piece.length) await file.appendFile(piece);
   await file.sync();
 }

@@ -45,13 +45,13 @@ export const platformDelayMaxMs = 2_147_000_000;
  */
 export const snapshotsOpenMax = 16_384;
 /** Number of event loop rounds during which frames for a peer are collected before they are written. */
-export const looksBeforeFlush = 3;
+export const turnsBeforeFlush = 3;
 /**
  * Maximum time for collecting them. With large values a round can take a tenth of a second, and heartbeats wait too.
  */
 export const gatherMsMax = 5;
 /** Free disk space that is required to create the lock of a folder: twice the size of the lock. */
-export const lockRoomBytes = 32 * 1024;
+export const lockSpaceBytes = 32 * 1024;
 /**
  * A frame of at least this length is large: twice `frameBytesGoal`. Peers need long to handle it, and on a slow line
  * everything sent after it is late.
@@ -70,7 +70,7 @@ export const lockCheckMs = 250;
 export const lastWordsIdleMs = 5_000;
 export const lastWordsMsMax = 60_000;
 /** How often the free space of the disk is read, at most. */
-export const diskLookMs = 5_000;
+export const diskPollMs = 5_000;
 /** Minimum time between two syncs that are timed, and the number of such samples that are kept. */
 export const syncSampleMs = 50;
 export const syncSamplesKept = 12;

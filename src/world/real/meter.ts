@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import type { Measured, Meter } from '../index.ts';
 import { diskSpaceOf } from './freeSpace.ts';
-import { diskLookMs } from './limits.ts';
+import { diskPollMs } from './limits.ts';
 
 /** What the storage knows about its disk. */
 interface StorageFigures {
@@ -13,12 +13,12 @@ interface StorageFigures {
 /** Measures this thread, the machine, and the disk of a folder. Free pages of the engine count as free space. */
 export function meterOf(folder: string, storage: StorageFigures): Meter {
   let disk = { diskBytes: 0, diskUsedBytes: 0 };
-  let lookedMs = Number.NEGATIVE_INFINITY;
+  let polledMs = Number.NEGATIVE_INFINITY;
   return {
     read: (): Measured => {
       const nowMs = performance.now();
-      if (nowMs - lookedMs >= diskLookMs) {
-        lookedMs = nowMs;
+      if (nowMs - polledMs >= diskPollMs) {
+        polledMs = nowMs;
         disk = diskOf(folder, storage) ?? disk;
       }
       const busyMs = performance.eventLoopUtilization().active;

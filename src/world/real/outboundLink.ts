@@ -7,7 +7,7 @@ import {
   gatherMsMax,
   handledBytesPerMs,
   largeFrameBytes,
-  looksBeforeFlush,
+  turnsBeforeFlush,
   redialFirstMs,
   redialMaxMs,
   silentMs,
@@ -167,18 +167,18 @@ export class OutboundLink {
   #flushSoon(): void {
     if (this.#isFlushDue) return;
     this.#isFlushDue = true;
-    let looks = looksBeforeFlush;
+    let turnsLeft = turnsBeforeFlush;
     const untilMs = performance.now() + gatherMsMax;
-    const look = (): void => {
-      looks--;
-      if (looks > 0 && performance.now() < untilMs) {
-        setImmediate(look);
+    const onTurn = (): void => {
+      turnsLeft--;
+      if (turnsLeft > 0 && performance.now() < untilMs) {
+        setImmediate(onTurn);
         return;
       }
       this.#isFlushDue = false;
       if (this.#stream !== undefined) this.#flush(this.#stream);
     };
-    setImmediate(look);
+    setImmediate(onTurn);
   }
 
   #flush(socket: Socket): void {

@@ -40,8 +40,8 @@ export class RealStorage implements Storage, ReportingDisk {
     this.#writer = openDatabase(stateFolder);
     this.#reader = openDatabase(stateFolder);
     this.#reserve = new DiskReserve(stateFolder, () => this.#engineSpace());
-    const room = freeSpaceIn(stateFolder, () => this.freePageBytes);
-    this.#committer = new Committer(this.#writer, this.#reader, room, report);
+    const space = freeSpaceIn(stateFolder, () => this.freePageBytes);
+    this.#committer = new Committer(this.#writer, this.#reader, space, report);
     this.#view = EngineView.latest(this.#reader);
   }
 

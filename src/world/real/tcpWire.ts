@@ -243,7 +243,7 @@ export class TcpWire implements Wire {
   }
 
   /** Reports the frames of a stream. `look` gets each frame first and returns the address of its sender. */
-  #read(socket: Socket, look: (frame: Bytes) => Address | undefined, dialled?: Address): void {
+  #read(socket: Socket, identify: (frame: Bytes) => Address | undefined, dialled?: Address): void {
     const link = ++this.#lastLink;
     const readBackpressure = new ReadBackpressure(socket, inboundBytesMax);
     this.#inbound.set(link, { socket, readBackpressure });
@@ -257,7 +257,7 @@ export class TcpWire implements Wire {
         return;
       }
       for (const bytes of frames) {
-        from = look(bytes);
+        from = identify(bytes);
         readBackpressure.received(bytes.length);
         this.#report({ kind: 'frame', link, sender: undefined, bytes, at: 0, end: bytes.length });
       }

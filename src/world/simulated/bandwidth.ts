@@ -25,8 +25,8 @@ export function fairShares(flows: readonly Flow[], bandwidthOf: (host: string) =
     let growth = Number.POSITIVE_INFINITY;
     for (const link of links) {
       if (link.open.size === 0) continue;
-      const room = link.left / link.open.size;
-      if (room < growth) [full, growth] = [link, room];
+      const share = link.left / link.open.size;
+      if (share < growth) [full, growth] = [link, share];
     }
     for (const index of open) shares[index]! += growth;
     if (full === undefined) return shares; // Their links are unlimited.

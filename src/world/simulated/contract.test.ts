@@ -10,7 +10,7 @@ async function simulatedArena(): Promise<Arena> {
     host.start();
     return {
       get platform(): Platform {
-        return host.life!.platform;
+        return host.currentRun!.platform;
       },
       connect: (ears) => universe.connect(host, ears),
       restart: async () => {

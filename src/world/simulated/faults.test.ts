@@ -15,12 +15,12 @@ class Subject {
   #act!: (action: () => void) => void;
 
   constructor(universe: Universe, name: string) {
-    this.host = universe.addHost(name, (life) => this.#boot(life));
+    this.host = universe.addHost(name, (run) => this.#boot(run));
     this.host.start();
   }
 
   get storage() {
-    return this.host.life!.platform.world.storage;
+    return this.host.currentRun!.platform.world.storage;
   }
 
   act(action: () => void): void {
@@ -190,11 +190,11 @@ test('a crash keeps or loses a commit as a whole, and a wiped disk has another i
     const found = rows.filter(({ key }) => a.storage.get(key) !== undefined).length;
     expect([0, 3]).toContain(found);
     kept += found === 3 ? 1 : 0;
-    const { identity } = a.host.life!.platform;
+    const { identity } = a.host.currentRun!.platform;
     expect(identity.incarnation).toBe(incarnation);
     a.host.restart({ isWiped: true });
     universe.runFor(1);
-    expect(a.host.life!.platform.identity.incarnation).not.toBe(incarnation);
+    expect(a.host.currentRun!.platform.identity.incarnation).not.toBe(incarnation);
     expect(a.storage.get('x')).toBeUndefined();
   }
   expect(kept).toBeGreaterThan(5);
@@ -204,7 +204,7 @@ test('a crash keeps or loses a commit as a whole, and a wiped disk has another i
 test('clocks drift, jump, and stop while the host is suspended; timers follow the monotonic clock', () => {
   const universe = new Universe({ seed: 8 });
   const a = new Subject(universe, 'a');
-  const { clock, timer } = a.host.life!.platform.world;
+  const { clock, timer } = a.host.currentRun!.platform.world;
   const [wall, monotonic] = [clock.wallMs(), clock.monotonicMs()];
   a.host.clock.setDrift(100);
   universe.runFor(1000);
@@ -221,7 +221,7 @@ test('clocks drift, jump, and stop while the host is suspended; timers follow th
       );
     },
   });
-  a.host.life!.system.create(root).start();
+  a.host.currentRun!.system.create(root).start();
   const before = clock.monotonicMs();
   a.host.stall(1000, { isAsleep: true });
   universe.runFor(1000);

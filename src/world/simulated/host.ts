@@ -30,7 +30,7 @@ export interface PeerRun {
 }
 
 /** Sets up a peer: creates its components in the system and starts them. */
-export type StartPeer = (life: PeerRun) => void;
+export type StartPeer = (run: PeerRun) => void;
 
 interface Running extends PeerRun {
   readonly storage: SimulatedStorage;
@@ -82,6 +82,11 @@ export class SimulatedHost {
   }
 
   /** The current run; undefined if the peer is not running. */
+  get currentRun(): PeerRun | undefined {
+    return this.#running;
+  }
+
+  /** @deprecated Use `currentRun`. */
   get life(): PeerRun | undefined {
     return this.#running;
   }

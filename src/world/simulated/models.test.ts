@@ -112,8 +112,8 @@ describe('bandwidth', () => {
       const used = (end: 'from' | 'to', host: string): number =>
         flows.reduce((sum, flow, i) => sum + (flow[end] === host ? shares[i]! : 0), 0);
       for (const { from, to } of flows) {
-        const room = Math.min(speeds[Number(from)]!.up - used('from', from), speeds[Number(to)]!.down - used('to', to));
-        expect(room).toBeCloseTo(0, 6);
+        const share = Math.min(speeds[Number(from)]!.up - used('from', from), speeds[Number(to)]!.down - used('to', to));
+        expect(share).toBeCloseTo(0, 6);
       }
     }
   });

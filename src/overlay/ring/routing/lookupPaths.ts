@@ -23,7 +23,7 @@ export interface NextHops {
 interface Quest {
   readonly key: Key;
   readonly reply: Ref<Found>;
-  readonly asked: Set<Address>;
+  readonly queried: Set<Address>;
   /** The peers that claimed to hold the key, and the number of peers asked until then. */
   readonly claims: { readonly owner: Contact; readonly hops: number }[];
   open: number;
@@ -67,7 +67,7 @@ export class LookupPaths {
 
   begin(key: Key, nextHops: NextHops, count: number, reply: Ref<Found>): void {
     if (this.#open.size + count > walksMax) return reply.tell({ kind: 'lost' });
-    const quest: Quest = { key, reply, asked: new Set(), claims: [], open: count };
+    const quest: Quest = { key, reply, queried: new Set(), claims: [], open: count };
     for (let i = 0; i < count; i++) {
       const walk: Walk = {
         quest,
@@ -115,7 +115,7 @@ export class LookupPaths {
     if (isLast) walk.holder = undefined;
     if (isBack) walk.back = undefined;
     walk.nearest.delete(next.id);
-    quest.asked.add(next.address);
+    quest.queried.add(next.address);
     walk.hops++;
     this.#ask(walk, next, isLast || isBack);
   }
@@ -145,7 +145,7 @@ export class LookupPaths {
   #nearestUnasked({ quest, nearest }: Walk): Contact | undefined {
     let best: Contact | undefined;
     for (const one of nearest.values()) {
-      if (quest.asked.has(one.address)) continue;
+      if (quest.queried.has(one.address)) continue;
       if (best === undefined || isBetween(best.id, one.id, quest.key)) best = one;
     }
     return best;

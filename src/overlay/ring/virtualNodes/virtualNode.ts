@@ -62,7 +62,7 @@ export const VirtualNode = component('seat', {
     const ring = context.attach(peer.provides.ring);
     ring.on.moved((place) => moved.tell(place));
     ring.on.outOfReach((told) => outOfReach.tell(told));
-    const find = context.ref((wish: { readonly key: Key; readonly reply: Ref<Found> }) => ring.emit.find(wish));
+    const find = context.ref((request: { readonly key: Key; readonly reply: Ref<Found> }) => ring.emit.find(request));
     const meet = context.ref((stranger: Contact) => ring.emit.meet({ stranger }));
     const replaced = context.ref((told: Replaced) => ring.emit.replaced(told));
     const leave = context.ref(() => ring.emit.leave());

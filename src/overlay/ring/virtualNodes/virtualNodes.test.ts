@@ -14,7 +14,7 @@ interface Holder {
   find: Ref<{ readonly key: string; readonly done: (found: Found) => void }>;
 }
 
-class SeatTown {
+class VirtualNodeCluster {
   readonly universe = new Universe({ seed: 31 });
   readonly holders: Holder[] = [];
 
@@ -33,7 +33,7 @@ class SeatTown {
           const seats = context.attach(peer.provides.seats);
           seats.on.holds(({ seat, ranges }) => void init.held.set(seat.id, { seat, ranges }));
           init.hand({
-            take: context.ref((wish) => seats.emit.take(wish)),
+            take: context.ref((request) => seats.emit.take(request)),
             giveUp: context.ref((id) => seats.emit.giveUp({ id })),
             find: context.ref(({ key, done }) => seats.emit.find({ key, reply: context.ref(done) })),
           });
@@ -68,8 +68,8 @@ class SeatTown {
 }
 
 /** Six peers with three virtual nodes each. */
-function town(): SeatTown {
-  const made = new SeatTown();
+function cluster(): VirtualNodeCluster {
+  const made = new VirtualNodeCluster();
   for (let i = 0; i < 6; i++) made.add();
   for (let i = 0; i < 18; i++) made.take(made.holders[i % 6]!);
   made.universe.runFor(10_000);
@@ -77,7 +77,7 @@ function town(): SeatTown {
 }
 
 test('peers have several virtual nodes on one transport, and each key has one holder', () => {
-  const { universe, holders, holdersOf, freshKey } = bound(town());
+  const { universe, holders, holdersOf, freshKey } = bound(cluster());
   expect(holders.map(({ held }) => held.size)).toEqual([3, 3, 3, 3, 3, 3]);
   for (let i = 0; i < 100; i++) expect(holdersOf(freshKey())).toHaveLength(1);
   const key = freshKey();
@@ -88,7 +88,7 @@ test('peers have several virtual nodes on one transport, and each key has one ho
 });
 
 test('virtual nodes are removed and added while the peer runs', () => {
-  const made = town();
+  const made = cluster();
   const { universe, holders, holdersOf, freshKey } = bound(made);
   const [given] = [...holders[1]!.held.values()];
   holders[1]!.giveUp.tell(given!.seat.id);
@@ -102,7 +102,7 @@ test('virtual nodes are removed and added while the peer runs', () => {
 });
 
 test('the virtual nodes of an earlier generation are not mistaken for those of the next one', () => {
-  const made = town();
+  const made = cluster();
   const { universe, holders, holdersOf, freshKey } = bound(made);
   holders[3]!.host.crash();
   holders[3]!.host.start();
@@ -114,7 +114,7 @@ test('the virtual nodes of an earlier generation are not mistaken for those of t
 });
 
 test('a new virtual node avoids a link that broke before, although the break is reported only once', () => {
-  const made = town();
+  const made = cluster();
   const { universe, holders, holdersOf, freshKey } = bound(made);
   universe.network.cut(holders[0]!.host, holders[1]!.host);
   universe.runFor(20_000);
@@ -130,7 +130,7 @@ test('a new virtual node avoids a link that broke before, although the break is 
 });
 
 test("a virtual node that lost all others returns to the ring of its peer's other ones (RING-13)", () => {
-  const made = new SeatTown();
+  const made = new VirtualNodeCluster();
   const [one, other] = [made.add(), made.add()];
   for (const holder of [one, other, one]) made.take(holder);
   made.universe.runFor(5_000);
@@ -141,7 +141,7 @@ test("a virtual node that lost all others returns to the ring of its peer's othe
 });
 
 test('a virtual node whose only contact is gone meets the new one of that peer, even in another ring (RING-11)', () => {
-  const made = new SeatTown();
+  const made = new VirtualNodeCluster();
   const [one, other] = [made.add(), made.add()];
   for (const holder of [one, other]) made.take(holder);
   made.universe.runFor(5_000);
@@ -159,7 +159,7 @@ test('a virtual node whose only contact is gone meets the new one of that peer, 
   for (let i = 0; i < 50; i++) expect(holdersOf(freshKey())).toHaveLength(1);
 });
 
-function bound(made: SeatTown) {
+function bound(made: VirtualNodeCluster) {
   const { universe, holders } = made;
   return { universe, holders, holdersOf: (key: string) => made.holdersOf(key), freshKey: () => made.freshKey() };
 }

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { web } from '../../../../test/appTown.ts';
+import { web } from '../../../../test/appCluster.ts';
 import { openedRecords } from '../../../../test/openedRecords.ts';
 import type { HostReport } from '../../../hosting/index.ts';
 import { systemRecords } from '../../../records/index.ts';

@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { failure, type Result, success } from '../../../base/index.ts';
 import { type Database, EngineView, openDatabase } from '../engine.ts';
-import { lockCheckMs, lockRoomBytes } from '../limits.ts';
+import { lockCheckMs, lockSpaceBytes } from '../limits.ts';
 import { notedProcess, removeNote, writeNote } from './holderNote.ts';
 import { lockedInodes, locksChanged } from './kernelLocks.ts';
 import { syncNames } from './names.ts';
@@ -61,7 +61,7 @@ export class FolderLock {
     if (other !== undefined) return refusal(folder, other);
     rmSync(join(folder, earlierLockName), { recursive: true, force: true });
     const isNew = !hasDatabase(path);
-    if (isNew) checkRoom(path);
+    if (isNew) checkSpace(path);
     else if (!isSound(path)) return failure(damaged(folder));
     const reader = read(path);
     if (typeof reader === 'number') return refusal(folder, reader);
@@ -168,11 +168,11 @@ export function earlierHolder(folder: string): number | undefined {
  * Throws if there is no space for a new database. The engine writes to memory-mapped files, and on a full disk this
  * ends the process without an error message.
  */
-function checkRoom(path: string): void {
+function checkSpace(path: string): void {
   mkdirSync(path, { recursive: true });
   const probe = join(path, `room-${process.pid}`);
   try {
-    writeFileSync(probe, new Uint8Array(lockRoomBytes));
+    writeFileSync(probe, new Uint8Array(lockSpaceBytes));
   } finally {
     rmSync(probe, { force: true });
   }

@@ -1,7 +1,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { createServer } from 'node:http';
 import { expect, onTestFinished, test } from 'vitest';
-import { web } from '../../../../../test/appTown.ts';
+import { web } from '../../../../../test/appCluster.ts';
 import { openedRecords } from '../../../../../test/openedRecords.ts';
 import { newApp, withRelease } from '../../../../hosting/index.ts';
 import { listen } from '../../../../runner/ingress/listeners.ts';

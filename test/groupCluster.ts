@@ -65,7 +65,7 @@ const Keeper = component('keeper', {
 const evenly = (random: Random): Key => keyOfBytes(Uint8Array.from({ length: 8 }, () => random.below(256)));
 
 /** Peers of one ring that pass messages to groups, in a simulated world. */
-export class GroupTown {
+export class GroupCluster {
   readonly universe: Universe;
   readonly inhabitants: Inhabitant[] = [];
   readonly #axes: readonly Axis[];
@@ -100,7 +100,7 @@ export class GroupTown {
     const { random } = this.universe;
     const contact = this.alive.length === 0 ? undefined : random.pick(this.alive);
     const id = this.#drawId(random);
-    const boot = (life: PeerRun): void => this.#boot(inhabitant, life, contact?.self.address);
+    const boot = (run: PeerRun): void => this.#boot(inhabitant, run, contact?.self.address);
     const host = this.universe.addHost(`p${this.inhabitants.length}`, boot);
     const self = { id, address: host.address };
     const inhabitant: Inhabitant = {

@@ -55,7 +55,7 @@ const Recorder = component('recorder', {
 });
 
 /** Peers of a simulated world that run the overlay alone. */
-export class OverlayTown {
+export class OverlayCluster {
   readonly universe: Universe;
   readonly seen = new Map<string, Seen>();
 

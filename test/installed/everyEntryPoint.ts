@@ -57,9 +57,9 @@ check(CounterV1, {}, ({ provides: { count } }) => {
 /** A program that needs nothing of the outside does not say what it is set up with. */
 const Counter = component('counter', {
   provides: { service: service<number, number>('counter') },
-  setup: ({ provides: { service: asked } }) => {
+  setup: ({ provides: { service: request } }) => {
     let count = 0;
-    asked.on.ask(({ call, reply }) => reply.tell((count += call)));
+    request.on.ask(({ call, reply }) => reply.tell((count += call)));
   },
 });
 const load = stochastic('load', { every: exponential(20), times: 50, does: asks(() => 1, { clients: 2 }) });
@@ -85,7 +85,7 @@ export function misuse(tx: Transaction<string, unknown>): void {
   // @ts-expect-error: the store alone commits a transaction
   tx.command();
 }
-export const doors = {
+export const entryPoints = {
   start: Peer.start,
   exclusive,
   place,

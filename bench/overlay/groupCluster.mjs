@@ -37,9 +37,9 @@ export function groupTown({ answer = itsName, also, ...options }) {
 }
 
 /** What was heard since it was forgotten last: messages, deliveries, second deliveries, and the most messages in a row. */
-export function heardIn(town) {
+export function heardIn(cluster) {
   const heard = { messages: 0, reached: 0, duplicates: 0, depth: 0 };
-  for (const one of town.alive) {
+  for (const one of cluster.alive) {
     heard.messages += one.heard.messages;
     heard.reached += Math.min(1, one.heard.deliveries);
     heard.duplicates += Math.max(0, one.heard.deliveries - 1);

@@ -5,16 +5,16 @@ export const experiment = {
   async run() {
     const apps = new DeployedApps();
     await apps.start();
-    const { seconds } = await apps.deploy(server("answer.end('v1')"));
+    const { seconds } = await apps.deploy(server("response.end('v1')"));
     const requests = new Requests(await apps.ingress());
     await pause(2_000);
-    const { answers, failures } = await requests.end();
+    const { responses, failures } = await requests.end();
     await apps.stop();
     return {
       method:
         'The folder has only `server.js`. The time is that of `selfman deploy`, which ends when both instances answer.',
       columns: ['seconds to the first answer', 'answers then', 'failures'],
-      rows: [[seconds, answers.get('v1') ?? 0, failures.length]],
+      rows: [[seconds, responses.get('v1') ?? 0, failures.length]],
       goals: [goal('seconds to the first answer', seconds, '≤ 30', seconds <= 30 && failures.length === 0)],
     };
   },

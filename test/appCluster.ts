@@ -23,7 +23,7 @@ export const web: Service = {
 const secondMs = 1_000;
 
 /** Peers with models of instances, and the manager's own code: without a store, a network and its faults. */
-export class AppTown {
+export class AppCluster {
   readonly stage = new Stage();
   nowMs = 1_000_000_000_000;
   app: App = newApp('shop');

@@ -7,7 +7,7 @@ import { Peer } from './peer.mjs';
 
 /** Peers that there may be at once. */
 export const hostsMax = 9;
-const lookEveryMs = 250;
+const pollMs = 250;
 /** Checkpoints come often, so that a run sees many of them, short logs and snapshots. */
 const checkpointBytes = 64 * 1024;
 
@@ -109,7 +109,7 @@ export class Town {
     for (;;) {
       const ailment = await this.ailment();
       if (ailment === undefined || performance.now() > deadline) return ailment;
-      await pause(lookEveryMs);
+      await pause(pollMs);
     }
   }
 

@@ -65,7 +65,7 @@ const Resident = component('resident', {
 });
 
 /** Peers of one or several rings in a simulated world, and what must be true of them. */
-export class RingTown {
+export class RingCluster {
   readonly universe: Universe;
   readonly residents: Resident[] = [];
 
@@ -84,7 +84,7 @@ export class RingTown {
   add(contact: SimulatedHost | undefined, prepare: (resident: Resident) => void = () => undefined): Resident {
     const name = `p${this.residents.length}`;
     const id = keyOfBytes(Uint8Array.from({ length: 8 }, () => this.universe.random.below(256)));
-    const host = this.universe.addHost(name, (life) => this.#boot(resident, life, contact));
+    const host = this.universe.addHost(name, (run) => this.#boot(resident, run, contact));
     const self = { id, address: host.address };
     const resident: Resident = {
       host,

@@ -56,7 +56,7 @@ const introducer = component('introducer', {
 });
 
 /** Peers that gossip in a simulated world. */
-export class GossipTown {
+export class GossipCluster {
   readonly universe: Universe;
   readonly all: Gossiper[] = [];
 
@@ -73,7 +73,7 @@ export class GossipTown {
     const { random } = this.universe;
     const id = keyOfBytes(Uint8Array.from({ length: 8 }, () => random.below(256)));
     const isFirst = this.all.length === 0;
-    const host = this.universe.addHost(`p${this.all.length}`, (life) => this.#boot(life, gossiper, known, isFirst));
+    const host = this.universe.addHost(`p${this.all.length}`, (run) => this.#boot(run, gossiper, known, isFirst));
     const gossiper: Gossiper = {
       ...{ host, self: { id, address: host.address }, sample: [], estimates: [] },
       ...{ located: undefined, arrived: undefined, report: undefined },
