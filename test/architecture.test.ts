@@ -12,27 +12,27 @@ function sourceFiles(folder = 'src'): string[] {
   });
 }
 
-test('the house keeps its rules', () => {
+test('the source follows the architecture rules', () => {
   const violations = sourceFiles().flatMap((path) => check(path, readFileSync(path, 'utf8')));
   expect(violations).toEqual([]);
 });
 
-describe('refuses one planted violation of each rule', () => {
+describe('reports one planted violation of each rule', () => {
   const planted: readonly (readonly [rule: string, path: string, source: string])[] = [
-    ['room', 'src/attic/box.ts', ''],
+    ['package', 'src/unlisted/box.ts', ''],
     ['file name', 'src/router/Store_Thing.ts', ''],
     ['file name', 'src/router/keyUtils.ts', ''],
     ['file length', 'src/router/long.ts', '\n'.repeat(601)],
     ['function length', 'src/router/long.ts', `export function f() {${'\n'.repeat(61)}}`],
-    ['floor', 'src/router/up.ts', "import { Peer } from '../peer/index.ts';"],
-    ['floor', 'src/peer/beside.ts', "import { Store } from '../client/index.ts';"],
-    ['door', 'src/router/window.ts', "import { Overlay } from '../membership/overlay.ts';"],
-    ['climate', 'src/router/later.ts', "import { exclusive } from '../component/async/index.ts';"],
-    ['twin', 'src/peer/twin.ts', "import { openFolder } from '../world/real/index.ts';"],
-    ['twin', 'src/peer/process/twin.ts', "import { Universe } from '../../world/simulated/index.ts';"],
+    ['layer', 'src/router/up.ts', "import { Peer } from '../peer/index.ts';"],
+    ['layer', 'src/peer/beside.ts', "import { Store } from '../client/index.ts';"],
+    ['entry point', 'src/router/deep.ts', "import { Overlay } from '../membership/overlay.ts';"],
+    ['allowed environment', 'src/router/later.ts', "import { exclusive } from '../component/async/index.ts';"],
+    ['restricted package', 'src/peer/world.ts', "import { openFolder } from '../world/real/index.ts';"],
+    ['restricted package', 'src/peer/process/world.ts', "import { Universe } from '../../world/simulated/index.ts';"],
     ['import', 'src/router/path.ts', "import { key } from './key.js';"],
-    ['outside', 'src/router/node.ts', "import { readFileSync } from 'node:fs';"],
-    ['outside', 'src/gateway/package.ts', "import { z } from 'zod';"],
+    ['external import', 'src/router/node.ts', "import { readFileSync } from 'node:fs';"],
+    ['external import', 'src/gateway/package.ts', "import { z } from 'zod';"],
     ['impure', 'src/membership/clock.ts', 'export const now = () => Date.now();'],
     ['impure', 'src/membership/luck.ts', 'export const luck = () => Math.random();'],
     ['impure', 'src/router/later.ts', 'export const later = (f: () => void) => setTimeout(f, 1);'],
@@ -47,19 +47,19 @@ describe('refuses one planted violation of each rule', () => {
   });
 });
 
-describe('the tools refuse what the table cannot see', () => {
-  function withFile(room: string, source: string, judge: (path: string) => void): void {
-    const folder = mkdtempSync(join('src', room, 'planted'));
+describe('the compiler and the linter enforce purity too', () => {
+  function withFile(pkg: string, source: string, verify: (path: string) => void): void {
+    const folder = mkdtempSync(join('src', pkg, 'planted'));
     try {
       const path = join(folder, 'planted.ts');
       writeFileSync(path, source);
-      judge(path);
+      verify(path);
     } finally {
       rmSync(folder, { recursive: true });
     }
   }
 
-  test('the compiler knows no Node in a pure room', () => {
+  test('the compiler has no Node types in a pure package', () => {
     withFile('router', 'export const id: number = process.pid;\n', (path) => {
       const config = join('src', 'router', 'planted.tsconfig.json');
       writeFileSync(
@@ -79,7 +79,7 @@ describe('the tools refuse what the table cannot see', () => {
     });
   });
 
-  test('the linter refuses what cannot be repeated', () => {
+  test('the linter rejects nondeterministic globals', () => {
     withFile('router', 'export const now = (): number => Date.now();\n', (path) => {
       const lint = spawnSync('node_modules/.bin/biome', ['lint', path], { encoding: 'utf8' });
       expect(lint.status).not.toBe(0);

@@ -31,7 +31,7 @@ async function run({ seed }) {
 /** The same build without the local health multiplier: everybody is as patient as if it heard well. */
 function withoutLifeguard(folder) {
   const dist = fileURLToPath(new URL('../../dist/', import.meta.url));
-  for (const name of ['base', 'component', 'overlay', 'world'])
+  for (const name of ['base', 'component', 'membership', 'world'])
     cpSync(join(dist, name), join(folder, name), { recursive: true });
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n');

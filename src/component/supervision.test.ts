@@ -193,7 +193,7 @@ describe('a replacement by supervision', () => {
     const { rig, add } = three({ on: 'replace', with: substitute(Other), restartsMax: 1, withinMs: 1000 });
     add(0, -1);
     expect(String(rig.halts[0]?.error)).toContain(
-      'other cannot stand for root/a: they differ in what it provides as work',
+      'other cannot replace root/a: the type of the port work that it provides differs',
     );
   });
 });

@@ -1,6 +1,14 @@
 import { dirname, join } from 'node:path';
 import { parseSync } from 'oxc-parser';
-import { bearable, climates, fileLinesMax, floorOf, functionLinesMax, onlyFrom, roomOf } from './floors.ts';
+import {
+  environments,
+  fileLinesMax,
+  functionLinesMax,
+  importableEnvironments,
+  layerOf,
+  onlyFrom,
+  packageOf,
+} from './layers.ts';
 
 export interface Violation {
   readonly rule: string;
@@ -17,7 +25,7 @@ interface Tree {
 
 type Report = (rule: string, text: string) => void;
 
-/** Names that reach outside of what is repeatable. */
+/** Globals that pure packages must not use: they are nondeterministic or belong to one platform. */
 const impureNames = new Set([
   ...[
     'Date',
@@ -43,54 +51,57 @@ const impureNames = new Set([
 ]);
 const vagueNames = /(utils?|common|helpers?|manager|misc)\.ts$/i;
 
-/** Every rule of the house that one file of `src/` breaks. */
+/** Returns the architecture rules that one file of `src/` violates. */
 export function check(path: string, source: string): Violation[] {
   const violations: Violation[] = [];
   const report: Report = (rule, text) => void violations.push({ rule, path, text });
-  const room = roomOf(path);
-  if (room === undefined) report('room', 'it stands in no room of the table of floors');
+  const pkg = packageOf(path);
+  if (pkg === undefined) report('package', 'the file is in no package: add its folder to test/architecture/layers.ts');
   checkName(path, report);
   const isTest = path.endsWith('.test.ts');
   const lines = source.split('\n').length - 1;
-  if (lines > fileLinesMax) report('file length', `${lines} lines, and ${fileLinesMax} are the most`);
+  if (lines > fileLinesMax) report('file length', `${lines} lines, the limit is ${fileLinesMax}`);
   const { program, errors } = parseSync(path, source);
   for (const error of errors) report('syntax', error.message);
-  const climate = climates[room ?? ''] ?? 'pure';
+  const environment = environments[pkg ?? ''] ?? 'pure';
   walk(program as unknown as Tree, (tree, parent) => {
-    checkImport(path, room, isTest, tree, report);
+    checkImport(path, pkg, isTest, tree, report);
     if (isTest) return;
     checkShape(source, tree, report);
-    if (climate === 'pure' || climate === 'promises') checkPurity(climate, tree, parent, report);
+    if (environment === 'pure' || environment === 'promises') checkPurity(environment, tree, parent, report);
   });
   return violations;
 }
 
 function checkName(path: string, report: Report): void {
   const name = path.split('/').at(-1)!;
-  if (!/^[a-z][a-zA-Z0-9]*(\.test)?\.ts$/.test(name)) report('file name', 'files are named by one noun in camelCase');
-  if (vagueNames.test(name)) report('file name', 'it says nothing about the job');
+  if (!/^[a-z][a-zA-Z0-9]*(\.test)?\.ts$/.test(name)) report('file name', 'name the file by one noun in camelCase');
+  if (vagueNames.test(name)) report('file name', 'the name is too vague: name the file after its job');
 }
 
-function checkImport(path: string, room: string | undefined, isTest: boolean, tree: Tree, report: Report): void {
+function checkImport(path: string, pkg: string | undefined, isTest: boolean, tree: Tree, report: Report): void {
   const source = importedFrom(tree);
-  if (source === undefined || room === undefined) return;
-  const climate = climates[room] ?? 'pure';
+  if (source === undefined || pkg === undefined) return;
+  const environment = environments[pkg] ?? 'pure';
   if (!source.startsWith('.')) {
-    if (!isTest && climate !== 'node') report('outside', `${source}: only rooms that know Node may import packages`);
+    if (!isTest && environment !== 'node')
+      report('external import', `${source}: only packages whose allowed environment is node may import it`);
     return;
   }
-  if (!source.endsWith('.ts')) report('import', `${source}: paths end in .ts`);
+  if (!source.endsWith('.ts')) report('import', `${source}: import paths must end in .ts`);
   const target = join(dirname(path), source);
-  const other = roomOf(target);
-  if (other === undefined || other === room) return;
+  const other = packageOf(target);
+  if (other === undefined || other === pkg) return;
   const allowed = onlyFrom[other];
-  if (allowed !== undefined && !allowed.includes(room) && !isTest)
-    report('twin', `${source}: only ${allowed} may enter it`);
-  if (floorOf(other) >= floorOf(room) && !isTest) report('floor', `${source}: ${room} may not lean on ${other}`);
-  const itsClimate = climates[other] ?? 'pure';
-  if (!bearable[climate].includes(itsClimate) && !isTest)
-    report('climate', `${source}: a room that is ${climate} may not lean on one that knows ${itsClimate}`);
-  if (target !== `src/${other}/index.ts` && !isTest) report('door', `${source}: enter ${other} by its door`);
+  if (allowed !== undefined && !allowed.includes(pkg) && !isTest)
+    report('restricted package', `${source}: only ${allowed} may import ${other}`);
+  if (layerOf(other) >= layerOf(pkg) && !isTest)
+    report('layer', `${source}: ${pkg} may import only from lower layers, and ${other} is not in one`);
+  const otherEnvironment = environments[other] ?? 'pure';
+  if (!importableEnvironments[environment].includes(otherEnvironment) && !isTest)
+    report('allowed environment', `${source}: a ${environment} package may not import a ${otherEnvironment} package`);
+  if (target !== `src/${other}/index.ts` && !isTest)
+    report('entry point', `${source}: import ${other} through its entry point, index.ts`);
 }
 
 function importedFrom(tree: Tree): string | undefined {
@@ -104,25 +115,28 @@ function importedFrom(tree: Tree): string | undefined {
 }
 
 function checkShape(source: string, tree: Tree, report: Report): void {
-  if (tree.type === 'ExportDefaultDeclaration') report('default export', 'exports have names');
+  if (tree.type === 'ExportDefaultDeclaration') report('default export', 'use a named export');
   const isNamespace = tree.type === 'TSModuleDeclaration' && tree['declare'] !== true;
-  if (tree.type === 'TSEnumDeclaration' || isNamespace) report('erasable', 'types must erase');
+  if (tree.type === 'TSEnumDeclaration' || isNamespace)
+    report('erasable', 'enums and namespaces are not erasable syntax');
   if (!/^(FunctionDeclaration|FunctionExpression|ArrowFunctionExpression)$/.test(tree.type)) return;
   const lines = source.slice(tree.start, tree.end).split('\n').length;
-  if (lines > functionLinesMax) report('function length', `${lines} lines, and ${functionLinesMax} are the most`);
+  if (lines > functionLinesMax) report('function length', `${lines} lines, the limit is ${functionLinesMax}`);
 }
 
-function checkPurity(climate: 'pure' | 'promises', tree: Tree, parent: Tree | undefined, report: Report): void {
-  const mayPromise = climate === 'promises';
-  if (tree.type === 'AwaitExpression' && !mayPromise) report('await', 'handlers run to completion');
-  if (tree['async'] === true && !mayPromise) report('await', 'handlers run to completion');
+function checkPurity(environment: 'pure' | 'promises', tree: Tree, parent: Tree | undefined, report: Report): void {
+  const mayPromise = environment === 'promises';
+  if (tree.type === 'AwaitExpression' && !mayPromise)
+    report('await', 'pure packages may not use async or await: handlers run to completion');
+  if (tree['async'] === true && !mayPromise)
+    report('await', 'pure packages may not use async or await: handlers run to completion');
   if (tree.type === 'MemberExpression' && memberName(tree) === 'Math.random') report('impure', 'Math.random');
   if (tree.type !== 'Identifier' || !isReference(tree, parent)) return;
   const name = tree['name'] as string;
   if (impureNames.has(name) && !(mayPromise && name === 'Promise')) report('impure', name);
 }
 
-/** True for a name that stands for a value: not the name of a property, a parameter type or a label. */
+/** Whether an identifier refers to a value, and is not a property name, a type or a label. */
 function isReference(tree: Tree, parent: Tree | undefined): boolean {
   if (parent === undefined) return true;
   if (parent.type === 'MemberExpression') return parent['object'] === tree || parent['computed'] === true;

@@ -196,7 +196,7 @@ describe('a reconfiguration', () => {
     rig.system.reconfigure((tx) => tx.replace(stages[0]!, StageV2), { done, dryRun: true });
     expect(outcomes.slice(0, 2)).toEqual([
       { ok: false, error: 'holder has children: drain it before replacing it' },
-      { ok: false, error: 'sink cannot stand for root/stage0: they differ in what it provides as before' },
+      { ok: false, error: 'sink cannot replace root/stage0: the type of the port before that it provides differs' },
     ]);
   });
 });

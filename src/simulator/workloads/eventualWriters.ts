@@ -113,7 +113,7 @@ export class EventualWriters {
     const figures = peer === undefined ? undefined : this.#subject.eventualOf(peer);
     if (peer === undefined || figures === undefined) return undefined;
     const key = `e${String(this.#diaries.length).padStart(4, '0')}`;
-    const diary = { key, peer, life: figures, written: 0, answered: 0, seen: 0, isUnsure: false };
+    const diary = { key, peer, figures, written: 0, answered: 0, seen: 0, isUnsure: false };
     this.#diaries.push(diary);
     return diary;
   }

@@ -1,5 +1,5 @@
-/** The floors of the house, the lowest first. A room may import only from floors below its own. */
-export const floors: readonly (readonly string[])[] = [
+/** The layers of packages, the lowest first. A package may import only from lower layers. */
+export const layers: readonly (readonly string[])[] = [
   ['base'],
   ['component'],
   ['world', 'component/testing', 'component/async', 'component/worker'],
@@ -28,10 +28,10 @@ export const floors: readonly (readonly string[])[] = [
   ['cli'],
 ];
 
-/** What a room is written for: nothing but the language, promises too, Node, or a browser. */
-export type Climate = 'pure' | 'promises' | 'node' | 'browser';
+/** The allowed environment of a package: the language alone (the default), promises too, Node, or a browser. */
+export type Environment = 'pure' | 'promises' | 'node' | 'browser';
 
-export const climates: Readonly<Record<string, Climate>> = {
+export const environments: Readonly<Record<string, Environment>> = {
   client: 'promises',
   layers: 'promises',
   'component/async': 'promises',
@@ -52,15 +52,15 @@ export const climates: Readonly<Record<string, Climate>> = {
   'web/simulator': 'browser',
 };
 
-/** Which climates a room may lean on: what is not repeatable below would make what is above it so. */
-export const bearable: Readonly<Record<Climate, readonly Climate[]>> = {
+/** The environments that each one may import. A nondeterministic import would make its importer nondeterministic. */
+export const importableEnvironments: Readonly<Record<Environment, readonly Environment[]>> = {
   pure: ['pure'],
   promises: ['pure', 'promises'],
   node: ['pure', 'promises', 'node'],
   browser: ['pure', 'promises', 'browser'],
 };
 
-/** Rooms that only one other room may enter, because they are one of two twins. */
+/** The two implementations of `world`, and the only packages that may import each. */
 export const onlyFrom: Readonly<Record<string, readonly string[]>> = {
   'world/real': ['peer/process'],
   'world/simulated': ['simulator'],
@@ -69,13 +69,13 @@ export const onlyFrom: Readonly<Record<string, readonly string[]>> = {
 export const fileLinesMax = 600;
 export const functionLinesMax = 60;
 
-const rooms = floors.flat().sort((a, b) => b.length - a.length);
+const packages = layers.flat().sort((a, b) => b.length - a.length);
 
-/** The room that a file of `src/` stands in, by the longest name that fits. */
-export function roomOf(path: string): string | undefined {
-  return rooms.find((room) => path.startsWith(`src/${room}/`));
+/** Returns the package of a file of `src/`. The longest matching name wins. */
+export function packageOf(path: string): string | undefined {
+  return packages.find((pkg) => path.startsWith(`src/${pkg}/`));
 }
 
-export function floorOf(room: string): number {
-  return floors.findIndex((floor) => floor.includes(room));
+export function layerOf(pkg: string): number {
+  return layers.findIndex((layer) => layer.includes(pkg));
 }
