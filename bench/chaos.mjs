@@ -7,11 +7,11 @@
  */
 import { parseArgs } from 'node:util';
 import { Random } from '../dist/base/index.js';
+import { Cluster, pause } from './chaos/cluster.mjs';
 import { Gauges } from './chaos/gauges.mjs';
 import { Load } from './chaos/load.mjs';
 import { Nemesis } from './chaos/nemesis.mjs';
 import { save } from './chaos/report.mjs';
-import { pause, Cluster } from './chaos/cluster.mjs';
 
 const calmMs = 5_000;
 const healMsMax = 240_000;

@@ -9,8 +9,8 @@ import { cpus, release } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Random } from '../dist/base/index.js';
+import { Cluster, pause } from './chaos/cluster.mjs';
 import { Registers } from './chaos/registers.mjs';
-import { pause, Cluster } from './chaos/cluster.mjs';
 import { Probe } from './partition/probe.mjs';
 
 const calmMs = 2_000;

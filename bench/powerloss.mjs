@@ -12,8 +12,8 @@ import { cpus, release } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Random } from '../dist/base/index.js';
+import { Cluster, pause } from './chaos/cluster.mjs';
 import { Registers } from './chaos/registers.mjs';
-import { pause, Cluster } from './chaos/cluster.mjs';
 import { Transfers } from './chaos/transfers.mjs';
 import { losePower, watchedBy } from './powerloss/loss.mjs';
 
@@ -91,7 +91,9 @@ async function settle() {
 
 /** Two cells, so that transactions go over both. */
 async function isSplit() {
-  const response = await fetch(`http://${cluster.peers[0].http}/split?key=k`, { method: 'POST' }).catch(() => undefined);
+  const response = await fetch(`http://${cluster.peers[0].http}/split?key=k`, { method: 'POST' }).catch(
+    () => undefined,
+  );
   return response?.ok === true;
 }
 

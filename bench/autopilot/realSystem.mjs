@@ -64,7 +64,8 @@ export class RealSystem {
   async ask(path, method = 'GET') {
     for (const peer of this.peers) {
       const response = await ask(peer, path, method);
-      if (response?.ok) return response.headers.get('content-type')?.includes('json') ? response.json() : response.text();
+      if (response?.ok)
+        return response.headers.get('content-type')?.includes('json') ? response.json() : response.text();
     }
     return undefined;
   }

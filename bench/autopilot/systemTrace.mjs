@@ -69,7 +69,8 @@ export class SystemTrace {
       }
       case 'merge':
         return samples.some(
-          ({ cells }, i) => cells.has(action.cell) && samples.slice(i + 1).some((after) => !after.cells.has(action.cell)),
+          ({ cells }, i) =>
+            cells.has(action.cell) && samples.slice(i + 1).some((after) => !after.cells.has(action.cell)),
         );
       case 'copies':
         return samples.some(({ alive }) => alive === evidence.peers);

@@ -16,7 +16,7 @@ export function pause(ms) {
 }
 
 /** Peers of one system, each a process, as somebody would start them who has as many machines. */
-export class Town {
+export class Cluster {
   folder;
   network;
   /** Why links cannot be cut and disks not be filled here; undefined where they can. */

@@ -1,5 +1,5 @@
-import { cutTail, damageMiddle, tearTail } from './journals.mjs';
 import { pause } from './cluster.mjs';
+import { cutTail, damageMiddle, tearTail } from './journals.mjs';
 
 /** How long something is wrong, in milliseconds; now and then so long that who is away counts as dead. */
 const lastsMs = [300, 6_000];

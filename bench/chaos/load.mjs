@@ -1,6 +1,6 @@
+import { pause } from './cluster.mjs';
 import { Ranges } from './ranges.mjs';
 import { Registers } from './registers.mjs';
-import { pause } from './cluster.mjs';
 import { Transfers } from './transfers.mjs';
 import { Watchers } from './watchers.mjs';
 

@@ -1,6 +1,6 @@
+import { pause } from './cluster.mjs';
 import { changes, disks, endings, fullness, links } from './faults.mjs';
 import { Gate } from './gate.mjs';
-import { pause } from './cluster.mjs';
 
 const restMs = [500, 5_000];
 /** As long as that, of the whole time, one process is spared what ends it: whether it leaks can be told only of one that lives for long. */
@@ -67,7 +67,9 @@ export class Nemesis {
   async #inflict(fault) {
     const claimed = [];
     const claim = (count) => {
-      const free = (fault.ends ? this.#cluster.mortal : this.#cluster.serving).filter((peer) => !this.#claimed.has(peer));
+      const free = (fault.ends ? this.#cluster.mortal : this.#cluster.serving).filter(
+        (peer) => !this.#claimed.has(peer),
+      );
       if (free.length < count) return [];
       const peers = this.#random.shuffle(free).slice(0, count);
       for (const peer of peers) this.#claimed.add(peer);

@@ -2,7 +2,7 @@ import { component } from '../../dist/component/index.js';
 import { isBetween } from '../../dist/overlay/ring/index.js';
 import { Universe } from '../../dist/world/simulated/index.js';
 import { ChordPeer, chordProtocol, placeAfter } from './chordPeer.mjs';
-import { holderIn, uniform } from './routedTown.mjs';
+import { holderIn, uniform } from './routedCluster.mjs';
 
 const Root = component('root', {
   setup: (context, { platform, resident, contact, settled }) => {
@@ -14,7 +14,7 @@ const Root = component('root', {
 });
 
 /** Peers of a Chord ring in a simulated world. */
-export class ChordTown {
+export class ChordCluster {
   universe;
   residents = [];
 

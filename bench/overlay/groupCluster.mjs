@@ -1,7 +1,7 @@
 import { bytesOfText } from '../../dist/base/index.js';
 import { component } from '../../dist/component/index.js';
 import { groupProtocol, Multicast, MulticastPeer } from '../../dist/overlay/multicast/index.js';
-import { RoutedTown } from './routedTown.mjs';
+import { RoutedCluster } from './routedCluster.mjs';
 
 /** Counts what its peer hears, and passes messages on for the experiment. */
 const Keeper = component('keeper', {
@@ -22,7 +22,7 @@ const Keeper = component('keeper', {
 const itsName = (resident) => bytesOfText(resident.name);
 
 /** Peers of one ring that pass messages to groups. `answer` is what each of them says to a question, by default its name; `also` adds other components. */
-export function groupTown({ answer = itsName, also, ...options }) {
+export function groupCluster({ answer = itsName, also, ...options }) {
   const settle = (context, { platform, transport, peer, resident }) => {
     const groups = context.create(MulticastPeer, { world: platform.world, address: resident.self.address });
     const keeper = context.create(Keeper, { resident, answer });
@@ -33,7 +33,7 @@ export function groupTown({ answer = itsName, also, ...options }) {
     context.connect(transport.provides.groups, keeper.requires.network);
     also?.(context, { peer, groups, resident });
   };
-  return new RoutedTown({ ...options, protocols: { groups: groupProtocol }, settle });
+  return new RoutedCluster({ ...options, protocols: { groups: groupProtocol }, settle });
 }
 
 /** What was heard since it was forgotten last: messages, deliveries, second deliveries, and the most messages in a row. */

@@ -36,7 +36,7 @@ const Root = component('root', {
 });
 
 /** Simulated peers of one or several rings; every message that arrives is counted by its kind. */
-export class RingTown {
+export class RingCluster {
   universe;
   residents = [];
   /** Messages that arrived, and that were sent, by kind. */

@@ -68,7 +68,7 @@ const Root = component('root', {
  * A ring of simulated peers that grows in waves. `drawKey` places peers and chooses what is looked up; `protocols` and `settle` add
  * other components to each peer.
  */
-export class RoutedTown {
+export class RoutedCluster {
   universe;
   residents = [];
   #options;

@@ -28,7 +28,7 @@ const Root = component('root', {
 });
 
 /** A ring of simulated peers that grows. */
-export class Town {
+export class Cluster {
   universe;
   residents = [];
   #periods;

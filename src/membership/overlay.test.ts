@@ -35,7 +35,9 @@ describe('joining', () => {
     const cluster = three(3);
     cluster.add('d', ['a'], 'b');
     cluster.universe.runFor(3_000);
-    expect(cluster.of('d').trouble).toEqual([{ reason: expect.stringContaining('with another --name'), isFinal: true }]);
+    expect(cluster.of('d').trouble).toEqual([
+      { reason: expect.stringContaining('with another --name'), isFinal: true },
+    ]);
     expect(cluster.of('d').systemId).toBeUndefined();
   });
 
@@ -84,7 +86,9 @@ describe('joining', () => {
     for (const host of ['a', 'b', 'c']) cluster.host(host).kill();
     cluster.host('c').start();
     cluster.universe.runFor(1_000);
-    expect(cluster.of('c').trouble).toEqual([{ reason: expect.stringContaining('has left this system'), isFinal: true }]);
+    expect(cluster.of('c').trouble).toEqual([
+      { reason: expect.stringContaining('has left this system'), isFinal: true },
+    ]);
   });
 
   test("a refusal of somebody who had the address before is nobody else's", () => {

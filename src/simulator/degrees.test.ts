@@ -56,7 +56,8 @@ test('the longer of two prefixes decides, and the shorter one does once the long
   expect(answerOf(setReplicas(subject, 'nn', 1))).toEqual({ kind: 'arranged', upTo: 'no' });
   settle(subject, ':3 n:5 nn:1 no:5 o:3');
   // The request goes to the cells below, in and above the longer prefix, one after the other.
-  for (const at of ['n', 'nn', 'no']) expect(answerOf(setReplicas(subject, 'n', 3, at))).toMatchObject({ kind: 'arranged' });
+  for (const at of ['n', 'nn', 'no'])
+    expect(answerOf(setReplicas(subject, 'n', 3, at))).toMatchObject({ kind: 'arranged' });
   settle(subject, ':3 n:3 nn:1 no:3 o:3');
   expect(answerOf(setReplicas(subject, 'nn', 0))).toEqual({ kind: 'arranged', upTo: 'no' });
   settle(subject, ':3 n:3 nn:3 no:3 o:3');
@@ -81,7 +82,10 @@ test('cells with different replication factors are not merged, and cells with th
 
 test('an invalid replication factor is declined', () => {
   const subject = servingSystem(4, 3);
-  expect(answerOf(setReplicas(subject, 'n', 2))).toEqual({ kind: 'declined', reason: 'a cell has 1, 3, 5, 7 members, not 2' });
+  expect(answerOf(setReplicas(subject, 'n', 2))).toEqual({
+    kind: 'declined',
+    reason: 'a cell has 1, 3, 5, 7 members, not 2',
+  });
   expect(subject.cells).toBe(1);
 });
 

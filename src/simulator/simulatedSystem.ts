@@ -18,15 +18,15 @@ import { DiskDamageLimit } from './faults/diskDamageLimit.ts';
 import type { FaultTarget } from './faults/nemesis.ts';
 import {
   checkpointBytes,
-  observeEveryMs,
   memberDeadMs,
+  observeEveryMs,
   peersMost,
   policyMsMax,
   redirectMs,
   standDownMsMax,
   usualCosts,
 } from './limits.ts';
-import { AppliedLog, charged, type AppliedEntry, observed } from './observedState.ts';
+import { type AppliedEntry, AppliedLog, charged, observed } from './observedState.ts';
 import { type Ask, type AskWay, EmbeddedClient } from './workloads/embeddedClient.ts';
 import type { Subject } from './workloads/workload.ts';
 

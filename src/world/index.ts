@@ -62,7 +62,14 @@ export {
   protocol,
 } from './network.ts';
 export type { Platform, TransportPorts } from './platform.ts';
-export { type ServiceRequest, type AskProgram, type Program, type ProgramInit, type ServicePort, service } from './program.ts';
+export {
+  type AskProgram,
+  type Program,
+  type ProgramInit,
+  type ServicePort,
+  type ServiceRequest,
+  service,
+} from './program.ts';
 export { programRoot } from './programRoot.ts';
 export {
   type Batch,

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ask, HostedApps, processesWith, duringRequests } from './hostedApps.ts';
+import { ask, duringRequests, HostedApps, processesWith } from './hostedApps.ts';
 import { until } from './processes.ts';
 
 let apps: HostedApps;

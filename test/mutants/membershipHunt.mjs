@@ -56,7 +56,8 @@ const stories = {
     crash(cluster, crashed);
     cluster.universe.runFor(12_000);
     mustHaveCut(cluster, crashed, 1);
-    for (const resident of cluster.alive) must(cluster.changes.get(resident) === 1, `MEM-9: ${resident.name} saw two cuts`);
+    for (const resident of cluster.alive)
+      must(cluster.changes.get(resident) === 1, `MEM-9: ${resident.name} saw two cuts`);
     return cluster;
   },
   neighbours(seed) {
@@ -80,7 +81,8 @@ const stories = {
     const { network } = cluster.universe;
     for (const number of [0, 2]) network.cutOneWay(cluster.residents[number].host, cluster.residents[1].host);
     cluster.universe.runFor(6_000);
-    for (const number of [0, 2]) must(deadTo(cluster.residents[number]) === 'p1', `MEM-6: to p${number} p1 is not dead`);
+    for (const number of [0, 2])
+      must(deadTo(cluster.residents[number]) === 'p1', `MEM-6: to p${number} p1 is not dead`);
     return cluster;
   },
   'second blackout'(seed) {

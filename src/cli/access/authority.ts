@@ -3,7 +3,7 @@ import type { RotationReport } from '../../httpApi/index.ts';
 import { type Authorities, createAuthority, readKeys, textOfAuthorities } from '../../security/index.ts';
 import { readAuthorityFile } from '../authorityFile.ts';
 import { Exit } from '../exit.ts';
-import { fetchText, dataWords, fetchJson, type PeerFlags, presentPeers } from '../httpClient.ts';
+import { dataWords, fetchJson, fetchText, type PeerFlags, presentPeers } from '../httpClient.ts';
 import { statusPollMs, wholeMsMax } from '../limits.ts';
 import { makeOutputPrivate } from '../privateOutput.ts';
 

@@ -4,7 +4,7 @@ import { minuteText, shellWord } from '../../hosting/index.ts';
 import type { AppReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { table } from '../format.ts';
-import { fetchText, fetchJson, type PeerFlags } from '../httpClient.ts';
+import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
 import { logLinesDefault, logPollMs } from '../limits.ts';
 import { fetchPeer } from '../peerLogin.ts';
 import { addressesOf } from './appAddress.ts';

@@ -1,7 +1,7 @@
 import { minuteText } from '../../hosting/index.ts';
 import type { CertificateReport } from '../../httpApi/index.ts';
 import { table } from '../format.ts';
-import { fetchText, fetchJson, type PeerFlags } from '../httpClient.ts';
+import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
 import { textIn } from './appFolder.ts';
 import { deployKeyIn } from './deployKey.ts';
 

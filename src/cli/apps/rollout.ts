@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { AppReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
-import { deployPollMs, deployMsMax, peersFollowMs } from '../limits.ts';
+import { deployMsMax, deployPollMs, peersFollowMs } from '../limits.ts';
 import { addressesOf } from './appAddress.ts';
 
 type Rollout = NonNullable<AppReport['rollout']>;

@@ -14,8 +14,8 @@ import {
   portMax,
   restartPauseMs,
   restartsMax,
-  settlePollMs,
   settleMsMax,
+  settlePollMs,
   steadyMs,
   stopMsMax,
 } from '../limits.ts';

@@ -1,7 +1,7 @@
 import type { LoopsReport, StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { printJson, table } from '../format.ts';
-import { fetchText, fetchJson, type PeerFlags } from '../httpClient.ts';
+import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
 
 /** Lists the loops of a peer: what each aims for, and whether it may act. */
 export async function loops(flags: PeerFlags & { readonly json?: boolean }): Promise<void> {

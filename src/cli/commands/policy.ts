@@ -3,7 +3,7 @@ import { type PolicyReport, policyBytesMax, type SettingReport } from '../../htt
 import { utf8Of } from '../data/utf8.ts';
 import { Exit } from '../exit.ts';
 import { table } from '../format.ts';
-import { fetchText, fetchJson, type PeerFlags } from '../httpClient.ts';
+import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
 
 interface PolicyFlags extends PeerFlags {
   readonly json?: boolean;

@@ -12,7 +12,7 @@ import {
 } from '../index.ts';
 import { ExchangedRefs } from './exchangedRefs.ts';
 import { hostComponent } from './hostedComponent.ts';
-import { guestsMax, itemBytesMax, tickMs, silenceMs } from './limits.ts';
+import { guestsMax, itemBytesMax, silenceMs, tickMs } from './limits.ts';
 import { type FerryMessage, ferryProtocol, type Item } from './messages.ts';
 import { ReliableStream } from './reliableStream.ts';
 import type { RemoteEndpoint } from './remoteEndpoint.ts';

@@ -82,7 +82,10 @@ test('a release that needs more memory than any peer has is taken back, and says
   cluster.run(5);
   cluster.deploy({ services: [{ ...web, memoryBytes: 2 ** 40 }] });
   cluster.run(12);
-  expect(cluster.app.rollout).toMatchObject({ phase: 'back', reason: expect.stringContaining('no peer has 1048576 MB') });
+  expect(cluster.app.rollout).toMatchObject({
+    phase: 'back',
+    reason: expect.stringContaining('no peer has 1048576 MB'),
+  });
   expect(cluster.stage.ready('shop', 'web')).toBe(2);
 });
 

@@ -85,7 +85,9 @@ test('removed places are no longer found', () => {
   const cluster = clusterWith(4, earth, places);
   const box = { from: [0, 40], to: [10, 50] };
   const gone = places.filter(({ point }) => boxCovers(box, point)).slice(0, 50);
-  cluster.inhabitants[3]!.space!.tell((space, ref) => space.emit.remove({ entries: gone, reply: ref(() => undefined) }));
+  cluster.inhabitants[3]!.space!.tell((space, ref) =>
+    space.emit.remove({ entries: gone, reply: ref(() => undefined) }),
+  );
   cluster.universe.runFor(2_000);
   const left = places.filter((one) => !gone.includes(one));
   expect(numbersOf(find(cluster, box).entries)).toEqual(inBox(left, box));

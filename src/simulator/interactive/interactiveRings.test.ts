@@ -27,7 +27,11 @@ test('neighbours of a crashed peer become liquid and then solid again, and it re
   expect(phasesOf(run)).toEqual(new Set(['solid']));
   const before = run.snapshot().peers.find(({ name }) => name === 'p3')!;
   run.perform({ kind: 'crash', peer: 'p3' });
-  expect(run.snapshot().peers.find(({ name }) => name === 'p3')).toMatchObject({ isUp: false, phase: undefined, share: 0 });
+  expect(run.snapshot().peers.find(({ name }) => name === 'p3')).toMatchObject({
+    isUp: false,
+    phase: undefined,
+    share: 0,
+  });
   expect(run.snapshot().rings[0]!.names).toContain('p3');
   expect(run.snapshot().heldByNobody).toBeCloseTo(before.share);
   const seen = new Set<string | undefined>();

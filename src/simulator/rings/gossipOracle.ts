@@ -43,7 +43,12 @@ export class GossipOracle {
 
   /** Called when the mass of a peer may have changed, or the peer ended. */
   #see(one: Gossiper, by: 'message' | 'cycle' | 'end'): void {
-    const observation = this.#observations.get(one) ?? { epoch: 0, held: undefined, open: undefined, answered: new Map() };
+    const observation = this.#observations.get(one) ?? {
+      epoch: 0,
+      held: undefined,
+      open: undefined,
+      answered: new Map(),
+    };
     const { epoch } = observation;
     if (by === 'end') this.#part(one, observation);
     else this.#follow(one, observation, by === 'message');
@@ -72,7 +77,8 @@ export class GossipOracle {
   #follow(one: Gossiper, observation: Observation, isHearing: boolean): void {
     const { view } = one;
     this.#observations.set(one, observation);
-    if (view.epoch !== observation.epoch || (observation.held === undefined && view.mass !== undefined)) this.#enter(one, observation);
+    if (view.epoch !== observation.epoch || (observation.held === undefined && view.mass !== undefined))
+      this.#enter(one, observation);
     else if (observation.open !== undefined && observation.open.nonce !== view.question?.message.nonce)
       this.#close(one, observation, isHearing);
     observation.held = heldBy(view);
@@ -108,7 +114,8 @@ export class GossipOracle {
   #close(one: Gossiper, observation: Observation, isHearing: boolean): void {
     const { taken } = observation.open!;
     // The peer that answered is dead, and the one at its address now knows nothing about it.
-    const isRefused = taken !== undefined && heldBy(one.view) === observation.held && !this.#subject.isGossiping(taken.by);
+    const isRefused =
+      taken !== undefined && heldBy(one.view) === observation.held && !this.#subject.isGossiping(taken.by);
     if (!isHearing || isRefused) this.#giveUp(one, observation, observation.open!);
     observation.open = undefined;
   }

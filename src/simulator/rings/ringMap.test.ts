@@ -5,7 +5,9 @@ import { type Follower, mapRings } from './ringMap.ts';
  * Peers by their positions, each with its successor and the peers after that. `-` means no successor, and 'down' that
  * the peer does not run.
  */
-function cluster(...peers: readonly (readonly [place: string, behind: string, isDown?: 'down'])[]): readonly Follower[] {
+function cluster(
+  ...peers: readonly (readonly [place: string, behind: string, isDown?: 'down'])[]
+): readonly Follower[] {
   return peers.map(([place, behind, isDown]) => ({
     name: place,
     place,

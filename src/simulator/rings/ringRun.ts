@@ -84,7 +84,9 @@ export class RingRun {
     return {
       scenario: this.#scenario.name,
       seed: this.#seed,
-      violations: universe.isStopped ? [] : [...this.#violations, ...this.#oracle.violations, ...this.#workloads.violations],
+      violations: universe.isStopped
+        ? []
+        : [...this.#violations, ...this.#oracle.violations, ...this.#workloads.violations],
       seen: this.#seen(),
       operations: this.#lookups,
       faults: this.#nemesis.faults,
@@ -191,7 +193,9 @@ export class RingRun {
 
   #isWrong(): boolean {
     return (
-      this.#subject.universe.faults.length > 0 || this.#oracle.violations.length > 0 || this.#workloads.violations.length > 0
+      this.#subject.universe.faults.length > 0 ||
+      this.#oracle.violations.length > 0 ||
+      this.#workloads.violations.length > 0
     );
   }
 }

@@ -97,9 +97,7 @@ export class TrialSystem<Call, Answer, View> implements FaultTarget {
   }
 
   #add(): SimulatedHost {
-    const host: SimulatedHost = this.universe.addHost(nameOf(this.universe.hosts.size), (run) =>
-      this.#boot(host, run),
-    );
+    const host: SimulatedHost = this.universe.addHost(nameOf(this.universe.hosts.size), (run) => this.#boot(host, run));
     return host;
   }
 

@@ -65,7 +65,10 @@ export class MultiCellTransactions {
   }
 
   violations(): readonly string[] {
-    const transaction = ({ writes }: TransactionRequest, told: Told | undefined) => ({ reads: told?.reads ?? [], writes });
+    const transaction = ({ writes }: TransactionRequest, told: Told | undefined) => ({
+      reads: told?.reads ?? [],
+      writes,
+    });
     return strictlySerializable({ transaction }).judge([...this.#exchanges.values()]);
   }
 
@@ -113,7 +116,12 @@ export class MultiCellTransactions {
   }
 
   /** Returns the name of the peer that received the command. */
-  #run(client: number, request: TransactionRequest, then: (reply: Reply | 'lost') => void, at?: string): string | undefined {
+  #run(
+    client: number,
+    request: TransactionRequest,
+    then: (reply: Reply | 'lost') => void,
+    at?: string,
+  ): string | undefined {
     const { nowMs } = this.#subject;
     const id = ++this.#lastId;
     const done = (reply: Reply | 'lost'): void => {
@@ -126,7 +134,11 @@ export class MultiCellTransactions {
       then('lost');
       return undefined;
     }
-    this.#subject.note(`crosser-${client}`, 'asks', () => `${id}: ${JSON.stringify({ ...request, command: undefined })}`);
+    this.#subject.note(
+      `crosser-${client}`,
+      'asks',
+      () => `${id}: ${JSON.stringify({ ...request, command: undefined })}`,
+    );
     const open = { invokedMs: nowMs, returnedMs: Number.POSITIVE_INFINITY, answer: undefined };
     this.#exchanges.set(id, { client, call: request, via, ...open });
     return via;

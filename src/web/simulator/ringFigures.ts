@@ -1,7 +1,7 @@
 import type { RingScene } from '../../simulator/index.ts';
 import { element, make, shape, write } from './element.ts';
 import { sentencesMax } from './limits.ts';
-import { drawMark, markStyles, type Mark, markOf, marks } from './phaseMark.ts';
+import { drawMark, type Mark, markOf, markStyles, marks } from './phaseMark.ts';
 
 /** The counters, the verdict of the checks, and the legend with the number of peers in each phase. */
 export class RingFigures {

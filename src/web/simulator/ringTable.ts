@@ -1,6 +1,6 @@
 import type { RingPeerScene, RingScene } from '../../simulator/index.ts';
 import { button, make, write } from './element.ts';
-import { markStyles, markOf } from './phaseMark.ts';
+import { markOf, markStyles } from './phaseMark.ts';
 import { percent } from './ringFigures.ts';
 
 const namedMax = 2;

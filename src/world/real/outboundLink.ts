@@ -7,10 +7,10 @@ import {
   gatherMsMax,
   handledBytesPerMs,
   largeFrameBytes,
-  turnsBeforeFlush,
   redialFirstMs,
   redialMaxMs,
   silentMs,
+  turnsBeforeFlush,
   vainKnocksMax,
 } from './limits.ts';
 import { probeReachable } from './reachabilityProbe.ts';

@@ -112,7 +112,10 @@ describe('bandwidth', () => {
       const used = (end: 'from' | 'to', host: string): number =>
         flows.reduce((sum, flow, i) => sum + (flow[end] === host ? shares[i]! : 0), 0);
       for (const { from, to } of flows) {
-        const share = Math.min(speeds[Number(from)]!.up - used('from', from), speeds[Number(to)]!.down - used('to', to));
+        const share = Math.min(
+          speeds[Number(from)]!.up - used('from', from),
+          speeds[Number(to)]!.down - used('to', to),
+        );
         expect(share).toBeCloseTo(0, 6);
       }
     }
