@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { OverlayCluster as Town } from '../../test/overlayCluster.ts';
+import { OverlayCluster as Cluster } from '../../test/overlayCluster.ts';
 import { hintsMax } from './limits.ts';
 
 const allAlive = ['a:alive', 'b:alive', 'c:alive'];
 
-function three(seed: number): Town {
-  const cluster = new Town(seed);
+function three(seed: number): Cluster {
+  const cluster = new Cluster(seed);
   cluster.add('a');
   cluster.add('b', ['a']);
   cluster.add('c', ['b', 'a']);
@@ -21,7 +21,7 @@ describe('joining', () => {
   });
 
   test('a peer whose contact is not running yet reports it, never creates a system, and joins when the contact starts', () => {
-    const cluster = new Town(2);
+    const cluster = new Cluster(2);
     cluster.add('b', ['a']);
     cluster.universe.runFor(20_000);
     expect(cluster.of('b').systemId).toBeUndefined();
@@ -132,7 +132,7 @@ describe('joining', () => {
 
 test('a peer that had joined a moment before it lost its power remembers whom to call', () => {
   for (let seed = 1; seed <= 10; seed++) {
-    const cluster = new Town(seed);
+    const cluster = new Cluster(seed);
     cluster.add('a');
     cluster.universe.runFor(5_300);
     const contacts = ['a'];
