@@ -14,7 +14,7 @@ import { slowPeerLoop } from './slowPeer.ts';
 import { splitLoop } from './split.ts';
 import { turnsLoop } from './turns.ts';
 
-/** What a loop does, in few words, or the reasons that held it back. */
+/** Returns the action of a loop in a few words, or the reasons that held it back. */
 function done(loop: unknown, sight: Sight): string {
   const { wish, held } = decide(loop as Loop, sight);
   if (wish === undefined) return [...held.keys()].join();
@@ -185,6 +185,12 @@ describe('copies', () => {
     const peers = uneven.map((peer) => ({ ...peer, load: { ...peer.load!, copies: 3 } }));
     const single = cells.map((cell) => ({ ...cell, members: ['a'] }));
     expect(done(memberLoop, seen(peers, single, { memory: { lostPeers: 1 } }))).toContain('unsettled');
+  });
+
+  test('go to a newcomer while one other peer is lost, but not while several are', () => {
+    const peers = [...balanced, seenPeer('d', { copies: 0 })];
+    expect(done(memberLoop, seen(peers, followed, { memory: { lostPeers: 1 } }))).toBe('move 1 a d');
+    expect(done(memberLoop, seen(peers, followed, { memory: { lostPeers: 2 } }))).toBe('unsettled');
   });
 
   test('do not go to a peer that gave some of their keys away a moment ago, under whatever name', () => {

@@ -90,12 +90,12 @@ const ifLastMoveShows: Rule<Move> = (sight, { to }) => {
   return leftMs > 0 && !hasFewer(sight, to) ? held('pauses', { leftMs }) : undefined;
 };
 
-/** The leaders of a peer that was away are with others for a while. Handing them back is cheaper than moving copies. */
+/** The leaders of a peer that was away are with others for a while. Handing them back is cheaper than moving copies. While several peers come and go, even unequal numbers of copies wait. */
 const ifLoadsAreSettled: Rule<Move> = (sight, { to }) => {
   const back = sight.peers.filter((peer) => peer.awayAgoMs < calmMs && !isBackInCrashLoop(peer));
   const away = back.length + sight.memory.lostPeers;
   const isUnsettled = away * unsettledShare >= sight.peers.length;
-  return isUnsettled && !hasFewer(sight, to) ? held('unsettled', { away, calmMs }) : undefined;
+  return isUnsettled && (away > 1 || !hasFewer(sight, to)) ? held('unsettled', { away, calmMs }) : undefined;
 };
 
 const ifTargetStaysLower: Rule<Move> = (sight, { cell, to }) =>
