@@ -1,6 +1,6 @@
 import type { PeerId } from '../membership/index.ts';
 
-/** Something that a loop can do. */
+/** An action of a loop, as it is stored in decisions. */
 export type Action =
   /** Another member leads the cell. */
   | { readonly kind: 'lead'; readonly cell: string; readonly from: PeerId; readonly to: PeerId }
@@ -19,9 +19,9 @@ export type Action =
       readonly added: readonly PeerId[];
       readonly removed: readonly PeerId[];
     }
-  /** Answers to wrong passwords from a machine wait, each longer than the one before. */
+  /** Replies to wrong passwords from this machine are delayed, each longer than the one before. */
   | { readonly kind: 'delay'; readonly host: string }
-  /** The users of a peer take turns, although one of them has sent most commands. */
+  /** The users of a peer take turns, because one of them has sent most of the commands. */
   | { readonly kind: 'turns'; readonly user: string }
   /** A service gets another number of instances. */
   | {
@@ -49,7 +49,7 @@ export type Action =
       readonly run: string;
       readonly lastSuccess: string;
     }
-  /** The policy gives a service less than is asked for. */
+  /** The policy allows a service less than its file requests. */
   | {
       readonly kind: 'limit';
       readonly app: string;

@@ -4,7 +4,7 @@ import type { AdminRequest, Answer, Command } from '../command/index.ts';
 import type { Action } from './action.ts';
 import { borderMsMax, leadMsMax, moveMsMax } from './limits.ts';
 
-/** What the actuator needs from its peer. */
+/** The interface by which the actuator reaches its peer. */
 export interface ActuatorHost {
   /** Sends a command about the keys of users; undefined if it failed. */
   call(command: Command, timeoutMs: number, done: (answer: Answer | undefined) => void): void;
@@ -13,7 +13,7 @@ export interface ActuatorHost {
   firstKeyOf(cell: string): Key | undefined;
 }
 
-/** How an action ended: undefined if it was done, otherwise why not. `at`: the border that a split created. */
+/** Called with undefined after a success, otherwise with the reason. `at`: the border that a split created. */
 export type Ended = (failure: string | undefined, at?: Key) => void;
 
 const lost = 'the cell did not answer in time';
@@ -26,7 +26,7 @@ const noBorder = {
   notLeading: 'this peer does not lead it any more',
 } as const;
 
-/** Carries out what the loops decide, by the same requests that an operator can send. */
+/** Executes the actions of the loops, with the same requests that an operator can send. */
 export class Actuator {
   readonly #host: ActuatorHost;
 

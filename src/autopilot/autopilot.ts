@@ -48,7 +48,7 @@ import { cellIn, peerIn, type Sight } from './sight.ts';
 export interface AutopilotInit {
   readonly world: World;
   readonly meter: Meter | undefined;
-  /** What the ports of this peer do to protect it. */
+  /** Connects the client ports of this peer with the loops that protect it. */
   readonly protection: Protection;
   readonly self: PeerId;
   /** Whether this peer belongs to a system. Its cells do not exist before, and its loops wait. */
@@ -59,7 +59,7 @@ export interface AutopilotInit {
   readonly calls: () => number;
   /** Settings from the command line of this peer. */
   readonly options: Partial<Settings>;
-  /** The version that began the system, if this peer knows that it had these loops; otherwise undefined. */
+  /** Returns the version that created the system, if this peer knows that it had loops. */
   readonly begunBy: () => string | undefined;
 }
 
@@ -204,7 +204,7 @@ class AutopilotPeer {
     });
   }
 
-  /** Follows the policy. A peer that knows that this version began the system says so once. */
+  /** Reads the policy. A peer that knows that this version created the system records that once. */
   #govern(done?: () => void): void {
     if (!this.#init.hasJoined()) return;
     const onRead = (isRead: boolean): void => {
@@ -268,7 +268,9 @@ class AutopilotPeer {
     return this.#senses.sight(view, own, replicas, settings, remembered, more);
   }
 
-  /** Keeps what this peer measured, for the test of a policy. In a system with very many cells not every minute. */
+  /**
+   * Stores the measurements of this peer, for the dry run of a policy. With very many cells some minutes are skipped.
+   */
   #keepMinute(): void {
     const atMs = this.#init.world.clock.wallMs();
     const isDue = atMs - this.#keptMs >= (minuteMs * (this.#sight?.allCells ?? 0)) / cellsPerMinute;
@@ -306,7 +308,7 @@ class AutopilotPeer {
     this.#begin(loop, wish, sight);
   }
 
-  /** Says what the loop would do. The same advice is given once a day. */
+  /** Records the action as advice. The same advice is given once a day. */
   #advise(loop: Loop, wish: Wish): void {
     const name = nameOfAction(wish.action);
     const nowMs = this.#init.world.clock.monotonicMs();
@@ -371,8 +373,9 @@ class AutopilotPeer {
   }
 
   /**
-   * Records the effect of an action. A useless one is not done again for a day, and a useless split is undone, because
-   * two cells cost more than one. `before`: the sight on which it was decided. `at`: the border that a split created.
+   * Records the effect of an action. A useless one is not repeated for a day, and a useless split is undone, because
+   * two cells cost more than one. `before`: the snapshot on which it was decided. `at`: the border that a split
+   * created.
    */
   #judge(loop: Loop, wish: Wish, before: Sight, open: OpenDecision, at: string | undefined): void {
     const effect = effectOf(loop, wish, this.#sight ?? before);
@@ -384,7 +387,7 @@ class AutopilotPeer {
     if (action.kind === 'split' && at !== undefined) this.#undoSplit(action.cell, at, effect.after['own'] ?? 0);
   }
 
-  /** Keeps all peers from doing this with the keys that its cell had in the sight. */
+  /** Keeps all peers from taking this action with the keys that its cell had in the snapshot. */
   #restrict(action: Action, sight: Sight, forMs: number): void {
     const { from, to } = cellIn(sight, cellOf(action) ?? '')!;
     const wallMs = this.#init.world.clock.wallMs();
@@ -459,10 +462,10 @@ function governedBy({ settings: { memberDeadMs, scrubEveryMs } }: Rules): Govern
 
 /** A load that changed by this share of a core is published at once. */
 const newsShare = 0.1;
-/** Looks and publications have about the same period: one that is due a moment later is made now. */
+/** Ticks and publications have about the same period, so one that is due a moment later is made now. */
 const almost = 0.8;
 
-/** Remembers something, by default for a day, and forgets what is older. */
+/** Stores an entry with its expiry, by default a day, and removes expired ones. */
 function remember(names: Map<string, number>, name: string, nowMs: number, forMs = notAgainMs): void {
   for (const [one, untilMs] of names) if (untilMs < nowMs) names.delete(one);
   names.set(name, nowMs + forMs);

@@ -10,7 +10,7 @@ interface Asked {
   readonly done: (isAgreed: boolean) => void;
 }
 
-/** What the consent needs from its peer. */
+/** The interface by which the consent protocol reaches its peer. */
 export interface ConsentHost {
   send(to: Address, message: AutopilotMessage): void;
   after(delayMs: number, run: () => void): void;
@@ -25,14 +25,14 @@ export class Consent {
   readonly #host: ConsentHost;
   readonly #open = new Map<number, Asked>();
   #token = 0;
-  /** Until when this peer takes nothing else. */
+  /** This peer accepts no other transfer before this time. */
   #takingUntilMs = 0;
 
   constructor(host: ConsentHost) {
     this.#host = host;
   }
 
-  /** Asks the peer that takes over. `load` is what that costs this peer now. */
+  /** Asks the peer that takes over. `load`: the present cost of the cell on this peer. */
   ask(action: ActionOf<'lead' | 'move'>, load: number, known: number, done: (isAgreed: boolean) => void): void {
     const to = this.#host.addressOf(action.to);
     if (to === undefined) return done(false);

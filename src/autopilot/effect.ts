@@ -4,7 +4,7 @@ import { slownessOf } from './loops/rules.ts';
 import type { Figures } from './reasons.ts';
 import { peerIn, type Sight } from './sight.ts';
 
-/** What an action achieved, measured by the goal for which it was taken. */
+/** The result of an action, measured by the goal for which it was taken. */
 export interface Effect {
   readonly state: 'helped' | 'noEffect' | 'hurt';
   readonly after: Figures;

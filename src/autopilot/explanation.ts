@@ -11,8 +11,8 @@ import type { Sight } from './sight.ts';
 const optionsMax = 5;
 
 /**
- * Why the loops do not do something: the look is made again for exactly these options, by the same rules. The option
- * that the fewest rules hold back comes first.
+ * Explains why the loops do not take an action, by applying the same rules to exactly these options. The option that
+ * the fewest rules hold back comes first.
  */
 export function whyNot(question: Question, sight: Sight): readonly string[] {
   const options = loops

@@ -6,7 +6,7 @@ import type { GivenSettings } from './policy/flatSettings.ts';
 import type { Settings } from './policy/settings.ts';
 import type { Restriction } from './records/restrictions.ts';
 
-/** What the duties have set for all peers. */
+/** Settings that the manager's loops have chosen for all peers. */
 export interface Orders {
   /** The number of copies of cells without one of their own. */
   readonly replicas: number;
@@ -23,7 +23,7 @@ export function ordersIn(value: Partial<Orders> | undefined): Orders {
   return { ...noOrders, ...value };
 }
 
-/** What this peer has to follow now, from the records that are the same for all peers. */
+/** The rules that this peer follows now, from records that all peers share. */
 export interface Rules {
   readonly settings: Settings;
   readonly held: ReadonlySet<string>;
@@ -32,8 +32,8 @@ export interface Rules {
 }
 
 /**
- * Follows the records of the system: its policy, the loops that an operator holds, and the orders of the duties. Until
- * they can be read, the last ones hold.
+ * Follows the records of the system: its policy, the loops that an operator holds, and the manager's orders. While they
+ * cannot be read, the last values apply.
  */
 export class Governor {
   readonly #calls: RecordClient;

@@ -1,4 +1,4 @@
-/** How often the loops of a peer look, and how long a first look waits after the start. */
+/** The interval of the loops' ticks, and the delay of the first one after the start. */
 export const lookMs = 10_000;
 export const firstLookMs = 15_000;
 /** The two averages of load: one for balance, one for peers that are nearly overloaded. */
@@ -19,7 +19,7 @@ export const bandLeast = 0.05;
 export const pullShare = 0.2;
 /** A peer that uses less of a core gives nothing away: moving leaders would gain nothing. */
 export const idleShare = 0.25;
-/** How many looks in a row must find the same before a loop acts. */
+/** Number of consecutive ticks that must find the same before a loop acts. */
 export const looksMin = 3;
 /** A cell rests this long after its leader changed, after its members changed, and after a split. */
 export const leadRestMs = 60_000;
@@ -31,13 +31,13 @@ export const splitRestMs = 60_000;
 export const movePauseMs = 60_000;
 /** Number of restrictions on key ranges that the system keeps. */
 export const restrictionsMax = 256;
-/** A move of a leader must remove at least this share of what its peer has too much. */
+/** A leadership transfer must remove at least this share of its peer's excess load. */
 export const excessShareMin = 0.1;
 /** Load that moves must lower the higher of both loads by at least this share of itself. */
 export const movedGainMin = 0.5;
 /** A follower has this share of the leader's work for a write. */
 export const followShare = 0.5;
-/** How fast a copy is made, to compare what a move costs with what it gains, and for how long the gain counts. */
+/** The speed of copying a replica, and the time over which the gain of a move is compared with that cost. */
 export const copyBytesPerMs = 20_000;
 export const gainMs = 600_000;
 export const gainShareMin = 0.2;
@@ -47,9 +47,9 @@ export const loadCellsMax = 4;
 export const cellsMax = 3_000;
 /** The speed of a peer is measured while it uses more of a core: else most of its work is its own housekeeping. */
 export const speedShareMin = 0.05;
-/** What did not help is not tried again for this long. */
+/** An action that did not help is not repeated for this long. */
 export const notAgainMs = 86_400_000;
-/** What failed is tried again after this time. */
+/** A failed action is retried after this time. */
 export const failedRestMs = 120_000;
 /** The loads of a cell are remembered for this long before a merge, in this many parts. */
 export const rememberedMs = 86_400_000;
@@ -75,12 +75,12 @@ export const slowTimes = 8;
 export const slowSyncMs = 15;
 /** At most one peer in this many counts as slow. */
 export const slowPeersShare = 10;
-/** Wrong passwords between two looks from which their machine is reported, and the share of commands from which a user is. */
+/** Wrong passwords per tick from which their machine is reported, and the share of commands from which a user is. */
 export const wrongLoginsMin = 5;
 export const crowdShare = 0.6;
-/** Machines whose wrong passwords are counted in a look. */
+/** Maximum number of machines whose wrong passwords are counted in a tick. */
 export const guessersMax = 1_000;
-/** What a port does again and again is recorded after this time. */
+/** Minimum time between two records of the same protective action. */
 export const goesOnMs = 600_000;
 /** How long an action may take before it counts as failed. */
 export const leadMsMax = 15_000;
@@ -102,7 +102,7 @@ export const firstPolicyMs = 250;
 export const repairCheckMs = 200;
 /** A decision that is still in progress after this time will get no outcome: its peer has probably stopped. */
 export const outcomeMsMax = moveMsMax + 60_000;
-/** How often the duties that exist once look. */
+/** The interval at which the manager of the loops confirms its term. */
 export const dutyMs = 20_000;
 /** A leader that comes back within this time was moved in vain. */
 export const returnMs = 600_000;

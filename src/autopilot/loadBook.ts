@@ -20,7 +20,7 @@ export interface CellLoad extends Load {
 
 type Counted = Pick<CellReport, 'cell' | 'role' | 'commands' | 'work' | 'writeWork'>;
 
-/** What was measured since the last look. `calls`: commands that began at this peer, whichever cells they went to. */
+/** The measurements since the last tick. `calls`: commands that began at this peer, for any cell. */
 export interface Look {
   readonly nowMs: number;
   readonly busyMs: number;
@@ -28,7 +28,7 @@ export interface Look {
   readonly replicas: readonly Counted[];
 }
 
-/** The one that counts: a peer that is nearly overloaded must act by what happens now. */
+/** Returns the fast average for a peer that is nearly overloaded, otherwise the slow one. */
 export function relevant({ slow, fast }: Load): number {
   return fast > busyShare ? fast : slow;
 }
@@ -91,7 +91,7 @@ export class LoadBook {
     for (const cell of this.#cells.keys()) if (!here.has(cell)) this.#cells.delete(cell);
   }
 
-  /** The history starts anew when this peer begins to lead the cell, or ends to: the load is another one then. */
+  /** The history restarts when this peer gains or loses the leadership of the cell, because its load changes then. */
   #bookOf({ cell, role }: Counted): CellBook {
     const leads = role === 'leader';
     const known = this.#cells.get(cell);
@@ -105,7 +105,7 @@ export class LoadBook {
   }
 }
 
-/** What the cell will cost here after its leader has changed, until that is measured. */
+/** Estimates the load of the cell after its leader has changed, until that is measured. */
 function guess({ load }: CellBook, leads: boolean): number | undefined {
   return leads ? undefined : load.slow * (1 - load.leadShare);
 }

@@ -31,18 +31,18 @@ export function isLoopName(name: string): name is (typeof loopNames)[number] {
 /** A rule that can hold an action back. */
 export type Rule<A extends Action = Action> = (sight: Sight, action: A) => Held | undefined;
 
-/** What is wanted and why: the figures that show the need, and what is expected. */
+/** A proposed action, with the figures that show the need and those that are expected afterwards. */
 export interface Wish<A extends Action = Action> {
   readonly action: A;
-  /** Compares the options of one look; the highest is chosen. */
+  /** Ranks the options of one tick; the highest is chosen. */
   readonly gain: number;
   readonly evidence: Figures;
   readonly expected: Figures;
 }
 
 /**
- * A feedback loop as a value: what it senses, what it aims for, and what it may do. Its decision is a pure function of a
- * sight, so `why not` and the test of a policy run the same code as the loop.
+ * A feedback loop as a value: its inputs, its goal and its actions. Its decision is a pure function of a snapshot, so
+ * `why not` and the dry run of a policy use the same code as the loop.
  */
 export interface Loop<A extends Action = Action> {
   readonly name: LoopName;
@@ -62,7 +62,7 @@ export interface Loop<A extends Action = Action> {
   weigh(sight: Sight, action: A): Omit<Wish<A>, 'action'>;
 }
 
-/** The outcome of one look of a loop. */
+/** The outcome of one tick of a loop. */
 export interface Verdict<A extends Action = Action> {
   readonly wish: Wish<A> | undefined;
   /** How many options each reason held back. */
@@ -98,10 +98,10 @@ export function reasonsAgainst<A extends Action>(loop: Loop<A>, sight: Sight, ac
   return loop.rules.flatMap((rule) => rule(sight, action) ?? []);
 }
 
-/** In a system that an earlier version began, these loops change what an operator has arranged by hand. */
+/** In a system that an earlier version created, these loops would change an operator's manual layout. */
 const inheritedLoops: ReadonlySet<LoopName> = new Set(['split', 'merge', 'copies']);
 
-/** What the policy and the operator allow a loop to do now: undefined if it may act. */
+/** Returns why the policy or an operator keeps a loop from acting; undefined if it may act. */
 export function restraintOf(
   { name, axis }: Pick<Loop, 'name' | 'axis'>,
   { settings, memory }: Sight,

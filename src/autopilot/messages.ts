@@ -4,8 +4,8 @@ import { protocol } from '../world/index.ts';
 /** Messages between the loops of two peers. */
 export const autopilotMessage = union({
   /**
-   * Asks a peer to take over something: the lead of a cell (`lead`) or a copy of it (`move`).
-   * `load` is what that costs the sender, in shares of a core, and `known` the load of the receiver as the sender knows it.
+   * Asks a peer to take over the leadership of a cell (`lead`) or a replica of it (`move`). `load`: its cost for the
+   * sender, in shares of a core. `known`: the load of the receiver as the sender knows it.
    */
   ask: variant(1, { token: u32, what: text, cell: text, load: f64, known: f64 }),
   /** `reason` is empty if the peer agrees. */

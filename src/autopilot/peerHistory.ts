@@ -4,7 +4,7 @@ import { slownessOf } from './loops/rules.ts';
 import { diskUsedWith } from './peerLoads.ts';
 import type { PeerSight } from './sight.ts';
 
-/** What is known of a peer at one moment. */
+/** The state of a peer at one moment. */
 export type PeerNow = Omit<PeerSight, 'awayAgoMs' | 'unsteadyForMs' | 'slowAgoMs' | 'fullForMs'>;
 
 interface Past {
@@ -22,7 +22,7 @@ interface Past {
 export class PeerHistory {
   readonly #pasts = new Map<PeerId, Past>();
 
-  /** A restart between two passes of the loops shows only in the views. This peer's own start counts as one. */
+  /** A restart between two ticks of the loops shows only in the views. This peer's own start counts as one. */
   onView({ self, peers }: View, nowMs: number): void {
     const known = new Set(peers.map(({ id }) => id));
     for (const id of this.#pasts.keys()) if (!known.has(id)) this.#pasts.delete(id);

@@ -2,7 +2,7 @@ import { encode, f64, type Infer, parse, record, varint } from '../base/index.ts
 import type { Fact, PeerId } from '../membership/index.ts';
 import { peersPerPeriod, periodsKnown, publishMs } from './limits.ts';
 
-/** What a peer tells all others about its load (topic `load/ID`). Shares are in thousandths. */
+/** The load that a peer publishes to all others (topic `load/ID`). Shares are in thousandths. */
 const loadFact = record({
   /** The work of its thread: shares of a core. */
   slow: varint,

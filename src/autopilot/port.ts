@@ -2,7 +2,7 @@ import { event, port, type Ref } from '../component/index.ts';
 import type { LoopName } from './loop.ts';
 import type { Reason } from './reasons.ts';
 
-/** What an operator asks about: an action that the loops could take and do not. */
+/** An action that the loops could take and do not, for `selfman why not`. */
 export interface Question {
   readonly kind: 'lead' | 'move' | 'split' | 'merge';
   readonly cell: string;
@@ -18,7 +18,7 @@ export interface LoopReport {
   readonly goal: string;
   /** Why it may not act now; empty if it may. */
   readonly restraint: string;
-  /** Looks so far, actions, and how many options each reason held back in the last look. */
+  /** Number of ticks and of actions so far, and of the options that each reason held back in the last tick. */
   readonly looks: number;
   readonly actions: number;
   readonly held: Readonly<Partial<Record<Reason, number>>>;

@@ -3,7 +3,7 @@ import { guessersMax } from './limits.ts';
 /** Loops that act at the ports of a peer, in the moment in which it is needed. */
 export type PortLoop = 'login' | 'turns';
 
-/** What happened at the ports of a peer since the last look. */
+/** The events at the ports of a peer since the last tick. */
 export interface PortSight {
   /** Wrong passwords, by the machine that they came from. */
   readonly wrongLogins: ReadonlyMap<string, number>;
@@ -12,8 +12,8 @@ export interface PortSight {
 }
 
 /**
- * Connects the ports of a peer with its loops. A port cannot wait for the next look of a loop, so it acts at once. The
- * loop decides whether the port may, and records why.
+ * Connects the ports of a peer with its loops. A port cannot wait for the next tick, so it acts at once. The loop
+ * decides whether the port may, and records why.
  */
 export class Protection {
   readonly #restrained = new Set<PortLoop>();
@@ -38,7 +38,7 @@ export class Protection {
     count(this.#admitted, user);
   }
 
-  /** What happened since the last call. */
+  /** Returns the events since the last call. */
   take(): PortSight {
     const seen = { wrongLogins: this.#wrongLogins, admitted: this.#admitted };
     this.#wrongLogins = new Map();

@@ -9,13 +9,13 @@ import { type PeerLoad, PeerLoads } from './peerLoads.ts';
 import type { Settings } from './policy/settings.ts';
 import type { CellSight, Memory, Sight } from './sight.ts';
 
-/** What the peer remembers for its loops; the senses add what follows from their own observations. */
+/** The part of the loops' memory that the peer keeps. The sensors add the rest. */
 export type Remembered = Omit<Memory, 'highLooks' | 'isRelieving' | 'lostPeers' | 'loadCells'> & {
   /** The first keys of cells that were split off because of load. */
   readonly loadBorders: ReadonlySet<string>;
 };
 
-/** Turns what a peer can observe into the sight on which its loops decide. */
+/** Turns the measurements of a peer into the snapshot on which its loops decide. */
 export class Senses {
   readonly book = new LoadBook();
   readonly loads = new PeerLoads();
@@ -40,7 +40,7 @@ export class Senses {
     this.#calls = calls;
   }
 
-  /** Measures this peer since the last look. Undefined if nothing can be measured here. */
+  /** Measures this peer since the last tick. Returns undefined if nothing can be measured here. */
   measure(replicas: readonly CellReport[]): PeerLoad | undefined {
     const measured = this.#meter?.read();
     if (measured === undefined) return undefined;
@@ -54,7 +54,7 @@ export class Senses {
     return { ...this.book.own, speed: this.book.speed, cores, ...disk, copies: users.length, leads };
   }
 
-  /** What the loops see now. `own` is the load that `measure` returned. */
+  /** Returns the input of the loops. `own` is the load that `measure` returned. */
   sight(
     view: View,
     own: PeerLoad,

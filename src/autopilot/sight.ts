@@ -23,7 +23,7 @@ export interface PeerSight {
   readonly fullForMs: number;
 }
 
-/** A cell with a copy on the peer that looks. */
+/** A cell with a replica on this peer. */
 export interface CellSight {
   readonly cell: string;
   readonly from: Key;
@@ -43,9 +43,9 @@ export interface CellSight {
   readonly below: { readonly cell: string; readonly bytes: number } | undefined;
 }
 
-/** What the loops remember from one look to the next. */
+/** The state that the loops keep from one tick to the next. */
 export interface Memory {
-  /** How many looks in a row this peer was above the mean by more than its band. */
+  /** Number of consecutive ticks in which this peer was above the mean by more than its band. */
   readonly highLooks: number;
   /** Cells with an action in progress. */
   readonly busyCells: ReadonlySet<string>;
@@ -73,7 +73,7 @@ export interface Memory {
   readonly loadCells: number;
 }
 
-/** What only the peer knows that has the duties which exist once. */
+/** The input of the loops that run only on the manager. */
 export interface DutySight {
   /** The present number of copies of cells without one of their own. */
   readonly replicas: number;
@@ -83,7 +83,7 @@ export interface DutySight {
   readonly bands: ReadonlyMap<PeerId, number>;
 }
 
-/** Everything that a decision depends on. The same sight gives the same decision. */
+/** Everything that a decision depends on. The same snapshot gives the same decision. */
 export interface Sight {
   readonly nowMs: number;
   /** Milliseconds since 1970. */

@@ -6,7 +6,7 @@ export interface Amount {
   readonly bytes: number;
 }
 
-/** What a piece adds to the totals of a backup. A collection counts with its first elements. */
+/** Returns the amount that a piece adds to the totals of a backup. A collection counts with its first elements. */
 export function amountIn(piece: BackupRecord): Amount {
   if (piece.kind === 'rows') {
     const bytes = piece.rows.reduce((sum, { key, value }) => sum + key.length + value.length, 0);

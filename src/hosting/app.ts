@@ -18,9 +18,9 @@ export interface Service {
   /** Host names besides that of the application. */
   readonly domains: readonly string[];
   readonly instances: Count;
-  /** The wanted 99th percentile of its answers; 0 if there is none. */
+  /** The latency goal for autoscaling: the 99th percentile of its responses; 0 if there is none. */
   readonly goalMs: number;
-  /** An instance is ready when it answers this path with a status below 500. */
+  /** The path of the health check. An instance is ready when it responds there with a status below 500. */
   readonly check: string;
   /** Services whose addresses it gets. */
   readonly uses: readonly string[];
@@ -28,7 +28,7 @@ export interface Service {
   /** Names of secrets that it gets as environment variables. */
   readonly secrets: readonly string[];
   readonly memoryBytes: number;
-  /** Time for an instance to end after SIGTERM. */
+  /** The grace period of a graceful shutdown: the time between SIGTERM and SIGKILL. */
   readonly stopMs: number;
   /** Time for an instance to become ready; missing: the default. */
   readonly startMs?: number | undefined;
@@ -49,7 +49,7 @@ export interface Job {
   readonly memoryBytes: number;
 }
 
-/** What an application consists of, as its file says. */
+/** The parts of an application, as its file defines them. */
 export interface AppPlan {
   readonly services: readonly Service[];
   readonly jobs: readonly Job[];
@@ -61,7 +61,7 @@ export interface AppPlan {
   readonly hasAllSecrets?: true | undefined;
 }
 
-/** Files, settings and secrets together: what runs, and what a rollback brings back. */
+/** Files, settings and secrets together. A rollback restores all three. */
 export interface Release extends AppPlan {
   /** Counts the releases of an application. */
   readonly number: number;
@@ -76,9 +76,9 @@ export interface Release extends AppPlan {
 }
 
 /**
- * `preparing`: its command runs. `first`: one instance of each service starts. `judging`: it gets some of the requests.
- * `replacing`: instances of the old release end one after the other. `back`: the old release serves all requests again.
- * `failing`: there is no old one, and it is tried again and again.
+ * `preparing`: its prepare command runs. `first`: one instance of each service starts. `judging`: the canary phase, in
+ * which it gets some of the requests. `replacing`: the rolling update. `back`: the old release serves all requests
+ * again. `failing`: there is no old one, and it is retried. These names are stored.
  */
 export type RolloutPhase = 'preparing' | 'first' | 'judging' | 'replacing' | 'live' | 'back' | 'failing';
 
@@ -90,17 +90,17 @@ export interface Rollout {
   readonly beganMs: number;
   /** Why it went back, or fails. */
   readonly reason: string;
-  /** Who asked for it, if it is a rollback. */
+  /** The requester, if it is a rollback. */
   readonly rolledBackBy?: string;
 }
 
-/** What an operator set with `selfman scale`, and the file's own number at that time. */
+/** The range that an operator set with `selfman scale`, and the range in the file at that time. */
 export interface Override {
   readonly count: Count;
   readonly instead: Count;
 }
 
-/** What the policy allows each service, whatever its file asks for. */
+/** The policy's limits for each service. */
 export interface Allowance {
   readonly instances: number;
   readonly memoryBytes: number;
@@ -120,7 +120,7 @@ export interface App {
   /** The last ones, the newest last. */
   readonly releases: readonly Release[];
   readonly overrides: Readonly<Record<string, Override>>;
-  /** How many instances the manager chose for services with a goal. */
+  /** The numbers of instances that autoscaling chose, by service. */
   readonly chosen: Readonly<Record<string, number>>;
   /** Sealed values for the next release. */
   readonly secrets: Readonly<Record<string, string>>;
@@ -134,7 +134,7 @@ export function newApp(name: string): App {
   };
 }
 
-/** What a record has under a name that a user chose. Every object has a `constructor` that nobody put there. */
+/** Returns the entry with a name that a user chose. Inherited properties such as `constructor` do not count. */
 export function entryOf<T>(record: Readonly<Record<string, T>>, name: string): T | undefined {
   return Object.hasOwn(record, name) ? record[name] : undefined;
 }
@@ -143,7 +143,7 @@ export function releaseOf({ releases }: Pick<App, 'releases'>, number: number): 
   return releases.find((release) => release.number === number);
 }
 
-/** Whether a rollout still changes what runs. */
+/** Whether a rollout is in progress. */
 export function isRollingOut({ rollout }: App): boolean {
   return rollout !== null && !['live', 'back'].includes(rollout.phase);
 }
@@ -155,7 +155,7 @@ export function baseOf({ live, rollout }: App): number {
   return isTried ? live : rollout.to;
 }
 
-/** How many instances are asked for. An operator's range holds until the file's own changes. */
+/** Returns the requested number of instances. An operator's range holds until the range in the file changes. */
 export function askedOf({ overrides }: App, { name, instances }: Service): Count {
   const own = entryOf(overrides, name);
   const isCurrent = own !== undefined && own.instead.min === instances.min && own.instead.max === instances.max;
@@ -181,7 +181,7 @@ export function wantedOf(app: App, service: Service): number {
   return Math.min(max, Math.max(min, entryOf(app.chosen, service.name) ?? min));
 }
 
-/** Whether no requests reach a service: it only works. */
+/** Whether a service is a worker, which no requests reach. */
 export function isWorker({ services }: AppPlan, { name, path, kind }: Service): boolean {
   return kind === 'program' && path === '' && services.every(({ uses }) => !uses.includes(name));
 }

@@ -63,7 +63,9 @@ function noteRelease(log: DecisionLog, { before, app }: Change): void {
   });
 }
 
-/** Where the policy gives less than is asked for: said when a release has begun to serve, and when the policy changes. */
+/**
+ * Records that the policy allows less than is requested, when a release has begun to serve and when the policy changes.
+ */
 function noteLimits(log: DecisionLog, { before, app }: Change): void {
   const isSeen = app.allowed === before.app.allowed && app.rollout?.phase === before.app.rollout?.phase;
   const { allowed } = app;

@@ -19,7 +19,7 @@ import { advance, type SlowLooks } from './rollout/rollout.ts';
 import { type Choice, Scaler } from './scaling/scaler.ts';
 import type { TrafficBook } from './scaling/trafficBook.ts';
 
-/** What the manager of the applications sees in one look. */
+/** The input of one pass of the controller. */
 export interface DutySight {
   readonly nowMs: number;
   readonly apps: readonly PlacedApp[];
@@ -27,7 +27,7 @@ export interface DutySight {
   readonly hosts: readonly Host[];
   /** The names of all peers that are alive. */
   readonly alive: ReadonlySet<string>;
-  /** What the policy and operators allow: to replace instances, and to change their number. */
+  /** Whether the policy and operators allow it to replace instances, and to change their number. */
   readonly mayPlace: boolean;
   readonly mayScale: boolean;
   readonly allowed: Allowance;
@@ -35,7 +35,7 @@ export interface DutySight {
   readonly isWhole: boolean;
 }
 
-/** What the manager wants to write about an application. */
+/** The manager's changes to the records of an application. */
 export interface Change {
   readonly before: PlacedApp;
   readonly app: App;
@@ -44,7 +44,10 @@ export interface Change {
   readonly choices: ReadonlyMap<string, Choice>;
 }
 
-/** Decides about all applications. What it remembers between looks only makes it careful: another peer can take over. */
+/**
+ * Reconciles all applications with their desired state: rollouts, autoscaling, placement and jobs. Its memory between
+ * passes only delays actions, so another peer can take over at any time.
+ */
 export class AppDuty {
   readonly #traffic: TrafficBook;
   readonly #slow: SlowLooks = new Map();
@@ -66,7 +69,7 @@ export class AppDuty {
 
   look(sight: DutySight): readonly Change[] {
     const { hosts, nowMs } = sight;
-    // The store was away: nothing is known of what the peers did meanwhile.
+    // The store was unreachable, so the state of the peers meanwhile is unknown.
     if (nowMs - this.#lookedMs > onceStopMs) {
       this.#beganMs = nowMs;
       this.#seenMs.clear();
@@ -113,7 +116,7 @@ export class AppDuty {
     const choices = new Map<string, Choice>();
     const app = isScaleLook && sight.mayScale ? this.#scale(moved, sight, choices) : moved;
     const isNew = before.placed.instances.length === 0 && nowMs - (app.releases.at(-1)?.atMs ?? 0) < peersKnownMs;
-    // Without the reports of all peers one would get all instances.
+    // Wait until all peers have reported. Otherwise the first one would get all instances.
     const isEarly = (isNew && hosts.length < sight.alive.size) || isSilent(seen, sight.alive);
     const mayPlace = (sight.mayPlace || isRollingOut(app) || app !== before.app) && !isEarly;
     const placed = mayPlace ? place({ ...seen, app }) : before.placed;
@@ -135,7 +138,9 @@ export class AppDuty {
     };
   }
 
-  /** Chooses the numbers of instances of services with a goal. They do not change during a rollout. */
+  /**
+   * Autoscaling: chooses the numbers of instances of services with a latency goal. They do not change during a rollout.
+   */
   #scale(app: App, sight: DutySight, choices: Map<string, Choice>): App {
     const release = releaseOf(app, app.live);
     if (release === undefined || app.isStopped || isRollingOut(app)) return app;
@@ -168,7 +173,7 @@ function within(allowed: Allowance, app: App): App {
   return allowed.instances === instances && allowed.memoryBytes === memoryBytes ? app : { ...app, allowed };
 }
 
-/** Whether instances are on a peer that is alive, and has not said yet what it runs. */
+/** Whether instances are on a peer that is alive and has not reported yet. */
 function isSilent({ placed, hosts, goneMs }: AppSight, alive: ReadonlySet<string>): boolean {
   return placed.instances.some(
     ({ peer }) => alive.has(peer) && hosts.every((host) => host.peer !== peer) && goneMs(peer) < silentMsMax,

@@ -9,7 +9,7 @@ import { silentMsMax } from './limits.ts';
 export class HostBook {
   #reports = new Map<string, { readonly report: HostReport; readonly missingFromMs?: number }>();
 
-  /** Takes over what the records say. */
+  /** Updates the reports from the records. */
   learn(reports: readonly HostReport[], nowMs: number): void {
     const found = new Map<string, { readonly report: HostReport; readonly missingFromMs?: number }>(
       reports.map((report) => [report.peer, { report }]),
@@ -28,7 +28,7 @@ export function isAlive({ status }: Pick<PeerInfo, 'status'>): boolean {
   return isPresent(status) && status !== 'suspected';
 }
 
-/** What the peers report that are alive, and where they are. The reports of others are kept for some time. */
+/** Returns the reports of the peers that are alive, with their failure domains. */
 export function hostsIn(reports: readonly HostReport[], view: View | undefined): readonly Host[] {
   return reports.flatMap((report) => {
     const peer = view?.peers.find((one) => one.name === report.peer && isAlive(one));

@@ -44,7 +44,7 @@ const ports = {
 } as const;
 type Ports = Context<typeof ports.provides, typeof ports.requires>;
 
-/** Runs the instances that belong on this peer, and decides for the system if this peer has the duty. */
+/** Runs the instances that are placed on this peer. On the manager it also reconciles all applications. */
 export const Hosting = component('hosting', {
   ...ports,
   setup: (context, init: HostingInit) => void new HostingPeer(context, init),
@@ -102,7 +102,7 @@ class HostingPeer {
       reply.tell(appLoops(this.#governor.rules, this.#looks, this.#actions)),
     );
     context.onStart(() => {
-      // After a restart the view was told before.
+      // After a restart of this component the view was already published.
       if (this.#view === undefined) membership.emit.repeat();
       this.#lookAgain();
     });
@@ -112,13 +112,13 @@ class HostingPeer {
     return this.#init.world.clock.monotonicMs();
   }
 
-  /** For what the records say, and for what is compared with it. */
+  /** The clock for times in the records. */
   get #wallMs(): number {
     return this.#init.world.clock.wallMs();
   }
 
   #lookAgain(): void {
-    // A read may take long, and what must not run without the store ends in time.
+    // A read may take long. Instances that must not run without the store are stopped in time anyway.
     if (this.#isLooking) this.#run();
     this.#look();
     this.#leaveInTime();
@@ -130,7 +130,7 @@ class HostingPeer {
     );
   }
 
-  /** One look at a time. What changes meanwhile is looked at after it. */
+  /** Runs one pass at a time. A change during a pass causes another one. */
   #look(): void {
     if (!this.#init.hasJoined()) return this.#endLeaving();
     this.#isLookDue = this.#isLooking;
@@ -154,14 +154,14 @@ class HostingPeer {
     });
   }
 
-  /** Also a peer that does not decide now says what the loops may do, and may have to decide soon. */
+  /** Every peer reads the policy: it shows its loops, and it may become the manager. */
   #followPolicy(): void {
     if (this.#nowMs - this.#governedMs <= policyMs) return;
     this.#governedMs = this.#nowMs;
     this.#governor.read(() => this.#look());
   }
 
-  /** The peers that are alive, with what they reported. */
+  /** Returns the peers that are alive, with their reports. */
   #hosts(): readonly Host[] {
     return hostsIn(this.#reports.all, this.#view);
   }
@@ -170,13 +170,13 @@ class HostingPeer {
     return this.#stored.apps.flatMap(({ app, placed }) => (app === undefined ? [] : [{ app, placed }]));
   }
 
-  /** Lets the runner do what the records say, and reports what it does. */
+  /** Passes the desired state from the records to the runner, and reports its actual state. */
   #run(): void {
     if (this.#readMs === Number.NEGATIVE_INFINITY) return;
     const { runner } = this.#init;
     const isActive = this.#stored.apps.length > 0 || runner.report.instances.length > 0;
     if (isActive) {
-      // Without the store this peer cannot know what others do.
+      // Without the store this peer cannot know whether others have taken over.
       const isCut = this.#nowMs - this.#readMs > onceStopMs;
       if (isCut) this.#runs.stop();
       this.#runs.follow(this.#stored, runner.report.instances);
@@ -187,7 +187,10 @@ class HostingPeer {
     if (runner.report.instances.length === 0) this.#endLeaving();
   }
 
-  /** Stops waiting for others that do not take over what this peer runs: without the store they cannot know of it. */
+  /**
+   * Stops waiting for other peers to take over the instances. Without the store they cannot learn that this peer
+   * leaves.
+   */
   #leaveInTime(): void {
     const hasOthers = this.#view?.peers.some((one) => one.name !== this.#name && isAlive(one));
     const aloneMs = this.#nowMs - this.#readMs;
@@ -217,7 +220,7 @@ class HostingPeer {
     return this.#stored.apps.some(({ app }) => app?.rollout?.phase === 'judging');
   }
 
-  /** Reports after each change; what only grows, such as the number of requests, from time to time. */
+  /** Reports after each change of state. Counters, such as the number of requests, are reported from time to time. */
   #tell(): void {
     const { ingress, relay, freeBytes, hasRoom, instances, traffic, installed = [] } = this.#init.runner.report;
     if (relay === '' && ingress === '') return;
@@ -249,7 +252,7 @@ class HostingPeer {
       this.#duty = undefined;
       return done();
     }
-    // By default more is allowed than the policy may say.
+    // The defaults may allow more than the policy does.
     if (!this.#governor.isInformed) return done();
     const wallMs = this.#wallMs;
     this.#duty ??= new AppDuty(wallMs, this.#traffic);
@@ -293,7 +296,7 @@ class HostingPeer {
   }
 }
 
-/** How the loops that decide about applications are shown with the others. */
+/** Returns the reports of the loops for applications, to be shown with the other loops. */
 function appLoops(
   { settings: { authority }, held }: Rules,
   looks: number,
@@ -315,7 +318,7 @@ function appLoops(
   });
 }
 
-/** Looks come at irregular times: what is due a moment later is reported now. */
+/** Passes run at irregular times, so a report that is due a moment later is sent now. */
 const almost = 0.8;
 
 function allowed({ settings, held }: Rules): Pick<DutySight, 'allowed' | 'mayPlace' | 'mayScale'> {

@@ -1,6 +1,6 @@
 /**
- * Applications: which instance of which release runs on which peer, how releases replace each other, how many instances
- * there are, and when jobs run. The same code decides for real and for simulated peers.
+ * Applications: placement of instances, rollouts with a canary phase, autoscaling and scheduled jobs. The same code
+ * decides for real and for simulated peers.
  */
 
 export {

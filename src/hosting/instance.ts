@@ -19,7 +19,7 @@ export interface Run {
   readonly peer: string;
   /** `begun` is written before the command starts, so it never starts twice. `lost`: its peer ended meanwhile. */
   readonly state: 'placed' | 'begun' | 'done' | 'failed' | 'lost';
-  /** Drawn by the life of the peer that began it. */
+  /** The boot id of the peer that began it. */
   readonly life: string;
   readonly atMs: number;
   /** How it ended. */
@@ -28,7 +28,7 @@ export interface Run {
   readonly skipped?: number;
 }
 
-/** What runs of an application, as its record has it. */
+/** The instances and runs of an application, as its record has them. */
 export interface AppPlacements {
   /** The number of the next instance. */
   readonly next: number;
@@ -43,13 +43,15 @@ export interface AppPlacements {
 
 export const noPlacements: AppPlacements = { next: 1, instances: [], runs: [], jobsUntilMs: 0, term: 0 };
 
-/** `preparing`: its files are unpacked. `ready`: it answers. `failing`: it ended and is started again. */
+/**
+ * `preparing`: its files are unpacked. `ready`: it has passed its health check. `failing`: it ended and is restarted.
+ */
 export type InstanceState = 'preparing' | 'starting' | 'ready' | 'failing' | 'stopping' | 'ended';
 
 /** How an instance is kept apart from its peer and from others. */
 export type Isolation = 'jail' | 'user' | 'none';
 
-/** What a peer says of an instance, or of a run. */
+/** The state of an instance or a run, as its peer reports it. */
 export interface InstanceReport {
   readonly app: string;
   readonly id: string;
@@ -69,25 +71,25 @@ export interface Host extends HostReport {
   readonly machine: string;
 }
 
-/** What an ingress has counted for the instances of a release on its peer, since its process began. */
+/** The counters of an ingress for the instances of a release on its peer, since its process started. */
 export interface Traffic {
   readonly app: string;
   readonly service: string;
   readonly release: number;
   readonly requests: number;
-  /** Answers with a status from 500 on, and missing ones. */
+  /** Responses with a status from 500 on, and missing ones. */
   readonly failures: number;
   /** Processor time of the instances. */
   readonly cpuMs: number;
-  /** How long answers took (`latencyBuckets`), and those to requests that met an idle instance. */
+  /** Histograms (`latencyBuckets`) of all responses, and of those from an instance that was idle. */
   readonly latencies: readonly number[];
   readonly idleLatencies: readonly number[];
 }
 
-/** What a peer says of all that it runs. */
+/** A peer's report about its instances. */
 export interface HostReport {
   readonly peer: string;
-  /** Drawn at each start of the peer. */
+  /** The boot id: a random value for each start of the peer. */
   readonly life: string;
   /** Where it serves applications: `host:port`. */
   readonly ingress: string;
@@ -95,7 +97,7 @@ export interface HostReport {
   readonly relay: string;
   /** It is about to stop, and its instances are to run elsewhere first. */
   readonly isLeaving: boolean;
-  /** Memory that no instance has asked for, and whether its disk has room for a release. */
+  /** Memory that no instance has reserved, and whether its disk has room for a release. */
   readonly freeBytes: number;
   readonly hasRoom: boolean;
   readonly instances: readonly InstanceReport[];

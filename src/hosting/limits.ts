@@ -21,19 +21,19 @@ export const startMsMost = 3_600_000;
 /** Peers without an instance of an application that install its release in advance. */
 export const standbyPeersMax = 2;
 
-/** How often a peer looks at the applications, and how often if there are none. */
+/** The interval at which a peer reconciles the applications, and the interval while there are none. */
 export const lookMs = 1_000;
 export const idleLookMs = 3_000;
-/** How often a peer reports figures that changed, and how often it looks and reports while a release is judged. */
+/** How often a peer reports changed figures, and how often it reconciles and reports during a canary phase. */
 export const reportMs = 5_000;
 export const busyReportMs = 500;
 /** The report of a peer that is gone is removed after this time. */
 export const reportKeptMs = 30_000;
-/** What a peer ran that is alive, but has not reported, counts as running for so long. */
+/** The instances of a peer that is alive but has not reported count as running for this long. */
 export const silentMsMax = 15_000;
 /**
- * Without the store for so long a peer stops instances that must exist once. Others start them after the second time, and
- * the time that instances may take to end.
+ * After the first time without the store a peer stops instances that must run only once. Others start them after the
+ * second time plus the grace period.
  */
 export const onceStopMs = 10_000;
 export const onceStartMs = 15_000;
@@ -56,21 +56,26 @@ export const balanceMs = 60_000;
 
 /** A release that finds no room on any peer for so long is taken back. */
 export const roomMs = 8_000;
-/** How long a new release is judged: without requests, and otherwise at most. */
+/** The length of a canary phase: without requests, and otherwise at most. */
 export const quietMs = 5_000;
 export const judgeMs = 20_000;
-/** If a release will get fewer requests than the first number, it is judged by as many as the second. */
+/** If a canary will get fewer requests than the first number, the second number of requests decides. */
 export const requestsFew = 20;
 export const requestsLeast = 5;
-/** The part of new clients that a release gets while it is judged. */
+/** The share of new clients that a canary gets. */
 export const judgedShare = 0.1;
-/** Failures of a new release end its rollout from this number on, above this share, and above so many times the old share. */
+/**
+ * Failures of a canary end its rollout from this number on, above this share, and above this multiple of the old share.
+ */
 export const failuresMin = 5;
-/** Of few requests so many failures are enough, if half of them fail. */
+/** With few requests this number of failures is enough, if half of them fail. */
 export const failuresFew = 2;
 export const failureShareMin = 0.02;
 export const failureFactor = 3;
-/** It is too slow if its 90th percentile is so much higher for some looks in a row, with enough requests. */
+/**
+ * A canary is too slow if its 90th percentile is higher by this factor in several consecutive passes, with enough
+ * requests.
+ */
 export const slowerFactor = 1.5;
 export const slowerMsMin = 10;
 export const slowLooks = 6;
@@ -80,26 +85,28 @@ export const slowRequestsMin = 50;
 export const usageFirst = 0.6;
 export const usageMin = 0.3;
 export const usageMax = 0.7;
-/** How often the number of instances of a service is considered. */
+/** The interval of autoscaling. */
 export const scaleMs = 5_000;
-/** How often the usage is lowered while answers are too slow, and by how much; by how much it grows otherwise. */
+/**
+ * How often the target usage is lowered while responses are too slow, and by how much; by how much it grows otherwise.
+ */
 export const learnMs = 15_000;
 export const usageCut = 0.95;
 export const usageGrowth = 1.01;
 /** A goal that is kept by this share lets the usage grow. */
 export const easyShare = 0.7;
-/** Demand is the average of this time, unless the last look asks for so many times as much. */
+/** Demand is the average over this time, unless the last interval needs this multiple of it. */
 export const demandMs = 30_000;
 export const jumpFactor = 1.3;
 /** Smaller changes are left out. */
 export const changeShareMin = 0.1;
-/** At most so many instances are added at once, or twice as many run. */
+/** At most this many instances are added at once, or their number is doubled. */
 export const addedMax = 4;
-/** Fewer run only after this time, with this reserve, and this part less each minute. */
+/** Scaling in starts only after this time, keeps this reserve, and removes this share each minute. */
 export const calmMs = 300_000;
 export const reserveShare = 1 / 3;
 export const removedShareMax = 0.25;
-/** Below this share of a core, slow answers have another cause than too few instances. */
+/** Below this share of a core, slow responses have another cause than too few instances. */
 export const busyShareMin = 0.5;
 
 /** A run that should have begun earlier is left out. */
@@ -111,5 +118,5 @@ export const leaveMsMax = 60_000;
 export const leaveAloneMs = 5_000;
 /** How often the manager reads the policy. */
 export const policyMs = 10_000;
-/** The time that figures for people are about. */
+/** The window of the rates that operators see. */
 export const figuresMs = 10_000;

@@ -28,7 +28,7 @@ export interface Assignment {
   readonly fallback: string;
   /** The beginning of the paths that it serves. */
   readonly path: string;
-  /** The path that a ready instance answers; empty: it is ready when it has run for some seconds. */
+  /** The path of the health check; empty: it is ready when it has run for some seconds. */
   readonly check: string;
   readonly environment: Readonly<Record<string, string>>;
   /** Sealed values. */
@@ -51,7 +51,7 @@ export interface Route {
   /** The beginning of the paths that it serves; empty: only other services of the application reach it. */
   readonly path: string;
   readonly domains: readonly string[];
-  /** The release that most clients get, and one that is judged with a part of them; 0 if there is none. */
+  /** The release that most clients get, and the canary that the others get; 0 if there is none. */
   readonly release: number;
   readonly trial: number;
   readonly trialShare: number;
@@ -63,7 +63,7 @@ export interface Route {
   }[];
 }
 
-/** What a peer tells its runner: all of it each time. */
+/** The desired state that a peer sends to its runner. Each order is complete. */
 export interface RunnerOrder {
   readonly assignments: readonly Assignment[];
   /** Instances that this peer may have to take over: their releases are installed in advance. */
@@ -71,7 +71,7 @@ export interface RunnerOrder {
   readonly routes: readonly Route[];
 }
 
-/** What a runner tells its peer after each change. */
+/** The actual state that a runner sends to its peer after each change. */
 export interface RunnerReport {
   /** Where it serves applications; empty if it cannot, for the reason in `problem`. */
   readonly ingress: string;
@@ -100,7 +100,7 @@ export interface PlacedApp {
   readonly placed: AppPlacements;
 }
 
-/** What the runner of a peer is to do. `begun`: the runs that this life of the peer has begun. */
+/** Returns the desired state for the runner of a peer. `begun`: the runs that the peer has begun since its start. */
 export function orderFor(
   peer: string,
   apps: readonly PlacedApp[],
@@ -160,7 +160,7 @@ function surroundings(release: Release, { environment, secrets, uses }: Pick<Job
   };
 }
 
-/** A run has the surroundings of its job; others have those of the first program. */
+/** A run has the environment of its job; other commands have that of the first program. */
 export function runOf(app: App, release: Release, { id, command }: Pick<Run, 'id' | 'command'>): Assignment {
   const job = release.jobs.find(({ name }) => id.startsWith(`${name}@`));
   const first = release.services.find(({ kind }) => kind === 'program');

@@ -3,7 +3,7 @@ import type { AppPlacements, Host, InstanceState, Placement } from './instance.t
 import { onceStartMs } from './limits.ts';
 import { hasRoomFor } from './room.ts';
 
-/** What a decision about an application depends on. */
+/** The input of a decision about an application. */
 export interface AppSight {
   readonly nowMs: number;
   readonly app: App;
@@ -31,9 +31,9 @@ interface Part {
 }
 
 /**
- * Where the instances of an application are to run. What was lost with a peer is replaced at once. What has another
- * release, or a peer that is about to stop, is replaced one after the other, and ends only when its successor is ready.
- * Returns `placed` itself if nothing changes.
+ * Places the instances of an application. Those of a lost peer are replaced at once. Those of another release, or of a
+ * peer that is about to stop, are replaced one at a time, each after its successor is ready. Returns `placed` itself if
+ * nothing changes.
  */
 export function place(sight: AppSight): AppPlacements {
   const { app, placed } = sight;
@@ -52,7 +52,7 @@ export function place(sight: AppSight): AppPlacements {
   return plan.result();
 }
 
-/** The release that is only tried with one instance of each service; 0 if there is none. */
+/** Returns the canary release, which has one instance of each service; 0 if there is none. */
 function trialOf({ rollout, isStopped }: App): number {
   return !isStopped && (rollout?.phase === 'first' || rollout?.phase === 'judging') ? rollout.to : 0;
 }
@@ -82,11 +82,11 @@ export function isOnceIn(release: { readonly services: readonly Service[] }, ser
   return service.instances.max === 1 && isWorker({ ...release, jobs: [], prepare: '' }, service);
 }
 
-/** The instances that were decided so far. */
+/** The placements that were decided so far. */
 class Drawing {
   readonly sight: AppSight;
   readonly #instances: Placement[] = [];
-  /** What the peers do not report yet. */
+  /** New instances, which the peers do not report yet. */
   readonly #added: { readonly peer: string; readonly memoryBytes: number }[] = [];
   #next: number;
 
@@ -187,7 +187,7 @@ function placeService(part: Part, placed: readonly Placement[], plan: Drawing): 
   const settled = all.filter((one) => !moving.includes(one) && !replaced.has(one.id));
   const current = fewest(settled, part.wanted, plan);
   const ready = current.filter(plan.isReady).length;
-  // What is replaced and does not answer is of no use.
+  // An outdated instance that is not ready is of no use.
   const old = fewest(
     alive.filter((one) => !isCurrent(one) && plan.isReady(one)),
     part.wanted - ready,
@@ -211,7 +211,7 @@ function balance(part: Part, current: readonly Placement[], plan: Drawing): read
   return isCrowded ? plan.add(1, part, current, crowded.id) : [];
 }
 
-/** It ends before its successor starts. What was lost with a peer may still run there for some time. */
+/** The instance ends before its successor starts. One on a lost peer may still run there for some time. */
 function placeOnce(part: Part, placed: readonly Placement[], plan: Drawing): readonly Placement[] {
   const { hosts, goneMs, app } = plan.sight;
   const stays = ({ peer, release, restarts }: Placement): boolean => {
@@ -227,7 +227,7 @@ function placeOnce(part: Part, placed: readonly Placement[], plan: Drawing): rea
   return isEnding ? [] : plan.add(1, part, []);
 }
 
-/** At most so many: those that are ready first, and of those the ones whose peers run few. */
+/** Keeps at most this many instances: ready ones first, and among them those on peers with few instances. */
 function fewest(all: readonly Placement[], most: number, plan: Drawing): readonly Placement[] {
   if (all.length <= most) return all;
   const kept: Placement[] = [];

@@ -2,7 +2,7 @@ import type { LoopReport } from '../autopilot/index.ts';
 import { event, port, type Ref } from '../component/index.ts';
 import type { JobStatus } from './jobs/jobStatus.ts';
 
-/** How a service does now, over all peers. */
+/** The current traffic of a service, over all peers. */
 export interface ServiceFigures {
   readonly app: string;
   readonly service: string;
@@ -15,7 +15,7 @@ export interface ServiceFigures {
 /** The applications of a peer, for its process. */
 export const Apps = port('apps', {
   requests: {
-    /** Something has changed: look at once. */
+    /** Reconciles at once, because a record has changed. */
     look: event<void>(),
     /** The peer is about to stop. Replies when its instances run elsewhere, or cannot. */
     leave: event<{ readonly reply: Ref<void> }>(),

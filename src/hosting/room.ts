@@ -1,7 +1,7 @@
 import { type App, memoryOf, type Service } from './app.ts';
 import type { Host, HostReport } from './instance.ts';
 
-/** Whether a peer can take an instance that needs so much memory. */
+/** Whether a peer can take an instance that needs this much memory. */
 export function hasRoomFor({ isLeaving, hasRoom, freeBytes }: HostReport, memoryBytes: number): boolean {
   return !isLeaving && hasRoom && freeBytes >= memoryBytes;
 }

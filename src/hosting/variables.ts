@@ -24,7 +24,7 @@ export function withAllSecrets<T extends AppPlan>(plan: T, names: readonly strin
   return { ...plan, services: plan.services.map((one) => (one.kind === 'program' ? { ...one, secrets } : one)) };
 }
 
-/** Returns those of `names` that reach no service and no job. */
+/** Returns the names of the secrets that reach no service and no job. */
 export function unusedSecrets(plan: AppPlan, names: readonly string[]): readonly string[] {
   const { services, jobs } = withAllSecrets(plan, names);
   const used = new Set([...services, ...jobs].flatMap(({ secrets }) => secrets));

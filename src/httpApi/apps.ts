@@ -25,7 +25,7 @@ export interface AppReport {
     readonly wanted: number;
     readonly min: number;
     readonly max: number;
-    /** Wanted 99th percentile of its answers; 0 if there is none. */
+    /** The latency goal: the 99th percentile of its responses; 0 if there is none. */
     readonly goalMs: number;
     readonly requestsPerSecond: number;
     readonly failuresPerSecond: number;
@@ -73,7 +73,7 @@ export interface LogReport {
   readonly bytes: number;
   /** When it was last written. */
   readonly atMs: number;
-  /** Where its last lines begin, as many as were asked for. */
+  /** The offset at which the requested last lines begin. */
   readonly from: number;
 }
 
@@ -89,9 +89,9 @@ export interface CertificateReport {
   readonly retryAtMs?: number;
 }
 
-/** A line of the answer to a deployment or a command: what it prints, and how it ended. */
+/** A line of the response to a deployment or a command: its output, or its outcome. */
 export type DeployLine =
-  /** An empty text only says that the peer is still there. */
+  /** An empty text is a heartbeat. */
   | { readonly kind: 'text'; readonly text: string }
   /** Output of a command, which may be binary. `bytes`: in base64. */
   | { readonly kind: 'output'; readonly bytes: string; readonly isError: boolean }

@@ -4,7 +4,7 @@ export interface AuditReport {
   readonly atMs: number;
   /** The peer that saw it. */
   readonly peer: string;
-  /** Empty where somebody without a login did it. */
+  /** Empty if the client was not logged in. */
   readonly user: string;
   /** The machine that it came from. */
   readonly host: string;

@@ -1,4 +1,4 @@
-/** The answer of `GET /components?path=...`: the nodes that match a path through the components of a peer. */
+/** The response to `GET /components?path=...`: the nodes that match a path through the components of a peer. */
 export interface NodesReport {
   /** Number of matching nodes. `nodes` contains the first of them. */
   readonly found: number;

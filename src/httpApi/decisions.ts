@@ -8,7 +8,7 @@ export interface DecisionReport {
   readonly axis: string;
   /** The peer that decided. */
   readonly by: string;
-  /** What was done; `kind` says which other fields there are. */
+  /** The action; `kind` says which other fields there are. */
   readonly action: { readonly kind: string };
   /** The figures that showed the need, those that were expected, and those some time later. */
   readonly evidence: Readonly<Record<string, number>>;

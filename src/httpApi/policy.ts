@@ -1,7 +1,7 @@
 /** Maximum size of the document of a policy. */
 export const policyBytesMax = 64 * 1024;
 
-/** The answer of `GET /policy`. */
+/** The response to `GET /policy`. */
 export interface PolicyReport {
   /** Counts the changes of the policy; 0 if none was set yet. */
   readonly version: number;

@@ -1,4 +1,4 @@
-/** The system as one peer sees it: the answer of `/status`, which `selfman status` and the dashboard show. */
+/** The system as one peer sees it: the response to `/status`, which `selfman status` and the dashboard show. */
 export interface StatusReport {
   readonly version: string;
   /**
@@ -22,7 +22,7 @@ export interface StatusReport {
   readonly figures: FigureReport;
   /** Why the peer does not work, or only with problems; empty if all is well. */
   readonly troubles: readonly string[];
-  /** What needs an operator although the system serves, as sentences. Missing before version 0.4.0. */
+  /** Problems that need an operator although the system serves, as sentences. Missing before version 0.4.0. */
   readonly warnings?: readonly string[];
   /** Missing if the policy asks for no regular backups. */
   readonly backups?: BackupReport | undefined;

@@ -338,7 +338,7 @@ function outside(context: PeerContext, init: PeerComponentInit) {
   return { transport, relay, durability, listener, overlay };
 }
 
-/** The loops of the peer. They look as soon as its cells exist. */
+/** Creates the loops of the peer. They run as soon as its cells exist. */
 function autopilotOf(
   context: PeerContext,
   init: PeerComponentInit,
@@ -373,7 +373,7 @@ function hostingOf(
 ) {
   if (runner === undefined) return undefined;
   const init = { world: platform.world, self: idOf(platform), runner, hasJoined };
-  // Whatever is wrong with an application, the store goes on.
+  // A fault in hosting must not stop the store.
   const hosting = context.create(Hosting, init, { supervise: { on: 'restart', ...hostingRestarts } });
   context.connect(parts.overlay.provides.membership, hosting.requires.membership);
   context.connect(hosting.provides.apps, context.inner.provides.apps);

@@ -32,9 +32,9 @@ export interface Field {
   /** Its place in the document, such as `goals.cpu`. */
   readonly name: string;
   readonly notation: Notation;
-  /** What it does, for the manual. */
+  /** Its description in the manual. */
   readonly about: string;
-  /** Names of the same thing in options of `selfman start` and in other systems, to guess what was meant. */
+  /** Its names in options of `selfman start` and in other systems, for suggestions. */
   readonly alsoCalled: readonly string[];
 }
 

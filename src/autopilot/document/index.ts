@@ -1,4 +1,4 @@
-/** The policy as a YAML document that people write: its settings, their units, and what is invalid in it. */
+/** The policy as a YAML document: its settings, their units, and its errors. */
 
 export { duration, size } from './notation.ts';
 export { parsePolicy } from './parsePolicy.ts';

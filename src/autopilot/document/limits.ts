@@ -3,7 +3,7 @@ export const problemsMax = 50;
 /** Maximum length of a value from the document in a message. */
 export const quotedLengthMax = 60;
 
-/** What each setting may be. Sizes are in bytes, times in milliseconds, shares from 0 to 1. */
+/** The ranges of the settings. Sizes are in bytes, times in milliseconds, shares from 0 to 1. */
 export const loadLeast = 0.1;
 export const diskLeast = 0.1;
 export const diskMost = 0.95;

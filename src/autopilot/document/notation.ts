@@ -111,7 +111,7 @@ const plainNumber: NumberText = {
   print: String,
 };
 
-/** `guesses`: what may have been meant by an invalid text. */
+/** `guesses`: suggestions for an invalid text. */
 function number(
   { min, max, never }: Bounds,
   guesses: (text: string) => readonly string[],

@@ -135,7 +135,7 @@ function startOf(node: Node | null): number {
   return node?.range?.[0] ?? 0;
 }
 
-/** The text of a single value, or what the node is instead. */
+/** Returns the text of a single value, or a description of any other node. */
 function textOf(node: Node | null): string {
   if (node === null) return '';
   if (isScalar(node)) return String(node.value);

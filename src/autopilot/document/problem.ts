@@ -1,10 +1,10 @@
 import { quotedLengthMax } from './limits.ts';
 
-/** What is invalid in a document. Lines and columns count from 1. */
+/** An error in a document. Lines and columns count from 1. */
 export interface Problem {
   readonly line: number;
   readonly column: number;
-  /** One or two sentences: what is invalid, then what to write. */
+  /** One or two sentences: the error, then the correction. */
   readonly text: string;
 }
 

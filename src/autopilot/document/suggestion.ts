@@ -19,7 +19,7 @@ export function similarTo(
   return best?.name;
 }
 
-/** Each name with what people may write instead: the whole name first, then its last part, then its other names. */
+/** Each name with its likely variants: the whole name first, then its last part, then its other names. */
 const spellings: readonly (readonly [name: string, spelling: string])[] = [
   ...groups.map((name) => [name, name] as const),
   ...Object.values(fields).flatMap((field) => spellingsOf(field).map((spelling) => [field.name, spelling] as const)),

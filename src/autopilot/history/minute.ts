@@ -4,7 +4,9 @@ import type { CellLoad } from '../loadBook.ts';
 import type { PeerLoad } from '../peerLoads.ts';
 import type { Sight } from '../sight.ts';
 
-/** What a peer measured in one minute, for the test of a policy and for plots. A line of JSON in its record. */
+/**
+ * The measurements of a peer in one minute, for the dry run of a policy and for plots. A line of JSON in its record.
+ */
 export interface Minute {
   /** Milliseconds since 1970. */
   readonly atMs: number;
@@ -34,7 +36,7 @@ export function hourId(atMs: number): string {
   return `${String(Math.floor(atMs / hourMs)).padStart(9, '0')}/`;
 }
 
-/** The minute of a sight, in few digits. */
+/** Returns the measurements in a snapshot, rounded. */
 export function minuteOf({ self, cells }: Sight, own: PeerLoad, atMs: number): Minute {
   const led = cells.filter(({ isLedHere }) => isLedHere);
   const { id: peer, zone, host } = self;

@@ -10,7 +10,7 @@ import type { Settings } from '../policy/settings.ts';
 import type { CellSight, Memory, PeerSight, Sight } from '../sight.ts';
 import type { CellMinute, Minute } from './minute.ts';
 
-/** Something that a loop would have done. */
+/** An action that a loop would have taken. */
 export interface Replayed {
   readonly atMs: number;
   readonly peer: PeerId;
@@ -20,12 +20,12 @@ export interface Replayed {
   readonly wish: Omit<Wish, 'gain'>;
 }
 
-/** The same wish of the next minutes is not repeated for this long: the action would have been done. */
+/** The same proposal is not repeated for this long, because its action would have been taken. */
 const sameMs = 3_600_000;
 
 /**
- * What the loops would have done with other settings: they decide again on what was measured, minute by minute. The
- * loads stay as they were, as if nothing had been done.
+ * Replays the loops with other settings on the stored measurements, minute by minute. The loads stay as they were, as
+ * if no action had been taken.
  */
 export function replay(minutes: readonly Minute[], settings: Settings, replicas: number): readonly Replayed[] {
   const found: Replayed[] = [];
@@ -93,7 +93,7 @@ function sightOf(
     ports,
   };
   const balance = balanceOf({ ...rest, memory: memoryOf(0, before.isRelieving) });
-  // A minute has several looks.
+  // A minute has several ticks.
   before.highLooks = balance.isHigh || balance.isPulled ? before.highLooks + looksMin : 0;
   return { ...rest, memory: memoryOf(before.highLooks, before.isRelieving) };
 }

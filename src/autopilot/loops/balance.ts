@@ -15,7 +15,7 @@ export interface Balance {
 /** Large peers do more work in the same share of a core, so they count more. */
 export function balanceOf(sight: Sight): Balance {
   const own = loadOf(sight, sight.own);
-  // A peer that has just come back gets no load, so its low one says nothing about what the others should have.
+  // A peer that has just returned gets no load yet, so it would distort the mean.
   const steady = sight.peers.filter(({ awayAgoMs }) => awayAgoMs >= calmMs);
   const known = steady.filter(({ id, load }) => load !== undefined && id !== sight.self.id);
   const weights = [speedOf(sight, sight.self), ...known.map((peer) => speedOf(sight, peer))];
@@ -27,7 +27,7 @@ export function balanceOf(sight: Sight): Balance {
   return { own, mean, isHigh, isPulled: own > mean && loads.some(isLow) };
 }
 
-/** The average that counts: a peer that is nearly overloaded must act by what happens now. */
+/** Returns the fast average if this peer is nearly overloaded, otherwise the slow one. */
 export function loadOf({ own }: Sight, load: Load): number {
   return own.fast > busyShare ? load.fast : load.slow;
 }

@@ -20,7 +20,7 @@ import {
 
 type Lead = ActionOf<'lead'>;
 
-/** What this peer no longer has to do when another one leads the cell. It still follows. */
+/** Returns the load that this peer sheds when another one leads the cell. It still follows. */
 export function shareOfLead(sight: Sight, cell: string): number {
   const { load } = cellIn(sight, cell)!;
   return load.leadShare * loadOf(sight, load);
@@ -45,7 +45,7 @@ const ifWorthIt: Rule<Lead> = (sight, { cell }) => {
   return gain < needed ? held('littleGain', { gain, needed }) : undefined;
 };
 
-/** Hands leaders over, which copies nothing. */
+/** Transfers leaderships, which copies no data. */
 export const leadLoop: Loop<Lead> = {
   name: 'lead',
   axis: 'tune',

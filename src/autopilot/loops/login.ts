@@ -16,7 +16,7 @@ const ifMany: Rule<Delay> = (sight, action) => {
   return wrong < wrongLoginsMin ? held('fewWrong', { wrong, from: wrongLoginsMin }) : undefined;
 };
 
-/** Right passwords are never delayed, so nobody can lock others out. */
+/** Correct passwords are never delayed, so an attacker cannot lock users out. */
 export const loginLoop: Loop<Delay> = {
   name: 'login',
   axis: 'protect',

@@ -76,7 +76,7 @@ export function ifUnrestricted(reason: 'unhelpful' | 'movedAway'): Rule {
   };
 }
 
-/** What goes on is recorded once in a while. */
+/** A continuing action is recorded only from time to time. */
 export const ifNews: Rule = ({ nowMs, memory }, action) => {
   const untilMs = memory.avoidedUntilMs.get(nameOfAction(action)) ?? 0;
   return nowMs < untilMs ? held('goesOn', { leftMs: untilMs - nowMs }) : undefined;
@@ -123,7 +123,7 @@ export function slownessOf(
 /** Holds a move back unless it lowers the higher of both loads by enough. Otherwise the two peers only trade places. */
 export function holdUnlessLower(sight: Sight, to: string, share: number): Held | undefined {
   const peer = peerIn(sight, to);
-  // `ifTargetIsThere` says so. An explanation asks all rules, whatever the ones before have said.
+  // `ifTargetIsThere` reports this. An explanation applies all rules, whatever the earlier ones returned.
   if (peer?.load === undefined) return undefined;
   const target = loadAfter(sight, peer, share);
   const most = loadOf(sight, sight.own) - movedGainMin * share;

@@ -6,7 +6,7 @@ export interface PolicyRecord {
   readonly version: number;
   /** The document as its author wrote it. */
   readonly text: string;
-  /** What the document sets. */
+  /** The values that the document sets. */
   readonly values: GivenSettings;
   /** When it was set, in milliseconds since 1970. */
   readonly atMs: number;

@@ -2,11 +2,11 @@
 export const axes = ['configure', 'heal', 'tune', 'protect'] as const;
 export type Axis = (typeof axes)[number];
 
-/** `act`: the loops of the axis act. `advise`: they only report what they would do. `off`: they do not look. */
+/** `act`: the loops of the axis act. `advise`: they only report what they would do. `off`: they do not run. */
 export const authorities = ['act', 'advise', 'off'] as const;
 export type Authority = (typeof authorities)[number];
 
-/** What the loops aim for and how far they may go. The values of a policy, or their defaults. */
+/** The goals and limits of the loops: the values of a policy, or their defaults. */
 export interface Settings {
   /** The highest share of a core that a peer may use for long, from 0 to 1. */
   readonly loadMax: number;
@@ -29,7 +29,7 @@ export interface Settings {
   /** The most instances of a service of an application, and the most memory of each, in bytes. */
   readonly instancesMax: number;
   readonly instanceBytesMax: number;
-  /** What the loops of each axis may do. */
+  /** The authority of the loops of each axis. */
   readonly authority: Readonly<Record<Axis, Authority>>;
   /** Regular backups; undefined: none. */
   readonly backup: BackupSettings | undefined;

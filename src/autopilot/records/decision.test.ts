@@ -25,7 +25,7 @@ const ports = {
 const fullDisk = seenPeer('e', { diskUsed: 0.85 }, { fullForMs: 600_000 });
 const slowDisk = [seenPeer('a', { syncMs: 50 }), ...uneven.slice(1)];
 
-/** For each rule that can make a loop act: a sight in which only that one applies, and the reason to be given. */
+/** For each rule that can make a loop act: a snapshot in which only that one applies, and the expected reason. */
 const cases: readonly (readonly [LoopName, Sight, string])[] = [
   ['copies', seen(idle('abcde'), led, duty(3)), '5 peers are alive'],
   ['copies', seen(idle('abc'), led, { ...duty(3), settings: { copies: 5 } }), 'the policy sets goals.replicas to 5'],

@@ -12,7 +12,7 @@ import type { Figures } from '../reasons.ts';
  */
 export type DecisionState = 'advice' | 'begun' | 'failed' | 'done' | 'helped' | 'noEffect' | 'hurt' | 'unknown';
 
-/** What a loop did, and why. Stored as JSON in the reserved keys. */
+/** An action of a loop with its reason. Stored as JSON in the records of the system. */
 export interface Decision {
   readonly number: number;
   /** Milliseconds since 1970. */
@@ -39,12 +39,12 @@ export function asOf(decision: Decision, wallMs: number): Decision {
   return isAbandoned ? { ...decision, state: 'unknown' } : decision;
 }
 
-/** The decision as a sentence: what was done and why, and what came of it. */
+/** Returns the decision as sentences: the action, its reason and its outcome. */
 export function textOfDecision(decision: Decision): string {
   return `${textOfWish(decision)} ${outcomeOf(decision)}`;
 }
 
-/** What was to be done, and why. */
+/** Returns the action and its reason as a sentence. */
 export function textOfWish(wish: Pick<Decision, 'action' | 'loop' | 'evidence'>): string {
   return `${capital(textOfAction(wish.action))}, because ${causeOf(wish)}.`;
 }

@@ -8,7 +8,7 @@ const { decisions, decisionCount } = systemRecords;
 /** A decision whose record exists. */
 export interface OpenDecision {
   readonly decision: Decision;
-  /** Writes what came of it. */
+  /** Writes its outcome. */
   update(state: DecisionState, more?: Pick<Decision, 'failure' | 'tookMs' | 'after'>): void;
 }
 

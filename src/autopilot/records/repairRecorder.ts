@@ -2,7 +2,7 @@ import type { CellHint, MembersChange } from '../../cell/index.ts';
 import { outcomeMsMax, repairCheckMs } from '../limits.ts';
 import type { DecisionLog, OpenDecision } from './decisionLog.ts';
 
-/** What the recorder needs from its peer. */
+/** The interface by which the recorder reaches its peer. */
 export interface RepairRecorderHost {
   after(delayMs: number, run: () => void): void;
   hintOf(cell: string): CellHint | undefined;

@@ -4,8 +4,8 @@ import type { Action } from '../action.ts';
 import { restrictionsMax } from '../limits.ts';
 
 /**
- * Something that no peer does with a range of keys for a while. Cells get new names and leaders, so it is stored by
- * range and in the system's records.
+ * Forbids an action on a range of keys for a while. Cells get new names and leaders, so it is stored by range and in
+ * the system's records.
  */
 export interface Restriction extends Range {
   /** The restricted action, as `restrictedAs` names it. */
@@ -27,7 +27,7 @@ export function restrictedForMs(all: readonly Restriction[], action: Action, ran
   return Math.max(0, ...matching.map(({ untilMs }) => untilMs - wallMs));
 }
 
-/** Stores a restriction. Those that have ended are removed, and beyond the limit the oldest ones. */
+/** Stores a restriction, and removes expired ones and, beyond the limit, the oldest. */
 export function addRestriction(calls: RecordClient, added: Restriction, wallMs: number): void {
   const change = (known: readonly Restriction[] = []): readonly Restriction[] =>
     [...known, added].filter(({ untilMs }) => untilMs > wallMs).slice(-restrictionsMax);

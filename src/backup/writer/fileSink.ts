@@ -9,7 +9,7 @@ export interface Sink {
   write(bytes: Uint8Array): Promise<void>;
   /** All data was written. Returns a warning if it is not quite safe. */
   finish(): Promise<string | undefined>;
-  /** Removes what was written. */
+  /** Removes the partial output. */
   abandon(): Promise<void>;
 }
 

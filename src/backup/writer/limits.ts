@@ -3,5 +3,5 @@ export const pinMsMax = 18_000;
 /** How long a backup waits for a cell that cannot be read, and the pause between retries. */
 export const cellOpenMsMax = 30_000;
 export const openAgainMs = 300;
-/** After this time the caller learns what the backup waits for. Most waits are shorter. */
+/** After this time the caller gets the reason for the wait. Most waits are shorter. */
 export const silentMsMax = 2_000;

@@ -5,7 +5,7 @@ import { mergeDepthMax, problemsMax } from './limits.ts';
 /** How the value of one name is read. Returns why it is invalid; undefined if it is valid. */
 export type ReadValue = (value: Value) => string | undefined;
 
-/** A name in the file, with what people write instead. */
+/** A name in the file, with its likely variants. */
 export interface Field {
   readonly read: ReadValue;
   readonly alsoCalled?: readonly string[];
@@ -123,7 +123,7 @@ export class AppDocument {
     return isMisread(this.#document.errors);
   }
 
-  /** Reads a group of known names. `hints`: what to say about names that mean something else elsewhere. */
+  /** Reads a group of known names. `hints`: advice about names that have a meaning in other tools. */
   readFields(
     group: Value,
     where: string,

@@ -24,7 +24,7 @@ import {
   valueLengthMax,
 } from './limits.ts';
 
-/** What a file says of an application. */
+/** The content of an application file. */
 export interface AppFile extends AppPlan {
   /** Empty: that of the folder. */
   readonly name: string;
@@ -39,7 +39,7 @@ const goal = duration({ min: goalMsMin, max: goalMsMax }, 's');
 const grace = duration({ min: 0, max: stopMsMost }, 's');
 const startTimeout = duration({ min: 1_000, max: startMsMost }, 's');
 
-/** Names of compose files and of other hosts, and what to write here. */
+/** Advice for names from Compose files and other hosting platforms. */
 const hints: Readonly<Record<string, string>> = {
   image: 'Containers are not run. Use command.',
   ports: 'An instance gets its port in the variable PORT. Remove the line.',
@@ -81,7 +81,7 @@ export function parseAppFile(text: string): Result<AppFile, readonly Problem[]> 
   return document.problems.length === 0 ? success({ ...file, services, jobs }) : failure(document.problems);
 }
 
-/** What to say about names that belong to an empty group above them. */
+/** Returns advice for names that belong to an empty group above them. */
 function hintsBelow(root: Value): Readonly<Record<string, string>> {
   const hints: Record<string, string> = {};
   let above = '';
@@ -128,7 +128,7 @@ function readNamed(group: Value, add: (name: string, value: Value) => void): str
 
 type Open<T> = { -readonly [K in keyof T]: T[K] };
 
-/** What services and jobs have in common. */
+/** The fields that services and jobs share. */
 function commonFields(
   part: Open<Pick<Job, 'name' | 'uses' | 'environment' | 'secrets' | 'memoryBytes'>>,
   { services, later }: Reading,

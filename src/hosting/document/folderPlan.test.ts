@@ -27,7 +27,7 @@ test('pages without a program are served as they are, and an unknown folder is n
   expect(planFrom(folder({ 'notes.txt': '' }))).toBeUndefined();
 });
 
-/** The first service that a `package.json` stands for, and how it is built. */
+/** Returns the first service that a `package.json` implies, and its build command. */
 function found(packages: readonly string[], scripts: Record<string, string>, others: Record<string, string> = {}) {
   const devDependencies = Object.fromEntries(packages.map((name) => [name, '*']));
   const files = { 'package.json': JSON.stringify({ scripts, devDependencies }), 'index.html': '', ...others };

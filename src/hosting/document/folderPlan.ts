@@ -4,7 +4,7 @@ import { buildIn, type PlanFiles, packageIn } from './packageJson.ts';
 import { parseProcfile } from './procfile.ts';
 import { adviceFor, builtProgramIn, isPreview, type SiteTool, siteToolIn } from './siteTool.ts';
 
-/** What was found without an application file, and where. */
+/** A plan that was detected without an application file, and its source. */
 export interface FoundPlan {
   readonly file: AppFile;
   readonly source: string;
@@ -45,12 +45,12 @@ export function commandsOf({
   return [...[...services, ...jobs].map(({ command }) => command), prepare];
 }
 
-/** What to add to a folder if no way to run it was found. */
+/** Returns advice for a folder in which no way to run it was found. */
 export function adviceIn(files: PlanFiles): string {
   return adviceFor(packageIn(files));
 }
 
-/** Returns the folder with an `index.html`. What was built comes before what it was built from. */
+/** Returns the folder with an `index.html`. Build output takes precedence over sources. */
 function pagesIn(files: PlanFiles): string | undefined {
   const isBuilt = packageIn(files).scripts?.['build'] !== undefined;
   const folders = isBuilt ? ['dist', 'build', '.', 'public'] : ['.', 'dist', 'build', 'public'];

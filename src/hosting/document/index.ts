@@ -1,4 +1,4 @@
-/** How people write down an application: `selfman.yaml`, a `Procfile`, or the files that its language has anyway. */
+/** The formats that describe an application: `selfman.yaml`, a `Procfile`, or the usual files of its language. */
 
 export { type AppFile, appNamePattern, countAdvice, newService, parseAppFile, parseCount } from './appFile.ts';
 export { adviceIn, commandsOf, type FoundPlan, planFrom, withBuild } from './folderPlan.ts';

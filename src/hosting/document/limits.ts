@@ -1,6 +1,6 @@
 /** Maximum number of problems that are listed. */
 export const problemsMax = 50;
-/** What memory an instance may ask for. */
+/** The range of an instance's memory limit. */
 export const memoryBytesMin = 32 * 1024 * 1024;
 export const memoryBytesMax = 2 ** 40;
 export const goalMsMin = 1;

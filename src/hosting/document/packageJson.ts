@@ -4,7 +4,7 @@ export interface PlanFiles {
   read(path: string): string;
 }
 
-/** What a `package.json` says of a program or of pages. */
+/** The fields of a `package.json` that matter here. */
 export interface Package {
   readonly main?: string;
   readonly packageManager?: string;
@@ -66,8 +66,8 @@ export function packageProblemIn(files: PlanFiles): string | undefined {
 }
 
 /**
- * Returns the command that makes what runs out of what is written; empty if the peers can install the files as they are.
- * `commands`: those of the services and jobs.
+ * Returns the build command; empty if the peers can install the files as they are. `commands`: those of the services
+ * and jobs.
  */
 export function buildIn(files: PlanFiles, commands: readonly string[]): string {
   if (!files.has('package.json')) return '';

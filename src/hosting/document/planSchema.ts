@@ -14,7 +14,7 @@ const surroundings = {
   memoryBytes: z.number().int().min(0),
 };
 
-/** What a program sends with the files of a release. */
+/** The plan that a client sends with the files of a release. */
 export const planSchema = z.object({
   services: z
     .array(

@@ -10,7 +10,7 @@ export interface SiteTool {
   readonly fallback?: string;
 }
 
-/** Their packages, commands and folders. Those that use another one of them stand before it. */
+/** The tools with their packages, commands and folders. A tool that uses another one is listed before it. */
 const tools: readonly (readonly [name: string, command: string, folder: string])[] = [
   ['@sveltejs/adapter-static', 'vite', 'build'],
   ['astro', 'astro', 'dist'],
@@ -43,14 +43,14 @@ export function builtProgramIn(files: PlanFiles): string | undefined {
   return found.scripts?.['build'] && programs.find(([name]) => packages.has(name))?.[1];
 }
 
-/** What to add to a folder if no way to run it was found. */
+/** Returns advice for a package whose build output is not known. */
 export function adviceFor(found: Package): string {
   return packagesOf(found).has(programTool)
     ? 'SvelteKit needs an adapter: use @sveltejs/adapter-node for a server, or @sveltejs/adapter-static for static pages.'
     : 'Add a server.js, a package.json with a start script, an index.html, a Procfile or a selfman.yaml.';
 }
 
-/** What `angular.json` says of the build of a project. */
+/** The build options of a project in `angular.json`. */
 interface AngularBuild {
   readonly builder?: string;
   readonly options?: {

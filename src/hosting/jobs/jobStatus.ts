@@ -1,7 +1,7 @@
 import { type App, baseOf, releaseOf } from '../app.ts';
 import type { AppPlacements, Run } from '../instance.ts';
 
-/** How a job goes. */
+/** The status of a job. */
 export interface JobStatus {
   readonly app: string;
   readonly name: string;

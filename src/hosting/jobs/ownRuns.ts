@@ -13,32 +13,32 @@ export class OwnRuns {
   readonly #self: Life;
   readonly #records: AppRecords;
   readonly #changed: () => void;
-  /** The runs that this life of the peer has begun. Those that were stopped must not begin again. */
+  /** The runs that the peer has begun since its start. A stopped one must not begin again. */
   readonly #begun = new Map<string, 'runs' | 'stopped'>();
-  /** Those about which it is writing. */
+  /** The runs with a write in progress. */
   readonly #busy = new Set<string>();
 
-  /** `changed`: the records say something new. */
+  /** `changed` is called after a write has changed the records. */
   constructor(self: Life, records: AppRecords, changed: () => void) {
     this.#self = self;
     this.#records = records;
     this.#changed = changed;
   }
 
-  /** Those that are to run, by application and name. */
+  /** The runs that should be running, by application and name. */
   get names(): ReadonlySet<string> {
     return new Set([...this.#begun].flatMap(([name, state]) => (state === 'runs' ? [name] : [])));
   }
 
-  /** This peer was cut off: the others take its runs for lost. */
+  /** Stops all runs after this peer was cut off, because the others consider them lost. */
   stop(): void {
     for (const name of this.#begun.keys()) this.#begun.set(name, 'stopped');
   }
 
-  /** Follows what the records say, and what the runner reports. */
+  /** Reconciles the runs with the records and the runner's report. */
   follow({ apps, hosts }: Stored, instances: readonly InstanceReport[]): void {
     const { peer, life } = this.#self;
-    // With the report of an earlier life the manager would take a new run for lost.
+    // With a report that has an earlier boot id, the manager would consider a new run lost.
     const isKnown = hosts.some((host) => host.peer === peer && host.life === life);
     const going = new Set<string>();
     for (const stored of apps)
@@ -56,7 +56,7 @@ export class OwnRuns {
     for (const name of this.#begun.keys()) if (!going.has(name)) this.#begun.delete(name);
   }
 
-  /** How a run has ended: empty if it was good, undefined while it runs. */
+  /** Returns the outcome of a run: empty after a success, undefined while it runs. */
   #endOf(
     name: string,
     { name: app }: StoredApp,
@@ -67,7 +67,7 @@ export class OwnRuns {
     return instances.find((one) => one.app === app && one.id === id && one.state === 'ended')?.problem;
   }
 
-  /** What was refused is tried again at the next look: a store without a majority refuses at once. */
+  /** A refused write is retried in the next pass, not at once: a store without a majority refuses immediately. */
   #write(name: string, write: (done: (written: WriteOutcome) => void) => void): void {
     if (this.#busy.has(name)) return;
     this.#busy.add(name);

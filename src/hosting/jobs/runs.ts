@@ -7,8 +7,8 @@ import { hasEnded, isRunOf } from './jobStatus.ts';
 import { lastDue, minuteText, parseSchedule } from './schedule.ts';
 
 /**
- * Places the runs that are due: jobs by their schedules, and the preparation of a release. A run has the name of its
- * minute, so it exists once whoever decides, and one that has begun is never placed again (HOST-2).
+ * Places the runs that are due: jobs by their schedules, and the preparation of a release. A run is named after its
+ * minute, so any manager creates it only once, and one that has begun is never placed again (HOST-2).
  */
 export function placeRuns(sight: AppSight): AppPlacements {
   const { placed, app, nowMs } = sight;
@@ -28,14 +28,17 @@ export function placeRuns(sight: AppSight): AppPlacements {
     atMs: nowMs,
   }));
   const jobsUntilMs = due.some(({ isJob }) => isJob) ? nowMs : placed.jobsUntilMs;
-  // Each write makes those wait that tell how a run goes.
+  // Write only if something changed: each write makes concurrent status updates retry.
   const isSame =
     runs.length === 0 && jobsUntilMs === placed.jobsUntilMs && known.every((run, i) => run === placed.runs[i]);
   if (isSame) return placed;
   return { ...placed, runs: remembered([...known, ...runs], releaseOf(app, baseOf(app))?.jobs ?? []), jobsUntilMs };
 }
 
-/** Only runs that have ended are forgotten: another one would begin again. Each job keeps its last run and its last success. */
+/**
+ * Only finished runs are removed, because any other would begin again. Each job keeps its last run and its last
+ * success.
+ */
 function remembered(runs: readonly Run[], jobs: readonly Job[]): readonly Run[] {
   const ended = runs.filter(hasEnded);
   const last = jobs.flatMap(({ name }) => {

@@ -2,7 +2,7 @@ import type { App, Release } from '../app.ts';
 import { releasesKept } from '../limits.ts';
 import { withAllSecrets } from '../variables.ts';
 
-/** What is new in a release. */
+/** The content of a new release. */
 export type ReleaseContent = Omit<Release, 'number' | 'atMs' | 'wasLive'>;
 
 /** The application with a new release, which begins to replace the one that serves. */

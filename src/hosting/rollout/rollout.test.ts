@@ -1,74 +1,74 @@
 import { expect, test } from 'vitest';
-import { AppCluster, web } from '../../../test/appCluster.ts';
+import { AppTown, web } from '../../../test/appTown.ts';
 import type { Traffic } from '../instance.ts';
 import { bucketOf } from '../scaling/latency.ts';
 
-/** What was counted for a release: requests, failures, and how long each answer took. */
+/** Returns the counters of a release: requests, failures and latencies. */
 function counted(release: number, requests: number, failures = 0, ms = 20): Traffic {
   const latencies = new Array<number>(64).fill(0);
   latencies[bucketOf(ms)] = requests;
   return { app: 'shop', service: 'web', release, requests, failures, cpuMs: 0, latencies, idleLatencies: [] };
 }
 
-/** A town whose second release gets requests while it is judged: a tenth of 200 per second. */
-function judged(next: (seconds: number) => Traffic, seconds: number, old = 180): AppCluster {
-  const cluster = new AppCluster('abc', { fault: ({ release }) => (release === 9 ? 'exit code 1' : undefined) });
-  cluster.deploy();
-  cluster.run(5);
-  cluster.deploy();
+/** A cluster whose second release is a canary with a tenth of 200 requests per second. */
+function judged(next: (seconds: number) => Traffic, seconds: number, old = 180): AppTown {
+  const town = new AppTown('abc', { fault: ({ release }) => (release === 9 ? 'exit code 1' : undefined) });
+  town.deploy();
+  town.run(5);
+  town.deploy();
   let passed = 0;
-  cluster.run(seconds, () => {
+  town.run(seconds, () => {
     passed++;
-    cluster.traffic = [counted(1, Math.floor(old * passed)), next(passed)];
+    town.traffic = [counted(1, Math.floor(old * passed)), next(passed)];
   });
-  return cluster;
+  return town;
 }
 
 test('a good release serves after half a minute of judgement', () => {
-  const cluster = judged((passed) => counted(2, 20 * passed), 60);
-  expect([cluster.app.live, cluster.app.rollout]).toEqual([2, expect.objectContaining({ phase: 'live' })]);
-  expect(cluster.app.rollout!.sinceMs - cluster.app.rollout!.beganMs).toBeLessThan(50_000);
+  const town = judged((passed) => counted(2, 20 * passed), 60);
+  expect([town.app.live, town.app.rollout]).toEqual([2, expect.objectContaining({ phase: 'live' })]);
+  expect(town.app.rollout!.sinceMs - town.app.rollout!.beganMs).toBeLessThan(50_000);
 });
 
 test('a release that fails is taken back within seconds, and the old one never had fewer instances', () => {
-  const cluster = judged((passed) => counted(2, 20 * passed, 20 * passed), 6);
-  expect(cluster.app.live).toBe(1);
-  expect(cluster.app.rollout).toMatchObject({
+  const town = judged((passed) => counted(2, 20 * passed, 20 * passed), 6);
+  expect(town.app.live).toBe(1);
+  expect(town.app.rollout).toMatchObject({
     phase: 'back',
     reason: expect.stringMatching(/^\d+ of \d+ requests failed/),
   });
-  expect(cluster.shown).toBe('1av1 2bv1');
+  expect(town.shown).toBe('1av1 2bv1');
 });
 
 test('a release that fails is also taken back where few requests come: four a second, or one', () => {
   for (const each of [0.4, 0.1]) {
     const count = (passed: number): number => Math.floor(each * passed);
-    const cluster = judged((passed) => counted(2, count(passed), count(passed)), 40, 9 * each);
-    expect([cluster.app.live, cluster.app.rollout?.phase]).toEqual([1, 'back']);
+    const town = judged((passed) => counted(2, count(passed), count(passed)), 40, 9 * each);
+    expect([town.app.live, town.app.rollout?.phase]).toEqual([1, 'back']);
   }
 });
 
 test('a release that is twice as slow is taken back', () => {
-  const cluster = judged((passed) => counted(2, 20 * passed, 0, 60), 12);
-  expect(cluster.app.rollout).toMatchObject({
+  const town = judged((passed) => counted(2, 20 * passed, 0, 60), 12);
+  expect(town.app.rollout).toMatchObject({
     phase: 'back',
     reason: expect.stringContaining('nine of ten answers took'),
   });
 });
 
 test('a few failures that the old release has too say nothing', () => {
-  const cluster = judged((passed) => counted(2, 20 * passed, Math.floor(passed / 10)), 60);
-  expect(cluster.app.live).toBe(2);
+  const town = judged((passed) => counted(2, 20 * passed, Math.floor(passed / 10)), 60);
+  expect(town.app.live).toBe(2);
 });
 
 test('a release that does not start is not tried again; without an old one it is', () => {
   const fault = () => 'exit code 1, Cannot find module';
-  const first = new AppCluster('abc', { fault });
+  const first = new AppTown('abc', { fault });
   first.deploy();
   first.run(30);
   expect(first.app.rollout).toMatchObject({ phase: 'failing', reason: expect.stringContaining('Cannot find module') });
   expect(first.placed.instances).toHaveLength(2);
-  const second = new AppCluster('abc', { fault: ({ release }) => (release === 2 ? fault() : undefined) });
+  const second = new AppTown('abc', { fault: ({ release }) => (release === 2 ? fault() : undefined) });
   second.deploy();
   second.run(5);
   second.deploy();
@@ -77,43 +77,40 @@ test('a release that does not start is not tried again; without an old one it is
 });
 
 test('a release that needs more memory than any peer has is taken back, and says so', () => {
-  const cluster = new AppCluster('abc');
-  cluster.deploy();
-  cluster.run(5);
-  cluster.deploy({ services: [{ ...web, memoryBytes: 2 ** 40 }] });
-  cluster.run(12);
-  expect(cluster.app.rollout).toMatchObject({
-    phase: 'back',
-    reason: expect.stringContaining('no peer has 1048576 MB'),
-  });
-  expect(cluster.stage.ready('shop', 'web')).toBe(2);
+  const town = new AppTown('abc');
+  town.deploy();
+  town.run(5);
+  town.deploy({ services: [{ ...web, memoryBytes: 2 ** 40 }] });
+  town.run(12);
+  expect(town.app.rollout).toMatchObject({ phase: 'back', reason: expect.stringContaining('no peer has 1048576 MB') });
+  expect(town.stage.ready('shop', 'web')).toBe(2);
 });
 
 test('another manager finishes a rollout', () => {
-  const cluster = new AppCluster('abc');
-  cluster.deploy();
-  cluster.run(5);
-  cluster.deploy();
+  const town = new AppTown('abc');
+  town.deploy();
+  town.run(5);
+  town.deploy();
   for (let i = 0; i < 20; i++) {
-    cluster.takeOver();
-    cluster.run(3);
+    town.takeOver();
+    town.run(3);
   }
-  cluster.run(10);
-  expect([cluster.app.live, cluster.stage.ready('shop', 'web')]).toEqual([2, 2]);
+  town.run(10);
+  expect([town.app.live, town.stage.ready('shop', 'web')]).toEqual([2, 2]);
 });
 
 test('a release is prepared once, before it gets requests; if that fails, the old one goes on', () => {
-  const cluster = new AppCluster('abc', { fault: ({ command }) => (command === 'bad' ? 'exit code 1' : undefined) });
-  cluster.deploy({ prepare: 'migrate' });
-  cluster.run(10);
-  expect([cluster.app.live, cluster.stage.runs]).toEqual([1, ['shop prepare@v1']]);
+  const town = new AppTown('abc', { fault: ({ command }) => (command === 'bad' ? 'exit code 1' : undefined) });
+  town.deploy({ prepare: 'migrate' });
+  town.run(10);
+  expect([town.app.live, town.stage.runs]).toEqual([1, ['shop prepare@v1']]);
 });
 
 test('releases that never start do not push out those that served', () => {
-  const cluster = new AppCluster('abc', { fault: ({ release }) => (release > 2 ? 'exit code 1' : undefined) });
+  const town = new AppTown('abc', { fault: ({ release }) => (release > 2 ? 'exit code 1' : undefined) });
   for (let i = 0; i < 10; i++) {
-    cluster.deploy();
-    cluster.run(30);
+    town.deploy();
+    town.run(30);
   }
-  expect([cluster.app.live, cluster.app.releases.map(({ number }) => number)]).toEqual([2, [1, 2, 6, 7, 8, 9, 10]]);
+  expect([town.app.live, town.app.releases.map(({ number }) => number)]).toEqual([2, [1, 2, 6, 7, 8, 9, 10]]);
 });

@@ -17,7 +17,7 @@ import { quantile } from '../scaling/latency.ts';
 import { added, type Figures, noFigures, type TrafficBook } from '../scaling/trafficBook.ts';
 import { faultOf, isJudged, isSlower } from './judge.ts';
 
-/** What a rollout remembers from one look to the next: looks in a row in which a release was too slow. */
+/** The number of consecutive passes in which the canary of each application was too slow. */
 export type SlowLooks = Map<string, number>;
 
 /** Takes a rollout one step further, if it is time. Returns the same application if nothing changes. */
@@ -57,7 +57,7 @@ function enter(app: App, rollout: Rollout, phase: RolloutPhase, sinceMs: number,
   return { ...app, rollout: { ...rollout, phase, sinceMs, reason } };
 }
 
-/** Back to the release before; without one, the new one is tried again and again. */
+/** Rolls back to the release before. Without one, the new one is retried. */
 function end(app: App, rollout: Rollout, reason: string, nowMs: number): App {
   return enter(app, rollout, app.live === 0 ? 'failing' : 'back', nowMs, reason);
 }
@@ -87,7 +87,7 @@ function instancesOf({ hosts, app, placed }: AppSight, { number }: Release): rea
   );
 }
 
-/** Why the release does not start; undefined while nothing says so. A start that fails is not repeated. */
+/** Returns why the release does not start; undefined if no fault is known. A failed start is not repeated. */
 function startFault(sight: AppSight, release: Release): string | undefined {
   const run = sight.placed.runs.find(({ id }) => id === preparationOf(release.number));
   if (run?.state === 'failed' || run?.state === 'lost') return `its preparation ended: ${run.problem}`;
@@ -121,7 +121,7 @@ function isWhole(sight: AppSight, release: Release): boolean {
   return !others && release.services.every((one) => readyOf(sight, release, one.name) >= wantedOf(sight.app, one));
 }
 
-/** What was counted for the new release and the old one since this phase began. */
+/** Returns the traffic of the canary and the old release since this phase began. */
 function comparison({ app }: AppSight, traffic: TrafficBook): { readonly next: Figures; readonly old: Figures } {
   const { to, sinceMs } = app.rollout!;
   const sum = (number: number): Figures =>
@@ -132,7 +132,7 @@ function comparison({ app }: AppSight, traffic: TrafficBook): { readonly next: F
   return { next: sum(to), old: sum(app.live) };
 }
 
-/** Empty: the release is good. Undefined: too little is known. */
+/** Canary analysis. Returns the fault, an empty text if the canary passes, or undefined if too little is known. */
 function judge(sight: AppSight, traffic: TrafficBook, slow: SlowLooks): string | undefined {
   const { app, nowMs } = sight;
   const { to, sinceMs } = app.rollout!;

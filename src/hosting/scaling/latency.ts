@@ -8,7 +8,7 @@ export function bucketOf(ms: number): number {
   return Math.min(latencyBuckets - 1, Math.ceil(Math.log2(ms / firstMs) * perDoubling));
 }
 
-/** The latency that this share of the answers kept, in milliseconds; 0 without answers. */
+/** Returns a quantile of the latencies in milliseconds; 0 without responses. */
 export function quantile(buckets: readonly number[], share: number): number {
   const total = countIn(buckets);
   if (total === 0) return 0;

@@ -6,7 +6,7 @@ import type { Figures } from './trafficBook.ts';
 const cpuMsPerRequest = 40;
 const goalMs = 250;
 
-/** What instances count in some seconds. An instance can use one core; from 80 % on it answers slowly. */
+/** Returns the counters of some seconds. An instance can use one core, and is slow from 80 % on. */
 function counted(perSecond: number, seconds: number, instances: number, idleMs = 50): Figures {
   const usage = (perSecond * cpuMsPerRequest) / 1_000 / instances;
   const latencies = new Array<number>(64).fill(0);

@@ -20,18 +20,18 @@ import {
 import { countIn, quantile } from './latency.ts';
 import type { Figures } from './trafficBook.ts';
 
-/** What the number of instances depends on. */
+/** The input of autoscaling. */
 export interface Demand {
   readonly nowMs: number;
   readonly running: number;
   readonly count: Count;
   readonly goalMs: number;
-  /** What was counted lately, and in the last look alone. */
+  /** The recent traffic, and that of the last interval alone. */
   readonly recent: Figures;
   readonly last: Figures;
 }
 
-/** Why a service does not get more instances although its answers are too slow. */
+/** Why a service does not get more instances although its responses are too slow. */
 export type Obstacle = 'elsewhere' | 'limit' | undefined;
 
 export interface Choice {
@@ -45,16 +45,16 @@ export interface Choice {
 }
 
 /**
- * Chooses how many instances a service needs to answer in time. The demand is the processor time that its requests need,
- * counted where they arrive, so that a queue neither hides nor inflates it. How much of a core an instance may use is
- * learned from the goal.
+ * Autoscaling: chooses how many instances a service needs to meet its latency goal. The demand is the processor time
+ * that its requests need, counted where they arrive, so that a queue neither hides nor inflates it. The share of a core
+ * that an instance may use is learned from the goal.
  */
 export class Scaler {
   #usage = usageFirst;
   #learnedMs = Number.NEGATIVE_INFINITY;
   #shrunkMs = Number.NEGATIVE_INFINITY;
   readonly #beganMs: number;
-  /** What was needed in the last minutes. */
+  /** The needed numbers of instances in the last minutes. */
   #needs: { readonly atMs: number; readonly needed: number }[] = [];
 
   constructor(nowMs: number) {
@@ -79,7 +79,7 @@ export class Scaler {
     return { instances, requestsPerSecond, latencyMs, usage, usageMost: this.#usage, obstacle };
   }
 
-  /** Returns how many instances are added because answers are too slow. */
+  /** Returns how many instances are added because responses are too slow. */
   #learn(nowMs: number, isSlow: boolean, isEasy: boolean): number {
     if (nowMs - this.#learnedMs < learnMs) return 0;
     this.#learnedMs = nowMs;

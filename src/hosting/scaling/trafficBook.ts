@@ -1,6 +1,6 @@
 import type { HostReport, Traffic } from '../instance.ts';
 
-/** What was counted in some time, over all peers. */
+/** The traffic in some interval, over all peers. */
 export type Figures = Pick<Traffic, 'requests' | 'failures' | 'cpuMs' | 'latencies' | 'idleLatencies'>;
 
 export const noFigures: Figures = { requests: 0, failures: 0, cpuMs: 0, latencies: [], idleLatencies: [] };
@@ -10,7 +10,7 @@ interface Total {
   readonly figures: Figures;
 }
 
-/** Remembers for some minutes what the ingresses of all peers have counted for each release of each service. */
+/** Keeps the traffic of each release of each service for some minutes, summed over the ingresses of all peers. */
 export class TrafficBook {
   readonly #keptMs: number;
   /** The last counts of each peer, which begin again at 0 with its runner. */
@@ -36,7 +36,7 @@ export class TrafficBook {
         const source = `${peer} ${life} ${name}`;
         const before = this.#last.get(source);
         this.#last.set(source, { atMs: nowMs, figures });
-        // What was counted before the first look happened at an unknown time.
+        // The requests before the first report happened at an unknown time.
         if (before !== undefined || !isFirst) this.#add(name, difference(figures, before?.figures), nowMs);
       }
     }
@@ -56,7 +56,7 @@ export class TrafficBook {
     this.#totals.set(name, totals);
   }
 
-  /** What was counted for a release of a service since some time. */
+  /** Returns the traffic of a release of a service since a time. */
   since(app: string, service: string, release: number, sinceMs: number): Figures {
     const totals = this.#totals.get(nameOf(app, service, release));
     const last = totals?.at(-1);
@@ -86,7 +86,7 @@ export function added(a: Figures, b: Figures): Figures {
   return combined(a, b, (one, other) => one + other);
 }
 
-/** Counts that are lower than before began again. */
+/** Counters that are lower than before were reset. */
 function difference(now: Figures, before: Figures = noFigures): Figures {
   if (now.requests < before.requests || now.cpuMs < before.cpuMs) return now;
   return combined(now, before, (one, other) => one - other);

@@ -2,7 +2,7 @@ import { request } from 'node:https';
 import { Readable } from 'node:stream';
 import { trusting } from '../../security/index.ts';
 
-/** With what a program shows who it is to the peers of a system with TLS, and knows them. */
+/** The credentials of a client of a system with TLS, and the authority by which it verifies the peers. */
 export interface PeerLogin {
   readonly user: string;
   readonly password: string;

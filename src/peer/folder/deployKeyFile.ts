@@ -1,2 +1,2 @@
-/** The file with what commands on the machine of a peer need to deploy applications. */
+/** The file with the deploy key, for commands on the machine of a peer. */
 export const deployKeyFile = 'deploy.key';

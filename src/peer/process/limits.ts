@@ -111,17 +111,17 @@ export const auditShownMax = 500;
 export const auditEveryMs = 1_000;
 
 // Applications.
-/** How often a peer that has just started tries to read what programs need to deploy. */
+/** How often a peer that has just started tries to read the deploy key. */
 export const keyLookMs = 1_000;
 /** The runner is started again after this time. */
 export const runnerRestartMs = 1_000;
-/** The rest between two parts of the files of a release. */
+/** The pause between two parts of the archive of a release. */
 export const filesPauseMs = 20;
 /** Logs are searched for their last lines in pieces of this size, from their end. */
 export const logPieceBytes = 65_536;
 /** Files of a release that could not be fetched are fetched again after this time. */
 export const filesAgainMs = 5_000;
-/** How often the response to a build or a command says that the peer is still there. */
+/** The interval of heartbeats in the response to a build or a command. */
 export const heartbeatMs = 15_000;
 /** How often a peer reads the certificates of applications, and how often until it has done so once. */
 export const certificateLookMs = 5_000;
@@ -138,7 +138,7 @@ export const acmePollMs = 1_000;
 export const acmePollMsMax = 15_000;
 /** Maximum length of the stored reason of a failed order. */
 export const problemLengthMax = 500;
-/** After this time all peers know the answer to a challenge; it is kept for the second one. */
+/** After this time all peers know the response to a challenge. It is kept for the second time. */
 export const challengeSpreadMs = 7_000;
 export const challengeKeptMs = 600_000;
 /** Maximum size of a certificate with its key, of the secrets in one request, and of one piece of a command's input. */

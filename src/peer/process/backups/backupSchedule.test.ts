@@ -28,7 +28,7 @@ beforeEach(() => {
 
 afterEach(() => Promise.all(schedules.splice(0).map((schedule) => schedule.stop())));
 
-/** Starts a schedule as the peer with the duty has it, and collects what it tells. */
+/** Starts a schedule as on the manager, and collects its outcomes. */
 function begin(settings: Partial<BackupSettings>, status: BackupHost['status'] = () => peer.status()): unknown[] {
   const told: unknown[] = [];
   const tell = async (one: unknown): Promise<void> => void told.push(one);

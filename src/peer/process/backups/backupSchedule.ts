@@ -16,13 +16,13 @@ export interface RegularBackup {
   readonly keys: number;
   /** Bytes of keys and values. */
   readonly bytes: number;
-  /** Sentences about what is missing, or not safe yet. */
+  /** Sentences about missing or unsynced data. */
   readonly warnings: readonly string[];
 }
 
-/** What the schedule needs from its peer. */
+/** The interface by which the schedule reaches its peer. */
 export interface BackupHost {
-  /** What the policy says, if this peer has the duty to write the backups. */
+  /** Returns the backup settings of the policy if this peer is the manager. */
   settings(): Promise<BackupSettings | undefined>;
   status(): Promise<StatusReport>;
   /** Sends requests to other peers, which lead other cells. */
@@ -33,8 +33,8 @@ export interface BackupHost {
 }
 
 /**
- * Writes regular backups, one at a time. The names in the folder say when the last one began, so a peer that takes over
- * the duty continues the schedule.
+ * Writes regular backups, one at a time. The names in the folder say when the last one began, so a new manager
+ * continues the schedule.
  */
 export class BackupSchedule {
   readonly #host: BackupHost;
@@ -46,7 +46,7 @@ export class BackupSchedule {
   /** Why the folder could not be read last time. It is reported once. */
   #unreadable = '';
 
-  /** Looks every `lookMs` whether a backup is due. */
+  /** Checks every `intervalMs` whether a backup is due. */
   constructor(host: BackupHost, lookMs: number) {
     this.#host = host;
     void this.#run(lookMs);

@@ -4,7 +4,7 @@ import { backupLookMs, policyMsMax } from '../limits.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 import type { SystemPolicy } from '../records/systemPolicy.ts';
 
-/** Keeps the state of the regular backups at hand on every peer, so that the status needs no majority. */
+/** Caches the state of the regular backups on every peer, so that the status needs no majority. */
 export class BackupStatus {
   /** Undefined if the policy asks for none, or has not been read yet. */
   report: BackupReport | undefined;

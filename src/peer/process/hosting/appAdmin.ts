@@ -27,19 +27,19 @@ import { unreachable } from '../records/recordStore.ts';
 import type { AppStore } from './appStore.ts';
 import type { SecretSeal } from './secretSeal.ts';
 
-/** What an operator deploys. */
+/** The plan and the archive of a new release. */
 export interface Deployment {
   readonly plan: AppPlan;
   readonly packed: Uint8Array;
 }
 
-/** What came of a change. */
+/** The outcome of a change. */
 export interface Changed {
   /** A new release, which begins to replace the other one. */
   readonly release?: number;
   /** How many instances a service may have now. */
   readonly instances?: Count;
-  /** Those of the secrets just set that reach no service and no job. */
+  /** The secrets that were just set and reach no service and no job. */
   readonly unused?: readonly string[];
 }
 
@@ -49,24 +49,24 @@ const { subtle } = webcrypto;
 const idBytes = 4;
 const unknown = (name: string): string => `there is no application ${name}. selfman apps lists them`;
 
-/** What operators do with applications. */
+/** The operations of operators on applications. */
 export class AppAdmin {
   readonly #store: AppStore;
   readonly #seal: SecretSeal;
   readonly #changed: () => void;
 
-  /** `changed`: the peer looks at the applications at once. */
+  /** `changed` makes the peer reconcile the applications at once. */
   constructor(store: AppStore, seal: SecretSeal, changed: () => void) {
     this.#store = store;
     this.#seal = seal;
     this.#changed = changed;
   }
 
-  /** Stores the files, and then the release: what is decided about it finds them. Returns its number. */
+  /** Stores the files before the release, so that its instances find them. Returns its number. */
   async deploy(name: string, { plan, packed }: Deployment): Promise<Result<number, string>> {
     if (packed.length > releaseBytesMax)
       return failure(`the files are larger than ${releaseBytesMax / 1_048_576} MB when they are packed`);
-    // Beside the thread of the store.
+    // Hashes outside the thread of the store.
     const files = Buffer.from(await subtle.digest('SHA-256', packed)).toString('hex');
     const checked = await this.checkSecrets(name, plan);
     if (!checked.ok) return checked;
@@ -108,7 +108,7 @@ export class AppAdmin {
     return success(done.value!.rollout!.to);
   }
 
-  /** Back to an earlier release, with its files, settings and secrets. `rolledBackBy`: who asks for it. */
+  /** Returns to an earlier release, with its files, settings and secrets. `rolledBackBy`: the requester. */
   async rollback(name: string, to: number | undefined, rolledBackBy: string): Promise<Result<Changed, string>> {
     const done = await this.#store.change(name, (app) => {
       if (app === undefined) throw new Error(unknown(name));

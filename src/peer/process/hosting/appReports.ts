@@ -12,7 +12,7 @@ import {
 } from '../../../hosting/index.ts';
 import type { AppReport } from '../../../httpApi/index.ts';
 
-/** What is known of the applications, for people. */
+/** The records and figures from which the reports are made. */
 export interface Known {
   readonly apps: readonly App[];
   readonly placements: ReadonlyMap<string, AppPlacements>;

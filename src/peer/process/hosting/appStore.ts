@@ -73,7 +73,7 @@ export class AppStore {
     return done.ok ? done.value : done;
   }
 
-  /** Stores the packed files of a release in parts, with rests in which others are served. */
+  /** Stores the archive of a release in parts, with pauses in which other clients are served. */
   async saveFiles(hash: string, packed: Uint8Array): Promise<Result<undefined, string>> {
     for (let at = 0; at < packed.length; at += partBytes) {
       const part = String(at / partBytes).padStart(partDigits, '0');

@@ -29,10 +29,10 @@ const idle: RunnerReport = {
   ...{ ingress: '', relay: '', problem: '', freeBytes: 0, hasRoom: false, instances: [], traffic: [] },
 };
 
-/** What belongs to TLS in each order. */
+/** The TLS fields of each order. */
 type Secured = Pick<TaskOrder, 'certificates' | 'challenges' | 'admission' | 'authority'>;
 
-/** What the runner of a peer needs of it. */
+/** The settings of the runner, and the parts of its peer that it uses. */
 export interface HostRunnerInit {
   readonly settings: RunnerSettings;
   readonly seal: SecretSeal;
@@ -77,7 +77,7 @@ export class HostRunner implements Runner {
     this.#removeLeft();
   }
 
-  /** A peer that crashed leaves what it was building, and what it was deleting. */
+  /** Removes unfinished builds and deletions that a crash has left. */
   #removeLeft(): void {
     const { folder } = this.#init.settings;
     if (!existsSync(folder)) return;
@@ -157,7 +157,7 @@ export class HostRunner implements Runner {
     this.#archives.removeUnused(new Set([...this.#inUse.values(), ...others, ...(this.report.installing ?? [])]));
   }
 
-  /** What changes of the certificates that the ingress has, and of the peers that may reach it. */
+  /** Updates the certificates of the ingress, or the peers that may connect to it. */
   secure(changed: Partial<Secured>): void {
     this.#secured = { ...this.#secured, ...changed };
     if (this.#followed !== undefined) this.follow(this.#followed);

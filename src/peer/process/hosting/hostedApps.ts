@@ -58,13 +58,13 @@ export class HostedApps {
     return this.runner === undefined ? [] : this.#root.request(this.#root.apps.loops, {});
   }
 
-  /** Returns what this peer runs, and the jobs of all applications as it last read them. */
+  /** Returns the instances and traffic of this peer, and the jobs of all applications as it last read them. */
   async metrics(): Promise<Pick<RunnerReport, 'instances' | 'traffic'> & { readonly jobs: readonly JobStatus[] }> {
     if (this.runner === undefined) return { instances: [], traffic: [], jobs: [] };
     return { ...this.runner.report, jobs: await this.#root.request(this.#root.apps.jobs, {}) };
   }
 
-  /** All applications with what runs of them. */
+  /** Returns all applications with their instances. */
   async list(): Promise<Result<readonly AppReport[], string>> {
     const [apps, placements, hosts, figures] = await Promise.all([
       ...([this.#store.apps(), this.#store.placements(), this.#store.hosts()] as const),
@@ -97,7 +97,7 @@ export class HostedApps {
     }
   }
 
-  /** Whether the commands of an application can read what its peer can. */
+  /** Whether the commands of an application run without isolation. */
   async isOpen(name: string): Promise<boolean> {
     const found = await this.admin.commandFor(name, '');
     return found.ok && found.value.isolation === 'none';
@@ -115,7 +115,7 @@ export class HostedApps {
     }
   }
 
-  /** Returns why a program with this deploy key may change nothing; undefined if it may, as with passwords. */
+  /** Returns the error for a client without the deploy key; undefined if it has the key, or if there are passwords. */
   async refusalOf(key: string | undefined): Promise<{ readonly text: string; readonly status: 403 | 503 } | undefined> {
     if (this.#runtime.isSecured) return undefined;
     const known = this.#runtime.deployKey || (await this.#store.deployKey());

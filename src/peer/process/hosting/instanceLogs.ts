@@ -26,7 +26,7 @@ export class InstanceLogs {
     return lstatSync(file, { throwIfNoEntry: false })?.isFile() ? readFileSync(file) : undefined;
   }
 
-  /** Those of an application. `lines`: how many of the last lines of each are wanted. */
+  /** Lists the logs of an application. `lines`: the number of last lines that are wanted of each. */
   async list(app: string, lines: number): Promise<readonly LogReport[]> {
     const names = await readdir(this.#folder).catch(() => []);
     const ids = names.filter((name) => name.startsWith(`${app}.`)).map((name) => name.slice(app.length + 1));

@@ -20,7 +20,7 @@ export class ReleaseArchives {
     return existsSync(archive) ? archive : undefined;
   }
 
-  /** An archive is whole or missing. */
+  /** Stores an archive atomically. */
   async keep(hash: string, packed: Uint8Array): Promise<void> {
     for (const path of [dirname(this.#folder), this.#folder]) makePassage(path);
     const archive = this.#archiveOf(hash);
@@ -36,7 +36,7 @@ export class ReleaseArchives {
     for (const name of names) if (old.some((hash) => name.startsWith(hash))) void remove(join(this.#folder, name));
   }
 
-  /** What has no archive any more is the oldest. */
+  /** Returns when the archive was fetched; 0 if it is missing, so that it counts as the oldest. */
   #fetchedMs(hash: string): number {
     return statSync(this.#archiveOf(hash), { throwIfNoEntry: false })?.mtimeMs ?? 0;
   }

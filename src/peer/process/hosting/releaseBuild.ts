@@ -7,7 +7,7 @@ import type { Deployment } from './appAdmin.ts';
 import type { HostRunner } from './hostRunner.ts';
 import type { Client } from './runnerProcess.ts';
 
-/** Builds run in folders whose names begin so. They are left if the peer ends meanwhile. */
+/** The prefix of the folders of builds. They remain if the peer ends during a build. */
 export const buildName = 'build-';
 
 /** A deployment whose files are built first. */
@@ -18,8 +18,8 @@ export interface Build extends Deployment {
 }
 
 /**
- * Builds an application once, so that all its instances have the same files: installs its packages, runs its command, and
- * packs what is there then. Throws with the reason if that fails. `folder`: that for applications.
+ * Builds an application once, so that all its instances have the same files: installs its packages, runs its command,
+ * and packs the result. Throws with the reason if that fails. `folder`: the folder for applications.
  */
 export async function buildRelease(
   runner: HostRunner,

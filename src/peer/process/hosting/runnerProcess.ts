@@ -17,7 +17,7 @@ const nothing: RunnerReport = {
   ...{ ingress: '', relay: '', problem: '', freeBytes: 0, hasRoom: false, instances: [], traffic: [] },
 };
 
-/** Who wants the output of a command. */
+/** The receiver of a command's output. */
 export interface Client {
   /** Resolves when the client has received the output. No more is read before. */
   readonly print: (output: Output) => Promise<void>;
@@ -125,7 +125,7 @@ export class RunnerProcess {
     const output = { bytes: Buffer.from('The runner ended.\n').toString('base64'), isError: true };
     for (const [id, told] of this.#commands) told({ kind: 'command', id, output, code: 1 });
     if (this.#isOver) return;
-    // One that ends again and again before it has begun is named once.
+    // A runner that keeps failing at its start is reported once.
     if (this.#report !== nothing || !this.#hasFailed)
       this.#warn(`the process that runs them ended (${how}), and starts again`);
     this.#hasFailed = true;

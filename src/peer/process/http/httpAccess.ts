@@ -9,7 +9,7 @@ import { keyOfText } from './keyText.ts';
 
 type Accessed = Context<{ Variables: { rights: Rights | undefined } }>;
 
-/** Whether the user of a request is an administrator. In a system without passwords everybody is. */
+/** Whether the user of a request is an administrator. In a system without passwords every client is. */
 export function isAdmin(context: Context): boolean {
   return (context as Accessed).get('rights')?.mayDo('admin') ?? true;
 }
@@ -77,13 +77,15 @@ function isRead(method: string): boolean {
   return method === 'GET' || method === 'HEAD';
 }
 
-/** What the audit trail says about a request. Its other parameters may contain keys. */
+/**
+ * Returns the text of a request for the audit trail. Its other parameters are left out, because they may contain keys.
+ */
 function deedOf({ req }: Context): string {
   const peer = req.query('peer');
   return `${req.method} ${req.path}${peer === undefined ? '' : ` ${peer}`}`;
 }
 
-/** Returns who sent a request, for a sentence: its user, or without passwords its address. */
+/** Returns the sender of a request, for a sentence: its user, or without passwords its address. */
 export function requesterOf(context: Context): string {
   const isChecked = (context as Accessed).get('rights') !== undefined;
   return isChecked ? `user ${loginIn(context.req.header('authorization'))?.name}` : `an operator at ${hostOf(context)}`;

@@ -4,8 +4,8 @@ import type { DeployLine } from '../../../httpApi/index.ts';
 import { heartbeatMs } from '../limits.ts';
 
 /**
- * Returns a response that arrives line by line while `act` runs. What its client does not take waits where it began.
- * Clients and proxies close a silent connection, so an empty text is sent every `intervalMs`.
+ * Returns a response that arrives line by line while `act` runs. A slow client makes `say` wait. Clients and proxies
+ * close a silent connection, so an empty text is sent every `intervalMs`.
  */
 export function lines(
   context: Context,

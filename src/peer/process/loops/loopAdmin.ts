@@ -18,7 +18,7 @@ import { decisionsPageMax, decisionsReadMax } from '../limits.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 import { loadsIn } from './loadLines.ts';
 
-/** Which decisions are wanted: those about a cell or a peer, or of one loop. */
+/** Selects decisions: those about a cell or a peer, or those of one loop. */
 export interface DecisionQuery {
   readonly subject?: string | undefined;
   readonly loop?: string | undefined;

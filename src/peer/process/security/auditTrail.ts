@@ -9,8 +9,8 @@ import type { RecordStore } from '../records/recordStore.ts';
 const { auditEvents, auditCount } = systemRecords;
 
 /**
- * Remembers who did what: wrong passwords, machines that joined, and changes of users and of the system. The entries are
- * records of the system, and lines in the log of the peer that saw it.
+ * Records failed logins, machines that joined, and changes of users and of the system. Each event is a record of the
+ * system, and a line in the log of the peer that saw it.
  */
 export class AuditTrail {
   readonly #records: RecordStore;
@@ -26,7 +26,7 @@ export class AuditTrail {
     this.#timer = setInterval(() => void this.#write(), auditEveryMs).unref();
   }
 
-  /** The same deed within a second becomes one entry. If very many wait, new ones are only in the log. */
+  /** Equal events within a second become one entry. If very many wait, new ones are only in the log. */
   note(deed: AuditEvent): void {
     const name = JSON.stringify(deed);
     const known = this.#waiting.get(name);
@@ -60,7 +60,7 @@ export class AuditTrail {
       }
       tx.put(auditCount, number);
     });
-    // They are tried again, behind what was reported meanwhile.
+    // They are retried with the next batch.
     if (!written.ok) this.#waiting = new Map([...entries, ...this.#waiting].slice(0, auditWaitingMax));
   }
 }

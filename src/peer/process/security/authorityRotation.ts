@@ -15,7 +15,7 @@ import type { RecordStore } from '../records/recordStore.ts';
 import { isPresent, type PeerRecord, type PeerSnapshot } from './peerRecords.ts';
 import { isBehind } from './peerRegister.ts';
 
-/** What a rotation needs of its peer. */
+/** The interface by which a rotation reaches its peer. */
 export interface RotationHost {
   readonly credential: PeerCredential;
   readonly name: string;
@@ -58,13 +58,13 @@ export class AuthorityRotation {
     return done.value === undefined ? success(undefined) : failure(done.value);
   }
 
-  /** Does what is left of a rotation. `alive`: the names of the peers that run. */
+  /** Continues an unfinished rotation. `alive`: the names of the peers that run. */
   async reconcile(snapshot: PeerSnapshot, alive: readonly string[]): Promise<void> {
     const { current, peers } = snapshot;
     const { credential, name } = this.#host;
     if (current === undefined || idOfAuthority(credential.keys.authority) !== current.id) return;
     const { waitingFor } = reportOf(snapshot, alive);
-    // One peer is enough. If two take themselves for it, their transactions do the same.
+    // One peer is enough. If two both do it, their transactions have the same effect.
     if (alive.filter((one) => !waitingFor.includes(one)).sort()[0] !== name) return;
     for (const [key, peer] of peers) if (needsEnvelope(peer, current.id)) await this.#send(key, current.id);
     if (current.isResealed || waitingFor.length > 0) return;

@@ -69,7 +69,7 @@ test.each(Array.from({ length: 12 }, (_, i) => i + 1))(
     const winner = joined[0] ? 'aa' : 'bb';
     expect(await settled(system, join(second!, winner))).toBe(true);
     expect(await settled(system, join(first!, winner === 'aa' ? 'bb' : 'aa'))).toBe(false);
-    // Anybody can name the key of the winner.
+    // Any client can name the key of the winner.
     const named = await settled(system, first!.redeem({ id, secret, key: winner, isProven: false }));
     expect(named).toEqual({ ok: false, error: expect.stringContaining('This invitation was used') });
   },

@@ -42,7 +42,7 @@ export class InvitationDesk {
     this.#contacts = contacts;
   }
 
-  /** The text that the new machine needs. */
+  /** Returns the line that the new machine needs. */
   async invite(): Promise<Result<string, string>> {
     const invitation = newInvitation(authorityHashOf(this.#credential.keys.authority), await this.#contacts());
     const record = { secretHash: hashOf(invitation.secret) };
@@ -56,7 +56,7 @@ export class InvitationDesk {
       const record = await tx.get(invitations.at(id));
       if (record === undefined || record.secretHash !== hashOf(secret) || (record.usedBy ?? key) !== key) return false;
       const peer = await tx.get(peers.at(key));
-      // Anybody can name the key of a peer.
+      // Any client can name the key of a peer.
       if (peer !== undefined && !(isProven && isPresent(peer))) return false;
       if (record.usedBy !== undefined) return isProven;
       tx.put(invitations.at(id), { ...record, usedBy: key }, { expiresAfterMs: invitationMs });

@@ -55,7 +55,7 @@ function firstAuthorities({ authority }: CheckedOptions): Result<Authorities, st
   );
 }
 
-/** What an expelled peer says before it exits. */
+/** Returns the message of an expelled peer before it exits. */
 export function expelledText(data: string): string {
   return (
     'This peer was removed from its system with selfman expel, and cannot start or recover a cell any more. ' +
@@ -63,7 +63,7 @@ export function expelledText(data: string): string {
   );
 }
 
-/** What to do about a folder of a system with TLS whose keys are missing. */
+/** Returns advice for a folder of a system with TLS whose keys are missing. */
 export function lostKeys(data: string): string {
   return (
     `${data}/${keyFileName} is missing. Put it back. Or run selfman invite on another peer, and here the line that it prints, ` +

@@ -54,7 +54,7 @@ export function isExposed({ current, peers }: PeerSnapshot): boolean {
   return [...peers.values()].some((peer) => !isPresent(peer) && peer.exposed === current?.id);
 }
 
-/** `isBehind`: this peer does not have the current authority yet, so it cannot tell who has. */
+/** `isBehind`: this peer does not have the current authority yet, so it cannot tell which peers have it. */
 export function admissionOf(snapshot: PeerSnapshot, isBehind: boolean): Admission {
   const keysOf = (wanted: boolean): string[] =>
     [...snapshot.peers].filter(([, peer]) => isPresent(peer) === wanted).map(([key]) => key);

@@ -14,7 +14,7 @@ import {
 import type { RecordStore } from '../records/recordStore.ts';
 import { admissionOf, invitedPeer, isPresent, type PeerSnapshot, readPeers } from './peerRecords.ts';
 
-/** What the register needs of its peer. */
+/** The interface by which the register reaches its peer. */
 export interface RegisterHost {
   readonly credential: PeerCredential;
   readonly name: string;
@@ -30,7 +30,7 @@ export interface RegisterHost {
   onJoined(): void;
 }
 
-/** Knows the peers of the system by their keys. Those that were expelled are refused, whatever certificate they show. */
+/** Knows the peers of the system by their keys. Expelled ones are refused, whatever certificate they show. */
 export class PeerRegister {
   readonly #records: RecordStore;
   readonly #host: RegisterHost;

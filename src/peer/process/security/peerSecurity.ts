@@ -40,7 +40,7 @@ import { PeerRegister } from './peerRegister.ts';
 import { resealRecords } from './resealing.ts';
 import { makeUserDirectory, UserRecords } from './userRecords.ts';
 
-/** What the security of a peer needs of it, once it runs. */
+/** The interface by which these services reach their running peer. */
 export interface SecurityHost {
   readonly name: string;
   /** Its address for other peers. */
@@ -65,7 +65,7 @@ interface Services {
   readonly timer: NodeJS.Timeout;
 }
 
-/** How a peer of a system with TLS proves who it is, and whom it lets in. */
+/** The credentials of a peer of a system with TLS, and its admission of peers and users. */
 export class PeerSecurity {
   readonly credential: PeerCredential;
   readonly directory: UserDirectory;
@@ -166,7 +166,7 @@ export class PeerSecurity {
     return known.ok ? success(reportOf(known.value, (await host.membership()).alive)) : known;
   }
 
-  /** Seals with the current authority what earlier ones have sealed. Resolves with the number of changed records. */
+  /** Seals all values again with the current authority. Resolves with the number of changed records. */
   async reseal(): Promise<Result<number, string>> {
     if (this.credential.keys.retired === undefined) return success(0);
     return resealRecords(this.services.host.records, new SecretSeal(this.credential));

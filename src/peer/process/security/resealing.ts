@@ -7,7 +7,7 @@ import type { RecordStore } from '../records/recordStore.ts';
 /** Records with sealed values: secrets of applications and of their releases, keys of domains, the ACME account. */
 const prefixes = [systemRecords.apps.prefix, systemRecords.certificates.prefix, systemRecords.acmeAccount.name];
 
-/** Seals again what an earlier authority has sealed, a record at a time. Resolves with the number of changed records. */
+/** Seals values of earlier authorities again, one record at a time. Resolves with the number of changed records. */
 export async function resealRecords(records: RecordStore, seal: SecretSeal): Promise<Result<number, string>> {
   const texts = records.byName(text);
   let changed = 0;

@@ -12,7 +12,7 @@ export function makeUserDirectory(keys: PeerKeys, signer: IdSigner): UserDirecto
   return new UserDirectory(hash, { name: localUser, passwords: [hash(localPassword(keys))], ...rights }, signer);
 }
 
-/** Keeps the directory of this peer as the records of the system are. */
+/** Keeps the user directory of this peer in sync with the records. */
 export class UserRecords {
   readonly #users: UserDirectory;
   readonly #records: RecordStore;

@@ -6,7 +6,7 @@ import type { CheckedOptions } from '../options.ts';
 /** A running peer. Its addresses are those that it tells others, and are empty for servers that it has not. */
 type Announced = Pick<FolderNote, 'name' | 'address' | 'redis' | 'http'> & { readonly isSecured: boolean };
 
-/** What a peer writes to its folder, for commands on its machine and for its next start. */
+/** Returns the note that a peer writes to its folder, for commands on its machine and for its next start. */
 export function folderNote(
   options: CheckedOptions,
   { name, address, redis, http, isSecured }: Announced,

@@ -62,7 +62,7 @@ export async function metricsOf(
   return { type: registry.contentType, text: await registry.metrics() };
 }
 
-/** What this peer runs for applications. Requests count at the peer whose instance has answered them. */
+/** Adds the instances of this peer. Requests count at the peer whose instance has handled them. */
 function addApps(registry: Registry, { instances, traffic }: Pick<RunnerReport, 'instances' | 'traffic'>): void {
   if (instances.length + traffic.length === 0) return;
   const running = new Gauge({

@@ -36,7 +36,7 @@ axios.interceptors.response.use(
   },
 );
 
-/** Orders a certificate by ACME. `publish` resolves when all peers answer a challenge. Both results are PEM. */
+/** Orders a certificate by ACME. `publish` resolves when all peers respond to a challenge. Both results are PEM. */
 export async function orderCertificate(
   account: AcmeAccount,
   domain: string,

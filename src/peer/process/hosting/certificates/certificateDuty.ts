@@ -8,7 +8,7 @@ import { type OrderFailure, orderCertificate } from './acmeOrder.ts';
 import type { AcmeAccount, CertificateRecords } from './certificateRecords.ts';
 import { type FailedOrders, withFailure } from './renewal.ts';
 
-/** What the duty needs of its peer. */
+/** The interface by which the controller reaches its peer. */
 export interface CertificateHost {
   readonly records: CertificateRecords;
   readonly log: Log;
@@ -48,7 +48,7 @@ export class CertificateDuty {
     this.#timer = setTimeout(onTimeout, this.#hasRead ? certificateLookMs : certificateFirstLookMs).unref();
   }
 
-  /** While the store is unreachable the ingress keeps what it has, and nothing is ordered. */
+  /** While the store is unreachable the ingress keeps its certificates, and nothing is ordered. */
   async look(): Promise<void> {
     const { records, use, manage } = this.#host;
     const [certificates, challenges] = await Promise.all([records.forIngress(), records.challenges()]);

@@ -134,7 +134,7 @@ export class CertificateRecords {
     return stored.ok ? success(undefined) : stored;
   }
 
-  /** What every ingress answers to the certificate authority, by the names that this asks for. */
+  /** Returns the responses to the pending ACME challenges, by token. */
   async challenges(): Promise<Readonly<Record<string, string>> | undefined> {
     const found = await this.#records.list(challenges);
     return found.ok ? Object.fromEntries(found.value) : undefined;
