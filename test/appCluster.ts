@@ -1,4 +1,4 @@
-import { AppDuty, type Change } from '../src/hosting/appDuty.ts';
+import { AppController, type Change } from '../src/hosting/appController.ts';
 import {
   type Allowance,
   type App,
@@ -10,7 +10,7 @@ import {
 } from '../src/hosting/index.ts';
 import type { Host, Traffic } from '../src/hosting/instance.ts';
 import { orderFor, type PlacedApp } from '../src/hosting/order.ts';
-import { TrafficBook } from '../src/hosting/scaling/trafficBook.ts';
+import { TrafficHistory } from '../src/hosting/scaling/trafficHistory.ts';
 import { type Behaviour, SimulatedRunner } from '../src/simulator/apps/simulatedRunner.ts';
 import { Stage } from '../src/simulator/apps/stage.ts';
 
@@ -36,8 +36,8 @@ export class AppCluster {
   readonly #silent = new Set<string>();
   readonly #suspected = new Set<string>();
   readonly #events: { readonly atMs: number; readonly run: () => void }[] = [];
-  readonly #book = new TrafficBook(300_000);
-  #duty = new AppDuty(this.nowMs, this.#book);
+  readonly #book = new TrafficHistory(300_000);
+  #duty = new AppController(this.nowMs, this.#book);
   readonly #behaviour: Behaviour;
 
   constructor(peers: string, behaviour: Partial<Behaviour> = {}) {
@@ -84,7 +84,7 @@ export class AppCluster {
 
   /** Another peer becomes the manager. */
   takeOver(): void {
-    this.#duty = new AppDuty(this.nowMs, this.#book);
+    this.#duty = new AppController(this.nowMs, this.#book);
   }
 
   deploy(plan: Partial<AppPlan> = {}): void {
@@ -118,7 +118,7 @@ export class AppCluster {
     const apps: PlacedApp[] = [{ app: this.app, placed: this.placed }];
     this.#book.learn(hosts, nowMs);
     const may = { mayPlace: true, mayScale: true, isWhole: true, allowed: this.allowed };
-    const changes = this.#duty.look({
+    const changes = this.#duty.reconcile({
       nowMs,
       apps,
       hosts,

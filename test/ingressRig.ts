@@ -72,7 +72,7 @@ export class Instance implements Backend {
 }
 
 export const route: Route = {
-  ...{ app: 'shop', service: 'web', path: '/', domains: [], release: 1, trial: 0, trialShare: 0, others: [] },
+  ...{ app: 'shop', service: 'web', path: '/', domains: [], release: 1, canary: 0, canaryShare: 0, others: [] },
 };
 
 interface PlaceOptions {

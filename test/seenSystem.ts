@@ -1,9 +1,9 @@
 import { defaultSettings, type Settings } from '../src/autopilot/index.ts';
 import type { PeerLoad } from '../src/autopilot/peerLoads.ts';
-import type { CellSight, Memory, PeerSight, Sight } from '../src/autopilot/sight.ts';
+import type { CellSnapshot, Memory, PeerSnapshot, Snapshot } from '../src/autopilot/snapshot.ts';
 
 const calm: Memory = {
-  highLooks: 3,
+  highTicks: 3,
   busyCells: new Set(),
   avoidedUntilMs: new Map(),
   returnsUntilMs: new Map(),
@@ -32,7 +32,7 @@ const idle: PeerLoad = {
 };
 
 /** A peer with that load, as a share of a core, on a machine of its own. */
-export function seenPeer(id: string, load: number | Partial<PeerLoad>, more: Partial<PeerSight> = {}): PeerSight {
+export function seenPeer(id: string, load: number | Partial<PeerLoad>, more: Partial<PeerSnapshot> = {}): PeerSnapshot {
   const given = typeof load === 'number' ? { slow: load, fast: load } : load;
   const past = {
     awayAgoMs: Number.POSITIVE_INFINITY,
@@ -44,7 +44,7 @@ export function seenPeer(id: string, load: number | Partial<PeerLoad>, more: Par
 }
 
 /** A cell that the looking peer leads, with that load on it. */
-export function seenCell(cell: string, members: string, load: number, more: Partial<CellSight> = {}): CellSight {
+export function seenCell(cell: string, members: string, load: number, more: Partial<CellSnapshot> = {}): CellSnapshot {
   const about = {
     cell,
     from: cell,
@@ -60,12 +60,12 @@ export function seenCell(cell: string, members: string, load: number, more: Part
 
 /** What the first peer sees. */
 export function seen(
-  peers: readonly PeerSight[],
-  cells: readonly CellSight[],
+  peers: readonly PeerSnapshot[],
+  cells: readonly CellSnapshot[],
   more: { readonly memory?: Partial<Memory>; readonly settings?: Partial<Settings> } & Partial<
-    Pick<Sight, 'duty' | 'ports'>
+    Pick<Snapshot, 'manager' | 'ports'>
   > = {},
-): Sight {
+): Snapshot {
   const [self] = peers;
   return {
     nowMs: 10_000_000,
@@ -77,7 +77,7 @@ export function seen(
     allCells: cells.length,
     settings: { ...defaultSettings, ...more.settings },
     memory: { ...calm, ...more.memory },
-    duty: more.duty,
+    manager: more.manager,
     ports: more.ports ?? { wrongLogins: new Map(), admitted: new Map() },
   };
 }

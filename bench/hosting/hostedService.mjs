@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { Random } from '../../dist/base/index.js';
-import { AppDuty } from '../../dist/hosting/appDuty.js';
+import { AppDuty } from '../../dist/hosting/appController.js';
 import {
   bucketOf,
   latencyBuckets,
@@ -12,7 +12,7 @@ import {
   withRelease,
 } from '../../dist/hosting/index.js';
 import { orderFor } from '../../dist/hosting/order.js';
-import { TrafficBook } from '../../dist/hosting/scaling/trafficBook.js';
+import { TrafficBook } from '../../dist/hosting/scaling/trafficHistory.js';
 import { SimulatedRunner } from '../../dist/simulator/apps/simulatedRunner.js';
 import { Stage } from '../../dist/simulator/apps/stage.js';
 

@@ -53,8 +53,8 @@ export class Actuator {
     }
   }
 
-  #arrange(at: Key, wish: AdminRequest, timeoutMs: number, ended: Ended): void {
-    this.#host.call({ kind: 'arrange', at, wish }, timeoutMs, (answer) => ended(failureIn(answer)));
+  #arrange(at: Key, request: AdminRequest, timeoutMs: number, ended: Ended): void {
+    this.#host.call({ kind: 'arrange', at, wish: request }, timeoutMs, (answer) => ended(failureIn(answer)));
   }
 
   #split(cell: string, isForLoad: boolean, ended: Ended): void {

@@ -9,30 +9,30 @@ import type { Address, Incoming, Meter, World } from '../world/index.ts';
 import { type Action, cellOf } from './action.ts';
 import { Actuator } from './actuator.ts';
 import { Consent } from './consent.ts';
-import { Duty } from './duty.ts';
 import { effectOf } from './effect.ts';
 import { whyNot } from './explanation.ts';
 import { Governor, type Rules } from './governor.ts';
 import { hourId, lineOfMinute, minuteOf } from './history/minute.ts';
 import {
   cellsPerMinute,
-  dutyMs,
   effectMs,
   failedRestMs,
-  firstLookMs,
   firstPolicyMs,
+  firstTickMs,
   goesOnMs,
-  lookMs,
+  managerTickMs,
   minuteMs,
   minutesKeptMs,
   notAgainMs,
   policyMs,
   returnRestMs,
   splitEffectMs,
+  tickMs,
 } from './limits.ts';
-import { decide, type Loop, restraintOf, type Wish } from './loop.ts';
+import { decide, type Loop, type Proposal, restraintOf } from './loop.ts';
 import { checkLoops, loops } from './loops/index.ts';
 import { nameOfAction } from './loops/rules.ts';
+import { ManagerController } from './managerController.ts';
 import { type AutopilotMessage, autopilotProtocol } from './messages.ts';
 import { loadHint, type PeerLoad, publishEveryMs } from './peerLoads.ts';
 import type { Settings } from './policy/settings.ts';
@@ -42,8 +42,8 @@ import type { Reason } from './reasons.ts';
 import { DecisionLog, type OpenDecision } from './records/decisionLog.ts';
 import { RepairRecorder } from './records/repairRecorder.ts';
 import { addRestriction, restrictedAs } from './records/restrictions.ts';
-import { Senses } from './senses.ts';
-import { cellIn, peerIn, type Sight } from './sight.ts';
+import { Sensors } from './sensors.ts';
+import { cellIn, peerIn, type Snapshot } from './snapshot.ts';
 
 export interface AutopilotInit {
   readonly world: World;
@@ -83,7 +83,7 @@ export const Autopilot = component('autopilot', {
 });
 
 interface LoopCounters {
-  looks: number;
+  ticks: number;
   actions: number;
   held: ReadonlyMap<Reason, number>;
 }
@@ -95,8 +95,8 @@ class AutopilotPeer {
   readonly #users: RecordClient;
   readonly #log: DecisionLog;
   readonly #governor: Governor;
-  readonly #duty: Duty;
-  readonly #senses: Senses;
+  readonly #manager: ManagerController;
+  readonly #sensors: Sensors;
   readonly #consent: Consent;
   readonly #actuator: Actuator;
   readonly #counters = new Map<string, LoopCounters>();
@@ -111,7 +111,7 @@ class AutopilotPeer {
   readonly #withoutData = new PeersWithoutData();
   #movedMs = Number.NEGATIVE_INFINITY;
   #view: View | undefined;
-  #sight: Sight | undefined;
+  #snapshot: Snapshot | undefined;
   #replicas: readonly CellReport[] = [];
   #published: PeerLoad | undefined;
   #publishedMs = Number.NEGATIVE_INFINITY;
@@ -132,8 +132,8 @@ class AutopilotPeer {
     this.#log = new DecisionLog(this.#records, nameOfPeer(self), wallMs);
     this.#governor = new Governor(this.#records, init.options);
     this.#governed = governedBy(this.#governor.rules);
-    this.#duty = new Duty(this.#records, self, wallMs);
-    this.#senses = new Senses(world.clock, init.meter, init.cells, init.calls);
+    this.#manager = new ManagerController(this.#records, self, wallMs);
+    this.#sensors = new Sensors(world.clock, init.meter, init.cells, init.calls);
     this.#consent = new Consent({
       send: (to, message) => network.emit.send({ to, message }),
       after: (delayMs, run) => this.#after(delayMs, run),
@@ -159,10 +159,10 @@ class AutopilotPeer {
   }
 
   #start(): void {
-    this.#every(lookMs, firstLookMs, () => this.#look());
+    this.#every(tickMs, firstTickMs, () => this.#tick());
     this.#every(policyMs, policyMs, () => this.#govern());
     this.#governFirst();
-    this.#every(dutyMs, dutyMs, () => this.#duty.look(ledRecordCell(this.#replicas) !== undefined));
+    this.#every(managerTickMs, managerTickMs, () => this.#manager.tick(ledRecordCell(this.#replicas) !== undefined));
     this.#every(minuteMs, minuteMs, () => this.#keepMinute());
   }
 
@@ -182,15 +182,15 @@ class AutopilotPeer {
   #onView(view: View): void {
     this.#view = view;
     const known = new Set(view.peers.map(({ id }) => id));
-    this.#senses.history.onView(view, this.#init.world.clock.monotonicMs());
+    this.#sensors.history.onView(view, this.#init.world.clock.monotonicMs());
     this.#withoutData.removeStrangers((peer) => known.has(peer));
-    for (const topic of this.#senses.loads.removeStrangers((peer) => known.has(peer))) {
+    for (const topic of this.#sensors.loads.removeStrangers((peer) => known.has(peer))) {
       this.#ports.requires.membership.emit.forget({ topic });
     }
   }
 
   #onHint(fact: Fact): void {
-    this.#senses.loads.learn(fact, this.#init.world.clock.monotonicMs());
+    this.#sensors.loads.learn(fact, this.#init.world.clock.monotonicMs());
     this.#withoutData.learn(fact);
   }
 
@@ -227,25 +227,25 @@ class AutopilotPeer {
     this.#ports.requires.status.emit.govern(settings);
   }
 
-  #look(): void {
+  #tick(): void {
     if (!this.#init.hasJoined()) return;
     this.#ports.requires.status.emit.ask({ reply: this.#ports.ref((replicas) => this.#decide(replicas)) });
   }
 
   #decide(replicas: readonly CellReport[]): void {
     this.#replicas = replicas;
-    const own = this.#senses.measure(replicas);
+    const own = this.#sensors.measure(replicas);
     if (own === undefined || this.#view === undefined) return;
     this.#publish(own, this.#view.peers.length);
     const holders = new Set(this.#withoutData.leaveOut(this.#view).peers);
     const peers = this.#view.peers.filter((peer) => holders.has(peer) || peer.id === this.#init.self);
-    const sight = this.#see(own, { ...this.#view, peers }, replicas);
-    this.#sight = sight;
+    const snapshot = this.#see(own, { ...this.#view, peers }, replicas);
+    this.#snapshot = snapshot;
     if (!this.#governor.isInformed) return;
-    for (const loop of loops) this.#run(loop, sight);
+    for (const loop of loops) this.#run(loop, snapshot);
   }
 
-  #see(own: PeerLoad, view: View, replicas: readonly CellReport[]): Sight {
+  #see(own: PeerLoad, view: View, replicas: readonly CellReport[]): Snapshot {
     const { settings, held, isInherited, orders } = this.#governor.rules;
     const { clock } = this.#init.world;
     const nowMs = clock.monotonicMs();
@@ -264,8 +264,8 @@ class AutopilotPeer {
       demoted: new Set(Object.entries(orders.demoted).flatMap(([name, untilMs]) => (now < untilMs ? [name] : []))),
       loadBorders: this.#loadBorders,
     };
-    const more = { duty: this.#duty.sight(orders), ports: this.#init.protection.take() };
-    return this.#senses.sight(view, own, replicas, settings, remembered, more);
+    const more = { manager: this.#manager.snapshot(orders), ports: this.#init.protection.take() };
+    return this.#sensors.snapshot(view, own, replicas, settings, remembered, more);
   }
 
   /**
@@ -273,11 +273,11 @@ class AutopilotPeer {
    */
   #keepMinute(): void {
     const atMs = this.#init.world.clock.wallMs();
-    const isDue = atMs - this.#keptMs >= (minuteMs * (this.#sight?.allCells ?? 0)) / cellsPerMinute;
-    if (this.#sight === undefined || this.#published === undefined || !isDue) return;
+    const isDue = atMs - this.#keptMs >= (minuteMs * (this.#snapshot?.allCells ?? 0)) / cellsPerMinute;
+    if (this.#snapshot === undefined || this.#published === undefined || !isDue) return;
     this.#keptMs = atMs;
     const record = systemRecords.loads.at(hourId(atMs) + this.#init.self);
-    const value = bytesOfText(lineOfMinute(minuteOf(this.#sight, this.#published, atMs)));
+    const value = bytesOfText(lineOfMinute(minuteOf(this.#snapshot, this.#published, atMs)));
     const expiry = { kind: 'after', afterMs: minutesKeptMs } as const;
     const begin = { ...putOf(record, ''), when: { kind: 'absent' }, expiry } as const;
     this.#records.commit([], [begin, { kind: 'append', key: record.key, value }], () => undefined);
@@ -291,35 +291,35 @@ class AutopilotPeer {
     const { self } = this.#init;
     this.#published = own;
     this.#publishedMs = nowMs;
-    this.#ports.requires.membership.emit.publish(loadHint(self, this.#senses.loads.versionOf(self) + 1, own));
+    this.#ports.requires.membership.emit.publish(loadHint(self, this.#sensors.loads.versionOf(self) + 1, own));
   }
 
-  #run(loop: Loop, sight: Sight): void {
+  #run(loop: Loop, snapshot: Snapshot): void {
     const counters = this.#countersOf(loop);
-    counters.looks++;
-    const restraint = restraintOf(loop, sight);
+    counters.ticks++;
+    const restraint = restraintOf(loop, snapshot);
     if (loop.name === 'login' || loop.name === 'turns') this.#init.protection.allow(loop.name, restraint === undefined);
     if (restraint?.reason === 'off' || restraint?.reason === 'held' || this.#underWay.has(loop.does)) return;
-    const { wish, held } = decide(loop, sight);
+    const { proposal, held } = decide(loop, snapshot);
     counters.held = held;
-    if (wish === undefined) return;
-    if (restraint !== undefined) return this.#advise(loop, wish);
+    if (proposal === undefined) return;
+    if (restraint !== undefined) return this.#advise(loop, proposal);
     counters.actions++;
-    this.#begin(loop, wish, sight);
+    this.#begin(loop, proposal, snapshot);
   }
 
   /** Records the action as advice. The same advice is given once a day. */
-  #advise(loop: Loop, wish: Wish): void {
-    const name = nameOfAction(wish.action);
+  #advise(loop: Loop, proposal: Proposal): void {
+    const name = nameOfAction(proposal.action);
     const nowMs = this.#init.world.clock.monotonicMs();
     if (nowMs < (this.#advisedUntilMs.get(name) ?? 0)) return;
     remember(this.#advisedUntilMs, name, nowMs);
-    this.#log.begin(loop, wish, 'advice', () => undefined);
+    this.#log.begin(loop, proposal, 'advice', () => undefined);
   }
 
   /** Asks the peer that takes over, if there is one, writes the record, and acts. */
-  #begin(loop: Loop, wish: Wish, sight: Sight): void {
-    const { action } = wish;
+  #begin(loop: Loop, proposal: Proposal, snapshot: Snapshot): void {
+    const { action } = proposal;
     const cell = cellOf(action);
     this.#underWay.add(loop.does);
     if (cell !== undefined) this.#busyCells.add(cell);
@@ -329,19 +329,19 @@ class AutopilotPeer {
     };
     const act = (isAgreed: boolean): void => {
       if (!isAgreed) return end();
-      this.#log.begin(loop, wish, 'begun', (open) => {
+      this.#log.begin(loop, proposal, 'begun', (open) => {
         // Healing does not wait for the record, which may need the very cell that is to be healed.
         if (open === undefined && loop.axis !== 'heal') return end();
-        this.#perform(loop, wish, open, sight, end);
+        this.#perform(loop, proposal, open, snapshot, end);
       });
     };
     if (action.kind !== 'lead' && action.kind !== 'move') return act(true);
-    const load = cellIn(sight, action.cell)?.load.slow ?? 0;
-    this.#consent.ask(action, load, peerIn(sight, action.to)?.load?.slow ?? 0, act);
+    const load = cellIn(snapshot, action.cell)?.load.slow ?? 0;
+    this.#consent.ask(action, load, peerIn(snapshot, action.to)?.load?.slow ?? 0, act);
   }
 
-  #perform(loop: Loop, wish: Wish, open: OpenDecision | undefined, sight: Sight, end: () => void): void {
-    const { action } = wish;
+  #perform(loop: Loop, proposal: Proposal, open: OpenDecision | undefined, snapshot: Snapshot, end: () => void): void {
+    const { action } = proposal;
     const { clock, log } = this.#init.world;
     const beganMs = clock.monotonicMs();
     const ended = (failure: string | undefined, at?: string): void => {
@@ -358,14 +358,16 @@ class AutopilotPeer {
       if (action.kind === 'split' && action.for === 'load' && at !== undefined) this.#loadBorders.add(at);
       if (action.kind === 'move') {
         this.#movedMs = clock.monotonicMs();
-        this.#copied.push({ atMs: beganMs, bytes: cellIn(sight, action.cell)?.bytes ?? 0 });
-        this.#restrict({ ...action, from: action.to, to: action.from }, sight, returnRestMs);
+        this.#copied.push({ atMs: beganMs, bytes: cellIn(snapshot, action.cell)?.bytes ?? 0 });
+        this.#restrict({ ...action, from: action.to, to: action.from }, snapshot, returnRestMs);
       }
       if (open !== undefined && (action.kind === 'lead' || action.kind === 'split'))
-        this.#after(action.kind === 'split' ? splitEffectMs : effectMs, () => this.#judge(loop, wish, sight, open, at));
+        this.#after(action.kind === 'split' ? splitEffectMs : effectMs, () =>
+          this.#evaluate(loop, proposal, snapshot, open, at),
+        );
     };
     if (action.kind === 'copies' || action.kind === 'damp') {
-      this.#duty.perform(action, (failure) => {
+      this.#manager.perform(action, (failure) => {
         ended(failure);
         this.#govern();
       });
@@ -377,19 +379,19 @@ class AutopilotPeer {
    * two cells cost more than one. `before`: the snapshot on which it was decided. `at`: the border that a split
    * created.
    */
-  #judge(loop: Loop, wish: Wish, before: Sight, open: OpenDecision, at: string | undefined): void {
-    const effect = effectOf(loop, wish, this.#sight ?? before);
+  #evaluate(loop: Loop, proposal: Proposal, before: Snapshot, open: OpenDecision, at: string | undefined): void {
+    const effect = effectOf(loop, proposal, this.#snapshot ?? before);
     if (effect === undefined) return;
     open.update(effect.state, { after: effect.after });
     if (!effect.isUseless) return;
-    const { action } = wish;
+    const { action } = proposal;
     this.#restrict(action, before, notAgainMs);
     if (action.kind === 'split' && at !== undefined) this.#undoSplit(action.cell, at, effect.after['own'] ?? 0);
   }
 
   /** Keeps all peers from taking this action with the keys that its cell had in the snapshot. */
-  #restrict(action: Action, sight: Sight, forMs: number): void {
-    const { from, to } = cellIn(sight, cellOf(action) ?? '')!;
+  #restrict(action: Action, snapshot: Snapshot, forMs: number): void {
+    const { from, to } = cellIn(snapshot, cellOf(action) ?? '')!;
     const wallMs = this.#init.world.clock.wallMs();
     addRestriction(this.#records, { action: restrictedAs(action), from, to, untilMs: wallMs + forMs }, wallMs);
   }
@@ -398,8 +400,8 @@ class AutopilotPeer {
     const upper = this.#replicas.find(({ from, role }) => from === at && role === 'leader');
     if (upper === undefined) return;
     const action = { kind: 'merge', cell: upper.cell, into } as const;
-    const wish = { action, evidence: { bytes: upper.bytes, load }, expected: {} };
-    this.#log.begin({ name: 'split', axis: 'tune' }, wish, 'begun', (open) => {
+    const proposal = { action, evidence: { bytes: upper.bytes, load }, expected: {} };
+    this.#log.begin({ name: 'split', axis: 'tune' }, proposal, 'begun', (open) => {
       this.#actuator.perform(action, (failure) =>
         failure === undefined ? open?.update('done') : open?.update('failed', { failure }),
       );
@@ -409,7 +411,7 @@ class AutopilotPeer {
   #receive({ from, message }: Incoming<AutopilotMessage>): void {
     switch (message.kind) {
       case 'ask':
-        if (this.#consent.onAsk(from, message, this.#sight) && message.what === 'lead') this.#expect(from, message);
+        if (this.#consent.onAsk(from, message, this.#snapshot) && message.what === 'lead') this.#expect(from, message);
         return;
       case 'answer':
         return this.#consent.onAnswer(message);
@@ -418,7 +420,7 @@ class AutopilotPeer {
 
   /** This peer is about to lead a cell of another one. */
   #expect(from: Address, { cell, load }: Extract<AutopilotMessage, { kind: 'ask' }>): void {
-    this.#senses.book.expect(cell, load);
+    this.#sensors.loadHistory.expect(cell, load);
     const giver = this.#view?.peers.find(({ address }) => address === from)?.id;
     if (giver === undefined) return;
     const giveBack = { kind: 'lead', cell, from: this.#init.self, to: giver };
@@ -426,22 +428,22 @@ class AutopilotPeer {
   }
 
   #explain(question: Parameters<typeof whyNot>[0]): readonly string[] {
-    if (this.#sight === undefined) return ['The loops of this peer have not looked yet. Ask again in 20 s.'];
-    return whyNot(question, this.#sight);
+    if (this.#snapshot === undefined) return ['The loops of this peer have not run yet. Ask again in 20 s.'];
+    return whyNot(question, this.#snapshot);
   }
 
   #report() {
     return loops.map((loop) => {
-      const { looks, actions, held } = this.#countersOf(loop);
+      const { ticks, actions, held } = this.#countersOf(loop);
       const { name, axis, senses, goal } = loop;
-      const restraint = this.#sight === undefined ? undefined : restraintOf(loop, this.#sight);
+      const restraint = this.#snapshot === undefined ? undefined : restraintOf(loop, this.#snapshot);
       return {
         name,
         axis,
         senses,
         goal,
         restraint: restraint?.reason ?? '',
-        looks,
+        looks: ticks,
         actions,
         held: Object.fromEntries(held),
       };
@@ -449,7 +451,7 @@ class AutopilotPeer {
   }
 
   #countersOf({ name }: Loop): LoopCounters {
-    const known = this.#counters.get(name) ?? { looks: 0, actions: 0, held: new Map() };
+    const known = this.#counters.get(name) ?? { ticks: 0, actions: 0, held: new Map() };
     this.#counters.set(name, known);
     return known;
   }

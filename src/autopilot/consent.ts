@@ -2,11 +2,11 @@ import type { PeerId } from '../membership/index.ts';
 import type { Address } from '../world/index.ts';
 import type { ActionOf } from './action.ts';
 import { consentMsMax, loadChangeShare } from './limits.ts';
-import { relevant } from './loadBook.ts';
+import { relevant } from './loadHistory.ts';
 import type { AutopilotMessage } from './messages.ts';
-import type { Sight } from './sight.ts';
+import type { Snapshot } from './snapshot.ts';
 
-interface Asked {
+interface Pending {
   readonly done: (isAgreed: boolean) => void;
 }
 
@@ -23,7 +23,7 @@ export interface ConsentHost {
  */
 export class Consent {
   readonly #host: ConsentHost;
-  readonly #open = new Map<number, Asked>();
+  readonly #open = new Map<number, Pending>();
   #token = 0;
   /** This peer accepts no other transfer before this time. */
   #takingUntilMs = 0;
@@ -50,26 +50,26 @@ export class Consent {
   onAsk(
     from: Address,
     { token, known }: AutopilotMessage & { readonly kind: 'ask' },
-    sight: Sight | undefined,
+    snapshot: Snapshot | undefined,
   ): boolean {
-    const reason = this.#reasonAgainst(known, sight);
+    const reason = this.#reasonAgainst(known, snapshot);
     this.#host.send(from, { kind: 'answer', token, reason });
     if (reason !== '') return false;
-    this.#takingUntilMs = sight!.nowMs + takingMs;
+    this.#takingUntilMs = snapshot!.nowMs + takingMs;
     return true;
   }
 
-  #reasonAgainst(known: number, sight: Sight | undefined): string {
-    if (sight === undefined) return 'unknownLoad';
-    if (sight.nowMs < this.#takingUntilMs || !sight.self.isAlive) return 'busy';
-    const own = relevant(sight.own);
+  #reasonAgainst(known: number, snapshot: Snapshot | undefined): string {
+    if (snapshot === undefined) return 'unknownLoad';
+    if (snapshot.nowMs < this.#takingUntilMs || !snapshot.self.isAlive) return 'busy';
+    const own = relevant(snapshot.own);
     return own - known > Math.max(leastChange, loadChangeShare * known) ? 'balanced' : '';
   }
 
   #end(token: number, isAgreed: boolean): void {
-    const asked = this.#open.get(token);
+    const pending = this.#open.get(token);
     this.#open.delete(token);
-    asked?.done(isAgreed);
+    pending?.done(isAgreed);
   }
 }
 

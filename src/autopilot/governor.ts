@@ -36,7 +36,7 @@ export interface Rules {
  * cannot be read, the last values apply.
  */
 export class Governor {
-  readonly #calls: RecordClient;
+  readonly #records: RecordClient;
   readonly #options: GivenSettings;
   rules: Rules;
   restrictions: readonly Restriction[] = [];
@@ -45,7 +45,7 @@ export class Governor {
 
   /** `options`: settings from the command line of this peer. They hold until the policy says something else. */
   constructor(calls: RecordClient, options: GivenSettings) {
-    this.#calls = calls;
+    this.#records = calls;
     this.#options = options;
     const { settings } = effectiveSettings({}, options);
     this.rules = { settings, held: new Set(), isInherited: true, orders: noOrders };
@@ -54,7 +54,7 @@ export class Governor {
   /** Reads the records, and calls `changed` if they differ from the last ones. `done` is called in any case. */
   read(changed: (rules: Rules) => void, done: (isRead: boolean) => void = () => undefined): void {
     const { policy, holds, origin, orders, restrictions } = systemRecords;
-    this.#calls.get([policy, holds, origin, orders, restrictions], (records) => {
+    this.#records.get([policy, holds, origin, orders, restrictions], (records) => {
       if (records === undefined) return done(false);
       const [policy, holds, origin, orders, restrictions] = records;
       const values = policy.value?.values;

@@ -19,6 +19,6 @@ export { flatten, type GivenSettings, type SettingPath, type SettingValue, unfla
 export type { PolicyRecord } from './policy/policyRecord.ts';
 export { type Authority, type Axis, authorities, axes, defaultSettings, type Settings } from './policy/settings.ts';
 export { type LoopReport, Loops, type Question } from './port.ts';
-export { type PortSight, Protection } from './protection.ts';
-export { asOf, concerns, type Decision, textOfDecision, textOfWish } from './records/decision.ts';
+export { type PortSnapshot, Protection } from './protection.ts';
+export { asOf, concerns, type Decision, textOfDecision, textOfProposal } from './records/decision.ts';
 export { DecisionLog } from './records/decisionLog.ts';

@@ -1,6 +1,6 @@
 /** The interval of the loops' ticks, and the delay of the first one after the start. */
-export const lookMs = 10_000;
-export const firstLookMs = 15_000;
+export const tickMs = 10_000;
+export const firstTickMs = 15_000;
 /** The two averages of load: one for balance, one for peers that are nearly overloaded. */
 export const slowMs = 600_000;
 export const fastMs = 20_000;
@@ -20,7 +20,7 @@ export const pullShare = 0.2;
 /** A peer that uses less of a core gives nothing away: moving leaders would gain nothing. */
 export const idleShare = 0.25;
 /** Number of consecutive ticks that must find the same before a loop acts. */
-export const looksMin = 3;
+export const ticksMin = 3;
 /** A cell rests this long after its leader changed, after its members changed, and after a split. */
 export const leadRestMs = 60_000;
 /** A copy goes back to a peer that gave it away after this time only. So does a leadership, unless it overloads its peer. */
@@ -103,7 +103,7 @@ export const repairCheckMs = 200;
 /** A decision that is still in progress after this time will get no outcome: its peer has probably stopped. */
 export const outcomeMsMax = moveMsMax + 60_000;
 /** The interval at which the manager of the loops confirms its term. */
-export const dutyMs = 20_000;
+export const managerTickMs = 20_000;
 /** A leader that comes back within this time was moved in vain. */
 export const returnMs = 600_000;
 /** After this many returns in an hour the loop only advises. */

@@ -1,7 +1,7 @@
 import type { Action, ActionKind } from './action.ts';
 import type { Axis, axes } from './policy/settings.ts';
 import { type Figures, type Held, held, type Reason } from './reasons.ts';
-import type { Sight } from './sight.ts';
+import type { Snapshot } from './snapshot.ts';
 
 /** The loops that an operator can hold. */
 export const loopNames = [
@@ -29,10 +29,10 @@ export function isLoopName(name: string): name is (typeof loopNames)[number] {
 }
 
 /** A rule that can hold an action back. */
-export type Rule<A extends Action = Action> = (sight: Sight, action: A) => Held | undefined;
+export type Rule<A extends Action = Action> = (snapshot: Snapshot, action: A) => Held | undefined;
 
 /** A proposed action, with the figures that show the need and those that are expected afterwards. */
-export interface Wish<A extends Action = Action> {
+export interface Proposal<A extends Action = Action> {
   readonly action: A;
   /** Ranks the options of one tick; the highest is chosen. */
   readonly gain: number;
@@ -55,47 +55,47 @@ export interface Loop<A extends Action = Action> {
   /** Loops whose settings it changes. */
   readonly manages: readonly LoopName[];
   /** The actions that are possible at all. */
-  options(sight: Sight): Iterable<A>;
+  options(snapshot: Snapshot): Iterable<A>;
   /** In the order in which they are checked; all must allow the action. */
   readonly rules: readonly Rule<A>[];
   /** How much the action would help. */
-  weigh(sight: Sight, action: A): Omit<Wish<A>, 'action'>;
+  weigh(snapshot: Snapshot, action: A): Omit<Proposal<A>, 'action'>;
 }
 
 /** The outcome of one tick of a loop. */
 export interface Verdict<A extends Action = Action> {
-  readonly wish: Wish<A> | undefined;
+  readonly proposal: Proposal<A> | undefined;
   /** How many options each reason held back. */
   readonly held: ReadonlyMap<Reason, number>;
 }
 
 /** Chooses the best option that no rule holds back. */
-export function decide<A extends Action>(loop: Loop<A>, sight: Sight): Verdict<A> {
+export function decide<A extends Action>(loop: Loop<A>, snapshot: Snapshot): Verdict<A> {
   const reasons = new Map<Reason, number>();
-  let best: Wish<A> | undefined;
-  for (const action of loop.options(sight)) {
-    const reason = firstReason(loop.rules, sight, action);
+  let best: Proposal<A> | undefined;
+  for (const action of loop.options(snapshot)) {
+    const reason = firstReason(loop.rules, snapshot, action);
     if (reason !== undefined) {
       reasons.set(reason.reason, (reasons.get(reason.reason) ?? 0) + 1);
       continue;
     }
-    const weighed = loop.weigh(sight, action);
+    const weighed = loop.weigh(snapshot, action);
     if (best === undefined || weighed.gain > best.gain) best = { action, ...weighed };
   }
-  return { wish: best, held: reasons };
+  return { proposal: best, held: reasons };
 }
 
-function firstReason<A extends Action>(rules: readonly Rule<A>[], sight: Sight, action: A): Held | undefined {
+function firstReason<A extends Action>(rules: readonly Rule<A>[], snapshot: Snapshot, action: A): Held | undefined {
   for (const rule of rules) {
-    const reason = rule(sight, action);
+    const reason = rule(snapshot, action);
     if (reason !== undefined) return reason;
   }
   return undefined;
 }
 
 /** Every reason against an action, in the order of the rules. */
-export function reasonsAgainst<A extends Action>(loop: Loop<A>, sight: Sight, action: A): readonly Held[] {
-  return loop.rules.flatMap((rule) => rule(sight, action) ?? []);
+export function reasonsAgainst<A extends Action>(loop: Loop<A>, snapshot: Snapshot, action: A): readonly Held[] {
+  return loop.rules.flatMap((rule) => rule(snapshot, action) ?? []);
 }
 
 /** In a system that an earlier version created, these loops would change an operator's manual layout. */
@@ -104,7 +104,7 @@ const inheritedLoops: ReadonlySet<LoopName> = new Set(['split', 'merge', 'copies
 /** Returns why the policy or an operator keeps a loop from acting; undefined if it may act. */
 export function restraintOf(
   { name, axis }: Pick<Loop, 'name' | 'axis'>,
-  { settings, memory }: Sight,
+  { settings, memory }: Snapshot,
 ): Held | undefined {
   const authority = settings.authority[axis];
   if (authority === 'off') return held('off');

@@ -2,10 +2,10 @@ import type { PeerId, View } from '../membership/index.ts';
 import { calmMs, crashLoopMs } from './limits.ts';
 import { slownessOf } from './loops/rules.ts';
 import { diskUsedWith } from './peerLoads.ts';
-import type { PeerSight } from './sight.ts';
+import type { PeerSnapshot } from './snapshot.ts';
 
 /** The state of a peer at one moment. */
-export type PeerNow = Omit<PeerSight, 'awayAgoMs' | 'unsteadyForMs' | 'slowAgoMs' | 'fullForMs'>;
+export type PeerNow = Omit<PeerSnapshot, 'awayAgoMs' | 'unsteadyForMs' | 'slowAgoMs' | 'fullForMs'>;
 
 interface Past {
   generation: number | undefined;
@@ -40,7 +40,7 @@ export class PeerHistory {
   }
 
   /** Notes the present state of the peers, and returns them with their past. `diskMax`: the goal for disks. */
-  observe(peers: readonly PeerNow[], diskMax: number, nowMs: number): readonly PeerSight[] {
+  observe(peers: readonly PeerNow[], diskMax: number, nowMs: number): readonly PeerSnapshot[] {
     const slowness = slownessOf(peers);
     return peers.map((peer) => {
       const past = this.#pastOf(peer.id);

@@ -4,7 +4,7 @@ import { guessersMax } from './limits.ts';
 export type PortLoop = 'login' | 'turns';
 
 /** The events at the ports of a peer since the last tick. */
-export interface PortSight {
+export interface PortSnapshot {
   /** Wrong passwords, by the machine that they came from. */
   readonly wrongLogins: ReadonlyMap<string, number>;
   /** Commands that the store took while others waited, by user. */
@@ -39,7 +39,7 @@ export class Protection {
   }
 
   /** Returns the events since the last call. */
-  take(): PortSight {
+  take(): PortSnapshot {
     const seen = { wrongLogins: this.#wrongLogins, admitted: this.#admitted };
     this.#wrongLogins = new Map();
     this.#admitted = new Map();

@@ -22,8 +22,8 @@ export const reasons = {
     `its peer uses ${percent(own)} of a core, and the mean of all peers is ${percent(mean)}`,
   idle: ({ own = 0, least = 0 }: Figures) =>
     `its peer uses only ${percent(own)} of a core. Load is moved from ${percent(least)} on`,
-  tooShort: ({ looks = 0, needed = 0 }: Figures) =>
-    `its peer has had too much load for ${looks} of ${needed} looks. The next one follows within 10 s`,
+  tooShort: ({ ticks = 0, needed = 0 }: Figures) =>
+    `its peer has had too much load for ${ticks} of ${needed} checks. The next one follows within 10 s`,
   rests: ({ leftMs = 0 }: Figures) => `the cell changed a moment ago and rests for ${seconds(leftMs)}`,
   busy: () => 'another change of the cell is in progress',
   leads: () => 'its peer leads the cell. Copies are moved from peers that follow',

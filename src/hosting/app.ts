@@ -112,7 +112,7 @@ export interface App {
   /** Written by the manager; missing until it has seen the application. */
   readonly allowed?: Allowance;
   readonly isStopped: boolean;
-  /** Counts the restarts that an operator asked for: instances of an earlier one are replaced. */
+  /** Counts the restarts that operators requested: instances of an earlier one are replaced. */
   readonly restarts: number;
   /** The release that serves; 0 before the first one. */
   readonly live: number;
@@ -156,7 +156,7 @@ export function baseOf({ live, rollout }: App): number {
 }
 
 /** Returns the requested number of instances. An operator's range holds until the range in the file changes. */
-export function askedOf({ overrides }: App, { name, instances }: Service): Count {
+export function requestedOf({ overrides }: App, { name, instances }: Service): Count {
   const own = entryOf(overrides, name);
   const isCurrent = own !== undefined && own.instead.min === instances.min && own.instead.max === instances.max;
   return isCurrent ? own.count : instances;
@@ -164,7 +164,7 @@ export function askedOf({ overrides }: App, { name, instances }: Service): Count
 
 /** The range in which the number of instances may lie. */
 export function countOf(app: App, service: Service): Count {
-  const { min, max } = askedOf(app, service);
+  const { min, max } = requestedOf(app, service);
   const most = app.allowed?.instances ?? max;
   return { min: Math.min(min, most), max: Math.min(max, most) };
 }

@@ -1,6 +1,6 @@
 import type { DecisionLog } from '../autopilot/index.ts';
-import { askedOf, baseOf, countOf, isRollingOut, memoryOf, releaseOf, type Service, wantedOf } from './app.ts';
-import type { Change } from './appDuty.ts';
+import { baseOf, countOf, isRollingOut, memoryOf, releaseOf, requestedOf, type Service, wantedOf } from './app.ts';
+import type { Change } from './appController.ts';
 import type { Host } from './instance.ts';
 import { jobStatusesOf } from './jobs/jobStatus.ts';
 import { minuteText } from './jobs/schedule.ts';
@@ -70,17 +70,22 @@ function noteLimits(log: DecisionLog, { before, app }: Change): void {
   const isSeen = app.allowed === before.app.allowed && app.rollout?.phase === before.app.rollout?.phase;
   const { allowed } = app;
   if (isSeen || allowed === undefined || isRollingOut(app)) return;
-  const note = ({ name: service }: Service, resource: 'instances' | 'memory', most: number, asked: number): void => {
+  const note = (
+    { name: service }: Service,
+    resource: 'instances' | 'memory',
+    most: number,
+    requested: number,
+  ): void => {
     const action = { kind: 'limit', app: app.name, service, resource, allowed: most } as const;
     log.begin(
       { name: 'instances', axis: 'heal' },
-      { action, evidence: { asked }, expected: {} },
+      { action, evidence: { asked: requested }, expected: {} },
       'done',
       () => undefined,
     );
   };
   for (const service of releaseOf(app, baseOf(app))?.services ?? []) {
-    const { max } = askedOf(app, service);
+    const { max } = requestedOf(app, service);
     if (countOf(app, service).max < max) note(service, 'instances', allowed.instances, max);
     if (memoryOf(app, service) < service.memoryBytes) note(service, 'memory', allowed.memoryBytes, service.memoryBytes);
   }

@@ -75,8 +75,8 @@ export class AppRecords {
    * Writes that a run begins. It starts only after that, so it cannot start twice. If the reply is lost, the next read
    * shows by the boot id whether it was written.
    */
-  begin(stored: StoredApp, run: Run, life: string, done: OnWritten): void {
-    this.#replaceRun(stored, run, { ...run, state: 'begun', life }, done);
+  begin(stored: StoredApp, run: Run, bootId: string, done: OnWritten): void {
+    this.#replaceRun(stored, run, { ...run, state: 'begun', life: bootId }, done);
   }
 
   /** Writes the outcome of a run. `problem` is empty after a success. */

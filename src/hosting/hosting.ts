@@ -6,10 +6,9 @@ import { ledRecordCell, RecordClient, type WriteOutcome } from '../records/index
 import { type Reply, StorePort } from '../router/index.ts';
 import type { World } from '../world/index.ts';
 import { baseOf, releaseOf } from './app.ts';
+import { AppController, type Change, type ReconcileInput } from './appController.ts';
 import { noteChange } from './appDecisions.ts';
-import { AppDuty, type Change, type DutySight } from './appDuty.ts';
 import { AppRecords, type Stored, type StoredApp } from './appRecords.ts';
-import { HostBook, hostsIn, isAlive } from './hostBook.ts';
 import type { Host, HostReport } from './instance.ts';
 import { jobStatusesOf } from './jobs/jobStatus.ts';
 import { OwnRuns } from './jobs/ownRuns.ts';
@@ -17,18 +16,19 @@ import {
   busyReportMs,
   calmMs,
   figuresMs,
-  idleLookMs,
+  idleReconcileMs,
   leaveAloneMs,
   leaveMsMax,
-  lookMs,
   onceStopMs,
   policyMs,
+  reconcileMs,
   reportMs,
 } from './limits.ts';
 import { orderFor, type PlacedApp, type Runner } from './order.ts';
+import { hostsIn, isAlive, PeerReports } from './peerReports.ts';
 import { Apps, type ServiceFigures } from './port.ts';
 import { quantile } from './scaling/latency.ts';
-import { added, noFigures, TrafficBook } from './scaling/trafficBook.ts';
+import { added, noFigures, TrafficHistory } from './scaling/trafficHistory.ts';
 
 export interface HostingInit {
   readonly world: World;
@@ -54,57 +54,57 @@ class HostingPeer {
   readonly #ports: Ports;
   readonly #init: HostingInit;
   readonly #name: string;
-  readonly #life: string;
+  readonly #bootId: string;
   readonly #records: AppRecords;
   readonly #log: DecisionLog;
   readonly #governor: Governor;
   readonly #runs: OwnRuns;
-  readonly #reports = new HostBook();
-  readonly #traffic = new TrafficBook(calmMs);
-  #duty: AppDuty | undefined;
+  readonly #reports = new PeerReports();
+  readonly #traffic = new TrafficHistory(calmMs);
+  #controller: AppController | undefined;
   #view: View | undefined;
   #stored: Stored = { apps: [], hosts: [] };
   #readMs = Number.NEGATIVE_INFINITY;
   #governedMs = Number.NEGATIVE_INFINITY;
-  #told = '';
-  #toldMs = Number.NEGATIVE_INFINITY;
-  #looks = 0;
+  #reported = '';
+  #reportedMs = Number.NEGATIVE_INFINITY;
+  #passes = 0;
   #actions = { instances: 0, scale: 0 };
-  #isLooking = false;
-  #isLookDue = false;
+  #isReconciling = false;
+  #isDue = false;
   #leaving: { readonly reply: Ref<void>; readonly untilMs: number } | undefined;
 
   constructor(context: Ports, init: HostingInit) {
     this.#ports = context;
     this.#init = init;
     this.#name = nameOfPeer(init.self);
-    this.#life = init.world.entropy.hex(8);
+    this.#bootId = init.world.entropy.hex(8);
     const { membership, records } = context.requires;
     const replies = context.ref<Reply>((reply) => calls.onReply(reply));
     const calls = new RecordClient((call) => records.emit.call({ ...call, reply: replies }));
     this.#records = new AppRecords(calls, this.#name);
-    this.#runs = new OwnRuns({ peer: this.#name, life: this.#life }, this.#records, () => this.#look());
+    this.#runs = new OwnRuns({ peer: this.#name, bootId: this.#bootId }, this.#records, () => this.#reconcile());
     this.#log = new DecisionLog(calls, this.#name, () => init.world.clock.wallMs());
     this.#governor = new Governor(calls, {});
     membership.on.view((view) => void (this.#view = view));
-    const changed = context.ref(() => this.#look());
+    const changed = context.ref(() => this.#reconcile());
     init.runner.watch(() => changed.tell());
-    context.provides.apps.on.look(() => this.#look());
+    context.provides.apps.on.reconcile(() => this.#reconcile());
     context.provides.apps.on.leave(({ reply }) => {
       this.#leaving = { reply, untilMs: this.#nowMs + leaveMsMax };
-      this.#look();
+      this.#reconcile();
     });
     context.provides.apps.on.figures(({ reply }) => reply.tell(this.#figures()));
     context.provides.apps.on.jobs(({ reply }) =>
       reply.tell(this.#placedApps.flatMap(({ app, placed }) => jobStatusesOf(app, placed))),
     );
     context.provides.apps.on.loops(({ reply }) =>
-      reply.tell(appLoops(this.#governor.rules, this.#looks, this.#actions)),
+      reply.tell(appLoops(this.#governor.rules, this.#passes, this.#actions)),
     );
     context.onStart(() => {
       // After a restart of this component the view was already published.
       if (this.#view === undefined) membership.emit.repeat();
-      this.#lookAgain();
+      this.#tick();
     });
   }
 
@@ -117,25 +117,25 @@ class HostingPeer {
     return this.#init.world.clock.wallMs();
   }
 
-  #lookAgain(): void {
+  #tick(): void {
     // A read may take long. Instances that must not run without the store are stopped in time anyway.
-    if (this.#isLooking) this.#run();
-    this.#look();
+    if (this.#isReconciling) this.#run();
+    this.#reconcile();
     this.#leaveInTime();
     const { timer, entropy } = this.#init.world;
-    const everyMs = this.#stored.apps.length === 0 ? idleLookMs : this.#isJudging ? busyReportMs : lookMs;
+    const everyMs = this.#stored.apps.length === 0 ? idleReconcileMs : this.#hasCanary ? busyReportMs : reconcileMs;
     timer.after(
       everyMs * (0.9 + entropy.fraction() / 5),
-      this.#ports.ref(() => this.#lookAgain()),
+      this.#ports.ref(() => this.#tick()),
     );
   }
 
   /** Runs one pass at a time. A change during a pass causes another one. */
-  #look(): void {
+  #reconcile(): void {
     if (!this.#init.hasJoined()) return this.#endLeaving();
-    this.#isLookDue = this.#isLooking;
-    if (this.#isLooking) return;
-    this.#isLooking = true;
+    this.#isDue = this.#isReconciling;
+    if (this.#isReconciling) return;
+    this.#isReconciling = true;
     this.#records.read((stored) => {
       if (stored !== undefined) {
         this.#stored = stored;
@@ -145,8 +145,8 @@ class HostingPeer {
       }
       this.#run();
       const end = (): void => {
-        this.#isLooking = false;
-        if (this.#isLookDue) this.#look();
+        this.#isReconciling = false;
+        if (this.#isDue) this.#reconcile();
       };
       if (stored === undefined || stored.apps.length === 0) return end();
       this.#followPolicy();
@@ -158,7 +158,7 @@ class HostingPeer {
   #followPolicy(): void {
     if (this.#nowMs - this.#governedMs <= policyMs) return;
     this.#governedMs = this.#nowMs;
-    this.#governor.read(() => this.#look());
+    this.#governor.read(() => this.#reconcile());
   }
 
   /** Returns the peers that are alive, with their reports. */
@@ -182,7 +182,7 @@ class HostingPeer {
       this.#runs.follow(this.#stored, runner.report.instances);
       const order = orderFor(this.#name, this.#placedApps, this.#hosts(), this.#runs.names);
       runner.follow({ ...order, assignments: order.assignments.filter(({ isOnce }) => !(isOnce && isCut)) });
-      this.#tell();
+      this.#report();
     } else if (runner.report.relay !== '') runner.follow({ assignments: [], routes: [] });
     if (runner.report.instances.length === 0) this.#endLeaving();
   }
@@ -194,7 +194,7 @@ class HostingPeer {
   #leaveInTime(): void {
     const hasOthers = this.#view?.peers.some((one) => one.name !== this.#name && isAlive(one));
     const aloneMs = this.#nowMs - this.#readMs;
-    if (this.#nowMs > (this.#leaving?.untilMs ?? 0) || aloneMs > (hasOthers ? leaveAloneMs : 2 * lookMs))
+    if (this.#nowMs > (this.#leaving?.untilMs ?? 0) || aloneMs > (hasOthers ? leaveAloneMs : 2 * reconcileMs))
       this.#endLeaving();
   }
 
@@ -216,18 +216,18 @@ class HostingPeer {
     this.#leaving = undefined;
   }
 
-  get #isJudging(): boolean {
+  get #hasCanary(): boolean {
     return this.#stored.apps.some(({ app }) => app?.rollout?.phase === 'judging');
   }
 
   /** Reports after each change of state. Counters, such as the number of requests, are reported from time to time. */
-  #tell(): void {
+  #report(): void {
     const { ingress, relay, freeBytes, hasRoom, instances, traffic, installed = [] } = this.#init.runner.report;
     if (relay === '' && ingress === '') return;
     const isLeaving = this.#leaving !== undefined;
     const state = {
       peer: this.#name,
-      life: this.#life,
+      life: this.#bootId,
       ingress,
       relay,
       isLeaving,
@@ -236,11 +236,11 @@ class HostingPeer {
       ...(installed.length > 0 && { installed }),
     };
     const failures = traffic.reduce((sum, one) => sum + one.failures, 0);
-    const text = JSON.stringify(this.#isJudging ? { ...state, failures } : state);
-    const waitedMs = this.#nowMs - this.#toldMs;
-    if (text === this.#told && waitedMs < (this.#isJudging ? busyReportMs : reportMs) * almost) return;
-    this.#told = text;
-    this.#toldMs = this.#nowMs;
+    const text = JSON.stringify(this.#hasCanary ? { ...state, failures } : state);
+    const waitedMs = this.#nowMs - this.#reportedMs;
+    if (text === this.#reported && waitedMs < (this.#hasCanary ? busyReportMs : reportMs) * almost) return;
+    this.#reported = text;
+    this.#reportedMs = this.#nowMs;
     const report: HostReport = { ...state, freeBytes, traffic };
     this.#records.report(report);
   }
@@ -249,14 +249,14 @@ class HostingPeer {
   #manage(cells: readonly CellReport[], done: () => void): void {
     const led = ledRecordCell(cells);
     if (led === undefined || this.#view === undefined) {
-      this.#duty = undefined;
+      this.#controller = undefined;
       return done();
     }
     // The defaults may allow more than the policy does.
     if (!this.#governor.isInformed) return done();
     const wallMs = this.#wallMs;
-    this.#duty ??= new AppDuty(wallMs, this.#traffic);
-    const changes = this.#duty.look({
+    this.#controller ??= new AppController(wallMs, this.#traffic);
+    const changes = this.#controller.reconcile({
       nowMs: wallMs,
       apps: this.#placedApps,
       hosts: this.#hosts(),
@@ -265,7 +265,7 @@ class HostingPeer {
       ...allowed(this.#governor.rules),
     });
     const gone = this.#stored.apps.filter(({ app }) => app === undefined);
-    this.#looks++;
+    this.#passes++;
     if (changes.length + gone.length === 0) return done();
     this.#records.term.acquire((fence) => {
       if (fence === undefined) return done();
@@ -282,7 +282,7 @@ class HostingPeer {
   #write(changes: readonly Change[], gone: readonly StoredApp[], level: number, done: () => void): void {
     let open = changes.length + gone.length;
     const end = (written: WriteOutcome): void => {
-      if (written === 'done') this.#isLookDue = true;
+      if (written === 'done') this.#isDue = true;
       if (--open === 0) done();
     };
     for (const stored of gone) this.#records.decide(stored, undefined, undefined, end);
@@ -299,7 +299,7 @@ class HostingPeer {
 /** Returns the reports of the loops for applications, to be shown with the other loops. */
 function appLoops(
   { settings: { authority }, held }: Rules,
-  looks: number,
+  passes: number,
   actions: Readonly<Record<'instances' | 'scale', number>>,
 ): readonly LoopReport[] {
   const loops = [
@@ -314,14 +314,14 @@ function appLoops(
   return loops.map((loop) => {
     const may = authority[loop.axis];
     const restraint = may === 'off' ? 'off' : held.has(loop.name) ? 'held' : may === 'advise' ? 'advises' : '';
-    return { ...loop, restraint, looks, actions: actions[loop.name], held: {} };
+    return { ...loop, restraint, looks: passes, actions: actions[loop.name], held: {} };
   });
 }
 
 /** Passes run at irregular times, so a report that is due a moment later is sent now. */
 const almost = 0.8;
 
-function allowed({ settings, held }: Rules): Pick<DutySight, 'allowed' | 'mayPlace' | 'mayScale'> {
+function allowed({ settings, held }: Rules): Pick<ReconcileInput, 'allowed' | 'mayPlace' | 'mayScale'> {
   const { authority, instancesMax: instances, instanceBytesMax: memoryBytes } = settings;
   return {
     allowed: { instances, memoryBytes },

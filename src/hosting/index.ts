@@ -7,7 +7,6 @@ export {
   type Allowance,
   type App,
   type AppPlan,
-  askedOf,
   baseOf,
   type Count,
   countOf,
@@ -20,10 +19,11 @@ export {
   type Rollout,
   type RolloutPhase,
   releaseOf,
+  requestedOf,
   type Service,
   wantedOf,
 } from './app.ts';
-export { hostsIn } from './hostBook.ts';
+export { freeBytesOn, roomFor } from './capacity.ts';
 export { Hosting } from './hosting.ts';
 export {
   type AppPlacements,
@@ -53,9 +53,9 @@ export {
   stopMsMost,
 } from './limits.ts';
 export { type Assignment, type Route, type Runner, type RunnerOrder, type RunnerReport, runOf } from './order.ts';
+export { hostsIn } from './peerReports.ts';
 export { Apps, type ServiceFigures } from './port.ts';
 export { type ReleaseContent, withRelease } from './rollout/newRelease.ts';
-export { freeBytesOn, roomFor } from './room.ts';
 export { bucketOf, latencyBuckets, quantile } from './scaling/latency.ts';
 export { shellWord } from './shellWord.ts';
 export { isPassable, unusedSecrets, unusedText, urlVariablesOf, variablePattern } from './variables.ts';

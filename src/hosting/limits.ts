@@ -22,8 +22,8 @@ export const startMsMost = 3_600_000;
 export const standbyPeersMax = 2;
 
 /** The interval at which a peer reconciles the applications, and the interval while there are none. */
-export const lookMs = 1_000;
-export const idleLookMs = 3_000;
+export const reconcileMs = 1_000;
+export const idleReconcileMs = 3_000;
 /** How often a peer reports changed figures, and how often it reconciles and reports during a canary phase. */
 export const reportMs = 5_000;
 export const busyReportMs = 500;
@@ -58,12 +58,12 @@ export const balanceMs = 60_000;
 export const roomMs = 8_000;
 /** The length of a canary phase: without requests, and otherwise at most. */
 export const quietMs = 5_000;
-export const judgeMs = 20_000;
+export const canaryMsMax = 20_000;
 /** If a canary will get fewer requests than the first number, the second number of requests decides. */
 export const requestsFew = 20;
 export const requestsLeast = 5;
 /** The share of new clients that a canary gets. */
-export const judgedShare = 0.1;
+export const canaryShare = 0.1;
 /**
  * Failures of a canary end its rollout from this number on, above this share, and above this multiple of the old share.
  */
@@ -78,7 +78,7 @@ export const failureFactor = 3;
  */
 export const slowerFactor = 1.5;
 export const slowerMsMin = 10;
-export const slowLooks = 6;
+export const slowPasses = 6;
 export const slowRequestsMin = 50;
 
 /** Cores that the instances of a service use on average: at first, and the range in which that is learned. */

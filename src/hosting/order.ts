@@ -10,7 +10,7 @@ import {
   type Service,
 } from './app.ts';
 import type { AppPlacements, Host, InstanceReport, Run, Traffic } from './instance.ts';
-import { judgedShare, standbyPeersMax } from './limits.ts';
+import { canaryShare, standbyPeersMax } from './limits.ts';
 import { isOnceIn } from './placement.ts';
 
 /** An instance or a run that the runner of a peer is to run. */
@@ -53,8 +53,8 @@ export interface Route {
   readonly domains: readonly string[];
   /** The release that most clients get, and the canary that the others get; 0 if there is none. */
   readonly release: number;
-  readonly trial: number;
-  readonly trialShare: number;
+  readonly canary: number;
+  readonly canaryShare: number;
   /** Other peers with ready instances, and the releases of those. */
   readonly others: readonly {
     readonly relay: string;
@@ -174,11 +174,11 @@ export function runOf(app: App, release: Release, { id, command }: Pick<Run, 'id
 
 function routesOf(app: App, peer: string, hosts: readonly Host[]): readonly Route[] {
   const [base, { rollout }] = [baseOf(app), app];
-  const trial = rollout?.phase === 'judging' ? rollout.to : 0;
+  const canary = rollout?.phase === 'judging' ? rollout.to : 0;
   // Its instances are reported as ready until they end.
   const takenBack = rollout?.phase === 'back' ? rollout.to : 0;
   const services = new Map(
-    [releaseOf(app, trial), releaseOf(app, base)].flatMap((release) =>
+    [releaseOf(app, canary), releaseOf(app, base)].flatMap((release) =>
       (release?.services ?? []).map((service) => [service.name, service] as const),
     ),
   );
@@ -193,7 +193,7 @@ function routesOf(app: App, peer: string, hosts: readonly Host[]): readonly Rout
         })
         .filter(({ releases }) => releases.length > 0);
       const common = { app: app.name, service, path, domains, release: base, others };
-      return { ...common, trial, trialShare: trial === 0 ? 0 : judgedShare };
+      return { ...common, canary, canaryShare: canary === 0 ? 0 : canaryShare };
     });
 }
 

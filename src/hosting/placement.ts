@@ -1,10 +1,10 @@
 import { type App, baseOf, isWorker, memoryOf, releaseOf, type Service, wantedOf } from './app.ts';
+import { hasRoomFor } from './capacity.ts';
 import type { AppPlacements, Host, InstanceState, Placement } from './instance.ts';
 import { onceStartMs } from './limits.ts';
-import { hasRoomFor } from './room.ts';
 
 /** The input of a decision about an application. */
-export interface AppSight {
+export interface AppSnapshot {
   readonly nowMs: number;
   readonly app: App;
   readonly placed: AppPlacements;
@@ -35,25 +35,25 @@ interface Part {
  * peer that is about to stop, are replaced one at a time, each after its successor is ready. Returns `placed` itself if
  * nothing changes.
  */
-export function place(sight: AppSight): AppPlacements {
-  const { app, placed } = sight;
-  const [base, trial] = [baseOf(app), trialOf(app)];
+export function place(snapshot: AppSnapshot): AppPlacements {
+  const { app, placed } = snapshot;
+  const [base, canary] = [baseOf(app), canaryOf(app)];
   const names = new Set([
     ...placed.instances.map(({ service }) => service),
-    ...[base, trial].flatMap((number) => releaseOf(app, number)?.services.map(({ name }) => name) ?? []),
+    ...[base, canary].flatMap((number) => releaseOf(app, number)?.services.map(({ name }) => name) ?? []),
   ]);
-  const plan = new Drawing(sight);
+  const plan = new PlacementPlan(snapshot);
   for (const name of names) {
     const own = placed.instances.filter(({ service }) => service === name);
-    const [tried, others] = [own.filter(isOf(trial)), own.filter(({ release }) => release !== trial || trial === 0)];
+    const [tried, others] = [own.filter(isOf(canary)), own.filter(({ release }) => release !== canary || canary === 0)];
     plan.keep(placeService(partOf(app, base, name), others, plan));
-    if (trial !== 0) plan.keep(placeTrial(partOf(app, trial, name), tried, plan));
+    if (canary !== 0) plan.keep(placeCanary(partOf(app, canary, name), tried, plan));
   }
   return plan.result();
 }
 
 /** Returns the canary release, which has one instance of each service; 0 if there is none. */
-function trialOf({ rollout, isStopped }: App): number {
+function canaryOf({ rollout, isStopped }: App): number {
   return !isStopped && (rollout?.phase === 'first' || rollout?.phase === 'judging') ? rollout.to : 0;
 }
 
@@ -83,16 +83,16 @@ export function isOnceIn(release: { readonly services: readonly Service[] }, ser
 }
 
 /** The placements that were decided so far. */
-class Drawing {
-  readonly sight: AppSight;
+class PlacementPlan {
+  readonly snapshot: AppSnapshot;
   readonly #instances: Placement[] = [];
   /** New instances, which the peers do not report yet. */
   readonly #added: { readonly peer: string; readonly memoryBytes: number }[] = [];
   #next: number;
 
-  constructor(sight: AppSight) {
-    this.sight = sight;
-    this.#next = sight.placed.next;
+  constructor(snapshot: AppSnapshot) {
+    this.snapshot = snapshot;
+    this.#next = snapshot.placed.next;
   }
 
   keep(instances: readonly Placement[]): void {
@@ -102,8 +102,8 @@ class Drawing {
   isReady = ({ id, peer }: Placement): boolean => this.#stateOf(id, peer) === 'ready';
 
   #stateOf(id: string, peer: string): InstanceState | undefined {
-    const report = this.sight.hosts.find((host) => host.peer === peer);
-    return report?.instances.find((one) => one.app === this.sight.app.name && one.id === id)?.state;
+    const report = this.snapshot.hosts.find((host) => host.peer === peer);
+    return report?.instances.find((one) => one.app === this.snapshot.app.name && one.id === id)?.state;
   }
 
   /** New instances, each on the best peer; fewer if there is no peer with enough memory. */
@@ -113,7 +113,7 @@ class Drawing {
       const host = this.bestFor(part, [...beside, ...added]);
       if (host === undefined) break;
       this.#added.push({ peer: host.peer, memoryBytes: part.memoryBytes });
-      const { restarts } = this.sight.app;
+      const { restarts } = this.snapshot.app;
       const id = `${part.name}.${this.#next++}`;
       added.push({ id, service: part.name, peer: host.peer, release: part.release, restarts, instead });
     }
@@ -122,7 +122,7 @@ class Drawing {
 
   /** Spreads over zones, then machines, then peers. A peer where the release has failed comes last. */
   bestFor({ name, release, memoryBytes }: Part, beside: readonly Placement[]): Host | undefined {
-    const { app, hosts, hasFailed } = this.sight;
+    const { app, hosts, hasFailed } = this.snapshot;
     const files = releaseOf(app, release)?.files ?? '';
     const sharing = (host: Host, isSame: (other: Host) => boolean): number =>
       beside.filter(({ peer }) => peer === host.peer || hosts.some((other) => other.peer === peer && isSame(other)))
@@ -148,7 +148,7 @@ class Drawing {
   }
 
   result(): AppPlacements {
-    const { placed } = this.sight;
+    const { placed } = this.snapshot;
     const isSame =
       this.#instances.length === placed.instances.length &&
       this.#instances.every((one) => placed.instances.includes(one));
@@ -161,15 +161,15 @@ function compare(a: readonly number[], b: readonly number[]): number {
   return at < 0 ? 0 : a[at]! - b[at]!;
 }
 
-function placeTrial(part: Part, tried: readonly Placement[], plan: Drawing): readonly Placement[] {
+function placeCanary(part: Part, tried: readonly Placement[], plan: PlacementPlan): readonly Placement[] {
   if (part.wanted === 0 || part.isOnce) return [];
-  const left = tried.filter(({ peer }) => plan.sight.hosts.some((host) => host.peer === peer && !host.isLeaving));
+  const left = tried.filter(({ peer }) => plan.snapshot.hosts.some((host) => host.peer === peer && !host.isLeaving));
   return left.length > 0 ? left.slice(0, 1) : plan.add(1, part, []);
 }
 
-function placeService(part: Part, placed: readonly Placement[], plan: Drawing): readonly Placement[] {
+function placeService(part: Part, placed: readonly Placement[], plan: PlacementPlan): readonly Placement[] {
   if (part.isOnce) return placeOnce(part, placed, plan);
-  const { hosts, app, hasFailed } = plan.sight;
+  const { hosts, app, hasFailed } = plan.snapshot;
   const staying = new Set(hosts.flatMap(({ peer, isLeaving }) => (isLeaving ? [] : [peer])));
   // All peers stop: nothing can run elsewhere.
   if (staying.size === 0) return [];
@@ -201,8 +201,8 @@ function placeService(part: Part, placed: readonly Placement[], plan: Drawing): 
 }
 
 /** One more instance on a peer that has at least two fewer than another one. It replaces one of that peer. */
-function balance(part: Part, current: readonly Placement[], plan: Drawing): readonly Placement[] {
-  if (!plan.sight.mayBalance) return [];
+function balance(part: Part, current: readonly Placement[], plan: PlacementPlan): readonly Placement[] {
+  if (!plan.snapshot.mayBalance) return [];
   const on = (peer: string): readonly Placement[] => current.filter((one) => one.peer === peer);
   const crowded = [...current].sort((a, b) => on(b.peer).length - on(a.peer).length)[0];
   if (crowded === undefined) return [];
@@ -212,8 +212,8 @@ function balance(part: Part, current: readonly Placement[], plan: Drawing): read
 }
 
 /** The instance ends before its successor starts. One on a lost peer may still run there for some time. */
-function placeOnce(part: Part, placed: readonly Placement[], plan: Drawing): readonly Placement[] {
-  const { hosts, goneMs, app } = plan.sight;
+function placeOnce(part: Part, placed: readonly Placement[], plan: PlacementPlan): readonly Placement[] {
+  const { hosts, goneMs, app } = plan.snapshot;
   const stays = ({ peer, release, restarts }: Placement): boolean => {
     const host = hosts.find((one) => one.peer === peer);
     if (host === undefined) return goneMs(peer) < onceStartMs + part.stopMs;
@@ -228,7 +228,7 @@ function placeOnce(part: Part, placed: readonly Placement[], plan: Drawing): rea
 }
 
 /** Keeps at most this many instances: ready ones first, and among them those on peers with few instances. */
-function fewest(all: readonly Placement[], most: number, plan: Drawing): readonly Placement[] {
+function fewest(all: readonly Placement[], most: number, plan: PlacementPlan): readonly Placement[] {
   if (all.length <= most) return all;
   const kept: Placement[] = [];
   const left = new Set(all);

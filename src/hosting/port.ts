@@ -16,7 +16,7 @@ export interface ServiceFigures {
 export const Apps = port('apps', {
   requests: {
     /** Reconciles at once, because a record has changed. */
-    look: event<void>(),
+    reconcile: event<void>(),
     /** The peer is about to stop. Replies when its instances run elsewhere, or cannot. */
     leave: event<{ readonly reply: Ref<void> }>(),
     figures: event<{ readonly reply: Ref<readonly ServiceFigures[]> }>(),

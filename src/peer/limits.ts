@@ -1,7 +1,7 @@
 import type { RestartRule } from '../component/index.ts';
 
 /** How often a peer without data that cannot start yet checks which peers must be upgraded first. */
-export const upgradeLookMs = 5_000;
+export const upgradeCheckMs = 5_000;
 /** How long a peer that has left keeps running, so that its goodbye reaches the others. */
 export const waitForLeavingMs = 200;
 /** The pauses between restarts keep their number below `restartsMax` for ever. */

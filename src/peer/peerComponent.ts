@@ -37,7 +37,7 @@ import { stateRanges } from '../state/index.ts';
 import type { Address, Platform } from '../world/index.ts';
 import { Absences } from './absences.ts';
 import { Lifecycle, type PeerState } from './lifecycle.ts';
-import { hostingRestarts, upgradeLookMs, waitForLeavingMs } from './limits.ts';
+import { hostingRestarts, upgradeCheckMs, waitForLeavingMs } from './limits.ts';
 import { reasonToUpgrade } from './outdated.ts';
 
 export interface PeerComponentInit {
@@ -132,14 +132,14 @@ class Assembly {
     context.connect(this.#autopilot.provides.loops, context.inner.provides.loops);
     this.#hosting = hostingOf(context, init, this.#parts, () => this.#status !== undefined);
     this.#membership = context.attach(overlay.provides.membership);
-    const { life } = context.provides;
+    const { life: lifecycle } = context.provides;
     this.#membership.on.joined(({ isFounding, firstMembers }) => {
       const first = isFounding ? [{ id: idOf(init.platform), address: init.platform.address }] : firstMembers;
       this.#begin(this.#holds ? first : undefined);
-      life.emit.joined({ isFounding });
-      if (!this.#holds) this.#lookForUpgrade();
+      lifecycle.emit.joined({ isFounding });
+      if (!this.#holds) this.#checkUpgrade();
     });
-    this.#membership.on.trouble((trouble) => life.emit.trouble(trouble));
+    this.#membership.on.trouble((trouble) => lifecycle.emit.trouble(trouble));
     this.#membership.on.view((view) => {
       this.#view = view;
       this.#absences.update(view, init.platform.world.clock.monotonicMs());
@@ -154,21 +154,21 @@ class Assembly {
     });
     context
       .attach(durability.provides.durability)
-      .on.failed(({ reason }) => life.emit.ended({ kind: 'failed', reason }));
-    life.on.leave(() => this.#leave());
-    life.on.sayGoodbye(({ reply }) => this.#leaveAtOnce(reply));
-    life.on.report(({ reply }) => this.#report(reply));
-    life.on.pin((wish) => {
-      if (this.#status !== undefined) this.#status.emit.pin(wish);
-      else wish.reply.tell({ kind: 'refused', reason: 'this peer has not joined a system yet' });
+      .on.failed(({ reason }) => lifecycle.emit.ended({ kind: 'failed', reason }));
+    lifecycle.on.leave(() => this.#leave());
+    lifecycle.on.sayGoodbye(({ reply }) => this.#leaveAtOnce(reply));
+    lifecycle.on.report(({ reply }) => this.#report(reply));
+    lifecycle.on.pin((proposal) => {
+      if (this.#status !== undefined) this.#status.emit.pin(proposal);
+      else proposal.reply.tell({ kind: 'refused', reason: 'this peer has not joined a system yet' });
     });
-    life.on.standDown(({ reply }) => {
+    lifecycle.on.standDown(({ reply }) => {
       if (this.#status === undefined) reply.tell(false);
       else this.#status.emit.standDown({ reply });
     });
-    life.on.rescue((wish) => {
-      if (this.#status !== undefined) this.#status.emit.rescue(wish);
-      else wish.reply.tell(failure('this peer has not joined a system yet'));
+    lifecycle.on.rescue((proposal) => {
+      if (this.#status !== undefined) this.#status.emit.rescue(proposal);
+      else proposal.reply.tell(failure('this peer has not joined a system yet'));
     });
     this.#serveClients();
   }
@@ -264,14 +264,14 @@ class Assembly {
    * Checks which peers must be upgraded first, because leaders of older versions would store data on this peer. The
    * feature level rises after the upgrade.
    */
-  #lookForUpgrade(): void {
-    const look = this.#context.ref(() => {
+  #checkUpgrade(): void {
+    const check = this.#context.ref(() => {
       if (this.#isReady || this.#view === undefined) return;
       const reason = reasonToUpgrade(this.#view, this.#cells.hints, this.#versions);
-      if (reason === undefined) this.#lookForUpgrade();
+      if (reason === undefined) this.#checkUpgrade();
       else this.#context.provides.life.emit.trouble({ reason, isFinal: true });
     });
-    this.#init.platform.world.timer.after(upgradeLookMs, look);
+    this.#init.platform.world.timer.after(upgradeCheckMs, check);
   }
 
   #leaveAtOnce(reply: Ref<void>): void {

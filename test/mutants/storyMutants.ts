@@ -136,10 +136,10 @@ export const storyMutants: readonly StoryMutant[] = [
   {
     name: 'an invitation works twice',
     about: 'Whoever finds an old line joins the system.',
-    file: 'peer/process/security/invitationDesk.ts',
+    file: 'peer/process/security/invitationService.ts',
     find: ' || (record.usedBy ?? key) !== key',
     replace: '',
-    story: 'peer/process/security/invitationDesk.test.ts',
+    story: 'peer/process/security/invitationService.test.ts',
   },
   {
     name: 'any certificate will do',

@@ -1,8 +1,8 @@
 import type { Key } from '../../base/index.ts';
 import type { PeerId } from '../../membership/index.ts';
-import type { CellLoad } from '../loadBook.ts';
+import type { CellLoad } from '../loadHistory.ts';
 import type { PeerLoad } from '../peerLoads.ts';
-import type { Sight } from '../sight.ts';
+import type { Snapshot } from '../snapshot.ts';
 
 /**
  * The measurements of a peer in one minute, for the dry run of a policy and for plots. A line of JSON in its record.
@@ -37,7 +37,7 @@ export function hourId(atMs: number): string {
 }
 
 /** Returns the measurements in a snapshot, rounded. */
-export function minuteOf({ self, cells }: Sight, own: PeerLoad, atMs: number): Minute {
+export function minuteOf({ self, cells }: Snapshot, own: PeerLoad, atMs: number): Minute {
   const led = cells.filter(({ isLedHere }) => isLedHere);
   const { id: peer, zone, host } = self;
   return {

@@ -1,13 +1,13 @@
 import type { PeerId } from '../../membership/index.ts';
 import { relieved } from '../diskRelief.ts';
-import { looksMin } from '../limits.ts';
-import { decide, type Loop, restraintOf, type Wish } from '../loop.ts';
+import { ticksMin } from '../limits.ts';
+import { decide, type Loop, type Proposal, restraintOf } from '../loop.ts';
 import { balanceOf } from '../loops/balance.ts';
 import { loops } from '../loops/index.ts';
 import { nameOfAction } from '../loops/rules.ts';
 import { PeerHistory } from '../peerHistory.ts';
 import type { Settings } from '../policy/settings.ts';
-import type { CellSight, Memory, PeerSight, Sight } from '../sight.ts';
+import type { CellSnapshot, Memory, PeerSnapshot, Snapshot } from '../snapshot.ts';
 import type { CellMinute, Minute } from './minute.ts';
 
 /** An action that a loop would have taken. */
@@ -17,7 +17,7 @@ export interface Replayed {
   readonly loop: Loop['name'];
   readonly axis: Loop['axis'];
   readonly isAdvice: boolean;
-  readonly wish: Omit<Wish, 'gain'>;
+  readonly proposal: Omit<Proposal, 'gain'>;
 }
 
 /** The same proposal is not repeated for this long, because its action would have been taken. */
@@ -30,24 +30,24 @@ const sameMs = 3_600_000;
 export function replay(minutes: readonly Minute[], settings: Settings, replicas: number): readonly Replayed[] {
   const found: Replayed[] = [];
   const lastMs = new Map<string, number>();
-  const memories = new Map<PeerId, { highLooks: number; isRelieving: boolean }>();
+  const memories = new Map<PeerId, { highTicks: number; isRelieving: boolean }>();
   const history = new PeerHistory();
   for (const round of roundsOf(minutes)) {
     const present = round.map(({ peer, zone, host, load }) => ({ id: peer, zone, host, isAlive: true, load }));
     const peers = history.observe(present, settings.diskMax, round[0]!.atMs);
     for (const minute of round) {
-      const memory = memories.get(minute.peer) ?? { highLooks: 0, isRelieving: false };
+      const memory = memories.get(minute.peer) ?? { highTicks: 0, isRelieving: false };
       memories.set(minute.peer, memory);
-      const sight = sightOf(minute, round, peers, settings, replicas, memory);
+      const snapshot = snapshotOf(minute, round, peers, settings, replicas, memory);
       for (const loop of loops) {
-        const restraint = restraintOf(loop, sight);
-        const { wish } = restraint?.reason === 'off' ? { wish: undefined } : decide(loop, sight);
-        const name = wish === undefined ? '' : nameOfAction(wish.action);
-        if (wish === undefined || minute.atMs - (lastMs.get(name) ?? 0) < sameMs) continue;
+        const restraint = restraintOf(loop, snapshot);
+        const { proposal } = restraint?.reason === 'off' ? { proposal: undefined } : decide(loop, snapshot);
+        const name = proposal === undefined ? '' : nameOfAction(proposal.action);
+        if (proposal === undefined || minute.atMs - (lastMs.get(name) ?? 0) < sameMs) continue;
         lastMs.set(name, minute.atMs);
         const { name: loopName, axis } = loop;
         const isAdvice = restraint !== undefined;
-        found.push({ atMs: minute.atMs, peer: minute.peer, loop: loopName, axis, isAdvice, wish });
+        found.push({ atMs: minute.atMs, peer: minute.peer, loop: loopName, axis, isAdvice, proposal });
       }
     }
   }
@@ -64,21 +64,21 @@ function roundsOf(minutes: readonly Minute[]): readonly (readonly Minute[])[] {
   return [...rounds].sort(([a], [b]) => a - b).map(([, round]) => round);
 }
 
-function sightOf(
+function snapshotOf(
   minute: Minute,
   round: readonly Minute[],
-  peers: readonly PeerSight[],
+  peers: readonly PeerSnapshot[],
   settings: Settings,
   replicas: number,
-  before: { highLooks: number; isRelieving: boolean },
-): Sight {
+  before: { highTicks: number; isRelieving: boolean },
+): Snapshot {
   const self = peers.find(({ id }) => id === minute.peer)!;
   before.isRelieving = relieved(before.isRelieving, minute.load.diskUsed);
   const all = round.flatMap(({ peer, cells }) => cells.map((cell) => ({ cell, leader: peer })));
   const here = all.filter(({ cell }) => cell.members.includes(minute.peer));
   const cells = here.map(({ cell, leader }) => cellOf(cell, leader === minute.peer));
   const isFirst = [...round].sort((a, b) => (a.peer < b.peer ? -1 : 1))[0] === minute;
-  const duty = isFirst ? { replicas, returns: new Map(), bands: new Map() } : undefined;
+  const manager = isFirst ? { replicas, returns: new Map(), bands: new Map() } : undefined;
   const ports = { wrongLogins: new Map(), admitted: new Map() };
   const rest = {
     nowMs: minute.atMs,
@@ -89,16 +89,16 @@ function sightOf(
     cells,
     allCells: all.length,
     settings,
-    duty,
+    manager,
     ports,
   };
   const balance = balanceOf({ ...rest, memory: memoryOf(0, before.isRelieving) });
   // A minute has several ticks.
-  before.highLooks = balance.isHigh || balance.isPulled ? before.highLooks + looksMin : 0;
-  return { ...rest, memory: memoryOf(before.highLooks, before.isRelieving) };
+  before.highTicks = balance.isHigh || balance.isPulled ? before.highTicks + ticksMin : 0;
+  return { ...rest, memory: memoryOf(before.highTicks, before.isRelieving) };
 }
 
-function cellOf({ cell, from, members, bytes, restedMs, load, below }: CellMinute, isLedHere: boolean): CellSight {
+function cellOf({ cell, from, members, bytes, restedMs, load, below }: CellMinute, isLedHere: boolean): CellSnapshot {
   const about = {
     cell,
     from,
@@ -116,9 +116,9 @@ function cellOf({ cell, from, members, bytes, restedMs, load, below }: CellMinut
   return { ...about, current: isLedHere ? members : [], load: isLedHere ? load : followed };
 }
 
-function memoryOf(highLooks: number, isRelieving: boolean): Memory {
+function memoryOf(highTicks: number, isRelieving: boolean): Memory {
   return {
-    highLooks,
+    highTicks,
     isRelieving,
     busyCells: new Set(),
     avoidedUntilMs: new Map(),

@@ -5,7 +5,7 @@ import { fullForMs } from '../limits.ts';
 import type { Loop, Rule } from '../loop.ts';
 import { diskUsedWith } from '../peerLoads.ts';
 import { type Figures, held } from '../reasons.ts';
-import type { PeerSight, Sight } from '../sight.ts';
+import type { PeerSnapshot, Snapshot } from '../snapshot.ts';
 
 type Copies = ActionOf<'copies'>;
 
@@ -19,13 +19,13 @@ interface Target {
 }
 
 /** The number of copies that cells should have now. A missing measurement changes nothing (AUTO-4). */
-function targetOf(sight: Sight): Target {
-  const { copies, diskMax } = sight.settings;
+function targetOf(snapshot: Snapshot): Target {
+  const { copies, diskMax } = snapshot.settings;
   if (copies !== 'auto') return { replicas: copies, evidence: { policy: copies } };
-  const present = sight.duty?.replicas ?? usualReplicas;
-  if (present >= manyPeers) return shortageOf(sight) ?? { replicas: manyPeers, evidence: { auto: manyPeers } };
-  const alive = sight.peers.filter(({ isAlive }) => isAlive);
-  const grown = sight.cells.reduce((sum, { bytes }) => sum + bytes, 0) * (manyPeers / present - 1);
+  const present = snapshot.manager?.replicas ?? usualReplicas;
+  if (present >= manyPeers) return shortageOf(snapshot) ?? { replicas: manyPeers, evidence: { auto: manyPeers } };
+  const alive = snapshot.peers.filter(({ isAlive }) => isAlive);
+  const grown = snapshot.cells.reduce((sum, { bytes }) => sum + bytes, 0) * (manyPeers / present - 1);
   const haveRoom = alive.every(({ load }) => (diskUsedWith(load, grown) ?? diskMax) < diskMax);
   return processesOf(alive) >= manyPeers && haveRoom
     ? { replicas: manyPeers, evidence: { peers: alive.length } }
@@ -36,7 +36,7 @@ function targetOf(sight: Sight): Target {
  * Fewer copies, if disks have been full for minutes and too few other peers can take over. Dead members alone do not
  * lower the number, so that their successors get copies at once.
  */
-function shortageOf({ peers, settings }: Sight): Target | undefined {
+function shortageOf({ peers, settings }: Snapshot): Target | undefined {
   const full = peers.filter((peer) => peer.fullForMs >= fullForMs);
   const withRoom = processesOf(peers.filter((peer) => !full.includes(peer)));
   if (full.length === 0 || withRoom >= manyPeers) return undefined;
@@ -44,12 +44,12 @@ function shortageOf({ peers, settings }: Sight): Target | undefined {
   return { replicas: usualReplicas, evidence: { used, most: settings.diskMax, withRoom } };
 }
 
-function processesOf(peers: readonly PeerSight[]): number {
+function processesOf(peers: readonly PeerSnapshot[]): number {
   return new Set(peers.map(({ id }) => processOf(id))).size;
 }
 
-const ifOther: Rule<Copies> = ({ duty }, { replicas }) =>
-  duty?.replicas === replicas ? held('enough', { copies: replicas }) : undefined;
+const ifOther: Rule<Copies> = ({ manager }, { replicas }) =>
+  manager?.replicas === replicas ? held('enough', { copies: replicas }) : undefined;
 
 export const copiesLoop: Loop<Copies> = {
   name: 'copies',
@@ -59,10 +59,11 @@ export const copiesLoop: Loop<Copies> = {
   does: 'copies',
   shares: [],
   manages: ['repair'],
-  options: (sight) => (sight.duty === undefined ? [] : [{ kind: 'copies', replicas: targetOf(sight).replicas }]),
+  options: (snapshot) =>
+    snapshot.manager === undefined ? [] : [{ kind: 'copies', replicas: targetOf(snapshot).replicas }],
   rules: [ifOther],
-  weigh: (sight, { replicas }) => {
-    const evidence = { ...targetOf(sight).evidence, copies: sight.duty!.replicas };
+  weigh: (snapshot, { replicas }) => {
+    const evidence = { ...targetOf(snapshot).evidence, copies: snapshot.manager!.replicas };
     return { gain: 1, evidence, expected: { copies: replicas } };
   },
 };

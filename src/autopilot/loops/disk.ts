@@ -2,7 +2,7 @@ import type { ActionOf } from '../action.ts';
 import { diskFullShare } from '../limits.ts';
 import type { Loop, Rule } from '../loop.ts';
 import { held } from '../reasons.ts';
-import { cellIn, peerIn } from '../sight.ts';
+import { cellIn, peerIn } from '../snapshot.ts';
 import { ifSpreadStays, ifTargetHasRoom, moveOptions } from './member.ts';
 import { ifCellIsFree, ifNotFailed, ifTargetIsThere } from './rules.ts';
 
@@ -24,9 +24,9 @@ export const diskLoop: Loop<Move> = {
   manages: [],
   options: moveOptions,
   rules: [ifDiskIsFull, ifCellIsFree, ifTargetIsThere, ifTargetHasRoom, ifSpreadStays, ifNotFailed],
-  weigh: (sight, { cell, to }) => {
-    const used = sight.self.load?.diskUsed ?? 0;
-    const free = peerIn(sight, to)!.load!.diskFreeBytes;
-    return { gain: free + cellIn(sight, cell)!.bytes, evidence: { used }, expected: {} };
+  weigh: (snapshot, { cell, to }) => {
+    const used = snapshot.self.load?.diskUsed ?? 0;
+    const free = peerIn(snapshot, to)!.load!.diskFreeBytes;
+    return { gain: free + cellIn(snapshot, cell)!.bytes, evidence: { used }, expected: {} };
   },
 };

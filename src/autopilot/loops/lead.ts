@@ -2,7 +2,7 @@ import type { ActionOf } from '../action.ts';
 import { excessShareMin, leadRestMs } from '../limits.ts';
 import type { Loop, Rule } from '../loop.ts';
 import { held } from '../reasons.ts';
-import { cellIn, peerIn, type Sight } from '../sight.ts';
+import { cellIn, peerIn, type Snapshot } from '../snapshot.ts';
 import { balanceOf, gainOf, loadOf } from './balance.ts';
 import {
   holdUnlessLower,
@@ -21,26 +21,27 @@ import {
 type Lead = ActionOf<'lead'>;
 
 /** Returns the load that this peer sheds when another one leads the cell. It still follows. */
-export function shareOfLead(sight: Sight, cell: string): number {
-  const { load } = cellIn(sight, cell)!;
-  return load.leadShare * loadOf(sight, load);
+export function shareOfLead(snapshot: Snapshot, cell: string): number {
+  const { load } = cellIn(snapshot, cell)!;
+  return load.leadShare * loadOf(snapshot, load);
 }
 
 /** For each cell that this peer leads, each other member. */
-export function* leadOptions({ self, cells }: Sight): Iterable<Lead> {
+export function* leadOptions({ self, cells }: Snapshot): Iterable<Lead> {
   for (const { cell, members, isLedHere } of cells) {
     if (isLedHere) for (const to of members) if (to !== self.id) yield { kind: 'lead', cell, from: self.id, to };
   }
 }
 
-export const ifTargetIsCurrent: Rule<Lead> = (sight, { cell, to }) =>
-  cellIn(sight, cell)!.current.includes(to) ? undefined : held('lags');
+export const ifTargetIsCurrent: Rule<Lead> = (snapshot, { cell, to }) =>
+  cellIn(snapshot, cell)!.current.includes(to) ? undefined : held('lags');
 
-const ifTargetStaysLower: Rule<Lead> = (sight, { cell, to }) => holdUnlessLower(sight, to, shareOfLead(sight, cell));
+const ifTargetStaysLower: Rule<Lead> = (snapshot, { cell, to }) =>
+  holdUnlessLower(snapshot, to, shareOfLead(snapshot, cell));
 
-const ifWorthIt: Rule<Lead> = (sight, { cell }) => {
-  const { own, mean } = balanceOf(sight);
-  const gain = shareOfLead(sight, cell);
+const ifWorthIt: Rule<Lead> = (snapshot, { cell }) => {
+  const { own, mean } = balanceOf(snapshot);
+  const gain = shareOfLead(snapshot, cell);
   const needed = excessShareMin * (own - mean);
   return gain < needed ? held('littleGain', { gain, needed }) : undefined;
 };
@@ -70,10 +71,10 @@ export const leadLoop: Loop<Lead> = {
     ifUnrestricted('unhelpful'),
     ifNoReturn,
   ],
-  weigh: (sight, { cell, to }) => {
-    const { own, mean } = balanceOf(sight);
-    const share = shareOfLead(sight, cell);
-    const target = peerIn(sight, to)!;
-    return { gain: gainOf(sight, target, share), evidence: { own, mean }, expected: { own: own - share } };
+  weigh: (snapshot, { cell, to }) => {
+    const { own, mean } = balanceOf(snapshot);
+    const share = shareOfLead(snapshot, cell);
+    const target = peerIn(snapshot, to)!;
+    return { gain: gainOf(snapshot, target, share), evidence: { own, mean }, expected: { own: own - share } };
   },
 };

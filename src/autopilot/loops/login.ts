@@ -2,17 +2,17 @@ import type { ActionOf } from '../action.ts';
 import { wrongLoginsMin } from '../limits.ts';
 import type { Loop, Rule } from '../loop.ts';
 import { held } from '../reasons.ts';
-import type { Sight } from '../sight.ts';
+import type { Snapshot } from '../snapshot.ts';
 import { ifNews } from './rules.ts';
 
 type Delay = ActionOf<'delay'>;
 
-function wrongFrom({ ports }: Sight, { host }: Delay): number {
+function wrongFrom({ ports }: Snapshot, { host }: Delay): number {
   return ports.wrongLogins.get(host) ?? 0;
 }
 
-const ifMany: Rule<Delay> = (sight, action) => {
-  const wrong = wrongFrom(sight, action);
+const ifMany: Rule<Delay> = (snapshot, action) => {
+  const wrong = wrongFrom(snapshot, action);
   return wrong < wrongLoginsMin ? held('fewWrong', { wrong, from: wrongLoginsMin }) : undefined;
 };
 
@@ -29,8 +29,8 @@ export const loginLoop: Loop<Delay> = {
     for (const host of ports.wrongLogins.keys()) yield { kind: 'delay', host };
   },
   rules: [ifMany, ifNews],
-  weigh: (sight, action) => {
-    const wrong = wrongFrom(sight, action);
+  weigh: (snapshot, action) => {
+    const wrong = wrongFrom(snapshot, action);
     return { gain: wrong, evidence: { wrong }, expected: {} };
   },
 };

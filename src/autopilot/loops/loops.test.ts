@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { seen, seenCell, seenPeer } from '../../../test/seenSystem.ts';
 import { whyNot } from '../explanation.ts';
 import { decide, type Loop } from '../loop.ts';
-import type { PeerSight, Sight } from '../sight.ts';
+import type { PeerSnapshot, Snapshot } from '../snapshot.ts';
 import { copiesLoop } from './copies.ts';
 import { diskLoop } from './disk.ts';
 import { checkLoops, loops } from './index.ts';
@@ -15,10 +15,10 @@ import { splitLoop } from './split.ts';
 import { turnsLoop } from './turns.ts';
 
 /** Returns the action of a loop in a few words, or the reasons that held it back. */
-function done(loop: unknown, sight: Sight): string {
-  const { wish, held } = decide(loop as Loop, sight);
-  if (wish === undefined) return [...held.keys()].join();
-  const { kind, ...action } = wish.action;
+function done(loop: unknown, snapshot: Snapshot): string {
+  const { proposal, held } = decide(loop as Loop, snapshot);
+  if (proposal === undefined) return [...held.keys()].join();
+  const { kind, ...action } = proposal.action;
   return [kind, ...Object.values(action)].join(' ');
 }
 
@@ -41,14 +41,14 @@ describe('leaders', () => {
     expect(done(leadLoop, seen(one, [{ ...cell, load }]))).toBe('targetHigher');
   });
 
-  test('stay until the load was too high for three looks, and while a peer was away a moment ago', () => {
-    expect(done(leadLoop, seen(uneven, cells, { memory: { highLooks: 2 } }))).toBe('tooShort');
+  test('stay until the load was too high for three ticks, and while a peer was away a moment ago', () => {
+    expect(done(leadLoop, seen(uneven, cells, { memory: { highTicks: 2 } }))).toBe('tooShort');
     expect(done(leadLoop, seen([...uneven.slice(0, 2), { ...uneven[2]!, awayAgoMs: 100_000 }], cells))).toBe('trouble');
   });
 
   test('wait only in the cells of a peer that was away, and not for the end of its crash loop', () => {
     const two = [seenCell('1', 'abd', 0.3), seenCell('2', 'abc', 0.3)];
-    const beside = (past: Partial<PeerSight>, held: typeof two) =>
+    const beside = (past: Partial<PeerSnapshot>, held: typeof two) =>
       done(leadLoop, seen([...uneven, seenPeer('d', 0, { awayAgoMs: 5_000, ...past })], held));
     expect(beside({}, two)).toBe('lead 2 a c');
     expect(beside({}, two.slice(0, 1))).toBe('trouble');
@@ -99,13 +99,13 @@ test('an explanation also names a peer that has not reported its load yet', () =
   ];
   const led = seen(peers, cells);
   const followed = seen(peers, [seenCell('1', 'a', 0.3, { isLedHere: false })]);
-  for (const [kind, sight] of [
+  for (const [kind, snapshot] of [
     ['lead', led],
     ['move', followed],
     ['split', led],
     ['merge', led],
   ] as const) {
-    expect(whyNot({ kind, cell: '1', peer: '' }, sight).length).toBeGreaterThan(0);
+    expect(whyNot({ kind, cell: '1', peer: '' }, snapshot).length).toBeGreaterThan(0);
   }
   expect(whyNot({ kind: 'lead', cell: '1', peer: 'b' }, led).join()).toContain(
     'the peer has not reported its load lately',
@@ -147,20 +147,20 @@ describe('copies', () => {
 
   test('are five from five peers on, while the disks have room', () => {
     const five = ['a', 'b', 'c', 'd', 'e'].map((id) => seenPeer(id, 0));
-    const duty = { replicas: 3, returns: new Map(), bands: new Map() };
-    expect(done(copiesLoop, seen(five, cells, { duty }))).toBe('copies 5');
-    expect(done(copiesLoop, seen(five.slice(1), cells, { duty }))).toBe('enough');
+    const manager = { replicas: 3, returns: new Map(), bands: new Map() };
+    expect(done(copiesLoop, seen(five, cells, { manager }))).toBe('copies 5');
+    expect(done(copiesLoop, seen(five.slice(1), cells, { manager }))).toBe('enough');
     const threads = ['a', 'a/2', 'b', 'b/2', 'c'].map((id) => seenPeer(id, 0));
-    expect(done(copiesLoop, seen(threads, cells, { duty }))).toBe('enough');
+    expect(done(copiesLoop, seen(threads, cells, { manager }))).toBe('enough');
     const [first, ...others] = five;
     const full = { ...first!, load: { ...first!.load!, diskUsed: 0.85 } };
-    expect(done(copiesLoop, seen([full, ...others], cells, { duty }))).toBe('enough');
+    expect(done(copiesLoop, seen([full, ...others], cells, { manager }))).toBe('enough');
   });
 
   test('AUTO-4: are reduced only after minutes of a full disk, and only if too few other peers have room', () => {
     const four = ['a', 'b', 'c', 'd'].map((id) => seenPeer(id, 0));
-    const duty = { replicas: 5, returns: new Map(), bands: new Map() };
-    const beside = (...more: PeerSight[]) => done(copiesLoop, seen([...four, ...more], cells, { duty }));
+    const manager = { replicas: 5, returns: new Map(), bands: new Map() };
+    const beside = (...more: PeerSnapshot[]) => done(copiesLoop, seen([...four, ...more], cells, { manager }));
     expect(beside(seenPeer('e', 0, { load: undefined }))).toBe('enough');
     expect(beside(seenPeer('e', { diskUsed: 0, diskFreeBytes: 0 }))).toBe('enough');
     expect(beside(seenPeer('e', { diskUsed: 0.85 }, { fullForMs: 60_000 }))).toBe('enough');
@@ -232,15 +232,15 @@ describe('cells', () => {
 
 test('why a cell stays is the rule that held it, and without that rule it moves', () => {
   const rested = cells.map((cell) => ({ ...cell, restedMs: 20_000 }));
-  const sight = seen(uneven, rested);
-  expect(whyNot({ kind: 'lead', cell: '1', peer: 'c' }, sight)).toContain(
+  const snapshot = seen(uneven, rested);
+  expect(whyNot({ kind: 'lead', cell: '1', peer: 'c' }, snapshot)).toContain(
     'lead: cell 1: c leads instead of a? No: the cell changed a moment ago and rests for 40 s.',
   );
   const lifted = leadLoop.rules.filter(
-    (rule) => rule(sight, { kind: 'lead', cell: '1', from: 'a', to: 'c' }) === undefined,
+    (rule) => rule(snapshot, { kind: 'lead', cell: '1', from: 'a', to: 'c' }) === undefined,
   );
   expect(lifted).toHaveLength(leadLoop.rules.length - 1);
-  expect(done({ ...leadLoop, rules: lifted }, sight)).toBe('lead 1 a c');
+  expect(done({ ...leadLoop, rules: lifted }, snapshot)).toBe('lead 1 a c');
 });
 
 test('loops that do the same must know of each other (AUTO-1)', () => {

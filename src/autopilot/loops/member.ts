@@ -15,7 +15,7 @@ import {
 import type { Loop, Rule } from '../loop.ts';
 import { diskUsedWith } from '../peerLoads.ts';
 import { held } from '../reasons.ts';
-import { cellIn, peerIn, type Sight } from '../sight.ts';
+import { cellIn, peerIn, type Snapshot } from '../snapshot.ts';
 import { balanceOf, gainOf, loadOf } from './balance.ts';
 import {
   holdUnlessLower,
@@ -34,7 +34,7 @@ import {
 type Move = ActionOf<'move'>;
 
 /** For each cell with a copy here, each peer without one. */
-export function* moveOptions({ self, cells, peers }: Sight): Iterable<Move> {
+export function* moveOptions({ self, cells, peers }: Snapshot): Iterable<Move> {
   for (const { cell, members } of cells) {
     if (!members.includes(self.id)) continue;
     for (const { id: to } of peers) if (!members.includes(to)) yield { kind: 'move', cell, from: self.id, to };
@@ -42,69 +42,70 @@ export function* moveOptions({ self, cells, peers }: Sight): Iterable<Move> {
 }
 
 /** A leader gives its lead away first, unless it is the only member. */
-const ifFollowed: Rule<Move> = (sight, { cell }) => {
-  const { isLedHere, members } = cellIn(sight, cell)!;
+const ifFollowed: Rule<Move> = (snapshot, { cell }) => {
+  const { isLedHere, members } = cellIn(snapshot, cell)!;
   return isLedHere && members.length > 1 ? held('leads') : undefined;
 };
 
-export const ifTargetHasRoom: Rule<Move> = (sight, { cell, to }) => {
-  const used = diskUsedWith(peerIn(sight, to)?.load, cellIn(sight, cell)!.bytes);
+export const ifTargetHasRoom: Rule<Move> = (snapshot, { cell, to }) => {
+  const used = diskUsedWith(peerIn(snapshot, to)?.load, cellIn(snapshot, cell)!.bytes);
   if (used === undefined) return held('unknownDisk');
-  const most = sight.settings.diskMax;
+  const most = snapshot.settings.diskMax;
   return used > most ? held('diskFull', { used, most }) : undefined;
 };
 
 /** The members must stay in as many zones, on as many hosts and in as many processes. */
-export const ifSpreadStays: Rule<Move> = (sight, { cell, from, to }) => {
-  const { members } = cellIn(sight, cell)!;
-  const placed = (ids: readonly string[]) => spreadOf(ids.flatMap((id) => peerIn(sight, id) ?? []));
+export const ifSpreadStays: Rule<Move> = (snapshot, { cell, from, to }) => {
+  const { members } = cellIn(snapshot, cell)!;
+  const placed = (ids: readonly string[]) => spreadOf(ids.flatMap((id) => peerIn(snapshot, id) ?? []));
   const others = members.filter((id) => id !== from);
   return compareSpreads(placed([...others, to]), placed(members)) < 0 ? held('domains') : undefined;
 };
 
-export const ifWithinBudget: Rule<Move> = (sight, { cell }) => {
-  const most = sight.settings.copiedBytesPerHourMax;
-  const moved = sight.memory.copiedBytes;
-  return moved + cellIn(sight, cell)!.bytes > most ? held('budget', { moved, most }) : undefined;
+export const ifWithinBudget: Rule<Move> = (snapshot, { cell }) => {
+  const most = snapshot.settings.copiedBytesPerHourMax;
+  const moved = snapshot.memory.copiedBytes;
+  return moved + cellIn(snapshot, cell)!.bytes > most ? held('budget', { moved, most }) : undefined;
 };
 
 /**
  * A peer with at least two copies more than another one gives one to it, unless that one has more load. It may have given
  * copies away for its load, and would do so again.
  */
-function hasFewer(sight: Sight, to: string): boolean {
-  const { load } = peerIn(sight, to) ?? {};
-  if (load === undefined || sight.cells.length < load.copies + 2) return false;
-  return loadOf(sight, load) <= loadOf(sight, sight.own) + bandLeast;
+function hasFewer(snapshot: Snapshot, to: string): boolean {
+  const { load } = peerIn(snapshot, to) ?? {};
+  if (load === undefined || snapshot.cells.length < load.copies + 2) return false;
+  return loadOf(snapshot, load) <= loadOf(snapshot, snapshot.own) + bandLeast;
 }
 
 /** An overloaded peer cannot wait. */
-const ifRested: Rule<Move> = (sight, action) =>
-  ifCellRested(sight.own.fast > busyShare ? leadRestMs : moveRestMs)(sight, action);
+const ifRested: Rule<Move> = (snapshot, action) =>
+  ifCellRested(snapshot.own.fast > busyShare ? leadRestMs : moveRestMs)(snapshot, action);
 
-const ifUneven: Rule<Move> = (sight, action) => (hasFewer(sight, action.to) ? undefined : ifTooMuchLoad(sight, action));
+const ifUneven: Rule<Move> = (snapshot, action) =>
+  hasFewer(snapshot, action.to) ? undefined : ifTooMuchLoad(snapshot, action);
 
 /** Copies that are moved for load go one after another, so that the effect of each is known before the next. */
-const ifLastMoveShows: Rule<Move> = (sight, { to }) => {
-  const leftMs = sight.memory.movedMs + movePauseMs - sight.nowMs;
-  return leftMs > 0 && !hasFewer(sight, to) ? held('pauses', { leftMs }) : undefined;
+const ifLastMoveShows: Rule<Move> = (snapshot, { to }) => {
+  const leftMs = snapshot.memory.movedMs + movePauseMs - snapshot.nowMs;
+  return leftMs > 0 && !hasFewer(snapshot, to) ? held('pauses', { leftMs }) : undefined;
 };
 
 /** The leaders of a peer that was away are with others for a while. Handing them back is cheaper than moving copies. While several peers come and go, even unequal numbers of copies wait. */
-const ifLoadsAreSettled: Rule<Move> = (sight, { to }) => {
-  const back = sight.peers.filter((peer) => peer.awayAgoMs < calmMs && !isBackInCrashLoop(peer));
-  const away = back.length + sight.memory.lostPeers;
-  const isUnsettled = away * unsettledShare >= sight.peers.length;
-  return isUnsettled && (away > 1 || !hasFewer(sight, to)) ? held('unsettled', { away, calmMs }) : undefined;
+const ifLoadsAreSettled: Rule<Move> = (snapshot, { to }) => {
+  const back = snapshot.peers.filter((peer) => peer.awayAgoMs < calmMs && !isBackInCrashLoop(peer));
+  const away = back.length + snapshot.memory.lostPeers;
+  const isUnsettled = away * unsettledShare >= snapshot.peers.length;
+  return isUnsettled && (away > 1 || !hasFewer(snapshot, to)) ? held('unsettled', { away, calmMs }) : undefined;
 };
 
-const ifTargetStaysLower: Rule<Move> = (sight, { cell, to }) =>
-  hasFewer(sight, to) ? undefined : holdUnlessLower(sight, to, loadOf(sight, cellIn(sight, cell)!.load));
+const ifTargetStaysLower: Rule<Move> = (snapshot, { cell, to }) =>
+  hasFewer(snapshot, to) ? undefined : holdUnlessLower(snapshot, to, loadOf(snapshot, cellIn(snapshot, cell)!.load));
 
-const ifWorthTheCopy: Rule<Move> = (sight, { cell, to }) => {
-  const { bytes, load } = cellIn(sight, cell)!;
-  const [gain, copied] = [loadOf(sight, load), bytes / copyBytesPerMs];
-  const isWorthIt = hasFewer(sight, to) || gain * gainMs >= gainShareMin * copied;
+const ifWorthTheCopy: Rule<Move> = (snapshot, { cell, to }) => {
+  const { bytes, load } = cellIn(snapshot, cell)!;
+  const [gain, copied] = [loadOf(snapshot, load), bytes / copyBytesPerMs];
+  const isWorthIt = hasFewer(snapshot, to) || gain * gainMs >= gainShareMin * copied;
   return isWorthIt ? undefined : held('costly', { copied, gain });
 };
 
@@ -137,16 +138,16 @@ export const memberLoop: Loop<Move> = {
     ifLastMoveShows,
     ifLoadsAreSettled,
   ],
-  weigh: (sight, { cell, to }) => {
-    const { own, mean } = balanceOf(sight);
-    const { bytes, load } = cellIn(sight, cell)!;
-    const target = peerIn(sight, to)!;
-    const copies = sight.cells.length;
+  weigh: (snapshot, { cell, to }) => {
+    const { own, mean } = balanceOf(snapshot);
+    const { bytes, load } = cellIn(snapshot, cell)!;
+    const target = peerIn(snapshot, to)!;
+    const copies = snapshot.cells.length;
     const fewer = copies - target.load!.copies;
-    const gain = gainOf(sight, target, loadOf(sight, load)) + fewer - bytes / 2 ** 40;
+    const gain = gainOf(snapshot, target, loadOf(snapshot, load)) + fewer - bytes / 2 ** 40;
     return {
       gain,
-      evidence: hasFewer(sight, to) ? { copies, targetCopies: target.load!.copies } : { own, mean },
+      evidence: hasFewer(snapshot, to) ? { copies, targetCopies: target.load!.copies } : { own, mean },
       expected: { copies: copies - 1 },
     };
   },

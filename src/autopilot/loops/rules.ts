@@ -4,16 +4,16 @@ import {
   calmMs,
   crashLoopMs,
   idleShare,
-  looksMin,
   movedGainMin,
   slowRestMs,
   slowSyncMs,
   slowTimes,
+  ticksMin,
 } from '../limits.ts';
 import type { Rule } from '../loop.ts';
 import { type Held, held } from '../reasons.ts';
 import { restrictedForMs } from '../records/restrictions.ts';
-import { cellIn, type PeerSight, peerIn, type Sight } from '../sight.ts';
+import { cellIn, type PeerSnapshot, peerIn, type Snapshot } from '../snapshot.ts';
 import { balanceOf, loadAfter, loadOf, medianOf } from './balance.ts';
 
 /** The name under which an action is remembered. */
@@ -25,39 +25,39 @@ export function nameOfAction(action: object): string {
  * A cell is not tuned while one of its members, or the peer that would take over, is away or has just come back: a repair
  * changes the loads, and comes first. Other cells do not wait, and no cell waits for the end of a crash loop.
  */
-export const ifPeersAreSteady: Rule = (sight, action) => {
-  const members = cellIn(sight, cellOf(action) ?? '')?.members ?? [];
+export const ifPeersAreSteady: Rule = (snapshot, action) => {
+  const members = cellIn(snapshot, cellOf(action) ?? '')?.members ?? [];
   const involved = [
-    sight.self.id,
-    ...members.filter((id) => !isBackInCrashLoop(peerIn(sight, id))),
+    snapshot.self.id,
+    ...members.filter((id) => !isBackInCrashLoop(peerIn(snapshot, id))),
     ...('to' in action ? [action.to] : []),
   ];
-  const agoMs = Math.min(...involved.map((id) => peerIn(sight, id)?.awayAgoMs ?? 0));
+  const agoMs = Math.min(...involved.map((id) => peerIn(snapshot, id)?.awayAgoMs ?? 0));
   return agoMs < calmMs ? held('trouble', { agoMs, calmMs }) : undefined;
 };
 
-export function isBackInCrashLoop(peer: PeerSight | undefined): boolean {
+export function isBackInCrashLoop(peer: PeerSnapshot | undefined): boolean {
   return peer?.isAlive === true && peer.unsteadyForMs >= crashLoopMs;
 }
 
-export const ifTooMuchLoad: Rule = (sight) => {
-  const { own, mean, isHigh, isPulled } = balanceOf(sight);
+export const ifTooMuchLoad: Rule = (snapshot) => {
+  const { own, mean, isHigh, isPulled } = balanceOf(snapshot);
   if (!isHigh && !isPulled) return held('balanced', { own, mean });
   if (own < idleShare) return held('idle', { own, least: idleShare });
-  const { highLooks } = sight.memory;
-  return highLooks < looksMin ? held('tooShort', { looks: highLooks, needed: looksMin }) : undefined;
+  const { highTicks } = snapshot.memory;
+  return highTicks < ticksMin ? held('tooShort', { ticks: highTicks, needed: ticksMin }) : undefined;
 };
 
-export const ifCellIsFree: Rule = (sight, action) => {
+export const ifCellIsFree: Rule = (snapshot, action) => {
   const name = cellOf(action) ?? '';
-  if (sight.memory.busyCells.has(name)) return held('busy');
-  return cellIn(sight, name)?.isSound === false ? held('repaired') : undefined;
+  if (snapshot.memory.busyCells.has(name)) return held('busy');
+  return cellIn(snapshot, name)?.isSound === false ? held('repaired') : undefined;
 };
 
 /** A cell rests after each change, also if another peer leads it since. */
 export function ifCellRested(restMs: number): Rule {
-  return (sight, action) => {
-    const restedMs = cellIn(sight, cellOf(action) ?? '')?.restedMs ?? restMs;
+  return (snapshot, action) => {
+    const restedMs = cellIn(snapshot, cellOf(action) ?? '')?.restedMs ?? restMs;
     return restedMs < restMs ? held('rests', { leftMs: restMs - restedMs }) : undefined;
   };
 }
@@ -69,9 +69,9 @@ export const ifNotFailed: Rule = ({ nowMs, memory }, action) => {
 
 /** Holds an action back, with this reason, while it is restricted for some key of its cell. */
 export function ifUnrestricted(reason: 'unhelpful' | 'movedAway'): Rule {
-  return (sight, action) => {
-    const cell = cellIn(sight, cellOf(action) ?? '')!;
-    const leftMs = restrictedForMs(sight.memory.restrictions, action, cell, sight.wallMs);
+  return (snapshot, action) => {
+    const cell = cellIn(snapshot, cellOf(action) ?? '')!;
+    const leftMs = restrictedForMs(snapshot.memory.restrictions, action, cell, snapshot.wallMs);
     return leftMs > 0 ? held(reason, { leftMs }) : undefined;
   };
 }
@@ -88,26 +88,28 @@ export const ifNoReturn: Rule = ({ nowMs, own, memory }, action) => {
   return nowMs < untilMs && own.fast <= busyShare ? held('returns', { leftMs: untilMs - nowMs }) : undefined;
 };
 
-export const ifTargetIsThere: Rule = (sight, action) => {
-  const target = 'to' in action ? peerIn(sight, action.to) : undefined;
+export const ifTargetIsThere: Rule = (snapshot, action) => {
+  const target = 'to' in action ? peerIn(snapshot, action.to) : undefined;
   if (target?.isAlive !== true) return held('away');
   return target.load === undefined ? held('unknownLoad') : undefined;
 };
 
-export const ifTargetDiskIsFast: Rule = (sight, action) => {
-  const target = ('to' in action ? peerIn(sight, action.to) : undefined) ?? sight.self;
-  const { isSlow, sync, median } = slownessOf(sight.peers)(target);
+export const ifTargetDiskIsFast: Rule = (snapshot, action) => {
+  const target = ('to' in action ? peerIn(snapshot, action.to) : undefined) ?? snapshot.self;
+  const { isSlow, sync, median } = slownessOf(snapshot.peers)(target);
   return isSlow ? held('slowDisk', { sync, median }) : undefined;
 };
 
 /** A disk that is slow now and then would make `slowPeer` undo the action. */
-export const ifTargetDiskStayedFast: Rule = (sight, action) => {
-  const agoMs = ('to' in action ? peerIn(sight, action.to)?.slowAgoMs : undefined) ?? slowRestMs;
+export const ifTargetDiskStayedFast: Rule = (snapshot, action) => {
+  const agoMs = ('to' in action ? peerIn(snapshot, action.to)?.slowAgoMs : undefined) ?? slowRestMs;
   const isRecent = agoMs < slowRestMs;
-  return ifTargetDiskIsFast(sight, action) ?? (isRecent ? held('wasSlow', { agoMs, restMs: slowRestMs }) : undefined);
+  return (
+    ifTargetDiskIsFast(snapshot, action) ?? (isRecent ? held('wasSlow', { agoMs, restMs: slowRestMs }) : undefined)
+  );
 };
 
-type Measured = Pick<PeerSight, 'load'>;
+type Measured = Pick<PeerSnapshot, 'load'>;
 
 /** Returns the test whether the disk of a peer is much slower than those of these peers. */
 export function slownessOf(
@@ -121,12 +123,12 @@ export function slownessOf(
 }
 
 /** Holds a move back unless it lowers the higher of both loads by enough. Otherwise the two peers only trade places. */
-export function holdUnlessLower(sight: Sight, to: string, share: number): Held | undefined {
-  const peer = peerIn(sight, to);
+export function holdUnlessLower(snapshot: Snapshot, to: string, share: number): Held | undefined {
+  const peer = peerIn(snapshot, to);
   // `ifTargetIsThere` reports this. An explanation applies all rules, whatever the earlier ones returned.
   if (peer?.load === undefined) return undefined;
-  const target = loadAfter(sight, peer, share);
-  const most = loadOf(sight, sight.own) - movedGainMin * share;
+  const target = loadAfter(snapshot, peer, share);
+  const most = loadOf(snapshot, snapshot.own) - movedGainMin * share;
   return target > most ? held('targetHigher', { target, most }) : undefined;
 }
 

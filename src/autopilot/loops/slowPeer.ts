@@ -2,19 +2,19 @@ import type { ActionOf } from '../action.ts';
 import { slowPeersShare } from '../limits.ts';
 import type { Loop, Rule } from '../loop.ts';
 import { held } from '../reasons.ts';
-import { peerIn } from '../sight.ts';
+import { peerIn } from '../snapshot.ts';
 import { ifTargetIsCurrent, leadOptions } from './lead.ts';
 import { ifCellIsFree, ifNotFailed, ifTargetDiskIsFast, ifTargetIsThere, slownessOf } from './rules.ts';
 
 type Lead = ActionOf<'lead'>;
 
 /** A few slow disks are defects. Many are the normal speed of this system. */
-const ifDiskIsSlow: Rule<Lead> = (sight) => {
-  const slowness = slownessOf(sight.peers);
-  const { isSlow, sync, median } = slowness(sight.self);
+const ifDiskIsSlow: Rule<Lead> = (snapshot) => {
+  const slowness = slownessOf(snapshot.peers);
+  const { isSlow, sync, median } = slowness(snapshot.self);
   if (!isSlow) return held('healthyDisk', { sync, median });
-  const slow = sight.peers.filter((peer) => slowness(peer).isSlow).length;
-  const most = Math.max(1, Math.floor(sight.peers.length / slowPeersShare));
+  const slow = snapshot.peers.filter((peer) => slowness(peer).isSlow).length;
+  const most = Math.max(1, Math.floor(snapshot.peers.length / slowPeersShare));
   return slow <= most ? undefined : held('manySlow', { slow, most });
 };
 
@@ -29,8 +29,8 @@ export const slowPeerLoop: Loop<Lead> = {
   manages: [],
   options: leadOptions,
   rules: [ifDiskIsSlow, ifCellIsFree, ifTargetIsThere, ifTargetIsCurrent, ifTargetDiskIsFast, ifNotFailed],
-  weigh: (sight, { to }) => {
-    const { sync, median } = slownessOf(sight.peers)(sight.self);
-    return { gain: -peerIn(sight, to)!.load!.slow, evidence: { sync, median }, expected: { sync: median } };
+  weigh: (snapshot, { to }) => {
+    const { sync, median } = slownessOf(snapshot.peers)(snapshot.self);
+    return { gain: -peerIn(snapshot, to)!.load!.slow, evidence: { sync, median }, expected: { sync: median } };
   },
 };

@@ -2,13 +2,13 @@ import type { ActionOf } from '../action.ts';
 import { cellsMax, loadCellsMax, movedGainMin, splitRestMs } from '../limits.ts';
 import type { Loop, Rule } from '../loop.ts';
 import { held } from '../reasons.ts';
-import { cellIn, type Sight } from '../sight.ts';
+import { cellIn, type Snapshot } from '../snapshot.ts';
 import { balanceOf, loadOf } from './balance.ts';
 import { ifCellIsFree, ifCellRested, ifNotFailed, ifUnrestricted } from './rules.ts';
 
 type Split = ActionOf<'split'>;
 
-function* splitOptions({ cells }: Sight): Iterable<Split> {
+function* splitOptions({ cells }: Snapshot): Iterable<Split> {
   for (const { cell, isLedHere } of cells) {
     if (!isLedHere) continue;
     yield { kind: 'split', cell, for: 'bytes' };
@@ -16,24 +16,24 @@ function* splitOptions({ cells }: Sight): Iterable<Split> {
   }
 }
 
-const ifLarge: Rule<Split> = (sight, action) => {
+const ifLarge: Rule<Split> = (snapshot, action) => {
   if (action.for !== 'bytes') return undefined;
-  const { bytes, isCounted } = cellIn(sight, action.cell)!;
-  const most = sight.settings.cellBytesMax;
+  const { bytes, isCounted } = cellIn(snapshot, action.cell)!;
+  const most = snapshot.settings.cellBytesMax;
   if (!isCounted && bytes < most) return held('uncounted');
   return bytes < most ? held('small', { bytes, most }) : undefined;
 };
 
-function hasTooManyCommands(sight: Sight, cell: string): boolean {
-  return cellIn(sight, cell)!.load.commandsPerSecond >= sight.settings.cellCommandsMax;
+function hasTooManyCommands(snapshot: Snapshot, cell: string): boolean {
+  return cellIn(snapshot, cell)!.load.commandsPerSecond >= snapshot.settings.cellCommandsMax;
 }
 
 /** Several cells cost more than one, so a split for load must free an overloaded peer, or be asked for. */
-const ifBusy: Rule<Split> = (sight, action) => {
-  if (action.for !== 'load' || hasTooManyCommands(sight, action.cell)) return undefined;
-  const load = loadOf(sight, cellIn(sight, action.cell)!.load);
-  const { own, mean, isHigh } = balanceOf(sight);
-  const needed = sight.settings.loadMax;
+const ifBusy: Rule<Split> = (snapshot, action) => {
+  if (action.for !== 'load' || hasTooManyCommands(snapshot, action.cell)) return undefined;
+  const load = loadOf(snapshot, cellIn(snapshot, action.cell)!.load);
+  const { own, mean, isHigh } = balanceOf(snapshot);
+  const needed = snapshot.settings.loadMax;
   if (own <= needed) return held('calm', { load, own, needed });
   if (!isHigh) return held('balanced', { own, mean });
   const most = (own - mean) / (1 + movedGainMin);
@@ -41,20 +41,20 @@ const ifBusy: Rule<Split> = (sight, action) => {
 };
 
 /** A limit of the policy holds even where a split does not lower the load. */
-const ifNotUseless: Rule<Split> = (sight, action) =>
-  action.for === 'load' && !hasTooManyCommands(sight, action.cell)
-    ? ifUnrestricted('unhelpful')(sight, action)
+const ifNotUseless: Rule<Split> = (snapshot, action) =>
+  action.for === 'load' && !hasTooManyCommands(snapshot, action.cell)
+    ? ifUnrestricted('unhelpful')(snapshot, action)
     : undefined;
 
 /** After a split the new loads must become known. The new sizes are known at once. */
-const ifRested: Rule<Split> = (sight, action) =>
-  action.for === 'load' ? ifCellRested(splitRestMs)(sight, action) : undefined;
+const ifRested: Rule<Split> = (snapshot, action) =>
+  action.for === 'load' ? ifCellRested(splitRestMs)(snapshot, action) : undefined;
 
-const ifFewCells: Rule<Split> = (sight, action) => {
-  const { loadCells } = sight.memory;
-  const isLimited = action.for === 'load' && !Number.isFinite(sight.settings.cellCommandsMax);
+const ifFewCells: Rule<Split> = (snapshot, action) => {
+  const { loadCells } = snapshot.memory;
+  const isLimited = action.for === 'load' && !Number.isFinite(snapshot.settings.cellCommandsMax);
   if (isLimited && loadCells >= loadCellsMax) return held('manyCells', { cells: loadCells, most: loadCellsMax });
-  return sight.allCells >= cellsMax ? held('manyCells', { cells: sight.allCells, most: cellsMax }) : undefined;
+  return snapshot.allCells >= cellsMax ? held('manyCells', { cells: snapshot.allCells, most: cellsMax }) : undefined;
 };
 
 export const splitLoop: Loop<Split> = {
@@ -67,13 +67,17 @@ export const splitLoop: Loop<Split> = {
   manages: [],
   options: splitOptions,
   rules: [ifLarge, ifBusy, ifCellIsFree, ifRested, ifFewCells, ifNotFailed, ifNotUseless],
-  weigh: (sight, action) => {
-    const { bytes, load } = cellIn(sight, action.cell)!;
+  weigh: (snapshot, action) => {
+    const { bytes, load } = cellIn(snapshot, action.cell)!;
     if (action.for === 'bytes') return { gain: bytes, evidence: { bytes }, expected: { bytes: bytes / 2 } };
     const measured = { load: load.fast, commandsPerSecond: load.commandsPerSecond };
-    if (hasTooManyCommands(sight, action.cell))
-      return { gain: load.fast, evidence: { ...measured, commandsMax: sight.settings.cellCommandsMax }, expected: {} };
-    const own = loadOf(sight, sight.own);
+    if (hasTooManyCommands(snapshot, action.cell))
+      return {
+        gain: load.fast,
+        evidence: { ...measured, commandsMax: snapshot.settings.cellCommandsMax },
+        expected: {},
+      };
+    const own = loadOf(snapshot, snapshot.own);
     const evidence = { ...measured, own };
     return { gain: load.fast, evidence, expected: { own: own - load.fast / 2 } };
   },

@@ -1,23 +1,23 @@
 import type { ActionOf } from '../action.ts';
 import type { Loop, Rule } from '../loop.ts';
 import { held } from '../reasons.ts';
-import type { Sight } from '../sight.ts';
+import type { Snapshot } from '../snapshot.ts';
 
 type Damp = ActionOf<'damp'>;
 
 const bandMax = 4;
 
 /** The band doubles with each return, up to four times its normal width, and is normal again after a quiet hour. */
-function* dampOptions({ duty }: Sight): Iterable<Damp> {
-  if (duty === undefined) return;
-  for (const [peer, returns] of duty.returns) {
+function* dampOptions({ manager }: Snapshot): Iterable<Damp> {
+  if (manager === undefined) return;
+  for (const [peer, returns] of manager.returns) {
     yield { kind: 'damp', peer, band: Math.min(bandMax, 2 ** returns) };
   }
-  for (const peer of duty.bands.keys()) if (!duty.returns.has(peer)) yield { kind: 'damp', peer, band: 1 };
+  for (const peer of manager.bands.keys()) if (!manager.returns.has(peer)) yield { kind: 'damp', peer, band: 1 };
 }
 
-const ifOther: Rule<Damp> = ({ duty }, { peer, band }) =>
-  (duty!.bands.get(peer) ?? 1) === band ? held('damped', { band }) : undefined;
+const ifOther: Rule<Damp> = ({ manager }, { peer, band }) =>
+  (manager!.bands.get(peer) ?? 1) === band ? held('damped', { band }) : undefined;
 
 /** Watches the other loops: leaders that come back to a peer soon after it gave them away were moved in vain. */
 export const supervisorLoop: Loop<Damp> = {
@@ -30,7 +30,7 @@ export const supervisorLoop: Loop<Damp> = {
   manages: ['lead', 'member'],
   options: dampOptions,
   rules: [ifOther],
-  weigh: ({ duty }, { peer, band }) => {
-    return { gain: band, evidence: { returns: duty!.returns.get(peer) ?? 0 }, expected: { band } };
+  weigh: ({ manager }, { peer, band }) => {
+    return { gain: band, evidence: { returns: manager!.returns.get(peer) ?? 0 }, expected: { band } };
   },
 };

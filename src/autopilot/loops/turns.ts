@@ -2,18 +2,18 @@ import type { ActionOf } from '../action.ts';
 import { crowdShare } from '../limits.ts';
 import type { Loop, Rule } from '../loop.ts';
 import { held } from '../reasons.ts';
-import type { Sight } from '../sight.ts';
+import type { Snapshot } from '../snapshot.ts';
 import { ifNews } from './rules.ts';
 
 type Turns = ActionOf<'turns'>;
 
-function shareOf({ ports }: Sight, { user }: Turns): number {
+function shareOf({ ports }: Snapshot, { user }: Turns): number {
   const all = [...ports.admitted.values()].reduce((sum, one) => sum + one, 0);
   return all === 0 ? 0 : (ports.admitted.get(user) ?? 0) / all;
 }
 
-const ifMost: Rule<Turns> = (sight, action) => {
-  const share = shareOf(sight, action);
+const ifMost: Rule<Turns> = (snapshot, action) => {
+  const share = shareOf(snapshot, action);
   return share < crowdShare ? held('fair', { share, from: crowdShare }) : undefined;
 };
 
@@ -30,8 +30,8 @@ export const turnsLoop: Loop<Turns> = {
     if (ports.admitted.size > 1) for (const user of ports.admitted.keys()) yield { kind: 'turns', user };
   },
   rules: [ifMost, ifNews],
-  weigh: (sight, action) => {
-    const share = shareOf(sight, action);
-    return { gain: share, evidence: { share, users: sight.ports.admitted.size }, expected: {} };
+  weigh: (snapshot, action) => {
+    const share = shareOf(snapshot, action);
+    return { gain: share, evidence: { share, users: snapshot.ports.admitted.size }, expected: {} };
   },
 };

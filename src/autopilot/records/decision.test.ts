@@ -5,15 +5,15 @@ import { whyNot } from '../explanation.ts';
 import { outcomeMsMax } from '../limits.ts';
 import { decide, type LoopName } from '../loop.ts';
 import { loopNamed, loops } from '../loops/index.ts';
-import type { Sight } from '../sight.ts';
-import { asOf, type Decision, textOfDecision, textOfWish } from './decision.ts';
+import type { Snapshot } from '../snapshot.ts';
+import { asOf, type Decision, textOfDecision, textOfProposal } from './decision.ts';
 
 const uneven = [seenPeer('a', 0.9), seenPeer('b', 0.4), seenPeer('c', 0.2)];
 const idle = (names: string) => [...names].map((id) => seenPeer(id, 0));
 const led = ['1', '2', '3'].map((cell) => seenCell(cell, 'abc', 0.3));
 const followed = led.map((cell) => ({ ...cell, isLedHere: false }));
-const duty = (replicas: number, returns: [string, number][] = [], bands: [string, number][] = []) => ({
-  duty: { replicas, returns: new Map(returns), bands: new Map(bands) },
+const manager = (replicas: number, returns: [string, number][] = [], bands: [string, number][] = []) => ({
+  manager: { replicas, returns: new Map(returns), bands: new Map(bands) },
 });
 const ports = {
   wrongLogins: new Map([['203.0.113.9', 40]]),
@@ -26,13 +26,13 @@ const fullDisk = seenPeer('e', { diskUsed: 0.85 }, { fullForMs: 600_000 });
 const slowDisk = [seenPeer('a', { syncMs: 50 }), ...uneven.slice(1)];
 
 /** For each rule that can make a loop act: a snapshot in which only that one applies, and the expected reason. */
-const cases: readonly (readonly [LoopName, Sight, string])[] = [
-  ['copies', seen(idle('abcde'), led, duty(3)), '5 peers are alive'],
-  ['copies', seen(idle('abc'), led, { ...duty(3), settings: { copies: 5 } }), 'the policy sets goals.replicas to 5'],
-  ['copies', seen(idle('abc'), led, duty(1)), 'the policy sets goals.replicas to auto'],
+const cases: readonly (readonly [LoopName, Snapshot, string])[] = [
+  ['copies', seen(idle('abcde'), led, manager(3)), '5 peers are alive'],
+  ['copies', seen(idle('abc'), led, { ...manager(3), settings: { copies: 5 } }), 'the policy sets goals.replicas to 5'],
+  ['copies', seen(idle('abc'), led, manager(1)), 'the policy sets goals.replicas to auto'],
   [
     'copies',
-    seen([...idle('abcd'), fullDisk], led, duty(5)),
+    seen([...idle('abcd'), fullDisk], led, manager(5)),
     'a disk is used by 85 %, the goal is 80 %, and only 4 peers have room',
   ],
   ['lead', seen(uneven, led), 'a used 90 % of a core, and the mean was 50 %'],
@@ -60,8 +60,8 @@ const cases: readonly (readonly [LoopName, Sight, string])[] = [
     seen(idle('abc'), [seenCell('1', 'abc', 0, { below: { cell: '0', bytes: 2 ** 20 } })]),
     'both have 2 MB together and little load',
   ],
-  ['supervisor', seen(uneven, led, duty(3, [['a', 2]])), '2 of the leaders that it gave away came back soon after'],
-  ['supervisor', seen(uneven, led, duty(3, [], [['a', 2]])), 'no leader came back to it in the last hour'],
+  ['supervisor', seen(uneven, led, manager(3, [['a', 2]])), '2 of the leaders that it gave away came back soon after'],
+  ['supervisor', seen(uneven, led, manager(3, [], [['a', 2]])), 'no leader came back to it in the last hour'],
   ['login', seen(uneven, led, { ports }), '40 came within 10 s'],
   ['turns', seen(uneven, led, { ports }), 'shop sent 90 % of the commands while others waited'],
 ];
@@ -72,8 +72,8 @@ function reasonIn(sentence: string): string {
 
 test('each loop gives the figure that decided as its reason', () => {
   expect(new Set(cases.map(([name]) => name))).toEqual(new Set(loops.map(({ name }) => name)));
-  for (const [loop, sight, reason] of cases)
-    expect(reasonIn(textOfWish({ ...decide(loopNamed(loop)!, sight).wish!, loop }))).toBe(reason);
+  for (const [loop, snapshot, reason] of cases)
+    expect(reasonIn(textOfProposal({ ...decide(loopNamed(loop)!, snapshot).proposal!, loop }))).toBe(reason);
 });
 
 test.each([
@@ -84,16 +84,16 @@ test.each([
   [['d'], ['c'], { copies: 3 }, 'that spreads its members over more zones, hosts or processes'],
 ])('a repair that adds %j and removes %j names its own cause', (added, removed, evidence, reason) => {
   const action = { kind: 'repair', cell: '1', added, removed } as const;
-  expect(reasonIn(textOfWish({ loop: 'repair', action, evidence }))).toBe(reason);
+  expect(reasonIn(textOfProposal({ loop: 'repair', action, evidence }))).toBe(reason);
 });
 
 test('a cell without a neighbour is not said to be merged into a cell without a name', () => {
   expect(whyNot({ kind: 'merge', cell: '1', peer: '' }, seen(uneven, led))[0]).toMatch(/into the cell below it\? No/);
 });
 
-test('a transfer away from a slow disk is judged by the disk of the new leader, whatever the load is', () => {
-  const wish = decide(loopNamed('slowPeer')!, seen(slowDisk, led)).wish!;
-  expect(effectOf({ name: 'slowPeer' }, wish, seen(uneven, led))).toEqual({
+test('a transfer away from a slow disk is evaluated by the disk of the new leader, whatever the load is', () => {
+  const proposal = decide(loopNamed('slowPeer')!, seen(slowDisk, led)).proposal!;
+  expect(effectOf({ name: 'slowPeer' }, proposal, seen(uneven, led))).toEqual({
     state: 'helped',
     after: { sync: 1 },
     isUseless: false,

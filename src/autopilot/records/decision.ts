@@ -41,12 +41,12 @@ export function asOf(decision: Decision, wallMs: number): Decision {
 
 /** Returns the decision as sentences: the action, its reason and its outcome. */
 export function textOfDecision(decision: Decision): string {
-  return `${textOfWish(decision)} ${outcomeOf(decision)}`;
+  return `${textOfProposal(decision)} ${outcomeOf(decision)}`;
 }
 
 /** Returns the action and its reason as a sentence. */
-export function textOfWish(wish: Pick<Decision, 'action' | 'loop' | 'evidence'>): string {
-  return `${capital(textOfAction(wish.action))}, because ${causeOf(wish)}.`;
+export function textOfProposal(proposal: Pick<Decision, 'action' | 'loop' | 'evidence'>): string {
+  return `${capital(textOfAction(proposal.action))}, because ${causeOf(proposal)}.`;
 }
 
 export function textOfAction(action: Action): string {

@@ -1,6 +1,6 @@
 import { putOf, type RecordClient, systemRecords, writeAttemptsMax } from '../../records/index.ts';
 import { decisionsMax } from '../limits.ts';
-import type { Loop, Wish } from '../loop.ts';
+import type { Loop, Proposal } from '../loop.ts';
 import type { Decision, DecisionState } from './decision.ts';
 
 const { decisions, decisionCount } = systemRecords;
@@ -14,12 +14,12 @@ export interface OpenDecision {
 
 /** Writes the decisions of this peer. The system keeps the last ones (`decisionsMax`). */
 export class DecisionLog {
-  readonly #calls: RecordClient;
+  readonly #records: RecordClient;
   readonly #by: string;
   readonly #wallMs: () => number;
 
   constructor(calls: RecordClient, by: string, wallMs: () => number) {
-    this.#calls = calls;
+    this.#records = calls;
     this.#by = by;
     this.#wallMs = wallMs;
   }
@@ -27,18 +27,18 @@ export class DecisionLog {
   /** `done` gets undefined if the record could not be written. */
   begin(
     { name: loop, axis }: Pick<Loop, 'name' | 'axis'>,
-    { action, evidence, expected }: Omit<Wish, 'gain'>,
+    { action, evidence, expected }: Omit<Proposal, 'gain'>,
     state: DecisionState,
     done: (open: OpenDecision | undefined) => void,
   ): void {
     const about = { loop, axis, by: this.#by, action, evidence: rounded(evidence), expected: rounded(expected) };
-    this.#calls.call({ kind: 'increment', key: decisionCount.key, by: 1 }, (answer) => {
+    this.#records.call({ kind: 'increment', key: decisionCount.key, by: 1 }, (answer) => {
       if (answer?.kind !== 'integer') return done(undefined);
       const number = Number(answer.value);
       const decision = { number, atMs: this.#wallMs(), ...about, state };
       const outdated = decisions.numbered(Math.max(0, number - decisionsMax)).key;
       const commands = [putOf(decisions.numbered(number), decision), { kind: 'delete', keys: [outdated] } as const];
-      this.#calls.commit([], commands, (outcome) => done(outcome === 'done' ? this.#open(decision) : undefined));
+      this.#records.commit([], commands, (outcome) => done(outcome === 'done' ? this.#open(decision) : undefined));
     });
   }
 
@@ -54,13 +54,13 @@ export class DecisionLog {
   }
 
   #store(open: OpenDecision, attempts: number): void {
-    this.#calls.put(decisions.numbered(open.decision.number), open.decision, (isDone) => {
+    this.#records.put(decisions.numbered(open.decision.number), open.decision, (isDone) => {
       if (!isDone && attempts > 1) this.#store(open, attempts - 1);
     });
   }
 }
 
 /** Three digits are enough to understand a decision. */
-function rounded(figures: Wish['evidence']): Wish['evidence'] {
+function rounded(figures: Proposal['evidence']): Proposal['evidence'] {
   return Object.fromEntries(Object.entries(figures).map(([name, value]) => [name, Number(value.toPrecision(3))]));
 }

@@ -16,7 +16,7 @@ export interface CellStream {
 /** Sends a request to a peer, with a login if its system needs one. */
 export type PeerFetch = (
   address: string,
-  asked: { readonly signal: AbortSignal; readonly headers?: Record<string, string> },
+  request: { readonly signal: AbortSignal; readonly headers?: Record<string, string> },
 ) => Promise<Response>;
 
 /** The user lacks a permission, so waiting does not help. */

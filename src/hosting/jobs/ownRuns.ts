@@ -3,14 +3,14 @@ import type { AppRecords, Stored, StoredApp } from '../appRecords.ts';
 import type { InstanceReport, Run } from '../instance.ts';
 
 /** One start of a peer. */
-export interface Life {
+export interface Boot {
   readonly peer: string;
-  readonly life: string;
+  readonly bootId: string;
 }
 
 /** Begins the runs that were placed on this peer, each once (HOST-2), and writes how they end. */
 export class OwnRuns {
-  readonly #self: Life;
+  readonly #self: Boot;
   readonly #records: AppRecords;
   readonly #changed: () => void;
   /** The runs that the peer has begun since its start. A stopped one must not begin again. */
@@ -19,7 +19,7 @@ export class OwnRuns {
   readonly #busy = new Set<string>();
 
   /** `changed` is called after a write has changed the records. */
-  constructor(self: Life, records: AppRecords, changed: () => void) {
+  constructor(self: Boot, records: AppRecords, changed: () => void) {
     this.#self = self;
     this.#records = records;
     this.#changed = changed;
@@ -37,19 +37,19 @@ export class OwnRuns {
 
   /** Reconciles the runs with the records and the runner's report. */
   follow({ apps, hosts }: Stored, instances: readonly InstanceReport[]): void {
-    const { peer, life } = this.#self;
+    const { peer, bootId } = this.#self;
     // With a report that has an earlier boot id, the manager would consider a new run lost.
-    const isKnown = hosts.some((host) => host.peer === peer && host.life === life);
+    const isKnown = hosts.some((host) => host.peer === peer && host.life === bootId);
     const going = new Set<string>();
     for (const stored of apps)
       for (const run of stored.placed.runs) {
         if (run.peer !== peer) continue;
         const name = `${stored.name} ${run.id}`;
         if (run.state === 'placed' && isKnown)
-          this.#write(name, (done) => this.#records.begin(stored, run, life, done));
+          this.#write(name, (done) => this.#records.begin(stored, run, bootId, done));
         if (run.state !== 'begun') continue;
         going.add(name);
-        if (run.life === life && !this.#begun.has(name)) this.#begun.set(name, 'runs');
+        if (run.life === bootId && !this.#begun.has(name)) this.#begun.set(name, 'runs');
         const problem = this.#endOf(name, stored, run, instances);
         if (problem !== undefined) this.#write(name, (done) => this.#records.end(stored, run, problem, done));
       }

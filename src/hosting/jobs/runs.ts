@@ -1,7 +1,7 @@
 import { type App, baseOf, type Job, releaseOf } from '../app.ts';
 import type { AppPlacements, Host, Run } from '../instance.ts';
 import { onceStartMs, runLateMsMax, runsKept } from '../limits.ts';
-import type { AppSight } from '../placement.ts';
+import type { AppSnapshot } from '../placement.ts';
 import { preparationOf } from '../rollout/rollout.ts';
 import { hasEnded, isRunOf } from './jobStatus.ts';
 import { lastDue, minuteText, parseSchedule } from './schedule.ts';
@@ -10,13 +10,13 @@ import { lastDue, minuteText, parseSchedule } from './schedule.ts';
  * Places the runs that are due: jobs by their schedules, and the preparation of a release. A run is named after its
  * minute, so any manager creates it only once, and one that has begun is never placed again (HOST-2).
  */
-export function placeRuns(sight: AppSight): AppPlacements {
-  const { placed, app, nowMs } = sight;
-  const host = hostFor(sight);
+export function placeRuns(snapshot: AppSnapshot): AppPlacements {
+  const { placed, app, nowMs } = snapshot;
+  const host = hostFor(snapshot);
   const due = host === undefined ? [] : [...preparation(app), ...jobs(app, placed, nowMs)];
   const known = placed.runs.map((run) => {
     const isBlocking = due.some(({ id, blockedBy }) => blockedBy === run && id !== run.id);
-    return follow(isBlocking ? { ...run, skipped: (run.skipped ?? 0) + 1 } : run, sight, host);
+    return follow(isBlocking ? { ...run, skipped: (run.skipped ?? 0) + 1 } : run, snapshot, host);
   });
   const begun = due.filter(({ blockedBy, id }) => blockedBy === undefined && known.every((run) => run.id !== id));
   const runs = begun.map(({ id, release, command }) => ({
@@ -78,7 +78,7 @@ function jobs(app: App, { runs, jobsUntilMs }: AppPlacements, nowMs: number): re
 }
 
 /** A run that was only placed on a peer that is gone begins elsewhere. One that has begun there is lost. */
-function follow(run: Run, { hosts, goneMs }: AppSight, other: Host | undefined): Run {
+function follow(run: Run, { hosts, goneMs }: AppSnapshot, other: Host | undefined): Run {
   if (hasEnded(run)) return run;
   const host = hosts.find(({ peer }) => peer === run.peer);
   const isBegun = run.state === 'begun';
@@ -90,7 +90,7 @@ function follow(run: Run, { hosts, goneMs }: AppSight, other: Host | undefined):
   return other === undefined ? run : { ...run, peer: other.peer };
 }
 
-function hostFor({ hosts }: AppSight): Host | undefined {
+function hostFor({ hosts }: AppSnapshot): Host | undefined {
   const able = hosts.filter(({ isLeaving, hasRoom }) => !isLeaving && hasRoom);
   return able.sort((a, b) => a.instances.length - b.instances.length || (a.peer < b.peer ? -1 : 1))[0];
 }

@@ -11,54 +11,54 @@ function counted(release: number, requests: number, failures = 0, ms = 20): Traf
 }
 
 /** A cluster whose second release is a canary with a tenth of 200 requests per second. */
-function judged(next: (seconds: number) => Traffic, seconds: number, old = 180): AppTown {
-  const town = new AppTown('abc', { fault: ({ release }) => (release === 9 ? 'exit code 1' : undefined) });
-  town.deploy();
-  town.run(5);
-  town.deploy();
+function withCanary(next: (seconds: number) => Traffic, seconds: number, old = 180): AppTown {
+  const cluster = new AppTown('abc', { fault: ({ release }) => (release === 9 ? 'exit code 1' : undefined) });
+  cluster.deploy();
+  cluster.run(5);
+  cluster.deploy();
   let passed = 0;
-  town.run(seconds, () => {
+  cluster.run(seconds, () => {
     passed++;
-    town.traffic = [counted(1, Math.floor(old * passed)), next(passed)];
+    cluster.traffic = [counted(1, Math.floor(old * passed)), next(passed)];
   });
-  return town;
+  return cluster;
 }
 
-test('a good release serves after half a minute of judgement', () => {
-  const town = judged((passed) => counted(2, 20 * passed), 60);
-  expect([town.app.live, town.app.rollout]).toEqual([2, expect.objectContaining({ phase: 'live' })]);
-  expect(town.app.rollout!.sinceMs - town.app.rollout!.beganMs).toBeLessThan(50_000);
+test('a good release serves after half a minute as a canary', () => {
+  const cluster = withCanary((passed) => counted(2, 20 * passed), 60);
+  expect([cluster.app.live, cluster.app.rollout]).toEqual([2, expect.objectContaining({ phase: 'live' })]);
+  expect(cluster.app.rollout!.sinceMs - cluster.app.rollout!.beganMs).toBeLessThan(50_000);
 });
 
 test('a release that fails is taken back within seconds, and the old one never had fewer instances', () => {
-  const town = judged((passed) => counted(2, 20 * passed, 20 * passed), 6);
-  expect(town.app.live).toBe(1);
-  expect(town.app.rollout).toMatchObject({
+  const cluster = withCanary((passed) => counted(2, 20 * passed, 20 * passed), 6);
+  expect(cluster.app.live).toBe(1);
+  expect(cluster.app.rollout).toMatchObject({
     phase: 'back',
     reason: expect.stringMatching(/^\d+ of \d+ requests failed/),
   });
-  expect(town.shown).toBe('1av1 2bv1');
+  expect(cluster.shown).toBe('1av1 2bv1');
 });
 
 test('a release that fails is also taken back where few requests come: four a second, or one', () => {
   for (const each of [0.4, 0.1]) {
     const count = (passed: number): number => Math.floor(each * passed);
-    const town = judged((passed) => counted(2, count(passed), count(passed)), 40, 9 * each);
-    expect([town.app.live, town.app.rollout?.phase]).toEqual([1, 'back']);
+    const cluster = withCanary((passed) => counted(2, count(passed), count(passed)), 40, 9 * each);
+    expect([cluster.app.live, cluster.app.rollout?.phase]).toEqual([1, 'back']);
   }
 });
 
 test('a release that is twice as slow is taken back', () => {
-  const town = judged((passed) => counted(2, 20 * passed, 0, 60), 12);
-  expect(town.app.rollout).toMatchObject({
+  const cluster = withCanary((passed) => counted(2, 20 * passed, 0, 60), 12);
+  expect(cluster.app.rollout).toMatchObject({
     phase: 'back',
     reason: expect.stringContaining('nine of ten answers took'),
   });
 });
 
 test('a few failures that the old release has too say nothing', () => {
-  const town = judged((passed) => counted(2, 20 * passed, Math.floor(passed / 10)), 60);
-  expect(town.app.live).toBe(2);
+  const cluster = withCanary((passed) => counted(2, 20 * passed, Math.floor(passed / 10)), 60);
+  expect(cluster.app.live).toBe(2);
 });
 
 test('a release that does not start is not tried again; without an old one it is', () => {
@@ -77,40 +77,43 @@ test('a release that does not start is not tried again; without an old one it is
 });
 
 test('a release that needs more memory than any peer has is taken back, and says so', () => {
-  const town = new AppTown('abc');
-  town.deploy();
-  town.run(5);
-  town.deploy({ services: [{ ...web, memoryBytes: 2 ** 40 }] });
-  town.run(12);
-  expect(town.app.rollout).toMatchObject({ phase: 'back', reason: expect.stringContaining('no peer has 1048576 MB') });
-  expect(town.stage.ready('shop', 'web')).toBe(2);
+  const cluster = new AppTown('abc');
+  cluster.deploy();
+  cluster.run(5);
+  cluster.deploy({ services: [{ ...web, memoryBytes: 2 ** 40 }] });
+  cluster.run(12);
+  expect(cluster.app.rollout).toMatchObject({
+    phase: 'back',
+    reason: expect.stringContaining('no peer has 1048576 MB'),
+  });
+  expect(cluster.stage.ready('shop', 'web')).toBe(2);
 });
 
 test('another manager finishes a rollout', () => {
-  const town = new AppTown('abc');
-  town.deploy();
-  town.run(5);
-  town.deploy();
+  const cluster = new AppTown('abc');
+  cluster.deploy();
+  cluster.run(5);
+  cluster.deploy();
   for (let i = 0; i < 20; i++) {
-    town.takeOver();
-    town.run(3);
+    cluster.takeOver();
+    cluster.run(3);
   }
-  town.run(10);
-  expect([town.app.live, town.stage.ready('shop', 'web')]).toEqual([2, 2]);
+  cluster.run(10);
+  expect([cluster.app.live, cluster.stage.ready('shop', 'web')]).toEqual([2, 2]);
 });
 
 test('a release is prepared once, before it gets requests; if that fails, the old one goes on', () => {
-  const town = new AppTown('abc', { fault: ({ command }) => (command === 'bad' ? 'exit code 1' : undefined) });
-  town.deploy({ prepare: 'migrate' });
-  town.run(10);
-  expect([town.app.live, town.stage.runs]).toEqual([1, ['shop prepare@v1']]);
+  const cluster = new AppTown('abc', { fault: ({ command }) => (command === 'bad' ? 'exit code 1' : undefined) });
+  cluster.deploy({ prepare: 'migrate' });
+  cluster.run(10);
+  expect([cluster.app.live, cluster.stage.runs]).toEqual([1, ['shop prepare@v1']]);
 });
 
 test('releases that never start do not push out those that served', () => {
-  const town = new AppTown('abc', { fault: ({ release }) => (release > 2 ? 'exit code 1' : undefined) });
+  const cluster = new AppTown('abc', { fault: ({ release }) => (release > 2 ? 'exit code 1' : undefined) });
   for (let i = 0; i < 10; i++) {
-    town.deploy();
-    town.run(30);
+    cluster.deploy();
+    cluster.run(30);
   }
-  expect([town.app.live, town.app.releases.map(({ number }) => number)]).toEqual([2, [1, 2, 6, 7, 8, 9, 10]]);
+  expect([cluster.app.live, cluster.app.releases.map(({ number }) => number)]).toEqual([2, [1, 2, 6, 7, 8, 9, 10]]);
 });

@@ -9,42 +9,44 @@ import {
   type Service,
   wantedOf,
 } from '../app.ts';
+import { hasRoomFor } from '../capacity.ts';
 import type { Host, InstanceReport } from '../instance.ts';
-import { roomMs, slowLooks } from '../limits.ts';
-import { type AppSight, isOnceIn } from '../placement.ts';
-import { hasRoomFor } from '../room.ts';
+import { roomMs, slowPasses } from '../limits.ts';
+import { type AppSnapshot, isOnceIn } from '../placement.ts';
 import { quantile } from '../scaling/latency.ts';
-import { added, type Figures, noFigures, type TrafficBook } from '../scaling/trafficBook.ts';
-import { faultOf, isJudged, isSlower } from './judge.ts';
+import { added, type Figures, noFigures, type TrafficHistory } from '../scaling/trafficHistory.ts';
+import { canPromote, faultOf, isSlower } from './canary.ts';
 
 /** The number of consecutive passes in which the canary of each application was too slow. */
-export type SlowLooks = Map<string, number>;
+export type SlowPasses = Map<string, number>;
 
 /** Takes a rollout one step further, if it is time. Returns the same application if nothing changes. */
-export function advance(sight: AppSight, traffic: TrafficBook, slow: SlowLooks): App {
-  const { app, nowMs } = sight;
+export function advance(snapshot: AppSnapshot, traffic: TrafficHistory, slow: SlowPasses): App {
+  const { app, nowMs } = snapshot;
   const { rollout } = app;
   const release = rollout === null ? undefined : releaseOf(app, rollout.to);
   if (rollout === null || release === undefined || app.isStopped || !isRollingOut(app)) return app;
-  const fault = rollout.phase === 'failing' ? undefined : startFault(sight, release);
+  const fault = rollout.phase === 'failing' ? undefined : startFault(snapshot, release);
   if (fault !== undefined) return end(app, rollout, fault, nowMs);
   const to = (phase: RolloutPhase): App => enter(app, rollout, phase, nowMs);
   switch (rollout.phase) {
     case 'preparing':
-      return afterPreparation(sight, release, to);
+      return afterPreparation(snapshot, release, to);
     case 'first':
-      if (!release.services.every((one) => isOnceIn(release, one) || readyOf(sight, release, one.name) >= needed(one)))
+      if (
+        !release.services.every((one) => isOnceIn(release, one) || readyOf(snapshot, release, one.name) >= needed(one))
+      )
         return app;
       return to('judging');
     case 'judging': {
-      const bad = judge(sight, traffic, slow);
+      const bad = analyseCanary(snapshot, traffic, slow);
       if (bad === undefined) return app;
       return bad === '' ? to('replacing') : end(app, rollout, bad, nowMs);
     }
     default: {
-      const bad = app.live === 0 ? undefined : faultOf(comparison(sight, traffic));
+      const bad = app.live === 0 ? undefined : faultOf(comparison(snapshot, traffic));
       if (bad !== undefined) return end(app, rollout, bad, nowMs);
-      return isWhole(sight, release) ? live(app, release, nowMs) : app;
+      return isWhole(snapshot, release) ? live(app, release, nowMs) : app;
     }
   }
 }
@@ -67,7 +69,7 @@ function live(app: App, { number }: Release, nowMs: number): App {
   return { ...enter(app, app.rollout!, 'live', nowMs, ''), live: number, releases };
 }
 
-function afterPreparation({ placed, app }: AppSight, { number }: Release, to: (phase: RolloutPhase) => App): App {
+function afterPreparation({ placed, app }: AppSnapshot, { number }: Release, to: (phase: RolloutPhase) => App): App {
   const run = placed.runs.find(({ id }) => id === preparationOf(number));
   if (run?.state !== 'done') return app;
   return to(app.live === 0 ? 'replacing' : 'first');
@@ -78,7 +80,7 @@ export function preparationOf(release: number): string {
   return `prepare@v${release}`;
 }
 
-function instancesOf({ hosts, app, placed }: AppSight, { number }: Release): readonly (InstanceReport & Host)[] {
+function instancesOf({ hosts, app, placed }: AppSnapshot, { number }: Release): readonly (InstanceReport & Host)[] {
   const isPlaced = (id: string): boolean => placed.instances.some((one) => one.id === id);
   return hosts.flatMap((host) =>
     host.instances.flatMap((one) =>
@@ -88,17 +90,17 @@ function instancesOf({ hosts, app, placed }: AppSight, { number }: Release): rea
 }
 
 /** Returns why the release does not start; undefined if no fault is known. A failed start is not repeated. */
-function startFault(sight: AppSight, release: Release): string | undefined {
-  const run = sight.placed.runs.find(({ id }) => id === preparationOf(release.number));
+function startFault(snapshot: AppSnapshot, release: Release): string | undefined {
+  const run = snapshot.placed.runs.find(({ id }) => id === preparationOf(release.number));
   if (run?.state === 'failed' || run?.state === 'lost') return `its preparation ended: ${run.problem}`;
-  const room = roomFault(sight, release);
+  const room = roomFault(snapshot, release);
   if (room !== undefined) return room;
-  const failing = instancesOf(sight, release).find(({ state, restarts }) => state === 'failing' || restarts > 0);
+  const failing = instancesOf(snapshot, release).find(({ state, restarts }) => state === 'failing' || restarts > 0);
   return failing && `${failing.id} on peer ${failing.peer} does not start: ${failing.problem}`;
 }
 
 /** Which service finds no peer that could take one more instance. */
-function roomFault({ app, placed, hosts, nowMs }: AppSight, { services, number }: Release): string | undefined {
+function roomFault({ app, placed, hosts, nowMs }: AppSnapshot, { services, number }: Release): string | undefined {
   if (hosts.length === 0 || nowMs - app.rollout!.sinceMs < roomMs) return undefined;
   const isPlaced = ({ name }: Service): boolean =>
     placed.instances.some(({ service, release }) => service === name && release === number);
@@ -111,18 +113,20 @@ function roomFault({ app, placed, hosts, nowMs }: AppSight, { services, number }
   return `no peer has ${megabytes} MB of memory, and room on its disk, for an instance of ${without.name}`;
 }
 
-function readyOf(sight: AppSight, release: Release, service: string): number {
-  return instancesOf(sight, release).filter((one) => one.service === service && one.state === 'ready').length;
+function readyOf(snapshot: AppSnapshot, release: Release, service: string): number {
+  return instancesOf(snapshot, release).filter((one) => one.service === service && one.state === 'ready').length;
 }
 
 /** Whether all instances of the release are ready, and none of another one is left. */
-function isWhole(sight: AppSight, release: Release): boolean {
-  const others = sight.placed.instances.some((one) => one.release !== release.number);
-  return !others && release.services.every((one) => readyOf(sight, release, one.name) >= wantedOf(sight.app, one));
+function isWhole(snapshot: AppSnapshot, release: Release): boolean {
+  const others = snapshot.placed.instances.some((one) => one.release !== release.number);
+  return (
+    !others && release.services.every((one) => readyOf(snapshot, release, one.name) >= wantedOf(snapshot.app, one))
+  );
 }
 
 /** Returns the traffic of the canary and the old release since this phase began. */
-function comparison({ app }: AppSight, traffic: TrafficBook): { readonly next: Figures; readonly old: Figures } {
+function comparison({ app }: AppSnapshot, traffic: TrafficHistory): { readonly next: Figures; readonly old: Figures } {
   const { to, sinceMs } = app.rollout!;
   const sum = (number: number): Figures =>
     (releaseOf(app, number)?.services ?? [])
@@ -133,19 +137,19 @@ function comparison({ app }: AppSight, traffic: TrafficBook): { readonly next: F
 }
 
 /** Canary analysis. Returns the fault, an empty text if the canary passes, or undefined if too little is known. */
-function judge(sight: AppSight, traffic: TrafficBook, slow: SlowLooks): string | undefined {
-  const { app, nowMs } = sight;
+function analyseCanary(snapshot: AppSnapshot, traffic: TrafficHistory, slow: SlowPasses): string | undefined {
+  const { app, nowMs } = snapshot;
   const { to, sinceMs } = app.rollout!;
-  const { next, old } = comparison(sight, traffic);
+  const { next, old } = comparison(snapshot, traffic);
   const fault = faultOf({ next, old });
   if (fault !== undefined) return fault;
   const name = `${app.name} ${to}`;
   const slowFor = isSlower({ next, old }) ? (slow.get(name) ?? 0) + 1 : 0;
   slow.set(name, slowFor);
-  if (slowFor >= slowLooks) return slowness({ next, old });
+  if (slowFor >= slowPasses) return slowness({ next, old });
   // A manager that has just taken over knows nothing of the time before.
   const forMs = Math.min(nowMs - sinceMs, traffic.ageMs(nowMs));
-  return isJudged({ next, old, forMs }) ? (faultOf({ next, old }, true) ?? '') : undefined;
+  return canPromote({ next, old, forMs }) ? (faultOf({ next, old }, true) ?? '') : undefined;
 }
 
 function slowness({ next, old }: { readonly next: Figures; readonly old: Figures }): string {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { bucketOf, quantile } from './latency.ts';
 import { Scaler } from './scaler.ts';
-import type { Figures } from './trafficBook.ts';
+import type { Figures } from './trafficHistory.ts';
 
 const cpuMsPerRequest = 40;
 const goalMs = 250;

@@ -18,7 +18,7 @@ import {
   usageMin,
 } from '../limits.ts';
 import { countIn, quantile } from './latency.ts';
-import type { Figures } from './trafficBook.ts';
+import type { Figures } from './trafficHistory.ts';
 
 /** The input of autoscaling. */
 export interface Demand {

@@ -6,9 +6,9 @@ function peer(name: string, address: string, http: string, redis: string): PeerR
   return { name, address, http, redis } as PeerReport;
 }
 
-function reached(asked: string | undefined, ...peers: readonly PeerReport[]): Promise<PeerReport[]> {
+function reached(reachedAt: string | undefined, ...peers: readonly PeerReport[]): Promise<PeerReport[]> {
   const self = { name: 'a' } as StatusReport['self'];
-  return reachablePeers(asked, { self, peers });
+  return reachablePeers(reachedAt, { self, peers });
 }
 
 test('loopback addresses of a peer on another machine are left out', async () => {
@@ -24,6 +24,6 @@ test('a system that listens on the loopback only is reached from its own machine
 });
 
 test('the peer that answered through a tunnel keeps its loopback addresses, the others do not', async () => {
-  const [asked, other] = ['a', 'b'].map((name) => peer(name, '192.0.2.7:7401', '127.0.0.1:8401', '127.0.0.1:6401'));
-  expect(await reached('localhost:8401', asked!, other!)).toMatchObject([asked!, { http: '', redis: '' }]);
+  const [reachedAt, other] = ['a', 'b'].map((name) => peer(name, '192.0.2.7:7401', '127.0.0.1:8401', '127.0.0.1:6401'));
+  expect(await reached('localhost:8401', reachedAt!, other!)).toMatchObject([reachedAt!, { http: '', redis: '' }]);
 });

@@ -11,15 +11,15 @@ import type { PeerReport, StatusReport } from '../index.ts';
  * `asked`: the address at which that peer was reached; undefined on its own machine.
  */
 export async function reachablePeers(
-  asked: string | undefined,
+  reachedAt: string | undefined,
   { self, peers }: Pick<StatusReport, 'self' | 'peers'>,
 ): Promise<PeerReport[]> {
-  const isAskedHere = asked === undefined || (await isHere(hostIn(asked)));
+  const isReachedHere = reachedAt === undefined || (await isHere(hostIn(reachedAt)));
   const reached = async (peer: PeerReport): Promise<PeerReport> => {
     const isOpen = ![peer.http, peer.redis].some((address) => isLoopback(hostIn(address)));
     const host = hostIn(peer.address);
     const isOfAsked = isLoopback(host) || peer.name === self.name;
-    if (isOpen || (isOfAsked && isAskedHere) || (!isLoopback(host) && (await isHere(host)))) return peer;
+    if (isOpen || (isOfAsked && isReachedHere) || (!isLoopback(host) && (await isHere(host)))) return peer;
     const away = (address: string): string => (isLoopback(hostIn(address)) ? '' : address);
     return { ...peer, http: away(peer.http), redis: away(peer.redis) };
   };

@@ -18,19 +18,19 @@ export interface PeerRequest {
 }
 
 /** Like `fetch`, for a peer of a system with TLS. The login is sent only to a peer that the authority has signed. */
-export function securedFetch(url: URL, login: PeerLogin, asked: PeerRequest = {}): Promise<Response> {
-  const { method = 'GET', headers, body, signal } = asked;
+export function securedFetch(url: URL, login: PeerLogin, init: PeerRequest = {}): Promise<Response> {
+  const { method = 'GET', headers, body, signal } = init;
   const authorization = `Basic ${Buffer.from(`${login.user}:${login.password}`).toString('base64')}`;
   const trust = trusting(login.authority);
   return new Promise((resolve, reject) => {
     const { hostname, port, pathname, search } = url;
     const at = { host: hostname.replace(/^\[|\]$/g, ''), port, path: pathname + search };
     const own = { host: url.host, authorization };
-    const sent = request({ ...trust, ...at, method, headers: { ...headers, ...own }, signal }, (answer) => {
-      const isEmpty = answer.statusCode === 204 || answer.statusCode === 304;
-      const content = isEmpty ? null : (Readable.toWeb(answer) as ReadableStream<Uint8Array>);
-      const names = Object.entries(answer.headers).map(([name, value]): [string, string] => [name, String(value)]);
-      resolve(new Response(content, { status: answer.statusCode ?? 500, headers: names }));
+    const sent = request({ ...trust, ...at, method, headers: { ...headers, ...own }, signal }, (response) => {
+      const isEmpty = response.statusCode === 204 || response.statusCode === 304;
+      const content = isEmpty ? null : (Readable.toWeb(response) as ReadableStream<Uint8Array>);
+      const names = Object.entries(response.headers).map(([name, value]): [string, string] => [name, String(value)]);
+      resolve(new Response(content, { status: response.statusCode ?? 500, headers: names }));
     });
     sent.on('error', reject);
     sent.end(body);

@@ -36,7 +36,7 @@ export const backupElementsMax = 1_000;
 /** Maximum size of records of the system that are restored at once: a piece of a backup with the longest value. */
 export const recordsBytesMax = 9 * 1024 * 1024;
 /** How often a peer checks whether a regular backup is due, and how long its stop waits until an unfinished one is removed. */
-export const backupLookMs = 10_000;
+export const backupCheckMs = 10_000;
 export const backupStopMsMax = 1_000;
 /** A peer that writes a regular backup rests after it has worked for this long, and for how long. */
 export const backupWorkMs = 5;
@@ -72,7 +72,7 @@ export const watchAgainMs = 500;
 /** Idle time after which TCP keep-alive probes a connection. */
 export const httpAliveMs = 60_000;
 /** How long unfinished responses may take when the HTTP server closes. */
-export const httpLastWordsMs = 1_000;
+export const httpGraceMs = 1_000;
 /** Maximum number of peer threads in one process. With the default ports their port ranges do not overlap. */
 export const seatsMax = 8;
 /**
@@ -88,7 +88,7 @@ export const standDownMsMax = 1_000;
 export const redirectMs = 100;
 /** How long a stopping peer waits for its pending writes, and how often it checks them. */
 export const handOnMsMax = 2_000;
-export const handOnLookMs = 5;
+export const handOnPollMs = 5;
 /** Number of decisions in one response: by default and at most. */
 export const decisionsShown = 20;
 export const decisionsShownMax = 10_000;
@@ -96,13 +96,13 @@ export const decisionsShownMax = 10_000;
 export const decisionsPageMax = 500;
 export const decisionsReadMax = 10_000;
 /** How often a peer reads the records of the users. */
-export const userLookMs = 2_000;
+export const userRefreshMs = 2_000;
 /** Hexadecimal digits of the signature in the id of an operation. */
 export const signatureDigits = 24;
 /** Maximum size of a key and certificate that an operator sends. */
 export const authorityBytesMax = 65_536;
 /** How often a peer reads which peers belong to its system. */
-export const peerLookMs = 1_000;
+export const peerRefreshMs = 1_000;
 /** Entries of the audit trail that the system keeps, that a peer holds until they are written, and that one response has. */
 export const auditEntriesMax = 10_000;
 export const auditWaitingMax = 1_000;
@@ -112,7 +112,7 @@ export const auditEveryMs = 1_000;
 
 // Applications.
 /** How often a peer that has just started tries to read the deploy key. */
-export const keyLookMs = 1_000;
+export const deployKeyRetryMs = 1_000;
 /** The runner is started again after this time. */
 export const runnerRestartMs = 1_000;
 /** The pause between two parts of the archive of a release. */
@@ -124,8 +124,8 @@ export const filesAgainMs = 5_000;
 /** The interval of heartbeats in the response to a build or a command. */
 export const heartbeatMs = 15_000;
 /** How often a peer reads the certificates of applications, and how often until it has done so once. */
-export const certificateLookMs = 5_000;
-export const certificateFirstLookMs = 250;
+export const certificateRefreshMs = 5_000;
+export const certificateRetryMs = 250;
 /** A domain whose order has failed is ordered again after this time, doubled with each failure up to the second one. */
 export const acmeRetryFirstMs = 300_000;
 export const acmeRetryMsMax = 86_400_000;

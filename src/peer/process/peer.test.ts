@@ -78,16 +78,16 @@ test('the HTTP server answers requests without a host, and rejects a path whose 
   socket.write('GET /health HTTP/1.0\r\n\r\n');
   expect((await socket.toArray()).join('')).toMatch(/^HTTP\/1.1 200 .*alive\n$/s);
   const nested = `${'//*['.repeat(8)}//*${']'.repeat(8)}`;
-  const answer = await fetch(`http://${peer.http}/components?${new URLSearchParams({ path: nested })}`);
-  expect([answer.status, await answer.text()]).toEqual([400, expect.stringContaining('visits more than')]);
+  const response = await fetch(`http://${peer.http}/components?${new URLSearchParams({ path: nested })}`);
+  expect([response.status, await response.text()]).toEqual([400, expect.stringContaining('visits more than')]);
   await peer.stop();
 });
 
 test('the HTTP server accepts the long resume token of a watch over many cells', async () => {
   const peer = await Peer.start({ name: 'a', data, http: '127.0.0.1:0' });
   const headers = { 'last-event-id': 'f'.repeat(500_000) };
-  const answer = await fetch(`http://${peer.http}/watch`, { headers });
-  expect([answer.status, await answer.text()]).toEqual([400, expect.stringContaining('invalid resume token')]);
+  const response = await fetch(`http://${peer.http}/watch`, { headers });
+  expect([response.status, await response.text()]).toEqual([400, expect.stringContaining('invalid resume token')]);
   await peer.stop();
 });
 

@@ -3,22 +3,18 @@ import { json, Store, textKey } from '../../client/index.ts';
 import type { StatusReport } from '../../httpApi/index.ts';
 import { type FileBudget, fileBudget, openFileLimit } from '../../world/real/index.ts';
 import { readNote, removeNote, writeNote } from '../folder/index.ts';
-import { type PeerParts, startPeer } from './startup/assembly.ts';
 import { backupHost } from './backups/backupHost.ts';
 import { BackupSchedule } from './backups/backupSchedule.ts';
 import { BackupStatus } from './backups/backupStatus.ts';
-import { folderNote, localAddress } from './startup/folderNote.ts';
 import { HostedApps } from './hosting/hostedApps.ts';
-import { CachedReport } from './status/cachedReport.ts';
-import { statusReport } from './status/statusReport.ts';
 import { isLastPeer, type LeaveOutcome } from './leaveOutcome.ts';
 import {
-  backupLookMs,
+  backupCheckMs,
   backupStopMsMax,
   contactsMax,
   goodbyeMsMax,
-  handOnLookMs,
   handOnMsMax,
+  handOnPollMs,
   leaveMsMax,
   policyCheckMsMax,
   redirectMs,
@@ -26,7 +22,6 @@ import {
   standDownMsMax,
 } from './limits.ts';
 import { LoopAdmin } from './loops/loopAdmin.ts';
-import { reasonAgainst } from './startup/operatingSystem.ts';
 import type { PeerServices } from './operations/operation.ts';
 import { ignoredOptions, settingsIn } from './optionSettings.ts';
 import { type CheckedOptions, checkOptions, type PeerOptions } from './options.ts';
@@ -34,7 +29,12 @@ import { MaintenanceTerm } from './records/maintenanceTerm.ts';
 import { SystemPolicy } from './records/systemPolicy.ts';
 import { expelledText, isOpen } from './security/ownKeys.ts';
 import { fetchOf, type SecurityHost } from './security/peerSecurity.ts';
+import { type PeerParts, startPeer } from './startup/assembly.ts';
+import { folderNote, localAddress } from './startup/folderNote.ts';
+import { reasonAgainst } from './startup/operatingSystem.ts';
 import { type EndReason, StartError, sentence } from './startup/startupStatus.ts';
+import { CachedReport } from './status/cachedReport.ts';
+import { statusReport } from './status/statusReport.ts';
 import { planThreads } from './threads/threadPlan.ts';
 import { withTimeLimit } from './timeLimit.ts';
 
@@ -68,7 +68,7 @@ export class Peer {
     this.#policy = new SystemPolicy(root, this.name, settingsIn(options));
     const manager = new MaintenanceTerm(root, this.name);
     const own = { by: this.name, status: () => this.status(), fetch: fetchOf(security) };
-    this.#backups = new BackupSchedule(backupHost({ manager, policy: this.#policy, log, ...own }), backupLookMs);
+    this.#backups = new BackupSchedule(backupHost({ manager, policy: this.#policy, log, ...own }), backupCheckMs);
     this.#backupStatus = new BackupStatus(root.records, this.#policy);
     security?.open({
       ...{ name: this.name, address: this.address, log, records: root.records },
@@ -281,7 +281,7 @@ export class Peer {
     const isOwing = (): boolean =>
       eventual.owed + root.bridge.openWrites + root.recordBridge.openWrites > 0 && !system.isHalted;
     while (isOwing() && performance.now() < endMs) {
-      await new Promise((resolve) => setTimeout(resolve, handOnLookMs));
+      await new Promise((resolve) => setTimeout(resolve, handOnPollMs));
     }
   }
 

@@ -21,7 +21,7 @@ export function chooseRelease(
   route: Route,
   available: ReadonlySet<number>,
 ): ReleaseChoice {
-  const target = route.trial || route.release;
+  const target = route.canary || route.release;
   const cookie = new RegExp(`(?:^|;\\s*)${cookieName}=(\\d+)\\.${target}(?:;|$)`).exec(headers.cookie ?? '');
   const known = Number(cookie?.[1] ?? 0);
   const mode = headers['sec-fetch-mode'];
@@ -31,11 +31,11 @@ export function chooseRelease(
   // A page without a cookie was loaded before the rollout.
   const old = [...available].find((release) => release !== target)!;
   if (isPartOfPage) return { release: old, isPartOfPage, isNew: true };
-  const isCanary = route.trial !== 0 && Math.random() < route.trialShare;
-  return { release: route.trial === 0 ? 0 : isCanary ? route.trial : old, isPartOfPage, isNew: true };
+  const isCanary = route.canary !== 0 && Math.random() < route.canaryShare;
+  return { release: route.canary === 0 ? 0 : isCanary ? route.canary : old, isPartOfPage, isNew: true };
 }
 
 /** Returns the cookie that keeps a client on its release. */
 export function cookieFor(release: number, route: Route): string {
-  return `${cookieName}=${release}.${route.trial || route.release}; Path=/; HttpOnly; SameSite=Lax`;
+  return `${cookieName}=${release}.${route.canary || route.release}; Path=/; HttpOnly; SameSite=Lax`;
 }

@@ -83,7 +83,7 @@ test('a request that crashes its instance is retried once, not on every instance
 
 test('the cookies of an application stay beside the one for its release', async () => {
   const old = await Instance.start((_request, response) => response.setHeader('set-cookie', ['a=1', 'b=2']).end());
-  const { port } = await Place.start([old, await Instance.start(hello, 2)], [{ trial: 2 }]);
+  const { port } = await Place.start([old, await Instance.start(hello, 2)], [{ canary: 2 }]);
   const { headers } = await ask(port);
   expect(headers['set-cookie']).toEqual([expect.stringMatching(/^selfman-release=1\.2;/), 'a=1', 'b=2']);
 });

@@ -87,14 +87,14 @@ test('a browser whose instance drains moves to another one, and stays there', as
 test.each([0, 1])(
   'a canary with the share %d gets that share of the browsers that have an instance',
   async (trialShare) => {
-    const [entry] = await peers([['web.1'], ['web.2', 'new.1']], { trial: 2, trialShare });
+    const [entry] = await peers([['web.1'], ['web.2', 'new.1']], { canary: 2, canaryShare: trialShare });
     const headers = { cookie: `selfman-instance-web=${affinityKeyOf('shop', 'web.2')}` };
     expect((await ask(entry!.port, { headers })).text).toBe(trialShare === 1 ? 'new.1' : 'web.2');
   },
 );
 
 test('a Socket.IO client without cookies finds its session through every ingress, also during a canary', async () => {
-  const places = await peers([['web.1'], ['web.2', 'web.3', 'new.1'], []], { trial: 2, trialShare: 0.3 });
+  const places = await peers([['web.1'], ['web.2', 'web.3', 'new.1'], []], { canary: 2, canaryShare: 0.3 });
   const path = '/socket.io/?EIO=4&transport=polling';
   const seen = new Set<string>();
   for (let i = 0; i < 300 && seen.size < 4; i++) {

@@ -48,7 +48,7 @@ test('the last backups are kept', async () => {
   expect(told.at(-1)).toMatchObject({ file: join(folder, names[1]!), keys: 2, bytes: 23, warnings: [] });
 });
 
-test('a peer that takes over the duty continues the schedule', async () => {
+test('a new manager continues the schedule', async () => {
   const first = begin({});
   await expect.poll(() => first).toHaveLength(1);
   const second = begin({});

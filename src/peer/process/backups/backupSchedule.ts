@@ -47,9 +47,9 @@ export class BackupSchedule {
   #unreadable = '';
 
   /** Checks every `intervalMs` whether a backup is due. */
-  constructor(host: BackupHost, lookMs: number) {
+  constructor(host: BackupHost, intervalMs: number) {
     this.#host = host;
-    void this.#run(lookMs);
+    void this.#run(intervalMs);
   }
 
   /** Cancels the backup that is being written. Resolves when its file is removed. */
@@ -58,11 +58,11 @@ export class BackupSchedule {
     return this.#saving;
   }
 
-  async #run(lookMs: number): Promise<void> {
+  async #run(intervalMs: number): Promise<void> {
     const { signal } = this.#stopping;
     for (;;) {
       // The signal ends the pause with an error. Without `ref` it does not keep the program of an embedded peer alive.
-      await pause(lookMs, undefined, { ref: false, signal }).catch(() => undefined);
+      await pause(intervalMs, undefined, { ref: false, signal }).catch(() => undefined);
       const settings = signal.aborted ? undefined : await this.#host.settings();
       const isDue = settings !== undefined && (await this.#isDue(settings));
       if (signal.aborted) return;

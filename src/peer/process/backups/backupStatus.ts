@@ -1,6 +1,6 @@
 import type { BackupReport } from '../../../httpApi/index.ts';
 import { systemRecords } from '../../../records/index.ts';
-import { backupLookMs, policyMsMax } from '../limits.ts';
+import { backupCheckMs, policyMsMax } from '../limits.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 import type { SystemPolicy } from '../records/systemPolicy.ts';
 
@@ -15,7 +15,7 @@ export class BackupStatus {
   constructor(records: RecordStore, policy: SystemPolicy) {
     this.#records = records;
     this.#policy = policy;
-    this.#timer = setInterval(() => void this.#read(), backupLookMs / 2).unref();
+    this.#timer = setInterval(() => void this.#read(), backupCheckMs / 2).unref();
   }
 
   stop(): void {

@@ -5,7 +5,6 @@ import {
   type App,
   type AppPlan,
   type Assignment,
-  askedOf,
   type Count,
   countOf,
   entryOf,
@@ -17,6 +16,7 @@ import {
   type ReleaseContent,
   releaseBytesMax,
   releaseOf,
+  requestedOf,
   roomFor,
   runOf,
   type Service,
@@ -226,7 +226,7 @@ function listedSecrets({ services, jobs }: AppPlan): readonly string[] {
 
 /** Why a service cannot have as many instances as an operator wants. */
 function problemWith(app: App, service: Service, hosts: readonly Host[]): string | undefined {
-  const { min } = askedOf(app, service);
+  const { min } = requestedOf(app, service);
   const most = countOf(app, service).max;
   if (min > most)
     return `the policy allows ${most} instances of a service (guardrails.instances), and ${service.name} was to get ${min}`;

@@ -89,12 +89,12 @@ test('a peer that was removed sends no more requests to the applications here', 
   const reach = async (): Promise<string> => {
     const [host = '', port] = secured.report.relay.split(':');
     const tcp = connect(Number(port), host);
-    const answer = await new Promise<string>((resolve) => {
+    const response = await new Promise<string>((resolve) => {
       tcp.on('error', (error) => resolve(error.message)).on('close', () => resolve('closed'));
       dialSecured(tcp, removed, () => resolve('reached'), resolve);
     });
     tcp.destroy();
-    return answer;
+    return response;
   };
   secured.follow({ assignments: [], routes: [] });
   await expect.poll(() => secured.report.relay).not.toBe('');

@@ -7,7 +7,7 @@ import { type JobStatus, type RunnerReport, unusedText } from '../../../hosting/
 import type { AppReport } from '../../../httpApi/index.ts';
 import type { Log } from '../../../world/index.ts';
 import { deployKeyFile } from '../../folder/index.ts';
-import { keyLookMs } from '../limits.ts';
+import { deployKeyRetryMs } from '../limits.ts';
 import type { MaintenanceTerm } from '../records/maintenanceTerm.ts';
 import { unreachable } from '../records/recordStore.ts';
 import type { Root } from '../root.ts';
@@ -15,7 +15,7 @@ import { AppAdmin, type Deployment } from './appAdmin.ts';
 import { appReports } from './appReports.ts';
 import type { AppRuntime } from './appRuntime.ts';
 import { AppStore } from './appStore.ts';
-import { CertificateDuty } from './certificates/certificateDuty.ts';
+import { CertificateController } from './certificates/certificateController.ts';
 import { CertificateRecords } from './certificates/certificateRecords.ts';
 import type { HostRunner } from './hostRunner.ts';
 import { buildRelease } from './releaseBuild.ts';
@@ -30,7 +30,7 @@ export class HostedApps {
   readonly #runtime: AppRuntime;
   readonly #root: Root;
   readonly #store: AppStore;
-  readonly #duty: CertificateDuty | undefined;
+  readonly #certificateController: CertificateController | undefined;
   #isOver = false;
 
   constructor(runtime: AppRuntime, root: Root, manager: MaintenanceTerm, log: Log) {
@@ -39,12 +39,12 @@ export class HostedApps {
     this.#runtime = runtime;
     this.#root = root;
     this.#store = new AppStore(root.records, async () => (await root.state()).view);
-    this.admin = new AppAdmin(this.#store, seal, () => root.send(root.apps.look));
+    this.admin = new AppAdmin(this.#store, seal, () => root.send(root.apps.reconcile));
     this.certificates = new CertificateRecords(root.records, seal);
     if (runner === undefined) return;
     runner.open(this.#store, log);
     void this.#learnKey();
-    this.#duty = new CertificateDuty({
+    this.#certificateController = new CertificateController({
       records: this.certificates,
       log,
       apps: () => this.#store.apps(),
@@ -127,7 +127,7 @@ export class HostedApps {
   /** The instances of this peer run elsewhere first, if others can take them. */
   async leave(): Promise<void> {
     this.#isOver = true;
-    this.#duty?.stop();
+    this.#certificateController?.stop();
     if (this.runner === undefined) return;
     await this.#root.request(this.#root.apps.leave, {});
     this.runner.stop();
@@ -138,7 +138,7 @@ export class HostedApps {
     let key = await this.#store.deployKey();
     for (; key === undefined; key = await this.#store.deployKey()) {
       if (this.#isOver) return;
-      await pause(keyLookMs, undefined, { ref: false });
+      await pause(deployKeyRetryMs, undefined, { ref: false });
     }
     this.#runtime.deployKey = key;
     if (this.#runtime.isSecured) return;

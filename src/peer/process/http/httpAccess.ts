@@ -46,7 +46,7 @@ export function accessControl(
     if (missing !== undefined) return context.text(`User ${login.name} may not do this: ${missing}.\n`, 403);
     (context as unknown as Accessed).set('rights', rights);
     if (!isRead(context.req.method) && !isUnaudited)
-      directory.report({ user: login.name, host: hostOf(context), what: deedOf(context) });
+      directory.report({ user: login.name, host: hostOf(context), what: auditTextOf(context) });
     if (!mayEndLogin) endWhenRevoked(context, rechecks, () => isAllowed(directory, login, permission));
     return next();
   };
@@ -80,7 +80,7 @@ function isRead(method: string): boolean {
 /**
  * Returns the text of a request for the audit trail. Its other parameters are left out, because they may contain keys.
  */
-function deedOf({ req }: Context): string {
+function auditTextOf({ req }: Context): string {
   const peer = req.query('peer');
   return `${req.method} ${req.path}${peer === undefined ? '' : ` ${peer}`}`;
 }

@@ -4,7 +4,7 @@ import { failure, isLoopback, type Result, success } from '../../../base/index.t
 import type { AllowedHosts } from '../../../httpApi/client/index.ts';
 import { ClientPort, type PeerCredential } from '../../../security/index.ts';
 import { dialled, formatAddress, type HostAndPort } from '../../../world/real/index.ts';
-import { httpAliveMs, httpConnectionsMax, httpHeaderBytesMax, httpHeadersMs, httpLastWordsMs } from '../limits.ts';
+import { httpAliveMs, httpConnectionsMax, httpGraceMs, httpHeaderBytesMax, httpHeadersMs } from '../limits.ts';
 import type { PeerServices } from '../operations/operation.ts';
 
 const notLoaded =
@@ -112,7 +112,7 @@ function close(server: Server, acceptor: TcpServer, port: ClientPort | undefined
     const end = setTimeout(() => {
       server.closeAllConnections();
       port?.close();
-    }, httpLastWordsMs);
+    }, httpGraceMs);
     acceptor.close(() => {
       clearTimeout(end);
       resolve();

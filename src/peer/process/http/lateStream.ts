@@ -10,7 +10,7 @@ export type WatchBegin = Result<Watch<Bytes, Bytes>, StoreError>;
  * Tells browsers to reconnect after 1 s; other clients skip it. Sending it also sends the headers and keeps a silent
  * connection open.
  */
-const signOfLife = new TextEncoder().encode('retry: 1000\n');
+const heartbeat = new TextEncoder().encode('retry: 1000\n');
 
 /**
  * The events of a watch that may begin later. Browsers reconnect only after status 200, so they get that even while no
@@ -29,7 +29,7 @@ export function lateStream(first: Promise<WatchBegin>, begin: () => Promise<Watc
       if (!watch.ok && watch.error.kind === 'invalid') throw new Error(watch.error.message);
       if (!watch.ok) {
         await new Promise((resolve) => setTimeout(resolve, watchAgainMs));
-        return isCancelled ? undefined : controller.enqueue(signOfLife);
+        return isCancelled ? undefined : controller.enqueue(heartbeat);
       }
       events = watchStream(watch.value, watchQuietMs).getReader();
     }
@@ -42,5 +42,5 @@ export function lateStream(first: Promise<WatchBegin>, begin: () => Promise<Watc
     isCancelled = true;
     await events?.cancel();
   };
-  return new ReadableStream({ start: (controller) => controller.enqueue(signOfLife), pull, cancel });
+  return new ReadableStream({ start: (controller) => controller.enqueue(heartbeat), pull, cancel });
 }

@@ -7,7 +7,7 @@ const refusedName = /^Rejected, because .* is not a known name .* start the peer
 const refusedSite = /^Rejected, because the request comes from another web site/;
 
 /** The response of a peer that listens at `http` to a request with these headers. */
-function answer(headers: Readonly<Record<string, string>>, method = 'GET', http = '127.0.0.1:8401'): string {
+function response(headers: Readonly<Record<string, string>>, method = 'GET', http = '127.0.0.1:8401'): string {
   const checked = checkOptions({ name: 'a', data: 'a', host: 'Rack3.example.org', http, insecure: true });
   if (!checked.ok) throw new Error(checked.error);
   const all: Readonly<Record<string, string>> = { host: '127.0.0.1:8401', ...headers };
@@ -15,39 +15,39 @@ function answer(headers: Readonly<Record<string, string>>, method = 'GET', http 
 }
 
 test('requests of programs and of the page of the peer are allowed', () => {
-  expect(answer({}, 'POST')).toBe('answered');
-  expect(answer({ 'sec-fetch-mode': 'cors' }, 'POST')).toBe('answered');
-  expect(answer({ 'sec-fetch-site': 'same-origin' })).toBe('answered');
-  expect(answer({ 'sec-fetch-site': 'none', 'sec-fetch-dest': 'document' })).toBe('answered');
-  expect(answer({ origin: 'http://127.0.0.1:8401' }, 'POST')).toBe('answered');
+  expect(response({}, 'POST')).toBe('answered');
+  expect(response({ 'sec-fetch-mode': 'cors' }, 'POST')).toBe('answered');
+  expect(response({ 'sec-fetch-site': 'same-origin' })).toBe('answered');
+  expect(response({ 'sec-fetch-site': 'none', 'sec-fetch-dest': 'document' })).toBe('answered');
+  expect(response({ origin: 'http://127.0.0.1:8401' }, 'POST')).toBe('answered');
 });
 
 test('requests from pages of other sites are rejected', () => {
   const form = { 'sec-fetch-site': 'cross-site', 'sec-fetch-dest': 'document', origin: 'http://evil.example' };
-  expect(answer(form, 'POST')).toMatch(refusedSite);
-  expect(answer({ 'sec-fetch-site': 'same-site', 'sec-fetch-dest': 'image' })).toMatch(refusedSite);
-  expect(answer({ origin: 'http://evil.example' }, 'POST')).toMatch(refusedSite);
-  expect(answer({ origin: 'null' }, 'POST')).toMatch(refusedSite);
-  expect(answer({ origin: 'http://127.0.0.1:8080' }, 'POST')).toMatch(refusedSite);
+  expect(response(form, 'POST')).toMatch(refusedSite);
+  expect(response({ 'sec-fetch-site': 'same-site', 'sec-fetch-dest': 'image' })).toMatch(refusedSite);
+  expect(response({ origin: 'http://evil.example' }, 'POST')).toMatch(refusedSite);
+  expect(response({ origin: 'null' }, 'POST')).toMatch(refusedSite);
+  expect(response({ origin: 'http://127.0.0.1:8080' }, 'POST')).toMatch(refusedSite);
 });
 
 test('a link on another site can open the page', () => {
-  expect(answer({ 'sec-fetch-site': 'cross-site', 'sec-fetch-dest': 'document' })).toBe('answered');
+  expect(response({ 'sec-fetch-site': 'cross-site', 'sec-fetch-dest': 'document' })).toBe('answered');
 });
 
 test('IP addresses and configured names are allowed, other names are not', () => {
   for (const host of ['localhost:8401', '[::1]:8401', '10.0.0.7', 'rack3.example.org:8401', 'RACK3.example.org.']) {
-    expect(answer({ host })).toBe('answered');
+    expect(response({ host })).toBe('answered');
   }
   for (const host of ['evil.example:8401', 'rack3', 'localhost.evil.example', '::']) {
-    expect(answer({ host })).toMatch(refusedName);
+    expect(response({ host })).toMatch(refusedName);
   }
 });
 
 test('a peer that other machines can reach also allows names of the local network', () => {
   for (const host of ['peer-a:8401', 'a-0.peers.default.svc.cluster.local', 'peers.example.net:8401']) {
-    const said = answer({ host }, 'GET', 'peers.example.net:8401');
+    const said = response({ host }, 'GET', 'peers.example.net:8401');
     expect(said).toBe('answered');
   }
-  expect(answer({ host: 'evil.example' }, 'GET', '0.0.0.0:8401')).toMatch(refusedName);
+  expect(response({ host: 'evil.example' }, 'GET', '0.0.0.0:8401')).toMatch(refusedName);
 });

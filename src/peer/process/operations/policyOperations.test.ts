@@ -21,8 +21,8 @@ function start(name: string, options: Partial<PeerOptions> = {}, said?: string[]
 }
 
 async function ask({ http }: Peer, path: string, body?: string | Uint8Array<ArrayBuffer>): Promise<[number, string]> {
-  const answer = await fetch(`http://${http}${path}`, body === undefined ? {} : { method: 'PUT', body });
-  return [answer.status, await answer.text()];
+  const response = await fetch(`http://${http}${path}`, body === undefined ? {} : { method: 'PUT', body });
+  return [response.status, await response.text()];
 }
 
 async function settingsOf(peer: Peer): Promise<Record<string, string>> {

@@ -5,7 +5,7 @@ import {
   template,
   textOfProblem,
 } from '../../../autopilot/document/index.ts';
-import { effectiveSettings, type GivenSettings, replay, textOfWish } from '../../../autopilot/index.ts';
+import { effectiveSettings, type GivenSettings, replay, textOfProposal } from '../../../autopilot/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
 import { type PolicyReport, policyBytesMax } from '../../../httpApi/index.ts';
 import { policyMsMax } from '../limits.ts';
@@ -67,9 +67,9 @@ async function dryRun({ policy, loops }: PeerServices, values: GivenSettings): P
   const found = replay(minutes.value, settings, await loops.replicas());
   const firstMs = minutes.value[0]!.atMs;
   const head = `With this policy the loops would have done ${found.length === 0 ? 'nothing' : 'this'} since ${timeOf(firstMs)}:`;
-  const lines = found.map(({ atMs, loop, isAdvice, wish }) => {
+  const lines = found.map(({ atMs, loop, isAdvice, proposal }) => {
     const advice = isAdvice ? ' (advice only)' : '';
-    return `${timeOf(atMs)}  ${loop.padEnd(10)}  ${textOfWish({ ...wish, loop })}${advice}`;
+    return `${timeOf(atMs)}  ${loop.padEnd(10)}  ${textOfProposal({ ...proposal, loop })}${advice}`;
   });
   return reply([found.length === 0 ? head.replace(/:$/, '.') : head, ...lines].join('\n'));
 }

@@ -2,9 +2,9 @@ import { failure, type Key, prefixRange, type Result, success } from '../../../b
 import type { CellHint } from '../../../cell/index.ts';
 import type { Bridge } from '../../../client/index.ts';
 import type { DegreeReport } from '../../../httpApi/index.ts';
-import { adminReplyOf } from './adminReply.ts';
 import { textOfKey } from '../http/keyText.ts';
 import { arrangeMsMax } from '../limits.ts';
+import { adminReplyOf } from './adminReply.ts';
 
 /** The replication factors of prefixes that the cells have stored, sorted by prefix. */
 export function replicationFactorsIn(cells: readonly CellHint[]): DegreeReport[] {
@@ -16,7 +16,7 @@ export function replicationFactorsIn(cells: readonly CellHint[]): DegreeReport[]
     }
   }
   const sorted = [...found].sort(([a], [b]) => (a < b ? -1 : 1));
-  return sorted.map(([prefix, asked]) => ({ prefix: textOfKey(prefix), ...asked }));
+  return sorted.map(([prefix, factor]) => ({ prefix: textOfKey(prefix), ...factor }));
 }
 
 /**
@@ -26,10 +26,10 @@ export function replicationFactorsIn(cells: readonly CellHint[]): DegreeReport[]
 export async function setDegree(bridge: Bridge, prefix: Key, replicas: number): Promise<Result<undefined, string>> {
   const { to: end } = prefixRange(prefix);
   const untilMs = performance.now() + arrangeMsMax;
-  const wish = { kind: 'degree', prefix, replicas } as const;
+  const request = { kind: 'degree', prefix, replicas } as const;
   let at: Key = prefix;
   while (performance.now() < untilMs) {
-    const reply = await bridge.call({ kind: 'arrange', at, wish }, untilMs - performance.now());
+    const reply = await bridge.call({ kind: 'arrange', at, wish: request }, untilMs - performance.now());
     const outcome = adminReplyOf(reply, 'stored the setting');
     if (!outcome.ok) return outcome;
     if (outcome.value.kind !== 'arranged')

@@ -30,8 +30,8 @@ async function start(name: string): Promise<Peer> {
 }
 
 async function ask({ http }: Peer, method: 'GET' | 'PUT', path: string, body?: BodyInit): Promise<[number, string]> {
-  const answer = await fetch(`http://${http}${path}`, body === undefined ? { method } : { method, body });
-  return [answer.status, await answer.text()];
+  const response = await fetch(`http://${http}${path}`, body === undefined ? { method } : { method, body });
+  return [response.status, await response.text()];
 }
 
 function restored(peer: Peer, records: readonly SystemRecord[], query = ''): Promise<[number, string]> {

@@ -27,13 +27,13 @@ export class AuditTrail {
   }
 
   /** Equal events within a second become one entry. If very many wait, new ones are only in the log. */
-  note(deed: AuditEvent): void {
-    const name = JSON.stringify(deed);
+  note(event: AuditEvent): void {
+    const name = JSON.stringify(event);
     const known = this.#waiting.get(name);
     if (known === undefined)
-      this.#log.note('info', 'audit', () => `${deed.what} by ${deed.user || 'nobody'} from ${deed.host}`);
+      this.#log.note('info', 'audit', () => `${event.what} by ${event.user || 'nobody'} from ${event.host}`);
     if (known === undefined && this.#waiting.size >= auditWaitingMax) return;
-    this.#waiting.set(name, { ...deed, atMs: Date.now(), peer: this.#peer, times: (known?.times ?? 0) + 1 });
+    this.#waiting.set(name, { ...event, atMs: Date.now(), peer: this.#peer, times: (known?.times ?? 0) + 1 });
   }
 
   /** The last entries, the newest first. */

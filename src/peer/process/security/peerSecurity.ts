@@ -28,12 +28,12 @@ import {
 import type { Log } from '../../../world/index.ts';
 import type { PlatformOptions } from '../../../world/real/index.ts';
 import { SecretSeal } from '../hosting/secretSeal.ts';
-import { levelOfBoundIds, levelOfRotation, peerLookMs, signatureDigits } from '../limits.ts';
+import { levelOfBoundIds, levelOfRotation, peerRefreshMs, signatureDigits } from '../limits.ts';
 import type { CheckedOptions } from '../options.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 import { AuditTrail } from './auditTrail.ts';
 import { AuthorityRotation, reportOf } from './authorityRotation.ts';
-import { InvitationDesk } from './invitationDesk.ts';
+import { InvitationService } from './invitationService.ts';
 import { certificateNames, ownKeys } from './ownKeys.ts';
 import { isExposed } from './peerRecords.ts';
 import { PeerRegister } from './peerRegister.ts';
@@ -58,7 +58,7 @@ export interface SecurityHost {
 interface Services {
   readonly host: SecurityHost;
   readonly trail: AuditTrail;
-  readonly invitations: InvitationDesk;
+  readonly invitations: InvitationService;
   readonly users: UserRecords;
   readonly register: PeerRegister;
   readonly rotation: AuthorityRotation;
@@ -115,7 +115,7 @@ export class PeerSecurity {
     const { credential, directory } = this;
     const { name, records } = host;
     const trail = new AuditTrail(records, name, host.log);
-    directory.watch((deed) => trail.note(deed));
+    directory.watch((event) => trail.note(event));
     credential.onExpelled = () => this.#onExpelled(host);
     const register = new PeerRegister(records, {
       ...{ credential, name, login: directory.hash(localPassword(credential.keys)), seats: this.#seats },
@@ -124,8 +124,8 @@ export class PeerSecurity {
       onJoined: () => directory.report({ user: '', host: hostOf(host.address), what: `peer ${name} joined` }),
     });
     const rotation = new AuthorityRotation(records, { credential, name, reseal: () => this.reseal() });
-    const invitations = new InvitationDesk(records, credential, () => host.contacts());
-    const timer = setInterval(() => void this.#reconcile(), peerLookMs).unref();
+    const invitations = new InvitationService(records, credential, () => host.contacts());
+    const timer = setInterval(() => void this.#reconcile(), peerRefreshMs).unref();
     this.#services = {
       host,
       trail,

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { type IdSigner, UserDirectory } from '../../../gateway/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import { localPassword, localUser, type PeerKeys } from '../../../security/index.ts';
-import { userLookMs } from '../limits.ts';
+import { userRefreshMs } from '../limits.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 
 /** The users that a peer of a system with these keys knows before it has read any record. */
@@ -22,7 +22,7 @@ export class UserRecords {
   constructor(users: UserDirectory, records: RecordStore) {
     this.#users = users;
     this.#records = records;
-    this.#timer = setInterval(() => void this.#read(), userLookMs).unref();
+    this.#timer = setInterval(() => void this.#read(), userRefreshMs).unref();
     void this.#read();
   }
 

@@ -15,8 +15,8 @@ function reports(tookMs: number): CachedReport {
 
 test('requests during and shortly after the making of a report share it, and a change clears it', async () => {
   const shared = reports(50);
-  const asked = await Promise.all([shared.get(), shared.get()]);
-  expect([...asked, await shared.get()].map(({ version }) => version)).toEqual(['1', '1', '1']);
+  const configured = await Promise.all([shared.get(), shared.get()]);
+  expect([...configured, await shared.get()].map(({ version }) => version)).toEqual(['1', '1', '1']);
   shared.clear();
   expect((await shared.get()).version).toBe('2');
   await pause(1_100);

@@ -94,10 +94,10 @@ function copyReport(replica: Replica): CopyReport {
 
 /** A warning if the replication factor of a prefix is higher than the number of peers. */
 function shortage({ degrees }: CellHint, { alive }: PeerLookup): string[] {
-  const asked = degrees.at(-1);
-  return asked === undefined || alive >= asked.replicas
+  const configured = degrees.at(-1);
+  return configured === undefined || alive >= configured.replicas
     ? []
     : [
-        `${asked.replicas} replicas are configured, but only ${alive} peers are alive. Add peers, or lower the number with selfman replicas`,
+        `${configured.replicas} replicas are configured, but only ${alive} peers are alive. Add peers, or lower the number with selfman replicas`,
       ];
 }

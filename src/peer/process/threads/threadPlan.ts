@@ -11,9 +11,9 @@ const portMax = 65_535;
  * The options of the additional peers of a process: those with a folder, and new ones up to the number in `seats`. The
  * failure says what to do.
  */
-export function planThreads(asked: CheckedOptions): Result<CheckedOptions[], string> {
+export function planThreads(given: CheckedOptions): Result<CheckedOptions[], string> {
   // The name in the folder takes precedence over the option.
-  const options = { ...asked, name: readNote(asked.data)?.name ?? asked.name };
+  const options = { ...given, name: readNote(given.data)?.name ?? given.name };
   const { data, name, seats } = options;
   const notes = new Map(seatsIn(data).map((seat) => [seat, readNote(seatFolder(data, seat))]));
   const known = [...notes].filter(([, note]) => note?.hasLeft === false).map(([seat]) => seat);

@@ -40,7 +40,7 @@ axios.interceptors.response.use(
 export async function orderCertificate(
   account: AcmeAccount,
   domain: string,
-  publish: (token: string, answer: string) => Promise<void>,
+  publish: (token: string, response: string) => Promise<void>,
 ): Promise<Result<{ readonly certificate: string; readonly key: string }, OrderFailure>> {
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<never>((_resolve, reject) => {
@@ -55,7 +55,7 @@ export async function orderCertificate(
       ...{ csr, email: account.email, termsOfServiceAgreed: true, challengePriority: ['http-01'] },
       // The name may lead to the peers only from outside.
       skipChallengeVerification: true,
-      challengeCreateFn: (_authorization, { token }, answer) => publish(token, answer),
+      challengeCreateFn: (_authorization, { token }, response) => publish(token, response),
       challengeRemoveFn: async () => undefined,
     });
     return success({ certificate: await Promise.race([order, timeout]), key: key.toString() });

@@ -21,7 +21,7 @@ export interface CellLoad extends Load {
 type Counted = Pick<CellReport, 'cell' | 'role' | 'commands' | 'work' | 'writeWork'>;
 
 /** The measurements since the last tick. `calls`: commands that began at this peer, for any cell. */
-export interface Look {
+export interface Sample {
   readonly nowMs: number;
   readonly busyMs: number;
   readonly calls: number;
@@ -37,14 +37,14 @@ export function relevant({ slow, fast }: Load): number {
  * Divides the time that the thread of this peer works among its cells, by the cost of the commands that each executed.
  * The rest belongs to its clients.
  */
-export class LoadBook {
-  readonly #cells = new Map<string, CellBook>();
-  readonly #rest = new Book();
+export class LoadHistory {
+  readonly #cells = new Map<string, CellHistory>();
+  readonly #rest = new History();
   /** Loads that other peers announced for cells that they hand over. */
   readonly #announced = new Map<string, number>();
   /** Work in a millisecond of the thread: larger machines do more. */
   readonly #speed = new Average(slowMs);
-  #last: Look | undefined;
+  #last: Sample | undefined;
 
   get speed(): number {
     return this.#speed.value;
@@ -52,10 +52,10 @@ export class LoadBook {
 
   /** The load of the whole peer. After a cell was handed over it is lower at once. */
   get own(): Load {
-    const books = [this.#rest, ...this.#cells.values()];
+    const histories = [this.#rest, ...this.#cells.values()];
     return {
-      slow: books.reduce((sum, { slow }) => sum + slow.value, 0),
-      fast: books.reduce((sum, { fast }) => sum + fast.value, 0),
+      slow: histories.reduce((sum, { slow }) => sum + slow.value, 0),
+      fast: histories.reduce((sum, { fast }) => sum + fast.value, 0),
     };
   }
 
@@ -68,35 +68,38 @@ export class LoadBook {
     this.#announced.set(cell, load);
   }
 
-  look(look: Look): void {
+  add(sample: Sample): void {
     const last = this.#last;
-    this.#last = look;
-    if (last === undefined || look.nowMs <= last.nowMs) return;
-    const lastedMs = look.nowMs - last.nowMs;
+    this.#last = sample;
+    if (last === undefined || sample.nowMs <= last.nowMs) return;
+    const lastedMs = sample.nowMs - last.nowMs;
     const before = new Map(last.replicas.map((one) => [one.cell, one]));
-    const done = look.replicas.map((one) => ({ one, work: Math.max(0, one.work - (before.get(one.cell)?.work ?? 0)) }));
-    const all = done.reduce((sum, { work }) => sum + work, 0) + Math.max(0, look.calls - last.calls);
-    const busy = Math.max(0, look.busyMs - last.busyMs) / lastedMs;
+    const done = sample.replicas.map((one) => ({
+      one,
+      work: Math.max(0, one.work - (before.get(one.cell)?.work ?? 0)),
+    }));
+    const all = done.reduce((sum, { work }) => sum + work, 0) + Math.max(0, sample.calls - last.calls);
+    const busy = Math.max(0, sample.busyMs - last.busyMs) / lastedMs;
     const perWork = busy / Math.max(all, 1);
     if (busy > speedShareMin) this.#speed.add(all / (busy * lastedMs), lastedMs);
     for (const { one, work } of done) {
       const commands = Math.max(0, one.commands - (before.get(one.cell)?.commands ?? 0));
       const written = Math.max(0, one.writeWork - (before.get(one.cell)?.writeWork ?? 0));
       const writeShare = work === 0 ? 1 : Math.min(1, written / work);
-      this.#bookOf(one).add(work * perWork, commands / lastedMs, writeShare, lastedMs);
+      this.#historyOf(one).add(work * perWork, commands / lastedMs, writeShare, lastedMs);
     }
     const spent = done.reduce((sum, { work }) => sum + work * perWork, 0);
     this.#rest.add(busy - spent, lastedMs);
-    const here = new Set(look.replicas.map(({ cell }) => cell));
+    const here = new Set(sample.replicas.map(({ cell }) => cell));
     for (const cell of this.#cells.keys()) if (!here.has(cell)) this.#cells.delete(cell);
   }
 
   /** The history restarts when this peer gains or loses the leadership of the cell, because its load changes then. */
-  #bookOf({ cell, role }: Counted): CellBook {
+  #historyOf({ cell, role }: Counted): CellHistory {
     const leads = role === 'leader';
     const known = this.#cells.get(cell);
     if (known !== undefined && known.leads === leads) return known;
-    const made = new CellBook(leads);
+    const made = new CellHistory(leads);
     const announced = this.#announced.get(cell) ?? (known && guess(known, leads));
     if (announced !== undefined) made.adopt(announced);
     this.#announced.delete(cell);
@@ -106,11 +109,11 @@ export class LoadBook {
 }
 
 /** Estimates the load of the cell after its leader has changed, until that is measured. */
-function guess({ load }: CellBook, leads: boolean): number | undefined {
+function guess({ load }: CellHistory, leads: boolean): number | undefined {
   return leads ? undefined : load.slow * (1 - load.leadShare);
 }
 
-class Book {
+class History {
   readonly slow = new Average(slowMs);
   readonly fast = new Average(fastMs);
 
@@ -125,9 +128,9 @@ class Book {
   }
 }
 
-class CellBook {
+class CellHistory {
   readonly leads: boolean;
-  readonly #book = new Book();
+  readonly #history = new History();
   readonly #commands = new Average(fastMs);
   readonly #writeShare = new Average(slowMs);
   /** The highest load in each part of the last day, the newest last. */
@@ -140,26 +143,26 @@ class CellBook {
   }
 
   get slow(): Average {
-    return this.#book.slow;
+    return this.#history.slow;
   }
 
   get fast(): Average {
-    return this.#book.fast;
+    return this.#history.fast;
   }
 
   get load(): CellLoad {
-    const { slow, fast } = this.#book;
+    const { slow, fast } = this.#history;
     const loads = { slow: slow.value, fast: fast.value, commandsPerSecond: this.#commands.value * 1000 };
     const leadShare = 1 - this.#writeShare.value * followShare;
     return { ...loads, leadShare, dayMax: Math.max(...this.#maxima), knownMs: this.#knownMs };
   }
 
   adopt(share: number): void {
-    this.#book.adopt(share);
+    this.#history.adopt(share);
   }
 
   add(share: number, commandsPerMs: number, writeShare: number, lastedMs: number): void {
-    this.#book.add(share, lastedMs);
+    this.#history.add(share, lastedMs);
     this.#writeShare.add(writeShare, lastedMs);
     this.#commands.add(commandsPerMs, lastedMs);
     this.#knownMs += lastedMs;
@@ -168,6 +171,6 @@ class CellBook {
       this.#partMs = 0;
       this.#maxima = [...this.#maxima.slice(1 - rememberedParts), 0];
     }
-    this.#maxima.push(Math.max(this.#maxima.pop()!, this.#book.slow.value));
+    this.#maxima.push(Math.max(this.#maxima.pop()!, this.#history.slow.value));
   }
 }

@@ -6,7 +6,7 @@ import { silentMsMax } from './limits.ts';
  * The last reports of the peers. Reports expire, also while the store cannot be reached, so one that is missing counts
  * until its peer has had time to report again.
  */
-export class HostBook {
+export class PeerReports {
   #reports = new Map<string, { readonly report: HostReport; readonly missingFromMs?: number }>();
 
   /** Updates the reports from the records. */

@@ -1,10 +1,10 @@
 import {
+  canaryMsMax,
+  canaryShare,
   failureFactor,
   failureShareMin,
   failuresFew,
   failuresMin,
-  judgedShare,
-  judgeMs,
   quietMs,
   requestsFew,
   requestsLeast,
@@ -13,7 +13,7 @@ import {
   slowRequestsMin,
 } from '../limits.ts';
 import { countIn, quantile } from '../scaling/latency.ts';
-import type { Figures } from '../scaling/trafficBook.ts';
+import type { Figures } from '../scaling/trafficHistory.ts';
 
 /** The traffic of a canary and of the old release in the same time. */
 export interface Comparison {
@@ -39,10 +39,10 @@ export function isSlower({ next, old }: Pick<Comparison, 'next' | 'old'>): boole
 }
 
 /** Whether there are enough figures to promote the canary. */
-export function isJudged({ next, old, forMs }: Comparison): boolean {
-  if (forMs >= judgeMs) return true;
+export function canPromote({ next, old, forMs }: Comparison): boolean {
+  if (forMs >= canaryMsMax) return true;
   const requests = next.requests + old.requests;
-  const expected = (requests / forMs) * judgeMs * judgedShare;
+  const expected = (requests / forMs) * canaryMsMax * canaryShare;
   // With few requests the needed ones may come sooner, and without any, waiting longer does not help.
   return forMs >= quietMs && expected < requestsFew && (requests === 0 || next.requests >= requestsLeast);
 }

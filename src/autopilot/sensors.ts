@@ -2,29 +2,29 @@ import { type CellDirectory, type CellHint, type CellReport, isReservedCell } fr
 import type { PeerInfo, View } from '../membership/index.ts';
 import type { Clock, Meter } from '../world/index.ts';
 import { relieved } from './diskRelief.ts';
-import { LoadBook } from './loadBook.ts';
+import { LoadHistory } from './loadHistory.ts';
 import { balanceOf } from './loops/balance.ts';
 import { PeerHistory, type PeerNow } from './peerHistory.ts';
 import { type PeerLoad, PeerLoads } from './peerLoads.ts';
 import type { Settings } from './policy/settings.ts';
-import type { CellSight, Memory, Sight } from './sight.ts';
+import type { CellSnapshot, Memory, Snapshot } from './snapshot.ts';
 
 /** The part of the loops' memory that the peer keeps. The sensors add the rest. */
-export type Remembered = Omit<Memory, 'highLooks' | 'isRelieving' | 'lostPeers' | 'loadCells'> & {
+export type Remembered = Omit<Memory, 'highTicks' | 'isRelieving' | 'lostPeers' | 'loadCells'> & {
   /** The first keys of cells that were split off because of load. */
   readonly loadBorders: ReadonlySet<string>;
 };
 
 /** Turns the measurements of a peer into the snapshot on which its loops decide. */
-export class Senses {
-  readonly book = new LoadBook();
+export class Sensors {
+  readonly loadHistory = new LoadHistory();
   readonly loads = new PeerLoads();
   readonly history = new PeerHistory();
   readonly #clock: Clock;
   readonly #meter: Meter | undefined;
   readonly #cells: Pick<CellDirectory, 'hints' | 'cellBelow'>;
-  readonly #calls: () => number;
-  #highLooks = 0;
+  readonly #records: () => number;
+  #highTicks = 0;
   #isRelieving = false;
 
   /** `calls`: the commands that began at this peer so far. */
@@ -37,7 +37,7 @@ export class Senses {
     this.#clock = clock;
     this.#meter = meter;
     this.#cells = cells;
-    this.#calls = calls;
+    this.#records = calls;
   }
 
   /** Measures this peer since the last tick. Returns undefined if nothing can be measured here. */
@@ -45,24 +45,24 @@ export class Senses {
     const measured = this.#meter?.read();
     if (measured === undefined) return undefined;
     const { busyMs, cores, diskBytes, diskUsedBytes, syncMs } = measured;
-    this.book.look({ nowMs: this.#clock.monotonicMs(), busyMs, calls: this.#calls(), replicas });
+    this.loadHistory.add({ nowMs: this.#clock.monotonicMs(), busyMs, calls: this.#records(), replicas });
     const diskUsed = diskBytes === 0 ? 0 : diskUsedBytes / diskBytes;
     this.#isRelieving = relieved(this.#isRelieving, diskUsed);
     const users = replicas.filter((replica) => !isReservedCell(replica));
     const leads = users.filter(({ role }) => role === 'leader').length;
     const disk = { diskUsed, diskFreeBytes: diskBytes - diskUsedBytes, syncMs };
-    return { ...this.book.own, speed: this.book.speed, cores, ...disk, copies: users.length, leads };
+    return { ...this.loadHistory.own, speed: this.loadHistory.speed, cores, ...disk, copies: users.length, leads };
   }
 
   /** Returns the input of the loops. `own` is the load that `measure` returned. */
-  sight(
+  snapshot(
     view: View,
     own: PeerLoad,
     replicas: readonly CellReport[],
     settings: Settings,
     remembered: Remembered,
-    more: Pick<Sight, 'duty' | 'ports'>,
-  ): Sight {
+    more: Pick<Snapshot, 'manager' | 'ports'>,
+  ): Snapshot {
     const nowMs = this.#clock.monotonicMs();
     // This peer may be about to end, because it has left or the others call it dead.
     const peers = view.peers.filter(({ id, status }) => id === view.self || (status !== 'left' && status !== 'dead'));
@@ -80,9 +80,9 @@ export class Senses {
     const self = seen.find(({ id }) => id === view.self)!;
     const times = { nowMs, wallMs: this.#clock.wallMs() };
     const rest = { ...times, self, own, peers: seen, cells, allCells: this.#cells.hints.length, settings, ...more };
-    const balance = balanceOf({ ...rest, memory: { ...memory, ...observed, highLooks: 0 } });
-    this.#highLooks = balance.isHigh || balance.isPulled ? this.#highLooks + 1 : 0;
-    return { ...rest, memory: { ...memory, ...observed, highLooks: this.#highLooks } };
+    const balance = balanceOf({ ...rest, memory: { ...memory, ...observed, highTicks: 0 } });
+    this.#highTicks = balance.isHigh || balance.isPulled ? this.#highTicks + 1 : 0;
+    return { ...rest, memory: { ...memory, ...observed, highTicks: this.#highTicks } };
   }
 
   #peer({ id, zone, host, status }: PeerInfo, own: PeerLoad | undefined, peers: number): PeerNow {
@@ -90,7 +90,7 @@ export class Senses {
     return { id, zone, host, isAlive: status === 'alive', load };
   }
 
-  #cell(replica: CellReport, replicas: readonly CellReport[]): CellSight {
+  #cell(replica: CellReport, replicas: readonly CellReport[]): CellSnapshot {
     const { cell, from, to, current, bytes, isCounted } = replica;
     const members = replica.members.map(({ id }) => id);
     return {
@@ -104,12 +104,19 @@ export class Senses {
       bytes,
       isCounted,
       restedMs: Math.max(0, this.#clock.wallMs() - replica.epochSinceMs),
-      load: this.book.of(cell) ?? { slow: 0, fast: 0, commandsPerSecond: 0, leadShare: 1, dayMax: 0, knownMs: 0 },
+      load: this.loadHistory.of(cell) ?? {
+        slow: 0,
+        fast: 0,
+        commandsPerSecond: 0,
+        leadShare: 1,
+        dayMax: 0,
+        knownMs: 0,
+      },
       below: this.#below(replica, replicas),
     };
   }
 
-  #below(upper: CellReport, replicas: readonly CellReport[]): CellSight['below'] {
+  #below(upper: CellReport, replicas: readonly CellReport[]): CellSnapshot['below'] {
     const hint = this.#cells.cellBelow(upper.from);
     const lower = replicas.find(({ cell }) => cell === hint?.cell);
     if (hint === undefined || lower === undefined || !lower.isCounted) return undefined;

@@ -4,24 +4,24 @@ import type { Action } from './action.ts';
 import { type Orders, ordersIn } from './governor.ts';
 import { returnMs, returnsMax } from './limits.ts';
 import type { Decision } from './records/decision.ts';
-import type { DutySight } from './sight.ts';
+import type { ManagerSnapshot } from './snapshot.ts';
 
 /** Serves the loops that run once in a system, on the leader of the records' cell. Its writes are fenced (AUTO-2). */
-export class Duty {
-  readonly #calls: RecordClient;
+export class ManagerController {
+  readonly #records: RecordClient;
   readonly #term: ManagerTerm;
   readonly #wallMs: () => number;
   /** The decisions of the last hour. */
   #decisions: readonly Decision[] = [];
 
   constructor(calls: RecordClient, self: PeerId, wallMs: () => number) {
-    this.#calls = calls;
+    this.#records = calls;
     this.#term = new ManagerTerm(calls, systemRecords.loopManager, self);
     this.#wallMs = wallMs;
   }
 
   /** Acquires or releases the term. `isLeader`: this peer leads the cell of the records. */
-  look(isLeader: boolean): void {
+  tick(isLeader: boolean): void {
     if (!isLeader) return this.#term.release();
     const before = this.#term.fence;
     this.#term.acquire((fence) => {
@@ -33,7 +33,7 @@ export class Duty {
     const { decisions } = systemRecords;
     const limits = { rowsMax: decisionsRead, bytesMax: 4 * 1024 * 1024, isDown: true, withValues: true };
     const [from, to] = [decisions.numbered(0).key, decisions.numbered(Number.MAX_SAFE_INTEGER).key];
-    this.#calls.call({ kind: 'range', from, to, ...limits }, (answer) => {
+    this.#records.call({ kind: 'range', from, to, ...limits }, (answer) => {
       if (answer?.kind !== 'rows') return;
       const sinceMs = this.#wallMs() - 3_600_000;
       this.#decisions = answer.rows
@@ -43,7 +43,7 @@ export class Duty {
   }
 
   /** Returns the input of these loops; undefined while another peer is the manager. */
-  sight({ replicas, bands }: Orders): DutySight | undefined {
+  snapshot({ replicas, bands }: Orders): ManagerSnapshot | undefined {
     if (this.#term.fence === undefined) return undefined;
     return { replicas, bands: new Map(Object.entries(bands)), returns: returnsIn(this.#decisions) };
   }
@@ -53,7 +53,7 @@ export class Duty {
     const { fence } = this.#term;
     if (fence === undefined) return ended(takenOver);
     const change = (value: Partial<Orders> | undefined): Orders => this.#ordersAfter(action, ordersIn(value));
-    this.#calls.update(systemRecords.orders, change, [fence], (outcome) => {
+    this.#records.update(systemRecords.orders, change, [fence], (outcome) => {
       if (outcome === 'written') return ended(undefined);
       this.#term.release();
       ended(outcome === 'fenced' ? takenOver : 'the record could not be written');

@@ -4,13 +4,13 @@ import type { Reply } from '../../../router/index.ts';
 import { newAuthority, newKey, parseInvitation } from '../../../security/index.ts';
 import { SimulatedSystem } from '../../../simulator/simulatedSystem.ts';
 import { RecordStore } from '../records/recordStore.ts';
-import { InvitationDesk } from './invitationDesk.ts';
+import { InvitationService } from './invitationService.ts';
 
 const keys = { authority: newAuthority(0), key: newKey() };
 const unknown: Reply = { kind: 'refused', tag: 0, reason: 'lost' };
 
 /** The records as the peers of a simulated system reach them. */
-function desks(system: SimulatedSystem): readonly InvitationDesk[] {
+function services(system: SimulatedSystem): readonly InvitationService[] {
   return system.hosts.map(({ name }) => {
     const bridge: Bridge = {
       isOver: false,
@@ -22,7 +22,7 @@ function desks(system: SimulatedSystem): readonly InvitationDesk[] {
       sleep: (ms) => new Promise((done) => system.after(ms, () => done())),
       fraction: () => system.universe.random.fraction(),
     };
-    return new InvitationDesk(new RecordStore(bridge), { keys }, async () => ['10.0.0.1:7401']);
+    return new InvitationService(new RecordStore(bridge), { keys }, async () => ['10.0.0.1:7401']);
   });
 }
 
@@ -44,7 +44,7 @@ test.each(Array.from({ length: 12 }, (_, i) => i + 1))(
   async (seed) => {
     const system = new SimulatedSystem({ seed, peers: 3, reads: 'lease', memberDeadMs: 60_000 });
     system.universe.runFor(60_000);
-    const [first, second] = desks(system);
+    const [first, second] = services(system);
     const invited = await settled(system, first!.invite());
     const invitation = parseInvitation(invited.ok ? invited.value : '');
     if (!invitation.ok) throw new Error(invitation.error);
@@ -56,9 +56,9 @@ test.each(Array.from({ length: 12 }, (_, i) => i + 1))(
       system.after(at * 400 + 3_000, () => network.heal());
     }
     // A machine tries again until it knows.
-    const join = async (desk: InvitationDesk, key: string): Promise<boolean> => {
+    const join = async (service: InvitationService, key: string): Promise<boolean> => {
       for (;;) {
-        const redeemed = await desk.redeem({ id, secret, key, isProven: true });
+        const redeemed = await service.redeem({ id, secret, key, isProven: true });
         if (redeemed.ok) return true;
         if (redeemed.error.startsWith('This invitation was used')) return false;
       }

@@ -11,7 +11,7 @@ interface Total {
 }
 
 /** Keeps the traffic of each release of each service for some minutes, summed over the ingresses of all peers. */
-export class TrafficBook {
+export class TrafficHistory {
   readonly #keptMs: number;
   /** The last counts of each peer, which begin again at 0 with its runner. */
   readonly #last = new Map<string, Total>();
@@ -30,10 +30,10 @@ export class TrafficBook {
   learn(hosts: readonly HostReport[], nowMs: number): void {
     const isFirst = this.#beganMs === undefined;
     this.#beganMs ??= nowMs;
-    for (const { peer, life, traffic } of hosts) {
+    for (const { peer, life: bootId, traffic } of hosts) {
       for (const { app, service, release, ...figures } of traffic) {
         const name = nameOf(app, service, release);
-        const source = `${peer} ${life} ${name}`;
+        const source = `${peer} ${bootId} ${name}`;
         const before = this.#last.get(source);
         this.#last.set(source, { atMs: nowMs, figures });
         // The requests before the first report happened at an unknown time.

@@ -3,7 +3,7 @@ import { failure, type Result } from '../../../../base/index.ts';
 import { type App, releaseOf } from '../../../../hosting/index.ts';
 import type { HostCertificate } from '../../../../runner/index.ts';
 import type { Log } from '../../../../world/index.ts';
-import { acmeOrdersMax, certificateFirstLookMs, certificateLookMs, challengeSpreadMs } from '../../limits.ts';
+import { acmeOrdersMax, certificateRefreshMs, certificateRetryMs, challengeSpreadMs } from '../../limits.ts';
 import { type OrderFailure, orderCertificate } from './acmeOrder.ts';
 import type { AcmeAccount, CertificateRecords } from './certificateRecords.ts';
 import { type FailedOrders, withFailure } from './renewal.ts';
@@ -20,7 +20,7 @@ export interface CertificateHost {
 }
 
 /** Gives the ingress of this peer its certificates. The manager asks the authority for those that are missing. */
-export class CertificateDuty {
+export class CertificateController {
   readonly #host: CertificateHost;
   /** The domains whose order is under way. */
   readonly #ordering = new Set<string>();
@@ -41,15 +41,15 @@ export class CertificateDuty {
   #schedule(): void {
     if (this.#isOver) return;
     const onTimeout = (): void => {
-      this.look()
+      this.reconcile()
         .catch((error: Error) => this.#warn(`certificates cannot be ordered: ${error.message}`))
         .finally(() => this.#schedule());
     };
-    this.#timer = setTimeout(onTimeout, this.#hasRead ? certificateLookMs : certificateFirstLookMs).unref();
+    this.#timer = setTimeout(onTimeout, this.#hasRead ? certificateRefreshMs : certificateRetryMs).unref();
   }
 
   /** While the store is unreachable the ingress keeps its certificates, and nothing is ordered. */
-  async look(): Promise<void> {
+  async reconcile(): Promise<void> {
     const { records, use, manage } = this.#host;
     const [certificates, challenges] = await Promise.all([records.forIngress(), records.challenges()]);
     if (certificates === undefined || challenges === undefined) return;
@@ -93,8 +93,8 @@ export class CertificateDuty {
     account: AcmeAccount,
     domain: string,
   ): Promise<Result<undefined, OrderFailure>> {
-    const ordered = await orderCertificate(account, domain, async (token, answer) => {
-      await records.setChallenge(token, answer);
+    const ordered = await orderCertificate(account, domain, async (token, response) => {
+      await records.setChallenge(token, response);
       // The authority may ask any peer.
       await pause(challengeSpreadMs, undefined, { ref: false });
     });

@@ -1,13 +1,13 @@
 import type { Key } from '../base/index.ts';
 import type { PeerId } from '../membership/index.ts';
-import type { CellLoad, Load } from './loadBook.ts';
+import type { CellLoad, Load } from './loadHistory.ts';
 import type { PeerLoad } from './peerLoads.ts';
 import type { Settings } from './policy/settings.ts';
-import type { PortSight } from './protection.ts';
+import type { PortSnapshot } from './protection.ts';
 import type { Restriction } from './records/restrictions.ts';
 
 /** A peer as the loops see it. */
-export interface PeerSight {
+export interface PeerSnapshot {
   readonly id: PeerId;
   readonly zone: string;
   readonly host: string;
@@ -24,7 +24,7 @@ export interface PeerSight {
 }
 
 /** A cell with a replica on this peer. */
-export interface CellSight {
+export interface CellSnapshot {
   readonly cell: string;
   readonly from: Key;
   readonly to: Key | undefined;
@@ -46,7 +46,7 @@ export interface CellSight {
 /** The state that the loops keep from one tick to the next. */
 export interface Memory {
   /** Number of consecutive ticks in which this peer was above the mean by more than its band. */
-  readonly highLooks: number;
+  readonly highTicks: number;
   /** Cells with an action in progress. */
   readonly busyCells: ReadonlySet<string>;
   /** Actions that failed or go on, as text, and until when they are not begun again. */
@@ -74,7 +74,7 @@ export interface Memory {
 }
 
 /** The input of the loops that run only on the manager. */
-export interface DutySight {
+export interface ManagerSnapshot {
   /** The present number of copies of cells without one of their own. */
   readonly replicas: number;
   /** For each peer how many leaders came back to it in the last hour, soon after it had given them away. */
@@ -84,27 +84,27 @@ export interface DutySight {
 }
 
 /** Everything that a decision depends on. The same snapshot gives the same decision. */
-export interface Sight {
+export interface Snapshot {
   readonly nowMs: number;
   /** Milliseconds since 1970. */
   readonly wallMs: number;
-  readonly self: PeerSight;
+  readonly self: PeerSnapshot;
   readonly own: Load;
   /** This peer, and the others that can hold cells and are not dead. */
-  readonly peers: readonly PeerSight[];
-  readonly cells: readonly CellSight[];
+  readonly peers: readonly PeerSnapshot[];
+  readonly cells: readonly CellSnapshot[];
   /** Number of cells in the system. */
   readonly allCells: number;
   readonly settings: Settings;
   readonly memory: Memory;
-  readonly duty: DutySight | undefined;
-  readonly ports: PortSight;
+  readonly manager: ManagerSnapshot | undefined;
+  readonly ports: PortSnapshot;
 }
 
-export function peerIn({ peers }: Sight, id: PeerId): PeerSight | undefined {
+export function peerIn({ peers }: Snapshot, id: PeerId): PeerSnapshot | undefined {
   return peers.find((peer) => peer.id === id);
 }
 
-export function cellIn({ cells }: Sight, name: string): CellSight | undefined {
+export function cellIn({ cells }: Snapshot, name: string): CellSnapshot | undefined {
   return cells.find(({ cell }) => cell === name);
 }

@@ -14,13 +14,13 @@ import {
   silentMsMax,
 } from './limits.ts';
 import type { PlacedApp } from './order.ts';
-import { type AppSight, place } from './placement.ts';
-import { advance, type SlowLooks } from './rollout/rollout.ts';
+import { type AppSnapshot, place } from './placement.ts';
+import { advance, type SlowPasses } from './rollout/rollout.ts';
 import { type Choice, Scaler } from './scaling/scaler.ts';
-import type { TrafficBook } from './scaling/trafficBook.ts';
+import type { TrafficHistory } from './scaling/trafficHistory.ts';
 
 /** The input of one pass of the controller. */
-export interface DutySight {
+export interface ReconcileInput {
   readonly nowMs: number;
   readonly apps: readonly PlacedApp[];
   /** The peers that are alive and have reported. */
@@ -48,46 +48,46 @@ export interface Change {
  * Reconciles all applications with their desired state: rollouts, autoscaling, placement and jobs. Its memory between
  * passes only delays actions, so another peer can take over at any time.
  */
-export class AppDuty {
-  readonly #traffic: TrafficBook;
-  readonly #slow: SlowLooks = new Map();
+export class AppController {
+  readonly #traffic: TrafficHistory;
+  readonly #slow: SlowPasses = new Map();
   readonly #scalers = new Map<string, Scaler>();
   readonly #seenMs = new Map<string, number>();
   readonly #failedMs = new Map<string, number>();
   readonly #leaving = new Set<string>();
   #massSilenceMs = Number.NEGATIVE_INFINITY;
   #beganMs: number;
-  #lookedMs: number;
+  #reconciledMs: number;
   #balancedMs = Number.NEGATIVE_INFINITY;
   #scaledMs = Number.NEGATIVE_INFINITY;
 
-  constructor(nowMs: number, traffic: TrafficBook) {
+  constructor(nowMs: number, traffic: TrafficHistory) {
     this.#beganMs = nowMs;
-    this.#lookedMs = nowMs;
+    this.#reconciledMs = nowMs;
     this.#traffic = traffic;
   }
 
-  look(sight: DutySight): readonly Change[] {
-    const { hosts, nowMs } = sight;
+  reconcile(input: ReconcileInput): readonly Change[] {
+    const { hosts, nowMs } = input;
     // The store was unreachable, so the state of the peers meanwhile is unknown.
-    if (nowMs - this.#lookedMs > onceStopMs) {
+    if (nowMs - this.#reconciledMs > onceStopMs) {
       this.#beganMs = nowMs;
       this.#seenMs.clear();
     }
-    this.#lookedMs = nowMs;
+    this.#reconciledMs = nowMs;
     for (const { peer } of hosts) this.#seenMs.set(peer, nowMs);
     this.#noteFailures(hosts, nowMs);
-    if (this.#mustWait(sight)) return [];
-    const isScaleLook = nowMs - this.#scaledMs >= scaleMs;
-    if (isScaleLook) this.#scaledMs = nowMs;
-    return sight.apps.flatMap((before) => {
-      const change = this.#decide(before, sight, isScaleLook);
+    if (this.#mustWait(input)) return [];
+    const isScaleDue = nowMs - this.#scaledMs >= scaleMs;
+    if (isScaleDue) this.#scaledMs = nowMs;
+    return input.apps.flatMap((before) => {
+      const change = this.#decide(before, input, isScaleDue);
       return change.app === before.app && change.placed === before.placed ? [] : [change];
     });
   }
 
   /** When most peers are silent at once, an overloaded machine or network is the likely cause. Replacements add load. */
-  #mustWait({ nowMs, hosts, apps }: DutySight): boolean {
+  #mustWait({ nowMs, hosts, apps }: ReconcileInput): boolean {
     for (const { peer, isLeaving } of hosts) {
       if (isLeaving) this.#leaving.add(peer);
       else this.#leaving.delete(peer);
@@ -109,16 +109,16 @@ export class AppDuty {
     for (const [name, atMs] of this.#failedMs) if (nowMs - atMs > avoidedMs) this.#failedMs.delete(name);
   }
 
-  #decide(before: PlacedApp, sight: DutySight, isScaleLook: boolean): Change {
-    const { nowMs, hosts } = sight;
-    const seen = this.#sightOf({ ...before, app: within(sight.allowed, before.app) }, sight);
+  #decide(before: PlacedApp, input: ReconcileInput, isScaleDue: boolean): Change {
+    const { nowMs, hosts } = input;
+    const seen = this.#snapshotOf({ ...before, app: within(input.allowed, before.app) }, input);
     const moved = advance(seen, this.#traffic, this.#slow);
     const choices = new Map<string, Choice>();
-    const app = isScaleLook && sight.mayScale ? this.#scale(moved, sight, choices) : moved;
+    const app = isScaleDue && input.mayScale ? this.#scale(moved, input, choices) : moved;
     const isNew = before.placed.instances.length === 0 && nowMs - (app.releases.at(-1)?.atMs ?? 0) < peersKnownMs;
     // Wait until all peers have reported. Otherwise the first one would get all instances.
-    const isEarly = (isNew && hosts.length < sight.alive.size) || isSilent(seen, sight.alive);
-    const mayPlace = (sight.mayPlace || isRollingOut(app) || app !== before.app) && !isEarly;
+    const isEarly = (isNew && hosts.length < input.alive.size) || isSilent(seen, input.alive);
+    const mayPlace = (input.mayPlace || isRollingOut(app) || app !== before.app) && !isEarly;
     const placed = mayPlace ? place({ ...seen, app }) : before.placed;
     if (
       placed.instances.some(
@@ -129,7 +129,7 @@ export class AppDuty {
     return { before, app, placed: placeRuns({ ...seen, app, placed }), choices };
   }
 
-  #sightOf({ app, placed }: PlacedApp, { nowMs, hosts }: DutySight): AppSight {
+  #snapshotOf({ app, placed }: PlacedApp, { nowMs, hosts }: ReconcileInput): AppSnapshot {
     return {
       ...{ nowMs, app, placed, hosts },
       goneMs: (peer) => nowMs - (this.#seenMs.get(peer) ?? this.#beganMs),
@@ -141,16 +141,16 @@ export class AppDuty {
   /**
    * Autoscaling: chooses the numbers of instances of services with a latency goal. They do not change during a rollout.
    */
-  #scale(app: App, sight: DutySight, choices: Map<string, Choice>): App {
+  #scale(app: App, input: ReconcileInput, choices: Map<string, Choice>): App {
     const release = releaseOf(app, app.live);
     if (release === undefined || app.isStopped || isRollingOut(app)) return app;
     let chosen = app.chosen;
     for (const service of release.services) {
       if (service.goalMs === 0) continue;
       const running = wantedOf(app, service);
-      const choice = this.#choose(app, service, running, sight.nowMs);
+      const choice = this.#choose(app, service, running, input.nowMs);
       const isLess = choice.instances < running;
-      if (choice.instances === running || (isLess && !sight.isWhole)) continue;
+      if (choice.instances === running || (isLess && !input.isWhole)) continue;
       chosen = { ...chosen, [service.name]: choice.instances };
       choices.set(service.name, choice);
     }
@@ -174,7 +174,7 @@ function within(allowed: Allowance, app: App): App {
 }
 
 /** Whether instances are on a peer that is alive and has not reported yet. */
-function isSilent({ placed, hosts, goneMs }: AppSight, alive: ReadonlySet<string>): boolean {
+function isSilent({ placed, hosts, goneMs }: AppSnapshot, alive: ReadonlySet<string>): boolean {
   return placed.instances.some(
     ({ peer }) => alive.has(peer) && hosts.every((host) => host.peer !== peer) && goneMs(peer) < silentMsMax,
   );

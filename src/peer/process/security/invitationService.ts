@@ -26,7 +26,7 @@ const { invitations, peers } = systemRecords;
 const used = 'This invitation was used, withdrawn, or is older than 24 hours. Run selfman invite again';
 
 /** Makes invitations, and lets newcomers redeem them. Each works once, at any peer. */
-export class InvitationDesk {
+export class InvitationService {
   readonly #records: RecordStore;
   readonly #credential: Pick<PeerCredential, 'keys'>;
   readonly #contacts: () => Promise<readonly string[]>;

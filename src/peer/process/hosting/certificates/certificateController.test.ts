@@ -6,7 +6,7 @@ import { openedRecords } from '../../../../../test/openedRecords.ts';
 import { newApp, withRelease } from '../../../../hosting/index.ts';
 import { listen } from '../../../../runner/ingress/listeners.ts';
 import { SecretSeal } from '../secretSeal.ts';
-import { CertificateDuty } from './certificateDuty.ts';
+import { CertificateController } from './certificateController.ts';
 import { CertificateRecords } from './certificateRecords.ts';
 import { type FailedOrders, renewalMsOf, withFailure } from './renewal.ts';
 
@@ -43,25 +43,25 @@ test('an order that hangs holds up no other, and a rate limit is listed and kept
   );
   const account = { directory: `http://${await listen(authority, '127.0.0.1', 0)}`, email: 'ada@example.org', key };
   await expect.poll(async () => (await records.setAccount(account)).ok).toBe(true);
-  const look = async (domains: readonly string[]): Promise<void> => {
+  const reconcile = async (domains: readonly string[]): Promise<void> => {
     const content = { services: [{ ...web, domains }], jobs: [], prepare: '', files: '', bytes: 0, secrets: {} };
     const apps = async () => [withRelease(newApp('shop'), content, 0)];
-    const duty = new CertificateDuty({
+    const controller = new CertificateController({
       records,
       log: { note: () => undefined },
       apps,
       manage: async () => records,
       use: () => undefined,
     });
-    duty.stop();
-    await duty.look();
+    controller.stop();
+    await controller.reconcile();
   };
-  await look(['a.example.org', 'b.example.org']);
+  await reconcile(['a.example.org', 'b.example.org']);
   await expect.poll(() => records.list(true)).toHaveLength(1);
   const [limited] = (await records.list(true))!;
   expect(limited!.problem).toBe('the authority answered with status 429: too many certificates');
   expect(limited!.retryAtMs).toBeGreaterThan(Date.now() + hourMs);
-  await look([limited!.domain, 'c.example.org']);
+  await reconcile([limited!.domain, 'c.example.org']);
   await expect.poll(() => records.list(true)).toHaveLength(2);
   expect([requests, await records.list(false)]).toEqual([3, []]);
 });

@@ -3,7 +3,7 @@ import { LoggedState } from '../../test/loggedState.ts';
 import { reservedFrom } from '../base/index.ts';
 import { RecordClient, systemRecords } from '../records/index.ts';
 import type { Call } from '../router/index.ts';
-import { Duty, returnsIn } from './duty.ts';
+import { ManagerController, returnsIn } from './managerController.ts';
 import type { Decision } from './records/decision.ts';
 
 test('AUTO-3: two orders that are written at the same time are both kept', () => {
@@ -14,12 +14,12 @@ test('AUTO-3: two orders that are written at the same time are both kept', () =>
     for (let call = sent.shift(); call !== undefined; call = sent.shift())
       calls.onReply({ kind: 'done', tag: call.tag, answer: cell.run(call.command) });
   };
-  const duty = new Duty(calls, 'a', () => 0);
-  duty.look(true);
+  const manager = new ManagerController(calls, 'a', () => 0);
+  manager.tick(true);
   answerAll();
   const failures: unknown[] = [];
-  duty.perform({ kind: 'copies', replicas: 5 }, (failure) => failures.push(failure));
-  duty.perform({ kind: 'damp', peer: 'b', band: 2 }, (failure) => failures.push(failure));
+  manager.perform({ kind: 'copies', replicas: 5 }, (failure) => failures.push(failure));
+  manager.perform({ kind: 'damp', peer: 'b', band: 2 }, (failure) => failures.push(failure));
   answerAll();
   let orders: unknown;
   calls.get([systemRecords.orders], (records) => (orders = records?.[0]?.value));
