@@ -36,8 +36,8 @@ export class AppCluster {
   readonly #silent = new Set<string>();
   readonly #suspected = new Set<string>();
   readonly #events: { readonly atMs: number; readonly run: () => void }[] = [];
-  readonly #book = new TrafficHistory(300_000);
-  #duty = new AppController(this.nowMs, this.#book);
+  readonly #history = new TrafficHistory(300_000);
+  #controller = new AppController(this.nowMs, this.#history);
   readonly #behaviour: Behaviour;
 
   constructor(peers: string, behaviour: Partial<Behaviour> = {}) {
@@ -84,7 +84,7 @@ export class AppCluster {
 
   /** Another peer becomes the manager. */
   takeOver(): void {
-    this.#duty = new AppController(this.nowMs, this.#book);
+    this.#controller = new AppController(this.nowMs, this.#history);
   }
 
   deploy(plan: Partial<AppPlan> = {}): void {
@@ -95,7 +95,7 @@ export class AppCluster {
   /** Lets some seconds pass. */
   run(seconds: number, each: () => void = () => undefined): void {
     for (const endMs = this.nowMs + seconds * secondMs; this.nowMs < endMs; ) {
-      this.#look();
+      this.#reconcile();
       each();
       this.nowMs += secondMs;
       for (const event of this.#events.filter(({ atMs }) => atMs <= this.nowMs)) {
@@ -112,13 +112,13 @@ export class AppCluster {
     }));
   }
 
-  #look(): void {
+  #reconcile(): void {
     const { nowMs } = this;
     const hosts = this.hosts.filter(({ peer }) => !this.#silent.has(peer) && !this.#suspected.has(peer));
     const apps: PlacedApp[] = [{ app: this.app, placed: this.placed }];
-    this.#book.learn(hosts, nowMs);
+    this.#history.learn(hosts, nowMs);
     const may = { mayPlace: true, mayScale: true, isWhole: true, allowed: this.allowed };
-    const changes = this.#duty.reconcile({
+    const changes = this.#controller.reconcile({
       nowMs,
       apps,
       hosts,

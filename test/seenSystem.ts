@@ -43,7 +43,7 @@ export function seenPeer(id: string, load: number | Partial<PeerLoad>, more: Par
   return { id, zone: '', host: id, isAlive: true, load: { ...idle, ...given }, ...past, ...more };
 }
 
-/** A cell that the looking peer leads, with that load on it. */
+/** A cell that the first peer leads, with that load on it. */
 export function seenCell(cell: string, members: string, load: number, more: Partial<CellSnapshot> = {}): CellSnapshot {
   const about = {
     cell,

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { Random } from '../../dist/base/index.js';
-import { AppDuty } from '../../dist/hosting/appController.js';
+import { AppController } from '../../dist/hosting/appController.js';
 import {
   bucketOf,
   latencyBuckets,
@@ -12,7 +12,7 @@ import {
   withRelease,
 } from '../../dist/hosting/index.js';
 import { orderFor } from '../../dist/hosting/order.js';
-import { TrafficBook } from '../../dist/hosting/scaling/trafficHistory.js';
+import { TrafficHistory } from '../../dist/hosting/scaling/trafficHistory.js';
 import { SimulatedRunner } from '../../dist/simulator/apps/simulatedRunner.js';
 import { Stage } from '../../dist/simulator/apps/stage.js';
 
@@ -34,8 +34,8 @@ export class HostedService {
   #stage = new Stage();
   #events = [];
   #runners;
-  #book = new TrafficBook(300_000);
-  #duty = new AppDuty(0, this.#book);
+  #history = new TrafficHistory(300_000);
+  #controller = new AppController(0, this.#history);
   #app;
   #placed = noPlacements;
   #queues = new Map();
@@ -146,12 +146,12 @@ export class HostedService {
     const hosts = [...this.#runners].map(([peer, runner], i) => ({
       ...{ peer, life: '', zone: '', machine: '', isLeaving: false, ...runner.report, traffic: i === 0 ? traffic : [] },
     }));
-    this.#book.learn(hosts, this.nowMs);
+    this.#history.learn(hosts, this.nowMs);
     const apps = [{ app: this.#app, placed: this.#placed }];
     const may = { mayPlace: true, mayScale: true, isWhole: true, allowed: { instances: 100, memoryBytes: 2 ** 40 } };
     const alive = new Set(peers);
     const wanted = wantedOf(this.#app, this.#app.releases[0].services[0]);
-    for (const { app, placed } of this.#duty.look({ nowMs: this.nowMs, apps, hosts, alive, ...may }))
+    for (const { app, placed } of this.#controller.reconcile({ nowMs: this.nowMs, apps, hosts, alive, ...may }))
       [this.#app, this.#placed] = [app, placed];
     if (wantedOf(this.#app, this.#app.releases[0].services[0]) !== wanted) this.changes++;
     const decided = [{ app: this.#app, placed: this.#placed }];

@@ -20,7 +20,7 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
     .option('--to <release>', 'number of the release (default: the one before)')
     .action(async (name, options) => (await import('./apps/apps.ts')).rollback(name, options));
   add(program, 'scale <name> <service=instances...>', 'Set how many instances a service has, such as web=3-10.').action(
-    async (name, wishes, options) => (await import('./apps/apps.ts')).scale(name, wishes, options),
+    async (name, requests, options) => (await import('./apps/apps.ts')).scale(name, requests, options),
   );
   add(program, 'logs <name>', 'Show what the instances and jobs of an application print, also after their end.')
     .argument('[part]', 'a service, a job or an instance, such as web, tick or web.3 (default: all)')

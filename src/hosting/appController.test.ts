@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { AppTown, web } from '../../test/appTown.ts';
+import { AppCluster, web } from '../../test/appCluster.ts';
 import { orderFor } from './order.ts';
 import { place } from './placement.ts';
 
-function running(peers: string, instances: number): AppTown {
-  const cluster = new AppTown(peers);
+function running(peers: string, instances: number): AppCluster {
+  const cluster = new AppCluster(peers);
   cluster.deploy({ services: [{ ...web, instances: { min: instances, max: instances } }], files: 'hash' } as object);
   cluster.run(10);
   return cluster;

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { AppTown, web } from '../../test/appTown.ts';
+import { AppCluster, web } from '../../test/appCluster.ts';
 import { orderFor } from './order.ts';
 
-function deployed(peers: string, instances = 2, seconds = 5): AppTown {
-  const cluster = new AppTown(peers);
+function deployed(peers: string, instances = 2, seconds = 5): AppCluster {
+  const cluster = new AppCluster(peers);
   cluster.deploy({ services: [{ ...web, instances: { min: instances, max: instances } }] });
   cluster.run(seconds);
   return cluster;
@@ -56,7 +56,7 @@ test('a stopped application has none, and one with fewer instances keeps those o
 });
 
 test('the policy gives a service less than its file asks for, and it may be changed while the service runs', () => {
-  const cluster = new AppTown('abc');
+  const cluster = new AppCluster('abc');
   cluster.allowed = { instances: 2, memoryBytes: 2 ** 19 };
   cluster.deploy({ services: [{ ...web, instances: { min: 4, max: 8 } }] });
   cluster.run(5);
@@ -69,7 +69,7 @@ test('the policy gives a service less than its file asks for, and it may be chan
 });
 
 test('instances that are placed together fit into the memory of a peer together', () => {
-  const cluster = new AppTown('ab');
+  const cluster = new AppCluster('ab');
   const [host] = cluster.hosts;
   const half = { ...web, memoryBytes: host!.freeBytes / 2, instances: { min: 5, max: 5 } };
   cluster.deploy({ services: [half] });
@@ -88,7 +88,7 @@ test('a peer that comes back gets instances again, one a minute, each before the
 });
 
 test('a worker with one instance never runs twice: its successor starts after its end, or when its peer is gone for long', () => {
-  const cluster = new AppTown('abc');
+  const cluster = new AppCluster('abc');
   const services = [{ ...web, path: '', instances: { min: 1, max: 1 } }];
   cluster.deploy({ services });
   cluster.run(8);
@@ -120,7 +120,7 @@ test('after a failure of the store, instances stay on peers that have not report
 });
 
 test('a service may have the name of something that every object has', () => {
-  const cluster = new AppTown('ab');
+  const cluster = new AppCluster('ab');
   cluster.deploy({ services: [{ ...web, name: 'constructor' }] });
   cluster.run(5);
   expect(cluster.stage.ready('shop', 'constructor')).toBe(2);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { AppTown } from '../../../test/appTown.ts';
+import { AppCluster } from '../../../test/appCluster.ts';
 import type { Job } from '../app.ts';
 import { jobStatusesOf } from './jobStatus.ts';
 import { lastDue, minuteText, parseSchedule } from './schedule.ts';
@@ -10,7 +10,7 @@ const nightly: Job = {
 };
 
 test('a job runs once each time, also when another peer becomes the manager, or the one that runs it dies', () => {
-  const cluster = new AppTown('abc', { runMs: 30_000 });
+  const cluster = new AppCluster('abc', { runMs: 30_000 });
   cluster.deploy({ jobs: [nightly] });
   for (let i = 0; i < 40; i++) {
     cluster.run(30);
@@ -27,7 +27,7 @@ test('a job runs once each time, also when another peer becomes the manager, or 
 });
 
 test('nothing is written while a run goes on', () => {
-  const cluster = new AppTown('abc', { runMs: 30_000 });
+  const cluster = new AppCluster('abc', { runMs: 30_000 });
   cluster.deploy({ prepare: 'migrate' });
   cluster.run(3);
   const before = cluster.changes.length;
@@ -36,14 +36,14 @@ test('nothing is written while a run goes on', () => {
 });
 
 test('a run is left out while the one before has not ended', () => {
-  const cluster = new AppTown('abc', { runMs: 700_000 });
+  const cluster = new AppCluster('abc', { runMs: 700_000 });
   cluster.deploy({ jobs: [nightly] });
   cluster.run(1_500);
   expect(cluster.stage.runs).toHaveLength(2);
 });
 
 test('a job whose run does not end is stuck, and keeps the time of its last success', () => {
-  const cluster = new AppTown('abc', { runMs: 10 ** 9 });
+  const cluster = new AppCluster('abc', { runMs: 10 ** 9 });
   cluster.deploy({ jobs: [nightly] });
   cluster.run(300);
   const [run] = cluster.placed.runs;
@@ -58,7 +58,7 @@ test('a job whose run does not end is stuck, and keeps the time of its last succ
 });
 
 test('a run that takes long is remembered, however many others end meanwhile', () => {
-  const cluster = new AppTown('abc', { runMs: 2_700_000 });
+  const cluster = new AppCluster('abc', { runMs: 2_700_000 });
   cluster.deploy({ prepare: 'migrate' });
   cluster.run(3);
   const ended = Array.from({ length: 40 }, (_, i) => ({
@@ -74,7 +74,7 @@ test('a run that takes long is remembered, however many others end meanwhile', (
 });
 
 test('the last run of a job that is seldom due is remembered, however many others end meanwhile', () => {
-  const cluster = new AppTown('abc');
+  const cluster = new AppCluster('abc');
   cluster.deploy({ jobs: [nightly, { ...nightly, name: 'yearly', schedule: '0 0 1 1 *' }] });
   cluster.run(400);
   const [run] = cluster.placed.runs;

@@ -60,7 +60,7 @@ function valuesIn(text: string, { min, max, names }: Field): ReadonlySet<number>
   const values = new Set<number>();
   for (const part of text.toLowerCase().split(',')) {
     const [range = '', step = '1', more] = part.split('/');
-    const [first = '', last] = range === '*' ? [String(min), String(max)] : range.split('-');
+    const [first = '', last, third] = range === '*' ? [String(min), String(max)] : range.split('-');
     const from = numberOf(first, min, names);
     const to =
       last === undefined
@@ -70,7 +70,7 @@ function valuesIn(text: string, { min, max, names }: Field): ReadonlySet<number>
         : last === 'sun' && names === weekdays && from > 0
           ? max
           : numberOf(last, min, names);
-    const isValid = /^\d+$/.test(step) && Number(step) > 0 && more === undefined && from >= min && to <= max;
+    const isValid = /^\d+$/.test(step) && Number(step) > 0 && (more ?? third) === undefined && from >= min && to <= max;
     if (!isValid || !(from <= to)) return undefined;
     for (let value = from; value <= to; value += Number(step)) values.add(value);
   }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { AppTown, web } from '../../../test/appTown.ts';
+import { AppCluster, web } from '../../../test/appCluster.ts';
 import type { Traffic } from '../instance.ts';
 import { bucketOf } from '../scaling/latency.ts';
 
@@ -11,8 +11,8 @@ function counted(release: number, requests: number, failures = 0, ms = 20): Traf
 }
 
 /** A cluster whose second release is a canary with a tenth of 200 requests per second. */
-function withCanary(next: (seconds: number) => Traffic, seconds: number, old = 180): AppTown {
-  const cluster = new AppTown('abc', { fault: ({ release }) => (release === 9 ? 'exit code 1' : undefined) });
+function withCanary(next: (seconds: number) => Traffic, seconds: number, old = 180): AppCluster {
+  const cluster = new AppCluster('abc', { fault: ({ release }) => (release === 9 ? 'exit code 1' : undefined) });
   cluster.deploy();
   cluster.run(5);
   cluster.deploy();
@@ -63,12 +63,12 @@ test('a few failures that the old release has too say nothing', () => {
 
 test('a release that does not start is not tried again; without an old one it is', () => {
   const fault = () => 'exit code 1, Cannot find module';
-  const first = new AppTown('abc', { fault });
+  const first = new AppCluster('abc', { fault });
   first.deploy();
   first.run(30);
   expect(first.app.rollout).toMatchObject({ phase: 'failing', reason: expect.stringContaining('Cannot find module') });
   expect(first.placed.instances).toHaveLength(2);
-  const second = new AppTown('abc', { fault: ({ release }) => (release === 2 ? fault() : undefined) });
+  const second = new AppCluster('abc', { fault: ({ release }) => (release === 2 ? fault() : undefined) });
   second.deploy();
   second.run(5);
   second.deploy();
@@ -77,7 +77,7 @@ test('a release that does not start is not tried again; without an old one it is
 });
 
 test('a release that needs more memory than any peer has is taken back, and says so', () => {
-  const cluster = new AppTown('abc');
+  const cluster = new AppCluster('abc');
   cluster.deploy();
   cluster.run(5);
   cluster.deploy({ services: [{ ...web, memoryBytes: 2 ** 40 }] });
@@ -90,7 +90,7 @@ test('a release that needs more memory than any peer has is taken back, and says
 });
 
 test('another manager finishes a rollout', () => {
-  const cluster = new AppTown('abc');
+  const cluster = new AppCluster('abc');
   cluster.deploy();
   cluster.run(5);
   cluster.deploy();
@@ -103,14 +103,14 @@ test('another manager finishes a rollout', () => {
 });
 
 test('a release is prepared once, before it gets requests; if that fails, the old one goes on', () => {
-  const cluster = new AppTown('abc', { fault: ({ command }) => (command === 'bad' ? 'exit code 1' : undefined) });
+  const cluster = new AppCluster('abc', { fault: ({ command }) => (command === 'bad' ? 'exit code 1' : undefined) });
   cluster.deploy({ prepare: 'migrate' });
   cluster.run(10);
   expect([cluster.app.live, cluster.stage.runs]).toEqual([1, ['shop prepare@v1']]);
 });
 
 test('releases that never start do not push out those that served', () => {
-  const cluster = new AppTown('abc', { fault: ({ release }) => (release > 2 ? 'exit code 1' : undefined) });
+  const cluster = new AppCluster('abc', { fault: ({ release }) => (release > 2 ? 'exit code 1' : undefined) });
   for (let i = 0; i < 10; i++) {
     cluster.deploy();
     cluster.run(30);
