@@ -104,12 +104,19 @@ test.each([
   expect(minuteText(due ?? 0)).toBe(expected);
 });
 
-test.each(['', '* * * *', '60 * * * *', '* * * * someday', '*/0 * * * *', '5-1 * * * *', '1.5 * * * *', '* * 0 * *'])(
-  '%j is no schedule',
-  (text) => {
-    expect(parseSchedule(text).ok).toBe(false);
-  },
-);
+test.each([
+  '',
+  '* * * *',
+  '60 * * * *',
+  '* * * * someday',
+  '*/0 * * * *',
+  '5-1 * * * *',
+  '1-5-9 * * * *',
+  '1.5 * * * *',
+  '* * 0 * *',
+])('%j is no schedule', (text) => {
+  expect(parseSchedule(text).ok).toBe(false);
+});
 
 test('dates are those of the calendar', () => {
   for (let ms = at('1999-12-30T23:59Z'); ms < at('2104-03-02T00:00Z'); ms += 86_400_000 * 7 + 3_660_000)

@@ -4,7 +4,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { parseAccept } from 'hono/utils/accept';
 import { COMPRESSIBLE_CONTENT_TYPE_REGEX as compressible } from 'hono/utils/compress';
-import { getMimeType } from 'hono/utils/mime';
+import { getMimeType, mimes } from 'hono/utils/mime';
 import { compressedBytesMin } from '../limits.ts';
 
 /** An open file. It can be sent even if it is removed meanwhile. */
@@ -50,8 +50,19 @@ export async function sendMissing(page: FoundFile | undefined, request: Incoming
   await sendWhole(page, 404, typeOf(page), request, response);
 }
 
+/** Browsers refuse subtitles and modules of an unknown type, and hono lacks these. */
+const mediaTypes = {
+  ...mimes,
+  cjs: 'text/javascript; charset=utf-8',
+  m3u8: 'application/vnd.apple.mpegurl',
+  m4a: 'audio/mp4',
+  md: 'text/markdown; charset=utf-8',
+  vtt: 'text/vtt; charset=utf-8',
+  wav: 'audio/wav',
+};
+
 function typeOf({ name }: FoundFile): { readonly 'content-type'?: string } {
-  const type = getMimeType(name);
+  const type = getMimeType(name, mediaTypes);
   return type === undefined ? {} : { 'content-type': type };
 }
 

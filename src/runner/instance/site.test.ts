@@ -201,3 +201,12 @@ test('a download resumes if the file is the same, and a page takes no other meth
   const posted = await fetch(`${address}/docs/`, { method: 'POST', body: 'form' });
   expect([posted.status, posted.headers.get('allow')]).toEqual([405, 'GET, HEAD, OPTIONS']);
 });
+
+test.each([
+  ['talk.vtt', 'text/vtt; charset=utf-8'],
+  ['talk.m4a', 'audio/mp4'],
+  ['talk.png', 'image/png'],
+])('%s is sent as %s', async (name, type) => {
+  writeFileSync(join(release, 'public', name), 'x');
+  expect((await rawResponse(`/${name}`, {}, 'GET')).headers['content-type']).toBe(type);
+});
