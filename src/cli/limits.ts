@@ -69,7 +69,7 @@ export const statusPollMs = 250;
 export const wholeSteadyMs = 2_000;
 /** Number of peers that a login line names. */
 export const contactsMax = 3;
-/** How often a deployment looks whether it is done, and for how long. */
+/** How often a deployment checks whether it is done, and for how long. */
 export const deployPollMs = 300;
 export const deployMsMax = 7_200_000;
 /** A peer that has sent heartbeats during a build or a command counts as dead after this time without any. */

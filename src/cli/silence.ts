@@ -59,7 +59,7 @@ export function causeOf(url: string): string | undefined {
   }
 }
 
-/** What to do about the cells without a majority; empty if there are none. */
+/** Returns advice about the cells without a majority; empty if there are none. */
 export function majorityAdvice(report: StatusReport): string[] {
   const { self, peers, reservedCell, troubles } = report;
   const isAlive = (name: string): boolean => peers.some((peer) => peer.name === name && peer.status === 'alive');

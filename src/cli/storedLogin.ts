@@ -14,7 +14,7 @@ function fileOfLogin(): string {
   return join(config, 'selfman', 'login.json');
 }
 
-/** Writes a login to the settings of the user, readable for nobody else. Returns the path of the file. */
+/** Writes a login to the user's settings, readable only by that user. Returns the path of the file. */
 export function storeLogin(login: StoredLogin): string {
   const file = fileOfLogin();
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });

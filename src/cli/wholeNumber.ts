@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from 'commander';
 
-/** What a whole number on the command line says. */
+/** Parses a whole number from the command line. */
 export function wholeNumber(text: string): number {
   if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError(`${text} is not a whole number.`);
   return Number(text);

@@ -283,7 +283,7 @@ export const commandRows = {
   /**
    * Opens the session that the operation group names. `openedMs` is log time as the client knows it. If it differs too
    * much, the answer is an `integer` with the current log time, and no session is opened. So a copy of this command
-   * that is delayed longer than a session lives cannot open the session again.
+   * that is delayed for longer than a session's lifetime cannot open the session again.
    */
   openSession: mutation(41, { openedMs: f64 }, {}, { needsNoSpace: true }),
   /** Answers `outcome` of an operation. If it has not been executed yet, it never will be. */

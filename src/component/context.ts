@@ -5,7 +5,7 @@ import type { Occupation, OccupyOptions } from './occupation.ts';
 import type { AnyPort, InsideProvided, InsideRequired, Outside, Ports } from './port.ts';
 import type { Ref } from './ref.ts';
 
-/** What `setup` receives: the component's ports, and functions to create and connect children. */
+/** The argument of `setup`: the component's ports, and functions to create and connect children. */
 export interface Context<Pv extends Ports, Rq extends Ports, At extends Attributes = None> {
   /** The component's path, as in `peer/store/cell-1`. */
   readonly path: string;

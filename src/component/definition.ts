@@ -99,7 +99,7 @@ export function substitute<P extends Ports, R extends Ports, I, At extends Attri
 export interface CreateOptions {
   /** Name among the siblings. Default: the name of the definition. */
   readonly name?: string;
-  /** What the owner does when the component fails. Default: escalate. */
+  /** The owner's reaction when the component fails. Default: escalate. */
   readonly supervise?: Supervision;
 }
 

@@ -18,7 +18,7 @@ export interface RestartRule {
   readonly backoff?: Backoff;
 }
 
-/** What the owner does when a component fails. */
+/** The owner's reaction when a component fails. */
 export type Supervision =
   /** Keep the state and continue with the next event. */
   | { readonly on: 'resume' }

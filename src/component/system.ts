@@ -24,7 +24,7 @@ import { type TurnEnd, TurnEnds } from './runtime/turnEnds.ts';
 import type { State } from './state.ts';
 import type { Fault } from './supervision.ts';
 
-/** What a system needs from its environment: a clock and timers. */
+/** The environment that a system needs: a clock and timers. */
 export interface Scheduler {
   /** A monotonic clock, in milliseconds. */
   nowMs(): number;

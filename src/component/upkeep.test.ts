@@ -284,7 +284,7 @@ test('5,000 replacements amid random other changes under load: no event is lost,
   expect(stateOf(row)).toBe(sent);
 });
 
-/** What the first stage counted, through all its versions. */
+/** Returns the count of the first stage, across all its versions. */
 function stateOf(row: Row): number {
   let counted = -1;
   const Ear = component('ear', {

@@ -54,7 +54,7 @@ export const avoidedMs = 600_000;
 /** How often an instance may move because its peer runs more than others. */
 export const balanceMs = 60_000;
 
-/** A release that finds no room on any peer for so long is taken back. */
+/** A release is rolled back if no peer has capacity for it for this long. */
 export const roomMs = 8_000;
 /** The length of a canary phase: without requests, and otherwise at most. */
 export const quietMs = 5_000;

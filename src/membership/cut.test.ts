@@ -4,7 +4,7 @@ import { Reader } from '../base/index.ts';
 import { MessageCursor } from '../world/index.ts';
 import { overlayProtocol } from './messages.ts';
 
-/** Counts the messages that the overlays of a town send, by kind. */
+/** Counts the messages that the overlays of a cluster send, by kind. */
 function listen({ universe: { network } }: OverlayCluster): Map<string, number> {
   const said = new Map<string, number>();
   const transmit = network.transmit.bind(network);

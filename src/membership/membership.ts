@@ -12,7 +12,7 @@ export type PeerId = string;
 export const peerStatus = oneOf(['alive', 'suspected', 'dead', 'leaving', 'left']);
 export type PeerStatus = Infer<typeof peerStatus>;
 
-/** What every peer knows of every other peer. */
+/** The information that every peer has about every other peer. */
 export const peerInfo = record({
   id: text,
   name: text,
@@ -65,7 +65,7 @@ export const Membership = port('membership', {
     forget: event<{ readonly topic: Key }>(),
     /** Emits the view and all facts again, for components that were connected late. */
     repeat: event<void>(),
-    /** Announces that this peer is about to leave: it gets no new duties (`leaving`). */
+    /** Announces that this peer is about to leave, so that it is assigned no new work (`leaving`). */
     prepareToLeave: event<void>(),
     /** Leaves the system for good (`left`). */
     leave: event<void>(),

@@ -9,7 +9,7 @@ const peersRow = 'o/peers';
 const standsRow = 'o/stands';
 const beginningRow = 'o/beginning';
 
-/** What a peer must never lose: its system, its ring position, and whether it is creating the system. */
+/** The state that a peer must never lose: its system, its ring position, and whether it is creating the system. */
 const belonging = record({ systemId: text, seat: key, isFounding: bool });
 export type SystemMembership = Infer<typeof belonging>;
 

@@ -8,7 +8,7 @@ import { PeersWithoutData, withoutDataHint, withoutDataTopic } from './peersWith
 import type { PeerTable } from './peerTable.ts';
 import { PeerVersions, peerVersion, versionTopic } from './peerVersions.ts';
 
-/** What a peer announces of itself when it starts. */
+/** The version information that a peer announces when it starts. */
 export interface OwnVersion {
   readonly program: string;
   readonly level: number;

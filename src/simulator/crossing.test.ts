@@ -53,7 +53,7 @@ function leaderOf(subject: SimulatedSystem) {
   return subject.hosts.find(({ name }) => subject.leaderReport()!.leader.startsWith(name))!;
 }
 
-/** What is wrong once everything has ended, including keys that are still locked. */
+/** Returns the problems that remain once everything has ended, including keys that are still locked. */
 function problems(subject: SimulatedSystem): readonly string[] {
   subject.universe.runFor(20_000, () => subject.gaps().length === 0 && subject.undecided() === 0);
   return [

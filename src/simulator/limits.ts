@@ -132,7 +132,7 @@ export const repeatEverySeeds = 50;
  */
 export const trialShrinkRunsMax = 2_000;
 export const triesPerTrialCandidate = 8;
-/** What a command costs the thread of a peer, in milliseconds. */
+/** The cost of a command on a peer's thread, in milliseconds. */
 export const usualCosts = { readMs: 0.012, writeMs: 0.03 } as const;
 /** How long the call that sets a policy may take. */
 export const policyMsMax = 5_000;

@@ -2,7 +2,7 @@ import { type Bytes, bytesOfKey, bytesOfText, checksum, emptyBytes, fullRange } 
 import type { AppliedGroup, CellRow, CellState, LogPosition, MergeStage, SplitOff } from '../state/index.ts';
 import type { ChangeRecord } from './workloads/watchClients.ts';
 
-/** What an entry in the log of a cell does to its state. Configurations are left out. */
+/** The effect of a log entry on the state of its cell. Configurations are left out. */
 export type AppliedEntry = { readonly cell: string; readonly position: LogPosition } & (
   | { readonly kind: 'apply'; readonly batch: Bytes }
   | { readonly kind: 'skip'; readonly now: MergeStage | undefined }
@@ -11,7 +11,7 @@ export type AppliedEntry = { readonly cell: string; readonly position: LogPositi
   | { readonly kind: 'unite'; readonly upper: string }
 );
 
-/** What all replicas of a run applied. At the same position of the log they must have applied the same entry. */
+/** The entries applied by all replicas of a run. At the same log position they must have applied the same entry. */
 export class AppliedLog {
   /** Records the changes if the run has watch clients. */
   changes: ChangeRecord | undefined;

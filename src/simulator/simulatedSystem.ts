@@ -30,7 +30,7 @@ import { type AppliedEntry, AppliedLog, charged, observed } from './observedStat
 import { type Ask, type AskWay, EmbeddedClient } from './workloads/embeddedClient.ts';
 import type { Subject } from './workloads/workload.ts';
 
-/** What one command costs: to execute it, and to apply one that another peer has executed. */
+/** The costs of one command: executing it, and applying one that another peer has executed. */
 export interface Costs {
   readonly readMs: number;
   readonly writeMs: number;
@@ -44,7 +44,7 @@ export interface SubjectOptions {
   readonly localities?: ((peer: number) => Locality) | undefined;
   /** Time after which a dead member is replaced. */
   readonly memberDeadMs?: number | undefined;
-  /** What commands and messages cost their peers, in milliseconds. Default: as measured on real ones. */
+  /** The costs of commands and messages for their peers, in milliseconds. Default: as measured on real peers. */
   readonly costs?: Partial<Costs> | undefined;
   /** Settings of the loops of all peers. */
   readonly loops?: Partial<Settings> | undefined;
@@ -282,7 +282,7 @@ export class SimulatedSystem implements Subject, FaultTarget {
     return reports;
   }
 
-  /** What the loops of a running peer say about something that they do not do. */
+  /** Returns the reasons that the loops of a running peer give for not taking an action. */
   whyNot(peer: string, question: Question): readonly string[] {
     let lines: readonly string[] = [];
     const done = (told: readonly string[]): void => void (lines = told);
@@ -353,7 +353,7 @@ export class SimulatedSystem implements Subject, FaultTarget {
     return [...leaders.values()];
   }
 
-  /** What the running peers disagree about in their views of the membership. */
+  /** Returns the differences between the membership views of the running peers. */
   disagreements(): string[] {
     const running = this.#residents.filter(({ host, hasLeft }) => host.isRunning && !hasLeft);
     return viewDisagreements(running.map(({ host, state }) => ({ name: host.name, state })));

@@ -1,4 +1,4 @@
-/** What a peer uses of its machine. */
+/** A peer's use of its machine's resources. */
 export interface Measured {
   /** How long the thread of the peer has worked since its start, in milliseconds. */
   readonly busyMs: number;

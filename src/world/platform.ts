@@ -14,9 +14,9 @@ export type TransportPorts<P extends Protocols> = { readonly [K in keyof P]: P[K
 type Provider<P extends Ports> = Definition<P, {}, void>;
 
 /**
- * What a world provides to one run of a peer: its capabilities, and the components for network, clients and disk. The
- * real and the simulated world provide the same, so a peer is assembled in the same way in both. Create each of these
- * components once.
+ * The services that a world provides to one run of a peer: its capabilities, and the components for network, clients
+ * and disk. The real and the simulated world provide the same, so a peer is assembled in the same way in both. Create
+ * each of these components once.
  */
 export interface Platform {
   readonly identity: Identity;

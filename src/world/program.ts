@@ -19,7 +19,7 @@ export function service<Call, Answer>(name: string): ServicePort<Call, Answer> {
   return port(name, { requests: { ask: event<ServiceRequest<Call, Answer>>() } });
 }
 
-/** What the setup of a program receives. It is the same in every world. */
+/** The argument of a program's setup. It is the same in every world. */
 export interface ProgramInit<View = unknown> {
   readonly platform: Platform;
   /** The addresses on which the peers of the system listen, including this one. */

@@ -67,7 +67,7 @@ export class Heartbeat {
     return this.#beat(grants);
   }
 
-  /** `askedAt` is a moment before the ping that this answers was sent. */
+  /** `sentAt` is a moment before the ping that this answers was sent. */
   onPong(from: Address, peer: PeerId, beat: Beat, sentAt: Moment): void {
     this.#notice(from, peer, beat);
     const { election, leadership } = this.#host;

@@ -28,7 +28,7 @@ export class LeaseHolder {
     this.#majority = majority;
   }
 
-  /** A member granted the lease that was requested at `askedAt`, a moment before the request was sent (CELL-6). */
+  /** A member granted the lease that was requested at `sentAt`, a moment before the request was sent (CELL-6). */
   granted(by: PeerId, sentAt: Moment): void {
     const last = this.#grants.get(by);
     if (last === undefined || sentAt.monotonicMs > last.monotonicMs) this.#grants.set(by, sentAt);

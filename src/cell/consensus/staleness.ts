@@ -2,7 +2,7 @@ import type { Clock } from '../../world/index.ts';
 import { leaseDriftMs, leaseMs, vouchesMax } from '../limits.ts';
 import { type Moment, momentOf } from './lease.ts';
 
-/** Everything that any caller was told before `askedAt`, a moment on this peer's clocks, is at or below the index. */
+/** Everything that any caller was told before `sentAt`, a moment on this peer's clocks, is at or below the index. */
 interface ConfirmedIndex {
   readonly sentAt: Moment;
   readonly index: number;
@@ -23,7 +23,7 @@ export class StalenessBound {
     this.#clock = clock;
   }
 
-  /** The leader confirmed the index, in its answer to a heartbeat that left after `askedAt`. */
+  /** The leader confirmed the index, in its answer to a heartbeat that left after `sentAt`. */
   confirmed(sentAt: Moment, index: number): void {
     const last = this.#waiting.at(-1) ?? this.#reached;
     if (last !== undefined && sentAt.monotonicMs <= last.sentAt.monotonicMs) return;

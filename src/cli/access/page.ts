@@ -15,7 +15,7 @@ interface PageFlags extends PeerFlags {
 
 const own = { told: new Set(['localhost']), isOpen: false };
 
-/** What a browser must know to use the login of this command. */
+/** The secret and the path with which a browser uses the login of this command. */
 interface Access {
   readonly secret: string;
   /** The cookie is limited to this path. Browsers would otherwise send it to every port of this machine. */

@@ -83,7 +83,7 @@ export function announcedAddress({ self, peers }: Pick<StatusReport, 'self' | 'p
   return peers.some(({ redis }) => redis === used) ? used : self.redis;
 }
 
-/** What `selfman login` takes. */
+/** Returns the login text that `selfman login` accepts. */
 function loginLine(user: string, password: string, { peers, self }: StatusReport): string {
   const others = peers.filter(({ status, http }) => status === 'alive' && http !== '' && http !== self.http);
   const contacts = [self.http, ...others.map(({ http }) => http)].slice(0, contactsMax);

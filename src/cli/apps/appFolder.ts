@@ -19,7 +19,7 @@ import { filesIn, uncommittedIn } from './deployedFiles.ts';
 /** Names of an application file. The first one is written for new applications. */
 const appFileNames = ['selfman.yaml', 'selfman.yml'] as const;
 
-/** What a folder says about its application. */
+/** An application as read from its folder. */
 export interface AppFolder {
   readonly name: string;
   readonly file: AppFile;
@@ -96,7 +96,7 @@ function planIn(folder: string, places: PlanFiles): { readonly file: AppFile; re
   throw new Exit(2, `Nothing says how to run ${resolve(folder)}. ${adviceIn(places)}`);
 }
 
-/** What a file says that people write. */
+/** Reads a hand-written text file. Exits with code 2 if it is unreadable or not UTF-8. */
 export function textIn(path: string): string {
   try {
     return textOf(readFileSync(path));

@@ -16,7 +16,7 @@ interface Line {
   readonly text: string;
 }
 
-/** Which of the lines that were printed before the first look are shown: the last ones, from a time on. */
+/** Selects which of the lines printed before the first poll are shown: the last ones, from a given time on. */
 export interface LogWindow {
   readonly lines: number;
   readonly sinceMs: number;
@@ -39,7 +39,7 @@ export function sinceMsOf(text: string, nowMs: number): number {
   return atMs;
 }
 
-/** What the instances and runs of an application have printed, also of those that have ended. */
+/** The output of an application's instances and runs, including those that have ended. */
 export class AppLogs {
   readonly #name: string;
   readonly #isWanted: (id: string) => boolean;
@@ -59,7 +59,7 @@ export class AppLogs {
   }
 
   /**
-   * Prints the new lines since the last look, sorted by time, each with its time, instance and peer. Returns whether
+   * Prints the new lines since the last poll, sorted by time, each with its time, instance and peer. Returns whether
    * there are logs.
    */
   async poll(say: (line: string) => void): Promise<boolean> {

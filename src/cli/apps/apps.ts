@@ -72,7 +72,7 @@ function msText(ms: number): string {
   return ms === 0 ? '' : `${Math.round(ms)} ms`;
 }
 
-/** What an operator reads about a service. */
+/** Returns the state of a service as shown to an operator. */
 export function stateOf({ isStopped, rollout }: AppReport, instances: AppReport['instances'], wanted: number): string {
   if (isStopped) return 'stopped';
   const failing = instances.find(({ state }) => state === 'failing');

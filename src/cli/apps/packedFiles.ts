@@ -14,7 +14,7 @@ export async function packed(folder: string, files: readonly string[]): Promise<
   const paths = files.toSorted().map((file) => file.replace(/^@/, './@'));
   for await (const chunk of create(options, paths)) {
     bytes += chunk.length;
-    // What is too large is only counted: it may be larger than the memory.
+    // Bytes beyond the limit are only counted: the archive may not fit in memory.
     if (bytes <= releaseBytesMax) chunks.push(Buffer.from(chunk));
   }
   if (bytes > releaseBytesMax) throw new Exit(2, tooLarge(folder, files, bytes));

@@ -10,7 +10,7 @@ type Rollout = NonNullable<AppReport['rollout']>;
 /** The exit code that shells give a program ended by SIGINT. */
 const interruptedCode = 130;
 
-/** What each phase of a rollout does, for those that take time. */
+/** A description of each rollout phase that takes time. */
 const phases: Readonly<Partial<Record<Rollout['phase'], (app: AppReport, to: number) => string>>> = {
   preparing: (_app, to) => `v${to} is prepared`,
   first: (_app, to) => `one instance of v${to} starts`,

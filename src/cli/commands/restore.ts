@@ -12,7 +12,7 @@ interface RestoreFlags extends FillingFlags {
   readonly withSystem?: boolean;
 }
 
-/** What a restore has found out, and has put off, while it wrote the keys. */
+/** The counts and the deferred records that a restore collects while it writes the keys. */
 interface Rest {
   records: number;
   readonly policy: SystemRecord[];

@@ -36,7 +36,7 @@ function describe(report: StatusReport): string {
   return parts.join('\n');
 }
 
-/** What to do about members that are away. */
+/** Returns advice about members that are down. */
 function adviceText(report: StatusReport): string[] {
   const { self, peers } = report;
   const cells = allCells(report);

@@ -31,8 +31,8 @@ async function statusOf(urls: readonly string[], path = '/status'): Promise<Stat
 }
 
 /**
- * What the system lacks, as a sentence; empty if nothing. Asks the leader of each cell, which knows most about its
- * members.
+ * Returns a sentence that says what the system lacks, or an empty string. Asks the leader of each cell, which knows
+ * most about its members.
  */
 async function lack(report: StatusReport): Promise<string> {
   if (report.cells.length === 0) return 'the peer does not know any cell yet.';
@@ -52,7 +52,7 @@ function reportOfLeader(report: StatusReport, name: string): Promise<StatusRepor
   return http === '' || name === report.self.name ? Promise.resolve(report) : statusOf([urlOf(http)]);
 }
 
-/** What a cell lacks, to follow its name in a sentence; empty if nothing. */
+/** Returns what a cell lacks, worded to follow its name in a sentence, or an empty string. */
 export function lackOf({ leader, members, survivesFailuresNow, repairs }: StatusReport['cells'][number]): string {
   if (leader === '') return 'has no leader';
   if (repairs.length > 0) return `does not have all its copies: ${repairs.join('; ')}`;

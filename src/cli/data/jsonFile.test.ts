@@ -10,7 +10,8 @@ const folder = mkdtempSync(join(tmpdir(), 'selfman-json-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /**
- * What an import reads from a file with these bytes: rows in the format of an export, or the places of invalid ones.
+ * Parses a file with these bytes as an import does. Returns rows in the export format, or the positions of invalid
+ * ones.
  */
 async function readFrom(bytes: string | Buffer): Promise<string[]> {
   const path = join(folder, 'rows.json');

@@ -1,7 +1,7 @@
 import { keysRememberedMax } from '../limits.ts';
 import type { Row } from './jsonLine.ts';
 
-/** What the rows so far say about a key: the length of a list, or the type of another value. */
+/** The state of a key after the rows so far: the length of a list, or the type of another value. */
 type Known = number | string;
 
 /**

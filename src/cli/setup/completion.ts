@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 
-/** What may follow the words of one command, such as `selfman user`. */
+/** The completions after the words of one command, such as `selfman user`. */
 interface Choices {
   readonly path: string;
   readonly commands: readonly string[];

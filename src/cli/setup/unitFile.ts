@@ -1,6 +1,6 @@
 import { notePathIn } from '../../peer/folder/index.ts';
 
-/** What a systemd unit needs to run one peer. */
+/** The settings of a systemd unit that runs one peer. */
 export interface Unit {
   readonly name: string;
   /** The absolute path of the data folder. */

@@ -3,7 +3,7 @@ import type { Context, OccupyOptions, Ports } from '../index.ts';
 /** The time limit of a promise in milliseconds. Exceeding it is a fault. */
 export type AsyncOptions = OccupyOptions;
 
-/** What the function that returns the promise can learn about the waiting component. */
+/** The state of the waiting component, as visible to the function that returns the promise. */
 export interface Undertaking {
   /** The component was restarted or killed, or the time limit was reached: the result is no longer needed. */
   readonly isOver: boolean;

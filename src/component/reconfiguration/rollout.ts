@@ -35,7 +35,7 @@ export const Rollouts = port('rollouts', {
   indications: { ended: event<RolloutOutcome>() },
 });
 
-/** What a rollout needs from its environment: a timer. */
+/** The environment that a rollout needs: a timer. */
 export interface RolloutInit {
   /** Notifies the reference once after the delay, like the timer of a world. */
   readonly after: (delayMs: number, notify: Ref<void>) => unknown;

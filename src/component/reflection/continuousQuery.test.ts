@@ -23,7 +23,7 @@ const ports = { provides: { work: Work }, requires: { more: Work }, attributes }
 type Standing = Handle<typeof ports.provides, typeof ports.requires, unknown, typeof attributes>;
 type Within = Context<typeof ports.provides, typeof ports.requires, typeof attributes>;
 
-/** What stands at a place of the tree: it lets others be made within it, and fails when it is asked for 13. */
+/** Defines a node of the tree. Children can be created in it, and it fails on a request for 13. */
 function place(name: string, version: number) {
   return component(name, {
     ...ports,
@@ -64,7 +64,7 @@ const paths = [
 
 type Act = readonly [kind: number, which: number, other: number];
 
-/** A tree of halls and rooms that is changed at random, and everything that stands or stood in it. */
+/** A tree of `Hall` and `Room` components that changes at random, with all its current and former components. */
 class Building {
   readonly rig = new ComponentRig();
   readonly standing: Standing[] = [];
@@ -107,7 +107,7 @@ class Building {
     else if (kind === 15) context?.attach(two.provides.work);
   }
 
-  /** What it is replaced by has two children, and is refused now and then. */
+  /** The replacement has two children and is sometimes rejected. */
   #replace(one: Standing, other: number): void {
     const made = (context: Within): void => {
       this.#contexts.set(one, context);
@@ -138,7 +138,7 @@ interface Told {
   readonly path: string;
 }
 
-/** What somebody believes to be there who was told what came and what went. */
+/** The set of components, rebuilt from a query's reports of additions and removals. */
 class Believer {
   readonly believed = new Set<Told>();
   readonly tell = ({ added, removed }: Found<Told>): void => {
@@ -194,7 +194,7 @@ describe('a continuous query', () => {
     const busy = system.query("//room[@isBusy and state='active']");
     busy.watch({ tell: ({ added }: Found<GraphNode>) => told.push(added.map(({ path }) => path)) });
     system.run();
-    // What nobody says has changed is not looked at: only so can it be seen who was asked.
+    // The query skips components that were not reported as changed. Only this reveals which ones it evaluated.
     const [, first, second] = building.standing;
     first!.attributes.isBusy.set(true);
     second!.stop();

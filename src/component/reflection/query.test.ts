@@ -33,7 +33,7 @@ function make() {
   return { rig, ...made };
 }
 
-/** What a continuous query told, each as the paths that came and those that went. */
+/** Records the reports of a continuous query, each as the added and the removed paths. */
 function story() {
   const told: string[][] = [];
   const tell = ({ added, removed }: Found<{ readonly path: string }>): void =>

@@ -19,7 +19,7 @@ const Counts = port('counts', {
   requests: {
     watch: event(record({ watcher: reference(varint) })),
     add: event(varint),
-    /** Who wants to add later, alone. */
+    /** Requests a private reference for adding later. */
     lend: event(empty),
     show: event(record({ watcher: reference(varint) })),
   },

@@ -22,7 +22,7 @@ interface Given {
   readonly unwatch: () => void;
 }
 
-/** What references need from their connection. */
+/** The operations that references need from their connection. */
 export interface RefChannel {
   readonly home: string;
   readonly peer: Address;

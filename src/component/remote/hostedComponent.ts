@@ -12,7 +12,7 @@ import {
 import { crossings } from './messages.ts';
 import { RemoteEndpoint } from './remoteEndpoint.ts';
 
-/** What is needed to create a component for another peer. */
+/** The options for creating a component on behalf of another peer. */
 export interface HostedOptions {
   readonly definition: AnyDefinition;
   readonly init: unknown;

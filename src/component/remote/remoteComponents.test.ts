@@ -26,7 +26,7 @@ const summerInit = record({ by: text });
 
 const often: Supervision = { on: 'restart', restartsMax: 9, withinMs: 600_000 };
 
-/** Peer a has a summer that lives on peer b, and hears what it says. */
+/** Peer a owns a summing component that runs on peer b, and receives its events. */
 class Strait {
   readonly universe: Universe;
   readonly a: SimulatedHost;

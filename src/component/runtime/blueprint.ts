@@ -4,7 +4,7 @@ import type { AnyPort, Ports } from '../port.ts';
 import { type AttributeViews, attributeViews } from './attributeViews.ts';
 import { signatureOf, type Way } from './signature.ts';
 
-/** What all runtime ports for one port of a definition have in common. */
+/** The data shared by all runtime ports for one port of a definition. */
 export interface PortPlan {
   readonly name: string;
   readonly kind: 'provides' | 'requires' | 'attached';
@@ -13,7 +13,7 @@ export interface PortPlan {
   readonly says: Way;
 }
 
-/** What the runtime derives from a definition, once for all its instances. */
+/** The data that the runtime derives from a definition, once for all its instances. */
 export interface Blueprint {
   readonly ports: readonly PortPlan[];
   readonly attributes: AttributeViews;

@@ -4,7 +4,7 @@ import type { Instance } from './instance.ts';
 import type { RuntimeChannel } from './runtimeChannel.ts';
 import type { Listener } from './runtimePort.ts';
 
-/** What components at run time need of the system in which they run. */
+/** The services that running components need from their system. */
 export interface Runtime {
   /** Components without an owner. */
   readonly roots: Set<Instance>;

@@ -129,7 +129,7 @@ describe('a channel', () => {
         const steps: Record<(typeof acts)[number], () => void> = {
           hold: () => channel.hold(),
           resume: () => channel.resume(),
-          // What was taken off has nobody to answer to: it is let finish first.
+          // An unplugged provider has no receiver for its replies, so let it finish first.
           unplug: () => {
             rig.system.run();
             channel.unplug('provided');

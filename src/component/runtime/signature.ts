@@ -12,7 +12,7 @@ export interface Way {
   readonly Emit: ViewClass<EmitApi>;
 }
 
-/** What the runtime derives from a port type, once for all ports of that type. */
+/** The data that the runtime derives from a port type, once for all ports of that type. */
 export interface Signature {
   readonly requests: Way;
   readonly indications: Way;

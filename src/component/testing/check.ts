@@ -15,7 +15,7 @@ interface Setting {
   readonly time?: VirtualTime;
   /** Maximum time until an expected event, in milliseconds of virtual time. Default: 1000. */
   readonly patienceMs?: number;
-  /** What happens to the component after a fault. Default: it resumes. */
+  /** The reaction to a fault of the component. Default: it resumes. */
   readonly supervise?: Supervision;
 }
 

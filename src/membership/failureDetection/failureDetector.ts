@@ -22,7 +22,7 @@ import { ObservedPeer } from './observedPeer.ts';
 import type { ObserverRings } from './observerRings.ts';
 import { type Finding, isThere, type Reports } from './reports.ts';
 
-/** What the failure detector needs from the overlay. */
+/** The operations that the failure detector needs from the overlay. */
 export interface FailureDetectorEffects {
   send(to: Address, message: OverlayMessage): void;
   ref<E>(handler: (event: E) => void): Ref<E>;

@@ -21,7 +21,7 @@ export interface FastPaxosEffects {
 
 const fast: Ballot = { round: 0, coordinator: 0 };
 
-/** What a voter must remember for one set of voters. */
+/** The state that a voter must remember for one set of voters. */
 interface Instance {
   readonly electorate: Electorate;
   readonly electors: readonly number[];

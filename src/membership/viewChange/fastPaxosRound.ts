@@ -48,7 +48,10 @@ export class FastPaxosRound {
     return this.#acceptors.size >= majority(this.#electors) ? this.#proposal : undefined;
   }
 
-  /** What an earlier round may have decided. If none can have, the proposal with most votes, or that of this peer. */
+  /**
+   * Returns the value that an earlier round may have decided. If none can have, returns the proposal with the most
+   * votes, or that of this peer.
+   */
   #choose(): readonly number[] {
     const votes = [...this.#promises.values()].filter((vote) => vote !== undefined);
     const rounds = votes.filter(({ ballot }) => ballot.round > 0).sort((a, b) => compareBallots(b.ballot, a.ballot));

@@ -29,7 +29,7 @@ interface Question {
 export interface AverageView {
   readonly epoch: number;
   readonly mass: Mass | undefined;
-  /** What this peer contributed when the epoch started for it. */
+  /** This peer's contribution when the epoch started for it. */
   readonly input: Mass | undefined;
   readonly question: Readonly<Question> | undefined;
   /** The last answer to each partner. */

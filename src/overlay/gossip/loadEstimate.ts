@@ -2,7 +2,7 @@ import { assert, type Key } from '../../base/index.ts';
 import { histogramClasses } from './limits.ts';
 import type { Mass } from './messages.ts';
 
-/** What one peer contributes to the averages of an epoch. */
+/** One peer's contribution to the averages of an epoch. */
 export interface LoadSample {
   /** The fraction of the key space between its predecessor and itself. The mean of all gaps is 1 / peers. */
   readonly gap: number;

@@ -2,7 +2,7 @@ import type { Key } from '../../base/index.ts';
 import { type Contact, isBetween } from './contact.ts';
 import { branchMax } from './limits.ts';
 
-/** What a peer that has this one as successor last reported as its predecessor, and when. */
+/** The predecessor last reported by a peer that has this one as successor, and the time of the report. */
 interface Claim {
   readonly of: Contact;
   readonly predecessor: Key | undefined;

@@ -22,7 +22,7 @@ export class TwoPhase {
     this.#outcomes = outcomes;
   }
 
-  /** From now on only the caller of this method looks after the transaction. */
+  /** From now on only the caller of this method is responsible for the transaction. */
   begin({ id }: TransactionName): void {
     this.#open.add(id);
   }

@@ -50,7 +50,7 @@ export class AppOperators implements AppMachines {
   readonly #machines = new Map<string, SimulatedRunner>();
   /** The applications as they were last read. */
   readonly #apps = new Map<string, App>();
-  /** Where instances ran at the last look, and the term of that time. */
+  /** Where instances ran at the last poll, and the term at that time. */
   readonly #decisions = new Map<string, { readonly term: number; readonly decision: string }>();
   readonly #violations: string[] = [];
   #isRunning = false;
@@ -155,7 +155,7 @@ export class AppOperators implements AppMachines {
       subject.after(pollMs, () => done(undefined));
   }
 
-  /** What is decided while a manager has a term is decided in that term (HOST-1). */
+  /** A decision made during a manager's term must carry that term (HOST-1). */
   #checkTerm(name: string, { term }: { readonly term: number }, { term: decidedIn, instances }: AppPlacements): void {
     const [before, decision] = [this.#decisions.get(name), JSON.stringify(instances)];
     this.#decisions.set(name, { term, decision });

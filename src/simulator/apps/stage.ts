@@ -1,4 +1,4 @@
-/** What really runs on all peers, whatever the records say: checks compare both. */
+/** The instances that really run on all peers, regardless of the records. Checks compare the two. */
 export class Stage {
   /** Violations of the promises about runs. */
   readonly violations: string[] = [];

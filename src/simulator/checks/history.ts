@@ -1,6 +1,6 @@
 import type { Key } from '../../base/index.ts';
 
-/** What a client asked of one key. Written values are unique texts, so that a read tells which write it saw. */
+/** A client's operation on one key. Written values are unique strings, so that a read identifies the write it saw. */
 export type Act =
   | { readonly kind: 'get' }
   | { readonly kind: 'put'; readonly value: string }

@@ -9,7 +9,10 @@ export interface Span {
   readonly mayNeverHappen: boolean;
 }
 
-/** What operations do to a state, and which answers are valid. Operations are given by their index in the history. */
+/**
+ * Defines how operations change a state, and which answers are valid. Operations are given by their index in the
+ * history.
+ */
 export interface Judge<S> {
   readonly initial: S;
   /** The state after the given operation, if it comes next. Undefined if its answer would be invalid. */

@@ -7,7 +7,7 @@ import { type Judge, searchLinearization } from './linearizationSearch.ts';
 /** How a system must behave if its calls come one after the other. States and answers must be plain data. */
 export interface SequentialModel<Call, Answer, State> {
   readonly initial: State;
-  /** What a call does to a state, and the answer that it must get. */
+  /** Returns the state after a call, and the answer that the call must get. */
   readonly apply: (state: State, call: Call) => { readonly next: State; readonly answer: Answer };
   /**
    * The key that a call is about. The calls of each key are checked separately. Default: all calls have the same key.

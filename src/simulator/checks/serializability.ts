@@ -10,7 +10,7 @@ import {
 } from './dependencyGraph.ts';
 import { type Judge, searchLinearization } from './linearizationSearch.ts';
 
-/** What a transaction read and wrote, by key. Values are plain data. */
+/** The reads and writes of a transaction, by key. Values are plain data. */
 export interface ReadsAndWrites {
   /** The values that it read, before its own writes. Undefined for a key without a value. */
   readonly reads: readonly (readonly [key: string, value: unknown])[];
@@ -21,8 +21,8 @@ export interface ReadsAndWrites {
 /** Tells the check what each transaction read and wrote. */
 export interface TransactionModel<Call, Answer> {
   /**
-   * What a transaction did, by its call and its answer. Without an answer: what it writes if it was executed. Undefined
-   * if it did nothing, for example because it was refused.
+   * Derives the reads and writes of a transaction from its call and its answer. Without an answer, returns the writes
+   * that it makes if it was executed. Returns undefined if it did nothing, for example because it was refused.
    */
   readonly transaction: (call: Call, answer: Answer | undefined) => ReadsAndWrites | undefined;
   /** The initial value of a key. Default: none. */

@@ -5,7 +5,7 @@ import { type Trap, trapsOf } from './traps.ts';
 
 /** Simulated code that used something that the seed does not decide, at one place. */
 export interface Nondeterminism {
-  /** What the code used, such as `Date.now`. */
+  /** The API that the code used, such as `Date.now`. */
   readonly what: string;
   /** Where it did so, innermost call first. */
   readonly stack: string;

@@ -13,7 +13,7 @@ import { scenarios } from '../scenario.ts';
 import type { InteractiveRun } from './interactiveRun.ts';
 import { type ManualFault, ManualFaults } from './manualFaults.ts';
 
-/** What a user can do to an interactive run of rings. Peers are given by their names. */
+/** A user's action on an interactive run of rings. Peers are given by their names. */
 export type RingIntervention =
   | ManualFault
   /** A new peer joins the ring of another one. Default: of any. */

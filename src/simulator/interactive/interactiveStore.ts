@@ -9,7 +9,7 @@ import { Workload } from '../workloads/workload.ts';
 import type { InteractiveRun } from './interactiveRun.ts';
 import { type ManualFault, ManualFaults } from './manualFaults.ts';
 
-/** What a user can do to an interactive run of the store. Peers are given by their names. */
+/** A user's action on an interactive run of the store. Peers are given by their names. */
 export type Intervention = ManualFault | { readonly kind: 'join' };
 
 /** The state of one peer at one moment. */

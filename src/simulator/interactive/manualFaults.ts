@@ -2,7 +2,7 @@ import { unreachable } from '../../base/index.ts';
 import type { SimulatedHost } from '../../world/simulated/index.ts';
 import type { FaultTarget } from '../faults/nemesis.ts';
 
-/** What a user can do to the peers and links of any interactive run. Peers are given by their names. */
+/** A user's action on the peers and links of any interactive run. Peers are given by their names. */
 export type ManualFault =
   | { readonly kind: 'crash' | 'start' | 'leave'; readonly peer: string }
   | { readonly kind: 'stall'; readonly peer: string; readonly lastsMs: number }

@@ -13,7 +13,7 @@ interface Exchange {
   taken: { readonly by: Gossiper; readonly due: number } | undefined;
 }
 
-/** What was found at a peer when it was last checked. */
+/** The result of the last check of a peer. */
 interface Observation {
   epoch: number;
   held: number | undefined;

@@ -3,7 +3,7 @@ import type { RingsOptions } from '../scenario.ts';
 import { seededDraw } from '../seededDraw.ts';
 import { networkOf, type RingLinks } from './ringLinks.ts';
 
-/** What ring peers run in addition to the ring. */
+/** The parts that ring peers run in addition to the ring. */
 export interface RingPeerOptions {
   /** Gossip: a sample of the other peers, and averages over all. */
   readonly hasGossip: boolean;

@@ -49,7 +49,7 @@ export interface GroupWays {
   readonly ask: Ref<Message & { readonly done: (gathered: Gathered) => void }>;
 }
 
-/** What checks observe of one generation of a peer. */
+/** The state of one generation of a peer that checks observe. */
 export interface Witness {
   /** The peer received a message. `address` names the virtual node, if it has several. */
   heard(address: string, message: RingMessage): void;

@@ -5,7 +5,7 @@ import type { Platform } from '../../world/index.ts';
 import type { RingPeerOptions } from './ringPeerOptions.ts';
 import { GossipComponent, MulticastComponent, type PeerRefs, protocolsOf, type Witness } from './ringPeerParts.ts';
 
-/** What one generation of a ring peer starts with. */
+/** The initial values of one generation of a ring peer. */
 export interface RootInit {
   readonly platform: Platform;
   readonly ringPeerOptions: RingPeerOptions;

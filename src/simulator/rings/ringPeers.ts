@@ -28,7 +28,7 @@ export interface RingPeersOptions {
 export interface RunningPeer {
   readonly host: SimulatedHost;
   readonly self: Contact;
-  /** What the peer currently knows. It can be read at any time. */
+  /** The peer's current view. It can be read at any time. */
   readonly view: RingView;
   /** Positions of the peers that it heard directly. */
   readonly heard: ReadonlySet<string>;

@@ -1,6 +1,6 @@
 import type { RingPeers, RunningPeer } from './ringPeers.ts';
 
-/** What the trace said last about a peer. */
+/** The last state written to the trace for a peer. */
 interface Said {
   readonly phase: string;
   readonly place: string;

@@ -9,8 +9,8 @@ import { VirtualNodeChurn } from './virtualNodeChurn.ts';
 const salt = 0x746f776e;
 
 /**
- * What happens in addition to the ring, if its peers run these parts: gossip, messages to all, and virtual nodes that
- * come and go.
+ * The workloads on top of the ring, if its peers run these parts: gossip, broadcasts, and virtual nodes that join and
+ * leave.
  */
 export class RingWorkloads {
   readonly #subject: RingPeers;

@@ -9,7 +9,7 @@ import { constant } from './distribution.ts';
 import { schedule, startAfter, startAt, stochastic } from './process.ts';
 import { recordTrial, simulate, type Trial } from './trial.ts';
 
-/** What a peer shows: how many peers it was started with, and the incarnation of its disk. */
+/** The view that a peer shows: how many peers it was started with, and the incarnation of its disk. */
 interface View {
   readonly peers: number;
   readonly incarnation: string;
@@ -27,7 +27,7 @@ function trialOf(does: Action<number>, times = 1): Trial<number, number, View> {
   return { name: 'mute', peers: 3, program: mute, course: schedule([acts], startAfter(acts, 10)), checks: [] };
 }
 
-/** What the action did according to the trace: the kind of each line and the first word of its text. */
+/** Returns the action's steps from the trace: the kind of each line and the first word of its text. */
 function stepsOf(does: Action<number>): string[] {
   const { trace } = simulate(trialOf(does), 1, { trace: {}, until: { ms: 110 } });
   const lines = trace.map((line) => line.trim().split(/ +/));

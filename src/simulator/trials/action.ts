@@ -7,10 +7,10 @@ import { clientPatienceMs, faultLastsMsMax, faultLastsMsMin } from '../limits.ts
 import type { AskStep, ChangeStep, FaultStep } from '../step.ts';
 import { constant, type Distribution, uniform } from './distribution.ts';
 
-/** What an action wants to do now: a step without a time. */
+/** The step that an action wants to take now, without a time. */
 export type PlannedStep<Call> = Omit<FaultStep, 'atMs'> | Omit<AskStep<Call>, 'atMs'> | Omit<ChangeStep, 'atMs'>;
 
-/** What an action can use to choose its next step. */
+/** The information from which an action chooses its next step. */
 export interface ActionContext {
   readonly victim: FaultTarget;
   readonly random: Random;
@@ -24,9 +24,9 @@ export interface ActionContext {
 }
 
 /**
- * What a process repeats. An action is a value that many runs share. So each run first calls it with its own random
- * generator, and gets the function that draws the steps. That function returns 'not now' if no step is possible or
- * allowed.
+ * The behaviour that a process repeats. An action is a value that many runs share. So each run first calls it with its
+ * own random generator, and gets the function that draws the steps. That function returns 'not now' if no step is
+ * possible or allowed.
  */
 export type Action<Call> = (random: Random) => (actionContext: ActionContext) => PlannedStep<Call> | 'not now';
 

@@ -1,6 +1,6 @@
 import type { Exchange } from './exchange.ts';
 
-/** What the peers of a trial show at one moment, by name. Only peers that run and have called `show` are included. */
+/** The views of a trial's peers at one moment, by name. Only peers that run and have called `show` are included. */
 export type Views<View> = ReadonlyMap<string, View>;
 
 /** The result of a check: true, false, or a sentence that says what is wrong. */

@@ -2,7 +2,7 @@ import { assert } from '../../base/index.ts';
 import type { Action } from './action.ts';
 import type { Distribution } from './distribution.ts';
 
-/** What start conditions need to know of a process. */
+/** The fields of a process that start conditions need. */
 export type Awaited = Pick<Process<unknown>, 'name' | 'times'>;
 
 /** When something starts: at a given time, or with a delay after a process started or ended. */

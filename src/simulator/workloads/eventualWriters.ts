@@ -5,7 +5,7 @@ import type { AskWay } from './embeddedClient.ts';
 import type { Subject } from './workload.ts';
 import { commandFor } from './workloadCommands.ts';
 
-/** What these clients need from the system. */
+/** The operations that these clients need from the system. */
 export interface EventualSubject extends Subject {
   /** The name of a running peer, chosen by a number from 0 up to 1. Undefined if none runs. */
   serving(draw: number): string | undefined;
@@ -41,7 +41,7 @@ const diaryWritesMax = 60;
 /**
  * Clients that write growing numbers with eventual writes, each through one generation of one peer, and read them. The
  * numbers read from a key never fall. A read through the peer that answered the writes sees all of them (TX-24). In the
- * end every read does (TX-23). Both hold only as long as that peer lives.
+ * end every read does (TX-23). Both hold only as long as that peer keeps running.
  */
 export class EventualWriters {
   readonly #subject: EventualSubject;

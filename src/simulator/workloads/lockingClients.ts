@@ -28,7 +28,7 @@ interface Plan {
 interface Attempt {
   readonly plan: Plan;
   readonly holder: string;
-  /** What was read of each page after it was reserved. */
+  /** The value read from each page after it was reserved. */
   readonly read: Map<string, number>;
 }
 

@@ -13,7 +13,7 @@ const clients = 3;
 const pauseMs = 300;
 const timeoutMs = 2_000;
 
-/** What a client asked for. The values that it writes are unique. */
+/** A client's request. The values that it writes are unique. */
 interface TransactionRequest {
   readonly command: Command;
   readonly reads: readonly string[];

@@ -75,7 +75,7 @@ export function isWatched(seed: number, probability: number): boolean {
   return probability > 0 && new Random(Math.imul(seed, 0x5bd1e995) >>> 0).chance(probability);
 }
 
-/** What one watch client was told, in order, and the positions at which it began. */
+/** The events that one watch client received, in order, and the positions at which it began. */
 interface Account {
   readonly name: string;
   readonly locks: boolean;

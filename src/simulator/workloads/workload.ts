@@ -7,7 +7,7 @@ import type { CallStep, Step } from '../step.ts';
 import type { AskWay } from './embeddedClient.ts';
 import { commandFor, seenIn } from './workloadCommands.ts';
 
-/** What clients need from the system. */
+/** The operations that clients need from the system. */
 export interface Subject {
   readonly nowMs: number;
   after(delayMs: number, run: () => void): void;

@@ -27,7 +27,7 @@ export function commandFor(key: string, act: Act): Command {
   }
 }
 
-/** What an answer says about its act. Undefined if no such act can have this answer. */
+/** Returns the result that an answer implies for its operation. Undefined if no such operation can have this answer. */
 export function seenIn(answer: Answer): Seen | undefined {
   switch (answer.kind) {
     case 'missing':

@@ -6,8 +6,8 @@ import { doneBytes, refusedSession, unknownSession } from './cachedResults.ts';
 export type OpenSession = Command & { readonly kind: 'openSession' };
 
 /**
- * Whether the sender's time is close to log time. That is not so for a copy that was delayed for longer than a session
- * lives.
+ * Whether the sender's time is close to log time. It is not for a copy that was delayed for longer than a session's
+ * lifetime.
  */
 export function isWithinClockSkew({ openedMs }: OpenSession, timeMs: number): boolean {
   return Math.abs(timeMs - openedMs) <= sessionOpenSkewMsMax;

@@ -14,7 +14,7 @@ export class DeferredLookups {
   readonly #keys = new Set<Key>();
   readonly #lookUp: (key: Key) => void;
 
-  /** `look` removes everything that is left of the old value. */
+  /** `lookUp` removes everything that is left of the old value. */
   constructor(lookUp: (key: Key) => void) {
     this.#lookUp = lookUp;
   }

@@ -20,10 +20,10 @@ const markPx = 22;
 const colours = 5;
 /** Decisions that are shown for one mark. */
 const sentencesMax = 4;
-/** What the highest line of the picture can stand for: shares of a core. */
+/** The possible values of the chart's top line, as shares of a core. */
 const scales = [0.1, 0.2, 0.5, 1, 2, 4, 8, 16, 32, 64];
 
-/** What the picture stands for. */
+/** The ranges that the chart covers. */
 interface Frame {
   readonly fromMs: number;
   readonly toMs: number;

@@ -19,7 +19,7 @@ export interface DecisionGroup {
   readonly decisions: readonly DecisionReport[];
 }
 
-/** What the page has read about the last day. A decision that is read again replaces its earlier state. */
+/** The history of the last day, as read by the page. A decision that is read again replaces its earlier state. */
 export class LoadHistory {
   readonly #loads = new Map<string, LoadReport>();
   readonly #decisions = new Map<number, DecisionReport>();

@@ -110,7 +110,7 @@ async function readLoads(): Promise<void> {
   }
 }
 
-/** The peer may search all its decisions for those about one subject, so they are not read at every look. */
+/** The peer may search all its decisions for those about one subject, so they are not read at every poll. */
 async function readSelection(isDue: boolean): Promise<void> {
   const { hash } = location;
   const subject = hash.startsWith(about) ? decodeURIComponent(hash.slice(about.length)) : undefined;

@@ -4,7 +4,7 @@ import type { Measured, Meter } from '../index.ts';
 import { diskSpaceOf } from './freeSpace.ts';
 import { diskPollMs } from './limits.ts';
 
-/** What the storage knows about its disk. */
+/** The storage's figures about its disk. */
 interface StorageFigures {
   readonly syncMs: number;
   readonly freePageBytes: number;

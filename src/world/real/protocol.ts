@@ -1,4 +1,6 @@
-/** What a peer that cannot join sends to its contacts, to find one that is the Redis address of a peer. */
+/**
+ * The probe that a peer sends to its contacts when it cannot join, to detect a contact that is a peer's Redis address.
+ */
 export const redisProbe = 'PING\r\n';
 
 /** Recognizes the protocol of bytes that are not a frame of a peer, by their beginning. */

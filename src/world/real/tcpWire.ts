@@ -38,7 +38,7 @@ import { ReadBackpressure } from './readBackpressure.ts';
 /** How the peers of a system with TLS know each other. */
 export interface WireSecurity {
   readonly credential: PeerCredential;
-  /** Gets the encrypted connection of somebody who does not claim to be a peer. */
+  /** Receives the encrypted connection of a client that does not claim to be a peer. */
   readonly newcomer: (socket: TLSSocket) => void;
 }
 
@@ -58,7 +58,7 @@ export class TcpWire implements Wire {
   /** Missing in a system without TLS. */
   readonly #security: WireSecurity | undefined;
   readonly #connections = new SortedConnections();
-  /** What was said of connections that were closed, and when. */
+  /** The reasons reported for closing connections, and when each was reported. */
   readonly #objections = new Map<string, number>();
   readonly #acceptor: SecureAcceptor | undefined;
   readonly #outbound = new Map<Address, OutboundLink>();
@@ -242,7 +242,7 @@ export class TcpWire implements Wire {
     this.#log.note('warn', 'network', () => `${dialled} speaks ${protocol} and is not an address for peers. ${advice}`);
   }
 
-  /** Reports the frames of a stream. `look` gets each frame first and returns the address of its sender. */
+  /** Reports the frames of a stream. `identify` gets each frame first and returns the address of its sender. */
   #read(socket: Socket, identify: (frame: Bytes) => Address | undefined, dialled?: Address): void {
     const link = ++this.#lastLink;
     const readBackpressure = new ReadBackpressure(socket, inboundBytesMax);

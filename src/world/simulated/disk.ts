@@ -65,7 +65,7 @@ export class SimulatedDisk {
     return this.#records.reduce((sum, { bytes }) => sum + bytes.length + recordOverheadBytes, 0);
   }
 
-  /** What a meter shows of this disk. */
+  /** Returns the figures of this disk for a meter. */
   measured(): Pick<Measured, 'diskBytes' | 'diskUsedBytes' | 'syncMs'> {
     const diskUsedBytes = this.foreignBytes + this.journalBytes + this.#engine.sizeBytes;
     return { diskBytes: this.capacityBytes, diskUsedBytes, syncMs: this.slowness * syncMs };

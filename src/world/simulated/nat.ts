@@ -1,6 +1,7 @@
 /**
- * What a NAT distinguishes: nothing but the inner address (endpoint-independent), the other host, or the other host and
- * its port. For `mapping`, when it uses a new outer port; for `filtering`, which senders it lets in.
+ * The key by which a NAT distinguishes traffic: only the inner address (endpoint-independent), the other host, or the
+ * other host and its port. For `mapping`, it decides when a new outer port is used; for `filtering`, which senders are
+ * let in.
  */
 export type NatScope = 'endpoint' | 'host' | 'port';
 

@@ -25,7 +25,7 @@ interface Commit {
   readonly batch: Batch;
 }
 
-/** What a simulated disk needs from its host: delayed calls and randomness from the seed. */
+/** The services that a simulated disk needs from its host: delayed calls and randomness from the seed. */
 export interface StorageHost {
   readonly random: Random;
   schedule(delayMs: number, run: () => void): void;

@@ -7,7 +7,7 @@ interface Transfer {
   readonly done: () => void;
 }
 
-/** What transfers need from the universe: its time and delayed calls. */
+/** The services that transfers need from the universe: its time and delayed calls. */
 export interface TransferClock {
   readonly nowMs: number;
   after(delayMs: number, run: () => void): { run: ((of: unknown) => void) | undefined };

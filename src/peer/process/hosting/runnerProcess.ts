@@ -114,7 +114,7 @@ export class RunnerProcess {
       this.#report = message;
       this.#changed();
     });
-    // Without an id it has not begun, because the machine has no room for another process.
+    // Without a pid the process has not started, because the machine lacks the resources for another one.
     child.on('error', () => child.pid === undefined && this.#ended('it cannot begin'));
     child.once('exit', (code, signal) => this.#ended(signal ?? `exit code ${code}`));
     if (child.connected) child.send(this.#order);
