@@ -1,4 +1,7 @@
-/** The loops on and held, side by side: `npm run bench -- autopilot [NAME] [--seed N] [--seeds N] [--trace PATH]`. See `experiments.mjs`. */
+/**
+ * Compares runs with the loops on and paused: `npm run bench -- autopilot [NAME] [--seed N] [--seeds N] [--trace
+ * PATH]`. See `experiments.mjs`.
+ */
 import { fileURLToPath } from 'node:url';
 import { runExperiments } from './experiments.mjs';
 

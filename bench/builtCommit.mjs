@@ -15,7 +15,7 @@ export function builtCommit(commit) {
   const folder = join(commits, hash);
   if (existsSync(folder)) return folder;
   mkdirSync(commits, { recursive: true });
-  // Renamed when it is complete: a build that was interrupted is never used, and two builds at the same time do not meet.
+  // Renamed when complete, so an interrupted build is never used and concurrent builds do not collide.
   const unfinished = mkdtempSync(join(commits, 'unfinished-'));
   try {
     const archive = join(unfinished, 'commit.tar');

@@ -1,9 +1,9 @@
 /**
- * Real peers as processes, tormented at random while clients read and write through all of them, and judged by all that the clients
- * saw: `npm run chaos -- --minutes 10 --seed 1 [--peers 5] [--clients 12] [--faults 'kill -9,two halves'] [--folder DIR] [--save]`. As root on Linux
- * each peer has a network namespace and a file system of its own; else no links are cut and no disks are filled. The seed
- * decides which faults come; when exactly is the machine's doing. It ends with 0 where nothing was found; else it keeps
- * the folders and what the peers said.
+ * Injects random faults into real peer processes while clients read and write through all of them, and checks the
+ * clients' history: `npm run chaos -- --minutes 10 --seed 1 [--peers 5] [--clients 12] [--faults 'kill -9,two halves']
+ * [--folder DIR] [--save]`. As root on Linux, each peer has its own network namespace and file system; otherwise no
+ * links are cut and no disks are filled. The seed determines the faults; their exact timing depends on the machine.
+ * Exits with 0 if nothing was found; otherwise it keeps the folders and the peers' output.
  */
 import { parseArgs } from 'node:util';
 import { Random } from '../dist/base/index.js';
@@ -36,7 +36,7 @@ if (!(minutes > 0) || !Number.isInteger(seed) || !(peers >= 3 && peers <= 7) || 
   process.exit(2);
 }
 
-/** Torments a town for as long as was asked for, and says what was wrong. */
+/** Injects faults into a cluster for the requested time, and reports the violations. */
 async function torment(cluster) {
   const random = new Random(seed);
   for (let i = 0; i < peers; i++) await cluster.add();

@@ -10,7 +10,10 @@ import { ZookeeperClient } from './store/zookeeperClient.mjs';
 
 const thisCheckout = fileURLToPath(new URL('..', import.meta.url));
 
-/** Each peer with these further words of its command line. `checkout` is the path of a built one, whose program they run. */
+/**
+ * Starts each peer with these further command-line arguments. `checkout` is the path of the built checkout whose
+ * program they run.
+ */
 export async function startPeers(folder, basePort = 7610, further = [], checkout = thisCheckout) {
   const program = join(checkout, 'dist/cli/main.js');
   const nodeFlags = await nodeFlagsOf(checkout);
@@ -29,7 +32,10 @@ export async function startPeers(folder, basePort = 7610, further = [], checkout
   return new Peers('selfman', [10, 11, 12].map(at), processes, at(20));
 }
 
-/** Three peers with TLS. Clients log in by the addresses, which name the file with the certificate of the system too. */
+/**
+ * Starts three peers with TLS. Clients log in with the addresses, which also name the file with the system's
+ * certificate.
+ */
 export async function startSecuredPeers(folder, basePort = 7770) {
   const program = join(thisCheckout, 'dist/cli/main.js');
   const selfman = (...words) => execFileSync(process.execPath, [program, ...words], { encoding: 'utf8' });
@@ -43,7 +49,7 @@ export async function startSecuredPeers(folder, basePort = 7770) {
     const words = ['start', '--name', name, '--data', join(folder, name), '--ca', keyFile, '--listen', at(i)];
     words.push('--redis', at(10 + i), '--http', at(20 + i), ...(i === 0 ? ['--new'] : ['--join', at(0)]));
     processes.push(spawnBound(process.execPath, [...nodeFlags, program, ...words], ['ignore', 'ignore', 'inherit']));
-    // The first peer leads, as without TLS: commands at the others take a way more.
+    // The first peer leads, as without TLS: commands at the others take an extra hop.
     if (i === 0) await untilReachable(at(10));
   }
   await Promise.all([11, 12, 20].map((offset) => untilReachable(at(offset))));
@@ -104,7 +110,7 @@ export async function startZookeeper(folder, basePort = 7840) {
     const own = join(folder, String(i + 1));
     mkdirSync(own);
     writeFileSync(join(own, 'myid'), String(i + 1));
-    // Members bear with each other for a minute: a shared disk that stands still for long would end all sessions.
+    // Members tolerate a minute of silence: otherwise a long stall of the shared disk would end all sessions.
     const lines = ['tickTime=2000', 'initLimit=30', 'syncLimit=30', 'admin.enableServer=false', `dataDir=${own}`];
     lines.push('clientPortAddress=127.0.0.1', `clientPort=${basePort + i}`, ...members);
     writeFileSync(join(own, 'zoo.cfg'), `${lines.join('\n')}\n`);
@@ -115,14 +121,17 @@ export async function startZookeeper(folder, basePort = 7840) {
   return new Cluster('zookeeper', all.map(at), processes);
 }
 
-/** MariaDB with Galera: the first member begins the cluster, each of the others copies its files from one that is there. */
+/**
+ * Starts MariaDB with Galera: the first member bootstraps the cluster, and each of the others copies its files from a
+ * running one.
+ */
 export async function startGalera(folder, basePort = 7870) {
   const at = (offset) => `127.0.0.1:${basePort + offset}`;
   const processes = [];
   for (const i of [0, 1, 2]) {
     const own = join(folder, String(i));
     mkdirSync(own);
-    // Where root starts this, the rsync that receives the files writes them as nobody.
+    // If root starts this, the rsync that receives the files writes them as the user `nobody`.
     chmodSync(own, 0o777);
     if (i === 0) createTable(folder, own);
     const words = [
@@ -130,7 +139,7 @@ export async function startGalera(folder, basePort = 7870) {
       ...['--bind-address=127.0.0.1', `--port=${basePort + i}`, '--innodb-flush-log-at-trx-commit=1'],
       ...['--binlog-format=row', '--innodb-autoinc-lock-mode=2', '--transaction-isolation=read-committed'],
       ...['--wsrep-on=on', '--wsrep-provider=/usr/lib/galera/libgalera_smm.so', '--wsrep-slave-threads=4'],
-      // What is read waits until the member has caught up with the cluster.
+      // Reads wait until the member has caught up with the cluster.
       '--wsrep-sync-wait=1',
       ...[`--wsrep-cluster-address=gcomm://${i === 0 ? '' : at(10)}`, `--wsrep-node-address=${at(i)}`],
       `--wsrep-provider-options=gmcast.listen_addr=tcp://${at(10 + i)};ist.recv_addr=${at(23 + i)}`,
@@ -142,7 +151,7 @@ export async function startGalera(folder, basePort = 7870) {
   return new Cluster('galera', [0, 1, 2].map(at), processes);
 }
 
-/** The files of a member that has one table, and lets root in without a password. */
+/** Creates the files of a member that has one table and lets root in without a password. */
 function createTable(folder, data) {
   const file = join(folder, 'table.sql');
   const columns = 'k varbinary(255) primary key, v varbinary(1024)';
@@ -151,7 +160,7 @@ function createTable(folder, data) {
   execFileSync('mariadb-install-db', [...words, '--auth-root-authentication-method=normal'], { stdio: 'ignore' });
 }
 
-/** A process that ends with this one, however this one ends. */
+/** Spawns a process that exits with this one, however this one exits. */
 function spawnBound(program, words, stdio = 'ignore') {
   return spawn('setpriv', ['--pdeathsig', 'TERM', program, ...words], { stdio });
 }
@@ -173,7 +182,7 @@ class Cluster {
     return ticks / 100;
   }
 
-  /** What each of its processes holds in memory. */
+  /** The resident memory of each of its processes. */
   residentBytes() {
     return this.processes.map(({ pid }) => {
       const [, kib] = /VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'));
@@ -187,7 +196,7 @@ class Cluster {
   }
 }
 
-/** What can be asked of peers, over HTTP, and of no other store here. */
+/** Adds the HTTP requests that only Selfman peers support. */
 class Peers extends Cluster {
   #http;
 
@@ -202,7 +211,7 @@ class Peers extends Cluster {
     return peers.find(({ name }) => name === cells[0].leader).redis;
   }
 
-  /** Has a cell begin at this key, and waits until it is led. */
+  /** Splits a cell at this key, and waits until the new cell has a leader. */
   async split(key) {
     const response = await fetch(`http://${this.#http}/split?key=${encodeURIComponent(key)}`, { method: 'POST' });
     if (!response.ok) throw new Error(`no split at ${key}: ${await response.text()}`);
@@ -213,7 +222,7 @@ class Peers extends Cluster {
     }
   }
 
-  /** Has the keys of a prefix held by so many peers, and waits until they are. */
+  /** Sets the replication factor of a prefix, and waits until it is reached. */
   async setDegree(prefix, replicas) {
     const url = `http://${this.#http}/replicas?prefix=${encodeURIComponent(prefix)}&n=${replicas}`;
     const response = await fetch(url, { method: 'POST' });
@@ -225,12 +234,12 @@ class Peers extends Cluster {
     }
   }
 
-  /** How the first of them sees the system. */
+  /** Returns the first peer's view of the system. */
   async status() {
     return (await fetch(`http://${this.#http}/status`)).json();
   }
 
-  /** Asks for a change by its path, again while that says that it is not so yet. */
+  /** Requests a change by its path, and retries while the response says that it is not done yet. */
   async ask(path) {
     for (let tries = 0; ; tries++) {
       const response = await fetch(`http://${this.#http}${path}`, { method: 'POST' });

@@ -1,9 +1,10 @@
 /**
- * The component model: dispatch, creation, memory. `npm run bench -- component [words of a name]`. Each case runs in a
- * process of its own, because what one case does to the compiler would colour the next; times are processor time,
- * and where two threads work the time that went by. The collector runs in the thread that it collects for: helpers of its own
- * spin while they wait for a processor, which on a shared machine would be counted as work. Others do the same beside it: EventEmitter, XState and nact in the same run,
- * and in the last column what was published about systems on other hardware.
+ * Measures the component model: dispatch, creation, memory. `npm run bench -- component [words of a name]`. Each case
+ * runs in its own process, because its effect on the compiler would distort the next one. Times are CPU time, or
+ * wall-clock time where two threads work. The garbage collector runs in the thread that it collects for: its helper
+ * threads spin while they wait for a processor, which on a shared machine would count as work. For comparison,
+ * EventEmitter, XState and nact do the same work in the same run, and the last column has published figures of systems
+ * on other hardware.
  */
 import { execFileSync } from 'node:child_process';
 import { cpus, loadavg } from 'node:os';
@@ -18,7 +19,7 @@ import { cases as paths } from './component/shortestPaths.mjs';
 
 const cases = { ...alone, ...others, ...register, ...paths, ...questions, ...placed };
 
-/** Three digits that count; thousands in full. */
+/** Three significant digits; thousands in full. */
 const digits = (value) => (value < 1000 ? value.toPrecision(3) : value.toFixed(0));
 
 const [word, name] = process.argv.slice(2);

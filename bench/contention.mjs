@@ -1,7 +1,8 @@
 /**
- * What it costs when many transactions over two cells want the same keys. Twelve clients over three peers each send MULTI, INCR of the same two
- * keys, EXEC in a closed loop, while three more GET one of the keys. In turn both keys lie in one cell, and in two.
- * `node bench/contention.mjs [--rounds 5] [--seconds 4] [--clients 12] [--save]` after a build.
+ * Measures contention between many transactions over two cells that use the same keys. Twelve clients over three peers
+ * each send MULTI, INCR of the same two keys, EXEC in a closed loop, while three more GET one of the keys. The keys are
+ * alternately in one cell and in two. `node bench/contention.mjs [--rounds 5] [--seconds 4] [--clients 12] [--save]`
+ * after a build.
  */
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { cpus, release } from 'node:os';
@@ -33,7 +34,7 @@ function percentile(values, fraction) {
   return sorted[Math.min(sorted.length - 1, Math.ceil(sorted.length * fraction) - 1)] ?? Number.NaN;
 }
 
-/** Runs the load on two keys for a while: how many transactions were done in a second, and what reads took. */
+/** Runs the load on two keys for a while. Returns the transactions per second and the read latency. */
 async function measure(peers, [first, second]) {
   const endMs = performance.now() + seconds * 1_000;
   const reads = [];

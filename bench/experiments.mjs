@@ -35,7 +35,7 @@ export async function runExperiments(bench, head, script) {
     process.exit(2);
   }
   const trace = values.trace === undefined ? [] : ['--trace', values.trace];
-  // The result says which trace it was, not where it lay.
+  // The result names the trace, but not its folder.
   const shown = values.trace === undefined ? [] : ['--trace', basename(values.trace)];
   const count = seeds === 1 ? [] : ['--seeds', String(seeds)];
   const command = (name) =>

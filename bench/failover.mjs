@@ -1,9 +1,10 @@
 /**
- * How long writes stop when the leader is lost. Three peers as processes, 32 clients that write in closed loops through
- * all of them; then, again and again: kill -9 (or SIGSTOP) to the leader, the time until writes are acknowledged again,
- * the peer brought back. `node bench/failover.mjs [--tries 100] [--fault kill|pause] [--clients 32] [--save]` after a
- * build, in a folder on a real disk. `--fault stop` stops it by SIGTERM, and in the same run, in turn, kills it: what is compared is the
- * longest wait of any client of the other peers. `--cells 40` spreads the keys over so many cells, all led by that peer.
+ * Measures how long writes stop when the leader is lost. Three peers run as processes, and 32 clients write in closed
+ * loops through all of them. Each try sends kill -9 (or SIGSTOP) to the leader, measures the time until writes are
+ * acknowledged again, and brings the peer back. `node bench/failover.mjs [--tries 100] [--fault kill|pause] [--clients
+ * 32] [--save]` after a build, in a folder on a real disk. `--fault stop` alternates SIGTERM and kill in the same run,
+ * and compares the longest wait of any client of the other peers. `--cells 40` spreads the keys over that many cells,
+ * all led by that peer.
  */
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { cpus, release } from 'node:os';
@@ -12,7 +13,7 @@ import { parseArgs } from 'node:util';
 import { Peers, pause, until } from './failover/peers.mjs';
 import { borderOf, clientPatienceMs, Writers } from './failover/writers.mjs';
 
-/** How long the leader stands still, at least. */
+/** The minimum time for which the leader is paused. */
 const pausedMs = 3_000;
 /** Undisturbed writes before each fault. */
 const calmMs = 500;
@@ -39,7 +40,7 @@ if (!(tries > 0) || !(clients > 0) || !(cells > 0) || !['kill', 'pause', 'stop']
 
 const signals = { kill: 'SIGKILL', pause: 'SIGSTOP', stop: 'SIGTERM' };
 
-/** Loses the leader once, and brings it back. */
+/** Fails the leader once, and brings it back. */
 async function tryOnce(peers, writers, fault) {
   const leader = await peers.leader();
   await pause(calmMs);

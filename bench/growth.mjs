@@ -1,7 +1,8 @@
 /**
- * A system that grows from one peer to nine and shrinks to three while clients work: `npm run bench -- growth [--clients 16] [--folder DIR] [--save]`. Clients
- * put and get single keys, each through one peer until that is gone, and try again, through the next one, what was not answered well: what
- * is not answered within ten seconds is an error that they see. It ends with 0 where nobody saw one and nothing acknowledged is missing.
+ * Grows a system from one peer to nine and shrinks it to three while clients work: `npm run bench -- growth [--clients
+ * 16] [--folder DIR] [--save]`. Clients put and get single keys, each through one peer until it is gone, and retry
+ * failed operations through the next one. An operation without an answer within ten seconds is a client-visible error.
+ * Exits with 0 if there was no such error and no acknowledged write is missing.
  */
 import { appendFileSync } from 'node:fs';
 import { cpus, release } from 'node:os';
@@ -36,7 +37,7 @@ async function leave(cluster, peer) {
     if (performance.now() > deadline) throw new Error(`${peer.name} could not leave in time`);
     await pause(200);
   }
-  // Its folder stays until the end: to take it away would make the clients wait, who live in this process.
+  // Its folder stays until the end: deleting it would stall the clients, which run in this process.
   cluster.forget(peer);
 }
 
@@ -45,7 +46,7 @@ async function settle(cluster) {
   if (ailment !== undefined) throw new Error(`not well: ${ailment}`);
 }
 
-/** Lets something happen, and gathers what the clients were answered meanwhile. */
+/** Runs `act`, and collects the clients' results meanwhile. */
 async function phase(name, patients, act) {
   for (const patient of patients) patient.begin();
   const startedMs = performance.now();
@@ -65,7 +66,7 @@ function percentile(taken, share) {
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0;
 }
 
-/** What was seen from the first newcomer to the last leaver, the times between them included. */
+/** Summarizes the time from the first join to the last leave, including the intervals between them. */
 function wayOf(rows) {
   const way = rows.slice(1, -1);
   const sum = (what) => way.reduce((total, row) => total + row[what], 0);
@@ -100,7 +101,7 @@ try {
   rows.push(await phase('nine peers', patients, () => pause(steadyMs)));
   rows.push(
     await phase('from nine to three', patients, async () => {
-      // The oldest go first: they lead, and hold the only copies.
+      // The oldest peers leave first: they lead, and hold the only replicas.
       while (cluster.peers.length > least) {
         await leave(cluster, cluster.peers[0]);
         await pause(stepMs);

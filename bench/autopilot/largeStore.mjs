@@ -26,7 +26,7 @@ async function fill(system) {
   generator.kill();
 }
 
-/** Counts the keys that were filled and are not there whole. */
+/** Counts the filled keys that are missing or incomplete. */
 async function countMissing({ peers: [{ redis }] }) {
   const [host, port] = redis.split(':');
   const client = new Redis({ host, port: Number(port) });
@@ -46,7 +46,7 @@ function p99Of(patients) {
   return taken[Math.floor(taken.length * 0.99)];
 }
 
-/** What the clients saw while something was done. */
+/** Returns the clients' measurements during `act`. */
 async function during(patients, act) {
   for (const patient of patients) patient.begin();
   const seconds = await act();
@@ -77,7 +77,7 @@ function lose(system, patients) {
   });
 }
 
-/** What `selfman why` answers for each cell and peer. */
+/** Returns the output of `selfman why` for each cell and peer. */
 async function answersOf(system) {
   const subjects = [...(await system.cells()).map(({ cell }) => cell), 'a', 'b', 'c', 'd', 'e'];
   const answers = [];
@@ -86,7 +86,7 @@ async function answersOf(system) {
   return answers;
 }
 
-/** The whole run, with what was seen of it. */
+/** Runs the whole experiment and returns its measurements. */
 export async function growLargeStore() {
   const system = new RealSystem();
   try {

@@ -9,7 +9,7 @@ const writeShare = 0.1;
 const placeTriesMax = 20;
 /** The loops leave the cells alone for some minutes after they were placed. */
 const restMs = 120_000;
-/** The work of filling is no load that the loops should balance, so the peers do it at this speed. */
+/** Filling is not a load that the loops should balance, so the peers do it at this speed. */
 const fillSpeed = 1_000;
 const always = { when: { kind: 'always' }, expiry: { kind: 'never' }, returnPrevious: false };
 const held = { configure: 'off', heal: 'off', tune: 'off', protect: 'off' };
@@ -40,7 +40,7 @@ export function traced(path, keys) {
   return (at) => places.get(numbers[at % numbers.length]);
 }
 
-/** A simulated system in which each peer leads as many cells, and clients that keep it busy. */
+/** A simulated system in which each peer leads the same number of cells, and clients that keep it busy. */
 export class LoadedSystem {
   constructor({ seed, peers, keys, isOn, speeds = [], loops = {}, cellsEach = 1, costFactor = times }) {
     const costs = { readMs: 0.012 * costFactor, writeMs: 0.03 * costFactor };
@@ -82,7 +82,7 @@ export class LoadedSystem {
     return answer;
   }
 
-  /** Cells with as many keys each, and leaders on different peers. */
+  /** Creates cells with equal numbers of keys, and leaders on different peers. */
   #fill(peers, cells) {
     this.universe.runFor(5_000);
     for (let i = 1; i < cells; i++) this.#ask({ kind: 'border', at: keyOf(Math.floor((i * this.keys) / cells)) });
@@ -107,7 +107,7 @@ export class LoadedSystem {
     return this.subject.hosts.findIndex(({ name }) => name === peer) % 3;
   }
 
-  /** Gives a cell these members, of which the first leads. */
+  /** Gives a cell these members. The first one leads. */
   #place(from, wanted) {
     const members = () => {
       const { members: ids, leader } = this.cells().find((cell) => cell.from === from);
@@ -116,7 +116,7 @@ export class LoadedSystem {
     const nextRequest = () => {
       const { names, leader } = members();
       const missing = wanted.find((name) => !names.includes(name));
-      // The members must never share a zone, not even on the way.
+      // The members must never share a zone, not even during the change.
       const extra = names.find((name) => this.#zoneOf(name) === this.#zoneOf(missing));
       if (missing !== undefined) return { kind: 'move', from: extra, to: missing };
       return leader === wanted[0] ? undefined : { kind: 'lead', peer: wanted[0] };
@@ -202,7 +202,7 @@ export class LoadedSystem {
     return all;
   }
 
-  /** The 99th percentile of the time of writes since the last call, in milliseconds. */
+  /** The 99th percentile of the write latency since the last call, in milliseconds. */
   p99() {
     const sorted = this.latencies.splice(0).sort((a, b) => a - b);
     return sorted[Math.floor(sorted.length * 0.99)] ?? 0;
@@ -228,7 +228,7 @@ export function points(name, minutes) {
 export function plotOf(values, title = 'busiest peer, % of a core') {
   return {
     data: { values },
-    // Without points a single minute would not be seen.
+    // Without points, a single minute would be invisible.
     mark: { type: 'line', point: true },
     encoding: {
       x: { field: 'minute', type: 'quantitative', title: 'minute' },

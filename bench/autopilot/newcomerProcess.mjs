@@ -6,7 +6,7 @@ import { pause, RealSystem } from './realSystem.mjs';
 const [peers, cells, share, clients] = [4, 16, 0.32, 4];
 const [minutes, countedMinutes] = [6, 1];
 
-/** The 99th percentile of what the clients saw while something was done, and its result. */
+/** Returns the 99th percentile of the clients' latency during `act`, and the result of `act`. */
 async function during(patients, act) {
   for (const patient of patients) patient.begin();
   const result = await act();

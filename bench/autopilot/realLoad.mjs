@@ -9,8 +9,8 @@ const orderMsMax = 60_000;
 const returnMs = 600_000;
 
 /**
- * Clients that keep the peers of a real system busy, as many at each peer, with searches that cost the leader of a key
- * most. Load is the CPU time of the processes, as shares of a core.
+ * Clients that keep the peers of a real system busy, the same number at each peer, with searches whose cost falls
+ * mostly on the key's leader. Load is the CPU time of the processes, as shares of a core.
  */
 export class RealLoad {
   #system;
@@ -22,7 +22,10 @@ export class RealLoad {
     this.#system = system;
   }
 
-  /** Makes cells of as many keys each. All have the same leader, as after splits, or each peer leads as many. */
+  /**
+   * Creates cells with equal numbers of keys. Either all have the same leader, as after splits, or each peer leads the
+   * same number.
+   */
   async place(cells, isEven) {
     const { peers } = this.#system;
     await this.#run(peers[0], { work: 'fillLists', callers: 16, durationMs: orderMsMax });
@@ -53,12 +56,12 @@ export class RealLoad {
     for (const peer of peers) this.use(peer);
   }
 
-  /** Clients come to this peer too, as many as to the others. */
+  /** Connects as many clients to this peer as to each of the others. */
   use(peer) {
     void this.#run(peer, this.#job(24 * 3_600_000)).catch(() => undefined);
   }
 
-  /** The clients of a peer go: it is about to end. */
+  /** Disconnects the clients of a peer that is about to stop. */
   leave(peer) {
     this.#generators.get(peer)?.kill();
   }
@@ -67,7 +70,7 @@ export class RealLoad {
     for (const generator of this.#generators.values()) generator.kill();
   }
 
-  /** The load of each peer in each of some minutes. */
+  /** Returns the load of each peer in each of the given minutes. */
   async observe(minutes) {
     const seen = [];
     for (let i = 0; i < minutes; i++) {
@@ -115,7 +118,7 @@ export class RealLoad {
 /** Counts how often the cells of a real system change their leaders, and how often a leader comes back soon. */
 export class LeaderWatch {
   returns = 0;
-  /** In each look, how many cells the peer led that led most. */
+  /** For each poll, the highest number of cells that one peer led. */
   highest = [];
   #changes = new Map();
   #leaders = new Map();
@@ -130,7 +133,7 @@ export class LeaderWatch {
     return [...this.#changes.values()].reduce((sum, one) => sum + one, 0);
   }
 
-  /** Changes of the cell that had the most. */
+  /** The highest number of leader changes in one cell. */
   get most() {
     return Math.max(0, ...this.#changes.values());
   }

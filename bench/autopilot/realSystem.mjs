@@ -23,7 +23,7 @@ export class RealSystem {
     this.#options = options;
   }
 
-  /** Starts one more peer, which joins those that are there. */
+  /** Starts one more peer, which joins the existing ones. */
   async add() {
     const name = String.fromCharCode(0x61 + this.#born);
     const at = (place) => `127.0.0.1:${firstPort + 10 * this.#born + place}`;
@@ -40,27 +40,27 @@ export class RealSystem {
     const join = contacts.length === 0 ? ['--new'] : ['--join', contacts.join(',')];
     const addresses = ['--listen', peer.address, '--redis', peer.redis, '--http', peer.http];
     const words = ['start', '--name', peer.name, '--host', peer.name, '--data', peer.folder, ...addresses, ...join];
-    // It ends with this process, however this one ends.
+    // The child exits with this process, however this one exits.
     const bound = ['--pdeathsig', 'TERM', process.execPath, ...nodeFlags, program, ...words, ...this.#options];
     peer.process = spawn('setpriv', bound, { stdio: ['ignore', 'ignore', 'inherit'] });
     await this.until(`${peer.name} is ready`, () => ask(peer, '/ready').then((response) => response?.ok), startMsMax);
   }
 
-  /** Ends a peer as a power cut does, or with SIGTERM as a restart does. */
+  /** Kills a peer as a power failure does, or stops it with SIGTERM as a restart does. */
   async end(peer, signal = 'SIGKILL') {
     const ended = new Promise((done) => peer.process.once('exit', done));
     peer.process.kill(signal);
     await ended;
   }
 
-  /** A peer that was killed is lost with its disk. */
+  /** Kills a peer and discards its disk. */
   async lose(peer) {
     this.peers = this.peers.filter((other) => other !== peer);
     await this.end(peer);
     rmSync(peer.folder, { recursive: true });
   }
 
-  /** What the first peer that answers says. */
+  /** Returns the response of the first peer that answers. */
   async ask(path, method = 'GET') {
     for (const peer of this.peers) {
       const response = await ask(peer, path, method);

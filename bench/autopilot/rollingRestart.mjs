@@ -39,7 +39,7 @@ async function run(isOn) {
   }
 }
 
-/** One look in ten is enough for a plot. */
+/** Every tenth poll is enough for a plot. */
 const line = (name, { highest }) =>
   highest.flatMap((load, sample) => (sample % 10 === 0 ? [{ name, minute: sample / 60, load }] : []));
 

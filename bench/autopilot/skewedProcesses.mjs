@@ -5,7 +5,7 @@ import { pause, RealSystem } from './realSystem.mjs';
 const [peers, cells, share, skew] = [5, 20, 0.22, 2];
 const [heldMinutes, settlingMinutes, countedMinutes] = [1, 6, 2];
 
-/** First with the loops held, and then with them on. */
+/** Runs first with the loops paused, then with them on. */
 async function run() {
   const system = new RealSystem();
   const load = new RealLoad(system);

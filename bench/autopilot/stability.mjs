@@ -9,7 +9,7 @@ export const among = (from, count) => (random) => from + Math.floor(random.fract
 /** Draws by `first` with this probability, else by `second`. */
 export const mixed = (share, first, second) => (random, at) => (random.chance(share) ? first : second)(random, at);
 
-/** Counts, from the reports of the leaders, what happens to the members of the cells. */
+/** Counts the membership changes of the cells, from the reports of the leaders. */
 class MemberWatch {
   moves = 0;
   movesBack = 0;

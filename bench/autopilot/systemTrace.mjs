@@ -7,8 +7,8 @@ const nameOf = (peer) => peer.split('#')[0];
 const areSame = (one, other) => one.length === other.length && one.every((name) => other.includes(name));
 
 /**
- * How the cells of a system really changed, as its status showed it from outside. It has cells, peers and sizes; the
- * loads that decisions name are not in the status.
+ * The actual changes to the cells of a system, as observed through its status. It has cells, peers and sizes; the loads
+ * that decisions name are not in the status.
  */
 export class SystemTrace {
   #samples = [];
@@ -62,7 +62,7 @@ export class SystemTrace {
         return isCounted && replaced(action.added.map(nameOf), action.removed.map(nameOf));
       }
       case 'split': {
-        // The status may be older than the decision, so a tenth more is right, too.
+        // The status may be older than the decision, so a tenth more is also accepted.
         const sizes = ofCell.map(({ bytes }) => bytes).filter((bytes) => bytes !== undefined);
         const isSeen = action.for === 'load' || evidence.bytes <= 1.1 * Math.max(...sizes);
         return isSeen && some((before, after) => before.from === after.from && before.to !== after.to);

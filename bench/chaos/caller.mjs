@@ -5,10 +5,10 @@ const connectMsMax = 1_000;
 const replyMsMax = 8_000;
 const turnMs = 50;
 
-/** Why a command was not answered well. `mayHaveHappened` is false where it surely did not, and never will. */
+/** The reason why a command failed. `mayHaveHappened` is false if it was certainly not executed and never will be. */
 export class Failed extends Error {
   mayHaveHappened;
-  /** By which the outcome may be asked for, if at all. */
+  /** The id with which the outcome can be queried, if there is one. */
   id;
 
   constructor(message, mayHaveHappened) {
@@ -18,7 +18,7 @@ export class Failed extends Error {
   }
 }
 
-/** A client that turns to the next peer when one fails it, and never sends a command twice. */
+/** A client that switches to the next peer when one fails, and never sends a command twice. */
 export class Caller {
   #cluster;
   #at;
@@ -42,7 +42,7 @@ export class Caller {
     }
   }
 
-  /** Turns to the next peer. */
+  /** Switches to the next peer. */
   async turn() {
     this.close();
     this.#at++;
@@ -70,7 +70,7 @@ export class Caller {
       connectTimeout: Math.min(connectMsMax, this.#timeoutMs),
       commandTimeout: this.#timeoutMs,
     });
-    // Told by each command that fails, too.
+    // Each failing command reports the error too.
     redis.on('error', () => {});
     this.#redis = redis;
     try {

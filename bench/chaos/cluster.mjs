@@ -5,30 +5,33 @@ import { Disk } from './disk.mjs';
 import { Loopback } from './loopback.mjs';
 import { Peer } from './peer.mjs';
 
-/** Peers that there may be at once. */
+/** Maximum number of peers at one time. */
 export const hostsMax = 9;
 const pollMs = 250;
-/** Checkpoints come often, so that a run sees many of them, short logs and snapshots. */
+/** Checkpoints are frequent, so that a run sees many of them, as well as short logs and snapshots. */
 const checkpointBytes = 64 * 1024;
 
 export function pause(ms) {
   return new Promise((done) => setTimeout(done, ms));
 }
 
-/** Peers of one system, each a process, as somebody would start them who has as many machines. */
+/** The peers of one system, each a process, started as an operator would start them on separate machines. */
 export class Cluster {
   folder;
   network;
-  /** Why links cannot be cut and disks not be filled here; undefined where they can. */
+  /** The reason why links cannot be cut and disks cannot be filled here; undefined if they can. */
   hindrance = hindrance();
   peers = [];
-  /** The peer whose process nobody ends now, if there is one. */
+  /** The peer whose process must not be killed now, if there is one. */
   spared;
   #words;
   #environment;
   #born = 0;
 
-  /** `environment` says by the folder of a peer what its process is given besides; a town that is not `isApart` has no links to cut. */
+  /**
+   * `environment` returns extra environment variables for a peer's process, given its folder. Links can be cut only
+   * with `isApart`.
+   */
   constructor(where, words, { isApart = true, environment = () => ({}) } = {}) {
     mkdirSync(where, { recursive: true });
     this.folder = mkdtempSync(join(resolve(where), 'chaos-'));
@@ -41,17 +44,17 @@ export class Cluster {
     this.network = this.hindrance === undefined ? new Namespaces(hostsMax, options) : new Loopback(hostsMax, options);
   }
 
-  /** Those that run, are not paused, and were not told to end. */
+  /** The peers that are running, not paused, and not told to stop. */
   get serving() {
     return this.peers.filter((peer) => peer.isServing);
   }
 
-  /** Those of them whose processes may be ended now. */
+  /** The serving peers whose processes may be killed now. */
   get mortal() {
     return this.serving.filter((peer) => peer !== this.spared);
   }
 
-  /** A new peer on a host that is free, with an empty disk. */
+  /** Adds a peer on a free host, with an empty disk. */
   async add() {
     const host = Array.from({ length: hostsMax }, (_, i) => i + 1).find((i) => !this.peers.some((p) => p.host === i));
     const name = `${String.fromCharCode(0x60 + host)}${++this.#born}`;
@@ -69,17 +72,20 @@ export class Cluster {
     try {
       await peer.set('//cells/@checkpointBytes', checkpointBytes);
     } catch (error) {
-      // Another fault may end it at this very moment: who starts it again sets it again.
+      // Another fault may kill it at this very moment. The value is set again when it is restarted.
       if (peer.isServing) throw error;
     }
   }
 
-  /** A peer that has left. */
+  /** Removes a peer that has left. */
   forget(peer) {
     this.peers = this.peers.filter((other) => other !== peer);
   }
 
-  /** Why not all is well by what each peer sees: undefined where every cell has its members, a leader, and nothing to repair. */
+  /**
+   * Returns the reason why the system is unhealthy in the view of some peer. Undefined if every cell has its members, a
+   * leader, and nothing to repair.
+   */
   async ailment() {
     const reports = await Promise.all(this.peers.map(async (peer) => [peer.name, await peer.status()]));
     const members = Math.min(3, this.peers.length);
@@ -96,14 +102,14 @@ export class Cluster {
     return undefined;
   }
 
-  /** Peers whose processes ended though nobody told them to. */
+  /** Returns the peers whose processes exited unexpectedly. */
   unexpectedEnds() {
     return this.peers
       .filter((peer) => peer.isExpected && !peer.isRunning)
       .map((peer) => `${peer.name} ended of itself: ${peer.said.trimEnd().split('\n').at(-1)}`);
   }
 
-  /** Waits until all is well; what still was not, where it does not come in time. */
+  /** Waits until the system is healthy. On timeout, returns the remaining problem. */
   async untilWhole(timeoutMs) {
     const deadline = performance.now() + timeoutMs;
     for (;;) {
@@ -113,14 +119,14 @@ export class Cluster {
     }
   }
 
-  /** Keeps beside their logs how all peers see the system now. */
+  /** Saves every peer's current view of the system beside the logs. */
   async keepViews(what) {
     const views = await Promise.all(this.peers.map(async (peer) => [peer.name, await peer.status()]));
     const path = join(this.folder, 'logs', `${what.replaceAll(/\W+/g, '-')}.json`);
     writeFileSync(path, JSON.stringify(Object.fromEntries(views), undefined, 1));
   }
 
-  /** Ends all that is left, and gives the machine back what was taken of it. */
+  /** Stops all remaining processes and releases the machine's resources. */
   async stop(isKept) {
     this.network.heal();
     await Promise.all(this.peers.map((peer) => peer.end('SIGKILL')));

@@ -11,7 +11,10 @@ function run(command, ...words) {
   if (status !== 0) throw new Error(`${command} ${words.join(' ')}: ${stderr.trim()}`);
 }
 
-/** Where one peer keeps its folder: a file system of its own if `isMounted`, which can be filled up; else a plain folder. */
+/**
+ * The storage for one peer's folder: its own file system, which can be filled up, if `isMounted`; otherwise a plain
+ * folder.
+ */
 export class Disk {
   folder;
   #image;
@@ -27,7 +30,7 @@ export class Disk {
     run('mount', '-o', 'loop', this.#image, folder);
   }
 
-  /** What the peer's own files take. */
+  /** The size of the peer's own files. */
   get bytes() {
     const paths = readdirSync(this.folder, { recursive: true, encoding: 'utf8' });
     const sizeOf = (path) => statSync(join(this.folder, path), { throwIfNoEntry: false })?.blocks * 512 || 0;
@@ -36,7 +39,7 @@ export class Disk {
       .reduce((sum, path) => sum + sizeOf(path), 0);
   }
 
-  /** Takes all room that is left. */
+  /** Takes all remaining space. */
   fill() {
     const file = openSync(join(this.folder, fillName), 'w');
     let piece = Buffer.alloc(fillBytes);
@@ -54,19 +57,19 @@ export class Disk {
     }
   }
 
-  /** Gives the room back. */
+  /** Frees that space again. */
   relieve() {
     rmSync(join(this.folder, fillName), { force: true });
   }
 
-  /** As a new disk: nothing of the peer is left. */
+  /** Deletes all data of the peer, as if the disk were new. */
   wipe() {
     for (const name of readdirSync(this.folder)) {
       if (name !== 'lost+found') rmSync(join(this.folder, name), { recursive: true, force: true });
     }
   }
 
-  /** Gives the file system back; its peer must have ended. The image stays, to be looked into. */
+  /** Unmounts the file system; its peer must have exited. The image stays for inspection. */
   unmount() {
     if (this.#image !== undefined) run('umount', this.folder);
   }

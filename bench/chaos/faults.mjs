@@ -1,16 +1,19 @@
 import { pause } from './cluster.mjs';
 import { cutTail, damageMiddle, tearTail } from './journals.mjs';
 
-/** How long something is wrong, in milliseconds; now and then so long that who is away counts as dead. */
+/** The duration of a fault, in milliseconds. Sometimes it is long enough for an absent peer to count as dead. */
 const lastsMs = [300, 6_000];
 const longMs = [10_000, 20_000];
 const longProbability = 0.15;
-/** How long the others go on without a peer before its journal loses its end: then they have all that it had acknowledged. */
+/**
+ * How long the others continue without a peer before its journal is truncated. By then they have everything that it had
+ * acknowledged.
+ */
 const aheadMs = 4_000;
 const tailBytesMax = 20_000;
 const fullMs = [2_000, 6_000];
 const wholeMsMax = 240_000;
-/** Peers that a system shrinks to and grows to, and cells that it is split into. */
+/** Limits for the number of peers as the system shrinks and grows, and for the number of cells. */
 const peersMin = 5;
 const peersMax = 7;
 const cellsMax = 8;
@@ -33,7 +36,7 @@ async function paused(random, peer) {
   peer.resume();
 }
 
-/** Waits for all to be well again; a system that does not heal is a finding. */
+/** Waits until the system is healthy again. Failure to recover is a violation. */
 async function healed(cluster) {
   const ailment = await cluster.untilWhole(wholeMsMax);
   if (ailment !== undefined) throw new Error(`not well again within ${wholeMsMax / 1000} s: ${ailment}`);
@@ -46,7 +49,10 @@ async function spoilt(cluster, peer, spoil) {
   await healed(cluster);
 }
 
-/** Faults of processes. Each takes the town, chance, and peers that nobody else does anything to meanwhile; `ends`: their processes end. */
+/**
+ * Process faults. Each takes the cluster, a random generator, and peers that no other fault touches meanwhile. `ends`:
+ * their processes exit.
+ */
 export const endings = [
   {
     name: 'kill -9',
@@ -102,7 +108,7 @@ async function cut(cluster, random, act) {
   cluster.network.heal();
 }
 
-/** Faults of links; they need network namespaces. */
+/** Link faults; they need network namespaces. */
 export const links = [
   {
     name: 'one-way cut',
@@ -142,7 +148,7 @@ export const links = [
   },
 ];
 
-/** What loses what a disk held, one disk at a time. */
+/** Faults that lose data on a disk, one disk at a time. */
 export const disks = [
   {
     name: 'wiped disk',
@@ -199,7 +205,7 @@ export const fullness = {
   },
 };
 
-/** Changes that a system is asked for, while all else goes on. */
+/** Changes requested from the system while everything else continues. */
 export const changes = [
   {
     name: 'split',

@@ -1,4 +1,4 @@
-/** Lets faults go on beside each other, and those alone that need that nothing else is wrong. */
+/** Lets faults run concurrently, except those that need an otherwise healthy system: these run alone. */
 export class Gate {
   #inside = 0;
   #isClosed = false;
@@ -31,7 +31,9 @@ export class Gate {
     }
   }
 
-  /** Who finds the gate open goes through in the same step: an `await` between the two would let another one close it. */
+  /**
+   * A caller that finds the gate open passes in the same step: an `await` in between would let another caller close it.
+   */
   #change() {
     return new Promise((done) => this.#waiting.push(done));
   }

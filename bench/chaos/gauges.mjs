@@ -1,17 +1,20 @@
 const pollMs = 5_000;
-/** The first minute of a process is its warming up; the lowest of so many looks stands for what it holds when garbage is gone. */
+/** The first minute of a process is warm-up. The lowest of this many samples stands for its memory without garbage. */
 const warmMs = 60_000;
 const samplesPerWindow = 6;
-/** A process that holds so much more at its end than when it was warm leaks: its cells, nine at most, may hold 16 MiB of changes each between two checkpoints. */
+/**
+ * A process leaks if it holds this much more at its end than after warm-up. Its cells, nine at most, may hold 16 MiB of
+ * changes each between two checkpoints.
+ */
 const residentGrowthMax = 1.5;
 const residentFreeBytes = 9 * 16 * 1024 * 1024;
 const handlesGrowthMax = 30;
 
-/** Looks at memory, handles and disks of all peers while they run. */
+/** Samples the memory, handles and disks of all peers while they run. */
 export class Gauges {
   #cluster;
   #timer;
-  /** By process: what it took at each look. */
+  /** The resource usage in each sample, by process. */
   #processes = new Map();
 
   constructor(cluster) {
@@ -34,7 +37,7 @@ export class Gauges {
     }
   }
 
-  /** The processes that lived longest: what each took when it was warm, and at its end. */
+  /** The longest-running processes, each with its usage after warm-up and at its end. */
   get rows() {
     return [...this.#processes.values()]
       .map(({ name, samples }) => {

@@ -2,10 +2,13 @@ import { closeSync, fsyncSync, openSync, readdirSync, readFileSync, statSync, wr
 import { basename, join } from 'node:path';
 
 const damagedBytes = 8;
-/** Of a record: its length, its checksum, and where its group began. */
+/** The header of a record: its length, its checksum, and the start of its group. */
 const headerBytes = 16;
 
-/** The file of a stopped peer's journal that was written to last, and what of it holds records; undefined where it has none yet. */
+/**
+ * Returns the last written file of a stopped peer's journal, and the part of it that holds records. Undefined if there
+ * is none yet.
+ */
 function lastSegment(folder) {
   const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.journal'))
@@ -16,7 +19,10 @@ function lastSegment(folder) {
   return { path, bytes, end: endOf(bytes, Number.parseInt(basename(path), 10)) };
 }
 
-/** Behind the last record: those of a journal that the file held before name a group before its beginning. */
+/**
+ * Returns the offset after the last record. Stale records from an earlier use of the file name a group before its
+ * start.
+ */
 function endOf(bytes, start) {
   let end = 0;
   while (end + headerBytes <= bytes.length) {
@@ -27,7 +33,7 @@ function endOf(bytes, start) {
   return end;
 }
 
-/** Does something to a stopped peer's journal, if it has one. */
+/** Applies `act` to a stopped peer's journal, if it has one. */
 function withJournal(folder, act) {
   const segment = lastSegment(folder);
   if (segment !== undefined) act(segment);
@@ -40,7 +46,7 @@ function write(path, bytes, at) {
   closeSync(file);
 }
 
-/** Turns bits in the middle of what a journal holds. */
+/** Flips bits in the middle of a journal's records. */
 export function damageMiddle(folder) {
   withJournal(folder, ({ path, bytes, end }) => {
     const middle = Math.floor(end / 2);
@@ -52,7 +58,7 @@ export function damageMiddle(folder) {
   });
 }
 
-/** Overwrites up to so many bytes of a journal's end with zeros, as if they had never been written. */
+/** Overwrites up to `bytesMax` bytes at a journal's end with zeros, as if they had never been written. */
 export function cutTail(folder, bytesMax) {
   withJournal(folder, ({ path, end }) => {
     const length = Math.min(end, bytesMax);
@@ -60,7 +66,7 @@ export function cutTail(folder, bytesMax) {
   });
 }
 
-/** Leaves half of a record behind the end, as a power failure in the middle of a write does. */
+/** Leaves half a record after the end, as a power failure in the middle of a write does. */
 export function tearTail(folder, random) {
   withJournal(folder, ({ path, bytes, end }) => {
     const torn = Buffer.from(Array.from({ length: 40 }, () => random.below(256)));

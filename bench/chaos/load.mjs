@@ -4,10 +4,10 @@ import { Registers } from './registers.mjs';
 import { Transfers } from './transfers.mjs';
 import { Watchers } from './watchers.mjs';
 
-/** What a client does between two steps, so that few cores carry clients, peers and the record. */
+/** A client's pause between two steps, so that a few cores can run the clients, the peers and the history. */
 const thinkMs = 6;
 
-/** All clients: half of them work on single keys, a quarter moves money, the others add keys and write what is watched. */
+/** All clients: half work on single keys, a quarter moves money, and the others add keys and write watched keys. */
 export class Load {
   workloads;
   #isStopping = false;
@@ -42,7 +42,7 @@ export class Load {
     await this.#running;
   }
 
-  /** Reads all through every peer. */
+  /** Reads everything through every peer. */
   async readAll() {
     for (const workload of this.workloads) for (const peer of this.#cluster.peers) await workload.readAll(peer);
   }

@@ -1,4 +1,4 @@
-/** In place of namespaces where there can be none: every peer at an address of its own on loopback, where nothing can be cut. */
+/** The fallback without namespaces: every peer has its own loopback address, and no link can be cut. */
 export class Loopback {
   #net;
 

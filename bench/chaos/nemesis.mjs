@@ -3,14 +3,14 @@ import { changes, disks, endings, fullness, links } from './faults.mjs';
 import { Gate } from './gate.mjs';
 
 const restMs = [500, 5_000];
-/** As long as that, of the whole time, one process is spared what ends it: whether it leaks can be told only of one that lives for long. */
+/** For this share of the run, one process is never killed: a leak shows only in a long-running process. */
 const sparedShare = 2 / 3;
 
-/** Torments a town: faults of processes, links and disks and changes of its shape beside each other, as its seed has them. */
+/** Injects concurrent process, link and disk faults and topology changes into a cluster, as determined by the seed. */
 export class Nemesis {
-  /** By name: how often each fault was there. */
+  /** How often each fault was injected, by name. */
   counts = new Map();
-  /** What should not have happened, as sentences. */
+  /** The violations found, as sentences. */
   violations = [];
   #cluster;
   #random;
@@ -25,7 +25,7 @@ export class Nemesis {
     this.#only = only;
   }
 
-  /** Resolves when all that it began is taken back. */
+  /** Resolves when all injected faults have been undone. */
   async run(ms) {
     const isCuttable = this.#cluster.hindrance === undefined;
     [this.#cluster.spared] = this.#cluster.peers;

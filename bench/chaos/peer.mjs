@@ -16,9 +16,9 @@ export class Peer {
   host;
   disk;
   isPaused = false;
-  /** It was told to leave: that its process ends is as it should be. */
+  /** It was told to leave, so its process is expected to exit. */
   isLeaving = false;
-  /** It was started, and nobody ended it. */
+  /** It was started and has not been stopped or killed. */
   isExpected = false;
   startedMs = 0;
   #network;
@@ -59,7 +59,7 @@ export class Peer {
     return this.isRunning && !this.isPaused && this.isExpected;
   }
 
-  /** All that its processes have said. */
+  /** The output of all its processes. */
   get said() {
     return readFileSync(this.#logPath, 'utf8');
   }
@@ -82,7 +82,7 @@ export class Peer {
     this.startedMs = performance.now();
   }
 
-  /** SIGKILL: nothing is said, nothing is written any more. SIGTERM: it stops by itself. */
+  /** SIGKILL: it sends and writes nothing more. SIGTERM: it shuts down cleanly. */
   async end(signal) {
     this.isExpected = false;
     if (!this.isRunning) return;
@@ -102,7 +102,7 @@ export class Peer {
     this.#child.kill('SIGCONT');
   }
 
-  /** How it sees the system; undefined where it does not answer. */
+  /** Returns its view of the system; undefined if it does not answer. */
   async status() {
     if (!this.isRunning || this.isPaused) return undefined;
     try {
@@ -120,7 +120,7 @@ export class Peer {
     if (!response.ok) throw new Error(`${path} of ${this.name} cannot be set: ${await response.text()}`);
   }
 
-  /** What the process takes of the machine now. */
+  /** Returns the current resource usage of the process. */
   gauge() {
     try {
       const resident = Number(readFileSync(`/proc/${this.pid}/statm`, 'utf8').split(' ')[1]) * pageBytes;

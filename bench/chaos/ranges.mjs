@@ -5,7 +5,10 @@ const keysMax = 2_000;
 const scanProbability = 0.1;
 const pageRows = 100;
 
-/** Keys that are only added, all over the store, and scans over all of them: what was there before a scan began is in it. */
+/**
+ * Keys that are only added, all over the store, and scans over all of them. A scan must include every key that existed
+ * before it began.
+ */
 export class Ranges {
   name = 'ranges';
   figures = { done: 0, refused: 0, unknown: 0, scans: 0 };
@@ -47,7 +50,7 @@ export class Ranges {
     one.isThere = true;
   }
 
-  /** Page by page: it may hold what was added meanwhile, and nothing that nobody wrote. */
+  /** Scans page by page. The result may include keys added meanwhile, but none that was never written. */
   async #scan(caller) {
     const before = this.#keys.filter(({ isThere }) => isThere).map(({ key }) => key);
     const found = [];

@@ -1,7 +1,10 @@
 import { checkLinearizable, History } from '../../dist/simulator/index.js';
 import { Caller } from './caller.mjs';
 
-/** Keys in use at one time, and after how many operations others take their place: each history stays short. */
+/**
+ * The number of keys in use at one time, and the number of operations after which they are replaced, so that each
+ * history stays short.
+ */
 const keysAtOnce = 24;
 const operationsPerGeneration = 2_000;
 const letters = 'bdfhjlnprtvx';
@@ -9,7 +12,7 @@ const largeProbability = 0.05;
 const largeBytesMax = 16 * 1024;
 const askOutcomeProbability = 0.5;
 
-/** Clients that get, put, append, count and delete single keys; each key is judged by itself. */
+/** Clients that get, put, append, count and delete single keys. Each key is checked separately. */
 export class Registers {
   name = 'single keys';
   history = new History();
@@ -20,7 +23,7 @@ export class Registers {
   #begun = 0;
   #keys = new Set();
 
-  /** `label` tells its keys from those of others. */
+  /** `label` distinguishes its keys from those of other workloads. */
   constructor(cluster, random, label = '') {
     this.#cluster = cluster;
     this.#label = label;
@@ -75,7 +78,7 @@ export class Registers {
     }
   }
 
-  /** Asks what became of it. What never happened must be seen by nobody. */
+  /** Queries the outcome of an operation. An operation that was never executed must never be observed. */
   async #resolve(caller, operation, id) {
     const [state] = await caller.call('SELFMAN', 'OUTCOME', id).catch(() => ['unknown']);
     if (state === 'never') this.history.forget(operation);
@@ -86,7 +89,7 @@ export class Registers {
     if (state === 'never' || state === 'executed') this.figures.resolved++;
   }
 
-  /** Reads every key that was ever in use, through one peer: what was acknowledged must be there. */
+  /** Reads every key that was ever in use, through one peer. Every acknowledged write must be there. */
   async readAll(peer) {
     const caller = new Caller({ peers: [peer] }, 0);
     for (const key of this.#keys) await this.#perform(caller, -1, key, { kind: 'get' });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 const rowsMax = 5;
 const mebibyte = 1024 * 1024;
 
-/** The outcome as people read it; kept in bench/results/chaos.md where that was asked for. */
+/** Formats the outcome as text, and saves it in bench/results/chaos.md if requested. */
 export function save({
   minutes,
   seed,

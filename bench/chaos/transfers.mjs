@@ -4,14 +4,14 @@ import { Caller } from './caller.mjs';
 const accounts = 6;
 const balance = 100;
 const letters = 'cimqsw';
-/** Transactions over one set of accounts before others take their place. */
+/** The number of transactions over one set of accounts before it is replaced. */
 const transactionsPerBank = 250;
 
 const check = strictlySerializable({ transaction: (call, answer) => (answer === 'refused' ? undefined : call.did) });
 
 /**
- * Money that moves between accounts in different cells: read under WATCH and written by EXEC, or all accounts written anew by
- * one MSET, while others read all at once by MGET. Each value is the balance and a number of its own.
+ * Moves money between accounts in different cells: either read under WATCH and written by EXEC, or all accounts
+ * rewritten by one MSET, while other clients read all at once with MGET. Each value is the balance and a unique number.
  */
 export class Transfers {
   name = 'transfers';
@@ -23,7 +23,7 @@ export class Transfers {
   #written = 0;
   #wrongSums = [];
 
-  /** `label` tells its keys from those of others. */
+  /** `label` distinguishes its keys from those of other workloads. */
   constructor(cluster, random, label = '') {
     this.#cluster = cluster;
     this.#label = label;
@@ -56,7 +56,7 @@ export class Transfers {
     return this.#banks.at(-1);
   }
 
-  /** Every account is given the same again: the sum stays, whatever was there. */
+  /** Resets every account to the same balance, so the sum stays the same whatever the balances were. */
   async #setAll(caller, client, bank) {
     const writes = bank.keys.map((key) => [key, this.#value(balance)]);
     const isDone = await this.#exchange(caller, client, bank, { reads: [], writes }, () =>
@@ -107,7 +107,7 @@ export class Transfers {
     return (await mustNotHaveHappened(caller.call('GET', key))) ?? undefined;
   }
 
-  /** Notes what a transaction did; whether it was answered well. */
+  /** Records a transaction. Returns whether it succeeded. */
   async #exchange(caller, client, { exchanges }, did, act) {
     const one = {
       client,

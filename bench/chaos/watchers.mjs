@@ -6,13 +6,13 @@ const keys = 8;
 const retryMs = 300;
 const lastMs = 10_000;
 
-/** What one watch was told, over all connections that it took. */
+/** The events that one watch received, over all its connections. */
 class Spectator {
   #cluster;
   #at;
   #resume;
   #isOver = false;
-  /** By key: the values, in the order in which they were told; `missed` where it was told that it missed some. */
+  /** The values by key, in the order received; `missed` where the watch reported a gap. */
   told = new Map();
   missed = 0;
   connections = 0;
@@ -34,7 +34,7 @@ class Spectator {
       try {
         await this.#follow();
       } catch (error) {
-        // Connections end with their peers: the next one goes on behind what was told last.
+        // Connections end with their peers. The next one resumes after the last event received.
         if (!(error instanceof TypeError || error.name === 'TimeoutError' || error.name === 'AbortError')) throw error;
       }
       this.#at++;
@@ -91,7 +91,10 @@ class Spectator {
   }
 }
 
-/** Keys with one writer each, who writes rising numbers, and watches that must be told each once and in order. */
+/**
+ * Keys with one writer each, which writes increasing numbers, and watches that must receive each number once and in
+ * order.
+ */
 export class Watchers {
   name = 'watches';
   figures = { done: 0, refused: 0, unknown: 0, told: 0, missed: 0, connections: 0 };
@@ -106,7 +109,7 @@ export class Watchers {
     this.#spectators = [0, 2].map((at) => new Spectator(cluster, at));
   }
 
-  /** Client `index` alone writes the keys whose numbers are its own. */
+  /** Only client `index` writes the keys whose numbers belong to it. */
   client(index, clients) {
     const caller = new Caller(this.#cluster, index);
     const own = [...this.#written.keys()].filter((_key, n) => n % clients === index);
@@ -133,7 +136,7 @@ export class Watchers {
     }
   }
 
-  /** A last word for every key, which every watch must be told. */
+  /** Writes a final value to every key, which every watch must receive. */
   async readAll() {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
@@ -158,8 +161,8 @@ export class Watchers {
 }
 
 /**
- * Told from the first number on that a watch was told; numbers that it missed are passed over where it was told so. A write of which
- * nobody knows whether it happened may happen behind later ones too, but only once.
+ * Checks from the first number that a watch received. Missed numbers are skipped where the watch reported a gap. A
+ * write with an unknown outcome may also take effect after later ones, but only once.
  */
 export function judgeKey(key, written, told) {
   const isCertain = (number) => written[number - 1]?.state !== 'unknown';

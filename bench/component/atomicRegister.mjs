@@ -1,10 +1,10 @@
 import { component, event, port } from '../../dist/component/index.js';
 import { cpuUs, leastFirst, makeSystem, summary } from './rig.mjs';
 
-/** Questions go to all copies through a port; each answer goes to whoever asked, by a reference. */
+/** Requests go to all replicas through a port. Each reply goes to its requester through a reference. */
 const Copies = port('copies', { requests: { read: event(), write: event() } });
 
-/** A copy of every key. Of two stamps the one with the higher number is newer, equal ones are told apart by rank. */
+/** Holds a replica of every key. The stamp with the higher number is newer; rank breaks ties. */
 function holdCopies(copies, keys) {
   const [numbers, ranks, values] = Array.from({ length: 3 }, () => new Int32Array(keys));
   copies.on.read(({ key, round, answer }) =>

@@ -30,7 +30,7 @@ function pingPong({ pairs = 1, pipe = 1, depth = 0, count = 500_000 }) {
   return summary(rates, mostFirst);
 }
 
-/** Events a second of one pair while somebody looks: nobody, who counts events, or a query that is asked continuously. */
+/** Events per second of one pair: unobserved, with events being counted, or with a continuous query. */
 function observed(observe) {
   const root = component('root', {
     setup: (context) => {
@@ -97,7 +97,7 @@ function crowd(count) {
   });
 }
 
-/** Microseconds to create, connect and start one component. The first runs are those of a program that begins. */
+/** Microseconds to create, connect and start one component. The first runs are those of a freshly started program. */
 function creation() {
   const count = 4000;
   const times = Array.from({ length: 3 * repeats }, () => {
@@ -128,7 +128,7 @@ function memory() {
   return figure;
 }
 
-/** Milliseconds of processor time for one part of the life of 100,000 components. */
+/** Milliseconds of CPU time for one phase in the lifecycle of 100,000 components. */
 function crowdPhase(part) {
   const count = 100_000;
   const { system, runAll } = makeSystem();
@@ -150,7 +150,7 @@ function crowdPhase(part) {
   return { median: times[part] };
 }
 
-/** Microseconds in which a component with a number for a state is replaced by another version of itself. */
+/** Microseconds to replace a component whose state is a number with another version of itself. */
 function replacement() {
   const versions = [1, 2].map((version) =>
     component('counter', {
@@ -180,7 +180,7 @@ function replacement() {
   return summary(times, leastFirst);
 }
 
-/** Each component makes two children until the number is small, adds what they tell it, and kills them. */
+/** Each component creates two children until the number is small, adds their results, and kills them. */
 const Fibonacci = component('fibonacci', {
   setup: (context, { n, done }) => {
     const children = [];
@@ -226,7 +226,7 @@ function fibonacci() {
 const Mall = port('mall', { requests: { meet: event() } });
 const complement = (a, b) => (a === b ? a : 3 - a - b);
 
-/** Creatures meet in a mall that pairs them by references: each learns whom it met, and comes again. */
+/** Creatures meet in a mall that pairs them by references. Each learns its partner and returns. */
 function chameneos() {
   const meetings = 100_000;
   const creatures = 128;

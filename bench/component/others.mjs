@@ -6,7 +6,7 @@ const repeats = 11;
 const idleCount = 4000;
 const crowdCount = 100_000;
 
-/** Processor time in microseconds of what goes on until `act` has settled. */
+/** CPU time in microseconds until `act` has settled. */
 async function cpuUsUntil(act) {
   const before = process.cpuUsage();
   await act();
@@ -14,14 +14,14 @@ async function cpuUsUntil(act) {
   return user + system;
 }
 
-/** Events a second of two that throw a ball until `count` throws are over; `play` resolves when they are. */
+/** Events per second of two actors that exchange `count` messages. `play` resolves when they are done. */
 async function rates(count, play) {
   const figures = [];
   for (let i = 0; i < repeats; i++) figures.push(count / (await cpuUsUntil(() => play(count))));
   return summary(figures, mostFirst);
 }
 
-/** An actor that is a function alone: the cheapest that XState has. */
+/** An actor that is only a function: the cheapest kind in XState. */
 function playTransitions(count) {
   return new Promise((resolve) => {
     const throwBack = (left, { by, number }, { self }) => {
@@ -64,7 +64,10 @@ function playNact(count) {
   }).finally(() => nact.stop(system));
 }
 
-/** An actor with children that wait for an event: all are made in one step, because each step copies the list of them. */
+/**
+ * An actor with children that wait for an event. All are created in one step, because each step copies the list of
+ * children.
+ */
 function makeXstateCrowd(count) {
   const idle = createMachine({ on: { ping: { actions: () => {} } } });
   const crowd = createMachine({
@@ -88,7 +91,7 @@ function makeNactCrowd(count) {
   return system;
 }
 
-/** Crowds that stay as long as the process: to stop those of XState takes the square of their number. */
+/** These actors are kept until the process exits: stopping those of XState takes quadratic time. */
 const kept = [];
 
 /** Microseconds to create and start one. */
@@ -97,7 +100,7 @@ function creation(makeCrowd) {
   return summary(figures, leastFirst);
 }
 
-/** Bytes of heap for each of 100,000 that wait. */
+/** Bytes of heap for each of 100,000 idle actors. */
 function bytesEach(makeCrowd) {
   globalThis.gc();
   const before = process.memoryUsage().heapUsed;

@@ -7,13 +7,13 @@ import { mostFirst, summary } from './rig.mjs';
 const ball = record({ number: varint });
 const Balls = port('balls', { requests: { ping: event(ball) }, indications: { pong: event(ball) } });
 
-/** Answers each ping. It is what the worker loads. */
+/** Answers each ping. The worker loads this component. */
 export const Far = component('far', {
   provides: { balls: Balls },
   setup: ({ provides: { balls } }) => balls.on.ping(({ number }) => balls.emit.pong({ number: number + 1 })),
 });
 
-/** Keeps `pipe` pings under way until `count` pongs have come. */
+/** Keeps `pipe` pings in flight until `count` pongs have arrived. */
 const Near = component('near', {
   requires: { balls: Balls },
   setup: ({ requires: { balls }, onStart }, { count, pipe, done }) => {
@@ -28,7 +28,7 @@ const Near = component('near', {
   },
 });
 
-/** Events a second, there and back, by the clock: two threads work at once. */
+/** Events per second in both directions, in wall-clock time, because two threads work at once. */
 async function placedPingPong(pipe, count) {
   const placement = { in: 'worker', module: new URL(import.meta.url), export: 'Far' };
   const rates = [];

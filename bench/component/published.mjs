@@ -1,7 +1,8 @@
 /**
- * What others published, by the names of the cases here: the public suite of Kompics and Kompact (gh-pages of
- * kompics/kompicsbenches, 17 October 2019) on a server with two processors of 18 cores at 3 GHz. Theirs use several threads, and the
- * atomic register several machines: other hardware and another set-up, so a line tells the order of magnitude and no more.
+ * Published figures, by the names of the cases here: the public suite of Kompics and Kompact (gh-pages of
+ * kompics/kompicsbenches, 17 October 2019) on a server with two processors of 18 cores at 3 GHz. They use several
+ * threads, and several machines for the atomic register. Hardware and set-up differ, so a line gives only the order of
+ * magnitude.
  */
 export const published = {
   'ping-pong, events': 'Kompact 3.17, Erlang 2.47, Kompics 0.80, Akka 0.75 M/s',

@@ -9,7 +9,7 @@ const Answerer = component('answerer', {
     store.on.get(({ key, correlation }) => store.emit.value({ correlation, value: key })),
 });
 
-/** Keeps `pipe` questions open until `count` are answered. */
+/** Keeps `pipe` requests in flight until `count` are answered. */
 const Asker = component('asker', {
   requires: { store: Store },
   setup: ({ requires: { store }, onStart }, { count, pipe }) => {
@@ -24,7 +24,7 @@ const Asker = component('asker', {
   },
 });
 
-/** Questions a second, each with its answer: two events and a place in the list of those that are open. */
+/** Requests per second, each with its reply: two events and an entry in the list of pending requests. */
 function questions(pipe) {
   const count = 200_000;
   const root = component('root', {

@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks';
 import { component, event, port, System } from '../../dist/component/index.js';
 
-/** A system that its own loop runs until nothing is left to do, so that the figures are those of the model alone. */
+/** Creates a system that its own loop runs until it is idle, so that the figures measure only the model. */
 export function makeSystem({ after = refuse } = {}) {
   let next;
   const system = new System({
@@ -39,8 +39,8 @@ export function cpuUs(act) {
 }
 
 /**
- * The median of many short runs, and the best of them: on a machine that others use too, the best is nearer to what
- * the program costs and the median to what it got.
+ * The median and the best of many short runs. On a shared machine, the best is closer to the program's cost and the
+ * median to its observed speed.
  */
 export function summary(values, compare) {
   const sorted = values.toSorted(compare);
@@ -61,7 +61,7 @@ export const Ponger = component('ponger', {
   setup: ({ provides: { balls } }) => balls.on.ping(({ number }) => balls.emit.pong({ number: number + 1 })),
 });
 
-/** Keeps `pipe` pings under way until `count` pongs have come. */
+/** Keeps `pipe` pings in flight until `count` pongs have arrived. */
 export const Pinger = component('pinger', {
   requires: { balls: Balls },
   setup: ({ requires: { balls }, onStart }, { count, pipe }) => {

@@ -1,10 +1,10 @@
 import { component, event, port } from '../../dist/component/index.js';
 import { cpuUs, leastFirst, makeSystem, summary } from './rig.mjs';
 
-/** A block tells the others in its row and in its column what it knows after each phase. */
+/** After each phase, a block sends its data to the others in its row and column. */
 const Blocks = port('blocks', { indications: { phase: event() } });
 
-/** A copy of a block in which ways through one more vertex are taken where they are shorter. */
+/** Returns a copy of a block that uses paths through one more vertex where they are shorter. */
 function shortened(data, columns, rows, at, size) {
   const next = data.slice();
   for (let i = 0; i < size; i++) {
@@ -19,8 +19,8 @@ function shortened(data, columns, rows, at, size) {
 }
 
 /**
- * One square of the matrix of distances (Floyd and Warshall, by blocks). As in the public suite all of it goes to all
- * neighbours after each phase, as a copy that nobody changes; a neighbour may be one phase ahead.
+ * One square of the distance matrix (Floyd and Warshall, by blocks). As in the public suite, the whole block goes to
+ * all neighbours after each phase, as an immutable copy. A neighbour may be one phase ahead.
  */
 const Block = component('block', {
   provides: { mine: Blocks },
@@ -77,7 +77,7 @@ function cut(graph, vertices, size, row, column) {
   });
 }
 
-/** Makes the blocks and joins each with those of its row and its column. */
+/** Creates the blocks and connects each to those in its row and column. */
 const Grid = component('grid', {
   setup: ({ create, connect }, { graph, vertices, size, done }) => {
     const side = vertices / size;
@@ -119,7 +119,7 @@ function shortestPaths(vertices, size, repeats) {
   return summary(seconds, leastFirst);
 }
 
-/** A small graph is solved without components too: both must say the same. */
+/** A small graph is also solved without components: the results must match. */
 function compare(graph, vertices, size, blocks) {
   const right = graph.slice();
   for (let k = 0; k < vertices; k++)
@@ -135,7 +135,7 @@ function compare(graph, vertices, size, blocks) {
   }
 }
 
-/** Seconds of the arithmetic alone: as many blocks shortened as often, by nobody in particular. */
+/** Seconds of the arithmetic alone: the same number of block updates, without components. */
 function arithmetic(vertices, size, repeats) {
   const times = vertices * (vertices / size) ** 2;
   const [first, columns, rows] = [0, 1, 2].map((i) => cut(makeGraph(3 * size), 3 * size, size, 0, i));

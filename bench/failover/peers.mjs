@@ -10,7 +10,7 @@ export function pause(ms) {
   return new Promise((done) => setTimeout(done, ms));
 }
 
-/** Asks again and again until there is an answer. */
+/** Polls until there is an answer. */
 export async function until(what, poll) {
   const deadline = performance.now() + timeoutMs;
   for (;;) {
@@ -60,7 +60,7 @@ class PeerProcess {
   }
 }
 
-/** Three peers, and what can be done to their leader. */
+/** Three peers, and the faults that can be applied to their leader. */
 export class Peers {
   static async start(count, where) {
     const peers = new Peers();
@@ -88,7 +88,7 @@ export class Peers {
     });
   }
 
-  /** The leader, once all peers agree on who it is. */
+  /** Returns the leader, once all peers agree on it. */
   leader() {
     return until('one leader', async () => {
       const reports = await Promise.all(this.all.map((peer) => peer.status()));
@@ -97,7 +97,7 @@ export class Peers {
     });
   }
 
-  /** Has cells begin at these keys. */
+  /** Splits cells at these keys. */
   async split(keys) {
     for (const key of keys) {
       const words = [program, 'split', key, '--http', this.all[0].http];

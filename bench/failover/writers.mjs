@@ -1,9 +1,9 @@
 import { Redis } from 'ioredis';
 import { pause } from './peers.mjs';
 
-/** How long a client waits for a reply before it turns to the next peer. */
+/** How long a client waits for a reply before it switches to the next peer. */
 export const clientPatienceMs = 1_000;
-/** Keys of each client: what was last acknowledged for each is remembered, and looked at again. */
+/** The number of keys per client. The last acknowledged value of each is stored and checked later. */
 const keysPerClient = 500;
 
 /** Where the cell of that number begins, if keys are spread over several. */
@@ -11,7 +11,7 @@ export function borderOf(cell) {
   return `failover:${String(cell).padStart(3, '0')}`;
 }
 
-/** Clients that write, each the next value as soon as the last one is acknowledged. */
+/** Clients that each write the next value as soon as the last one is acknowledged. */
 export class Writers {
   /** `cells` is the number of cells that the keys are spread over: see `borderOf`. */
   constructor(addresses, count, cells = 1) {
@@ -26,7 +26,7 @@ export class Writers {
     this.running = Promise.all(this.writers.map((writer) => this.#live(writer)));
   }
 
-  /** Forgets the longest gap so far: what follows belongs to a new fault. */
+  /** Resets the longest gap, because a new fault begins. */
   mark() {
     this.longestGapMs = 0;
     this.markMs = performance.now();
@@ -97,7 +97,7 @@ export class Writers {
     this.longestGapMs = Math.max(this.longestGapMs, nowMs - this.lastMs);
     this.lastMs = nowMs;
     if (begunMs > this.markMs) writer.servedMs ??= nowMs;
-    // The first of what may be there is what was acknowledged; others, of unknown outcome, may come behind it.
+    // The first candidate is the acknowledged value. Values with an unknown outcome may follow it.
     const earlierUnknown = writer.kept.get(key)?.slice(1) ?? [];
     writer.kept.set(key, [value, ...earlierUnknown]);
   }
@@ -114,12 +114,12 @@ export class Writers {
       connectTimeout: clientPatienceMs,
       commandTimeout: clientPatienceMs,
     });
-    // Every command that fails tells it too.
+    // Each failing command reports the error too.
     client.on('error', () => {});
     return client;
   }
 
-  /** Reads all that was acknowledged through one peer, and counts what is not there. */
+  /** Reads all acknowledged writes through one peer, and counts the missing ones. */
   async countLost(address) {
     const [host, port] = address.split(':');
     const client = new Redis({ host, port: Number(port) });

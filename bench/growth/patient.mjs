@@ -9,7 +9,7 @@ export function pause(ms) {
   return new Promise((done) => setTimeout(done, ms));
 }
 
-/** A client that tries again what was not answered well, and remembers how long each operation took with all its tries. */
+/** A client that retries failed operations, and records how long each operation took with all its retries. */
 export class Patient {
   taken = [];
   retries = 0;
@@ -29,7 +29,7 @@ export class Patient {
     this.#running = this.#live();
   }
 
-  /** What comes from now on belongs to another phase. */
+  /** Starts a new phase. */
   begin() {
     this.taken = [];
     this.retries = 0;
@@ -41,7 +41,7 @@ export class Patient {
     await this.#running;
   }
 
-  /** Reads all that was acknowledged, and counts what is not there. */
+  /** Reads all acknowledged writes, and counts the missing ones. */
   async countLost() {
     const caller = new Caller(this.#cluster, 0);
     let lost = 0;
@@ -54,7 +54,7 @@ export class Patient {
     for (let n = 0; !this.#isOver; n++) {
       const key = this.#keyOf(n);
       const startedMs = performance.now();
-      // Putting the same value again changes nothing: it may be tried again whatever became of it.
+      // Putting the same value again changes nothing, so a retry is safe whatever the outcome was.
       const isDone = await this.#persist(n % 2 === 0 ? ['SET', key, String(n)] : ['GET', key], startedMs + timeoutMs);
       if (isDone && n % 2 === 0) this.#kept.set(key, String(n));
       if (isDone) this.taken.push(performance.now() - startedMs);

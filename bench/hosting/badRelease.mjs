@@ -1,6 +1,6 @@
 import { DeployedApps, goal, Requests, server } from './deployedApps.mjs';
 
-/** It answers its check, and fails with everything else. */
+/** It passes its health check, and fails every other request. */
 const failing = server("response.statusCode = request.headers['x-request-id'] ? 500 : 200; response.end('bad')");
 const cases = [
   { name: 'answers 500', text: failing, most: 5, failuresMost: 40 },
@@ -21,7 +21,7 @@ export const experiment = {
       const { said } = await apps.deploy(text);
       const { failures } = await requests.end();
       const { rollout } = await apps.app();
-      // From the moment on in which the new release gets requests, or does not start.
+      // Measured from the moment when the new release gets requests or fails to start.
       const seconds = rollout.tookMs / 1_000;
       const reason = said.split('\n').find((line) => line.includes('taken back')) ?? said;
       rows.push([name, seconds, failures.length, reason.slice(0, 160)]);

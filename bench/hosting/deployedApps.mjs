@@ -9,7 +9,7 @@ import { pause, RealSystem } from '../autopilot/realSystem.mjs';
 
 export const program = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 
-/** A server that answers after some time, and ends at once when it is told to. */
+/** A server that answers after a delay, and exits at once when told to. */
 export const server = (handler, ms = 20) =>
   `require('http').createServer((request, response) => setTimeout(() => { ${handler} }, ${ms})).listen(process.env.PORT, process.env.HOST);`;
 
@@ -23,7 +23,7 @@ export class DeployedApps {
     await this.system.untilCells('the cells have their members', ({ members }) => members.length === 3, 60_000);
   }
 
-  /** Deploys a server. Returns how many seconds that took, and what it said; a failed deployment throws nothing. */
+  /** Deploys a server. Returns the seconds taken and the output. A failed deployment does not throw. */
   async deploy(text, name = 'shop') {
     const folder = join(this.#folder, name);
     mkdirSync(folder, { recursive: true });
@@ -49,7 +49,7 @@ export class DeployedApps {
     return (await this.app(name))?.instances.filter(({ state }) => state === 'ready') ?? [];
   }
 
-  /** Where a peer serves applications; `except`: another one than this. */
+  /** Returns the address at which a peer serves applications. `except` names a peer to skip. */
   async ingress(except = '') {
     return (await this.app()).ingresses.find(({ peer }) => peer !== except).address;
   }
@@ -60,7 +60,7 @@ export class DeployedApps {
   }
 }
 
-/** Sends requests at a steady rate, whatever becomes of them, a quarter of them POST. */
+/** Sends requests at a steady rate regardless of their outcome, a quarter of them POST. */
 export class Requests {
   responses = new Map();
   failures = [];

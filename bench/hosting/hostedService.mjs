@@ -22,8 +22,8 @@ const startMs = 5_000;
 export const goalMs = 250;
 
 /**
- * A service whose requests are simulated one by one: each instance has a core and handles them in order; of two instances
- * at random the one with fewer gets a request. How many instances there are, the manager's own code decides.
+ * A service whose requests are simulated one by one. Each instance has a core and handles its requests in order. A
+ * request goes to the less loaded of two random instances. The manager's own code decides the number of instances.
  */
 export class HostedService {
   nowMs = 0;
@@ -46,7 +46,10 @@ export class HostedService {
   #cpuMs;
   #waitMs;
 
-  /** `waitMs`: time that each request waits for something else than its instance. `count`: the range of instances. */
+  /**
+   * `waitMs`: the time that each request waits for something other than its instance. `count`: the range of the number
+   * of instances.
+   */
   constructor({ seed, count, cpuMs = 40, waitMs = 0, isOn = true }) {
     this.#random = new Random(seed);
     this.#cpuMs = cpuMs;
@@ -173,7 +176,7 @@ export function dayOf(path, day) {
   return counts;
 }
 
-/** A day with a peak in the evening and two sudden ones, for those who have no trace. */
+/** A synthetic day with an evening peak and two sudden ones, used when no trace is given. */
 export function madeDay() {
   const crowd = (minute, at, length) =>
     minute >= at && minute < at + length ? Math.sin((Math.PI * (minute - at)) / length) : 0;

@@ -30,7 +30,7 @@ async function load(port) {
   return answered;
 }
 
-/** Processor time of the process that passes requests on. */
+/** CPU time of the process that proxies requests. */
 function cpuUsOf({ folder }) {
   const all = execFileSync('ps', ['-eo', 'pid,args'], { encoding: 'utf8' }).split('\n');
   const pid = all

@@ -4,7 +4,7 @@ import { DeployedApps, goal, pause, Requests } from './deployedApps.mjs';
 
 const shop = fileURLToPath(new URL('../../examples/shop', import.meta.url));
 
-/** The processes of instances whose folder is that of a peer. */
+/** Returns the instance processes that run in a peer's folder. */
 function leftOf({ folder }) {
   const all = execFileSync('ps', ['-eo', 'args'], { encoding: 'utf8' }).split('\n');
   return all.filter((line) => line.includes(`${folder}/apps`)).length;
