@@ -1,7 +1,8 @@
 /**
- * Five peers of the product, each in a network namespace of its own, while links are cut with iptables: one way, around a bridge,
- * in two halves, and with a peer that cannot be dialled. `npm run bench -- namespaces`, as root on Linux. Each case says how long it
- * took until all peers saw one ring and one table of cells again, and whether every acknowledged write was there.
+ * Runs five peers, each in its own network namespace, while links are cut with iptables: one way, around a bridge, in
+ * two halves, and with a peer that cannot be dialled. `npm run bench -- namespaces`, as root on Linux. Each case
+ * reports how long it took until all peers saw one ring and one table of cells again, and whether every acknowledged
+ * write was there.
  */
 import { Hosts, pause } from './namespaces/hosts.mjs';
 import { hindrance } from './namespaces/network.mjs';
@@ -12,7 +13,7 @@ const healMsMax = 60_000;
 const value = Buffer.from('x'.repeat(64));
 
 const cases = [
-  // It was hidden before it started: every connection with it is one that it made.
+  // It was hidden before it started, so it opened all of its connections itself.
   { name: 'behind a translator: nobody can dial e', cut: (network) => network.hide(5), works: all },
   { name: 'one way: nothing from b reaches c', cut: (network) => network.cutOneWay(2, 3), works: all },
   {

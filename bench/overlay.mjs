@@ -1,4 +1,4 @@
-/** The overlay held against the papers: `npm run bench -- overlay [NAME] [--seed N]`. See `experiments.mjs`. */
+/** Compares the overlay with published results: `npm run bench -- overlay [NAME] [--seed N]`. See `experiments.mjs`. */
 import { fileURLToPath } from 'node:url';
 import { runExperiments } from './experiments.mjs';
 

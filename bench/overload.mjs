@@ -1,4 +1,4 @@
-// What becomes of the store when it is asked for more than it can do: npm run bench -- overload [--seconds 8] [--save]
+// Measures the store under more load than it can handle: npm run bench -- overload [--seconds 8] [--save]
 import { fork } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { cpus, loadavg, release } from 'node:os';
@@ -10,9 +10,12 @@ const { values: flags } = parseArgs({
   options: { seconds: { type: 'string', default: '8' }, save: { type: 'boolean', default: false } },
 });
 const connections = 150;
-/** Of each connection, in the closed load that shows how far to look for the best. */
+/** Requests in flight per connection, in the closed load that sets the range in which to search for peak throughput. */
 const inFlight = 24;
-/** Open loads, in shares of what that does: the best is among them, as what is sent in pieces of many is less work. */
+/**
+ * Open loads, as shares of the closed load's throughput. The peak is among them, because requests sent in large batches
+ * are less work.
+ */
 const shares = [0.4, 0.55, 0.7, 0.85, 1];
 const warmMs = 4_000;
 const goal = 0.8;
@@ -31,7 +34,7 @@ function run(cluster, job) {
   });
 }
 
-/** What the largest of the peers takes. */
+/** Returns the memory of the largest peer. */
 function memoryOf({ processes }) {
   const pages = processes.map(({ pid }) => Number(readFileSync(`/proc/${pid}/statm`, 'utf8').split(' ')[1]));
   return (Math.max(...pages) * 4096) / 2 ** 20;

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 
-/** What a store needs, each program or file with the Debian package that brings it. */
+/** The programs and files that each store needs, each with the Debian package that provides it. */
 const packagesOf = {
   etcd: { etcd: 'etcd-server' },
   redis: { 'redis-server': 'redis-server', 'redis-cli': 'redis-tools' },
@@ -10,7 +10,7 @@ const packagesOf = {
 
 const isThere = (what) => spawnSync('sh', ['-c', `command -v ${what} || test -e ${what}`]).status === 0;
 
-/** Ends the program with a sentence where something is not installed: before the first measurement, not between two. */
+/** Exits with a message if something is not installed. This happens before the first measurement, not between two. */
 export function requirePackages(stores) {
   const all = [...new Set(stores)];
   const needed = all.flatMap((store) => Object.entries(packagesOf[store]));

@@ -1,8 +1,9 @@
 /**
- * What a cut and what pauses do to those who write: `npm run bench -- partition [--tries 5] [--save]`. Five peers in network namespaces
- * are cut in two halves, the leader in the smaller one; and of four peers one, two and three stand still, the leader among them. Through
- * each peer somebody writes one key after the other, eight more clients read and write single keys, and all that these saw must be
- * linearizable. Cuts need root. It ends with 0 where every history was right, the smaller half wrote nothing, and all came back.
+ * Measures the effect of partitions and pauses on writers: `npm run bench -- partition [--tries 5] [--save]`. Five
+ * peers in network namespaces are cut into two halves, with the leader in the smaller one. Of four peers, one, two and
+ * three are paused, including the leader. One client per peer writes one key after the other, eight more clients read
+ * and write single keys, and their history must be linearizable. Cuts need root. Exits with 0 if every history was
+ * valid, the smaller half wrote nothing, and all peers recovered.
  */
 import { appendFileSync } from 'node:fs';
 import { cpus, release } from 'node:os';
@@ -17,7 +18,7 @@ const calmMs = 2_000;
 const wrongMs = 8_000;
 const healMsMax = 60_000;
 const clients = 8;
-/** What leases and the silence of others may still let through. */
+/** The time in which leases and undetected failures may still let operations through. */
 const graceMs = 1_000;
 const words = ['--member-dead-ms', '60000'];
 
@@ -34,7 +35,7 @@ if (!(tries > 0)) {
   process.exit(2);
 }
 
-/** The leader of the only cell, and who else has a vote in it. */
+/** Returns the leader of the only cell, and its other voters. */
 async function rolesIn(cluster) {
   for (;;) {
     const reports = await Promise.all(cluster.peers.map((peer) => peer.status()));
@@ -65,7 +66,7 @@ const halves = {
   end: (cluster) => cluster.network.heal(),
 };
 
-/** The first that stands still is the leader, the next are members. */
+/** The leader is paused first, then other members. */
 function pauses(count) {
   return {
     name: `${count} of four peers stand still, ${count === 1 ? 'the leader' : 'the leader among them'}`,
@@ -74,7 +75,7 @@ function pauses(count) {
       const stopped = [leader, ...others, ...rest].slice(0, count);
       for (const peer of stopped) peer.pause();
       const awake = cluster.peers.filter((peer) => !stopped.includes(peer));
-      // Three have votes: with two of them asleep there is no majority.
+      // Three peers vote: with two of them paused there is no majority.
       return count === 1 ? { goesOn: awake, stops: [] } : { goesOn: [], stops: awake };
     },
     end(cluster) {
@@ -83,7 +84,10 @@ function pauses(count) {
   };
 }
 
-/** Does it once: how long those were without an answer who should go on, and all others until they were served again. */
+/**
+ * Runs one try. Returns how long the peers that should continue gave no answer, and how long the others took to serve
+ * again.
+ */
 async function tryOnce(cluster, one, violations) {
   const ailment = await cluster.untilWhole(healMsMax);
   if (ailment !== undefined) throw new Error(`before ${one.name}: ${ailment}`);

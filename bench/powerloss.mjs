@@ -1,10 +1,11 @@
 /**
- * Power that goes at all peers at once, at random moments: `npm run bench -- powerloss [--times 200] [--seed 1] [--folder DIR] [--lies] [--save]`. Three
- * real peers with two cells, each a process, on journals and engines that are real files; a library that is loaded before them notes what they
- * write and do not sync (bench/powerloss/unsynced.c, which gcc builds). While clients write they are all killed at one moment,
- * and what was not synced is taken back: all of it, or of each sector whichever of its versions chance wants. Then they start again,
- * and every history must be right. It ends with 0 where nothing acknowledged was missing. With `--lies` the disks only say that they have
- * synced: then something must be missing soon, or this program sees nothing.
+ * Simulates power loss on all peers at once, at random moments: `npm run bench -- powerloss [--times 200] [--seed 1]
+ * [--folder DIR] [--lies] [--save]`. Three peer processes with two cells keep their journals and engines in real files.
+ * A preloaded library records their unsynced writes (bench/powerloss/unsynced.c, built with gcc). While clients write,
+ * all peers are killed at the same moment, and the unsynced writes are undone: either all of them, or each sector
+ * reverts to a random one of its versions. Then the peers restart, and every history must be valid. Exits with 0 if no
+ * acknowledged write was missing. With `--lies` the disks only claim to have synced: then data must soon be missing, or
+ * this program cannot detect loss.
  */
 import { spawnSync } from 'node:child_process';
 import { appendFileSync } from 'node:fs';
@@ -55,7 +56,7 @@ if (built.status !== 0) {
   process.exit(2);
 }
 
-/** Lets clients write until the power goes, and reads all of it when it is back. */
+/** Lets clients write until the power fails, and reads everything after the restart. */
 async function loseOnce(number) {
   const workloads = [new Registers(cluster, random, `${number}.`), new Transfers(cluster, random, `${number}.`)];
   let isOver = false;
@@ -89,7 +90,7 @@ async function settle() {
   if (ailment !== undefined) throw new Error(`not well again: ${ailment}`);
 }
 
-/** Two cells, so that transactions go over both. */
+/** Two cells, so that transactions span both. */
 async function isSplit() {
   const response = await fetch(`http://${cluster.peers[0].http}/split?key=k`, { method: 'POST' }).catch(
     () => undefined,
@@ -113,7 +114,7 @@ try {
     if ((done + 1) % reportEvery === 0)
       console.log(`${done + 1} times, ${totals.journal + totals.engine} writes taken back`);
   }
-  // What was acknowledged before the first loss is there behind the last one.
+  // Writes acknowledged before the first power loss must still be there after the last one.
   for (const workload of all) await workload.readAll(cluster.peers[0]);
 } catch (error) {
   violations.push(error.stack);

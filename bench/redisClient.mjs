@@ -1,4 +1,4 @@
-// A bare client of the Redis protocol: as little CPU as a client can take. What is asked in one turn leaves in one write.
+// A minimal Redis client that uses as little CPU as possible. All requests of one turn go out in one write.
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { connect as connectTls } from 'node:tls';
@@ -6,7 +6,7 @@ import { connect as connectTls } from 'node:tls';
 export class RedisClient {
   #socket;
   #waiting = [];
-  /** Those before it are answered: taking them out one by one takes long where a hundred thousand wait. */
+  /** Requests before this index are answered. Removing them one by one is slow when a hundred thousand are waiting. */
   #first = 0;
   #rest = '';
   #out = '';
@@ -64,7 +64,7 @@ export class RedisClient {
     return this.ask(`*5\r\n$4\r\nMSET\r\n${set(one)}${set(other)}`);
   }
 
-  /** So many keys from one on, in order, with their values. */
+  /** Reads `rows` keys from `from` on, in order, with their values. */
   range(from, rows) {
     const limit = String(rows);
     const head = `*6\r\n$7\r\nSELFMAN\r\n$5\r\nRANGE\r\n$${from.length}\r\n${from}\r\n$0\r\n\r\n`;
@@ -80,7 +80,7 @@ export class RedisClient {
     this.#socket.destroy();
   }
 
-  /** Sends a request that is encoded already. True where the reply is no error. */
+  /** Sends a request that is already encoded. Returns true if the reply is not an error. */
   ask(text) {
     if (this.#out === '') queueMicrotask(() => this.#flush());
     this.#out += text;
@@ -111,7 +111,7 @@ export class RedisClient {
   }
 }
 
-/** Behind the reply that begins there; undefined where it is not whole yet. */
+/** Returns the offset after the reply that begins at `at`; undefined if it is not complete yet. */
 function replyEnd(text, at) {
   const end = text.indexOf('\r\n', at);
   if (end < 0) return undefined;

@@ -3,8 +3,9 @@ import * as vega from 'vega';
 import { compile } from 'vega-lite';
 
 /**
- * What an experiment or a measurement gives: `method` in sentences, a table (`columns`, `rows`), `goals` of `{ what, figure, goal, isMet }` with the
- * published or reproduced figure beside ours, and `plots`, Vega-Lite specifications by name.
+ * The result of an experiment or a measurement has: `method` in sentences, a table (`columns`, `rows`), `goals` of `{
+ * what, figure, goal, isMet }` with the published or reproduced figure beside ours, and `plots`, Vega-Lite
+ * specifications by name.
  */
 const table = (columns, rows) =>
   [columns, columns.map(() => '---'), ...rows].map((row) => `| ${row.map(cell).join(' | ')} |`).join('\n');
@@ -34,7 +35,7 @@ function drawn(spec) {
   return new vega.View(vega.parse(compile({ ...base, ...spec }).spec), { renderer: 'none' }).toSVG();
 }
 
-/** One row a goal, of all results that are there, whenever each was measured. `head` is what is to be said of all. */
+/** Writes one row per goal for all stored results, whenever each was measured. `head` is the text above the table. */
 export function writeOverview(results, head, names) {
   const rows = names
     .filter((name) => existsSync(new URL(`${name}.md`, results)))

@@ -1,7 +1,8 @@
 /**
- * How soon all serve again when all were lost at once: `npm run bench -- restart [--gigabytes 1] [--tries 3] [--save]`, in a folder on a real disk.
- * Three peers that hold so much are killed (kill -9) under load, all at one moment, and started again together; then once with nothing of their
- * files in memory, as when the power was gone, and once behind a clean stop. What was acknowledged is read again each time.
+ * Measures how soon all peers serve again after they all failed at once: `npm run bench -- restart [--gigabytes 1]
+ * [--tries 3] [--save]`, in a folder on a real disk. Three peers with that much data are killed (kill -9) under load at
+ * the same moment, and restarted together. This is repeated once with a cold page cache, as after a power failure, and
+ * once after a clean stop. The acknowledged writes are read back each time.
  */
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, readdirSync } from 'node:fs';
@@ -32,7 +33,7 @@ if (!(gigabytes > 0) || !(tries > 0)) {
 }
 const keys = Math.ceil((gigabytes * 1e9) / valueBytes);
 
-/** When a peer is reached, and when it has answered a write and a read. */
+/** Measures when a peer is reachable, and when it has answered a write and a read. */
 async function untilServed(peer) {
   for (;;) {
     const line = new RedisClient(peer.redis);
@@ -50,7 +51,7 @@ async function untilServed(peer) {
   }
 }
 
-/** What the files of a peer have in the page cache goes, as far as it is synced. */
+/** Evicts the synced pages of a peer's files from the page cache. */
 function forgetFiles({ folder, name }) {
   for (const part of ['journal', 'state']) {
     for (const file of readdirSync(join(folder, name, part))) {
@@ -60,7 +61,7 @@ function forgetFiles({ folder, name }) {
   }
 }
 
-/** Ends all peers at one moment while clients write, and starts them together. */
+/** Stops all peers at the same moment while clients write, and restarts them together. */
 async function tryOnce(name, signal, between = () => {}) {
   const addresses = peers.all.map(({ redis }) => redis);
   const writers = new Writers(addresses, clients);

@@ -1,7 +1,8 @@
 /**
- * What a second seat gives a program: three programs with one seat each beside three with two, in turns, six cells each whose members and leaders are
- * dealt over all seats, clients at every seat. `npm run bench -- seats [--seconds 5] [--rounds 3] [--callers 64,256] [--save]`, in a folder on a
- * real disk, on a machine with more cores than seats and clients: on fewer the seats only share what one would have. `--save` adds the table to
+ * Measures the gain from a second seat: alternates three programs with one seat each and three with two. Both have six
+ * cells whose members and leaders are spread over all seats, and clients at every seat. `npm run bench -- seats
+ * [--seconds 5] [--rounds 3] [--callers 64,256] [--save]`, in a folder on a real disk, on a machine with more cores
+ * than seats and clients: with fewer, the seats only share the CPU that one would have. `--save` adds the table to
  * `bench/results/seats.md`.
  */
 import { appendFileSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -33,7 +34,7 @@ if (!(seconds >= 1) || !(rounds >= 1) || !callers.every((one) => one >= 1)) {
   process.exit(2);
 }
 
-/** Three programs of so many seats, with all cells dealt over them. */
+/** Starts three programs with `seats` seats each, and spreads all cells over them. */
 async function startCluster(folder, lab, seats) {
   const own = join(folder, String(seats));
   mkdirSync(own);
@@ -46,7 +47,7 @@ async function startCluster(folder, lab, seats) {
   return cluster;
 }
 
-/** The members of a cell are the same seat of each program; who leads it is the next program each time. */
+/** The members of a cell are the same seat of each program. Leadership rotates over the programs. */
 async function deal(cluster, index, seats) {
   const { from, members } = (await cluster.status()).cells[index];
   const key = `key=${encodeURIComponent(from)}`;

@@ -1,7 +1,6 @@
 /**
- * What the simulator carries: `npm run bench -- simulator messages`, `npm run bench -- simulator ring [peers]`. Each case
- * runs in a process of its own; times are processor time of one thread, the
- * collector's included.
+ * Measures the capacity of the simulator: `npm run bench -- simulator messages`, `npm run bench -- simulator ring
+ * [peers]`. Each case runs in its own process. Times are CPU time of one thread, including garbage collection.
  */
 import { spawnSync } from 'node:child_process';
 import { cpus } from 'node:os';

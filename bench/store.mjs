@@ -1,7 +1,7 @@
 /**
- * The store beside others: the same work, in one run, on one file system. `npm run bench -- store` runs all measurements,
- * `npm run bench -- store NAME [NAME ...] [--seconds 5] [--rounds 3]` some. Each file of `bench/store/` with an export `measurement` is one, which says
- * beside which stores it measures ours.
+ * Compares the store with others: the same work, in one run, on one file system. `npm run bench -- store` runs all
+ * measurements, and `npm run bench -- store NAME [NAME ...] [--seconds 5] [--rounds 3]` the named ones. Each file of
+ * `bench/store/` with an export `measurement` is one, and names the stores that it compares ours with.
  * Tables and plots go to `bench/results/store/`.
  *
  * `npm run bench -- store basics --against COMMIT [--seconds 5] [--rounds 9]` compares this build with that of another commit instead, and prints the ratios.
@@ -50,7 +50,7 @@ if (tls) {
   process.exit(0);
 }
 if (against !== undefined) process.exit(await compareBuilds(against, measurements, { seconds, rounds }));
-// What leaves further stores, many cells or many keys behind comes behind the others.
+// Measurements that leave further stores, many cells or many keys behind run last.
 const inOrder = [...measurements].sort(([, a], [, b]) => (a.leavesMuch ?? 0) - (b.leavesMuch ?? 0));
 requirePackages([...measurements.values()].flatMap(({ beside = [] }) => beside));
 

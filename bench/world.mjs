@@ -1,6 +1,7 @@
 /**
- * What the blocks of the real world carry on this machine: group commits of the journal, the engine, frames over
- * loopback sockets. `node bench/world.mjs [folder]` after a build; the folder must stand on a real disk.
+ * Measures the throughput of the real world's building blocks on this machine: group commits of the journal, the
+ * engine, and frames over loopback sockets. `node bench/world.mjs [folder]` after a build; the folder must be on a real
+ * disk.
  */
 import { closeSync, fdatasyncSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { join, resolve } from 'node:path';

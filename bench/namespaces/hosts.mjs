@@ -19,7 +19,7 @@ export class Hosts {
   #children = [];
   names;
 
-  /** `words` gives further options of a peer, by its number and the network. */
+  /** `words` returns further options for a peer, given its number and the network. */
   constructor(count, words = () => []) {
     this.#words = words;
     this.network = new Namespaces(count);
@@ -57,7 +57,7 @@ export class Hosts {
     return new RedisClient(`${this.network.controlAddress(i)}:${redisPort}`);
   }
 
-  /** Whether all of these see one ring, all alive on it, and one table of cells with leaders. */
+  /** Whether all these peers see one ring with every peer alive, and one table of cells with leaders. */
   async agree(hosts, aliveMust = hosts.length) {
     const views = await Promise.all(hosts.map((i) => this.status(i)));
     if (views.some((view) => view === undefined)) return false;
@@ -70,7 +70,7 @@ export class Hosts {
     return isWhole && others.every((one) => JSON.stringify(one) === JSON.stringify(first));
   }
 
-  /** Milliseconds until something holds; throws where it does not in time. */
+  /** Returns the milliseconds until a condition holds. Throws on timeout. */
   async until(what, timeoutMs, holds) {
     const startedMs = performance.now();
     while (!(await holds())) {

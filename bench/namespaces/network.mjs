@@ -1,6 +1,9 @@
 import { spawnSync } from 'node:child_process';
 
-/** Of the two networks, the first is that of the peers, whose links are cut; over the other they are asked how they are, and it never is. */
+/**
+ * Two networks: the first connects the peers, and its links are cut. The second carries status requests and is never
+ * cut.
+ */
 const usual = { prefix: 'selfman', nets: ['10.77.1', '10.77.2'] };
 
 function ip(...words) {
@@ -12,7 +15,7 @@ function isThere(program) {
   return spawnSync('sh', ['-c', `command -v ${program}`], { stdio: 'ignore' }).status === 0;
 }
 
-/** Why there can be no namespaces here, as a sentence; undefined where there can be. */
+/** Returns the reason why namespaces are unavailable here, as a sentence; undefined if they are available. */
 export function hindrance() {
   if (process.getuid?.() !== 0) return 'Network namespaces are made as root: run it again as root.';
   const missing = ['ip', 'iptables'].filter((program) => !isThere(program));
@@ -21,7 +24,7 @@ export function hindrance() {
   return undefined;
 }
 
-/** So many hosts, each a network namespace with an address of its own; hosts are counted from 1. */
+/** A set of hosts, each a network namespace with its own address. Hosts are numbered from 1. */
 export class Namespaces {
   #count;
   #prefix;
@@ -69,7 +72,7 @@ export class Namespaces {
     ip('netns', 'exec', `${this.#prefix}${i}`, ...words);
   }
 
-  /** What starts a program on a host. */
+  /** Returns the command that starts a program on a host. */
   command(i, program, words) {
     return ['ip', ['netns', 'exec', `${this.#prefix}${i}`, program, ...words]];
   }
@@ -82,7 +85,7 @@ export class Namespaces {
     return `${this.#nets[1]}.${i}`;
   }
 
-  /** Nothing that one host sends reaches the other; the way back stays open. */
+  /** Drops all packets from one host to the other. The reverse direction stays open. */
   cutOneWay(from, to) {
     this.#within(to, 'iptables', '-A', 'INPUT', '-s', this.peerAddress(from), '-j', 'DROP');
   }
@@ -96,7 +99,7 @@ export class Namespaces {
     }
   }
 
-  /** Nobody can open a connection to a host; those that it opens itself work both ways, as behind an address translator. */
+  /** Blocks incoming connections to a host. Those that it opens itself work both ways, as behind a NAT. */
   hide(i) {
     this.#within(i, 'iptables', '-A', 'INPUT', '-i', 'eth0', '-p', 'tcp', '--syn', '-j', 'DROP');
   }
@@ -105,7 +108,7 @@ export class Namespaces {
     for (let i = 1; i <= this.#count; i++) this.#within(i, 'iptables', '-F', 'INPUT');
   }
 
-  /** Leaves nothing behind, also not what an earlier run left. */
+  /** Removes everything, including leftovers of an earlier run. */
   remove() {
     const prefix = this.#prefix;
     for (let i = 0; i <= this.#count; i++) spawnSync('ip', ['netns', 'del', `${prefix}${i}`]);

@@ -4,7 +4,7 @@ const counts = [1_000, 4_000, 10_000];
 const roundMs = 500;
 const roundsMax = 60;
 
-/** Rounds until every peer knows who stands behind it, and what they cost. */
+/** Measures the rounds until every peer knows its successor, and their cost. */
 function approach(seed, count) {
   const cluster = new Gossipers({ seed, count, parts: ['approaches'], periods: { sampleMs: 5_000 } });
   const order = cluster.inOrder();

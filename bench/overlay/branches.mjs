@@ -3,20 +3,23 @@ import { RingCluster } from './ringCluster.mjs';
 
 const peers = 10_000;
 const everyMs = 5;
-/** Nothing is stabilised while peers join: what is measured is the joining alone. */
+/** No stabilisation runs while peers join, so that only the joining is measured. */
 const joining = { stabiliseMs: 360_000_000, pointersMs: 120_000 };
-/** Join, its answer, the former predecessor's news and thanks, and all that hints lead to. */
+/** The join, its answer, the messages from and to the former predecessor, and all messages that hints cause. */
 const joinKinds = ['join', 'joinOk', 'newSuccessor', 'goodbye', 'hint', 'adopt', 'adopted', 'goTo', 'vouched'];
 const connectivities = [0.9, 0.95, 1];
 const suspecting = { peers: 300, pairs: 60, cutMs: 8_000, restMs: 30_000 };
-/** Branches, their mean size, the same over all peers, and messages a join: of a simulation of the paper's algorithm. */
+/**
+ * Results of a simulation of the paper's algorithm: branches, their mean size, the same mean over all peers, and
+ * messages per join.
+ */
 const reproduced = new Map([
   [0.9, [908, 1.77, 0.172, 4.17]],
   [0.95, [476, 1.58, 0.077, 4.1]],
   [1, [0, 0, 0, 4]],
 ]);
 
-/** Whether a pair can never talk: it follows from the two names, so that nothing has to be remembered. */
+/** Whether a pair can never communicate. It is derived from the two names, so nothing has to be stored. */
 function areApart(seed, connectivity, a, b) {
   let hash = 0x811c9dc5 ^ seed;
   for (const char of a < b ? `${a} ${b}` : `${b} ${a}`) hash = Math.imul(hash ^ char.charCodeAt(0), 0x01000193);
@@ -25,11 +28,11 @@ function areApart(seed, connectivity, a, b) {
   return ((hash ^ (hash >>> 15)) >>> 0) / 2 ** 32 >= connectivity;
 }
 
-/** Peers in the order of their places, with the neighbours of any place. */
+/** Peers in ring order, with the neighbours of any position. */
 class Order {
   peers = [];
 
-  /** Where a place stands, or would stand. */
+  /** Returns the index that a position has or would have. */
   at(id) {
     let [low, high] = [0, this.peers.length];
     while (low < high) {
@@ -48,7 +51,9 @@ class Order {
 const overlap = (one, next) =>
   one !== next && isBetween(next.place?.predecessor?.id ?? one.self.id, one.self.id, next.self.id);
 
-/** A ring that peers join one after the other; each can talk to the holder of its place, and joins through it. */
+/**
+ * Builds a ring that peers join one after the other. Each can reach the holder of its position, and joins through it.
+ */
 function grown(seed, connectivity) {
   const cluster = new RingCluster(seed, { periods: joining });
   const bound = new Set();
@@ -72,7 +77,7 @@ function grown(seed, connectivity) {
   return { cluster, order, overlapping };
 }
 
-/** The core is the cycle of successors; what hangs on it by one pointer is a branch. */
+/** The core is the cycle of successors. A chain attached to it by one pointer is a branch. */
 function branchesOf(residents) {
   const byId = new Map(residents.map((one) => [one.self.id, one]));
   const follow = (one) => byId.get(one.place.successor.id);
@@ -102,7 +107,7 @@ function joined(seed, connectivity) {
   return { connectivity, ...figures, overall: inBranches / peers, messages, overlapping, order };
 }
 
-/** Links between neighbours fail for a while in a ring that is whole: those who are cut off suspect who lives. */
+/** Links between neighbours fail for a while in a complete ring, so the affected peers suspect live ones. */
 function suspected(seed) {
   const cluster = new RingCluster(seed, { periods: undefined });
   const ring = cluster.found(suspecting.peers);

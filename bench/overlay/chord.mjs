@@ -11,7 +11,7 @@ const churningPeers = 300;
 const lifetimesMs = [10 * 60_000, 2 * 60_000];
 const churnMs = 60_000;
 
-/** A big ring that was left alone gets newcomers, one after the other; all peers stabilise once every so many joins. */
+/** Peers join a large stable ring, one after the other. All peers stabilise once per given number of joins. */
 function settled(seed, rate) {
   const cluster = new ChordCluster({ seed });
   cluster.settle(settledPeers - settledJoins);
@@ -28,7 +28,10 @@ function settled(seed, rate) {
   return { each, rate, most, last: '', frames };
 }
 
-/** A ring grows from one peer, whether joins have ended or not; lookups of joiners go over successors, and every 64th peer is a way in. */
+/**
+ * A ring grows from one peer, without waiting for joins to finish. Lookups of joining peers follow successors, and
+ * every 64th peer is a contact.
+ */
 function grown(seed, rate, gapMs) {
   const cluster = new ChordCluster({ seed });
   const contacts = [cluster.add(undefined)];
@@ -49,7 +52,7 @@ function grown(seed, rate, gapMs) {
   return { each, rate, gapMs, most, last: cluster.overlapsBySuccessor(), frames: framesSent };
 }
 
-/** The relaxed ring with the same newcomers. It is told nothing by anybody: it has its own periods. */
+/** The relaxed ring with the same joins. It is not driven from outside: it runs on its own timers. */
 function relaxed(seed, gapMs) {
   const cluster = new RoutedCluster({ seed });
   const contacts = [cluster.add(undefined)];

@@ -53,7 +53,7 @@ export class ChordCluster {
     return resident;
   }
 
-  /** A ring of so many peers in which every pointer is right, as if it had been left alone for long. */
+  /** Builds a ring of `count` peers in which every pointer is correct, as after a long time without changes. */
   settle(count) {
     let order = [];
     const at = (i) => order[i % order.length].self;
@@ -77,8 +77,8 @@ export class ChordCluster {
   }
 
   /**
-   * Peers whose successor is not the next one, though somebody has them for a successor: what they take for that one's keys, another
-   * takes for its own. As the relaxed ring's authors count.
+   * Counts the peers that are some peer's successor but whose own successor is not the next peer. They assign keys to
+   * that successor which another peer claims. The authors of the relaxed ring count in this way.
    */
   overlapsBySuccessor() {
     const order = this.inOrder();
@@ -89,7 +89,10 @@ export class ChordCluster {
     }).length;
   }
 
-  /** Pairs of neighbours that both take some key for theirs: the keys behind the predecessor, up to the own place. */
+  /**
+   * Counts the pairs of neighbours that both claim some key. A peer claims the keys after its predecessor, up to its
+   * own position.
+   */
   overlapsByPredecessor() {
     return overlapping(this.inOrder().filter(({ predecessor }) => predecessor !== undefined));
   }

@@ -148,7 +148,7 @@ class Peer {
     if (predecessor === undefined || isBetween(predecessor.id, other.id, self.id)) this.#resident.predecessor = other;
   }
 
-  /** Finger i leads to the successor of this place plus 2^i, in the first eight bytes of keys. */
+  /** Finger i points to the successor of this position plus 2^i, in the first eight bytes of keys. */
   #fixFinger() {
     const { self, successors } = this.#resident;
     if (successors.length === 0) return;
@@ -177,7 +177,7 @@ class Peer {
   }
 }
 
-/** The place that lies 2^exponent after another one, of 2^64. */
+/** Returns the position 2^exponent after another one, modulo 2^64. */
 export function placeAfter(id, exponent) {
   let place = 0n;
   for (let i = 0; i < 8; i++) place = place * 256n + BigInt(id.charCodeAt(i));

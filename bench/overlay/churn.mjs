@@ -1,7 +1,7 @@
 import { frameBytes } from '../../dist/world/index.js';
 import { holderIn } from './routedCluster.mjs';
 
-/** Counts every byte that a town's peers send: frames with their headers, and 40 bytes for IP and TCP. */
+/** Counts every byte that a cluster's peers send: frames with their headers, and 40 bytes for IP and TCP. */
 export function meterBytes({ universe: { network } }) {
   const meter = { bytes: 0, frames: 0 };
   const transmit = network.transmit.bind(network);
@@ -14,8 +14,8 @@ export function meterBytes({ universe: { network } }) {
 }
 
 /**
- * Peers of a town die and others come, each at random moments, so that a life lasts `lifeMs` on the average and as many are there
- * all the time; from random peers random keys are looked up. `overlaps` is asked every 100 ms.
+ * Peers crash and others join at random moments, so that the mean lifetime is `lifetimeMs` and the number of peers
+ * stays the same. Random peers look up random keys. `overlaps` is called every 100 ms.
  */
 export function churn(cluster, { lifetimeMs, forMs, lookupsPerSecond, overlaps }) {
   const { universe, random } = cluster;

@@ -6,13 +6,13 @@ import { Gossipers } from './gossipers.mjs';
 const count = 1_000;
 const pollMs = 60_000;
 const samples = 10;
-/** Kilometres of glass that light passes in a millisecond, and how much longer than the great circle cables are. */
+/** Kilometres of fibre that light travels in a millisecond, and how much longer cables are than the great circle. */
 const kmPerMs = 200;
 const detour = 1.6;
 
 /**
- * Deviations of the logarithm of what comes on top for each pair, and of each peer's access. The first is such that Vivaldi as it was
- * published comes to the error that it had on measured delays.
+ * Standard deviations of the logarithm of each pair's extra delay, and of each peer's access delay. The first is chosen
+ * so that Vivaldi as published reaches the error that it had on measured delays.
  */
 const pairSigma = 0.135;
 const accessSigma = 0.8;
@@ -30,7 +30,7 @@ function kilometres([lonA, latA], [lonB, latB]) {
   return 6_371 * Math.acos(Math.min(1, Math.max(-1, cos)));
 }
 
-/** Round trips between peers in the biggest cities: ways of glass with detours, which break the triangle inequality. */
+/** Round trips between peers in the biggest cities: fibre paths with detours, which violate the triangle inequality. */
 function matrix(seed) {
   const random = new Random(seed);
   const biggest = [...cities].sort((a, b) => b.population - a.population).slice(0, count);
@@ -47,7 +47,7 @@ function matrix(seed) {
   return trips;
 }
 
-/** Of so many pairs by chance, the part by which the foretold round trip is wrong: the middle one, and the ninth of ten. */
+/** Returns the relative error of the predicted round trip over random pairs: the median and the 90th percentile. */
 function errors(random, trips, foretoldMs) {
   const found = [];
   while (found.length < 20_000) {
@@ -58,7 +58,10 @@ function errors(random, trips, foretoldMs) {
   return { median: found[found.length >> 1], ninth: found[Math.floor(found.length * 0.9)] };
 }
 
-/** Vivaldi as published, in two dimensions and a height, without a network: each in turn measures anybody, so often as our peers do. */
+/**
+ * Vivaldi as published, in two dimensions and a height, without a network. Each peer in turn measures a random one, as
+ * often as our peers do.
+ */
 function published(trips, measures, random) {
   const peers = trips.map(() => ({ x: random.fraction(), y: random.fraction(), height: 0.1, error: 1 }));
   const foretold = (a, b) => Math.hypot(a.x - b.x, a.y - b.y) + a.height + b.height;

@@ -6,7 +6,10 @@ const quietMs = 30_000;
 const watchedMs = 60_000;
 const pollMs = 100;
 
-/** Ten of a thousand lose power at once: how the views of the others change, when, and what that costs. */
+/**
+ * Ten of a thousand peers lose power at once. Measures how and when the views of the others change, and what that
+ * costs.
+ */
 async function run({ seed }) {
   const cluster = new MembershipCluster(await openBuild(), seed);
   cluster.grow(peers, { atOnce: 25 });
@@ -33,7 +36,7 @@ async function run({ seed }) {
   return report({ cluster, victims, changes, suspectedMs, quiet, stormy, curve });
 }
 
-/** How many peers still have the old view, as time goes on. */
+/** Tracks over time how many peers still have the old view. */
 function watch(cluster, crashedMs, changes) {
   const curve = [];
   while (cluster.nowMs - crashedMs < watchedMs) {

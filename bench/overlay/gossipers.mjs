@@ -17,7 +17,7 @@ import {
 } from '../../dist/overlay/gossip/index.js';
 import { Universe } from '../../dist/world/simulated/index.js';
 
-/** What gossip says to one peer, kept for the experiment. */
+/** Records the gossip events of one peer for the experiment. */
 const Ears = component('ears', {
   requires: { aggregates: Aggregates, distances: RoundTripEstimates, approaches: RingNeighbours },
   setup: ({ requires: { aggregates, distances, approaches }, ref }, peer) => {
@@ -47,7 +47,7 @@ const protocols = {
   approaches: approachProtocol,
 };
 
-/** One peer: the sampler, and of the others those that the experiment is about. */
+/** One peer: the sampler, and the other components that the experiment needs. */
 const Root = component('root', {
   setup: ({ create, connect }, { platform, peer, known, parts, periods }) => {
     const { world } = platform;
@@ -76,14 +76,14 @@ const Root = component('root', {
   },
 });
 
-/** Stand where a part is not wanted: every port must lead somewhere. */
+/** Stubs for parts that are not needed: every port must be connected. */
 const silent = {
   averages: component('no averages', { provides: { aggregates: Aggregates }, setup: () => {} }),
   distances: component('no distances', { provides: { distances: RoundTripEstimates }, setup: () => {} }),
   approaches: component('no approaches', { provides: { approaches: RingNeighbours }, setup: () => {} }),
 };
 
-/** So many peers at random places that start at once, each with `contacts` others that it knows. */
+/** Peers at random positions that start at once, each knowing `contacts` others. */
 export class Gossipers {
   universe;
   all = [];
@@ -114,12 +114,12 @@ export class Gossipers {
     return this.all.filter(({ host }) => host.isRunning);
   }
 
-  /** Those alive in the order of their places, which is what the ring gives each to know. */
+  /** Returns the live peers in ring order, which is the knowledge that the ring would give each of them. */
   inOrder() {
     return this.alive.sort((a, b) => (a.self.id < b.self.id ? -1 : 1));
   }
 
-  /** Everybody reports the gap before it. */
+  /** Every peer reports the gap before it. */
   reportGaps() {
     const order = this.inOrder();
     for (const [i, peer] of order.entries()) {

@@ -8,7 +8,10 @@ const lossMs = 60_000;
 const loss = 0.8;
 const pollMs = 500;
 
-/** One in a hundred of three hundred peers hears nothing now and then, or loses most of what it sends and hears: who is cut out. */
+/**
+ * One percent of three hundred peers intermittently receive nothing, or lose most messages in both directions. Measures
+ * which peers are removed.
+ */
 async function run({ seed }) {
   const cluster = new MembershipCluster(await openBuild(), seed);
   cluster.grow(peers, { atOnce: 25 });
@@ -27,7 +30,7 @@ async function run({ seed }) {
   return report(deaf, lossy);
 }
 
-/** Lets some peers suffer for a time, and writes down what the others think of whom. */
+/** Applies message loss to some peers for a time, and records how the others rate each peer. */
 function suffer(cluster, sick, durationMs, lossOf) {
   const startMs = cluster.nowMs;
   const cut = new Map();
@@ -51,7 +54,7 @@ function suffer(cluster, sick, durationMs, lossOf) {
   return { innocents, guilty: guilty.sort((a, b) => a - b), curve, traffic };
 }
 
-/** How many a healthy peer counts as dead, on the average. */
+/** Returns the mean number of peers that a healthy peer counts as dead. */
 function meanDead(cluster, sick) {
   const healthy = cluster.residents.filter(({ name }) => !sick.has(name));
   return mean(healthy.map(({ view }) => view.peers.filter(({ status }) => status === 'dead').length));

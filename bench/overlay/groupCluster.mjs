@@ -3,7 +3,7 @@ import { component } from '../../dist/component/index.js';
 import { groupProtocol, Multicast, MulticastPeer } from '../../dist/overlay/multicast/index.js';
 import { RoutedCluster } from './routedCluster.mjs';
 
-/** Counts what its peer hears, and passes messages on for the experiment. */
+/** Counts the messages that its peer receives, and sends messages for the experiment. */
 const Keeper = component('keeper', {
   requires: { groups: Multicast, network: groupProtocol.port },
   setup: ({ requires: { groups, network }, ref }, { resident, answer }) => {
@@ -21,7 +21,10 @@ const Keeper = component('keeper', {
 
 const itsName = (resident) => bytesOfText(resident.name);
 
-/** Peers of one ring that pass messages to groups. `answer` is what each of them says to a question, by default its name; `also` adds other components. */
+/**
+ * Peers of one ring that send messages to groups. `answer` gives each peer's reply to a query, by default its name;
+ * `also` adds other components.
+ */
 export function groupCluster({ answer = itsName, also, ...options }) {
   const settle = (context, { platform, transport, peer, resident }) => {
     const groups = context.create(MulticastPeer, { world: platform.world, address: resident.self.address });
@@ -36,7 +39,10 @@ export function groupCluster({ answer = itsName, also, ...options }) {
   return new RoutedCluster({ ...options, protocols: { groups: groupProtocol }, settle });
 }
 
-/** What was heard since it was forgotten last: messages, deliveries, second deliveries, and the most messages in a row. */
+/**
+ * Returns the counts since the last reset: messages, deliveries, duplicate deliveries, and the longest chain of
+ * messages.
+ */
 export function heardIn(cluster) {
   const heard = { messages: 0, reached: 0, duplicates: 0, depth: 0 };
   for (const one of cluster.alive) {

@@ -12,7 +12,7 @@ const rounds = 4;
 const mendMs = 30_000;
 const payload = bytesOfText('hello, everybody');
 
-/** Tells or asks, lets it come to its end, and adds up what was heard. */
+/** Sends a message or a query, runs until it is complete, and sums the counts. */
 function measured(cluster, name, keys, wanted, isQuery) {
   heardIn(cluster);
   const startMs = cluster.universe.nowMs;
@@ -49,7 +49,7 @@ function someKeys(cluster) {
   return { keys: keySetOf(keys.map((key) => ({ from: key, to: `${key}\0` }))), wanted: holders.size };
 }
 
-/** Peers that crash while the message is on its way: one part before it is sent, the same again a millisecond later. */
+/** Peers crash while the message is in flight: one share before it is sent, and the same share a millisecond later. */
 function withCrashes(cluster, percent, isQuery) {
   const victims = Math.round((cluster.alive.length * percent) / 200);
   const crash = () => {

@@ -2,7 +2,10 @@ import { RoutedCluster, skewed, uniform } from './routedCluster.mjs';
 
 const peers = 10_000;
 const lookups = 5_000;
-/** The ring begins with 4; the pointers of 2 are among those, and those of 8 and 16 are found from them in one round. */
+/**
+ * The ring starts with arity 4. The pointers for 2 are a subset of those, and the pointers for 8 and 16 are found from
+ * them in one round.
+ */
 const rounds = new Map([
   [4, 6],
   [2, 0],
@@ -10,10 +13,10 @@ const rounds = new Map([
   [16, 1],
 ]);
 const roundMs = 20_000;
-/** log k of the peers, of which one part in k is a step that is not needed. */
+/** The logarithm of the number of peers to base k, less the one step in k that is not needed. */
 const expected = (arity) => (((arity - 1) / arity) * Math.log(peers)) / Math.log(arity);
 
-/** One ring for each way to spread keys; the arity of all peers is set anew, and pointers are asked for. */
+/** One ring for each key distribution. The arity of all peers is changed, and their pointers are refreshed. */
 function measured(seed, drawKey, name, arities) {
   const cluster = new RoutedCluster({ seed, drawKey, periods: { stabiliseMs: roundMs, pointersMs: roundMs } });
   cluster.grow(peers);

@@ -1,6 +1,9 @@
 import { inOrder, misplaced, RingCluster } from './ringCluster.mjs';
 
-/** A unit of time is what every message takes. It is short beside the rounds of stabilisation, which would help. */
+/**
+ * One time unit is the delay of every message. It is short compared with the stabilisation rounds, which would
+ * otherwise help.
+ */
 const unitMs = 0.1;
 const stabiliseMs = 10_000;
 const pointersMs = 30_000;
@@ -15,7 +18,7 @@ const cases = [
   { peers: peersMost, fanOut: 1, detectors: 100 },
   { peers: peersMost, fanOut: 3, detectors: 1 },
 ];
-/** Units, and messages a peer, of a simulation of the published algorithm that knew no components. */
+/** Time units and messages per peer, from a simulation of the published algorithm without components. */
 const reproduced = {
   '256/1/1': [150, 7.5],
   '256/2/1': [29, 35],
@@ -33,7 +36,7 @@ const reproduced = {
 
 const said = (heard) => mergeKinds.reduce((sum, kind) => sum + (heard[kind] ?? 0), 0);
 
-/** Rings whose pointers have settled, in a town where a message takes one unit. */
+/** Builds rings whose pointers have settled, in a network where a message takes one unit. */
 function settled(seed, fanOut, sizes) {
   const cluster = new RingCluster(seed, { periods: { stabiliseMs, pointersMs }, merging: { fanOut, everyMs: unitMs } });
   const rings = sizes.map((size) => cluster.found(size));
@@ -45,7 +48,7 @@ function settled(seed, fanOut, sizes) {
   return { cluster, rings };
 }
 
-/** How many peers are not where they belong, kept up to date by what they tell. */
+/** Tracks the number of misplaced peers, from their events. */
 function watch(cluster) {
   const order = inOrder(cluster.residents);
   const neighbours = new Map(
@@ -75,7 +78,7 @@ function merged(seed, { peers, fanOut, detectors }) {
   return { units, messages, wrong: wrong.size, cluster };
 }
 
-/** In the ring that came of merging, once pointers have settled, a peer of it is taken for one of another. */
+/** After the pointers of the merged ring have settled, one of its peers is mistaken for a peer of another ring. */
 function falseAlarm(cluster) {
   cluster.universe.runFor(pointersMs * 1.2);
   const before = said(cluster.heard);

@@ -3,7 +3,7 @@ import { churn } from './churn.mjs';
 import { RoutedCluster } from './routedCluster.mjs';
 
 const peers = 500;
-/** As many come and go in a second among 500 peers as among 10,000 that live for an hour. */
+/** Gives 500 peers as many joins and departures per second as 10,000 peers with a lifetime of an hour. */
 const lifetimeMs = 3 * 60_000;
 /** Long enough for views to be compared; a ring with pointers does the same every few seconds. */
 const periodsOfView = { settleMs: 120_000, churnMs: 180_000 };
@@ -11,7 +11,7 @@ const periodsOfPointers = { settleMs: 40_000, churnMs: 60_000 };
 const lowerBoundKbits = 1.8;
 const tcpBytes = 40;
 
-/** What a message of the ring is for, by its tag. */
+/** The purpose of each ring message, by its tag. */
 const purposes = new Map([
   [43, 'news'],
   [44, 'fetching the view'],
@@ -26,7 +26,7 @@ const purposes = new Map([
   [13, 'lookups'],
 ]);
 
-/** Bytes by what they are for: each message has its part of the frame's header and of those of IP and TCP. */
+/** Counts bytes by purpose. Each message includes its share of the frame, IP and TCP headers. */
 function meter(cluster) {
   const { network } = cluster.universe;
   const bytes = new Map([...new Set(purposes.values()), 'joining and leaving'].map((purpose) => [purpose, 0]));
@@ -44,7 +44,7 @@ function meter(cluster) {
   return bytes;
 }
 
-/** What a frame says: the first byte of each message, which stands for its kind, and how long it is. */
+/** Parses a frame into the first byte of each message, which identifies its kind, and the message's length. */
 function messagesOf({ bytes, at, end }) {
   const cursor = new MessageCursor(bytes, at, end);
   const said = [];

@@ -1,17 +1,20 @@
 import { RingCluster } from './ringCluster.mjs';
 
 const peers = 200;
-/** Of a hundred peers so many are replaced each second: up, and down again. */
+/** The percentage of peers replaced each second: rising, then falling again. */
 const rates = [0, 0.5, 1, 2, 4, 8, 16, 8, 4, 2, 1, 0.5, 0];
 const stepMs = 60_000;
-/** What a step is measured over: its second part, once the rate before has worn off. */
+/** A step is measured only over its second part, once the effect of the previous rate has worn off. */
 const settleMs = 20_000;
 const pollMs = 250;
 const spares = 400;
 const calmMs = 60_000;
 const phases = ['solid', 'liquid1', 'liquid2', 'liquid3', 'gas'];
 
-/** One peer goes without a word, and another joins at another place: on a host of which nobody expects anything any more. */
+/**
+ * One peer disappears without notice, and another joins at a new position, on a host that no peer expects anything from
+ * any more.
+ */
 function replaceOne(cluster, ended) {
   const alive = cluster.residents.filter(({ host }) => host.isRunning);
   const gone = cluster.random.pick(alive);
@@ -22,7 +25,7 @@ function replaceOne(cluster, ended) {
   else cluster.add(cluster.random.pick(placed));
 }
 
-/** A peer whose way in died before it had a place is told another one by its program. */
+/** If a peer's contact died before the peer had a position, its program gives it another contact. */
 function showOthersIn(cluster) {
   const { hosts } = cluster.universe;
   const alive = cluster.residents.filter(({ host }) => host.isRunning);
@@ -42,7 +45,7 @@ function shares(cluster) {
   );
 }
 
-/** How often peers change their phase, and what share is in each, over one step. */
+/** Measures over one step how often peers change their phase, and the share of peers in each phase. */
 function step(cluster, rate, samples, ended) {
   const { universe } = cluster;
   const endMs = universe.nowMs + stepMs;
@@ -71,7 +74,10 @@ function step(cluster, rate, samples, ended) {
   return sum / count;
 }
 
-/** The area between the way up and the way down, beside the area below both: 0 where only today's churn counts. */
+/**
+ * The area between the rising and the falling curve, relative to the area below both: 0 if only the current churn
+ * matters.
+ */
 function hysteresis(steps) {
   const half = (steps.length - 1) / 2;
   let [between, below] = [0, 0];

@@ -5,7 +5,7 @@ import { constantLatency, Universe } from '../../dist/world/simulated/index.js';
 
 const keyBytes = 8;
 
-/** Hears where its peer stands, and is the way in to it. */
+/** Tracks the ring position of its peer, and gives access to the peer. */
 const Resident = component('resident', {
   requires: { ring: Ring },
   setup: ({ requires: { ring }, ref }, { resident, told }) => {
@@ -23,7 +23,7 @@ const Resident = component('resident', {
   },
 });
 
-/** What runs on every host: made once, so that all hosts run the same code. */
+/** The root of every host. It is defined once, so that all hosts run the same code. */
 const Root = component('root', {
   setup: (context, { platform, resident, init, protocol, told }) => {
     const transport = context.create(platform.transport({ ring: protocol }));
@@ -65,14 +65,17 @@ export class RingCluster {
     return this.universe.random;
   }
 
-  /** What peers tell whenever they move. */
+  /** Called whenever a peer moves. */
   onMove = () => {};
 
   freshKey() {
     return keyOfBytes(Uint8Array.from({ length: keyBytes }, () => this.random.below(256)));
   }
 
-  /** A peer at a random place, which joins through the contact: the first of a ring has none. `prepare` comes before its start. */
+  /**
+   * Adds a peer at a random position, which joins through the contact. The first peer of a ring has none. `prepare`
+   * runs before it starts.
+   */
   add(contact, id = this.freshKey(), prepare = () => {}) {
     const resident = {
       self: undefined,
@@ -99,7 +102,7 @@ export class RingCluster {
     return resident;
   }
 
-  /** On the host of a peer that ended another begins, at another place. */
+  /** Starts a new peer, at another position, on the host of a stopped one. */
   renew(resident, contact) {
     const { address } = resident.self;
     Object.assign(resident, { self: { id: this.freshKey(), address }, place: undefined, phase: 'gas', isStuck: false });
@@ -107,7 +110,7 @@ export class RingCluster {
     resident.host.start();
   }
 
-  /** A ring of its own: in each wave as many peers join as there are, until there are `count`. */
+  /** Builds a separate ring. Each wave doubles the number of peers, until there are `count`. */
   found(count, waveMs = 2_000) {
     const ring = [this.add(undefined)];
     while (ring.length < count) {
@@ -126,18 +129,18 @@ export class RingCluster {
     return ring;
   }
 
-  /** From now on every message takes exactly so long. */
+  /** Sets the exact delay of every message from now on. */
   setUnit(ms) {
     this.universe.network.setConditions({ latency: constantLatency(ms) });
   }
 }
 
-/** The residents in the order of their places. */
+/** Returns the residents in ring order. */
 export function inOrder(residents) {
   return [...residents].sort((a, b) => (a.self.id < b.self.id ? -1 : 1));
 }
 
-/** Whose predecessor or successor is not the next peer. */
+/** Returns the peers whose predecessor or successor is not the adjacent peer. */
 export function misplaced(residents) {
   const order = inOrder(residents);
   return order.filter(({ place }, i) => {

@@ -20,7 +20,7 @@ export const skewed = (random) => {
   return keyOfBytes(bytes);
 };
 
-/** Hears where its peer stands, and asks it for the experiment. */
+/** Tracks the ring position of its peer, and sends it the experiment's requests. */
 const Resident = component('resident', {
   requires: { ring: Ring },
   setup: ({ requires: { ring }, ref }, resident) => {
@@ -32,7 +32,9 @@ const Resident = component('resident', {
   },
 });
 
-/** Stands between the network and a ring peer, and lets everything pass but what `resident.lie` has other answers for. */
+/**
+ * Sits between the network and a ring peer. Passes all messages except those that `resident.lie` answers differently.
+ */
 const Mouth = component('mouth', {
   provides: { inside: ringProtocol.port },
   requires: { outside: ringProtocol.port },
@@ -46,7 +48,7 @@ const Mouth = component('mouth', {
   },
 });
 
-/** What runs on every host: made once, so that all hosts run the same code. */
+/** The root of every host. It is defined once, so that all hosts run the same code. */
 const Root = component('root', {
   setup: (context, { platform, resident, contact, periods, protocols, settle, mayLie }) => {
     const transport = context.create(platform.transport({ ring: ringProtocol, ...protocols }));
@@ -103,7 +105,10 @@ export class RoutedCluster {
     return resident;
   }
 
-  /** In each wave as many peers join as there are, through any of them, until all are there; then all stand where they belong. */
+  /**
+   * Each wave doubles the number of peers, which join through any existing one, until there are enough. Then waits
+   * until all are in place.
+   */
   grow(wanted) {
     if (this.residents.length === 0) this.add(undefined);
     while (this.residents.length < wanted) {
@@ -117,7 +122,7 @@ export class RoutedCluster {
     for (let i = 0; i < 20 && this.misplaced() > 0; i++) this.universe.runFor(5_000);
   }
 
-  /** Those alive, in the order of their places. */
+  /** Returns the live peers in ring order. */
   inOrder() {
     return this.alive.sort((a, b) => (a.self.id < b.self.id ? -1 : 1));
   }
@@ -128,7 +133,7 @@ export class RoutedCluster {
     return order.filter(({ place }, i) => place?.successor?.id !== order[(i + 1) % order.length].self.id).length;
   }
 
-  /** Pointers of each peer, its successor among them: the mean. */
+  /** Returns the mean number of pointers per peer, including the successor. */
   tableSize() {
     let sum = 0;
     for (const { survey } of this.alive) survey.tell(({ pointers }) => (sum += pointers.length + 1));
@@ -158,7 +163,7 @@ export class RoutedCluster {
   }
 }
 
-/** Who holds a key, among peers in the order of their places. */
+/** Returns the holder of a key, among peers in ring order. */
 export function holderIn(order, key) {
   let [low, high] = [0, order.length];
   while (low < high) {

@@ -7,7 +7,7 @@ const lastCycle = 25;
 const pollMs = 20;
 const figures = { 10: 0.0024, 15: 0.00011 };
 
-/** The mean of all estimates, and their deviation, as parts of the number that is right. */
+/** Returns the mean and the deviation of all estimates, relative to the correct number. */
 function spreadOf(peers, right) {
   const estimates = peers.map(({ estimate }) => estimate.peers / right);
   const mean = estimates.reduce((sum, one) => sum + one, 0) / estimates.length;
@@ -17,7 +17,7 @@ function spreadOf(peers, right) {
 
 const percent = (part) => `${(part * 100).toPrecision(2)}%`;
 
-/** Peers in their second epoch, which all of them have just begun: the first one began before anything was reported. */
+/** Builds peers that have all just begun their second epoch. The first one began before anything was reported. */
 function begun(seed) {
   const cluster = new Gossipers({ seed, count, parts: ['averages'], periods: { sampleMs: 5_000 } });
   cluster.universe.runFor(1);
@@ -26,7 +26,7 @@ function begun(seed) {
   return cluster;
 }
 
-/** Until all have begun an epoch. */
+/** Runs until all peers have begun an epoch. */
 function untilEpoch(cluster, epoch) {
   while (!cluster.alive.every(({ estimate }) => estimate?.epoch >= epoch)) cluster.universe.runFor(pollMs);
 }
@@ -42,7 +42,9 @@ function undisturbed(seed) {
   return points;
 }
 
-/** Half of the peers die at a cycle of the epoch; what is held at its end, and at the end of the next. */
+/**
+ * Half of the peers crash at one cycle of the epoch. Returns the estimates at its end, and at the end of the next one.
+ */
 function halved(seed, cycle) {
   const cluster = begun(seed);
   const beganMs = cluster.universe.nowMs;

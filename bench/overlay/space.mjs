@@ -59,7 +59,7 @@ function clusterFor(seed, axes, entries) {
     context.connect(groups.provides.groups, space.requires.groups);
     context.connect(space.provides.space, surveyor.requires.space);
   };
-  // Two peers may be drawn to one city, but not to one place.
+  // Two peers may be drawn in the same city, but not at the same position.
   const drawKey = (random) =>
     `${curve.keyOf(random.pick(entries).point)}${String.fromCharCode(random.below(256), random.below(256))}`;
   const cluster = groupCluster({ seed, drawKey, also, periods: { stabiliseMs: 5_000, pointersMs: 10_000 } });

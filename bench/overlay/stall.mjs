@@ -13,7 +13,10 @@ const fewPeers = 4;
 const slowMsMax = 700;
 const slowForMs = 600_000;
 
-/** Peers stall, peers vanish, peers are slow: who is suspected, who is cut out, and how soon a crash is seen. */
+/**
+ * Peers stall, vanish or are slow. Measures which peers are suspected, which are removed, and how soon a crash is
+ * detected.
+ */
 async function run({ seed }) {
   const usual = await openBuild();
   const seen = vanishing(new MembershipCluster(usual, seed));
@@ -28,7 +31,7 @@ async function run({ seed }) {
   }
 }
 
-/** The same build without the local health multiplier: everybody is as patient as if it heard well. */
+/** The same build without the local health multiplier: every peer uses the timeouts of a healthy one. */
 function withoutLifeguard(folder) {
   const dist = fileURLToPath(new URL('../../dist/', import.meta.url));
   for (const name of ['base', 'component', 'membership', 'world'])
@@ -49,7 +52,7 @@ function grown(cluster, count = peers) {
   return cluster;
 }
 
-/** One peer after another is cut off on all sides, so that no broken link tells of it: how soon all others doubt it. */
+/** One peer after another is isolated, so that no broken link reveals it. Measures how soon all others suspect it. */
 function vanishing(cluster) {
   grown(cluster);
   const [first, all] = [[], []];
@@ -73,7 +76,7 @@ function vanishing(cluster) {
   return { first: first.sort((a, b) => a - b), all: all.sort((a, b) => a - b) };
 }
 
-/** One peer after another stands still for two seconds. */
+/** One peer after another stalls for two seconds. */
 function stalling(cluster) {
   grown(cluster);
   let cut = 0;
@@ -87,7 +90,7 @@ function stalling(cluster) {
   return { cut };
 }
 
-/** One of a few hears everything late, now more and now less: how often a healthy peer is suspected by anybody. */
+/** One of a few peers receives everything with a varying delay. Measures how often any peer suspects a healthy one. */
 function slowness(cluster) {
   grown(cluster, fewPeers);
   const [slow, ...healthy] = cluster.residents;

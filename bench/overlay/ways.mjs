@@ -6,12 +6,12 @@ const timeoutMs = 6_000;
 const shares = [0, 5, 10, 20];
 const manners = ['recursive', 'iterative', 'disjoint'];
 
-/** Says nothing to lookups; all else is answered as by everybody, so that nobody notices. */
+/** Drops lookups, and answers everything else normally, so that no peer notices. */
 const swallow =
   () =>
   ({ kind }) =>
     kind === 'askWay' || kind === 'lookup' ? [] : undefined;
-/** Says that it holds whatever it is asked for. */
+/** Claims to hold every key that is looked up. */
 const claim = (self) => (message) => {
   const { kind, token } = message;
   if (kind === 'askWay') return [{ kind: 'way', token, holds: true, holder: undefined, nearest: [] }];

@@ -1,15 +1,18 @@
-// Puts a load of SETs on peers: so many under way at once (closed), or so many a second whatever becomes of them (open).
+// Generates a load of SETs: a fixed number in flight (closed), or a fixed rate regardless of the replies (open).
 import { connect } from 'node:net';
 import { performance } from 'node:perf_hooks';
 
 const keys = 10_000;
 const value = 'v'.repeat(128);
-/** How often an open load sends: what is due by then goes out together. */
+/** How often an open load sends. All requests that are due by then go out together. */
 const tickMs = 5;
 /** Times are counted in steps of a tenth of a millisecond, up to a minute. */
 const stepsPerMs = 10;
 const stepsMax = 60_000 * stepsPerMs;
-/** Requests of one connection that may be without an answer: it has as many in flight after half a minute in which the store stands still. */
+/**
+ * Maximum number of unanswered requests per connection. A connection reaches it when the store stalls for half a
+ * minute.
+ */
 const openMax = 65_536;
 const lineFeed = 0x0a;
 const letterOfOk = 'O'.charCodeAt(0);
@@ -20,7 +23,7 @@ function requestFor(n) {
   return `*3\r\n$3\r\nSET\r\n$${key.length}\r\n${key}\r\n$${value.length}\r\n${value}\r\n`;
 }
 
-/** All requests behind each other, each as long as the others: those that a connection sends together are a piece of it. */
+/** All requests in one buffer, each of the same length. A connection sends a batch as a slice of it. */
 const requests = Buffer.from(Array.from({ length: keys }, (_, n) => requestFor(n)).join(''), 'latin1');
 const requestBytes = requests.length / keys;
 const replies = Buffer.allocUnsafe(256 * 1024);
@@ -34,7 +37,7 @@ class Times {
     this.count++;
   }
 
-  /** Undefined where there are none. */
+  /** Undefined if there are no samples. */
   percentileMs(percent) {
     if (this.count === 0) return undefined;
     let left = (percent / 100) * this.count;
@@ -48,10 +51,10 @@ class Line {
   #due = new Float64Array(openMax);
   #added = 0;
   #answered = 0;
-  /** Which request is next, and how many are due and not sent. */
+  /** The index of the next request, and the number of requests that are due but not sent. */
   #next;
   #unsent = 0;
-  /** How much of a reply is here, and its second letter. */
+  /** The number of bytes received of the current reply, and its second letter. */
   #seen = 0;
   #letter = 0;
 
@@ -67,7 +70,7 @@ class Line {
     this.socket.on('error', () => {});
   }
 
-  /** Requests that nobody has answered. */
+  /** The number of unanswered requests. */
   get open() {
     return this.#added - this.#answered;
   }
@@ -87,7 +90,7 @@ class Line {
     }
   }
 
-  /** Every reply is a line, known by its second letter. */
+  /** Every reply is one line, identified by its second letter. */
   #read(length, heard) {
     const now = performance.now();
     let seen = this.#seen;

@@ -4,7 +4,10 @@ import { pause } from '../chaos/cluster.mjs';
 const thinkMs = 10;
 const timeoutMs = 1_000;
 
-/** Somebody who writes through one peer alone, one key after the other, and remembers when each was asked and answered. */
+/**
+ * A client that writes through a single peer, one key after the other, and records when each write was sent and
+ * answered.
+ */
 export class Probe {
   #served = [];
   #isOver = false;
@@ -21,12 +24,12 @@ export class Probe {
     return this.#running;
   }
 
-  /** When the first write was answered that was asked after a moment: infinity where none was. */
+  /** Returns when the first write sent after a given time was answered; infinity if none was. */
   firstServedAfter(ms) {
     return this.#served.find(({ sentMs }) => sentMs > ms)?.answeredMs ?? Number.POSITIVE_INFINITY;
   }
 
-  /** How many were asked and answered between two moments. */
+  /** Counts the writes that were sent and answered between two times. */
   servedWithin(fromMs, toMs) {
     return this.#served.filter(({ sentMs, answeredMs }) => sentMs > fromMs && answeredMs < toMs).length;
   }

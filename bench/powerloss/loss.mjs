@@ -14,7 +14,10 @@ import { unsyncedIn } from './noted.mjs';
 
 const sectorBytes = 512;
 
-/** Prepares a peer's folder so that what its process writes and does not sync can be taken back; where the disk lies, nothing is ever synced. */
+/**
+ * Prepares a peer's folder so that the unsynced writes of its process can be undone. If the disk lies, nothing is ever
+ * synced.
+ */
 export function watchedBy(library, folder, doLie) {
   mkdirSync(`${folder}.aside`, { recursive: true });
   const lies = doLie ? { UNSYNCED_LIES: '1' } : {};
@@ -26,8 +29,8 @@ function isOfEngine({ path }) {
 }
 
 /**
- * The power goes, behind the end of the process: of what was not synced nothing is kept, or of each sector whichever of its
- * versions chance wants; and of the changes of names so many as were made first. How much was lost.
+ * Simulates a power loss after the process has exited. Either no unsynced write is kept, or each sector keeps a random
+ * one of its versions. A prefix of the changes to file names is kept. Returns how much was lost.
  */
 export function losePower(folder, random) {
   const log = `${folder}.noted`;
@@ -46,7 +49,7 @@ export function losePower(folder, random) {
   return { ...writes, names: lost.length };
 }
 
-/** Takes back the writes to one file, newest first, each sector as far as chance wants. */
+/** Undoes the writes to one file, newest first, back to a random version of each sector. */
 function takeBack({ path, writes }, isAllLost, random) {
   if (writes.length === 0) return 0;
   const left = new Map();

@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 
-/** What a program did to a file: see unsynced.c. */
+/** Yields the recorded file operations of a program: see unsynced.c. */
 function* recordsOf(path) {
   const bytes = readFileSync(path);
   let at = 0;
   while (at + 5 <= bytes.length) {
     const kind = String.fromCharCode(bytes[at]);
     const pathEnd = at + 5 + bytes.readUInt32LE(at + 1);
-    // A record that was cut short is the last one: what it would say had not been done yet.
+    // A truncated record is the last one: its operation had not been executed yet.
     if (pathEnd + 24 > bytes.length) return;
     const [place, size, length] = [0, 8, 16].map((offset) => Number(bytes.readBigUInt64LE(pathEnd + offset)));
     const end = pathEnd + 24 + length;
@@ -18,7 +18,10 @@ function* recordsOf(path) {
   }
 }
 
-/** What was written by a program, and not synced when it ended: of each file, and of the names in folders, oldest first. */
+/**
+ * Returns the changes that were unsynced when a program ended, oldest first: writes to each file, and changes to names
+ * in folders.
+ */
 export function unsyncedIn(log) {
   const byPath = new Map();
   const files = [];
@@ -38,7 +41,7 @@ export function unsyncedIn(log) {
     else if (one.kind === 'S') {
       const file = fileAt(path);
       file.writes = file.writes.filter((write) => write.number >= place);
-      // With a file its own name is synced, as file systems with a journal do it.
+      // Syncing a file also syncs its name, as on journaling file systems.
       names = names.filter((name) => !(name.kind === 'C' && name.path === path && name.number < place));
     } else if (one.kind === 'D') names = names.filter((name) => dirname(name.path) !== path || name.number >= place);
     else {
@@ -49,7 +52,7 @@ export function unsyncedIn(log) {
   return { files, names };
 }
 
-/** The files go on under their new names. */
+/** The files continue under their new names. */
 function rename(byPath, { kind, path, old }) {
   if (kind === 'C') byPath.delete(path);
   const from = kind === 'R' ? old.toString() : path;

@@ -20,12 +20,14 @@ export async function fill(addresses, keys) {
   child.kill();
 }
 
-/** Writes any of the keys again and again, the same value, until it is killed: so journals are long when the peers end. */
+/**
+ * Keeps rewriting random keys with the same value until it is killed, so that journals are long when the peers stop.
+ */
 export function rewrite(addresses, keys) {
   return ask(addresses, { work: 'put', callers: inFlight / 8, options: { keys, valueBytes } });
 }
 
-/** Reads some thousands of the keys through one peer, and counts those that are not there as they were written. */
+/** Reads a few thousand of the keys through one peer, and counts those that are missing or changed. */
 export async function countMissing(address, keys) {
   const [host, port] = address.split(':');
   const client = new Redis({ host, port: Number(port) });

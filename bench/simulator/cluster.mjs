@@ -3,7 +3,7 @@ import { component } from '../../dist/component/index.js';
 import { Ring, RingPeer, ringProtocol } from '../../dist/overlay/ring/index.js';
 import { Universe } from '../../dist/world/simulated/index.js';
 
-/** Hears where its peer stands, and looks keys up. */
+/** Tracks the ring position of its peer, and looks up keys. */
 const Resident = component('resident', {
   requires: { ring: Ring },
   setup: ({ requires: { ring }, ref }, resident) => {
@@ -14,7 +14,7 @@ const Resident = component('resident', {
   },
 });
 
-/** What runs on every host: made once, so that all hosts run the same code. */
+/** The root of every host. It is defined once, so that all hosts run the same code. */
 const Root = component('root', {
   setup: (context, { platform, resident, contact, periods }) => {
     const transport = context.create(platform.transport({ ring: ringProtocol }));

@@ -36,7 +36,7 @@ function round(hosts) {
   }
   const before = process.cpuUsage();
   while (universe.step()) {
-    // Until no ball is under way.
+    // Runs until no ball is in flight.
   }
   const { user, system } = process.cpuUsage(before);
   return universe.network.framesSent / ((user + system) / 1e6);

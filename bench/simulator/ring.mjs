@@ -6,8 +6,8 @@ const roundMs = 20_000;
 const roundsMax = 8;
 
 /**
- * Builds a ring: in each wave as many peers join as there are, through any of them, until all are there; then pointers are
- * asked for anew until lookups take no fewer hops; then keys are looked up.
+ * Builds a ring. Each wave doubles the number of peers, which join through any existing one, until there are enough.
+ * Then pointers are refreshed until the hop count of lookups stops falling, and keys are looked up.
  */
 export function ring(peers = '100000') {
   const wanted = Number(peers);

@@ -3,7 +3,7 @@ import { cellNames, cells, noteOf } from './lab.mjs';
 const clientCounts = [1, 16, 64, 256];
 const works = ['put', 'get', 'increment'];
 const jobs = works.flatMap((work) => clientCounts.map((callers) => ({ work, callers })));
-/** At least so many times as fast as etcd, by work and callers. */
+/** The minimum speed relative to etcd, by workload and number of callers. */
 const goalsOf = { put: { 64: 2, 256: 2.5 }, get: { 64: 5, 256: 5 }, increment: { 64: 6 } };
 const cpuMicrosGoal = 60;
 

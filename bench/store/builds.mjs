@@ -4,14 +4,20 @@ import { builtCommit } from '../builtCommit.mjs';
 import { printed, writeResult } from '../report.mjs';
 import { Lab, machineOf, noteOf, summaries } from './lab.mjs';
 
-/** Two runs of one program may differ for as long as they last, by what was compiled when. So both systems are started anew after so many rounds. */
+/**
+ * Two runs of one program may differ for their whole duration, depending on what was compiled when. So both systems are
+ * restarted after this many rounds.
+ */
 const roundsOfSystem = 3;
 const method =
   'Three peers over loopback, 128-byte values, 10,000 keys, closed loop. A ratio is the median over the rounds of the throughput of the first to that of the second. In each round they take turns, ' +
   'in the other order than before, and each begins when the other has come to rest. "rounds" is the lowest and the highest ratio of a round. A CPU ratio below 1 means less CPU per operation. ' +
   '"others" is the CPU that other processes of the machine took meanwhile: unless it is near 0, small differences mean nothing.';
 
-/** Prints how this build does at the `jobs` of the measurements beside the build of another commit. Returns the exit code. */
+/**
+ * Compares this build with the build of another commit on the `jobs` of the measurements, and prints the result.
+ * Returns the exit code.
+ */
 export async function compareBuilds(commit, measurements, { seconds, rounds }) {
   const without = [...measurements].find(([, { jobs }]) => jobs === undefined);
   if (without !== undefined) {
@@ -31,7 +37,7 @@ export async function compareBuilds(commit, measurements, { seconds, rounds }) {
 /** How much of its speed the store keeps with TLS, for each work and number of callers. */
 const tlsGoals = { put: { 64: 0.85 }, increment: { 64: 0.85 } };
 
-/** Writes how peers with TLS and passwords do beside those without. */
+/** Compares peers with TLS and passwords with those without, and writes the result. */
 export async function compareTls(results, { jobs }, { seconds, rounds }) {
   const { result, ratios, spent } = await compared({ 'with TLS': 'with TLS', selfman: 'plain' }, jobs, {
     seconds,

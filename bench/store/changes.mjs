@@ -2,7 +2,7 @@ import { cellNames, cells, noteOf } from './lab.mjs';
 
 const callers = 32;
 
-/** What a split costs those who write meanwhile. */
+/** Measures the cost of a split for concurrent writers. */
 async function run(lab) {
   const ours = await lab.store('selfman');
   const rows = [];

@@ -4,8 +4,9 @@ const wait = '*3\r\n$4\r\nWAIT\r\n$1\r\n1\r\n$1\r\n0\r\n';
 const tagsMax = 10_000;
 
 /**
- * A connection to one master of a Redis Cluster, which asks for keys of that master alone: a tag in front of each sees to it, so that no client
- * has to compute slots. What is written in one turn is followed by one WAIT for a replica, and done when that is answered.
+ * A connection to one master of a Redis Cluster, which uses only keys of that master. A tag in front of each key
+ * ensures this, so no client has to compute slots. The writes of one turn are followed by one WAIT for a replica, and
+ * are complete when that is answered.
  */
 export class ClusterLine extends RedisClient {
   #tag = '';

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 
 const frameTypes = { data: 0, headers: 1, settings: 4, ping: 6, goAway: 7, windowUpdate: 8 };
 const endStream = 1;
-/** What a frame may hold, where nothing else was agreed: who sends more is cut off. */
+/** The default maximum frame size. A sender that exceeds it is disconnected. */
 const frameBytesMax = 16_384;
 const endHeaders = 4;
 
@@ -43,7 +43,7 @@ export class EtcdClient {
     return (await this.#call('/etcdserverpb.KV/Range', field(1, Buffer.from(key)))) !== undefined;
   }
 
-  /** Read, compare and put, again until nobody came between: etcd has no other way. */
+  /** Reads, compares and puts, and retries on conflict: etcd has no other way. */
   async increment(key) {
     for (;;) {
       const read = await this.#call('/etcdserverpb.KV/Range', field(1, Buffer.from(key)));
@@ -55,7 +55,7 @@ export class EtcdClient {
     }
   }
 
-  /** Compares one key and puts it: two keys in two groups it cannot. */
+  /** Compares one key and puts it: etcd has no transaction over two keys in two groups. */
   async pair(key, _, value) {
     return (await this.#call('/etcdserverpb.KV/Txn', alwaysRequest(key, value))) !== undefined;
   }
@@ -69,7 +69,7 @@ export class EtcdClient {
     this.#socket.destroy();
   }
 
-  /** The message of the answer, or undefined where the call failed. */
+  /** Returns the response message, or undefined if the call failed. */
   #call(path, message) {
     const stream = this.#nextStream;
     this.#nextStream += 2;

@@ -2,7 +2,7 @@ const deadlock = 1213;
 
 /** A connection to one member of a MariaDB Galera Cluster, which takes one statement at a time. */
 export class GaleraClient {
-  /** So many connections at most for all callers of a generator. */
+  /** Maximum number of connections for all callers of a generator. */
   static linesMax = 64;
   #connection;
 
@@ -11,7 +11,7 @@ export class GaleraClient {
   }
 
   async #connect(address) {
-    // Loaded here alone: generators for other stores would start later, for nothing.
+    // Loaded only here, so that generators for other stores do not start later.
     const { createConnection } = await import('mysql2');
     const [host, port] = address.split(':');
     this.#connection = createConnection({ host, port: Number(port), user: 'root', database: 'bench' });
@@ -42,7 +42,7 @@ export class GaleraClient {
     this.#connection?.destroy();
   }
 
-  /** Whoever loses against another transaction is told so, and asks again. */
+  /** A transaction that loses a conflict gets an error, and is retried. */
   async #run(statement, values) {
     for (;;) {
       const error = await new Promise((resolve) => this.#connection.execute(statement, values, resolve));

@@ -1,8 +1,10 @@
 /**
- * The load generator: a process of its own, so that its CPU is known and is not that of what it measures. Told by its parent what to do, it
- * answers with what it saw: `{ store, addresses, work, options, callers, lines, setup, perSecond, durationMs }`. `lines` connections in all, one for each
- * address where it is left out, each of which says `setup` first, if there is such a line: as etcd's own client does, and ioredis with its automatic pipelines, callers share them.
- * A store whose connections take one request at a time gets one a caller instead, up to the `linesMax` of its client.
+ * The load generator. It is a separate process, so that its CPU use is known and distinct from that of the store. Its
+ * parent sends it a job, and it replies with the measurements. A job is `{ store, addresses, work, options, callers,
+ * lines, setup, perSecond, durationMs }`. `lines` is the total number of connections, by default one per address. Each
+ * first sends `setup`, if given. Callers share the connections, as with etcd's own client and with the automatic
+ * pipelines of ioredis. A store whose connections take one request at a time gets one per caller instead, up to the
+ * `linesMax` of its client.
  */
 import { createHistogram, performance } from 'node:perf_hooks';
 import { RedisClient } from '../redisClient.mjs';
@@ -29,7 +31,7 @@ async function connect({ store, addresses, setup, callers, lines }) {
   return connected;
 }
 
-/** Counts what is done between the end of the warm-up and the end. */
+/** Counts the operations completed between the end of the warm-up and the end of the run. */
 class Tally {
   #latency = createHistogram();
   #fromMs;
@@ -84,7 +86,7 @@ async function run({ work, options = {}, callers, perSecond, durationMs, ...job 
   return report;
 }
 
-/** So many a second, whether the ones before are answered or not: each counts from when it was due. */
+/** Sends at a fixed rate, whether or not earlier requests are answered. Latency counts from when each was due. */
 async function open(one, { lines, perSecond, endMs, tally }) {
   const begin = performance.now();
   const waiting = new Set();

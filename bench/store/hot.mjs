@@ -11,7 +11,7 @@ async function run(lab) {
     ['one set', 'hotSet'],
   ]) {
     const [seen] = await lab.inTurns(['selfman', { work, callers: writers }]);
-    // As many as there are writers are under way at any time: so long take that many of them, on the average.
+    // Each writer has one write in flight at any time. This is the mean time for that many writes.
     const roundMs = (writers / seen.rate) * 1_000;
     rows.push([what, ...cells(seen), roundMs.toFixed(2), noteOf(seen)]);
     const isMet = roundMs <= goalMs;

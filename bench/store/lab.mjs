@@ -12,20 +12,29 @@ const starters = {
   zookeeper: startZookeeper,
   galera: startGalera,
 };
-/** Each store has worked for so long at each of three works before anything is measured: ours is compiled while it runs. */
+/**
+ * Each store runs each of three workloads for this long before anything is measured, because ours is compiled while it
+ * runs.
+ */
 const warmUpMs = 8_000;
 /** Ports of the peers of the other build, apart from those of every other store. */
 const otherBuildPort = 7740;
-/** CPU that a store may take, in cores, while another one is measured: its heartbeats, and none of the work that it still had to do. */
+/**
+ * The CPU, in cores, that a store may use while another one is measured: enough for its heartbeats, but not for
+ * leftover work.
+ */
 const restCoresMax = 0.2;
 const restWindowMs = 500;
 const restWaitMaxMs = 10_000;
-/** CPU that processes of others may take, in cores, while a build is compared: what they take more of is measured again. */
+/**
+ * The CPU, in cores, that other processes may use while builds are compared. A round in which they use more is
+ * repeated.
+ */
 const othersCoresMax = 0.2;
-/** Of a core, above which the generator and not the store may be what is measured. */
+/** The share of a core above which the generator, not the store, may be the bottleneck. */
 const generatorCoreMax = 0.8;
 
-/** The stores side by side on one file system, each started when it is first asked for, and what was seen of them. */
+/** The stores side by side on one file system, each started on first use, and their measurements. */
 export class Lab {
   #folder;
   #seconds;
@@ -33,14 +42,14 @@ export class Lab {
   #roundsMax;
   #running = new Map();
   #starters;
-  /** Turns taken so far: who begins alternates. */
+  /** The number of turns so far. The store that goes first alternates. */
   #turns = 0;
-  /** What holds for every measurement: machine, disk, sizes. */
+  /** The conditions of every measurement: machine, disk, sizes. */
   setting;
 
   /**
-   * `otherBuild` is the path of another built checkout, whose peers are the store `other build`. Small differences count then, so that up to as many rounds
-   * again are taken where others used the processor, and the quietest are kept.
+   * `otherBuild` is the path of another built checkout, whose peers are the store `other build`. Small differences
+   * matter then, so up to twice as many rounds are run if other processes used the CPU, and the quietest are kept.
    */
   constructor(folder, { seconds, rounds, otherBuild }) {
     this.#folder = folder;
@@ -74,7 +83,7 @@ export class Lab {
     return this.measure(cluster, { work, callers: 64, durationMs: warmUpMs });
   }
 
-  /** Runs one work against one store and returns what was seen, with the CPU that the store took for it. */
+  /** Runs one workload against one store. Returns the measurements, with the CPU that the store used. */
   async measure(cluster, job) {
     const generator = fork(new URL('generator.mjs', import.meta.url));
     const before = cluster.cpuSeconds();
@@ -95,14 +104,14 @@ export class Lab {
   }
 
   /**
-   * The same job against each of these, in turns: `[name, job]` each. The medians of each, and the median of the ratios of the first to it, round by round,
-   * because a shared machine drifts.
+   * Runs the contestants in turns, each given as `[name, job]`. Returns the medians of each, and the median of the
+   * per-round ratios of the first to it, because a shared machine drifts.
    */
   async inTurns(...contestants) {
     return summaries(await this.rounds(...contestants));
   }
 
-  /** The same, round by round: what was seen of each. */
+  /** The same, but returns the measurements of each contestant in each round. */
   async rounds(...contestants) {
     const rounds = [];
     const areEnough = () => rounds.filter((round) => othersCoresIn(round) <= othersCoresMax).length >= this.#rounds;
@@ -111,7 +120,7 @@ export class Lab {
     return rounds.sort((a, b) => othersCoresIn(a) - othersCoresIn(b)).slice(0, this.#rounds);
   }
 
-  /** What was seen of each contestant, in their order, whoever began. */
+  /** Returns the measurements of the contestants in the given order, whichever ran first. */
   async #round(contestants) {
     const seen = [];
     const inOrder = [...contestants.entries()];
@@ -124,7 +133,7 @@ export class Lab {
     return seen;
   }
 
-  /** Waits until no store works any more at what it was last asked for: checkpoints and the like come after it. */
+  /** Waits until every store has finished the background work of its last job, such as checkpoints. */
   async #untilAtRest() {
     const clusters = [...this.#running.values()];
     const deadlineMs = performance.now() + restWaitMaxMs;
@@ -141,7 +150,7 @@ export class Lab {
   }
 }
 
-/** Of each contestant the medians over the rounds, with the ratios of the first to it and their median. */
+/** Returns each contestant's medians over the rounds, with the ratios of the first to it and their median. */
 export function summaries(rounds) {
   return rounds[0].map((_, i) => {
     const ratios = rounds.map((round) => round[0].rate / round[i].rate);
@@ -149,14 +158,14 @@ export function summaries(rounds) {
   });
 }
 
-/** What a row says of one store. */
+/** Returns the table cells for one store. */
 export function cells({ rate, p50Ms, p99Ms, cpuMicros }) {
   return [Math.round(rate), p50Ms.toFixed(2), p99Ms.toFixed(2), Math.round(cpuMicros)];
 }
 
 export const cellNames = (store) => [`${store} /s`, 'p50 ms', 'p99 ms', 'CPU us/op'];
 
-/** Whether the figures hold: how much of a core the generator took, and what failed. */
+/** Returns a note on the validity of the figures: the generator's share of a core, and any failures. */
 export function noteOf(...seen) {
   const core = Math.max(...seen.map(({ generatorCore }) => generatorCore));
   const failed = seen.reduce((sum, one) => sum + one.failed, 0);
@@ -169,10 +178,10 @@ export function median(values) {
   return sorted[sorted.length >> 1];
 }
 
-/** The most that others took of the processor while one of the contestants worked. */
+/** The highest CPU use of other processes while one of the contestants ran. */
 const othersCoresIn = (round) => Math.max(...round.map(({ othersCores }) => othersCores));
 
-/** CPU that all processes of this machine have used so far, with what its host took from it. */
+/** The CPU time that all processes of this machine have used so far, including steal time. */
 function machineSeconds() {
   const [user, nice, system, , , irq, softirq, steal] = readFileSync('/proc/stat', 'utf8')
     .split(/\s+/)
@@ -187,7 +196,7 @@ function mediansOf(list) {
   return { ...medians, failed: list.reduce((sum, { failed }) => sum + failed, 0) };
 }
 
-/** What a folder is measured on, in words. */
+/** Describes the machine and the disk of a folder. */
 export function machineOf(folder) {
   const type = diskOf(folder);
   return (

@@ -1,6 +1,6 @@
 const parts = [0.1, 0.25, 0.5, 0.75, 0.9, 1, 1.25];
 
-/** Latency as the load grows: so many a second are due, whether or not those before are answered. */
+/** Measures latency as the load grows. Requests are due at a fixed rate, whether or not earlier ones are answered. */
 async function run(lab) {
   const ours = await lab.store('selfman');
   const rows = [];

@@ -15,7 +15,8 @@ async function run(lab) {
   for (const [work, callers] of cases) {
     const job = { work, callers };
     if (work === 'pair') await ours.split(border);
-    // A transaction waits for those before it on its connection, as Redis has it: callers that share one would stand in a queue.
+    // A transaction waits for earlier ones on its connection, as in Redis, so callers that share a connection would
+    // queue.
     const own = work === 'pair' ? { ...job, lines: callers } : job;
     const seen = await lab.inTurns(['selfman', own], ['zookeeper', job], ['galera', job]);
     const [, ...others] = seen;

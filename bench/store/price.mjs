@@ -1,16 +1,19 @@
 import { cellNames, cells, noteOf } from './lab.mjs';
 
 const callers = 64;
-/** So many writes are on their way for 64 callers of eventual ones: what three peers may owe, and theirs. */
+/**
+ * The number of writes in flight for 64 callers of eventual writes: those that three peers may have pending, plus the
+ * callers' own.
+ */
 const asManyCallers = 64 + 3 * 1_024;
-/** Members that only followed have answered no read before: their code is compiled while they do. */
+/** Members that were only followers have not answered a read before, so their code is compiled while they do. */
 const warmUpMs = 8_000;
 const eventual = 'SELFMAN EVENTUAL on';
 const anyAge = 'SELFMAN STALE any';
-/** Of what the exact way reaches less, in percent: J. Arad's figures for CATS (2013). */
+/** The throughput lost to strong consistency, in percent: J. Arad's figures for CATS (2013). */
 const catsPrices = { get: 5, put: 25 };
 
-/** What exactness costs, and what copies cost, of the same program: each pair differs in one thing. */
+/** Measures the cost of strong consistency and of replication in the same program. Each pair differs in one thing. */
 async function run(lab) {
   const ours = await lab.store('selfman');
   const leader = [await ours.leaderAddress()];

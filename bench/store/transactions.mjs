@@ -6,7 +6,7 @@ const goal = 2.5;
 async function run(lab) {
   const ours = await lab.store('selfman');
   await ours.split('m');
-  // Over two cells they take another way than in one, which it has not worked at yet.
+  // Transactions over two cells take a different code path, which is not warm yet.
   await lab.warmUp(ours, 'pair');
   const job = (callers) => ({ work: 'pair', callers });
   const rows = [];

@@ -1,7 +1,9 @@
 import { cellNames, cells, noteOf } from './lab.mjs';
 
 const sizes = [16, 128, 1_024, 16_384, 131_072, 1_048_576];
-/** What fits the window of one stream of HTTP/2: the generator's client for etcd does not wait for a wider one. */
+/**
+ * The size that fits the window of one HTTP/2 stream: the generator's etcd client does not wait for a larger window.
+ */
 const etcdBytesMax = 60_000;
 const callersFor = (bytes) => (bytes > 100_000 ? 8 : 64);
 

@@ -3,7 +3,7 @@ import { median } from './lab.mjs';
 const watcherCounts = [1, 10, 100, 1_000];
 const changes = 200;
 
-/** How long a change takes to those who wait for it. */
+/** Measures how long a change takes to reach its watchers. */
 async function run(lab) {
   const ours = await lab.store('selfman');
   const { RedisClient } = await import('../redisClient.mjs');

@@ -3,17 +3,20 @@ import { zipfOver } from './zipf.mjs';
 const keysUsual = 10_000;
 const valueBytesUsual = 128;
 
-/** The same keys for every store, spread so that callers seldom meet. */
+/** The same keys for every store, spread so that callers seldom collide. */
 export const keyOf = (i) => `key${String(i).padStart(9, '0')}`;
 const spread = (caller, n, keys) => (Math.imul(n + caller * 8_929, 2_654_435_761) >>> 0) % keys;
 
-/** What a caller does once: a function of its line, who it is, and how often it did it before. True where it was done. */
+/**
+ * One operation of a caller: a function of its connection, its index, and its number of earlier operations. Returns
+ * true on success.
+ */
 export const works = {
   put: ({ keys = keysUsual, valueBytes = valueBytesUsual, prefix = '' }) => {
     const value = Buffer.alloc(valueBytes, 'v');
     return (line, caller, n) => line.put(prefix + keyOf(spread(caller, n, keys)), value);
   },
-  /** Every key once, tried again until it is there; nothing when all are. */
+  /** Writes every key once, retrying until it is stored. Does nothing once all are. */
   fill: ({ keys, valueBytes = valueBytesUsual }) => {
     const value = Buffer.alloc(valueBytes, 'v');
     let next = 0;
@@ -23,14 +26,17 @@ export const works = {
     };
     return (line) => (next < keys ? putUntilDone(line, keyOf(next++)) : undefined);
   },
-  /** Every list once, with as many elements. */
+  /** Writes every list once, each with the same number of elements. */
   fillLists: ({ keys, elements }) => {
     const words = Array.from({ length: elements }, (_, i) => `$5\r\n${String(i).padStart(5, '0')}\r\n`).join('');
     let next = 0;
     const push = (line, key) => line.ask(`*${elements + 2}\r\n$5\r\nRPUSH\r\n$${key.length}\r\n${key}\r\n${words}`);
     return (line) => (next < keys ? push(line, keyOf(next++)) : undefined);
   },
-  /** Looks through a list in vain: nearly all the work is its leader's. With a skew above 1 most go to the first keys. */
+  /**
+   * Searches a list without a match, so nearly all the work falls on its leader. With a skew above 1 most searches go
+   * to the first keys.
+   */
   search: ({ keys, skew = 1 }) => {
     return (line) => {
       const key = keyOf(Math.floor(keys * Math.random() ** skew));
@@ -47,7 +53,7 @@ export const works = {
       line.increment(`n${keyOf(spread(caller, n, keys))}`),
   hotCounter: () => (line) => line.increment('hot counter'),
   hotSet: () => (line, caller, n) => line.add('hot set', `${caller}-${n}`),
-  /** Two keys at once, of which the border between two cells lies in the middle. */
+  /** Writes two keys at once, one on each side of the border between two cells. */
   pair: ({ keys = keysUsual }) => {
     const value = Buffer.alloc(valueBytesUsual, 'v');
     return (line, caller, n) => {
@@ -59,7 +65,7 @@ export const works = {
     ({ keys = keysUsual, rows = 100 }) =>
     (line, caller, n) =>
       line.range(keyOf(spread(caller, n, keys - rows)), rows),
-  /** One of the workloads of YCSB (Cooper et al. 2010): shares of what is done, keys by a Zipf law. */
+  /** One of the YCSB workloads (Cooper et al. 2010): shares of each operation, and keys by a Zipf law. */
   mix: ({ reads = 0, updates = 0, inserts = 0, scans = 0, keys = keysUsual }) => {
     const value = Buffer.alloc(valueBytesUsual, 'v');
     const next = zipfOver(keys);

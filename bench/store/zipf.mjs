@@ -1,4 +1,4 @@
-/** As in YCSB: some keys are asked for far more often than others. */
+/** As in YCSB: some keys are requested far more often than others. */
 const theta = 0.99;
 
 /** Draws numbers below `count` by a Zipf law (Gray et al. 1994), those drawn often scattered among the others. */

@@ -5,13 +5,21 @@ import { connect } from 'node:net';
 const types = { create: 1, getData: 4, setData: 5, sync: 9, multi: 14, close: -11 };
 const errors = { noNode: -101, badVersion: -103, nodeExists: -110 };
 const anyVersion = -1;
-/** The longest that a member grants. Requests keep a session alive, and no work here pauses for so long: there are no pings. */
+/**
+ * The longest timeout that a member grants. Requests keep a session alive, and no workload here pauses for that long,
+ * so there are no pings.
+ */
 const sessionMs = 40_000;
-/** ZooKeeper 3.8.0 may leave reads waiting until the next write comes (ZOOKEEPER-4537): so often one does. */
+/**
+ * ZooKeeper 3.8.0 may leave reads waiting until the next write comes (ZOOKEEPER-4537), so a write is sent at this
+ * interval.
+ */
 const wakeMs = 200;
-/** After so long an answer is missing where the session has ended, so that callers who go on do not fill the processor. */
+/**
+ * After the session has ended, a request fails with this delay, so that callers that continue do not saturate the CPU.
+ */
 const lostMs = 100;
-/** Where the version stands in what is said of a node, behind four times of eight bytes. */
+/** The offset of the version in a node's metadata, after four fields of eight bytes. */
 const versionAt = 32;
 
 export class ZookeeperClient {
@@ -47,7 +55,7 @@ export class ZookeeperClient {
     return made === errors.nodeExists ? this.put(key, value) : made === 0;
   }
 
-  /** A member answers from what it has: the sync in front makes it catch up with the leader first. */
+  /** A member answers from its local state. The preceding sync makes it catch up with the leader first. */
   async get(key) {
     const path = text(`/${key}`);
     this.#ask(types.sync, [path]);
@@ -55,7 +63,7 @@ export class ZookeeperClient {
     return error === 0 || error === errors.noNode;
   }
 
-  /** Reads, and writes if the version is still the same, again until nobody came between. */
+  /** Reads, and writes if the version is unchanged. Retries on conflict. */
   async increment(key) {
     const path = text(`/${key}`);
     for (;;) {
@@ -86,7 +94,7 @@ export class ZookeeperClient {
     this.#ask(types.close, []).then(() => this.#socket.destroy());
   }
 
-  /** The whole reply, undefined where the connection ended. What is asked in one turn leaves in one write. */
+  /** Returns the whole reply, or undefined if the connection ended. All requests of one turn go out in one write. */
   #ask(type, fields) {
     if (this.#socket.destroyed) return new Promise((resolve) => setTimeout(resolve, lostMs));
     if (this.#out.length === 0) queueMicrotask(() => this.#flush());
@@ -113,7 +121,7 @@ export class ZookeeperClient {
   }
 }
 
-/** Number of the request, place in the log, error. */
+/** The request number, the log position and the error code. */
 const headBytes = 16;
 const errorOf = (reply) => reply?.readInt32BE(12);
 
@@ -132,7 +140,7 @@ function long(value) {
 const flag = (value) => Buffer.from([value ? 1 : 0]);
 const bytes = (value) => Buffer.concat([int(value.length), value]);
 const text = (value) => bytes(Buffer.from(value));
-/** In front of each part of a multi, and behind the last. */
+/** The header before each part of a multi, and after the last one. */
 const part = (type, isEnd) => [int(type), flag(isEnd), int(-1)];
 const openToAll = Buffer.concat([int(1), int(31), text('world'), text('anyone')]);
 
