@@ -68,7 +68,7 @@ export const anyCollectionCommand = fc.oneof(
   fc.record({ kind: fc.constant('copy'), key: anyKey, to: anyKey, replaces: fc.boolean() }),
 ) as fc.Arbitrary<Command>;
 
-/** What the collections of a state hold, but for versions. */
+/** Returns the contents of a state's collections, without versions. */
 export function collectionsIn(cell: LoggedState, keys: readonly string[] = collectionKeys): unknown[] {
   return keys.flatMap((key) => {
     const answer = cell.read({ kind: 'contents', key }, 0);

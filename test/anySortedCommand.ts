@@ -60,7 +60,7 @@ export const anySortedQuery = fc.oneof(
 );
 
 const anyKey = fc.constantFrom(...collectionKeys);
-/** What is exact in whichever order it is added. */
+/** Weights whose sums are exact in any order of addition. */
 const anyWeight = fc.constantFrom(0, 1, 2, -1);
 const combination = {
   keys: fc.array(anyKey, { minLength: 1, maxLength: 3 }),

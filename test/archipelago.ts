@@ -4,10 +4,10 @@ import { ferryProtocol, type Offer, RemoteComponents } from '../src/component/re
 import type { World } from '../src/world/index.ts';
 import { type PeerRun, type SimulatedHost, Universe } from '../src/world/simulated/index.ts';
 
-/** What the root of a peer is given at its set-up. */
+/** The context that a peer's root receives in its setup. */
 export type RootContext = Parameters<Parameters<typeof component>[1]['setup']>[0];
 
-/** What one peer is made of. */
+/** The components of one peer. */
 export interface Parts {
   readonly context: RootContext;
   readonly system: System;
@@ -16,7 +16,7 @@ export interface Parts {
   readonly remoteComponents: () => RemoteComponents;
 }
 
-/** What one peer offers, and what it does once its ferry runs. */
+/** The components that one peer offers, and its action once it can host remote components. */
 export interface Part {
   readonly offers?: (parts: Parts) => readonly Offer[];
   readonly act?: (context: RootContext, remoteComponents: RemoteComponents, parts: Parts) => void;

@@ -27,7 +27,7 @@ export class RigPeer {
   reports: readonly CellReport[] = [];
   hasVacated = false;
   ask: () => void = () => {};
-  /** Wishes to go on alone; what comes of it is in `losses`. */
+  /** Requests to continue alone. The outcome is added to `losses`. */
   rescue: (consent: string | undefined) => void = () => {};
   readonly losses: Result<DataLoss, string>[] = [];
   state: CounterState | undefined;
@@ -229,7 +229,7 @@ export class RigClient {
     }
   }
 
-  /** What was answered before the read began must be in it, and nothing that nobody asked for. */
+  /** A read must include every write that was answered before it began, and no write that was never requested. */
   #onRead(count: number): void {
     this.reads++;
     if (count < this.#readFloor) this.rig.violations.push(`${this.name} read ${count} after ${this.#readFloor}`);

@@ -25,7 +25,7 @@ export class ComponentRig {
     this.#later.push({ atMs: this.nowMs + delayMs, run });
   }
 
-  /** What is put off to a later time. */
+  /** The number of pending timers. */
   get alarms(): number {
     return this.#later.length;
   }

@@ -19,7 +19,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** What the program prints and how it ends; the peer answers meanwhile in this process. */
+/** Returns the program's output and exit code. Meanwhile the peer answers in this process. */
 async function selfman(...words: string[]): Promise<{ readonly said: string; readonly code: number | null }> {
   const child = spawn(process.execPath, ['dist/cli/main.js', 'components', ...words, '--http', peer.http]);
   let said = '';

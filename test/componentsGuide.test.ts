@@ -3,7 +3,7 @@ import { readGuide, runBlock } from './guideBlock.ts';
 
 const guide = readGuide('program/components');
 
-/** What the guide says that a block prints: the block without a language behind it. */
+/** Returns the output that the guide gives for a block: the following block without a language. */
 function said(name: string): string {
   const behind = guide.slice(guide.indexOf(`<!-- test: ${name} -->`));
   return /```\n\n```\n([\s\S]*?)```/.exec(behind)![1]!;

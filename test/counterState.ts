@@ -65,7 +65,7 @@ export class CounterState implements CellState {
     this.#onApply(position, new Uint8Array(0));
   }
 
-  /** What was executed counts in both parts: nothing here has a key. */
+  /** Executed commands count in both parts, because nothing here has a key. */
   split(position: LogPosition, { cell }: SplitOff) {
     this.skip(position);
     return { clear: [], rows: [{ key: `x${cell}`, value: this.#row() }], past: new History() };
@@ -158,7 +158,7 @@ export class CounterState implements CellState {
   }
 
   committed(): void {
-    // What is in memory is all of it: there is nothing to forget.
+    // The whole state is in memory, so there is nothing to discard.
   }
 
   load(): void {

@@ -13,8 +13,8 @@ export function runExample(path: string): string[] {
 }
 
 /**
- * What is wrong with the programs of a guide: those without a mark in front of them, those that a test should run and none is named
- * for, and those that do not stand in the example as they are.
+ * Returns the invalid programs of a guide: those without a preceding mark, those that a test should run but that no
+ * test names, and those that do not appear verbatim in the example.
  */
 export function wrongBlocks(guide: string, example: string, tested: readonly string[]): string[] {
   return blocksIn(`docs/${guide}.md`).flatMap(({ how, what, code }) => {

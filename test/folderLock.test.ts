@@ -14,7 +14,7 @@ const folder = Folder.open('${folder}/data', 'a');
 console.log(folder.ok ? 'opened' : folder.error);
 setInterval(() => folder, 1000);`;
 
-/** What makes a container of the words behind it: its processes are counted from 1. */
+/** The command prefix that runs the arguments after it in a container, whose process ids start at 1. */
 const container = ['unshare', '--user', '--map-root-user', '--pid', '--fork', '--kill-child', '--mount-proc'];
 const hasContainers = spawnSync(container[0]!, [...container.slice(1), 'true']).status === 0;
 
@@ -25,7 +25,9 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** Opens the folder in a process of its own, which then lives on, or does something else there, and tells what that said. */
+/**
+ * Opens the folder in a separate process, which then keeps running or does something else there. Returns its output.
+ */
 async function openElsewhere(
   around: readonly string[],
   work = holds,
@@ -59,7 +61,7 @@ test.each([
   await third.kill();
 });
 
-/** Opens the folder as a peer does, closes a copy of every file, and lives on. */
+/** Opens the folder as a peer does, closes a copy of every file, and keeps running. */
 const copies = `import { cpSync } from 'node:fs';
 import { openPlatform } from '${entryPoint}';
 const log = { note: () => {} };

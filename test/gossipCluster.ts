@@ -20,7 +20,7 @@ import {
 import type { Contact } from '../src/overlay/ring/index.ts';
 import { type NetworkConditions, type PeerRun, type SimulatedHost, Universe } from '../src/world/simulated/index.ts';
 
-/** What one peer knows by gossip. */
+/** One peer's knowledge from gossip. */
 export interface Gossiper {
   readonly host: SimulatedHost;
   readonly self: Contact;

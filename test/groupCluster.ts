@@ -15,7 +15,7 @@ import { type PeerRun, type SimulatedHost, Universe } from '../src/world/simulat
 export interface Inhabitant {
   readonly host: SimulatedHost;
   readonly self: Contact;
-  /** What came to it, the first first. */
+  /** The messages delivered to it, oldest first. */
   readonly delivered: Delivered[];
   /** Messages that it was asked to see to. */
   spreads: number;
@@ -24,7 +24,7 @@ export interface Inhabitant {
   space: Ref<UseOfSpace> | undefined;
 }
 
-/** What a test does at the space of one peer, and `ref` makes what is to hear of it an address. */
+/** A test's action on the spatial index of one peer. `ref` turns a callback into a reference for the replies. */
 export type UseOfSpace = (
   space: InsideRequired<typeof SpatialIndex>,
   ref: <E>(hear: (event: E) => void) => Ref<E>,
@@ -82,7 +82,7 @@ export class GroupCluster {
     return this.inhabitants.filter(({ host }) => host.isRunning);
   }
 
-  /** Those alive, in the order of their places. */
+  /** Returns the live peers in ring order. */
   inOrder(): Inhabitant[] {
     return [...this.alive].sort((a, b) => (a.self.id < b.self.id ? -1 : 1));
   }

@@ -88,7 +88,7 @@ export class LoggedState {
     return applied.flatMap(({ results }) => results.map(({ result }) => decode(result)));
   }
 
-  /** What a sealed cell answers to operations that come too late. */
+  /** Returns the answers of a sealed cell to operations that arrive too late. */
   close(from: string, sequences: readonly number[]): OperationResult[] {
     const request = encode(command, { kind: 'take', key: 'z' });
     const operations = sequences.map((sequence) => ({ sequence, after: 0, command: request }));

@@ -11,7 +11,7 @@ import {
 import type { OverlayMessage } from '../src/membership/messages.ts';
 import { type NetworkConditions, type PeerRun, type SimulatedHost, Universe } from '../src/world/simulated/index.ts';
 
-/** What the overlay of one peer said. */
+/** The events from the overlay of one peer. */
 export interface Seen {
   /** All views, the last one last. */
   readonly views: View[];
@@ -80,7 +80,7 @@ export class OverlayCluster {
     return [...this.seen.keys()];
   }
 
-  /** Whom a peer counts as dead, sorted. */
+  /** Returns the peers that a peer counts as dead, sorted. */
   deadTo(host: string): string[] {
     const dead = this.of(host).view?.peers.filter(({ status }) => status === 'dead') ?? [];
     return dead.map(({ name }) => name).sort();
@@ -119,7 +119,7 @@ export class OverlayCluster {
     added.start();
   }
 
-  /** Has somebody who is no peer say something to one. */
+  /** Sends a message to a peer from a host that is not a peer. */
   say(to: string, systemId: string, message: OverlayMessage): void {
     const host = this.universe.addHost(`somebody${this.universe.hosts.size}`, ({ system, platform }) => {
       const root = component('somebody', {
@@ -142,7 +142,7 @@ export class OverlayCluster {
     return this.seen.get(host)!;
   }
 
-  /** What the peer thinks of the others, as `name:status`, sorted. */
+  /** Returns the peer's view of the others, as `name:status`, sorted. */
   opinion(host: string): string[] {
     return (this.of(host).view?.peers ?? []).map((peer) => `${peer.name}:${peer.status}`).sort();
   }

@@ -19,7 +19,7 @@ let running: { kill(): void } | undefined;
 
 afterEach(() => running?.kill());
 
-/** A summer somewhere, what it says, and somebody who knows names. */
+/** Starts a summing component at the given placement, a record of its events, and a provider of names. */
 function start(placement: Placement, supervise: Supervision = { on: 'escalate' }) {
   const totals: number[] = [];
   const said: string[] = [];

@@ -24,7 +24,7 @@ interface Outcome {
   readonly code: number | null;
 }
 
-/** What the program prints and how it ends; the peer answers meanwhile in this process. */
+/** Returns the program's output and exit code. Meanwhile the peer answers in this process. */
 async function selfman(words: readonly string[], input: string | Buffer = ''): Promise<Outcome> {
   const child = spawn(process.execPath, ['dist/cli/main.js', 'policy', ...words, '--http', peer.http]);
   child.stdin.on('error', () => undefined).end(input);

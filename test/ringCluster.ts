@@ -25,7 +25,7 @@ interface Resident {
   survey: Ref<(surroundings: Surroundings) => void> | undefined;
   setArity: ((arity: Arity) => void) | undefined;
   setPeersEstimated: ((peers: number) => void) | undefined;
-  /** What it says instead of passing a message on to its ring: a peer that lies, or swallows. */
+  /** The replies sent instead of passing a message on to its ring, for a peer that lies or drops messages. */
   lie: ((message: RingMessage) => readonly RingMessage[] | undefined) | undefined;
 }
 
@@ -49,7 +49,7 @@ const Mouth = component('mouth', {
   },
 });
 
-/** Hears where its peer stands, and looks keys up for the test. */
+/** Tracks the ring position of its peer, and looks up keys for the test. */
 const Resident = component('resident', {
   requires: { ring: Ring },
   setup: ({ requires: { ring }, ref }, resident: Resident) => {
@@ -128,12 +128,12 @@ export class RingCluster {
     from.find!.tell({ key, manner, done });
   }
 
-  /** Those alive, in the order of their places. */
+  /** Returns the live peers in ring order. */
   inOrder(): Resident[] {
     return [...this.alive].sort((a, b) => (a.self.id < b.self.id ? -1 : 1));
   }
 
-  /** Whose successor is not the next peer that lives. */
+  /** Returns the peers whose successor is not the next live peer. */
   misplaced(): string[] {
     const order = this.inOrder();
     return order.flatMap(({ host, place }, i) => {
@@ -145,7 +145,7 @@ export class RingCluster {
     });
   }
 
-  /** Those whose successor is not the next peer that lives, because they cannot reach that one: they hang on branches. */
+  /** Returns the peers whose successor is not the next live peer because they cannot reach it. They are on branches. */
   branches(): Resident[] {
     const order = this.inOrder();
     return order.filter(({ place }, i) => place?.successor?.id !== order[(i + 1) % order.length]!.self.id);

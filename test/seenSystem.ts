@@ -58,7 +58,7 @@ export function seenCell(cell: string, members: string, load: number, more: Part
   return { ...about, bytes: 2 ** 20, isCounted: true, restedMs: 3_600_000, load: measured, below: undefined, ...more };
 }
 
-/** What the first peer sees. */
+/** Builds the snapshot of the first peer. */
 export function seen(
   peers: readonly PeerSnapshot[],
   cells: readonly CellSnapshot[],

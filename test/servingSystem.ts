@@ -3,7 +3,7 @@ import type { Command, SimpleCommand } from '../src/command/index.ts';
 import type { Reply } from '../src/router/index.ts';
 import { SimulatedSystem } from '../src/simulator/simulatedSystem.ts';
 
-/** How long whoever asks waits for an answer. */
+/** How long a caller waits for an answer. */
 export const timeoutMs = 20_000;
 
 /** A system that serves, in a network and on disks that are as good as they get. */
@@ -33,7 +33,7 @@ export function answerOf(reply: Reply | 'lost'): unknown {
   return reply !== 'lost' && reply.kind === 'done' ? reply.answer : reply;
 }
 
-/** What is wrong now. */
+/** Returns the current problems. */
 export function problems(subject: SimulatedSystem): readonly string[] {
   const faults = subject.universe.faults.map(({ fault }) => String(fault.error));
   return [...faults, ...subject.log.violations, ...subject.gaps()];

@@ -40,7 +40,7 @@ export class TestGateway {
   loseNext: Loss = 'none';
   /** Replies of the store are kept until `release`. */
   isHolding = false;
-  /** What the store was asked, in its order. */
+  /** The calls made to the store, in order. */
   readonly calls: Call[] = [];
   readonly #held: (() => void)[] = [];
   readonly #admission: AdmissionPolicy | undefined;
@@ -87,7 +87,7 @@ export class TestGateway {
   data(connection: number, bytes: Bytes): void {
     this.#emit.data({ connection, bytes });
     this.settle();
-    // What the gateway keeps it must have copied.
+    // The gateway must have copied any bytes that it keeps.
     bytes.fill(0xee);
   }
 
@@ -250,7 +250,7 @@ class TestCell {
     this.#apply(encode(command, { kind: 'openSession', openedMs: startMs }));
   }
 
-  /** Undefined where somebody waits for a change that has not come. */
+  /** Returns undefined if the caller waits for a change that has not happened yet. */
   take({ command: request, tag }: Call, loss: Loss): Reply | undefined {
     if (loss === 'refuse') return { kind: 'refused', tag, reason: 'no leader is known' };
     const bytes = encode(command, request);
@@ -293,7 +293,7 @@ export class TestClient {
     this.#gateway.data(this.connection, bytes.slice());
   }
 
-  /** What was written since the last call. */
+  /** Returns the bytes written since the last call. */
   replyBytes(): Bytes {
     const bytes = concatBytes(this.written);
     this.written = [];

@@ -65,7 +65,7 @@ export class TimedBridge implements Bridge {
       run();
       break;
     }
-    // What waits for what has just run goes on first.
+    // Code that awaits the step just run continues first.
     this.#isRunning = this.#due.size > 0;
     if (this.#isRunning) setTimeout(() => this.#step(), 0);
   }

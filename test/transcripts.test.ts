@@ -4,7 +4,7 @@ import { parseTraceLine, runScript, type Script, type Step, scenarios } from '..
 /** A story of the protocols: what is done, and which lines of its trace tell it. */
 interface Story {
   readonly file: string;
-  /** What it tells, in front of its lines. */
+  /** The description printed before its lines. */
   readonly about: readonly string[];
   readonly scenario: string;
   readonly peers: number;
@@ -21,7 +21,7 @@ const crashOf = (peer: string, atMs: number, lastsMs: number): Step => ({
   lastsMs,
   fault: { kind: 'crash', peer },
 });
-/** What goes on all the time, whatever happens. */
+/** Background traffic that occurs regardless of the scenario. */
 const hum = /overlay\.|cells\.(ping|pong)| {2}link {2}| {2}disk {2}/;
 
 /** The cell of the system's own records has a long name, and those of users in these stories have not. */

@@ -30,7 +30,7 @@ export class UnsyncedFiles implements DiskFiles {
     this.#doesSync = options.doesSync;
   }
 
-  /** What was not synced is gone; or some of it is kept whole, some in part, some not, in no order. */
+  /** Discards all unsynced writes, or keeps some whole, some in part and some not at all, in no order. */
   cutPower(isKept: 'nothing' | 'some'): void {
     this.#powerLosses++;
     for (const content of this.#files.values()) {

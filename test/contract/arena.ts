@@ -35,7 +35,7 @@ export interface Arena {
   peer(name: string, boot: (run: Run) => void): Promise<ArenaPeer>;
   /** Lets time pass. */
   pass(ms: number): Promise<void>;
-  /** What the suite drove into a fault: assertions of the components under test. */
+  /** The faults that the suite provoked: assertions of the components under test. */
   readonly faults: readonly string[];
   close(): Promise<void>;
 }

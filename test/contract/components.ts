@@ -34,7 +34,7 @@ const Counter = component('counter', {
 
 const move = protocol('move', 1, bytes, { mayJoin: true });
 
-/** What the component model promises over either world. */
+/** The contract of the component model in either world. */
 export function componentContract(make: () => Promise<Arena>): void {
   test(
     'a question is answered, or ends in the time of its world and not before',

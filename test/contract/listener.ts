@@ -71,7 +71,7 @@ async function open(arena: Arena) {
   return { counter, peer };
 }
 
-/** What every listener promises. */
+/** The contract of every listener. */
 export function listenerContract(make: () => Promise<Arena>): void {
   test(
     'clients have streams of their own, in order both ways',

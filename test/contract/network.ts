@@ -66,7 +66,7 @@ async function pair(arena: Arena) {
   return { a, b, peerA, peerB, toA: peerA.platform.address, toB: peerB.platform.address };
 }
 
-/** What every network promises, over whatever it runs. */
+/** The contract of every network, whatever it runs over. */
 export function networkContract(make: () => Promise<Arena>): void {
   test(
     'messages of one turn arrive whole, from where their sender listens',

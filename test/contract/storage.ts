@@ -51,7 +51,7 @@ function keysOf(scan: Scan | 'damaged'): string[] {
   return scan.rows.map(({ key }) => key);
 }
 
-/** What every disk promises: the journal. */
+/** The contract of every disk's journal. */
 export function journalContract(make: () => Promise<Arena>): void {
   test(
     'appended records are indicated as durable later, and found again in order after a restart',
@@ -105,7 +105,7 @@ export function journalContract(make: () => Promise<Arena>): void {
   );
 }
 
-/** What every disk promises: the engine. */
+/** The contract of every disk's engine. */
 export function engineContract(make: () => Promise<Arena>): void {
   test(
     'rows come in the order of their bytes, also the empty key and those above 7f, both ways',

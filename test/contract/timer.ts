@@ -17,7 +17,7 @@ function withWorld(
   };
 }
 
-/** What timers, clocks and entropy promise. */
+/** The contract of timers, clocks and entropy. */
 export function timerContract(make: () => Promise<Arena>): void {
   test(
     'timers come in the order of their delays and never early',

@@ -31,7 +31,7 @@ function inFolder(name: string): string {
   return join(processes.folder, name);
 }
 
-/** What is being written for a file of that name, or was when its command was killed. */
+/** Returns the partial files for a file of that name: those being written, or left by a killed command. */
 function partsOf(name: string): string[] {
   return readdirSync(processes.folder).filter((found) => found.startsWith(name) && found.endsWith('.part'));
 }
@@ -87,7 +87,7 @@ test('a backup whose leader dies in the middle says so, and the next one succeed
   child.stderr!.on('data', (chunk) => {
     said += chunk;
   });
-  // Nobody reads what comes: it stands in the middle until somebody does.
+  // The output is not read, so the command blocks halfway until it is.
   await new Promise((resolve) => child.stdout!.once('readable', resolve));
   await leader.kill();
   child.stdout!.resume();

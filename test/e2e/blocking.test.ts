@@ -55,7 +55,7 @@ test('over the death of the leader and a split each element goes to one who wait
     if (i === 20) await leader.kill();
     if (i === 40) await fetch(`http://${processes.peers[one]!.http}/split?key=m`, { method: 'POST' });
     const key = i % 2 === 0 ? 'aim' : 'zone';
-    // What has an unknown outcome may be there or not: it is not counted.
+    // A push with an unknown outcome may or may not have happened, so it is not counted.
     const done = await giver.rpush(key, `${i}`).catch(() => undefined);
     if (done !== undefined) given.push(`${i}`);
     await pause(20);
@@ -65,7 +65,7 @@ test('over the death of the leader and a split each element goes to one who wait
   isOver = true;
   await Promise.all(takers);
   expect(new Set(seen).size).toBe(seen.length);
-  // Whoever was told that an outcome is unknown may have taken one.
+  // Each client that got an unknown outcome may have taken one element.
   expect(missing().length).toBeLessThanOrEqual(unknown.length);
   expect(await giver.llen('aim')).toBe(0);
   expect(await giver.llen('zone')).toBe(0);

@@ -7,7 +7,10 @@ import type { StatusReport } from '../../src/httpApi/index.ts';
 import { Processes, until } from './processes.ts';
 
 const program = join(import.meta.dirname, '../../dist/cli/main.js');
-/** Far from a, b and c: the ports that go with the letter are hardly those of a system that somebody runs here. */
+/**
+ * Far from a, b and c, so that the ports derived from the letter are unlikely to belong to a system running on this
+ * machine.
+ */
 const name = 'w';
 const redisPort = 6423;
 const status = 'http://127.0.0.1:8423/status';

@@ -17,7 +17,7 @@ beforeAll(async () => {
   for (const word of ['needle', 'thread', 'button']) {
     await run('redis-cli', ['-p', portOf(peer.redis), 'SET', word, `${word} ${word} ${word}`]);
   }
-  // What is saved is in the engine.
+  // After a backup, the saved keys are in the engine.
   await run('node', [program, 'backup', join(processes.folder, 'all.backup'), '--http', peer.http]);
   await run('redis-cli', ['-p', portOf(peer.redis), 'SET', 'later', 'thimble']);
   await run('redis-cli', ['-p', portOf(peer.redis), 'SET', 'last', 'ribbon']);
@@ -27,7 +27,7 @@ afterAll(async () => {
   await processes?.stop();
 });
 
-/** What the doctor says, and how it ends. */
+/** Returns the output and the exit code of `doctor`. */
 async function doctor(folder: string, ...words: string[]): Promise<{ code: number; said: string }> {
   try {
     return { code: 0, said: await run('node', [program, 'doctor', folder, ...words]) };

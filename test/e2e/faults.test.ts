@@ -6,7 +6,7 @@ import { Processes, pause, until } from './processes.ts';
 import { Swarm } from './swarm.ts';
 
 const clients = 32;
-/** What a system may take to write again after its leader is gone. */
+/** Maximum time until a system accepts writes again after its leader is gone. */
 const gapMsMax = 2_000;
 
 let processes: Processes;

@@ -72,7 +72,7 @@ export class HostedApps {
   }
 }
 
-/** What an application answers through an ingress, or why it does not. */
+/** Returns an application's response through an ingress, or the reason why there is none. */
 export function ask(ingress: string, app: string, path = '/', method = 'GET', body = 'body'): Promise<string> {
   const [host, port] = ingress.split(':');
   return new Promise((resolve) => {

@@ -56,7 +56,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** What a client gets that knows only one authority. */
+/** Returns the result for a client that trusts only one authority. */
 function curl(host: string, authority: string, ...words: string[]): Promise<string> {
   const port = ports[1];
   const options = ['-s', '--cacert', at(authority), '--resolve', `${host}:${port}:127.0.0.1`, ...words];

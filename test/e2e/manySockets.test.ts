@@ -29,7 +29,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** What a process says next; one that ends says nothing more. */
+/** Waits for the next message of a process. A process that exits sends no more. */
 function heard(child: ChildProcess): Promise<Said> {
   return new Promise((resolve, reject) => {
     const fail = (code: number | null): void => reject(new Error(`a process of peers ended with ${code}`));
@@ -61,7 +61,7 @@ async function places(): Promise<readonly Place[]> {
   return all.flat().sort((a, b) => (a.self.id < b.self.id ? -1 : 1));
 }
 
-/** Who does not stand between the two that it should. */
+/** Returns the peers that are not between their correct neighbours. */
 function misplaced(all: readonly Place[]): readonly Place[] {
   return all.filter(({ predecessor, successor }, i) => {
     const [before, behind] = [all.at(i - 1)!, all[(i + 1) % all.length]!];
@@ -69,7 +69,7 @@ function misplaced(all: readonly Place[]): readonly Place[] {
   });
 }
 
-/** Who still stands in the wrong place when all do not come right in time, of so many peers. */
+/** Starts `count` peers, and returns those that are still misplaced if the ring is not correct in time. */
 async function leftMisplaced(count: number): Promise<readonly Place[]> {
   const end = Date.now() + timeoutMs;
   for (;;) {

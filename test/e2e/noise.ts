@@ -10,7 +10,7 @@ interface Noise {
 
 const connectionsAtOnce = 12;
 const chunkBytesMax = 16 * 1_024;
-/** What the protocols of the ports begin with, so that some of the noise gets further than the first byte. */
+/** The first bytes of each port's protocol, so that some of the noise gets past the first byte. */
 const beginnings = ['\x16\x03\x01', '*3\r\n$3\r\n', 'GET / HTTP/1.1\r\n', 'AUTH ', '$99999999\r\n', '', ''];
 
 /** Sends random bytes to ports of one peer for some time, over a few connections at a time. Returns how many there were. */

@@ -12,7 +12,7 @@ export interface PeerOptions {
   readonly contacts: readonly string[];
   /** Further words of the command line. */
   readonly words: readonly string[];
-  /** What the environment of its process has besides. */
+  /** Additional environment variables of its process. */
   readonly environment?: Readonly<Record<string, string>>;
   /** Where it listens from the first start on; anywhere where it is left out. */
   readonly at?: Addresses;

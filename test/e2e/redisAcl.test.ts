@@ -212,7 +212,7 @@ const scripts: Readonly<Record<string, string>> = {
   trials: trials(),
 };
 
-/** What users with the rules of roles may do, without doing it. */
+/** Dry runs that show which commands are allowed to users with the rules of each role. */
 function trials(): string {
   const commands = [
     ...[

@@ -12,7 +12,7 @@ import { Swarm } from './swarm.ts';
 const dist = join(import.meta.dirname, '../../dist');
 const program = join(dist, 'cli/main.js');
 const clients = 16;
-/** Below the ports that the system gives to whoever asks for any, and those of seats 100 above are free too. */
+/** Below the range of ephemeral ports. The ports of further seats, 100 higher, are free too. */
 const ports = { address: 24_100, redis: 25_100, http: 26_100 } as const;
 
 let processes: Processes;

@@ -46,7 +46,7 @@ function cpuSeconds(pid: number): number {
   return (Number(fields[11]) + Number(fields[12])) / 100;
 }
 
-/** How much of a core the first peer uses while somebody logs in once a second. */
+/** Returns the share of a core that the first peer uses while a client logs in once a second. */
 async function shareWithLogins(seconds: number): Promise<number> {
   const [before, sinceMs] = [cpuSeconds(peers.processOf('a')), performance.now()];
   for (let i = 0; i < seconds; i++) {
@@ -125,7 +125,7 @@ function argumentsOf(pid: string): string {
   }
 }
 
-/** The connection of somebody with these keys to the first peer; undefined if that does not take him for a peer. */
+/** Connects to the first peer with these keys. Returns undefined if the peer does not accept them as a peer's. */
 async function connected(credential: PeerCredential): Promise<Socket | undefined> {
   const tcp = await dial(port);
   return new Promise((resolve) => {

@@ -8,7 +8,7 @@ import { SecuredPeers } from './securedPeers.ts';
 const library = readdirSync('/usr/lib')
   .map((folder) => join('/usr/lib', folder, 'faketime/libfaketime.so.1'))
   .find(existsSync);
-/** What the clock of each peer says, as the library takes it. */
+/** The clock setting of each peer, in the library's format. */
 const clocks = new Map<string, string>();
 const peers = new SecuredPeers((name, words) => {
   const clock = [`LD_PRELOAD=${library}`, `FAKETIME=${clocks.get(name) ?? '+0'}`, 'FAKETIME_DONT_FAKE_MONOTONIC=1'];

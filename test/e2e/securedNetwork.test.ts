@@ -82,6 +82,6 @@ test('who listens on the network reads no key, value, password or invitation', a
   expect(heard.length).toBeGreaterThan(50_000);
   for (const secret of ['planted-key', 'planted-value', password, line.slice(5, 60)])
     expect(heard.includes(secret), secret).toBe(false);
-  // What is said in the clear is heard: the recorder works.
+  // Cleartext is captured, which shows that the recorder works.
   expect(heard.includes('peer.selfman')).toBe(true);
 });

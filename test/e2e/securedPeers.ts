@@ -71,7 +71,7 @@ export class SecuredPeers {
     await new Promise((resolve) => child.once('exit', resolve));
   }
 
-  /** What a command prints on the machine of a peer. Commands find the peers in the folder. */
+  /** Returns the output of a command run on a peer's machine. Commands find the peers in the folder. */
   async selfman(name: string, ...words: string[]): Promise<string> {
     const [command, all] = this.#command(name, [program, ...words]);
     return run(command, all, undefined, this.#folderOf(name));

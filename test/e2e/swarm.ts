@@ -5,7 +5,7 @@ import { pause } from './processes.ts';
 /** Keys in use at one time, and after how many operations others take their place: each history stays short. */
 const keysAtOnce = 16;
 const operationsPerGeneration = 1_500;
-/** What a client does between two operations, so that two cores carry clients, peers and the record. */
+/** A client's pause between two operations, so that two cores can run the clients, the peers and the history. */
 const thinkMs = 2;
 const timeoutMs = 7_000;
 

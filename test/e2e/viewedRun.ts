@@ -11,7 +11,7 @@ const quiet = ['--disable-quic', '--no-first-run', '--disable-background-network
 /** `selfman simulate --view` in a real browser. */
 export class ViewedRun {
   readonly page: Page;
-  /** What the browser complained of. */
+  /** The errors that the browser reported. */
   readonly complaints: string[] = [];
   readonly #folder: string;
   readonly #server: ChildProcess;
@@ -42,7 +42,7 @@ export class ViewedRun {
     try {
       await page.goto(address);
     } catch (thrown) {
-      // Whoever comes next wants this port.
+      // The next test needs this port.
       await viewed.close();
       throw thrown;
     }

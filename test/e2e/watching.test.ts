@@ -50,7 +50,7 @@ function watch(...words: string[]): { readonly lines: Line[]; end(): void } {
 const texts = (lines: readonly Line[]) =>
   lines.map(({ kind, key, value }) => [kind, key, value].filter(Boolean).join(' '));
 
-/** Writes until somebody is told of it: from then on it watches. */
+/** Writes until a change is received, which shows that the watch is active. */
 async function untilTold(lines: readonly Line[], key: string): Promise<number> {
   await until('the watch has begun', async () => {
     await redis(alive(), 'SET', key, 'is it there');

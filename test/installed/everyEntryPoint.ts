@@ -1,4 +1,5 @@
-// Compiled, and not run, in a folder that has nothing but the installed package: each door has its types, and they are strict.
+// Compiled, but not run, in a folder that has only the installed package: each entry point has its types, and they are
+// strict.
 import {
   type CellRemains,
   type CommitWay,
@@ -74,7 +75,7 @@ const trial = {
 export const violations: readonly string[] = guarded(() => simulate(trial, 1)).result.violations;
 /** The types that signatures mention have names. */
 export type Named = [CellRemains, CommitWay, Key, Places<unknown, string>, Problem, Range];
-/** What a program may keep in variables and parameters of its own. */
+/** Types that a program may use for its own variables and parameters. */
 export const survives = ({ cells }: StatusReport): number => Math.min(...cells.map((cell) => cell.survivesFailuresNow));
 export function optionsOf(contact: string | undefined): PeerOptions {
   const options: PeerOptions = { name: 'a', data: './data' };

@@ -31,7 +31,7 @@ function crash(cluster, numbers) {
   for (const number of numbers) cluster.residents[number].host.crash();
 }
 
-/** All who run count these, and nobody else, as dead, after this number of agreements. */
+/** Checks that all running peers count exactly these peers as dead, after this number of agreements. */
 function mustHaveCut(cluster, numbers, agreements) {
   const names = numbers.map((number) => `p${number}`).sort();
   for (const resident of cluster.alive) {

@@ -2,7 +2,7 @@ import type { Mutation } from './workshop.ts';
 
 /** A way in which membership could be wrong, and the story of `membershipHunt.mjs` that notices it. */
 export interface MembershipMutant extends Mutation {
-  /** What goes wrong with it. */
+  /** The defect that it introduces. */
   readonly about: string;
   readonly story: string;
 }

@@ -1,7 +1,7 @@
 /** A way in which the protocol could be wrong, and the seeds of the simulator that notice it. */
 export interface Mutant {
   readonly name: string;
-  /** What goes wrong with it. */
+  /** The defect that it introduces. */
   readonly about: string;
   /** Where in `src/`. */
   readonly file: string;

@@ -2,7 +2,7 @@ import type { Mutation } from './workshop.ts';
 
 /** A way in which the state of a cell could be wrong, and the tests that notice it without a seed of the simulator. */
 export interface StoryMutant extends Mutation {
-  /** What goes wrong with it. */
+  /** The defect that it introduces. */
   readonly about: string;
   /** The file in `src/` that holds the tests. */
   readonly story: string;

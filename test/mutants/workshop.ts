@@ -15,13 +15,13 @@ const compiler = join(root, 'node_modules/typescript/bin/tsc');
 const emit = ['--composite', 'false', '--incremental', 'false', '--declaration', 'false', '--sourceMap', 'false'];
 const huntMsMax = 600_000;
 
-/** What a hunt came to: the seeds that it ran, and what the last of them violated, if it did. */
+/** The result of a search: the seeds that it ran, and the violations of the last one, if any. */
 export interface Hunt {
   readonly seeds: number;
   readonly violation?: string;
 }
 
-/** What shrinking the first seed that failed came to. */
+/** The result of shrinking the first seed that failed. */
 export interface Shrinking {
   readonly violation: string;
   readonly steps: number;
@@ -36,14 +36,14 @@ export interface Replay {
   readonly traceHash: string;
 }
 
-/** A temporary folder with a build of the pure rooms as they are, and one for every mutant. */
+/** A temporary folder with one build of the unchanged pure packages, and one for every mutant. */
 export class Workshop {
   readonly #folder = mkdtempSync(join(tmpdir(), 'selfman-mutants-'));
   readonly #unmutated = new Map<string, Promise<Hunt>>();
 
   /** Builds what is not mutated, which every mutant shares but for one file. */
   async open(): Promise<void> {
-    // What has no `package.json` above it is taken for a module by its syntax only in later versions of Node.
+    // Without a `package.json` above a file, only later versions of Node detect a module by its syntax.
     writeFileSync(join(this.#folder, 'package.json'), '{ "type": "module" }\n');
     const project = join(root, 'tsconfig.pure.json');
     await this.#compile('-p', project, '--noCheck', ...emit, '--outDir', this.#dist('unmutated'));
@@ -72,7 +72,10 @@ export class Workshop {
     return (await this.#run('hunt.mjs', [this.#dist(build), scenario, String(firstSeed), String(seeds)])) as Hunt;
   }
 
-  /** What the right protocol violates with one of these seeds: nothing, it is hoped. Mutants share seeds, which are run once. */
+  /**
+   * Returns the violations of the unmutated protocol with these seeds; none are expected. Seeds that mutants share are
+   * run once.
+   */
   async huntUnmutated(scenario: string, firstSeed: number, seeds: number): Promise<string | undefined> {
     const all = Array.from({ length: seeds }, (_, i) => firstSeed + i);
     for (const seed of all) {

@@ -78,7 +78,7 @@ async function replaceMember(): Promise<void> {
   await pause(1_000);
 }
 
-/** Splits a cell, and makes one of the two again. Who dies of it answers nobody. */
+/** Splits a cell, and merges the two parts again. A peer that crashes in the process sends no answer. */
 async function mergeAgain(): Promise<void> {
   await ask('POST', `/split?key=s${++operations}`);
   await Promise.race([ask('POST', `/merge?key=s${operations}`), pause(3_000)]);
@@ -91,7 +91,7 @@ async function handOver(): Promise<void> {
   if (heir !== undefined) await Promise.race([ask('POST', `/lead?key=a&peer=${heir}`), pause(3_000)]);
 }
 
-/** What leads to each kind of step. */
+/** The trigger for each kind of step. */
 const triggers: Readonly<Record<string, () => Promise<unknown>>> = {
   split: () => ask('POST', `/split?key=s${++operations}`),
   merge: mergeAgain,
@@ -107,7 +107,7 @@ function backupFile(): string {
   return join(processes.folder, `${++operations}.backup`);
 }
 
-/** Does what leads to the step until somebody has died there; all who get there die. How many did. */
+/** Triggers the step until a peer has crashed there; every peer that reaches it crashes. Returns how many did. */
 async function dieAt(failpoint: Failpoint): Promise<number> {
   writeFileSync(marks, failpoint);
   const trigger = triggers[failpoint.split('/')[0]!]!;
@@ -157,7 +157,7 @@ describe('every peer that reaches a step dies there', () => {
       for (const peer of processes.peers) expect(await swarm.readAll(peer.redis)).toBeGreaterThan(0);
       expect(checkLinearizable(swarm.history)).toEqual([]);
       for (let n = 1; n <= operations; n++) {
-        // What was written to two cells at once is in both or in neither.
+        // A write to two cells at once is in both or in neither.
         const both = await redis('MGET', `a${n}`, `z${n}`);
         expect(['both\nboth\n', '\n\n']).toContain(both);
       }
