@@ -147,7 +147,7 @@ async function lostMajorities(urls: readonly string[]): Promise<readonly string[
   return response?.ok ? majorityAdvice((await response.json()) as StatusReport) : [];
 }
 
-/** Sends a GET like `answerTo` and parses the JSON response. */
+/** Sends a GET like `fetchText` and parses the JSON response. */
 export async function fetchJson<T>(path: string, flags: PeerFlags): Promise<T> {
   return (await fetchText(path, flags)).json() as Promise<T>;
 }

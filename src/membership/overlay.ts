@@ -380,7 +380,7 @@ class OwnMembership {
     const isJoining = this.#belonging === undefined && isAwaited;
     if (isJoining) this.#join(systemId, false, this.#founding?.membersOf(systemId));
     if (this.#belonging?.systemId === systemId) this.#learn(news);
-    // It is a member once it knows after any restart whom to call.
+    // It is a member once its contacts are stored, so that it knows them after any restart.
     if (isJoining) this.#foundingTicket = this.#persistedPeers.savePeers(this.#table.all());
   }
 

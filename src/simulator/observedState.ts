@@ -21,7 +21,7 @@ export class AppliedLog {
   readonly cells = new WeakMap<CellState, string>();
   readonly #onApplied: ((entry: AppliedEntry) => void) | undefined;
 
-  /** `onDeed` is called once for each entry, when the first replica applies it. */
+  /** `onApplied` is called once for each entry, when the first replica applies it. */
   constructor(onApplied?: (entry: AppliedEntry) => void) {
     this.#onApplied = onApplied;
   }

@@ -31,8 +31,8 @@ export class Election {
   #hasQuorum = false;
   #lastRoundMs: number;
   /**
-   * Total time in which this member was stalled. It could not hear anybody then, so that time does not count as silence
-   * of others.
+   * Total time in which this member was stalled. It could not receive messages then, so that time does not count as
+   * silence of others.
    */
   #stoodStillMs = 0;
   /** Silence proves nothing before this time, because this member has only just begun to listen. */

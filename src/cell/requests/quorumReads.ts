@@ -76,7 +76,7 @@ export class QuorumReads {
     return true;
   }
 
-  /** Answers reads without a round. The caller holds a lease, and checks it again before `send`. */
+  /** Answers reads without a round. The caller holds a lease, which `isStillValid` checks again before answering. */
   readNow(
     reads: readonly { readonly id: number; readonly command: Bytes }[],
     from: ReadOrigin,

@@ -8,7 +8,7 @@ import type { PeerReport, StatusReport } from '../index.ts';
  * becomes empty, because the same address on this machine may belong to an unrelated system. The peer that sent the
  * report keeps its loopback addresses if it was reached over the loopback, for example through a tunnel.
  *
- * `asked`: the address at which that peer was reached; undefined on its own machine.
+ * `reachedAt`: the address at which that peer was reached; undefined on its own machine.
  */
 export async function reachablePeers(
   reachedAt: string | undefined,
