@@ -1,9 +1,9 @@
 import { bytesOfText } from '../base/index.ts';
 import type { CellDirectory, CellReport, GovernedSettings } from '../cell/index.ts';
-import { CellStatus, isReservedCell } from '../cell/index.ts';
+import { CellStatus, isReservedCell, ledRecordCell } from '../cell/index.ts';
 import { type Context, component } from '../component/index.ts';
 import { type Fact, Membership, nameOfPeer, type PeerId, PeersWithoutData, type View } from '../membership/index.ts';
-import { ledRecordCell, putOf, RecordClient, systemRecords } from '../records/index.ts';
+import { putOf, RecordClient, systemRecords } from '../records/index.ts';
 import { type Reply, StorePort } from '../router/index.ts';
 import type { Address, Incoming, Meter, World } from '../world/index.ts';
 import { type Action, cellOf } from './action.ts';

@@ -1,8 +1,8 @@
 import { DecisionLog, Governor, type LoopReport, type Rules } from '../autopilot/index.ts';
-import { type CellReport, CellStatus } from '../cell/index.ts';
+import { type CellReport, CellStatus, ledRecordCell } from '../cell/index.ts';
 import { type Context, component, type Ref } from '../component/index.ts';
 import { Membership, nameOfPeer, type PeerId, type View } from '../membership/index.ts';
-import { ledRecordCell, RecordClient, type WriteOutcome } from '../records/index.ts';
+import { RecordClient, type WriteOutcome } from '../records/index.ts';
 import { type Reply, StorePort } from '../router/index.ts';
 import type { World } from '../world/index.ts';
 import { baseOf, releaseOf } from './app.ts';

@@ -1,6 +1,6 @@
 /** The system's own records: their registry, a client that reads and writes them, and the term that fences a manager. */
 export { writeAttemptsMax } from './limits.ts';
-export { type Fence, ledRecordCell, ManagerTerm } from './managerTerm.ts';
+export { type Fence, ManagerTerm } from './managerTerm.ts';
 export { putOf, RecordClient, type Versioned, type WriteOutcome } from './recordClient.ts';
 export { keyOfRecord, nameOfRecord, type RecordCodec, RecordFamily, RecordRef } from './recordRef.ts';
 export { isSavedRecord, type ManagerRecord, type RecordValues, systemRecords } from './systemRecords.ts';

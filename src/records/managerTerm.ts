@@ -1,4 +1,3 @@
-import { type CellReport, isReservedCell } from '../cell/index.ts';
 import { type Check, putOf, type RecordClient } from './recordClient.ts';
 import type { RecordRef } from './recordRef.ts';
 import type { ManagerRecord } from './systemRecords.ts';
@@ -9,14 +8,10 @@ export interface Fence extends Check {
   readonly term: number;
 }
 
-/** Returns the cell of the records if this peer leads it. Only that peer acquires terms. */
-export function ledRecordCell(replicas: readonly CellReport[]): CellReport | undefined {
-  return replicas.find((replica) => isReservedCell(replica) && replica.role === 'leader');
-}
-
 /**
- * Leader election for work that one peer does for the whole system. A new manager raises the term in a record, and each
- * of its writes checks that record. So a write of a former manager fails, however late it arrives (AUTO-2, HOST-1).
+ * The term of the peer that does some work for the whole system: the leader of the reserved cell. A new manager raises
+ * the term in a record, and each of its writes checks that record. So a write of a former manager fails, however late
+ * it arrives (AUTO-2, HOST-1).
  */
 export class ManagerTerm {
   readonly #records: RecordClient;

@@ -304,8 +304,8 @@ class Run {
     const audit = (): void => this.#bank.audit((isDone) => (isDone ? done() : this.#subject.after(500, audit)));
     const cross = (): void =>
       this.#multiCellTransactions?.readAll((isDone) => (isDone ? done() : this.#subject.after(500, cross)));
-    const look = (): void =>
-      this.#eventualWriters?.readAll((isDone) => (isDone ? done() : this.#subject.after(500, look)));
+    const poll = (): void =>
+      this.#eventualWriters?.readAll((isDone) => (isDone ? done() : this.#subject.after(500, poll)));
     const readAll = (): void => {
       const before = this.#workload.done;
       this.#workload.readAll(() =>
@@ -315,7 +315,7 @@ class Run {
     this.#subject.after(settleMs, () => {
       if (hasBank) audit();
       cross();
-      look();
+      poll();
       readAll();
     });
     const unresolved = (): number => this.#workload.unresolved + (this.#multiCellTransactions?.unresolved ?? 0);

@@ -26,7 +26,7 @@ export const systemMutants: readonly Mutant[] = [
     name: 'a run goes on after its peer',
     about: 'A peer that starts again begins a run that it had begun before (HOST-2).',
     file: 'hosting/jobs/ownRuns.ts',
-    find: 'if (run.life === life && !this.#begun.has(name))',
+    find: 'if (run.life === bootId && !this.#begun.has(name))',
     replace: 'if (!this.#begun.has(name))',
     scenario: 'apps',
     firstSeed: 1,

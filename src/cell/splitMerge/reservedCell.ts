@@ -1,4 +1,4 @@
-import { reservedFrom } from '../../base/index.ts';
+import { type Key, reservedFrom } from '../../base/index.ts';
 import type { CellConfig } from '../cellConfig.ts';
 
 /** From this feature level on the reserved keys have a cell of their own. */
@@ -7,6 +7,13 @@ export const levelWithReservedCell = 2;
 /** Whether a cell holds the system's own records. It is neither split nor merged. */
 export function isReservedCell({ from }: Pick<CellConfig, 'from'>): boolean {
   return from >= reservedFrom;
+}
+
+/** Returns the reserved cell among the replicas of a peer, if that peer leads it. */
+export function ledRecordCell<Replica extends { readonly from: Key; readonly role: string }>(
+  replicas: readonly Replica[],
+): Replica | undefined {
+  return replicas.find((replica) => isReservedCell(replica) && replica.role === 'leader');
 }
 
 /** Whether a cell still holds the reserved keys beside keys of users: then it must be split. */

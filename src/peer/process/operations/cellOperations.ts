@@ -1,14 +1,14 @@
 import type { Key, Result } from '../../../base/index.ts';
 import { degreesAllowed } from '../../../cell/index.ts';
 import type { AdminRequest } from '../../../command/index.ts';
-import { adminReplyOf } from './adminReply.ts';
 import { usableKeys } from '../http/httpAccess.ts';
 import { keyOfText, textOfKey } from '../http/keyText.ts';
 import { arrangeMsMax, mergeMsMax, splitMsMax } from '../limits.ts';
-import { replicationFactorsIn, setDegree } from './replicationFactors.ts';
 import type { Root } from '../root.ts';
+import { adminReplyOf } from './adminReply.ts';
 import { jsonOr, type Operation, operation, reply } from './operation.ts';
 import { keyParameter, optional, required, textOrEmpty } from './parameters.ts';
+import { replicationFactorsIn, setDegree } from './replicationFactors.ts';
 
 export const cellOperations: readonly Operation[] = [
   operation({

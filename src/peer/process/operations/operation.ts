@@ -4,12 +4,12 @@ import type { Store } from '../../../client/index.ts';
 import type { System } from '../../../component/index.ts';
 import type { Permission } from '../../../gateway/index.ts';
 import type { HostedApps } from '../hosting/hostedApps.ts';
-import type { CachedReport } from '../status/cachedReport.ts';
 import type { LeaveOutcome } from '../leaveOutcome.ts';
 import type { LoopAdmin } from '../loops/loopAdmin.ts';
 import type { SystemPolicy } from '../records/systemPolicy.ts';
 import type { Root } from '../root.ts';
 import type { PeerSecurity } from '../security/peerSecurity.ts';
+import type { CachedReport } from '../status/cachedReport.ts';
 import type { Parameter } from './parameters.ts';
 
 /** The parts of a running peer that operations use. */

@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { usableKeys } from '../http/httpAccess.ts';
-import { withUsableKeys } from '../status/visibleStatus.ts';
-import { metricsOf } from '../status/metrics.ts';
 import { contentTypes, pageFiles } from '../http/pageFiles.ts';
-import { withoutHidden } from '../status/peerReports.ts';
-import { reasonNotReady } from '../status/readiness.ts';
 import type { LeaveOutcome } from '../leaveOutcome.ts';
 import { findNodes, setAttributes } from '../status/componentGraph.ts';
+import { metricsOf } from '../status/metrics.ts';
+import { withoutHidden } from '../status/peerReports.ts';
+import { reasonNotReady } from '../status/readiness.ts';
+import { withUsableKeys } from '../status/visibleStatus.ts';
 import { type Operation, operation, reply } from './operation.ts';
 import { flag, optional, required } from './parameters.ts';
 

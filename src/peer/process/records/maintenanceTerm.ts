@@ -1,4 +1,5 @@
-import { type Fence, ledRecordCell, ManagerTerm, RecordClient, systemRecords } from '../../../records/index.ts';
+import { ledRecordCell } from '../../../cell/index.ts';
+import { type Fence, ManagerTerm, RecordClient, systemRecords } from '../../../records/index.ts';
 import type { Root } from '../root.ts';
 import type { RecordStore } from './recordStore.ts';
 

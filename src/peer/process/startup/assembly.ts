@@ -8,20 +8,20 @@ import { type FileBudget, formatAddress, parseAddress } from '../../../world/rea
 import { AppRuntime } from '../hosting/appRuntime.ts';
 import { type HttpServer, serveHttp } from '../http/httpServer.ts';
 import { ownNames } from '../http/ownNames.ts';
-import { joinWarning, missingPeers } from './startupWait.ts';
 import { expectationMs } from '../limits.ts';
 import { makeLog } from '../log.ts';
-import { type Machine, openMachine } from './machine.ts';
 import type { PeerServices } from '../operations/operation.ts';
 import { settingsIn } from '../optionSettings.ts';
 import type { CheckedOptions } from '../options.ts';
 import type { Peer } from '../peer.ts';
-import { redisPortAmong } from './redisPort.ts';
 import { machineRoot, type Root } from '../root.ts';
-import { securedPeerAmong } from './securedContact.ts';
 import type { PeerSecurity } from '../security/peerSecurity.ts';
-import { type EndReason, StartError, StartupStatus, sentence } from './startupStatus.ts';
 import { PeerThreads } from '../threads/peerThreads.ts';
+import { type Machine, openMachine } from './machine.ts';
+import { redisPortAmong } from './redisPort.ts';
+import { securedPeerAmong } from './securedContact.ts';
+import { type EndReason, StartError, StartupStatus, sentence } from './startupStatus.ts';
+import { joinWarning, missingPeers } from './startupWait.ts';
 
 interface Foundation extends Machine {
   readonly options: CheckedOptions;
