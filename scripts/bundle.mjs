@@ -23,7 +23,7 @@ const sharesExit = {
 const findsPage = {
   name: 'finds page',
   transform: (code, id) => {
-    if (id.endsWith('/httpRoutes.js')) return code.replace("'../../../web/dashboard/'", "'../web/dashboard/'");
+    if (id.endsWith('/peerOperations.js')) return code.replace("'../../../web/dashboard/'", "'../web/dashboard/'");
     if (id.endsWith('/runnerProcess.js')) return code.replace("'../../../runner/main.js'", "'../runner/main.js'");
     if (id.endsWith('/buildCommand.js')) return code.replace("'../../../dist/runner/build'", "'../runner/build'");
     return null;
