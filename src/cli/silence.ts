@@ -8,9 +8,9 @@ const causes = new Map<string, 'login' | 'protocol' | 'system' | 'timeout' | 'ab
 /** Remembers why a request got no usable response, for the message if no other peer gives one. */
 export function noteFailure(url: string, error: unknown): void {
   const { name, cause, code } = Object(error) as Partial<NodeJS.ErrnoException>;
-  const isOtherProtocol = /^(UND_ERR_SOCKET|HPE_)/.test(
-    (cause as NodeJS.ErrnoException | undefined)?.code ?? code ?? '',
-  );
+  const inner = Object(cause) as Partial<NodeJS.ErrnoException>;
+  // On Node 26 an error of the HTTP parser has no code.
+  const isOtherProtocol = inner.name === 'HTTPParserError' || /^(UND_ERR_SOCKET|HPE_)/.test(inner.code ?? code ?? '');
   const isLate = name === 'TimeoutError' || name === 'AbortError';
   causes.set(
     url,
