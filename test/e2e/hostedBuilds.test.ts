@@ -59,7 +59,7 @@ describe.each(['jail', 'user'] as const)('with isolation %s', (isolation) => {
     expect(String(output)).toBe('original\npatched\n');
   });
 
-  test.runIf(isolation === 'jail')('a project of Yarn 1 with conflicting peer dependencies is installed', async () => {
+  test('a project of Yarn 1 with conflicting peer dependencies is installed', async () => {
     const folder = rig.write({
       'core.tgz': tarball({ name: 'core' }, {}),
       'plugin.tgz': tarball({ name: 'plugin', peerDependencies: { core: '^2.0.0' } }, {}),
