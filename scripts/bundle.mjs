@@ -1,5 +1,5 @@
 // Makes a few files of the hundreds that a peer consists of, because they load in half the time (docs/decisions/0068).
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { rolldown } from 'rolldown';
 
@@ -51,3 +51,25 @@ const bundle = await rolldown({
 const { output } = await bundle.write({ dir: target, format: 'esm', chunkFileNames: '[name].js' });
 await bundle.close();
 writeFileSync(join(target, 'LICENCES'), licences(output.flatMap(({ moduleIds }) => moduleIds ?? [])).join('\n---\n\n'));
+
+/** A content security policy may forbid `new Function`. */
+const compilesNothing = {
+  name: 'compiles nothing',
+  load: (id) => (id.endsWith('/base/canCompile.js') ? 'export const canCompile = false;' : null),
+};
+
+// The files that peers serve under /.tv/, and the entry point selfman/player.
+const player = join(root, 'dist/web/player');
+const hls = join(root, 'node_modules/hls.js/dist/hls.light.min.js');
+const modules = [hls];
+for (const [entry, name, format] of [
+  ['embed.js', 'player.js', 'iife'],
+  ['index.js', 'swarm.js', 'esm'],
+]) {
+  const script = await rolldown({ input: join(player, entry), cwd: root, plugins: [compilesNothing] });
+  const written = await script.write({ file: join(player, 'bundle', name), format, minify: true });
+  await script.close();
+  modules.push(...written.output[0].moduleIds);
+}
+copyFileSync(hls, join(player, 'bundle/hls.js'));
+writeFileSync(join(player, 'bundle/LICENCES'), licences(modules).join('\n---\n\n'));

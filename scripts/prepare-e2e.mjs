@@ -11,6 +11,8 @@ const needed = [
   { program: 'jq', debian: 'jq' },
   { program: 'curl', debian: 'curl' },
   { program: 'chromium', debian: 'chromium' },
+  { program: 'ffmpeg', debian: 'ffmpeg' },
+  { program: 'nft', debian: 'nftables' },
   { program: 'git', debian: 'git' },
   { program: 'ip', debian: 'iproute2' },
   { program: 'faketime', debian: 'faketime' },

@@ -136,7 +136,7 @@ async function build() {
   forget('built');
   removeStale();
   await run('Building', process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-b']);
-  for (const page of ['web', 'web/dashboard', 'web/simulator']) copyPage(page);
+  for (const page of ['web', 'web/dashboard', 'web/simulator', 'web/player']) copyPage(page);
   await run('Bundling', process.execPath, [join(root, 'scripts/bundle.mjs')]);
   // The command was this file once, and npx remembers its links.
   chmodSync(join(root, 'dist/cli/main.js'), 0o755);

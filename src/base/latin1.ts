@@ -1,4 +1,5 @@
 import type { Bytes } from './bytes.ts';
+import { canCompile } from './canCompile.ts';
 
 /**
  * Up to this length, strings are built from whole strides. This is faster than a view, which would have to be created.
@@ -18,6 +19,7 @@ type Maker = (bytes: Bytes, at: number) => string;
 const makers = Array.from({ length: stride + 1 }, (_, length) => makerOf(length));
 
 function makerOf(length: number): Maker {
+  if (!canCompile) return (bytes, at) => bySlices(bytes, at, at + length);
   const characters = Array.from({ length }, (_, i) => `b[at + ${i}]`);
   return new Function('b', 'at', `return String.fromCharCode(${characters.join(', ')});`) as Maker;
 }

@@ -3,7 +3,7 @@ export const layers: readonly (readonly string[])[] = [
   ['base'],
   ['component'],
   ['world', 'component/testing', 'component/async', 'component/worker'],
-  ['overlay/ring', 'security'],
+  ['overlay/ring', 'security', 'video/stream'],
   [
     'overlay/gossip',
     'overlay/multicast',
@@ -13,8 +13,8 @@ export const layers: readonly (readonly string[])[] = [
     'world/real',
     'world/simulated',
   ],
-  ['command', 'overlay/spatialIndex'],
-  ['state'],
+  ['command', 'overlay/spatialIndex', 'video/swarm'],
+  ['state', 'video/coordinator', 'video/playback', 'video/client'],
   ['cell'],
   ['router'],
   ['records'],
@@ -23,13 +23,13 @@ export const layers: readonly (readonly string[])[] = [
   ['peer', 'client', 'hosting/document', 'runner'],
   ['layers', 'backup/writer'],
   ['simulator'],
-  ['peer/process', 'web/dashboard', 'web/simulator', 'simulator/guard'],
+  ['peer/process', 'web/dashboard', 'web/simulator', 'web/player', 'simulator/guard'],
   ['simulator/explorer'],
   ['cli'],
 ];
 
-/** The allowed environment of a package: the language alone (the default), promises too, Node, or a browser. */
-export type Environment = 'pure' | 'promises' | 'node' | 'browser';
+/** The allowed environment of a package: the language alone (the default), promises too, the Web APIs that both Node and browsers have, Node, or a browser. */
+export type Environment = 'pure' | 'promises' | 'web' | 'node' | 'browser';
 
 export const environments: Readonly<Record<string, Environment>> = {
   client: 'promises',
@@ -48,6 +48,8 @@ export const environments: Readonly<Record<string, Environment>> = {
   'simulator/explorer': 'node',
   cli: 'node',
   runner: 'node',
+  'video/client': 'web',
+  'web/player': 'browser',
   'web/dashboard': 'browser',
   'web/simulator': 'browser',
 };
@@ -56,9 +58,13 @@ export const environments: Readonly<Record<string, Environment>> = {
 export const importableEnvironments: Readonly<Record<Environment, readonly Environment[]>> = {
   pure: ['pure'],
   promises: ['pure', 'promises'],
-  node: ['pure', 'promises', 'node'],
-  browser: ['pure', 'promises', 'browser'],
+  web: ['pure', 'promises', 'web'],
+  node: ['pure', 'promises', 'web', 'node'],
+  browser: ['pure', 'promises', 'web', 'browser'],
 };
+
+/** Packages outside Node that may import libraries, because browsers get them as a bundle. */
+export const bundled: readonly string[] = ['video/client', 'web/player'];
 
 /** The two implementations of `world`, and the only packages that may import each. */
 export const onlyFrom: Readonly<Record<string, readonly string[]>> = {

@@ -1,6 +1,7 @@
 import { dirname, join } from 'node:path';
 import { parseSync } from 'oxc-parser';
 import {
+  bundled,
   environments,
   fileLinesMax,
   functionLinesMax,
@@ -84,7 +85,7 @@ function checkImport(path: string, pkg: string | undefined, isTest: boolean, tre
   if (source === undefined || pkg === undefined) return;
   const environment = environments[pkg] ?? 'pure';
   if (!source.startsWith('.')) {
-    if (!isTest && environment !== 'node')
+    if (!isTest && environment !== 'node' && !bundled.includes(pkg))
       report('external import', `${source}: only packages whose allowed environment is node may import it`);
     return;
   }

@@ -1,7 +1,7 @@
 import type { Bytes } from '../../base/index.ts';
 import { type Context, component, event, port, type Ref } from '../../component/index.ts';
-import { type Address, Links, type World } from '../../world/index.ts';
-import { Ring, type Surroundings } from '../ring/index.ts';
+import { type Address, Links } from '../../world/index.ts';
+import { Ring, type RingWorld, type Surroundings } from '../ring/index.ts';
 import { type Answer, AnswerCollector } from './answerCollector.ts';
 import { type DelegatedRange, type Delegation, delegationsOf, heldBy } from './delegation.ts';
 import { common, type KeySet, noKeys, without } from './keySet.ts';
@@ -50,7 +50,7 @@ export const Multicast = port('groups', {
 });
 
 export interface MulticastPeerInit {
-  readonly world: World;
+  readonly world: RingWorld;
   /** The address on which this peer listens. */
   readonly address: Address;
 }

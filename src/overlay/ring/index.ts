@@ -6,7 +6,7 @@ export { type Contact, contact, isBetween, isWithin } from './contact.ts';
 export { lastHopsMax, successorsMax } from './limits.ts';
 export { type RingMessage, ringProtocol } from './messages.ts';
 export type { Phase } from './phase.ts';
-export { Ring, type RingInit, RingPeer, type Surroundings } from './ring.ts';
+export { Ring, type RingInit, RingPeer, type RingWorld, type Surroundings } from './ring.ts';
 export type { Place, RingView } from './ringView.ts';
 export type { Arity } from './routing/fingerTable.ts';
 export type { Found } from './routing/lookups.ts';

@@ -9,7 +9,7 @@ import {
   valueType,
   wholeNumber,
 } from '../../component/index.ts';
-import { type Address, Links, type World } from '../../world/index.ts';
+import { type Address, type Clock, type Entropy, Links, type Timer } from '../../world/index.ts';
 import type { Contact } from './contact.ts';
 import { IndirectReachability } from './indirectReachability.ts';
 import {
@@ -87,8 +87,15 @@ export interface RingPeriods {
   readonly pointersMs: number;
 }
 
+/** The parts of a world that the ring and the protocols on top of it use. */
+export interface RingWorld {
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly timer: Timer;
+  readonly entropy: Pick<Entropy, 'fraction'>;
+}
+
 export interface RingInit {
-  readonly world: World;
+  readonly world: RingWorld;
   readonly self: Contact;
   /** A peer of the ring; undefined for the first peer, which is a ring by itself. */
   readonly contact: Address | undefined;

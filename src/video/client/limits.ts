@@ -1,0 +1,9 @@
+/** Timeouts of an HTTP request: until the response begins, and until it is complete. */
+export const responseMs = 2_500;
+export const bodyMs = 20_000;
+/** Timeout for opening a WebSocket. */
+export const socketOpenMs = 5_000;
+/** An offer or answer is sent with the candidates found within this time. A blocked STUN request takes much longer. */
+export const gatherMs = 1_000;
+/** Time that the two STUN servers have to show the class of a NAT. */
+export const natProbeMs = 3_000;

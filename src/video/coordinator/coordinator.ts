@@ -1,0 +1,192 @@
+import type { Random } from '../../base/index.ts';
+import { renditionsMax, type StreamInfo, stripeCount } from '../stream/index.ts';
+import {
+  type Audience,
+  type CoordinatorRequest,
+  copiesMax,
+  type Outcome,
+  type Report,
+  runsInclude,
+} from '../swarm/index.ts';
+import { Forest } from './forest.ts';
+import { failuresMax, halfLifeRounds, meetEveryRounds, namedMax, sourceSearchMax, warmUpRounds } from './limits.ts';
+import { Member, Row } from './member.ts';
+import type { HubEvent, HubOrder } from './messages.ts';
+import { Reachability } from './reachability.ts';
+
+/** The viewers of a stream, as their reports show them. The pieces are those of the last five seconds. */
+export interface AudienceSummary extends Audience {
+  readonly sites: number;
+}
+
+/** The events of one hub. */
+export interface HubListener {
+  onEvent(event: HubEvent): void;
+  onClose(): void;
+}
+
+/**
+ * Introduces the viewers of one stream to each other: the rings of a site, parents in other sites, and sources of a
+ * file. It stores nothing; its successor rebuilds the state from the hubs.
+ */
+export class Coordinator {
+  readonly #info: Pick<StreamInfo, 'isLive' | 'share'>;
+  readonly #random: Random;
+  readonly #reachability = new Reachability();
+  readonly #forests: readonly Forest[];
+  readonly #members = new Map<string, Member>();
+  readonly #sites = new Map<string, Set<Member>>();
+  #rounds = 0;
+
+  constructor(info: Pick<StreamInfo, 'isLive' | 'share'>, random: Random) {
+    this.#info = info;
+    this.#random = random;
+    this.#forests = Array.from({ length: renditionsMax }, (_, i) => new Forest(i, random, this.#reachability));
+  }
+
+  get audience(): AudienceSummary {
+    const total = { viewers: 0, pieces: 0, latePieces: 0, sites: this.#sites.size };
+    for (const { report } of this.#members.values()) {
+      total.viewers += report.audience.viewers;
+      total.pieces += report.audience.pieces;
+      total.latePieces += report.audience.latePieces;
+    }
+    return total;
+  }
+
+  connect(send: (order: HubOrder) => void): HubListener {
+    const hub: Member['hub'] = (viewer, order) => send({ viewer, order });
+    return {
+      onEvent: (event) => {
+        const member = this.#members.get(event.viewer);
+        if (event.kind === 'left') return member?.hub === hub ? this.#remove(member) : undefined;
+        const { viewer, site, request } = event;
+        if (request.kind !== 'report') return member?.hub === hub ? this.#onRequest(member, request) : undefined;
+        if (request.rendition >= renditionsMax) return;
+        const report = { ...request, slots: Math.min(request.slots, copiesMax * stripeCount) };
+        if (member?.hub === hub && member.report.rendition === report.rendition) return this.#update(member, report);
+        if (member !== undefined) this.#remove(member);
+        this.#add(new Member(viewer, site, hub, report));
+      },
+      onClose: () => {
+        for (const member of this.#members.values()) if (member.hub === hub) this.#remove(member);
+      },
+    };
+  }
+
+  /** Call it every `roundMs`. `originSlots`: the number of viewers that get each stripe from a peer in any case. */
+  round(originSlots: number): void {
+    if (++this.#rounds <= warmUpRounds || !this.#info.isLive) return;
+    for (const forest of this.#forests)
+      forest.round(originSlots, this.#info.share === 'all', (id) => this.#members.get(id));
+    if (this.#rounds % meetEveryRounds === 0) for (const site of this.#sites.values()) this.#introduceRings(site);
+    if (this.#rounds % halfLifeRounds !== 0) return;
+    this.#reachability.age();
+    for (const member of this.#members.values()) {
+      member.complaints /= 2;
+      member.failures >>= 1;
+    }
+  }
+
+  #add(member: Member): void {
+    const site = this.#sites.get(member.site) ?? new Set();
+    const { rendition, parents } = member.report;
+    if (this.#info.isLive && parents.every((parent) => parent === undefined)) {
+      const others = [...site].filter(({ report }) => report.rendition === rendition);
+      // The oldest viewer comes first, so that viewers who start at the same time choose the same ring.
+      const viewers = others.sort((a, b) => Math.sign(b.rows.size) - Math.sign(a.rows.size)).slice(0, namedMax);
+      member.send({ kind: 'contacts', rendition, viewers: viewers.map(({ id }) => id) });
+    }
+    this.#members.set(member.id, member);
+    this.#sites.set(member.site, site.add(member));
+    this.#update(member, member.report);
+  }
+
+  #update(member: Member, report: Report): void {
+    member.report = report;
+    if (this.#info.isLive) this.#forests[report.rendition]!.update(member);
+    else this.#nameSources(member);
+  }
+
+  #remove(member: Member): void {
+    this.#forests[member.report.rendition]!.remove(member);
+    this.#members.delete(member.id);
+    const site = this.#sites.get(member.site)!;
+    site.delete(member);
+    if (site.size === 0) this.#sites.delete(member.site);
+  }
+
+  #onRequest(member: Member, request: Exclude<CoordinatorRequest, Report>): void {
+    if (request.kind === 'rate') return this.#rate(member, request.parent, request.outcome);
+    const { to, signal, mayEnterRing } = request;
+    const receiver = this.#members.get(to);
+    if (receiver === undefined) {
+      const entries = mayEnterRing ? ringsOf(this.#sites.get(member.site)!, member.report.rendition) : [];
+      for (const entry of entries.slice(0, namedMax)) entry.send({ kind: 'signal', to, signal });
+    } else if (receiver.site === member.site || isPaired(member, receiver) || isPaired(receiver, member))
+      receiver.send({ kind: 'signal', to, signal });
+  }
+
+  #rate(member: Member, id: string, outcome: Outcome): void {
+    const parent = this.#members.get(id);
+    if (parent !== undefined && isPaired(member, parent)) {
+      const isAttempt = outcome === 'connected' || outcome === 'unreachable';
+      if (isAttempt && member.failures < failuresMax)
+        this.#reachability.record(member.report.nat, parent.report.nat, outcome === 'connected');
+      if (isAttempt) member.failures = outcome === 'connected' ? 0 : member.failures + 1;
+      if (outcome === 'late') parent.complaints++;
+      if (outcome !== 'connected') member.avoid(parent);
+    }
+    if (outcome === 'connected') return;
+    for (const row of member.rows.values()) {
+      if (row.told !== id) continue;
+      row.told = '';
+      row.attach(undefined);
+    }
+  }
+
+  /** Each ring has one owner of stripe 0. If a site has several, each meets another one. */
+  #introduceRings(site: ReadonlySet<Member>): void {
+    if (site.size < 2) return;
+    for (const member of site) {
+      if (!member.rows.has(0)) continue;
+      const { rendition } = member.report;
+      const others = ringsOf(site, rendition).filter((other) => other !== member);
+      if (others.length > 0) member.send({ kind: 'contacts', rendition, viewers: [this.#random.pick(others).id] });
+    }
+  }
+
+  /** Names viewers that have the next segment of a file: those named before, then those of the site, then others. */
+  #nameSources(member: Member): void {
+    const { rendition, position } = member.report;
+    const found = new Set<Member>();
+    const search = (others: Iterable<Member | undefined>): void => {
+      let examined = 0;
+      for (const other of others) {
+        if (found.size >= namedMax || examined++ >= sourceSearchMax) return;
+        if (other === undefined || other === member || other.report.rendition !== rendition) continue;
+        if (other.slots > 0 && runsInclude(other.report.runs, position) && !member.avoids(other)) found.add(other);
+      }
+    };
+    search(member.sources.map((id) => this.#members.get(id)));
+    search(this.#sites.get(member.site)!);
+    if (this.#info.share === 'all') search(this.#members.values());
+    // Named viewers move to the end, so that the next search finds others.
+    for (const other of found) if (this.#members.delete(other.id)) this.#members.set(other.id, other);
+    member.sources = [...found].map(({ id }) => id);
+    const isLocal = (id: string): boolean => this.#members.get(id)!.site === member.site;
+    const remote = member.sources.filter((id) => !isLocal(id));
+    member.send({ kind: 'sources', local: member.sources.filter(isLocal), remote });
+  }
+}
+
+/** Returns one viewer of each ring of a site. */
+function ringsOf(site: ReadonlySet<Member>, rendition: number): Member[] {
+  return [...site].filter(({ rows, report }) => rows.has(0) && report.rendition === rendition);
+}
+
+/** Only an assigned pair may exchange offers, so a viewer cannot collect the addresses of others (TV-6). */
+function isPaired(child: Member, parent: Member): boolean {
+  const isParent = (row: Row): boolean => row.parent instanceof Row && row.parent.member === parent;
+  return child.sources.includes(parent.id) || [...child.rows.values()].some(isParent);
+}

@@ -1,0 +1,73 @@
+import type { Random } from '../../base/index.ts';
+import { stripes } from '../stream/index.ts';
+import { origin } from '../swarm/index.ts';
+import { type Member, Row } from './member.ts';
+import type { Reachability } from './reachability.ts';
+import { StripeTree } from './stripeTree.ts';
+
+/** The trees of all stripes of one live rendition. */
+export class Forest {
+  readonly #rendition: number;
+  readonly #trees: readonly StripeTree[];
+  /** The slots that are offered in each stripe, as of the last round and the rows added since. */
+  readonly #homeSlots = stripes.map(() => 0);
+  /** New rows whose viewers already have a parent, from an earlier coordinator or socket. */
+  #claims: Row[] = [];
+
+  constructor(rendition: number, random: Random, reachability: Reachability) {
+    this.#rendition = rendition;
+    this.#trees = stripes.map(() => new StripeTree(random, reachability));
+  }
+
+  /** Creates and removes the rows of a member to match its report. */
+  update(member: Member): void {
+    const owned = stripes.filter((stripe) => member.report.parents[stripe] !== undefined);
+    const isNew = member.rows.size === 0;
+    for (const row of member.rows.values()) if (!owned.includes(row.stripe)) this.#removeRow(row);
+    for (const stripe of owned) {
+      if (member.rows.has(stripe)) continue;
+      const row = new Row(member, stripe, member.report.parents[stripe]!);
+      member.rows.set(stripe, row);
+      this.#trees[stripe]!.rows.add(row);
+      if (row.told !== '') this.#claims.push(row);
+    }
+    if (owned.length === 0 || (!isNew && owned.includes(member.home))) return;
+    member.home = owned.reduce((best, one) => (this.#homeSlots[one]! < this.#homeSlots[best]! ? one : best));
+    this.#homeSlots[member.home]! += member.slots;
+  }
+
+  remove(member: Member): void {
+    for (const row of member.rows.values()) this.#removeRow(row);
+  }
+
+  /** Assigns parents, and tells the viewers whose parent has changed. Without `isShared` all use the origin. */
+  round(originSlots: number, isShared: boolean, memberOf: (id: string) => Member | undefined): void {
+    for (const row of this.#claims.splice(0)) this.#adopt(row, memberOf);
+    for (const [stripe, tree] of this.#trees.entries()) {
+      tree.round(isShared ? originSlots : tree.rows.size);
+      this.#homeSlots[stripe] = 0;
+      for (const row of tree.rows) {
+        if (row.member.home === stripe) this.#homeSlots[stripe] += row.member.slots;
+        const parent = row.parent instanceof Row ? row.parent.member.id : origin;
+        if (parent === row.told) continue;
+        row.told = parent;
+        row.member.send({ kind: 'assign', rendition: this.#rendition, stripe, parent });
+      }
+    }
+  }
+
+  /** Keeps the parent that a viewer reports. Only a row of this forest with a free slot can be one. */
+  #adopt(row: Row, memberOf: (id: string) => Member | undefined): void {
+    const { rows } = this.#trees[row.stripe]!;
+    if (!rows.has(row)) return;
+    if (row.told === origin) return row.attach('origin');
+    const parent = memberOf(row.told)?.rows.get(row.stripe);
+    if (parent === undefined || !rows.has(parent) || row.contains(parent)) return;
+    if (parent.member.usedSlots < parent.member.slots) row.attach(parent);
+  }
+
+  #removeRow(row: Row): void {
+    row.member.rows.delete(row.stripe);
+    this.#trees[row.stripe]!.remove(row);
+  }
+}

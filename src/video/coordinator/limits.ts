@@ -1,0 +1,48 @@
+/** The messages of a viewer on its WebSocket: their size, and their rate with its burst. More close the socket. */
+export const viewerMessageBytesMax = 16 * 1024;
+export const viewerMessagesPerSecond = 20;
+export const viewerMessagesBurst = 100;
+/** Number of segments of each rendition that a hub keeps for new subscriptions. */
+export const backlogSegments = 6;
+/** The burst of the limit for the pieces that a viewer gets on its WebSocket, in seconds at that rate. */
+export const pushBurstSeconds = 6;
+
+/** Time between two rounds of the coordinator. */
+export const roundMs = 500;
+/** A new coordinator collects reports for this number of rounds before it assigns parents. */
+export const warmUpRounds = 2;
+/** Number of rounds between two introductions of the rings of a site. */
+export const meetEveryRounds = 20;
+/** Maximum number of viewers in a message that names contacts or sources. */
+export const namedMax = 4;
+/** Maximum number of viewers that are examined for one request for sources. */
+export const sourceSearchMax = 256;
+
+/** Number of possible parents for which a row bids. */
+export const candidatesMax = 16;
+/** Maximum number of auctions for one stripe in a round. Each adds a tier to the trees. */
+export const passesMax = 12;
+/** Maximum number of rows of one stripe that try to leave the origin in a round, and that try to move up. */
+export const moversMax = 128;
+/** When no parent is free, one of this number of waiting rows is fed by the origin. */
+export const rowsPerSeed = 16;
+/** The lowest time that a hop counts for. It keeps trees in fast networks shallow. */
+export const hopMsMin = 100;
+/** The delay at which a slot is worth half as much as one at the origin. */
+export const halfValueMs = 2_000;
+/** The price of taking a slot from its child, and the smallest raise of a bid. A leaf values a slot at up to 1. */
+export const displacementPrice = 0.5;
+export const bidStep = 0.02;
+/** A row keeps a parent that delivers within this multiple of its budget. */
+export const budgetSlack = 1.25;
+
+/** Maximum number of parents that are remembered as unusable for one viewer. */
+export const avoidedMax = 64;
+/** Number of failed connections in a row after which a viewer stays at the origin. */
+export const failuresMax = 8;
+/** Pairs of NAT classes that connect less often are not assigned. */
+export const successRateMin = 0.15;
+/** Number of rounds after which old connection attempts and complaints count half. */
+export const halfLifeRounds = 600;
+/** Each complaint about late pieces costs a parent this number of slots. */
+export const slotsPerComplaint = 0.5;

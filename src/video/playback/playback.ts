@@ -1,0 +1,118 @@
+import type { Timeout } from '../../world/index.ts';
+import { type StreamInfo, segmentMs } from '../stream/index.ts';
+import { type Segment, Viewer, type ViewerHost, type ViewerOptions } from '../swarm/index.ts';
+import { bufferMs, waitMs } from './limits.ts';
+
+export interface PlaybackOptions extends Omit<ViewerOptions, 'onAnnouncement'> {
+  readonly rendition: number;
+  /** Gets each segment, in the order of playing. */
+  readonly onSegment?: (segment: Segment) => void;
+  /** Called at the end of a file. */
+  readonly onEnd?: () => void;
+}
+
+/** A player without a decoder. It requests segments as hls.js does, and counts its stalls. */
+export class Playback {
+  readonly viewer: Viewer;
+  /** The time until the first segment; undefined before that. */
+  startupMs: number | undefined;
+  stalls = 0;
+  readonly #world: ViewerHost;
+  readonly #options: PlaybackOptions;
+  readonly #createdMs: number;
+  #next: number | undefined;
+  /** The part of the next segment that is skipped to reach the target latency. */
+  #skipMs = 0;
+  /** The time at which the buffer runs empty. */
+  #emptyMs: number | undefined;
+  #stalledMs = 0;
+  #longestStallMs = 0;
+  #cancel: (() => void) | undefined;
+  #timeout: Timeout | undefined;
+
+  constructor(world: ViewerHost, options: PlaybackOptions) {
+    this.#world = world;
+    this.#options = options;
+    this.#createdMs = world.nowMs();
+    this.viewer = new Viewer(world, { ...options, onAnnouncement: () => this.#advanceIn(0) });
+    this.viewer.setSharing(true);
+    this.viewer.select(options.rendition);
+    if (!options.info.isLive) this.seek(0);
+  }
+
+  /** Both include a stall that still lasts. */
+  get stalledMs(): number {
+    return this.#stalledMs + this.#presentStallMs();
+  }
+
+  get longestStallMs(): number {
+    return Math.max(this.#longestStallMs, this.#presentStallMs());
+  }
+
+  /** Goes to a segment of a file. */
+  seek(sequence: number): void {
+    this.#cancel?.();
+    this.#cancel = this.#emptyMs = undefined;
+    this.#next = sequence;
+    this.#advance();
+  }
+
+  stop(): void {
+    this.#cancel?.();
+    this.#cancel = () => undefined;
+    this.#timeout?.cancel();
+    this.viewer.select(undefined);
+  }
+
+  #presentStallMs(): number {
+    return Math.max(0, this.#world.nowMs() - (this.#emptyMs ?? Number.POSITIVE_INFINITY));
+  }
+
+  #advanceIn(delayMs: number): void {
+    this.#timeout?.cancel();
+    this.#timeout = this.#world.after(delayMs, () => this.#advance());
+  }
+
+  #advance(): void {
+    if (this.#cancel !== undefined) return;
+    const { info, rendition, onEnd } = this.#options;
+    const sequence = info.isLive ? this.#nextLive(info) : this.#next;
+    if (sequence === undefined) return;
+    const nowMs = this.#world.nowMs();
+    if ((this.#emptyMs ?? 0) - nowMs > bufferMs) return this.#advanceIn(waitMs);
+    if (!info.isLive && sequence >= info.segments) {
+      this.#emptyMs = undefined;
+      return onEnd?.();
+    }
+    const dueMs = (): number => this.#emptyMs ?? nowMs;
+    this.#cancel = this.viewer.request({ rendition, sequence, dueMs, done: (segment) => this.#append(segment) });
+  }
+
+  /** Starts at the target latency, also after falling out of the playlist. Undefined: nothing new is announced. */
+  #nextLive({ latencyMs }: StreamInfo): number | undefined {
+    const playlist = this.viewer.playlist(this.#options.rendition);
+    const [first, newest] = [playlist[0]?.sequence, playlist.at(-1)?.sequence];
+    if (first === undefined || newest === undefined) return undefined;
+    if (this.#next === undefined || this.#next < first - 1) {
+      const count = Math.min(playlist.length, Math.ceil(latencyMs / segmentMs));
+      this.#next = newest + 1 - count;
+      this.#skipMs = Math.max(0, count * segmentMs - latencyMs);
+    }
+    return this.#next >= first && this.#next <= newest ? this.#next : undefined;
+  }
+
+  #append(segment: Segment | undefined): void {
+    this.#cancel = undefined;
+    if (segment === undefined) return this.#advanceIn(waitMs);
+    const [nowMs, stallMs] = [this.#world.nowMs(), this.#presentStallMs()];
+    if (stallMs > 0) this.stalls++;
+    this.#stalledMs += stallMs;
+    this.#longestStallMs = Math.max(this.#longestStallMs, stallMs);
+    this.startupMs ??= nowMs - this.#createdMs;
+    this.#emptyMs = Math.max(nowMs, this.#emptyMs ?? 0) + segment.announcement.durationMs - this.#skipMs;
+    this.#skipMs = 0;
+    this.#next = segment.announcement.sequence + 1;
+    this.#options.onSegment?.(segment);
+    this.#advance();
+  }
+}

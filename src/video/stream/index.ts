@@ -1,0 +1,36 @@
+/** The formats of a video stream that peers and viewers share: announcements, pieces, playlists and URLs. */
+export {
+  type Announcement,
+  announce,
+  announcementPage,
+  isAuthentic,
+  isPieceOf,
+  type PlaylistEntry,
+  pieceCountOf,
+  piecesOf,
+  readAnnouncement,
+  stripeOf,
+} from './announcement.ts';
+export { bytesOfHex, type Cryptography, hashBytes, hexOf, keyBytes, signatureBytes } from './cryptography.ts';
+export {
+  announcementsPerPage,
+  pieceBytes,
+  playlistSegments,
+  renditionsMax,
+  segmentBytesMax,
+  segmentMs,
+  stripeCount,
+  stripes,
+} from './limits.ts';
+export { masterPlaylist, mediaPlaylist } from './playlist.ts';
+export { SignedFormat } from './signedFormat.ts';
+export {
+  latencyFor,
+  type Rendition,
+  type ShareScope,
+  type StreamInfo,
+  shareScopes,
+  streamPaths,
+} from './streamInfo.ts';
+export { Timeline } from './timeline.ts';
+export { TokenBucket } from './tokenBucket.ts';

@@ -1,0 +1,17 @@
+/** The target duration of a segment. */
+export const segmentMs = 2_000;
+export const segmentBytesMax = 16 * 1024 * 1024;
+/** Every WebRTC implementation sends a message of this size without blocking others for long. */
+export const pieceBytes = 16 * 1024;
+/** Piece `i` belongs to stripe `i % stripeCount`. Each stripe has its own tree of viewers. */
+export const stripeCount = 4;
+export const stripes: readonly number[] = Array.from({ length: stripeCount }, (_, stripe) => stripe);
+export const renditionsMax = 8;
+/** Number of segments in a live playlist. */
+export const playlistSegments = 8;
+/** Maximum number of announcements in one HTTP response. */
+export const announcementsPerPage = 32;
+/** The distance of players from the live edge. Deep trees need more time, so it is longer for more sites. */
+export const latencyMs = 5_000;
+export const largeAudienceLatencyMs = 8_000;
+export const largeAudienceSites = 64;

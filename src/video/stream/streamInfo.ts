@@ -1,0 +1,56 @@
+import type { Bytes } from '../../base/index.ts';
+import { hexOf } from './cryptography.ts';
+import { largeAudienceLatencyMs, largeAudienceSites, latencyMs } from './limits.ts';
+
+/** The viewers that exchange pieces: all, those behind one public address, or none. */
+export const shareScopes = ['all', 'site', 'off'] as const;
+export type ShareScope = (typeof shareScopes)[number];
+
+export interface Rendition {
+  /** The peak rate, in bits per second. */
+  readonly bandwidth: number;
+  /** Both are 0 without video. */
+  readonly width: number;
+  readonly height: number;
+  /** As in RFC 6381, for example `avc1.42c01e,mp4a.40.2`. */
+  readonly codecs: string;
+}
+
+/** The public description of a stream, served as JSON. */
+export interface StreamInfo {
+  readonly name: string;
+  readonly isLive: boolean;
+  /** Number of segments of a file; 0 if it is live. The first has sequence number 0. */
+  readonly segments: number;
+  /** Verifies announcements and tickets. In hexadecimal. */
+  readonly publicKey: string;
+  readonly share: ShareScope;
+  /** The lowest rate first. */
+  readonly renditions: readonly Rendition[];
+  /** The distance from the live edge at which a new viewer plays. */
+  readonly latencyMs: number;
+  /** The URLs of this stream on the other peers, each ending in `/`. */
+  readonly mirrors: readonly string[];
+  /** The STUN servers of up to two peers, as `stun:host:port`. */
+  readonly stunUrls: readonly string[];
+}
+
+export function latencyFor(sites: number): number {
+  return sites > largeAudienceSites ? largeAudienceLatencyMs : latencyMs;
+}
+
+/** The resources of a stream, relative to `/.tv/NAME/`. */
+export const streamPaths = {
+  info: 'stream.json',
+  master: 'master.m3u8',
+  socket: 'socket',
+  playlist: (rendition: number): string => `${rendition}.m3u8`,
+  /**
+   * Up to `announcementsPerPage` announcements from a sequence number on. A live stream returns only those of its
+   * playlist.
+   */
+  announcements: (rendition: number, from: number): string => `${rendition}.announcements?from=${from}`,
+  init: (hash: Bytes): string => `${hexOf(hash)}.mp4`,
+  /** Supports requests for one byte range. */
+  segment: (hash: Bytes): string => `${hexOf(hash)}.m4s`,
+} as const;

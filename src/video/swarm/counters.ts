@@ -1,0 +1,33 @@
+import { countMs } from './limits.ts';
+import type { Audience } from './messages.ts';
+
+/** The sender of a piece: a peer by HTTP or WebSocket, a viewer of the same site, or one of another site. */
+export type Source = 'http' | 'socket' | 'site' | 'remote';
+
+/** The traffic of a viewer, in bytes of video. */
+export class Counters {
+  readonly received: Record<Source, number> = { http: 0, socket: 0, site: 0, remote: 0 };
+  uploaded = 0;
+  /** Number of announcements and pieces that failed their check. */
+  rejected = 0;
+  #current = { viewers: 1, pieces: 0, latePieces: 0 };
+  #last: Audience = this.#current;
+  #sinceMs = 0;
+
+  /** The counts of the last complete period. */
+  get recent(): Audience {
+    return this.#last;
+  }
+
+  countPiece(isLate: boolean): void {
+    this.#current.pieces++;
+    if (isLate) this.#current.latePieces++;
+  }
+
+  tick(nowMs: number): void {
+    if (nowMs - this.#sinceMs < countMs) return;
+    this.#sinceMs = nowMs;
+    this.#last = this.#current;
+    this.#current = { viewers: 1, pieces: 0, latePieces: 0 };
+  }
+}

@@ -1,0 +1,49 @@
+import type { Bytes } from '../../base/index.ts';
+import type { Timeout } from '../../world/index.ts';
+import type { Cryptography } from '../stream/index.ts';
+import type { HubMessage, LinkMessage, NatClass, ViewerMessage } from './messages.ts';
+
+/** The sending end of a reliable, ordered channel. After `close` its listener is not called again. */
+export interface Channel<Message> {
+  send(message: Message): void;
+  close(): void;
+  /** The bytes that were sent and still wait in this process. */
+  readonly queuedBytes: number;
+}
+
+/** The host never calls a listener from within a call of the viewer. A malformed message closes the channel. */
+export interface ChannelListener<Message> {
+  onOpen(): void;
+  onMessage(message: Message): void;
+  onClose(): void;
+}
+
+/** A WebRTC data channel. Offers and answers contain all candidates. Each failure ends in `onClose`. */
+export interface Connection extends Channel<LinkMessage> {
+  offer(done: (sdp: string) => void): void;
+  answer(offer: string, done: (sdp: string) => void): void;
+  accept(answer: string): void;
+}
+
+export interface HttpRequest {
+  /** 0 is the URL that the viewer was given, and higher numbers count `StreamInfo.mirrors`. */
+  readonly mirror: number;
+  readonly path: string;
+  /** Byte offsets; `to` is excluded. */
+  readonly range?: { readonly from: number; readonly to: number };
+}
+
+/** The environment of a viewer: a browser, Node or the simulator. */
+export interface ViewerHost {
+  readonly cryptography: Cryptography;
+  readonly nat: NatClass;
+  /** A monotonic clock. */
+  nowMs(): number;
+  after(delayMs: number, run: () => void): Timeout;
+  /** A random number in [0, 1), fit for keys. */
+  fraction(): number;
+  /** `done` gets the body, or undefined after an error or a timeout. */
+  fetch(request: HttpRequest, done: (body: Bytes | undefined) => void): void;
+  openSocket(mirror: number, listener: ChannelListener<HubMessage>): Channel<ViewerMessage>;
+  createConnection(usesStun: boolean, listener: ChannelListener<LinkMessage>): Connection;
+}

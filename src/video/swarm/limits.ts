@@ -1,0 +1,94 @@
+/** Time between two rounds of housekeeping, and between two checks of incomplete segments. */
+export const tickMs = 1_000;
+export const downloadTickMs = 100;
+
+/** Number of live segments that a viewer keeps, and the bytes that it keeps of a file. */
+export const liveSegments = 12;
+export const cacheBytesMax = 96 * 1024 * 1024;
+/** A longer pause between two pieces is a wait for the sender, and not part of the transfer time. */
+export const pieceGapMsMax = 250;
+/** Maximum number of runs in a message. */
+export const runsMax = 16;
+/** How often the same message passes a viewer on the ring. It may be on two branches while the ring changes. */
+export const relaysMax = 2;
+
+/** A piece that is still missing this long before its segment plays is fetched by HTTP. */
+export const fallbackMs = 1_000;
+/** Viewers that feed others fetch earlier by this time. The others fetch later by a random part of it. */
+export const fallbackSpreadMs = 400;
+/** Time without a new piece after which a viewer asks a neighbour; the second value if its ring is not solid. */
+export const pullAfterMs = 600;
+export const unstablePullAfterMs = 100;
+/** Time until a request to a neighbour is repeated. */
+export const pullRetryMs = 600;
+/** How long a segment of a file that is due at once may wait for other viewers. */
+export const sourceWaitMs = 2_500;
+/** A viewer that was too slow for a segment is not asked for this time. */
+export const slowSourceMs = 20_000;
+/** Time after which a missing announcement is fetched by HTTP, counted from when it was expected. */
+export const announcementLateMs = 1_000;
+/** Pause after a failed HTTP request, and the number of failures in a row after which the player gets an error. */
+export const httpRetryMs = 300;
+export const httpFailuresMax = 6;
+
+/** Chromium allows 500 connection objects, including closed ones that are not collected yet. */
+export const linksMax = 32;
+export const connectionsBurst = 48;
+export const connectionsPerSecond = 1;
+/** Timeouts for opening a link within the site, and to another site. */
+export const localConnectMs = 3_000;
+export const remoteConnectMs = 5_000;
+/** Pause before a viewer that could not be reached is called again. It doubles up to the second value. */
+export const redialMs = 2_000;
+export const redialMsMax = 120_000;
+/** Maximum number of viewers that are remembered as unreachable, and as banned. */
+export const rememberedMax = 1_024;
+export const keepAliveMs = 2_000;
+/** A link is closed after this time without any message, and after the second value without a use. */
+export const silentMs = 6_000;
+export const idleMs = 30_000;
+/** Maximum number of messages that wait for a link to open. */
+export const pendingMessagesMax = 64;
+/** No pieces are sent on a channel that has this many bytes waiting. */
+export const queuedBytesMax = 4 * 1024 * 1024;
+/** The rate of messages other than pieces on a link. Further ones are dropped. */
+export const linkMessagesPerSecond = 200;
+/** The rate at which signatures of offers and answers are checked. */
+export const signalsPerSecond = 32;
+export const signalHopsMax = 32;
+
+/** A viewer sends at most this many copies of the stream to other sites, and to one viewer of its own site. */
+export const copiesMax = 4;
+export const localCopiesMax = 32;
+/** The burst of both limits, in seconds at that rate. */
+export const uploadBurstSeconds = 6;
+/** The slots and the time for one hop that are assumed until they are measured. */
+export const slotsAtFirst = 3;
+export const hopMsAtFirst = 500;
+/** The part of the measured uplink that a viewer offers. */
+export const uplinkShare = 0.8;
+/** Pieces that are sent less than this time apart form one burst. */
+export const burstGapMs = 20;
+/** Maximum number of pings that wait for their pong. */
+export const probesMax = 64;
+/** Time until a viewer without slots tries one again. */
+export const slotRetryMs = 120_000;
+/** Number of late segments in a row after which a viewer asks for another parent. */
+export const lateSegmentsMax = 3;
+
+/** Time that a viewer waits for the coordinator. Then it assumes that it is alone, or subscribes at its peer. */
+export const coordinatorWaitMs = 2_000;
+export const reportEveryMs = 10_000;
+/** Pause before a WebSocket is opened again. It doubles up to the second value. */
+export const reconnectMs = 250;
+export const reconnectMsMax = 15_000;
+/** A viewer closes its WebSocket after it has not needed it for this time. */
+export const socketLingerMs = 5_000;
+/** A viewer that has no place on the ring after this time starts its own ring. */
+export const joinMsMax = 10_000;
+/** Time between two counts of a ring's viewers. */
+export const countMs = 5_000;
+/** Minimum time between two requests for the sources of a file, unless the viewer seeks. */
+export const sourceQueryMs = 2_000;
+/** Changes within this time share one report. */
+export const reportDelayMs = 50;

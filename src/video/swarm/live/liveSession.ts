@@ -1,0 +1,128 @@
+import { stripeOf } from '../../stream/index.ts';
+import type { Source } from '../counters.ts';
+import { coordinatorWaitMs, pullAfterMs, unstablePullAfterMs } from '../limits.ts';
+import type { Link } from '../links.ts';
+import { type CoordinatorOrder, type LinkMessage, type MediaMessage, type Piece, runsInclude } from '../messages.ts';
+import type { Session, SessionParts } from '../session.ts';
+import { Parents } from './parents.ts';
+import { SiteRing, type SiteRingHost } from './siteRing.ts';
+
+/** Switches for the experiments in docs/internals/video.md. All mechanisms are on by default. */
+export interface Mechanisms {
+  /** Off: the viewers of a site only pull from each other. */
+  readonly broadcast?: boolean;
+  /** Off: separate rings of a site stay separate. */
+  readonly merge?: boolean;
+  /** Off: a viewer waits equally long before it pulls, whether its ring is solid or not. */
+  readonly phase?: boolean;
+}
+
+export interface LiveSessionHost extends Omit<SiteRingHost, 'onOwnership'> {
+  readonly mechanisms: Mechanisms;
+  firstLacking(stripe: number): number;
+}
+
+/** Shares a live rendition: on the ring within the site, and with parents for the stripes that this viewer owns. */
+export class LiveSession implements Session {
+  readonly expectsSources = false;
+  readonly #parts: SessionParts;
+  readonly #mechanisms: Mechanisms;
+  readonly #ring: SiteRing;
+  readonly #parents: Parents;
+  readonly #startMs: number;
+  #hasContacts = false;
+
+  constructor(parts: SessionParts, host: LiveSessionHost) {
+    this.#parts = parts;
+    this.#mechanisms = host.mechanisms;
+    this.#startMs = parts.world.nowMs();
+    this.#parents = new Parents(parts.world, { firstLacking: host.firstLacking, onChange: parts.report }, parts);
+    this.#ring = new SiteRing(parts.world, { ...host, onOwnership: (isOwned) => this.#parents.own(isOwned) }, parts);
+  }
+
+  get needsSocket(): boolean {
+    return !this.#ring.isPlaced || this.#parents.ownsAny;
+  }
+
+  get reported(): Session['reported'] {
+    const audience = this.#parents.owns(0) ? this.#ring.audience : { viewers: 0, pieces: 0, latePieces: 0 };
+    return { parents: this.#parents.assigned, audience, position: 0 };
+  }
+
+  get pullAfterMs(): number {
+    return this.#ring.isUnstable && this.#mechanisms.phase !== false ? unstablePullAfterMs : pullAfterMs;
+  }
+
+  get successor(): string | undefined {
+    return this.#ring.successor;
+  }
+
+  fetchesForSite(stripe: number): boolean {
+    return this.#ring.hasOthers && this.#parents.owns(stripe);
+  }
+
+  isCutOff(stripe: number): boolean {
+    return this.#parents.isCutOff(stripe);
+  }
+
+  isNeeded(id: string): boolean {
+    return this.#parents.has(id);
+  }
+
+  onWelcome(): void {
+    this.#parents.onWelcome();
+  }
+
+  onOrder(order: CoordinatorOrder): void {
+    if (!('rendition' in order) || order.rendition !== this.#parts.rendition) return;
+    if (order.kind === 'assign') return this.#parents.assign(order.stripe, order.parent);
+    if (!this.#hasContacts || this.#mechanisms.merge !== false) this.#ring.onContacts(order.viewers);
+    this.#hasContacts = true;
+  }
+
+  onOpen({ id }: Link): void {
+    this.#parents.onOpen(id);
+  }
+
+  onMessage(link: Link, message: LinkMessage): void {
+    if (message.kind === 'refuse') return this.#parents.onRefused(link.id, message.stripe);
+    if (!link.isLocal || !('rendition' in message) || message.rendition !== this.#parts.rendition) return;
+    if (message.kind === 'ring') this.#ring.onRing(link, message.message);
+    if (message.kind === 'group') this.#ring.onGroup(link, message.message);
+  }
+
+  onClose(id: string, wasOpen: boolean): void {
+    this.#parents.onClose(id, wasOpen);
+    this.#ring.onClose(id, wasOpen);
+  }
+
+  onRequest(): void {}
+
+  onMedia(message: MediaMessage, source: Source): void {
+    if (source === 'site' || this.#mechanisms.broadcast === false) return;
+    if (message.kind === 'announce') return this.#ring.broadcast(message);
+    if (message.rendition !== this.#parts.rendition) return;
+    const isInSite = ({ isLocal, has }: Link): boolean =>
+      isLocal === true && has.rendition === message.rendition && runsInclude(has.runs, message.sequence);
+    if (this.#ring.hasOthers && !this.#parts.links.open.some(isInSite)) this.#ring.broadcast(message);
+  }
+
+  onFallback({ index, sequence }: Piece): boolean {
+    const stripe = stripeOf(index);
+    return this.#parents.owns(stripe) ? this.#parents.onFallback(stripe, sequence) : this.#ring.isPlaced;
+  }
+
+  tick(): void {
+    if (!this.#hasContacts && this.#parts.world.nowMs() - this.#startMs > coordinatorWaitMs) {
+      this.#hasContacts = true;
+      this.#ring.onContacts([]);
+    }
+    this.#ring.tick(this.#parents.owns(0));
+    this.#parents.tick();
+  }
+
+  stop(): void {
+    this.#ring.stop();
+    this.#parents.own(() => false);
+  }
+}

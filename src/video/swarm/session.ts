@@ -1,0 +1,46 @@
+import type { Source } from './counters.ts';
+import type { ViewerHost } from './host.ts';
+import type { HubSocket } from './hubSocket.ts';
+import type { Link, Links } from './links.ts';
+import type { CoordinatorOrder, LinkMessage, MediaMessage, Piece, Report } from './messages.ts';
+import type { Download } from './transfer/downloads.ts';
+
+/** The parts of a viewer that a session uses. */
+export interface SessionParts {
+  readonly world: ViewerHost;
+  readonly id: string;
+  readonly rendition: number;
+  readonly links: Links;
+  readonly socket: HubSocket;
+  /** Sends a report soon. */
+  report(): void;
+}
+
+/** The sharing of one rendition: live with a ring and parents, or a file with sources. */
+export interface Session {
+  readonly needsSocket: boolean;
+  readonly reported: Pick<Report, 'parents' | 'audience' | 'position'>;
+  /** The time without a new piece after which a neighbour is asked. */
+  readonly pullAfterMs: number;
+  /** Whether viewers that have the next segments of a file are being looked for or called. */
+  readonly expectsSources: boolean;
+  readonly successor: string | undefined;
+  /** Whether it fetches this stripe for other viewers of its site. */
+  fetchesForSite(stripe: number): boolean;
+  /** Whether the stripe has no way to get here, so that waiting is useless. */
+  isCutOff(stripe: number): boolean;
+  isNeeded(id: string): boolean;
+  onWelcome(): void;
+  onOrder(order: CoordinatorOrder): void;
+  onOpen(link: Link): void;
+  onMessage(link: Link, message: LinkMessage): void;
+  onClose(id: string, wasOpen: boolean): void;
+  /** The player needs a segment. */
+  onRequest(download: Download): void;
+  /** A valid message has arrived for the first time. */
+  onMedia(message: MediaMessage, source: Source): void;
+  /** A piece was fetched by HTTP. Returns whether it should have come from a viewer. */
+  onFallback(piece: Piece): boolean;
+  tick(): void;
+  stop(): void;
+}

@@ -1,0 +1,147 @@
+import { type Bytes, bytesEqual } from '../../../base/index.ts';
+import {
+  type Announcement,
+  bytesOfHex,
+  type Cryptography,
+  isAuthentic,
+  isPieceOf,
+  pieceCountOf,
+  readAnnouncement,
+  type StreamInfo,
+  stripeOf,
+  Timeline,
+} from '../../stream/index.ts';
+import { cacheBytesMax, liveSegments, pieceGapMsMax, runsMax } from '../limits.ts';
+import type { Piece, Run } from '../messages.ts';
+
+/** An announced segment and those of its pieces that are verified. */
+export class Segment {
+  readonly announcement: Announcement;
+  readonly pieces: (Bytes | undefined)[];
+  /** How often each piece has passed on the ring. The last item counts the announcement. */
+  readonly relays: number[];
+  readonly announcedMs: number;
+  missingCount: number;
+  /** The arrival of the latest piece, or of the announcement. */
+  lastPieceMs: number;
+  /** The time during which its pieces were arriving, without long pauses. */
+  transferMs = 1;
+
+  constructor(announcement: Announcement, nowMs: number) {
+    this.announcement = announcement;
+    this.missingCount = pieceCountOf(announcement);
+    this.pieces = new Array(this.missingCount).fill(undefined);
+    this.relays = new Array(this.missingCount + 1).fill(0);
+    this.announcedMs = this.lastPieceMs = nowMs;
+  }
+
+  setTransfer(startMs: number, endMs: number): void {
+    this.transferMs = 1 + endMs - startMs;
+    this.lastPieceMs = endMs;
+  }
+
+  missing(): number[] {
+    return this.pieces.flatMap((piece, index) => (piece === undefined ? [index] : []));
+  }
+
+  lacks(stripe: number): boolean {
+    return this.missingCount > 0 && this.pieces.some((piece, i) => piece === undefined && stripeOf(i) === stripe);
+  }
+
+  /** Returns the message with a piece; undefined if the piece is missing. */
+  pieceAt(index: number): Piece | undefined {
+    const { rendition, epoch, sequence } = this.announcement;
+    const bytes = this.pieces[index];
+    return bytes && { kind: 'piece', rendition, epoch, sequence, index, bytes };
+  }
+}
+
+/** `ignored`: it cannot be used or checked, through no fault of the sender. */
+export type Verdict = { readonly segment: Segment; readonly isNew: boolean } | 'invalid' | 'ignored';
+
+/** The segments of a viewer. Nothing gets in without a valid signature or hash (TV-1). */
+export class Segments {
+  readonly #cryptography: Cryptography;
+  readonly #isLive: boolean;
+  readonly #publicKey: Bytes;
+  readonly timelines: readonly Timeline[];
+  /** In the order of their last use. */
+  readonly #segments = new Map<Announcement, Segment>();
+  #bytes = 0;
+
+  constructor(cryptography: Cryptography, { isLive, publicKey, renditions }: StreamInfo) {
+    this.#cryptography = cryptography;
+    this.#isLive = isLive;
+    this.#publicKey = bytesOfHex(publicKey);
+    this.timelines = renditions.map(() => new Timeline(isLive ? liveSegments : undefined));
+  }
+
+  get(rendition: number, sequence: number): Segment | undefined {
+    const announcement = this.timelines[rendition]?.get(sequence);
+    return announcement && this.#segments.get(announcement);
+  }
+
+  /** Returns the segments of a rendition from a sequence number on, in order. */
+  from(rendition: number, sequence: number): Segment[] {
+    return [...this.#segments.values()]
+      .filter(({ announcement }) => announcement.rendition === rendition && announcement.sequence >= sequence)
+      .sort((a, b) => a.announcement.sequence - b.announcement.sequence);
+  }
+
+  addAnnouncement(signed: Bytes, nowMs: number): Verdict {
+    const announcement = readAnnouncement(signed);
+    if (announcement === undefined) return 'invalid';
+    const timeline = this.timelines[announcement.rendition];
+    if (timeline === undefined) return 'ignored';
+    const known = this.get(announcement.rendition, announcement.sequence);
+    if (known !== undefined && bytesEqual(known.announcement.signed, signed)) return { segment: known, isNew: false };
+    if (!isAuthentic(this.#cryptography, this.#publicKey, announcement)) return 'invalid';
+    if (!timeline.add(announcement)) return 'ignored';
+    const segment = new Segment(announcement, nowMs);
+    this.#segments.set(announcement, segment);
+    if (this.#isLive) for (const one of this.#segments.keys()) if (!this.#isCurrent(one)) this.#segments.delete(one);
+    return { segment, isNew: true };
+  }
+
+  addPiece({ rendition, epoch, sequence, index, bytes }: Piece, nowMs: number): Verdict {
+    const segment = this.get(rendition, sequence);
+    if (segment?.announcement.epoch !== epoch) return 'ignored';
+    if (!isPieceOf(this.#cryptography, segment.announcement, index, bytes)) return 'invalid';
+    if (segment.pieces[index] !== undefined) return { segment, isNew: false };
+    segment.transferMs += Math.min(nowMs - segment.lastPieceMs, pieceGapMsMax);
+    segment.pieces[index] = bytes;
+    segment.missingCount--;
+    segment.lastPieceMs = nowMs;
+    if (!this.#isLive) this.#account(segment, bytes.length);
+    return { segment, isNew: true };
+  }
+
+  /** Returns the longest runs of complete segments. */
+  runs(rendition: number): Run[] {
+    const runs: { from: number; count: number }[] = [];
+    for (const { announcement, missingCount } of this.from(rendition, 0)) {
+      if (missingCount > 0) continue;
+      const last = runs.at(-1);
+      if (last !== undefined && last.from + last.count === announcement.sequence) last.count++;
+      else runs.push({ from: announcement.sequence, count: 1 });
+    }
+    return runs.sort((a, b) => b.count - a.count).slice(0, runsMax);
+  }
+
+  #isCurrent(announcement: Announcement): boolean {
+    return this.timelines[announcement.rendition]?.get(announcement.sequence) === announcement;
+  }
+
+  /** Drops the pieces of a file that arrived first when the cache is full. */
+  #account(used: Segment, bytes: number): void {
+    this.#segments.delete(used.announcement);
+    this.#segments.set(used.announcement, used);
+    this.#bytes += bytes;
+    for (const segment of this.#segments.values()) {
+      if (this.#bytes <= cacheBytesMax) return;
+      for (const piece of segment.pieces) this.#bytes -= piece?.length ?? 0;
+      segment.pieces.fill(undefined);
+      segment.missingCount = segment.pieces.length;
+    }
+  }
+}

@@ -1,0 +1,175 @@
+import { type Bytes, must } from '../../base/index.ts';
+import type { Timeout } from '../../world/index.ts';
+import {
+  type Announcement,
+  playlistSegments,
+  type StreamInfo,
+  segmentMs,
+  stripeCount,
+  stripes,
+} from '../stream/index.ts';
+import { Counters, type Source } from './counters.ts';
+import type { ViewerHost } from './host.ts';
+import { relaysMax, tickMs } from './limits.ts';
+import type { Mechanisms } from './live/liveSession.ts';
+import type { MediaMessage, Piece } from './messages.ts';
+import { Sharing } from './sharing.ts';
+import { AnnouncementFetcher } from './transfer/announcementFetcher.ts';
+import { type Download, Downloads } from './transfer/downloads.ts';
+import { Mirrors } from './transfer/mirrors.ts';
+import { type Segment, Segments, type Verdict } from './transfer/segments.ts';
+
+export interface ViewerOptions {
+  readonly info: StreamInfo;
+  /** False on mobile data: the viewer then receives from others, but sends nothing. */
+  readonly mayUpload: boolean;
+  readonly mechanisms?: Mechanisms;
+  /** Called for each new announcement. */
+  readonly onAnnouncement?: (announcement: Announcement) => void;
+}
+
+/** The weight of a new segment in the average rate of the stream. */
+const rateGain = 0.2;
+
+/** One viewer of a stream. It gives its player verified segments, from other viewers if possible and else from a peer. */
+export class Viewer {
+  readonly counters = new Counters();
+  readonly #world: ViewerHost;
+  readonly #options: ViewerOptions;
+  readonly #segments: Segments;
+  readonly #mirrors: Mirrors;
+  readonly #announcements: AnnouncementFetcher;
+  readonly #downloads: Downloads;
+  #sharing: Sharing | undefined;
+  #rendition: number | undefined;
+  #position = 0;
+  /** In bytes per second. */
+  #streamRate = 1;
+  #timeout: Timeout | undefined;
+
+  constructor(world: ViewerHost, options: ViewerOptions) {
+    const { info } = options;
+    const session = () => this.#sharing?.session;
+    this.#world = world;
+    this.#options = options;
+    this.#segments = new Segments(world.cryptography, info);
+    this.#mirrors = new Mirrors(world, info.mirrors.length + 1, () => this.#sharing?.onMirrorChange());
+    const announcementsHost = {
+      isOwner: () => session()?.needsSocket ?? true,
+      onAnnouncement: (announcement: Bytes) => void this.#receive({ kind: 'announce', announcement }, 'http'),
+    };
+    this.#announcements = new AnnouncementFetcher(world, announcementsHost, this.#mirrors, this.#segments);
+    const downloadsHost = {
+      isLive: info.isLive,
+      sharing: () => this.#sharing,
+      onFetched: (piece: Piece) => this.#receive(piece, 'http') !== 'invalid',
+    };
+    const parts = { segments: this.#segments, mirrors: this.#mirrors, announcements: this.#announcements };
+    this.#downloads = new Downloads(world, downloadsHost, parts);
+  }
+
+  get rendition(): number | undefined {
+    return this.#rendition;
+  }
+
+  /** Number of viewers that it is connected to. */
+  get neighbours(): number {
+    return this.#sharing?.links?.open.length ?? 0;
+  }
+
+  /** Without sharing it has no WebSocket and no links, and reveals its address to no other viewer. */
+  setSharing(isOn: boolean): void {
+    const isShared = isOn && this.#options.info.share !== 'off';
+    if (isShared === (this.#sharing !== undefined)) return;
+    this.#sharing?.stop();
+    this.#sharing = isShared ? this.#createSharing() : undefined;
+    this.#sharing?.select(this.#rendition, this.#position);
+  }
+
+  /** Follows a rendition; undefined stops all traffic. */
+  select(rendition: number | undefined): void {
+    if (rendition === this.#rendition) return;
+    this.#rendition = rendition;
+    this.#timeout?.cancel();
+    this.#sharing?.select(rendition, this.#position);
+    if (rendition === undefined) return;
+    this.#streamRate = must(this.#options.info.renditions[rendition], 'there is no such rendition').bandwidth / 8;
+    this.#tick();
+  }
+
+  /** Returns the segments of the live playlist. */
+  playlist(rendition: number): readonly Announcement[] {
+    return this.#segments.timelines[rendition]?.last(playlistSegments) ?? [];
+  }
+
+  /** Gets a segment for the player, and selects its rendition. Returns a function that cancels the request. */
+  request(download: Required<Download>): () => void {
+    this.#position = download.sequence;
+    this.select(download.rendition);
+    this.#sharing?.session?.onRequest(download);
+    return this.#downloads.add(download);
+  }
+
+  /** Gets another resource of the stream from a peer. */
+  fetch(path: string, done: (body: Bytes | undefined) => void): void {
+    this.#mirrors.fetch({ path }, done);
+  }
+
+  #createSharing(): Sharing {
+    const { info, mayUpload, mechanisms = {} } = this.#options;
+    return new Sharing(this.#world, {
+      info,
+      mayUpload,
+      mechanisms,
+      segments: this.#segments,
+      mirrors: this.#mirrors,
+      counters: this.counters,
+      downloads: this.#downloads,
+      streamRate: () => this.#streamRate,
+      receive: (message, source) => this.#receive(message, source),
+      mayRelay: (segment, message) => {
+        const index = message.kind === 'piece' ? message.index : segment.pieces.length;
+        // The owner of each stripe broadcasts the announcement.
+        return segment.relays[index]!++ < relaysMax * (message.kind === 'piece' ? 1 : stripeCount);
+      },
+    });
+  }
+
+  #tick(): void {
+    this.#timeout = this.#world.after(tickMs, () => this.#tick());
+    this.counters.tick(this.#world.nowMs());
+    this.#sharing?.tick();
+    if (!this.#options.info.isLive) return;
+    // Without a parent, only polling finds a new segment.
+    this.#announcements.checkLive(this.#rendition!, this.#sharing?.isFed !== true);
+  }
+
+  #receive(message: MediaMessage, source: Source): Verdict {
+    const nowMs = this.#world.nowMs();
+    const isPiece = message.kind === 'piece';
+    const verdict = isPiece
+      ? this.#segments.addPiece(message, nowMs)
+      : this.#segments.addAnnouncement(message.announcement, nowMs);
+    if (verdict === 'invalid') this.counters.rejected++;
+    else if (isPiece) this.counters.received[source] += message.bytes.length;
+    if (typeof verdict === 'string' || !verdict.isNew) return verdict;
+    this.#sharing?.onMedia(verdict.segment, message, source);
+    if (!isPiece) this.#onAnnouncement(verdict.segment);
+    else if (verdict.segment.missingCount === 0) this.#downloads.onComplete(verdict.segment);
+    return verdict;
+  }
+
+  #onAnnouncement({ announcement, announcedMs }: Segment): void {
+    const { rendition, sequence, size, durationMs } = announcement;
+    const { info, onAnnouncement } = this.#options;
+    if (rendition === this.#rendition && info.isLive) {
+      this.#streamRate += rateGain * ((size * 1_000) / Math.max(durationMs, segmentMs / 2) - this.#streamRate);
+      const isNewest = this.#segments.timelines[rendition]!.newest === announcement;
+      const isForSite = stripes.some((stripe) => this.#sharing?.session?.fetchesForSite(stripe));
+      // The site depends on an owner even if its own player is paused or far behind.
+      const dueMs = (): number => announcedMs + info.latencyMs - segmentMs;
+      if (isNewest && isForSite) this.#downloads.add({ rendition, sequence, dueMs });
+    }
+    onAnnouncement?.(announcement);
+  }
+}

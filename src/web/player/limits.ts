@@ -1,0 +1,8 @@
+/** The longest time that a reload of the live playlist waits for a new segment. */
+export const reloadWaitMs = 2_000;
+/** A live player that is paused for this time leaves the swarm until it plays again. */
+export const pausedMsMax = 10_000;
+/** Pause before a stream that is missing or has failed is tried again. */
+export const retryMs = 2_000;
+/** Time between two updates of the panel. */
+export const panelMs = 500;

@@ -1,0 +1,65 @@
+import type {
+  FragmentLoaderContext,
+  Loader,
+  LoaderCallbacks,
+  LoaderConfiguration,
+  LoaderContext,
+  LoaderStats,
+} from 'hls.js';
+
+/** The result of a load. `transferMs`: the time that it took on the network, which may have been before the load. */
+export type Loaded = { readonly data: string | ArrayBuffer; readonly transferMs?: number } | undefined;
+
+/** Starts a load, and returns a function that cancels it. `done` gets undefined after an error. */
+export type Load<Context> = (context: Context, done: (loaded: Loaded) => void) => () => void;
+
+/** Returns a loader class for hls.js. */
+export function loaderOf<Context extends LoaderContext | FragmentLoaderContext>(
+  start: Load<Context>,
+): new () => Loader<Context> {
+  return class implements Loader<Context> {
+    context: Context | null = null;
+    readonly stats: LoaderStats = {
+      ...{ aborted: false, loaded: 0, retry: 0, total: 0, chunkCount: 0, bwEstimate: 0 },
+      loading: { start: 0, first: 0, end: 0 },
+      parsing: { start: 0, end: 0 },
+      buffering: { start: 0, first: 0, end: 0 },
+    };
+    #callbacks: LoaderCallbacks<Context> | undefined;
+    #cancel: (() => void) | undefined;
+
+    load(context: Context, _: LoaderConfiguration, callbacks: LoaderCallbacks<Context>): void {
+      this.context = context;
+      this.#callbacks = callbacks;
+      this.stats.loading.start = performance.now();
+      this.#cancel = start(context, (loaded) => queueMicrotask(() => this.#end(context, loaded)));
+    }
+
+    abort(): void {
+      const callbacks = this.#callbacks;
+      this.destroy();
+      if (callbacks === undefined) return;
+      this.stats.aborted = true;
+      callbacks.onAbort?.(this.stats, this.context!, null);
+    }
+
+    destroy(): void {
+      this.#callbacks = undefined;
+      this.#cancel?.();
+    }
+
+    #end(context: Context, loaded: Loaded): void {
+      const [callbacks, { stats }] = [this.#callbacks, this];
+      this.#callbacks = undefined;
+      if (loaded === undefined)
+        return callbacks?.onError({ code: 503, text: 'No peer has delivered it' }, context, null, stats);
+      const { data, transferMs } = loaded;
+      stats.loaded = stats.total = typeof data === 'string' ? data.length : data.byteLength;
+      stats.loading.end = performance.now();
+      // hls.js chooses the rendition by these times. Neither a wait for the swarm nor a cache hit says anything.
+      if (transferMs !== undefined) stats.loading.start = stats.loading.end - transferMs;
+      stats.loading.first = stats.loading.start;
+      callbacks?.onSuccess({ url: context.url, data }, stats, context, null);
+    }
+  };
+}

@@ -1,0 +1,202 @@
+import type Hls from 'hls.js';
+import type { FragmentLoaderContext, HlsConfig, PlaylistLoaderContext } from 'hls.js';
+import { type Bytes, concatBytes, textOfBytes } from '../../base/index.ts';
+import { fetchInfo, streamUrlOf, WebHost, type WebPlatform } from '../../video/client/index.ts';
+import { masterPlaylist, mediaPlaylist, type StreamInfo, streamPaths } from '../../video/stream/index.ts';
+import { Viewer } from '../../video/swarm/index.ts';
+import { pausedMsMax, reloadWaitMs } from './limits.ts';
+import { type Load, type Loaded, loaderOf } from './loaders.ts';
+
+/** The traffic of a viewer, in bytes of video. */
+export interface SwarmStats {
+  /** From the peers of the system, by HTTP or WebSocket. */
+  readonly originBytes: number;
+  /** From viewers in the same network, and from those in others. */
+  readonly siteBytes: number;
+  readonly remoteBytes: number;
+  readonly uploadedBytes: number;
+  /** Number of pieces and announcements that failed their check. None of them was played. */
+  readonly rejected: number;
+  /** Number of connected viewers. */
+  readonly neighbours: number;
+}
+
+export interface SwarmOptions {
+  /** With false the viewer gets everything from the peers, and reveals its address to no other viewer. Default: true. */
+  readonly sharing?: boolean;
+}
+
+const platform: WebPlatform = {
+  createSocket: (url) => new WebSocket(url),
+  createPeer: (configuration) => new RTCPeerConnection(configuration),
+};
+
+/** Gets the segments of one stream for hls.js, from other viewers where possible. */
+export class Swarm {
+  /** Pass it to the constructor of hls.js. It needs no worker, which a content security policy might forbid. */
+  readonly config: Partial<HlsConfig>;
+  readonly #url: URL;
+  #stream: { readonly info: StreamInfo; readonly viewer: Viewer } | undefined;
+  #hls: Hls | undefined;
+  #isSharing: boolean;
+  #problem = '';
+  /** The reloads of the live playlist that wait for an announcement. */
+  readonly #waiting = new Set<() => void>();
+  /** The last playlist that hls.js got. */
+  #served = '';
+  #pauseTimer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(url: string | URL, { sharing = true }: SwarmOptions = {}) {
+    this.#url = streamUrlOf(new URL(url, location.href));
+    this.#isSharing = sharing;
+    this.config = {
+      pLoader: loaderOf<PlaylistLoaderContext>((context, done) => this.#loadPlaylist(context, done)),
+      fLoader: loaderOf<FragmentLoaderContext>((context, done) => this.#loadFragment(context, done)),
+      enableWorker: false,
+      lowLatencyMode: false,
+      testBandwidth: false,
+      // The default counts segments. This placeholder is replaced by the latency of the stream.
+      liveSyncDuration: 5,
+      backBufferLength: 30,
+    };
+  }
+
+  /** The description of the stream; undefined until it is loaded. */
+  get info(): StreamInfo | undefined {
+    return this.#stream?.info;
+  }
+
+  /** The reason why the stream could not be loaded, as a sentence; otherwise empty. */
+  get problem(): string {
+    return this.#problem;
+  }
+
+  get stats(): SwarmStats {
+    const { counters, neighbours = 0 } = this.#stream?.viewer ?? {};
+    const { http = 0, socket = 0, site = 0, remote = 0 } = counters?.received ?? {};
+    const { uploaded: uploadedBytes = 0, rejected = 0 } = counters ?? {};
+    return { originBytes: http + socket, siteBytes: site, remoteBytes: remote, uploadedBytes, rejected, neighbours };
+  }
+
+  get sharing(): boolean {
+    return this.#isSharing;
+  }
+
+  set sharing(isOn: boolean) {
+    this.#isSharing = isOn;
+    this.#stream?.viewer.setSharing(isOn);
+  }
+
+  /** Loads the stream into `hls`, which must have been created with `config`. Destroying `hls` leaves the swarm. */
+  attach(hls: Hls): Hls {
+    const { Events } = hls.constructor as typeof Hls;
+    this.#hls = hls;
+    hls.on(Events.DESTROYING, () => this.#detach());
+    hls.on(Events.MEDIA_ATTACHED, (_, { media }) => this.#followPauses(hls, media));
+    hls.loadSource(new URL(streamPaths.master, this.#url).href);
+    return hls;
+  }
+
+  #detach(): void {
+    clearTimeout(this.#pauseTimer);
+    this.#hls = undefined;
+    this.#stream?.viewer.select(undefined);
+  }
+
+  /** A paused live player would go on downloading for ever. */
+  #followPauses(hls: Hls, media: HTMLMediaElement): void {
+    let isStopped = false;
+    const stop = (): void => {
+      if (this.#hls !== hls || !media.paused || !this.info?.isLive) return;
+      isStopped = true;
+      hls.stopLoad();
+      this.#stream?.viewer.select(undefined);
+    };
+    media.addEventListener('pause', () => {
+      clearTimeout(this.#pauseTimer);
+      this.#pauseTimer = setTimeout(stop, pausedMsMax);
+    });
+    media.addEventListener('play', () => {
+      if (isStopped && this.#hls === hls) hls.startLoad(-1);
+      isStopped = false;
+    });
+  }
+
+  readonly #loadPlaylist: Load<PlaylistLoaderContext> = ({ url }, done) => {
+    const viewer = this.#stream?.viewer;
+    const path = url.slice(this.#url.href.length).replace(/\?.*/, '');
+    if (viewer === undefined || path === streamPaths.master) void this.#open().then(done);
+    else if (this.info!.isLive) return this.#loadLive(viewer, Number.parseInt(path, 10), done);
+    else viewer.fetch(path, (body) => done(body && { data: textOfBytes(body) }));
+    return () => undefined;
+  };
+
+  async #open(): Promise<Loaded> {
+    const found = await fetchInfo(this.#url);
+    this.#problem = found.ok ? '' : found.error.message;
+    if (!found.ok || this.#hls === undefined) return undefined;
+    const info = found.value;
+    const { type, saveData } = (navigator as { connection?: { type?: string; saveData?: boolean } }).connection ?? {};
+    const viewer = new Viewer(new WebHost(platform, this.#url, info), {
+      info,
+      mayUpload: type !== 'cellular' && saveData !== true,
+      // A page of announcements is complete before the playlist is built.
+      onAnnouncement: () => queueMicrotask(() => this.#waiting.forEach((check) => void check())),
+    });
+    this.#stream?.viewer.select(undefined);
+    this.#stream = { info, viewer };
+    this.#hls.config.liveSyncDuration = info.latencyMs / 1_000;
+    viewer.setSharing(this.#isSharing);
+    return { data: masterPlaylist(info.renditions) };
+  }
+
+  /** Builds the playlist from the announcements. A reload waits for a new one, so that hls.js sees it at once. */
+  #loadLive(viewer: Viewer, rendition: number, done: (loaded: Loaded) => void): () => void {
+    const current = (): string => {
+      const segments = viewer.playlist(rendition);
+      return segments.length === 0 ? '' : mediaPlaylist(segments, (ms) => new Date(ms).toISOString());
+    };
+    const cancel = (): void => {
+      clearTimeout(timer);
+      this.#waiting.delete(check);
+    };
+    const serve = (data: string): void => {
+      cancel();
+      this.#served = data;
+      done(data === '' ? undefined : { data });
+    };
+    const check = (): void => {
+      const data = current();
+      if (data !== '' && data !== this.#served) serve(data);
+    };
+    const timer = setTimeout(() => serve(current()), reloadWaitMs * (current() === '' ? 3 : 1));
+    this.#waiting.add(check);
+    // The segments of a rendition that was not followed are outdated.
+    if (viewer.rendition === rendition) check();
+    else viewer.select(rendition);
+    return cancel;
+  }
+
+  readonly #loadFragment: Load<FragmentLoaderContext> = ({ frag, url }, done) => {
+    const { viewer } = this.#stream!;
+    if (frag.sn === 'initSegment') {
+      viewer.fetch(url.slice(this.#url.href.length), (body) => done(body && { data: bufferOf([body]) }));
+      return () => undefined;
+    }
+    const dueMs = (): number => {
+      const media = this.#hls?.media;
+      const aheadSeconds = media?.readyState ? (frag.start - media.currentTime) / (media.playbackRate || 1) : 0;
+      return performance.now() + aheadSeconds * 1_000;
+    };
+    return viewer.request({
+      rendition: frag.level,
+      sequence: frag.sn,
+      dueMs,
+      done: (segment) => done(segment && { data: bufferOf(segment.pieces as Bytes[]), transferMs: segment.transferMs }),
+    });
+  };
+}
+
+function bufferOf(parts: readonly Bytes[]): ArrayBuffer {
+  return concatBytes(parts).buffer as ArrayBuffer;
+}
