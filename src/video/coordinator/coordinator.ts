@@ -13,6 +13,7 @@ import { failuresMax, halfLifeRounds, meetEveryRounds, namedMax, sourceSearchMax
 import { Member, Row } from './member.ts';
 import type { HubEvent, HubOrder } from './messages.ts';
 import { Reachability } from './reachability.ts';
+import { Site } from './site.ts';
 
 /** The viewers of a stream, as their reports show them. The pieces are those of the last five seconds. */
 export interface AudienceSummary extends Audience {
@@ -35,7 +36,7 @@ export class Coordinator {
   readonly #reachability = new Reachability();
   readonly #forests: readonly Forest[];
   readonly #members = new Map<string, Member>();
-  readonly #sites = new Map<string, Set<Member>>();
+  readonly #sites = new Map<string, Site>();
   #rounds = 0;
 
   constructor(info: Pick<StreamInfo, 'isLive' | 'share'>, random: Random) {
@@ -45,13 +46,15 @@ export class Coordinator {
   }
 
   get audience(): AudienceSummary {
-    const total = { viewers: 0, pieces: 0, latePieces: 0, sites: this.#sites.size };
-    for (const { report } of this.#members.values()) {
+    const total = { viewers: 0, pieces: 0, latePieces: 0 };
+    const sites = new Set<string>();
+    for (const { report, site } of this.#members.values()) {
+      sites.add(site);
       total.viewers += report.audience.viewers;
       total.pieces += report.audience.pieces;
       total.latePieces += report.audience.latePieces;
     }
-    return total;
+    return { ...total, sites: sites.size };
   }
 
   connect(send: (order: HubOrder) => void): HubListener {
@@ -79,7 +82,10 @@ export class Coordinator {
     if (++this.#rounds <= warmUpRounds || !this.#info.isLive) return;
     for (const forest of this.#forests)
       forest.round(originSlots, this.#info.share === 'all', (id) => this.#members.get(id));
-    if (this.#rounds % meetEveryRounds === 0) for (const site of this.#sites.values()) this.#introduceRings(site);
+    for (const site of this.#sites.values()) {
+      site.round();
+      if (this.#rounds % meetEveryRounds === 0) site.introduceRings();
+    }
     if (this.#rounds % halfLifeRounds !== 0) return;
     this.#reachability.age();
     for (const member of this.#members.values()) {
@@ -89,31 +95,32 @@ export class Coordinator {
   }
 
   #add(member: Member): void {
-    const site = this.#sites.get(member.site) ?? new Set();
-    const { rendition, parents } = member.report;
-    if (this.#info.isLive && parents.every((parent) => parent === undefined)) {
-      const others = [...site].filter(({ report }) => report.rendition === rendition);
-      // The oldest viewer comes first, so that viewers who start at the same time choose the same ring.
-      const viewers = others.sort((a, b) => Math.sign(b.rows.size) - Math.sign(a.rows.size)).slice(0, namedMax);
-      member.send({ kind: 'contacts', rendition, viewers: viewers.map(({ id }) => id) });
-    }
+    const site = this.#sites.get(siteKeyOf(member)) ?? new Site(this.#random);
     this.#members.set(member.id, member);
-    this.#sites.set(member.site, site.add(member));
+    this.#sites.set(siteKeyOf(member), site);
+    site.members.add(member);
     this.#update(member, member.report);
+    if (this.#info.isLive && !member.isPlaced) site.enqueue(member);
   }
 
   #update(member: Member, report: Report): void {
     member.report = report;
-    if (this.#info.isLive) this.#forests[report.rendition]!.update(member);
-    else this.#nameSources(member);
+    if (!this.#info.isLive) return this.#nameSources(member);
+    this.#forests[report.rendition]!.update(member);
+    if (member.isPlaced) this.#siteOf(member).dequeue(member);
   }
 
   #remove(member: Member): void {
     this.#forests[member.report.rendition]!.remove(member);
     this.#members.delete(member.id);
-    const site = this.#sites.get(member.site)!;
-    site.delete(member);
-    if (site.size === 0) this.#sites.delete(member.site);
+    const site = this.#siteOf(member);
+    site.members.delete(member);
+    site.dequeue(member);
+    if (site.members.size === 0) this.#sites.delete(siteKeyOf(member));
+  }
+
+  #siteOf(member: Member): Site {
+    return this.#sites.get(siteKeyOf(member))!;
   }
 
   #onRequest(member: Member, request: Exclude<CoordinatorRequest, Report>): void {
@@ -121,7 +128,7 @@ export class Coordinator {
     const { to, signal, mayEnterRing } = request;
     const receiver = this.#members.get(to);
     if (receiver === undefined) {
-      const entries = mayEnterRing ? ringsOf(this.#sites.get(member.site)!, member.report.rendition) : [];
+      const entries = mayEnterRing ? this.#siteOf(member).rings : [];
       for (const entry of entries.slice(0, namedMax)) entry.send({ kind: 'signal', to, signal });
     } else if (receiver.site === member.site || isPaired(member, receiver) || isPaired(receiver, member))
       receiver.send({ kind: 'signal', to, signal });
@@ -132,7 +139,7 @@ export class Coordinator {
     if (parent !== undefined && isPaired(member, parent)) {
       const isAttempt = outcome === 'connected' || outcome === 'unreachable';
       if (isAttempt && member.failures < failuresMax)
-        this.#reachability.record(member.report.nat, parent.report.nat, outcome === 'connected');
+        this.#reachability.record(member, parent, outcome === 'connected');
       if (isAttempt) member.failures = outcome === 'connected' ? 0 : member.failures + 1;
       if (outcome === 'late') parent.complaints++;
       if (outcome !== 'connected') member.avoid(parent);
@@ -142,17 +149,6 @@ export class Coordinator {
       if (row.told !== id) continue;
       row.told = '';
       row.attach(undefined);
-    }
-  }
-
-  /** Each ring has one owner of stripe 0. If a site has several, each meets another one. */
-  #introduceRings(site: ReadonlySet<Member>): void {
-    if (site.size < 2) return;
-    for (const member of site) {
-      if (!member.rows.has(0)) continue;
-      const { rendition } = member.report;
-      const others = ringsOf(site, rendition).filter((other) => other !== member);
-      if (others.length > 0) member.send({ kind: 'contacts', rendition, viewers: [this.#random.pick(others).id] });
     }
   }
 
@@ -169,7 +165,7 @@ export class Coordinator {
       }
     };
     search(member.sources.map((id) => this.#members.get(id)));
-    search(this.#sites.get(member.site)!);
+    search(this.#siteOf(member).members);
     if (this.#info.share === 'all') search(this.#members.values());
     // Named viewers move to the end, so that the next search finds others.
     for (const other of found) if (this.#members.delete(other.id)) this.#members.set(other.id, other);
@@ -180,9 +176,8 @@ export class Coordinator {
   }
 }
 
-/** Returns one viewer of each ring of a site. */
-function ringsOf(site: ReadonlySet<Member>, rendition: number): Member[] {
-  return [...site].filter(({ rows, report }) => rows.has(0) && report.rendition === rendition);
+function siteKeyOf({ site, report }: Member): string {
+  return `${site} ${report.rendition}`;
 }
 
 /** Only an assigned pair may exchange offers, so a viewer cannot collect the addresses of others (TV-6). */

@@ -13,6 +13,9 @@ export const roundMs = 500;
 export const warmUpRounds = 2;
 /** Number of rounds between two introductions of the rings of a site. */
 export const meetEveryRounds = 20;
+/** Number of viewers that may join even a small ring at once, and the rounds after which one no longer counts. */
+export const joinersMin = 4;
+export const joinRoundsMax = 8;
 /** Maximum number of viewers in a message that names contacts or sources. */
 export const namedMax = 4;
 /** Maximum number of viewers that are examined for one request for sources. */
@@ -28,6 +31,8 @@ export const moversMax = 128;
 export const rowsPerSeed = 16;
 /** The lowest time that a hop counts for. It keeps trees in fast networks shallow. */
 export const hopMsMin = 100;
+/** The assumed number of pieces of a stripe after its first one in a segment. */
+export const laterPieces = 2;
 /** The delay at which a slot is worth half as much as one at the origin. */
 export const halfValueMs = 2_000;
 /** The price of taking a slot from its child, and the smallest raise of a bid. A leaf values a slot at up to 1. */

@@ -1,5 +1,5 @@
 import type { CoordinatorOrder, Report } from '../swarm/index.ts';
-import { avoidedMax, hopMsMin, slotsPerComplaint } from './limits.ts';
+import { avoidedMax, hopMsMin, laterPieces, slotsPerComplaint } from './limits.ts';
 
 /** A viewer with a WebSocket, as the coordinator sees it. */
 export class Member {
@@ -16,6 +16,8 @@ export class Member {
   complaints = 0;
   /** Number of failed connections since the last one that opened. */
   failures = 0;
+  /** Whether its NAT lets in a viewer with a varying mapping; undefined until one has tried. */
+  isPermissive: boolean | undefined;
   /** The viewers that were named to it as sources of a file. */
   sources: readonly string[] = [];
   readonly #avoided = new Set<string>();
@@ -25,6 +27,10 @@ export class Member {
     this.site = site;
     this.hub = hub;
     this.report = report;
+  }
+
+  get isPlaced(): boolean {
+    return this.report.parents.length > 0;
   }
 
   get slots(): number {
@@ -59,6 +65,8 @@ export class Row {
   readonly children = new Set<Row>();
   /** The time that the stripe takes from the origin to here; infinite below an orphan. */
   delayMs = Number.POSITIVE_INFINITY;
+  /** The longest hop on the way. The later pieces of the stripe follow the first at this interval. */
+  #slowestHopMs = 0;
   /** The parent that the viewer knows of; empty if it has none. */
   told: string;
 
@@ -71,6 +79,12 @@ export class Row {
   /** The number of children that it has or offers to take. */
   get strength(): number {
     return this.member.home === this.stripe ? this.member.slots : this.children.size;
+  }
+
+  /** The delay of its children. */
+  get childDelayMs(): number {
+    const { hopMs } = this.member;
+    return this.delayMs + hopMs + laterPieces * Math.max(0, hopMs - this.#slowestHopMs);
   }
 
   attach(parent: Row['parent']): void {
@@ -89,7 +103,8 @@ export class Row {
   /** Recomputes the delays of this row and of all below it. */
   updateDelays(): void {
     const { parent } = this;
-    if (parent instanceof Row) this.delayMs = parent.delayMs + parent.member.hopMs;
+    this.#slowestHopMs = parent instanceof Row ? Math.max(parent.#slowestHopMs, parent.member.hopMs) : 0;
+    if (parent instanceof Row) this.delayMs = parent.childDelayMs;
     else this.delayMs = parent === undefined ? Number.POSITIVE_INFINITY : 0;
     for (const child of this.children) child.updateDelays();
   }

@@ -99,7 +99,7 @@ export class StripeTree {
       const mayDisplace = row.parent === undefined && row.strength > 0;
       const candidates = new Set([...this.#sample(free), ...(mayDisplace ? this.#sample(parents) : [])]);
       const acceptable = [...candidates].flatMap((parent) => {
-        const value = childDelayOf(parent) <= delayMsMax ? this.#valueOf(row, parent) : 0;
+        const value = parent.childDelayMs <= delayMsMax ? this.#valueOf(row, parent) : 0;
         if (value === 0 || row.contains(parent)) return [];
         if (!slots.has(parent)) slots.set(parent, this.#slotsOf(parent));
         const lots = slots.get(parent)!.filter(({ child }) => child === undefined || mayDisplace);
@@ -115,9 +115,9 @@ export class StripeTree {
   #apply(slots: readonly Slot[], bids: Bids): boolean {
     let hasMoved = false;
     for (const { winner, parent, child } of slots) {
-      if (winner === undefined || childDelayOf(parent) > bids.get(winner)! || winner.contains(parent)) continue;
+      if (winner === undefined || parent.childDelayMs > bids.get(winner)! || winner.contains(parent)) continue;
       // The subtree of a seed may have grown in this auction.
-      if (winner.parent === 'origin' && childDelayOf(parent) > winner.measure().slackMs) continue;
+      if (winner.parent === 'origin' && parent.childDelayMs > winner.measure().slackMs) continue;
       child?.attach(undefined);
       winner.attach(parent);
       assert(parent.member.usedSlots <= parent.member.slots, 'TV-5: a parent has more children than slots');
@@ -144,21 +144,17 @@ export class StripeTree {
 
   /** A strong row gains most from an early slot, because its children gain too. 0: the pair cannot connect. */
   #valueOf({ member, strength }: Row, parent: Row): number {
-    const chance = this.#reachability.rate(member.report.nat, parent.member.report.nat);
+    const chance = this.#reachability.rate(member, parent.member);
     if (chance < successRateMin || member.avoids(parent.member)) return 0;
     return (1 + strength) * qualityOf(parent) * chance;
   }
 }
 
-function childDelayOf({ delayMs, member }: Row): number {
-  return delayMs + member.hopMs;
-}
-
 function byChildDelay(a: Row, b: Row): number {
-  return childDelayOf(a) - childDelayOf(b);
+  return a.childDelayMs - b.childDelayMs;
 }
 
 /** From 1 at the origin towards 0. */
 function qualityOf(parent: Row): number {
-  return halfValueMs / (halfValueMs + childDelayOf(parent));
+  return halfValueMs / (halfValueMs + parent.childDelayMs);
 }

@@ -13,5 +13,5 @@ export const playlistSegments = 8;
 export const announcementsPerPage = 32;
 /** The distance of players from the live edge. Deep trees need more time, so it is longer for more sites. */
 export const latencyMs = 5_000;
-export const largeAudienceLatencyMs = 8_000;
-export const largeAudienceSites = 64;
+export const largeAudienceLatencyMs = 10_000;
+export const largeAudienceSites = 32;

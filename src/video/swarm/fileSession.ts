@@ -8,6 +8,7 @@ import type { Download } from './transfer/downloads.ts';
 export class FileSession implements Session {
   readonly needsSocket = true;
   readonly pullAfterMs = 0;
+  readonly hasAllParents = false;
   readonly successor = undefined;
   readonly #parts: SessionParts;
   #position: number;
@@ -38,6 +39,10 @@ export class FileSession implements Session {
   }
 
   isCutOff(): boolean {
+    return false;
+  }
+
+  isFed(): boolean {
     return false;
   }
 

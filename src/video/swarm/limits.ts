@@ -19,6 +19,8 @@ export const fallbackSpreadMs = 400;
 /** Time without a new piece after which a viewer asks a neighbour; the second value if its ring is not solid. */
 export const pullAfterMs = 600;
 export const unstablePullAfterMs = 100;
+/** A viewer of another site is asked only in this time before the fallback: pieces of a deep tree take seconds. */
+export const remotePullMs = 1_200;
 /** Time until a request to a neighbour is repeated. */
 export const pullRetryMs = 600;
 /** How long a segment of a file that is due at once may wait for other viewers. */
@@ -34,7 +36,7 @@ export const httpFailuresMax = 6;
 /** Chromium allows 500 connection objects, including closed ones that are not collected yet. */
 export const linksMax = 32;
 export const connectionsBurst = 48;
-export const connectionsPerSecond = 1;
+export const connectionsPerSecond = 2;
 /** Timeouts for opening a link within the site, and to another site. */
 export const localConnectMs = 3_000;
 export const remoteConnectMs = 5_000;
@@ -43,10 +45,12 @@ export const redialMs = 2_000;
 export const redialMsMax = 120_000;
 /** Maximum number of viewers that are remembered as unreachable, and as banned. */
 export const rememberedMax = 1_024;
-export const keepAliveMs = 2_000;
+export const keepAliveMs = 1_500;
 /** A link is closed after this time without any message, and after the second value without a use. */
-export const silentMs = 6_000;
-export const idleMs = 30_000;
+export const silentMs = 3_500;
+export const idleMs = 20_000;
+/** If all links are taken, one that was not used for this time makes room. */
+export const evictableMs = 1_000;
 /** Maximum number of messages that wait for a link to open. */
 export const pendingMessagesMax = 64;
 /** No pieces are sent on a channel that has this many bytes waiting. */
@@ -67,8 +71,13 @@ export const slotsAtFirst = 3;
 export const hopMsAtFirst = 500;
 /** The part of the measured uplink that a viewer offers. */
 export const uplinkShare = 0.8;
-/** Pieces that are sent less than this time apart form one burst. */
-export const burstGapMs = 20;
+/** Number of measurements of the uplink whose median counts. */
+export const rateSamples = 7;
+/** Maximum number of pieces that wait for the uplink, and how long each waits. */
+export const uploadsWaitingMax = 512;
+export const uploadWaitMsMax = 6_000;
+/** No further piece is sent while the uplink is estimated to be busy for this time. */
+export const uplinkQueueMs = 100;
 /** Maximum number of pings that wait for their pong. */
 export const probesMax = 64;
 /** Time until a viewer without slots tries one again. */
@@ -86,6 +95,13 @@ export const reconnectMsMax = 15_000;
 export const socketLingerMs = 5_000;
 /** A viewer that has no place on the ring after this time starts its own ring. */
 export const joinMsMax = 10_000;
+/** Time that a newcomer waits for contacts if the coordinator has queued it. */
+export const queuedMsMax = 30_000;
+/** The periods of the ring. Pointers are refreshed before their links are idle. */
+export const ringPeriods = { stabiliseMs: 1_000, pointersMs: 10_000 };
+/** The rate at which a viewer replaces pointers that still work. */
+export const pointerChangesBurst = 4;
+export const pointerChangesPerSecond = 1 / 30;
 /** Time between two counts of a ring's viewers. */
 export const countMs = 5_000;
 /** Minimum time between two requests for the sources of a file, unless the viewer seeks. */

@@ -4,6 +4,7 @@ import type { Connection, ViewerHost } from './host.ts';
 import {
   connectionsBurst,
   connectionsPerSecond,
+  evictableMs,
   idleMs,
   keepAliveMs,
   linkMessagesPerSecond,
@@ -192,7 +193,7 @@ export class Links {
   /** Closes the least recently used link if all are taken. */
   #makeRoom(nowMs: number): boolean {
     if (this.#links.size < linksMax) return true;
-    const idle = this.open.filter(({ id, usedMs }) => nowMs - usedMs > silentMs && !this.#host.isNeeded(id));
+    const idle = this.open.filter(({ id, usedMs }) => nowMs - usedMs > evictableMs && !this.#host.isNeeded(id));
     const [oldest] = idle.sort((a, b) => a.usedMs - b.usedMs);
     if (oldest !== undefined) this.#drop(oldest);
     return this.#links.size < linksMax;

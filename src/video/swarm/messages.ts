@@ -1,6 +1,7 @@
 import {
   bool,
   bytes,
+  f64,
   type Infer,
   list,
   oneOf,
@@ -57,9 +58,9 @@ export const linkMessage = union({
   refuse: variant(5, { stripe: u8 }),
   have: variant(6, { rendition: u8, runs: list(run) }),
   want: variant(7, { rendition: u8, sequence: varint, pieces: list(u16) }),
-  /** Follows the last piece of a stripe. The time until the `pong` shows the rate of the uplink. */
+  /** The times at which two pings arrive show the rate of the sender's uplink. */
   ping: variant(8, { number: varint }),
-  pong: variant(9, { number: varint }),
+  pong: variant(9, { number: varint, arrivedMs: f64 }),
   keepAlive: variant(10, {}),
   ring: variant(11, { rendition: u8, message: ringProtocol.schema }),
   group: variant(12, { rendition: u8, message: groupProtocol.schema }),
@@ -73,9 +74,12 @@ const toCoordinator = {
   /** The whole state of a viewer. A new coordinator rebuilds the trees from these. */
   report: variant(20, {
     rendition: u8,
-    /** For each stripe its parent; empty if it has none; undefined if another viewer of the site owns the stripe. */
+    /**
+     * For each stripe its parent: empty if it has none, undefined if another viewer of the site owns the stripe. The
+     * list is empty until the viewer has a place on a ring.
+     */
     parents: list(optional(text)),
-    /** Number of stripe copies that it can send to other sites, and the time that this takes for a segment. */
+    /** Number of stripe copies that it can send to other sites, and the time that this takes for one piece. */
     slots: u8,
     hopMs: varint,
     /** The time after its announcement by which it needs a segment. */
@@ -104,6 +108,8 @@ const fromCoordinator = {
   /** Viewers that have the next segments of a file. */
   sources: variant(32, { local: list(text), remote: list(text) }),
   signal: variant(33, { to: text, signal: bytes }),
+  /** Many viewers of the site are joining. The contacts follow later. */
+  queued: variant(34, {}),
 } as const;
 export const coordinatorOrder = union(fromCoordinator);
 export type CoordinatorOrder = Infer<typeof coordinatorOrder>;

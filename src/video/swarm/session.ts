@@ -24,11 +24,15 @@ export interface Session {
   readonly pullAfterMs: number;
   /** Whether viewers that have the next segments of a file are being looked for or called. */
   readonly expectsSources: boolean;
+  /** Whether a parent sends it each stripe. */
+  readonly hasAllParents: boolean;
   readonly successor: string | undefined;
   /** Whether it fetches this stripe for other viewers of its site. */
   fetchesForSite(stripe: number): boolean;
   /** Whether the stripe has no way to get here, so that waiting is useless. */
   isCutOff(stripe: number): boolean;
+  /** Whether a parent or the ring sends it this stripe. */
+  isFed(stripe: number): boolean;
   isNeeded(id: string): boolean;
   onWelcome(): void;
   onOrder(order: CoordinatorOrder): void;

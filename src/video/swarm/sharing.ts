@@ -116,7 +116,7 @@ export class Sharing {
   onMedia(segment: Segment, message: MediaMessage, source: Source): void {
     this.#session?.onMedia(message, source);
     if (message.kind === 'announce') return this.#member?.uploads.onAnnouncement(segment);
-    this.#member?.uploads.onPiece(segment, message);
+    this.#member?.uploads.onPiece(message);
     this.#host.counters.countPiece(source === 'http' && this.#session?.onFallback(message) === true);
     if (segment.missingCount > 0) return;
     this.#reported.hasNewSegments = !this.#host.info.isLive;
@@ -175,7 +175,7 @@ export class Sharing {
 
   #startSession(): void {
     if (this.#member === undefined || this.#selected === undefined) return;
-    const { info, mechanisms, counters, downloads, mayRelay } = this.#host;
+    const { info, mechanisms, counters, downloads, segments, mayRelay } = this.#host;
     const { rendition, position } = this.#selected;
     const { id, links } = this.#member;
     const parts = { world: this.#world, id, rendition, links, socket: this.#socket, report: () => this.#report() };
@@ -184,6 +184,8 @@ export class Sharing {
       : new LiveSession(parts, {
           mechanisms,
           firstLacking: (stripe) => downloads.firstLacking(rendition, stripe),
+          newestSequence: () => segments.timelines[rendition]?.newest?.sequence ?? 0,
+          feeds: (stripe) => this.feeds(stripe),
           count: () => counters.recent,
           onUploaded: (bytes) => {
             counters.uploaded += bytes;
@@ -218,9 +220,9 @@ export class Sharing {
         link.has = { rendition: message.rendition, runs: message.runs.slice(0, runsMax) };
         return this.#host.info.isLive ? undefined : this.#host.downloads.check();
       case 'ping':
-        return links.send(link, { kind: 'pong', number: message.number });
+        return links.send(link, { kind: 'pong', number: message.number, arrivedMs: this.#world.nowMs() });
       case 'pong':
-        return uploads.onPong(link, message.number);
+        return uploads.onPong(link, message);
       case 'relay':
         return link.isLocal ? router.route(message) : undefined;
       default:

@@ -1,10 +1,10 @@
-import { stripeOf } from '../../stream/index.ts';
+import { stripeOf, stripes } from '../../stream/index.ts';
 import type { Source } from '../counters.ts';
-import { coordinatorWaitMs, pullAfterMs, unstablePullAfterMs } from '../limits.ts';
+import { coordinatorWaitMs, pullAfterMs, queuedMsMax, unstablePullAfterMs } from '../limits.ts';
 import type { Link } from '../links.ts';
 import { type CoordinatorOrder, type LinkMessage, type MediaMessage, type Piece, runsInclude } from '../messages.ts';
 import type { Session, SessionParts } from '../session.ts';
-import { Parents } from './parents.ts';
+import { Parents, type ParentsHost } from './parents.ts';
 import { SiteRing, type SiteRingHost } from './siteRing.ts';
 
 /** Switches for the experiments in docs/internals/video.md. All mechanisms are on by default. */
@@ -17,9 +17,8 @@ export interface Mechanisms {
   readonly phase?: boolean;
 }
 
-export interface LiveSessionHost extends Omit<SiteRingHost, 'onOwnership'> {
+export interface LiveSessionHost extends Omit<SiteRingHost, 'onOwnership'>, Omit<ParentsHost, 'onChange'> {
   readonly mechanisms: Mechanisms;
-  firstLacking(stripe: number): number;
 }
 
 /** Shares a live rendition: on the ring within the site, and with parents for the stripes that this viewer owns. */
@@ -29,15 +28,22 @@ export class LiveSession implements Session {
   readonly #mechanisms: Mechanisms;
   readonly #ring: SiteRing;
   readonly #parents: Parents;
-  readonly #startMs: number;
+  /** Until when it waits for contacts. */
+  #waitsUntilMs: number;
   #hasContacts = false;
+  #wasPlaced = false;
 
   constructor(parts: SessionParts, host: LiveSessionHost) {
     this.#parts = parts;
     this.#mechanisms = host.mechanisms;
-    this.#startMs = parts.world.nowMs();
-    this.#parents = new Parents(parts.world, { firstLacking: host.firstLacking, onChange: parts.report }, parts);
-    this.#ring = new SiteRing(parts.world, { ...host, onOwnership: (isOwned) => this.#parents.own(isOwned) }, parts);
+    this.#waitsUntilMs = parts.world.nowMs() + coordinatorWaitMs;
+    this.#parents = new Parents(parts.world, { ...host, onChange: parts.report }, parts);
+    const onOwnership: SiteRingHost['onOwnership'] = (isOwned) => {
+      this.#parents.own(isOwned);
+      if (!this.#wasPlaced) parts.report();
+      this.#wasPlaced = true;
+    };
+    this.#ring = new SiteRing(parts.world, { ...host, onOwnership }, parts);
   }
 
   get needsSocket(): boolean {
@@ -46,11 +52,15 @@ export class LiveSession implements Session {
 
   get reported(): Session['reported'] {
     const audience = this.#parents.owns(0) ? this.#ring.audience : { viewers: 0, pieces: 0, latePieces: 0 };
-    return { parents: this.#parents.assigned, audience, position: 0 };
+    return { parents: this.#ring.isPlaced ? this.#parents.assigned : [], audience, position: 0 };
   }
 
   get pullAfterMs(): number {
     return this.#ring.isUnstable && this.#mechanisms.phase !== false ? unstablePullAfterMs : pullAfterMs;
+  }
+
+  get hasAllParents(): boolean {
+    return !this.#ring.hasOthers && stripes.every((stripe) => this.#parents.isFed(stripe));
   }
 
   get successor(): string | undefined {
@@ -65,8 +75,12 @@ export class LiveSession implements Session {
     return this.#parents.isCutOff(stripe);
   }
 
+  isFed(stripe: number): boolean {
+    return !this.#parents.owns(stripe) || this.#parents.isFed(stripe);
+  }
+
   isNeeded(id: string): boolean {
-    return this.#parents.has(id);
+    return this.#parents.has(id) || this.#ring.isNeighbour(id);
   }
 
   onWelcome(): void {
@@ -74,6 +88,7 @@ export class LiveSession implements Session {
   }
 
   onOrder(order: CoordinatorOrder): void {
+    if (order.kind === 'queued') this.#waitsUntilMs = this.#parts.world.nowMs() + queuedMsMax;
     if (!('rendition' in order) || order.rendition !== this.#parts.rendition) return;
     if (order.kind === 'assign') return this.#parents.assign(order.stripe, order.parent);
     if (!this.#hasContacts || this.#mechanisms.merge !== false) this.#ring.onContacts(order.viewers);
@@ -102,9 +117,9 @@ export class LiveSession implements Session {
     if (source === 'site' || this.#mechanisms.broadcast === false) return;
     if (message.kind === 'announce') return this.#ring.broadcast(message);
     if (message.rendition !== this.#parts.rendition) return;
-    const isInSite = ({ isLocal, has }: Link): boolean =>
-      isLocal === true && has.rendition === message.rendition && runsInclude(has.runs, message.sequence);
-    if (this.#ring.hasOthers && !this.#parts.links.open.some(isInSite)) this.#ring.broadcast(message);
+    // A newcomer fetches segments that the site already has.
+    const has = this.#parts.links.get(this.successor ?? '')?.has;
+    if (has?.rendition !== message.rendition || !runsInclude(has.runs, message.sequence)) this.#ring.broadcast(message);
   }
 
   onFallback({ index, sequence }: Piece): boolean {
@@ -113,7 +128,7 @@ export class LiveSession implements Session {
   }
 
   tick(): void {
-    if (!this.#hasContacts && this.#parts.world.nowMs() - this.#startMs > coordinatorWaitMs) {
+    if (!this.#hasContacts && this.#parts.world.nowMs() > this.#waitsUntilMs) {
       this.#hasContacts = true;
       this.#ring.onContacts([]);
     }

@@ -19,6 +19,9 @@ interface OwnedStripe {
 
 export interface ParentsHost {
   firstLacking(stripe: number): number;
+  /** Whether other viewers get this stripe from this one. */
+  feeds(stripe: number): boolean;
+  newestSequence(): number;
   onChange(): void;
 }
 
@@ -52,6 +55,10 @@ export class Parents {
     return this.#stripes[stripe] !== undefined;
   }
 
+  isFed(stripe: number): boolean {
+    return (this.#stripes[stripe]?.current ?? '') !== '';
+  }
+
   has(id: string): boolean {
     return this.#stripes.some((one) => one?.current === id || one?.assigned === id);
   }
@@ -72,7 +79,9 @@ export class Parents {
       const orphan = { current: '', assigned: '', orphanedMs: this.#world.nowMs(), lateSequence: 0, lateCount: 0 };
       this.#stripes[stripe] = owned === undefined ? orphan : undefined;
     }
-    if (isChanged) this.#host.onChange();
+    if (!isChanged) return;
+    this.#bridge();
+    this.#host.onChange();
   }
 
   assign(stripe: number, parent: string): void {
@@ -103,13 +112,14 @@ export class Parents {
   onWelcome(): void {
     for (const [stripe, owned] of this.#stripes.entries())
       if (owned?.current === origin) this.#subscribe(stripe, origin);
+    this.#bridge();
   }
 
   /** A piece had to be fetched by HTTP. Returns whether it had a parent that should have sent it. */
   onFallback(stripe: number, sequence: number): boolean {
     const owned = this.#stripes[stripe];
     if (owned === undefined || owned.current === '') return false;
-    if (sequence <= owned.lateSequence) return true;
+    if (sequence <= owned.lateSequence) return owned.lateCount > 0;
     owned.lateCount = sequence === owned.lateSequence + 1 ? owned.lateCount + 1 : 1;
     owned.lateSequence = sequence;
     if (owned.lateCount >= lateSegmentsMax && owned.current !== origin) this.#lose(owned.current, 'late');
@@ -118,10 +128,20 @@ export class Parents {
 
   /** Without a coordinator, orphans subscribe at their peer. */
   tick(): void {
+    this.#bridge();
     for (const [stripe, owned] of this.#stripes.entries()) {
       if (owned?.assigned !== '' || !this.#socket.isReady || !this.#hasWaited(owned)) continue;
       this.assign(stripe, origin);
       this.#host.onChange();
+    }
+  }
+
+  /** An orphan that feeds others uses its peer until it has a parent. Otherwise each of them would fetch the gap. */
+  #bridge(): void {
+    for (const [stripe, owned] of this.#stripes.entries()) {
+      if (owned?.current !== '' || !this.#socket.isReady || !this.#host.feeds(stripe)) continue;
+      owned.current = origin;
+      this.#subscribe(stripe, origin);
     }
   }
 
@@ -133,7 +153,9 @@ export class Parents {
     if (owned.current === owned.assigned) return;
     this.#unsubscribe(stripe, owned.current);
     owned.current = owned.assigned;
+    // The parent is not to blame for the segments before it.
     owned.lateCount = 0;
+    owned.lateSequence = this.#host.newestSequence();
     this.#subscribe(stripe, owned.current);
   }
 
@@ -149,6 +171,7 @@ export class Parents {
       owned.orphanedMs = this.#world.nowMs();
     }
     this.#socket.send({ kind: 'rate', parent: id, outcome });
+    this.#bridge();
   }
 
   #subscribe(stripe: number, parent: string): void {

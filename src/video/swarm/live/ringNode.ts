@@ -14,6 +14,7 @@ import {
 } from '../../../overlay/ring/index.ts';
 import { Links } from '../../../world/index.ts';
 import type { ViewerHost } from '../host.ts';
+import { ringPeriods } from '../limits.ts';
 import { type Audience, audience } from '../messages.ts';
 
 export type GroupMessage = Infer<typeof groupProtocol.schema>;
@@ -88,7 +89,7 @@ function countIn({ value }: { readonly value: Bytes }): Audience[] {
 
 const Root = component('site', {
   setup: (context, init: BridgeInit & Pick<RingInit, 'world' | 'self' | 'contact' | 'others'>) => {
-    const ring = context.create(RingPeer, { ...init, periods: undefined });
+    const ring = context.create(RingPeer, { ...init, periods: ringPeriods });
     ring.attributes.arity.set(2);
     const groups = context.create(MulticastPeer, { world: init.world, address: init.self.address });
     const bridge = context.create(Bridge, init);

@@ -5,6 +5,7 @@ import { countMs, joinMsMax, linkMessagesPerSecond, localConnectMs } from '../li
 import type { Link, Links } from '../links.ts';
 import { type Audience, type MediaMessage, mediaMessage } from '../messages.ts';
 import { isId, keyOfStripe } from '../positions.ts';
+import { DialPolicy } from './dialPolicy.ts';
 import { type GroupMessage, RingNode, type RingNodeHost, topics } from './ringNode.ts';
 
 export interface SiteRingHost {
@@ -25,6 +26,7 @@ export class SiteRing {
   readonly #links: Links;
   readonly #id: string;
   readonly #rendition: number;
+  readonly #policy = new DialPolicy((id) => this.#isConnected(id));
   #node: RingNode | undefined;
   #state: 'new' | 'joining' | 'placed' = 'new';
   #joinedMs = 0;
@@ -67,6 +69,10 @@ export class SiteRing {
     return { viewers: sum('viewers'), pieces: sum('pieces'), latePieces: sum('latePieces') };
   }
 
+  isNeighbour(id: string): boolean {
+    return id === this.#place?.predecessor?.id || id === this.#place?.successor?.id;
+  }
+
   /** A newcomer joins through the contacts. Later ones may be in other rings, which are merged. */
   onContacts(contacts: readonly string[]): void {
     if (this.#state === 'joining') return;
@@ -84,7 +90,7 @@ export class SiteRing {
     if ('self' in message && (message.self.id !== id || message.self.address !== id)) return;
     if (this.#state === 'new') return;
     this.#hasHeard = true;
-    this.#started().call((inlet) => inlet.ring(id, message));
+    this.#started().call((inlet) => inlet.ring(id, this.#policy.filter(message, this.#world.nowMs())));
   }
 
   onGroup(link: Link, message: GroupMessage): void {
@@ -100,9 +106,8 @@ export class SiteRing {
   }
 
   onClose(id: string, wasOpen: boolean): void {
-    const { predecessor, successor } = this.#place ?? {};
     // Other links are also closed because they are idle. The next message opens them again, or fails.
-    if (!wasOpen || id === predecessor?.id || id === successor?.id) this.#node?.call((inlet) => inlet.down(id));
+    if (!wasOpen || this.isNeighbour(id)) this.#node?.call((inlet) => inlet.down(id));
   }
 
   broadcast(message: MediaMessage): void {
@@ -147,7 +152,7 @@ export class SiteRing {
     return {
       sendRing: (to, message) => {
         if (to === this.#id) return this.#node?.call((inlet) => inlet.ring(to, message));
-        const link = this.#linkTo(to);
+        const link = this.#policy.maySend(to, message) ? this.#linkTo(to) : undefined;
         if (link !== undefined) this.#links.send(link, { kind: 'ring', rendition, message });
       },
       sendGroup: (to, message) => {
@@ -156,7 +161,7 @@ export class SiteRing {
         this.#links.send(link, { kind: 'group', rendition, message });
         if (message.kind === 'spread') this.#host.onUploaded(message.payload.length);
       },
-      isConnected: (id) => this.#links.get(id)?.isOpen === true,
+      isConnected: (id) => this.#isConnected(id),
       count: () => this.#host.count(),
       onMoved: (place) => this.#onMoved(place),
       onPhase: (phase) => {
@@ -164,6 +169,10 @@ export class SiteRing {
       },
       onHalt: () => this.#beAlone(),
     };
+  }
+
+  #isConnected(id: string): boolean {
+    return this.#links.get(id)?.isOpen === true;
   }
 
   /** Other viewers name the addresses, and may name one outside the site. */

@@ -9,8 +9,10 @@ import {
   httpFailuresMax,
   httpRetryMs,
   pullRetryMs,
+  remotePullMs,
   slowSourceMs,
   sourceWaitMs,
+  tickMs,
 } from '../limits.ts';
 import type { Link, Links } from '../links.ts';
 import { type Piece, runsInclude } from '../messages.ts';
@@ -41,7 +43,14 @@ interface Progress {
 /** The state of a viewer's sharing that decides how long a piece is waited for. */
 export interface SharingState {
   readonly links: Links | undefined;
-  readonly session: { readonly pullAfterMs: number; isCutOff(stripe: number): boolean } | undefined;
+  readonly session:
+    | {
+        readonly pullAfterMs: number;
+        readonly hasAllParents: boolean;
+        isCutOff(stripe: number): boolean;
+        isFed(stripe: number): boolean;
+      }
+    | undefined;
   readonly expectsSources: boolean;
   feeds(stripe: number): boolean;
 }
@@ -103,8 +112,21 @@ export class Downloads {
 
   /** Checks all downloads now. */
   check(): void {
-    for (const [download, progress] of [...this.#downloads]) this.#advance(download, progress);
-    this.#schedule(downloadTickMs);
+    let delayMs = tickMs;
+    for (const [download, progress] of [...this.#downloads]) {
+      const calmMs = this.#calmMs(download);
+      if (calmMs <= 0) this.#advance(download, progress);
+      delayMs = Math.min(delayMs, Math.max(calmMs, downloadTickMs));
+    }
+    this.#schedule(delayMs);
+  }
+
+  /** Returns the time for which a viewer without a ring just waits for its parents. */
+  #calmMs(download: Download): number {
+    const session = this.#host.sharing()?.session;
+    const segment = this.#segments.get(download.rendition, download.sequence);
+    if (!session?.hasAllParents || !segment?.missingCount) return 0;
+    return download.dueMs() - this.#world.nowMs() - fallbackMs - fallbackSpreadMs - remotePullMs;
   }
 
   #schedule(delayMs: number): void {
@@ -137,10 +159,13 @@ export class Downloads {
     }
     const quietMs = progress.pulledFrom === undefined ? (this.#host.sharing()?.session?.pullAfterMs ?? 0) : pullRetryMs;
     if (holder === undefined || nowMs < progress.nextPullMs || nowMs - segment.lastPieceMs < quietMs) return;
+    const isEarly = !holder.isLocal && download.dueMs() - nowMs > fallbackMs + fallbackSpreadMs + remotePullMs;
+    const pieces = missing.filter((index) => !isEarly || !this.#host.sharing()?.session?.isFed(stripeOf(index)));
+    if (pieces.length === 0) return;
     progress.nextPullMs = nowMs + pullRetryMs;
     progress.pulledFrom = holder;
     const { rendition, sequence } = download;
-    this.#host.sharing()?.links?.send(holder, { kind: 'want', rendition, sequence, pieces: missing });
+    this.#host.sharing()?.links?.send(holder, { kind: 'want', rendition, sequence, pieces });
   }
 
   #awaitAnnouncement(download: Download, waitedMs: number): void {

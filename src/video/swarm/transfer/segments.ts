@@ -41,7 +41,9 @@ export class Segment {
   }
 
   missing(): number[] {
-    return this.pieces.flatMap((piece, index) => (piece === undefined ? [index] : []));
+    const indexes: number[] = [];
+    for (let index = 0; index < this.pieces.length; index++) if (this.pieces[index] === undefined) indexes.push(index);
+    return indexes;
   }
 
   lacks(stripe: number): boolean {

@@ -1,39 +1,30 @@
-import { pieceBytes, segmentMs, stripeCount } from '../../stream/index.ts';
-import { burstGapMs, copiesMax, hopMsAtFirst, probesMax, slotRetryMs, slotsAtFirst, uplinkShare } from '../limits.ts';
+import { pieceBytes, stripeCount } from '../../stream/index.ts';
+import { copiesMax, hopMsAtFirst, probesMax, rateSamples, slotsAtFirst, uplinkShare } from '../limits.ts';
 
-/** A ping that was sent behind `bytes` of a burst. */
+/** A ping to a child. `bytes` is the size of the burst before it; 0 if it precedes the burst. */
 interface Probe {
   readonly child: string;
-  readonly sentMs: number;
-  readonly burstMs: number;
   readonly bytes: number;
+  /** The time at which the ping before the burst arrived, by the clock of the child. */
+  startMs?: number;
 }
 
-/** The weight of a new measurement in the moving averages. */
-const gain = 0.4;
 /** Shorter transfers are too fast to measure. */
-const transferMsMin = 5;
+const transferMsMin = 2;
+/** The assumed one-way delay to a child. */
+const delayMs = 60;
 
 /**
- * Measures the uplink of a viewer by the pieces that it sends to other sites. A ping behind a burst returns when the
- * burst has passed the bottleneck. Slow children and earlier bursts only lower a sample, so the highest one counts.
+ * Measures the uplink of a viewer. Two pings to one child enclose a piece that is sent to all children, and the
+ * bottleneck spreads them apart. Queues before the burst delay both alike.
  */
 export class Uplink {
   readonly #probes = new Map<number, Probe>();
-  readonly #roundTrips = new Map<string, number>();
   #lastNumber = 0;
-  #burst = { startMs: 0, lastMs: Number.NEGATIVE_INFINITY, bytes: 0 };
-  #bestRate = 0;
-  #delays: number[] = [];
-  #measuredMs = 0;
-  /** In bytes per second. */
+  /** The last rates, and their median, in bytes per second. */
+  readonly #samples: number[] = [];
   #rate: number | undefined;
-  #hopMs = hopMsAtFirst;
-
-  /** The time from the arrival of a stripe here to its arrival at a child. */
-  get hopMs(): number {
-    return Math.round(this.#hopMs);
-  }
+  #freeMs = 0;
 
   /** Returns the number of stripes that fit, for a stream of `streamRate` bytes per second. */
   slots(streamRate: number): number {
@@ -41,54 +32,42 @@ export class Uplink {
     return Math.min(copiesMax * stripeCount, Math.floor((uplinkShare * this.#rate * stripeCount) / streamRate));
   }
 
-  onSent(bytes: number, nowMs: number): void {
-    if (nowMs - this.#burst.lastMs > burstGapMs) this.#burst = { startMs: nowMs, lastMs: nowMs, bytes: 0 };
-    this.#burst.lastMs = nowMs;
-    this.#burst.bytes += bytes;
+  /** Returns the time that one piece takes to this number of children. */
+  hopMs(children: number): number {
+    return this.#rate === undefined ? hopMsAtFirst : Math.round(delayMs + (children * pieceBytes * 1_000) / this.#rate);
   }
 
-  /** Returns the number for a ping. The first one to a child measures only the round trip. */
-  probe(child: string, nowMs: number): number {
-    const bytes = this.#roundTrips.has(child) ? this.#burst.bytes : 0;
-    this.#probes.set(++this.#lastNumber, { child, sentMs: nowMs, burstMs: this.#burst.startMs, bytes });
+  /** Returns the estimated time until all that was sent has left. */
+  busyMs(nowMs: number): number {
+    return Math.max(0, this.#freeMs - nowMs);
+  }
+
+  onSent(bytes: number, nowMs: number, streamRate: number): void {
+    this.#freeMs = Math.max(this.#freeMs, nowMs) + (bytes * 1_000) / (this.#rate ?? streamRate);
+  }
+
+  /** Returns the number for a ping. Call it with 0 before a burst, and with the bytes of the burst after it. */
+  probe(child: string, bytes: number): number {
+    this.#probes.set(++this.#lastNumber, { child, bytes });
     if (this.#probes.size > probesMax) this.#probes.delete(this.#probes.keys().next().value!);
     return this.#lastNumber;
   }
 
-  onPong(child: string, number: number, nowMs: number): void {
+  onPong(child: string, number: number, arrivedMs: number): void {
     const probe = this.#probes.get(number);
-    if (probe?.child !== child) return;
+    if (probe?.child !== child || !Number.isFinite(arrivedMs)) return;
     this.#probes.delete(number);
-    const delayMs = nowMs - probe.sentMs;
-    const roundTripMs = Math.min(delayMs, this.#roundTrips.get(child) ?? delayMs);
-    this.#roundTrips.set(child, roundTripMs);
-    if (probe.bytes === 0) return;
-    this.#delays.push(delayMs - roundTripMs / 2);
-    if (probe.bytes < pieceBytes) return;
-    const transferMs = Math.max(transferMsMin, nowMs - probe.burstMs - roundTripMs);
-    this.#bestRate = Math.max(this.#bestRate, (probe.bytes * 1_000) / transferMs);
+    const after = this.#probes.get(number + 1);
+    if (probe.bytes === 0 && after !== undefined && after.bytes > 0) after.startMs = arrivedMs;
+    if (probe.startMs === undefined) return;
+    this.#samples.push((probe.bytes * 1_000) / Math.max(transferMsMin, arrivedMs - probe.startMs));
+    if (this.#samples.length > rateSamples) this.#samples.shift();
+    this.#rate = this.#samples.toSorted((a, b) => a - b)[(this.#samples.length - 1) >> 1];
   }
 
-  remove(child: string): void {
-    this.#roundTrips.delete(child);
-  }
-
-  /** Updates the estimates, once for each segment. */
-  tick(nowMs: number): void {
-    if (nowMs - this.#measuredMs < segmentMs) return;
-    if (this.#bestRate === 0) {
-      if (nowMs - this.#measuredMs > slotRetryMs && this.#roundTrips.size === 0) this.#rate = undefined;
-      return;
-    }
-    const delayMs = this.#delays.sort((a, b) => a - b)[this.#delays.length >> 1]!;
-    const isFirst = this.#rate === undefined;
-    this.#hopMs += (isFirst ? 1 : gain) * (delayMs - this.#hopMs);
-    // A queue that outlasts a segment is the only proof that the line has become slower.
-    const before = this.#rate ?? this.#bestRate;
-    if (isFirst || this.#bestRate > before || delayMs > segmentMs)
-      this.#rate = before + gain * (this.#bestRate - before);
-    this.#measuredMs = nowMs;
-    this.#bestRate = 0;
-    this.#delays = [];
+  /** Forgets the measurements, so that a viewer without slots is tried again. */
+  reset(): void {
+    this.#samples.length = 0;
+    this.#rate = undefined;
   }
 }

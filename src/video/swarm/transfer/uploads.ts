@@ -1,10 +1,19 @@
-import { stripeCount, stripeOf, stripes, TokenBucket } from '../../stream/index.ts';
+import { pieceBytes, stripeCount, stripeOf, stripes, TokenBucket } from '../../stream/index.ts';
 import type { ViewerHost } from '../host.ts';
-import { copiesMax, localCopiesMax, queuedBytesMax, uploadBurstSeconds } from '../limits.ts';
+import {
+  copiesMax,
+  localCopiesMax,
+  queuedBytesMax,
+  slotRetryMs,
+  uplinkQueueMs,
+  uploadBurstSeconds,
+  uploadWaitMsMax,
+} from '../limits.ts';
 import type { Link, Links } from '../links.ts';
 import type { LinkMessage, Piece } from '../messages.ts';
 import type { Segment, Segments } from './segments.ts';
 import { Uplink } from './uplink.ts';
+import { UploadQueue } from './uploadQueue.ts';
 
 type Message<Kind> = Extract<LinkMessage, { kind: Kind }>;
 
@@ -26,6 +35,9 @@ export class Uploads {
   readonly #children = stripes.map(() => new Map<Link, Message<'subscribe'>>());
   readonly #remoteLimit = new TokenBucket();
   readonly #uplink = new Uplink();
+  readonly #queue = new UploadQueue();
+  #isDraining = false;
+  #hadSlotsMs = 0;
 
   constructor(world: ViewerHost, host: UploadsHost, links: Links, segments: Segments) {
     this.#world = world;
@@ -39,7 +51,7 @@ export class Uploads {
   }
 
   get hopMs(): number {
-    return this.#uplink.hopMs;
+    return this.#uplink.hopMs(this.slots);
   }
 
   feeds(stripe: number): boolean {
@@ -54,32 +66,31 @@ export class Uploads {
     const used = this.#children.reduce((sum, { size }) => sum + size, 0);
     if (!children.has(link) && used >= 2 * this.slots) return this.#links.send(link, { kind: 'refuse', stripe });
     children.set(link, subscription);
-    this.#ping(link);
     for (const segment of this.#segments.from(rendition, from)) {
       this.#links.send(link, { kind: 'announce', announcement: segment.announcement.signed });
       for (let index = stripe; index < segment.pieces.length; index += stripeCount)
-        this.#send(link, segment.pieceAt(index));
+        this.#enqueue([link], segment.pieceAt(index), false);
     }
   }
 
   unsubscribe(link: Link, stripe: number): void {
     this.#children[stripe]?.delete(link);
-    if (!this.#children.some((children) => children.has(link))) this.#uplink.remove(link.id);
+    this.#queue.remove((other, piece) => other === link && stripeOf(piece.index) === stripe);
   }
 
   onClose(id: string): void {
     for (const children of this.#children)
       for (const link of children.keys()) if (link.id === id) children.delete(link);
-    this.#uplink.remove(id);
+    this.#queue.remove((link) => link.id === id);
   }
 
-  onPong(link: Link, number: number): void {
-    this.#uplink.onPong(link.id, number, this.#world.nowMs());
+  onPong(link: Link, { number, arrivedMs }: Message<'pong'>): void {
+    this.#uplink.onPong(link.id, number, arrivedMs);
   }
 
   onWant(link: Link, { rendition, sequence, pieces }: Message<'want'>): void {
     const segment = this.#segments.get(rendition, sequence);
-    for (const index of new Set(pieces)) this.#send(link, segment?.pieceAt(index));
+    for (const index of new Set(pieces)) this.#enqueue([link], segment?.pieceAt(index), false);
   }
 
   onAnnouncement({ announcement }: Segment): void {
@@ -89,35 +100,66 @@ export class Uploads {
     for (const link of links) this.#links.send(link, { kind: 'announce', announcement: announcement.signed });
   }
 
-  onPiece(segment: Segment, piece: Piece): void {
-    const stripe = stripeOf(piece.index);
-    const children = this.#children[stripe]!;
-    if (children.size === 0) return;
-    const isLast = !segment.lacks(stripe);
-    for (const [link, { rendition, from }] of children) {
-      if (rendition !== piece.rendition || from > piece.sequence) continue;
-      this.#send(link, piece);
-      if (isLast) this.#ping(link);
-    }
+  onPiece(piece: Piece): void {
+    const links: Link[] = [];
+    for (const [link, { rendition, from }] of this.#children[stripeOf(piece.index)]!)
+      if (rendition === piece.rendition && from <= piece.sequence) links.push(link);
+    const newest = this.#segments.timelines[piece.rendition]!.newest!;
+    this.#enqueue(links, piece, piece.sequence >= newest.sequence - 1);
   }
 
   tick(): void {
-    this.#uplink.tick(this.#world.nowMs());
+    const nowMs = this.#world.nowMs();
+    if (this.slots > 0) this.#hadSlotsMs = nowMs;
+    else if (nowMs - this.#hadSlotsMs > slotRetryMs) this.#uplink.reset();
   }
 
-  #ping(link: Link): void {
-    this.#links.send(link, { kind: 'ping', number: this.#uplink.probe(link.id, this.#world.nowMs()) });
+  #sendBurst(links: readonly Link[], piece: Piece): void {
+    const allowed = links.filter((link) => this.#maySend(link, piece));
+    const bytes = allowed.length * piece.bytes.length;
+    if (bytes === 0) return;
+    // The first piece of each stripe measures the uplink.
+    const probed =
+      piece.index < stripeCount && bytes >= pieceBytes ? allowed[piece.sequence % allowed.length] : undefined;
+    if (probed) this.#links.send(probed, { kind: 'ping', number: this.#uplink.probe(probed.id, 0) });
+    for (const link of allowed) this.#links.send(link, piece);
+    if (probed) this.#links.send(probed, { kind: 'ping', number: this.#uplink.probe(probed.id, bytes) });
+    if (allowed.some(({ isLocal }) => !isLocal))
+      this.#uplink.onSent(bytes, this.#world.nowMs(), this.#host.streamRate());
+    this.#host.onUploaded(bytes);
   }
 
-  #send(link: Link, piece: Piece | undefined): void {
-    if (piece === undefined || !this.#host.mayUpload || link.connection.queuedBytes > queuedBytesMax) return;
-    const [nowMs, { length }] = [this.#world.nowMs(), piece.bytes];
-    const copies = link.isLocal ? localCopiesMax : Math.min(copiesMax, (this.slots + 1) / stripeCount);
-    const rate = copies * this.#host.streamRate();
+  /** Takes the piece from the upload limit (TV-7). */
+  #maySend(link: Link, piece: Piece): boolean {
+    if (!this.#host.mayUpload || link.connection.queuedBytes > queuedBytesMax) return false;
+    const rate = (link.isLocal ? localCopiesMax : copiesMax) * this.#host.streamRate();
     const limit = link.isLocal ? link.uploadLimit : this.#remoteLimit;
-    if (!limit.take(nowMs, length, rate, rate * uploadBurstSeconds)) return;
-    this.#links.send(link, piece);
-    this.#uplink.onSent(length, nowMs);
-    this.#host.onUploaded(length);
+    return limit.take(this.#world.nowMs(), piece.bytes.length, rate, rate * uploadBurstSeconds);
+  }
+
+  /** Links within the site are fast. Pieces for other sites wait in a queue. */
+  #enqueue(links: readonly Link[], piece: Piece | undefined, isUrgent: boolean): void {
+    if (piece === undefined || links.length === 0) return;
+    const remote = links.filter(({ isLocal }) => !isLocal);
+    if (remote.length < links.length)
+      this.#sendBurst(
+        links.filter(({ isLocal }) => isLocal),
+        piece,
+      );
+    if (remote.length === 0) return;
+    this.#queue.add({ links: remote, piece, untilMs: this.#world.nowMs() + uploadWaitMsMax }, isUrgent);
+    if (!this.#isDraining) this.#drain();
+  }
+
+  /** Sends at the rate of the uplink. A queue in the router would also delay this viewer's own requests. */
+  #drain(): void {
+    const nowMs = this.#world.nowMs();
+    while (this.#uplink.busyMs(nowMs) < uplinkQueueMs) {
+      const burst = this.#queue.take(nowMs);
+      if (burst === undefined) break;
+      this.#sendBurst(burst.links, burst.piece);
+    }
+    this.#isDraining = !this.#queue.isEmpty;
+    if (this.#isDraining) this.#world.after(this.#uplink.busyMs(nowMs) - uplinkQueueMs / 2, () => this.#drain());
   }
 }

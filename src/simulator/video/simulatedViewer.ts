@@ -1,0 +1,133 @@
+import { type Bytes, encode, type Random } from '../../base/index.ts';
+import {
+  type Channel,
+  type ChannelListener,
+  type Connection,
+  type HttpRequest,
+  type HubMessage,
+  hubMessage,
+  type LinkMessage,
+  type NatClass,
+  type ViewerHost,
+  type ViewerMessage,
+} from '../../video/swarm/index.ts';
+import type { Timeout } from '../../world/index.ts';
+import type { Universe } from '../../world/simulated/index.ts';
+import { cheapCryptography } from './cheapCryptography.ts';
+import { deadPeerMs, httpHeaderBytes, overheadBytes, silentViewerMs, socketRoundTrips } from './limits.ts';
+import { localLine, type Site } from './lines.ts';
+import { type Endpoint, SimulatedConnection, type Switchboard } from './simulatedConnection.ts';
+import type { SimulatedPeer, SimulatedPeers } from './simulatedPeers.ts';
+
+/** The network of a simulated viewer. */
+export class SimulatedViewer implements ViewerHost, Endpoint {
+  readonly cryptography = cheapCryptography;
+  readonly site: Site;
+  readonly localLine = localLine();
+  readonly connections = new Set<SimulatedConnection>();
+  isAlive = true;
+  side = 0;
+  remoteBytes = 0;
+  tamper = (message: LinkMessage): LinkMessage | undefined => message;
+  readonly #universe: Universe;
+  readonly #random: Random;
+  readonly #peers: SimulatedPeers;
+  readonly #switchboard: Switchboard;
+  /** The peer of the URL that this viewer was given. */
+  readonly #firstPeer: number;
+  readonly #sockets = new Set<() => void>();
+
+  constructor(universe: Universe, peers: SimulatedPeers, switchboard: Switchboard, site: Site) {
+    this.site = site;
+    this.#universe = universe;
+    this.#random = universe.random.fork();
+    this.#peers = peers;
+    this.#switchboard = switchboard;
+    this.#firstPeer = peers.peers.indexOf(this.#random.pick(peers.peers.filter(({ isAlive }) => isAlive)));
+  }
+
+  get nat(): NatClass {
+    const { access } = this.site;
+    if (typeof access === 'string') return access;
+    return access.mapping === 'endpoint' ? 'stable' : 'varying';
+  }
+
+  nowMs(): number {
+    return this.#universe.nowMs;
+  }
+
+  after(delayMs: number, run: () => void): Timeout {
+    const event = this.#universe.after(delayMs, () => this.isAlive && run());
+    return {
+      cancel: () => {
+        event.run = undefined;
+      },
+    };
+  }
+
+  fraction(): number {
+    return this.#random.fraction();
+  }
+
+  /** Ends the viewer. A crash closes nothing, so the others notice it only by silence. */
+  stop(isCrash: boolean): void {
+    if (!isCrash) for (const connection of this.connections) connection.close();
+    for (const close of this.#sockets) this.#universe.after(isCrash ? silentViewerMs : 0, close);
+    this.isAlive = false;
+  }
+
+  fetch(request: HttpRequest, done: (body: Bytes | undefined) => void): void {
+    const peer = this.#peerAt(request.mirror);
+    this.site.line.send(this.#universe, peer.line, httpHeaderBytes, () => {
+      if (!peer.isAlive) return void this.after(deadPeerMs * this.fraction(), () => done(undefined));
+      const body = this.#peers.serve(request);
+      const videoBytes = request.range === undefined ? 0 : (body?.length ?? 0);
+      this.#download(peer, (body?.length ?? 0) + httpHeaderBytes, videoBytes, () => done(body));
+    });
+  }
+
+  openSocket(mirror: number, listener: ChannelListener<HubMessage>): Channel<ViewerMessage> {
+    const peer = this.#peerAt(mirror);
+    let isOpen = true;
+    const send = (message: HubMessage): void => {
+      const videoBytes = message.kind === 'piece' ? message.bytes.length : 0;
+      const bytes = videoBytes || encode(hubMessage, message).length;
+      this.#download(peer, bytes + overheadBytes / 2, videoBytes, () => isOpen && listener.onMessage(message));
+    };
+    const closeAtPeer = (): void => {
+      if (!this.#sockets.delete(closeAtPeer)) return;
+      peer.sockets.delete(closeAtPeer);
+      hub.onClose();
+      this.#download(peer, overheadBytes, 0, () => isOpen && listener.onClose());
+    };
+    const hub = peer.hub.accept(this.site.address, { send, close: closeAtPeer, queuedBytes: 0 });
+    for (const sockets of [this.#sockets, peer.sockets]) sockets.add(closeAtPeer);
+    const openMs = socketRoundTrips * this.site.line.roundTripMs(peer.line);
+    this.after(openMs, () => (peer.isAlive ? isOpen && listener.onOpen() : closeAtPeer()));
+    const upload = (arrive: () => void): void => this.site.line.send(this.#universe, peer.line, overheadBytes, arrive);
+    return {
+      send: (message) => upload(() => hub.onMessage(message)),
+      close: () => {
+        isOpen = false;
+        upload(closeAtPeer);
+      },
+      queuedBytes: 0,
+    };
+  }
+
+  createConnection(usesStun: boolean, listener: ChannelListener<LinkMessage>): Connection {
+    return new SimulatedConnection(this.#switchboard, this, usesStun, listener);
+  }
+
+  #peerAt(mirror: number): SimulatedPeer {
+    const { peers } = this.#peers;
+    return peers[(this.#firstPeer + mirror) % peers.length]!;
+  }
+
+  #download(peer: SimulatedPeer, bytes: number, videoBytes: number, arrive: () => void): void {
+    const { sent } = this.#peers;
+    sent.bytes += bytes;
+    sent.controlBytes += bytes - videoBytes;
+    peer.line.send(this.#universe, this.site.line, bytes, () => this.isAlive && arrive());
+  }
+}
