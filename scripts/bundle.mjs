@@ -25,6 +25,8 @@ const findsPage = {
   transform: (code, id) => {
     if (id.endsWith('/peerOperations.js')) return code.replace("'../../../web/dashboard/'", "'../web/dashboard/'");
     if (id.endsWith('/runnerProcess.js')) return code.replace("'../../../runner/main.js'", "'../runner/main.js'");
+    if (id.endsWith('/videoProcess.js'))
+      return code.replace("'../../../video/server/main.js'", "'../video/server/main.js'");
     if (id.endsWith('/buildCommand.js')) return code.replace("'../../../dist/runner/build'", "'../runner/build'");
     return null;
   },

@@ -57,6 +57,24 @@ export type Action =
       readonly resource: 'instances' | 'memory';
       readonly allowed: number;
     }
+  /** Another peer takes over a role for a video stream. */
+  | {
+      readonly kind: 'reassign';
+      readonly stream: string;
+      readonly role: 'ingest' | 'coordinator' | 'copy';
+      readonly from: string;
+      readonly to: string;
+    }
+  /** Another number of viewers gets each stripe of a stream from a peer. */
+  | { readonly kind: 'seed'; readonly stream: string; readonly before: number; readonly after: number }
+  /** New viewers are offered another number of renditions; with 0 they are refused. `peer` has the highest egress. */
+  | {
+      readonly kind: 'admit';
+      readonly stream: string;
+      readonly peer: string;
+      readonly offered: number;
+      readonly renditions: number;
+    }
   /** A peer gives load away only when it exceeds the mean by more. */
   | { readonly kind: 'damp'; readonly peer: PeerId; readonly band: number };
 

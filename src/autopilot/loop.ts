@@ -17,6 +17,9 @@ export const loopNames = [
   'supervisor',
   'instances',
   'scale',
+  'streams',
+  'seeding',
+  'admission',
 ] as const;
 /**
  * `repair`: leaders replace the members of their cells by themselves. `release`: an application gets a new release. These

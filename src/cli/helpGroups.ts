@@ -22,6 +22,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     secrets: 'set values that only an application sees',
     certificate: 'manage TLS for domains',
   },
+  'Video:': { tv: 'publish, list, stop or remove video streams' },
   'Data:': {
     redis: 'send one Redis command',
     watch: 'print changes of keys',

@@ -10,6 +10,7 @@ import { takeOuterOptions } from './outerOptions.ts';
 import { addSetupCommands } from './setup/setupCommands.ts';
 import { isGivenTo, named, peerOptions, systemOptions } from './startOptions.ts';
 import { readSwitches } from './switches.ts';
+import { addTvCommands } from './tvCommands.ts';
 import { wholeNumber } from './wholeNumber.ts';
 
 const program = new Command('selfman')
@@ -77,6 +78,7 @@ for (const option of [...peerOptions(), ...systemOptions()]) startCommand.addOpt
 
 addAccessCommands(program, [anyHttp, dataOfPeers]);
 addAppCommands(program, [anyHttp, dataOfPeers]);
+addTvCommands(program, [anyHttp, dataOfPeers]);
 addSetupCommands(program, dataOfPeers);
 
 program

@@ -49,6 +49,8 @@ export function peerOptions(): readonly Option[] {
       '--trusted-proxies <network,...>',
       'proxies in front of the ingress whose X-Forwarded headers are believed',
     ).argParser((text) => text.split(/[\s,]+/).filter((one) => one !== '')),
+    option('--public-url <url>', 'URL at which viewers of video reach the ingress of this peer (default: --ingress)'),
+    count('--video-mbps <number>', 'megabits per second that this peer may send to viewers of video (default: 500)'),
     option(
       '--without-data',
       'store no data and only send requests, for short-lived programs; the peer leaves the system when it stops',

@@ -1,6 +1,6 @@
 /**
- * Applications: placement of instances, rollouts with a canary phase, autoscaling and scheduled jobs. The same code
- * decides for real and for simulated peers.
+ * Applications: placement of instances, rollouts with a canary phase, autoscaling and scheduled jobs; and the
+ * placement of video streams. The same code decides for real and for simulated peers.
  */
 
 export {
@@ -58,4 +58,28 @@ export { Apps, type ServiceFigures } from './port.ts';
 export { type ReleaseContent, withRelease } from './rollout/newRelease.ts';
 export { bucketOf, latencyBuckets, quantile } from './scaling/latency.ts';
 export { shellWord } from './shellWord.ts';
+export {
+  fileCopies,
+  idleStreamTickMs,
+  streamLevel,
+  streamsMax,
+  streamTickMs,
+  videoPeersKnownMs,
+} from './streams/limits.ts';
+export {
+  audienceOf,
+  type FileSource,
+  holdersOf,
+  isSurplusCopy,
+  type LiveSource,
+  needsVideoProcess,
+  type PlacedStream,
+  type Stream,
+  type StreamCounters,
+  type StreamSnapshot,
+  type StreamState,
+  streamNamePattern,
+  type VideoPeer,
+} from './streams/stream.ts';
+export { type Standing, StreamPeer } from './streams/streamPeer.ts';
 export { isPassable, unusedSecrets, unusedText, urlVariablesOf, variablePattern } from './variables.ts';

@@ -6,12 +6,12 @@ import { silentMsMax } from './limits.ts';
  * The last reports of the peers. Reports expire, also while the store cannot be reached, so one that is missing counts
  * until its peer has had time to report again.
  */
-export class PeerReports {
-  #reports = new Map<string, { readonly report: HostReport; readonly missingFromMs?: number }>();
+export class PeerReports<Report extends { readonly peer: string } = HostReport> {
+  #reports = new Map<string, { readonly report: Report; readonly missingFromMs?: number }>();
 
   /** Updates the reports from the records. */
-  learn(reports: readonly HostReport[], nowMs: number): void {
-    const found = new Map<string, { readonly report: HostReport; readonly missingFromMs?: number }>(
+  learn(reports: readonly Report[], nowMs: number): void {
+    const found = new Map<string, { readonly report: Report; readonly missingFromMs?: number }>(
       reports.map((report) => [report.peer, { report }]),
     );
     for (const [peer, { report, missingFromMs = nowMs }] of this.#reports)
@@ -19,7 +19,7 @@ export class PeerReports {
     this.#reports = found;
   }
 
-  get all(): readonly HostReport[] {
+  get all(): readonly Report[] {
     return [...this.#reports.values()].map(({ report }) => report);
   }
 }

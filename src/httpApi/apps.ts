@@ -1,3 +1,5 @@
+import type { StreamReport } from './streams.ts';
+
 /** An application, as `/apps` shows it. */
 export interface AppReport {
   readonly name: string;
@@ -98,5 +100,6 @@ export type DeployLine =
   /** The command with this ID accepts input from now on. */
   | { readonly kind: 'begun'; readonly id: string }
   | { readonly kind: 'release'; readonly release: number }
+  | { readonly kind: 'stream'; readonly stream: StreamReport }
   | { readonly kind: 'exit'; readonly code: number }
   | { readonly kind: 'error'; readonly error: string };

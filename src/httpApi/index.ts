@@ -16,5 +16,6 @@ export type {
   SelfReport,
   StatusReport,
 } from './status.ts';
+export { type PublishRequest, type StreamReport, uploadPartBytes } from './streams.ts';
 export { otherSystemStatus, systemHeader } from './systemHeader.ts';
 export { version } from './version.ts';

@@ -15,6 +15,7 @@ export interface RecordValues {
   loopManager: ManagerRecord;
   files: Bytes;
   appManager: ManagerRecord;
+  streamManager: ManagerRecord;
   deployKey: string;
   challenges: string;
   maintenanceManager: ManagerRecord;
@@ -45,6 +46,12 @@ const rows = {
   appManager: { name: 'hosting/manager', type: 'json', isSaved: false },
   /** Authorises deployments in a system without passwords. The passwords of applications' stores derive from it. */
   deployKey: { name: 'hosting/key', type: 'json', isSaved: false },
+
+  /** Backups have no video, so they omit the streams too. */
+  streams: { name: 'tv/', type: 'json', isSaved: false },
+  streamPlacements: { name: 'hosting/tv/placed/', type: 'json', isSaved: false },
+  videoPeers: { name: 'hosting/tv/peer/', type: 'json', isSaved: false },
+  streamManager: { name: 'hosting/tv/manager', type: 'json', isSaved: false },
 
   certificates: { name: 'certificate/', type: 'json', isSaved: true },
   acmeAccount: { name: 'acme/account', type: 'json', isSaved: true },

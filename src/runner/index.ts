@@ -1,7 +1,12 @@
 /** The process beside a peer that runs the instances of applications, and proxies requests to them. */
 
 export { isNetwork } from './ingress/trustedProxies.ts';
+export { hasToken, peerPathPrefix, relayHeader, tokenHeader, viewerPathPrefix } from './ingress/videoProtocol.ts';
+export { Guard } from './instance/guard.ts';
+export { signal } from './instance/processTable.ts';
 export { remove, removedName } from './instance/removal.ts';
+export { closeInheritedFiles } from './isolation/inheritedFiles.ts';
+export { findProgram, Launcher } from './isolation/launcher.ts';
 export { makePassage, makePrivate, privateFileMode, restrictAppsFolder } from './isolation/permissions.ts';
 export type {
   ClientEvent,
@@ -11,8 +16,10 @@ export type {
   Output,
   RunnerMessage,
   RunnerSettings,
+  StateReport,
   Task,
   TaskOrder,
+  VideoRoute,
 } from './messages.ts';
 export { pack, unpack } from './release/archive.ts';
 export { buildCommand } from './release/buildCommand.ts';

@@ -1,4 +1,3 @@
-import { closeSync, fstatSync, readdirSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { idOfAuthority, PeerCredential, readKeys, SecureAcceptor, welcomePeer } from '../security/index.ts';
@@ -9,26 +8,10 @@ import { tcpOptions } from './ingress/port.ts';
 import { RequestLog } from './ingress/requestLog.ts';
 import { TrustedProxies } from './ingress/trustedProxies.ts';
 import { Machine } from './instance/machine.ts';
+import { closeInheritedFiles } from './isolation/inheritedFiles.ts';
 import { orphanMsMax } from './limits.ts';
 import type { PeerMessage, RunnerMessage, RunnerSettings, Task, TaskOrder } from './messages.ts';
 import { TaskList } from './taskList.ts';
-
-/** Standard input, output and error may be files too. They stay open, so that no other file gets their descriptors. */
-const standardMax = 2;
-
-/**
- * LMDB's file descriptors are inherited by child processes. With them, instances could write to the store of their peer
- * despite any isolation.
- */
-function closeInheritedFiles(): void {
-  for (const descriptor of readdirSync('/dev/fd').map(Number)) {
-    try {
-      if (descriptor > standardMax && fstatSync(descriptor).isFile()) closeSync(descriptor);
-    } catch {
-      // This was the descriptor of the listing itself.
-    }
-  }
-}
 
 closeInheritedFiles();
 const tlsPort = 443;
@@ -38,6 +21,8 @@ const keys = settings.keys === '' ? undefined : readKeys(settings.keys);
 const credential = keys?.ok && keys.value !== undefined ? new PeerCredential(keys.value, []) : undefined;
 
 let [ingressAddress, relayAddress, problem] = ['', '', ''];
+/** The port through which the video process reaches other peers. It is opened with the first stream. */
+let tunnel: { address: string } | undefined;
 let isReportPending = false;
 let followed: readonly Task[] = [];
 
@@ -54,7 +39,14 @@ function scheduleReport(): void {
   isReportPending = true;
   setImmediate(() => {
     isReportPending = false;
-    send({ kind: 'report', ingress: ingressAddress, relay: relayAddress, problem, ...tasks.report });
+    send({
+      kind: 'report',
+      ingress: ingressAddress,
+      relay: relayAddress,
+      problem,
+      ...(tunnel && { tunnel: tunnel.address }),
+      ...tasks.report,
+    });
   });
 }
 
@@ -124,11 +116,26 @@ function followPeers({ admission, authority }: TaskOrder): void {
   credential.update((stored?.ok && stored.value) || credential.keys, admission);
 }
 
+function followVideo({ video }: TaskOrder): void {
+  ingress.video.follow(video);
+  if (video === undefined || tunnel !== undefined) return;
+  tunnel = { address: '' };
+  listeners.open(ingress.video.openTunnel(), '127.0.0.1', 0).then(
+    (address) => {
+      tunnel = { address };
+      scheduleReport();
+    },
+    // The next order tries again.
+    () => void (tunnel = undefined),
+  );
+}
+
 function follow(order: PeerMessage): void {
   if (order.kind === 'order') {
     if (order.routes !== undefined) ingress.follow(order.routes);
     ingress.certificates.follow(order.certificates, order.challenges);
     followPeers(order);
+    followVideo(order);
     followed = order.tasks;
     return tasks.follow(followed, order.standby);
   }

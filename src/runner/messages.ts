@@ -25,6 +25,16 @@ export interface TaskOrder {
   /** The peers that may send requests, and the id of their authority. Missing without TLS, and until they are known. */
   readonly admission?: Admission;
   readonly authority?: string;
+  /** Missing while this peer has no video process. */
+  readonly video?: VideoRoute | undefined;
+}
+
+/** The way to the video process of this peer. */
+export interface VideoRoute {
+  /** `host:port` on loopback. */
+  readonly address: string;
+  /** Applications can reach loopback ports too, so the runner and the video process prove themselves with it. */
+  readonly token: string;
 }
 
 /** A certificate for the host name of an application, and its key, as PEM. */
@@ -79,7 +89,12 @@ export interface CommandReport {
   readonly code?: number;
 }
 
-export type RunnerMessage = ({ readonly kind: 'report' } & RunnerReport) | CommandReport;
+export interface StateReport extends RunnerReport {
+  /** The address through which the video process reaches other peers; missing or empty until it is open. */
+  readonly tunnel?: string;
+}
+
+export type RunnerMessage = ({ readonly kind: 'report' } & StateReport) | CommandReport;
 
 /** The settings of a runner. They do not change while it runs. */
 export interface RunnerSettings {

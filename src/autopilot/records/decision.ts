@@ -5,6 +5,7 @@ import { outcomeMsMax } from '../limits.ts';
 import type { LoopName } from '../loop.ts';
 import type { Axis } from '../policy/settings.ts';
 import type { Figures } from '../reasons.ts';
+import { causeOfStreamAction, textOfStreamAction } from './streamDecision.ts';
 
 /**
  * `advice`: the loop may not act, and only says what it would do. `helped`, `noEffect` and `hurt` are known some time
@@ -81,6 +82,10 @@ export function textOfAction(action: Action): string {
       return action.resource === 'instances'
         ? `application ${action.app}: ${action.service} gets at most ${action.allowed} instances`
         : `application ${action.app}: an instance of ${action.service} gets at most ${size(action.allowed)} of memory`;
+    case 'reassign':
+    case 'seed':
+    case 'admit':
+      return textOfStreamAction(action);
     case 'damp':
       return `${nameOfPeer(action.peer)} gives load away ${action.band > 1 ? 'later than others' : 'like others again'}`;
   }
@@ -131,6 +136,10 @@ function causeOf({ action, loop, evidence }: Pick<Decision, 'action' | 'loop' | 
       return action.resource === 'instances'
         ? `the policy allows no more (guardrails.instances), and up to ${of('asked')} are asked for`
         : `the policy allows no more (guardrails.instance-memory), and ${size(of('asked'))} are asked for`;
+    case 'reassign':
+    case 'seed':
+    case 'admit':
+      return causeOfStreamAction(action, evidence);
     case 'damp':
       return of('returns') === 0
         ? 'no leader came back to it in the last hour'
@@ -219,6 +228,12 @@ export function concerns({ action, by }: Decision, subject: string): boolean {
       return action.app === subject;
     case 'replace':
       return action.app === subject || isNamed(action.peer);
+    case 'reassign':
+      return action.stream === subject || isNamed(action.from) || isNamed(action.to);
+    case 'seed':
+      return action.stream === subject;
+    case 'admit':
+      return action.stream === subject || isNamed(action.peer);
     case 'damp':
       return isNamed(action.peer);
   }

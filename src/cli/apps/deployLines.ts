@@ -30,7 +30,7 @@ export async function followLines(
     else if (line.kind === 'output')
       (line.isError ? process.stderr : process.stdout).write(Buffer.from(line.bytes, 'base64'));
     else if (line.kind === 'begun') begun?.(line.id, url);
-    else return line;
+    else if (line.kind !== 'stream') return line;
   }
   const advice = method === 'PUT' ? 'run the same command again' : 'the command may have run in part';
   throw new Exit(1, `The peer stopped before it was done: ${advice}.`);

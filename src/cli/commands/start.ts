@@ -17,6 +17,8 @@ export interface StartFlags {
   readonly http: string;
   readonly ingress?: string;
   readonly trustedProxies?: string[];
+  readonly publicUrl?: string;
+  readonly videoMbps?: number;
   readonly join?: string;
   readonly beginWith?: number;
   readonly new?: boolean;

@@ -35,6 +35,8 @@ export interface RememberedOptions {
   readonly host?: string;
   readonly seats?: number;
   readonly trustedProxies?: readonly string[];
+  readonly publicUrl?: string;
+  readonly videoMbps?: number;
 }
 
 /**

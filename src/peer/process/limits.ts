@@ -145,3 +145,21 @@ export const challengeKeptMs = 600_000;
 export const certificateBytesMax = 256 * 1024;
 export const secretsBytesMax = 1024 * 1024;
 export const inputBytesMax = 1024 * 1024;
+
+/** The egress budget for video, in megabits per second. */
+export const videoMbpsDefault = 500;
+/** The pause before the video process is started again, and how long a request for its counters may take. */
+export const videoRestartMs = 500;
+export const videoCountersMsMax = 1_000;
+/** The size of a request that publishes a stream. */
+export const publishBytesMax = 16 * 1024;
+/** Uploaded video files: their size, their number on a peer, and the time after which an unused one is deleted. */
+export const uploadBytesMax = 64 * 1024 ** 3;
+export const uploadsMax = 4;
+export const uploadIdleMs = 60_000;
+/** Publishing polls at this interval. It waits this long for the feature level, and for a live stream to begin. */
+export const publishPollMs = 100;
+export const levelMsMax = 8_000;
+export const publishMsMax = 60_000;
+/** The lowest rate at which publishing expects peers to copy a file. */
+export const copyBytesPerSecondMin = 512 * 1024;

@@ -64,6 +64,10 @@ export interface PeerOptions {
   ingress?: string[] | undefined;
   /** Addresses or networks of proxies in front of the ingress, whose `X-Forwarded-*` headers are believed. */
   trustedProxies?: string[] | undefined;
+  /** The URL at which viewers of video reach the ingress of this peer. Default: the first address in `ingress`. */
+  publicUrl?: string | undefined;
+  /** The rate at which this peer may send video to viewers, in megabits per second. Default: 500. */
+  videoMbps?: number | undefined;
   /** Allow addresses that other machines can reach, although there are no TLS and no passwords yet. Default: false. */
   insecure?: boolean | undefined;
   /**
@@ -118,6 +122,8 @@ const schema = z.strictObject({
   trustedProxies: z
     .array(z.string().refine(isNetwork, 'use IP addresses or networks, such as 203.0.113.0/24'))
     .default([]),
+  publicUrl: z.string().refine(isOrigin, 'use a URL without a path, such as https://a.example.org').optional(),
+  videoMbps: z.number().min(1, 'use at least 1').optional(),
   insecure: z.boolean().default(false),
   secure: z.boolean().default(false),
   authority: z.string().optional(),
@@ -174,6 +180,11 @@ export function checkOptions(options: unknown): Result<CheckedOptions, string> {
   if (parsed.data.secure && parsed.data.insecure)
     return failure('The options `secure` and `insecure` exclude each other. Remove one of them.');
   return success(parsed.data);
+}
+
+/** Its host becomes a part of a content security policy, so unusual characters are refused. */
+function isOrigin(text: string): boolean {
+  return /^https?:\/\/[\w.:[\]-]+\/?$/.test(text) && URL.canParse(text);
 }
 
 /** Which options have the same address, as a sentence; undefined if none have. */

@@ -37,6 +37,7 @@ import { CachedReport } from './status/cachedReport.ts';
 import { statusReport } from './status/statusReport.ts';
 import { planThreads } from './threads/threadPlan.ts';
 import { withTimeLimit } from './timeLimit.ts';
+import { HostedStreams } from './video/hostedStreams.ts';
 
 /** A running peer, which is a part of the system and gives the program access to the store. */
 export class Peer {
@@ -52,6 +53,7 @@ export class Peer {
   readonly #backups: BackupSchedule;
   readonly #backupStatus: BackupStatus;
   readonly #apps: HostedApps;
+  readonly #streams: HostedStreams;
   readonly #startedMs = performance.now();
   /** Resolves when the peer stops, so that nothing waits for work that is no longer done. */
   readonly #stopping: Promise<undefined>;
@@ -78,6 +80,7 @@ export class Peer {
     });
     runtime.redis = localAddress(options, options.redis, this.redis).replace(/^(0\.0\.0\.0|\[::\]):/, '127.0.0.1:');
     this.#apps = new HostedApps(runtime, root, manager, log);
+    this.#streams = new HostedStreams({ name: this.name, options, runtime, root, log }, parts.startupStatus.joined);
     this.#stopping = new Promise((resolve) => {
       this.#announceStop = () => resolve(undefined);
     });
@@ -124,7 +127,7 @@ export class Peer {
       if (peer.#stopped === undefined) peer.#note({ hasLeft: false });
     });
     const services = {
-      ...{ root, system, security, store: peer.store, policy: peer.#policy, apps: peer.#apps },
+      ...{ root, system, security, store: peer.store, policy: peer.#policy, apps: peer.#apps, streams: peer.#streams },
       status: new CachedReport(() => peer.status()),
       loops: new LoopAdmin(root.records),
       systemId: () => systemId,
@@ -241,6 +244,7 @@ export class Peer {
     const { root, seats, options, platform, http, security } = this.#parts;
     this.#announceStop();
     this.#backupStatus.stop();
+    this.#streams.stop();
     await this.#apps.leave();
     await Promise.all([seats.stop(), this.#standDown(), withTimeLimit(this.#backups.stop(), backupStopMsMax)]);
     await this.#handOn();

@@ -19,6 +19,7 @@ import { Affinity, SessionTable } from './sessionAffinity.ts';
 import { type Choice, choose, chooseHere, isRemote, type Target } from './targetChoice.ts';
 import { TrustedProxies } from './trustedProxies.ts';
 import { passUpgrade, refuseUpgrade } from './upgrade.ts';
+import { VideoProxy } from './videoProxy.ts';
 
 /** A request on its way to an instance. */
 interface ProxiedRequest {
@@ -48,12 +49,14 @@ export class Ingress {
   #hasRoutes = false;
   readonly certificates = new Certificates();
   readonly listeners = new Listeners();
+  readonly video: VideoProxy;
 
   constructor(backends: () => readonly Backend[], links: PeerLinks, log: RequestLog, proxies = new TrustedProxies()) {
     this.#backends = backends;
     this.#links = links;
     this.#log = log;
     this.#proxies = proxies;
+    this.video = new VideoProxy(links, proxies);
   }
 
   /** Until the first call every request gets 503. */
@@ -68,7 +71,8 @@ export class Ingress {
    * name with a certificate are redirected to the TLS port.
    */
   open(isRedirected: boolean, timeouts?: Timeouts): Server {
-    const handlers = this.#handlers((request) => this.#table.find(hostOf(request), request.url ?? '/'), 'client');
+    const ofApps = this.#handlers((request) => this.#table.find(hostOf(request), request.url ?? '/'), 'client');
+    const handlers = this.video.forViewers(ofApps);
     const onRequest: Handlers['request'] = (request, response) => {
       const challenge = this.certificates.challengeResponse(request.url);
       const location = this.#redirectOf(request, isRedirected);
@@ -96,7 +100,7 @@ export class Ingress {
       if (owner === undefined || isRemote(owner)) response.writeHead(404).end();
       else response.end(String(owner.release));
     };
-    return openPlainPort({ ...handlers, request: onRequest });
+    return openPlainPort(this.video.forPeers({ ...handlers, request: onRequest }));
   }
 
   /** `header` begins with the application and the service. */

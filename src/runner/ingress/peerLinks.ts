@@ -64,7 +64,7 @@ export class PeerLinks {
 
   /** A peer without instances still completes its open requests. A dead one does not, and only a probe detects that. */
   #forget(relay: string, pool: Pool): void {
-    this.#connect(relay).then(
+    this.connect(relay).then(
       (socket) => socket.destroy(),
       ({ code }: NodeJS.ErrnoException) => {
         if (code !== 'ECONNREFUSED') void pool.destroy();
@@ -100,7 +100,7 @@ export class PeerLinks {
       ...{ relay, release, tracker, headers: releaseHeaders, affinityKeys: [] },
       serve: (request, response, headers, observer) =>
         forward(this.#poolTo(relay), request, response, { ...headers, ...releaseHeaders }, tracker, observer),
-      connect: () => this.#connect(relay),
+      connect: () => this.connect(relay),
     };
   }
 
@@ -108,7 +108,7 @@ export class PeerLinks {
     const known = this.#pools.get(relay);
     if (known !== undefined) return known;
     const connector: buildConnector.connector = (_options, done) => {
-      this.#connect(relay).then(
+      this.connect(relay).then(
         (socket) => done(null, socket as Socket),
         (error: Error) => done(error, null),
       );
@@ -119,7 +119,8 @@ export class PeerLinks {
     return pool;
   }
 
-  #connect(relay: string): Promise<Duplex> {
+  /** Opens a connection to the relay of another peer. */
+  connect(relay: string): Promise<Duplex> {
     const at = relay.lastIndexOf(':');
     const tcp = connect({ host: relay.slice(0, at), port: Number(relay.slice(at + 1)), ...tcpOptions });
     return new Promise((resolve, reject) => {

@@ -137,7 +137,11 @@ export class Launcher {
 }
 
 /** Relative folders of `PATH` are skipped: they would lead into a release. */
-function findProgram(name: string, more: readonly string[] = [], path = process.env['PATH'] ?? ''): string | undefined {
+export function findProgram(
+  name: string,
+  more: readonly string[] = [],
+  path = process.env['PATH'] ?? '',
+): string | undefined {
   const folders = [...path.split(delimiter).filter(isAbsolute), ...more];
   return folders.map((folder) => join(folder, name)).find(existsSync);
 }

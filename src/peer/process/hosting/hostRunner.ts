@@ -6,15 +6,16 @@ import {
   memoryBytesDefault,
   type Runner,
   type RunnerOrder,
-  type RunnerReport,
 } from '../../../hosting/index.ts';
 import {
   type RunnerSettings,
   remove,
   removedName,
   restrictAppsFolder,
+  type StateReport,
   type Task,
   type TaskOrder,
+  type VideoRoute,
 } from '../../../runner/index.ts';
 import type { Log } from '../../../world/index.ts';
 import { filesAgainMs } from '../limits.ts';
@@ -25,7 +26,7 @@ import { buildName } from './releaseBuild.ts';
 import { type Client, RunnerProcess } from './runnerProcess.ts';
 import { foreignSecret, type SecretSeal } from './secretSeal.ts';
 
-const idle: RunnerReport = {
+const idle: StateReport = {
   ...{ ingress: '', relay: '', problem: '', freeBytes: 0, hasRoom: false, instances: [], traffic: [] },
 };
 
@@ -63,6 +64,7 @@ export class HostRunner implements Runner {
   /** Undefined until the peer has read the records. */
   #followed: RunnerOrder | undefined;
   #secured: Secured = { certificates: [], challenges: {} };
+  #video: VideoRoute | undefined;
 
   constructor(init: HostRunnerInit) {
     this.#init = init;
@@ -89,7 +91,7 @@ export class HostRunner implements Runner {
     if (readdirSync(join(folder, 'run')).length > 0) this.#running();
   }
 
-  get report(): RunnerReport {
+  get report(): StateReport {
     const { relay, instances, ...report } = this.#process?.report ?? idle;
     const { advertisedHost } = this.#init;
     return {
@@ -110,7 +112,7 @@ export class HostRunner implements Runner {
     const tasks = { tasks: this.#tasksOf(assignments), standby: this.#tasksOf(standby) };
     this.#tasks = new Map(tasks.tasks.map((task) => [nameOf(task), task]));
     this.#withhold(assignments.filter((one) => !this.#tasks.has(nameOf(one)) && !this.#canOpen(one)));
-    this.#running().follow({ kind: 'order', ...tasks, routes, ...this.#secured });
+    this.#running().follow({ kind: 'order', ...tasks, routes, ...this.#secured, video: this.#video });
     this.#removeUnused(order);
   }
 
@@ -160,6 +162,15 @@ export class HostRunner implements Runner {
   /** Updates the certificates of the ingress, or the peers that may connect to it. */
   secure(changed: Partial<Secured>): void {
     this.#secured = { ...this.#secured, ...changed };
+    if (this.#followed !== undefined) this.follow(this.#followed);
+  }
+
+  /** Starts the ingress if it does not run. It forwards `/.tv/` while there is a route. */
+  routeVideo(route: VideoRoute | undefined): void {
+    if (this.#isOver) return;
+    this.#running();
+    if (route === this.#video) return;
+    this.#video = route;
     if (this.#followed !== undefined) this.follow(this.#followed);
   }
 

@@ -1,19 +1,20 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { InstanceReport, RunnerReport } from '../../../hosting/index.ts';
+import type { InstanceReport } from '../../../hosting/index.ts';
 import type {
   ClientEvent,
   CommandReport,
   Output,
   RunnerMessage,
   RunnerSettings,
+  StateReport,
   Task,
   TaskOrder,
 } from '../../../runner/index.ts';
 import { runnerRestartMs } from '../limits.ts';
 
 const program = fileURLToPath(new URL('../../../runner/main.js', import.meta.url));
-const nothing: RunnerReport = {
+const nothing: StateReport = {
   ...{ ingress: '', relay: '', problem: '', freeBytes: 0, hasRoom: false, instances: [], traffic: [] },
 };
 
@@ -50,7 +51,7 @@ export class RunnerProcess {
     this.#process = this.#start();
   }
 
-  get report(): RunnerReport {
+  get report(): StateReport {
     return { ...this.#report, instances: [...this.#report.instances, ...this.#lostRuns.values()] };
   }
 

@@ -37,9 +37,12 @@ export const loopOperations: readonly Operation[] = [
     route: 'GET /loops',
     role: 'read',
     summary: 'JSON: the loops of this peer, and the names of the loops that are held',
-    async run({ root, loops, apps }) {
+    async run({ root, loops, apps, streams }) {
       const held = await loops.held();
-      return Response.json({ loops: [...(await root.request(root.loops.report, {})), ...(await apps.loops())], held });
+      return Response.json({
+        loops: [...(await root.request(root.loops.report, {})), ...(await apps.loops()), ...streams.loops],
+        held,
+      });
     },
   }),
   operation({

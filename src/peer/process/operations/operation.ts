@@ -10,6 +10,7 @@ import type { SystemPolicy } from '../records/systemPolicy.ts';
 import type { Root } from '../root.ts';
 import type { PeerSecurity } from '../security/peerSecurity.ts';
 import type { CachedReport } from '../status/cachedReport.ts';
+import type { HostedStreams } from '../video/hostedStreams.ts';
 import type { Parameter } from './parameters.ts';
 
 /** The parts of a running peer that operations use. */
@@ -21,6 +22,7 @@ export interface PeerServices {
   readonly policy: SystemPolicy;
   readonly loops: LoopAdmin;
   readonly apps: HostedApps;
+  readonly streams: HostedStreams;
   /** Missing in a system without TLS and passwords. */
   readonly security: PeerSecurity | undefined;
   /** Returns an empty text until the peer has joined a system. */

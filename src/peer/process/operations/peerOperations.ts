@@ -61,8 +61,12 @@ export const peerOperations: readonly Operation[] = [
     route: 'GET /metrics',
     role: 'read',
     summary: 'The same for Prometheus',
-    async run({ status, apps }) {
-      const { type, text } = await metricsOf(withoutHidden(await status.get()), await apps.metrics());
+    async run({ status, apps, streams }) {
+      const { type, text } = await metricsOf(
+        withoutHidden(await status.get()),
+        await apps.metrics(),
+        await streams.counters(),
+      );
       return new Response(text, { headers: { 'content-type': type } });
     },
   }),

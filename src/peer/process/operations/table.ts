@@ -7,6 +7,7 @@ import type { Operation } from './operation.ts';
 import { peerOperations } from './peerOperations.ts';
 import { policyOperations } from './policyOperations.ts';
 import { securityOperations } from './securityOperations.ts';
+import { streamOperations } from './streamOperations.ts';
 
 /** All admin operations, by their headings in docs/reference/http.md. */
 export const operationGroups: Readonly<Record<string, readonly Operation[]>> = {
@@ -18,6 +19,7 @@ export const operationGroups: Readonly<Record<string, readonly Operation[]>> = {
   Security: securityOperations,
   Applications: appOperations,
   Certificates: certificateOperations,
+  Video: streamOperations,
 };
 
 export const operations: readonly Operation[] = Object.values(operationGroups).flat();

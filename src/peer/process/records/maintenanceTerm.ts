@@ -1,7 +1,7 @@
 import { ledRecordCell } from '../../../cell/index.ts';
-import { type Fence, ManagerTerm, RecordClient, systemRecords } from '../../../records/index.ts';
+import { type Fence, ManagerTerm, systemRecords } from '../../../records/index.ts';
 import type { Root } from '../root.ts';
-import type { RecordStore } from './recordStore.ts';
+import { type RecordStore, recordClientOf } from './recordStore.ts';
 
 /** Elects the peer that orders certificates and writes regular backups. */
 export class MaintenanceTerm {
@@ -12,11 +12,8 @@ export class MaintenanceTerm {
 
   /** `peer`: the name of this peer. */
   constructor(root: Pick<Root, 'records' | 'recordBridge' | 'state'>, peer: string) {
-    const client: RecordClient = new RecordClient(({ command, timeoutMs, tag }) => {
-      void root.recordBridge.call(command, timeoutMs).then((reply) => client.onReply({ ...reply, tag }));
-    });
     this.#root = root;
-    this.#term = new ManagerTerm(client, systemRecords.maintenanceManager, peer);
+    this.#term = new ManagerTerm(recordClientOf(root.recordBridge), systemRecords.maintenanceManager, peer);
   }
 
   /** Returns the records with fenced writes if this peer is the manager now. */

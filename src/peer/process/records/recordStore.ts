@@ -12,6 +12,7 @@ import {
   type Fence,
   keyOfRecord,
   nameOfRecord,
+  RecordClient,
   type RecordCodec,
   type RecordFamily,
   type RecordRef,
@@ -110,6 +111,14 @@ export class RecordTransaction {
   delete({ name }: RecordRef<unknown>): void {
     this.#tx.delete(name);
   }
+}
+
+/** Returns a client for pure code. The bridge must lead to the port `records` of the peer. */
+export function recordClientOf(bridge: Bridge): RecordClient {
+  const client: RecordClient = new RecordClient(({ command, timeoutMs, tag }) => {
+    void bridge.call(command, timeoutMs).then((reply) => client.onReply({ ...reply, tag }));
+  });
+  return client;
 }
 
 function withReason<T>(result: Result<T, StoreError>): Result<T, string> {

@@ -11,7 +11,7 @@ export function folderNote(
   options: CheckedOptions,
   { name, address, redis, http, isSecured }: Announced,
 ): Omit<FolderNote, 'hasLeft'> {
-  const { hosts, ingress, listen, advertise, zone, host, seats, trustedProxies } = options;
+  const { hosts, ingress, listen, advertise, zone, host, seats, trustedProxies, publicUrl, videoMbps } = options;
   const remembered: RememberedOptions = {
     listen: listen.port === 0 && !advertise?.port ? bound(listen, address) : formatAddress(listen),
     ...(advertise && { advertise: formatAddress(advertise) }),
@@ -21,6 +21,8 @@ export function folderNote(
     ...(host !== hostname() && { host }),
     ...(seats > 1 && { seats }),
     ...(trustedProxies.length > 0 && { trustedProxies }),
+    ...(publicUrl && { publicUrl }),
+    ...(videoMbps && { videoMbps }),
   };
   return {
     ...{ name, processId: process.pid, address },

@@ -1,7 +1,8 @@
 import { Counter, Gauge, Registry } from 'prom-client';
-import { type JobStatus, quantile, type RunnerReport } from '../../../hosting/index.ts';
+import { type JobStatus, quantile, type RunnerReport, type StreamCounters } from '../../../hosting/index.ts';
 import { type CopyReport, type StatusReport, unavailableCells } from '../../../httpApi/index.ts';
 import { addJobMetrics } from './jobMetrics.ts';
+import { addStreamMetrics } from './streamMetrics.ts';
 
 type CopyFigure = Exclude<keyof CopyReport, 'role'>;
 
@@ -37,10 +38,12 @@ export async function metricsOf(
     instances: [],
     traffic: [],
   },
+  streams: ReadonlyMap<string, StreamCounters> = new Map(),
 ): Promise<{ readonly type: string; readonly text: string }> {
   const registry = new Registry();
   addApps(registry, apps);
   addJobMetrics(registry, apps.jobs ?? []);
+  addStreamMetrics(registry, streams);
   addFigures(registry, report);
   addCells(registry, report);
   addBackups(registry, report);

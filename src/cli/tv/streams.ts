@@ -1,0 +1,26 @@
+import type { StreamReport } from '../../httpApi/index.ts';
+import { deployKeyIn } from '../apps/deployKey.ts';
+import { printJson, table } from '../format.ts';
+import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
+
+export async function listStreams({ json, ...flags }: PeerFlags & { readonly json?: boolean }): Promise<void> {
+  const found = await fetchJson<readonly StreamReport[]>('/tv', flags);
+  if (json) return printJson(found);
+  if (found.length === 0) return console.log('There are no streams. Try: selfman tv publish --test');
+  const rows = found.map(({ name, state, viewers, sites, originCopies }) =>
+    [name, state, viewers, sites, originCopies?.toFixed(1)].map((value) => String(value ?? '-')),
+  );
+  console.log(table(['NAME', 'STATE', 'VIEWERS', 'SITES', 'ORIGIN COPIES'], rows));
+  for (const { name, problem, isFull } of found) {
+    if (problem !== '') console.log(`${name}: ${problem}.`);
+    if (isFull) console.log(`${name}: new viewers are refused. selfman why ${name} shows the reason.`);
+  }
+}
+
+export async function changeStream(action: 'stop' | 'start' | 'remove', name: string, flags: PeerFlags): Promise<void> {
+  const path = `/tv/${encodeURIComponent(name)}`;
+  const key = deployKeyIn(flags.data);
+  if (action === 'remove') await fetchText(path, flags, 'DELETE', undefined, key);
+  else await fetchText(`${path}/${action}`, flags, 'POST', undefined, key);
+  console.log(`${{ stop: 'Stopped', start: 'Started', remove: 'Removed' }[action]} ${name}.`);
+}

@@ -1,0 +1,175 @@
+import { DecisionLog, Governor, type LoopReport } from '../../autopilot/index.ts';
+import type { Command } from '../../command/index.ts';
+import type { View } from '../../membership/index.ts';
+import { ManagerTerm, putOf, type RecordClient, systemRecords, type Versioned } from '../../records/index.ts';
+import { policyMs, reportKeptMs } from '../limits.ts';
+import { isAlive, PeerReports } from '../peerReports.ts';
+import { streamReportMs } from './limits.ts';
+import { type Stream, type StreamPlacement, type StreamSnapshot, unplaced, type VideoPeer } from './stream.ts';
+import { type StreamChange, StreamController } from './streamController.ts';
+import { type StreamLoopName, streamLoops } from './streamLoops.ts';
+
+const { streams, streamPlacements, videoPeers, streamManager } = systemRecords;
+
+/** The state of the system as a peer sees it. */
+export interface Standing {
+  /** Without the peers that hold no data. */
+  readonly view: View | undefined;
+  /** Whether this peer leads the cell of the records. */
+  readonly isManager: boolean;
+}
+
+export interface StreamPeerHost {
+  readonly name: string;
+  readonly records: RecordClient;
+  /** A monotonic clock, and the time since 1970. */
+  nowMs(): number;
+  wallMs(): number;
+  readStanding(done: (standing: Standing) => void): void;
+  /** Passes the desired state to the video process. */
+  follow(snapshot: StreamSnapshot): void;
+  /** Returns undefined while this peer serves no video. */
+  report(): VideoPeer | undefined;
+}
+
+interface Stored {
+  readonly streams: ReadonlyMap<string, Versioned<Stream>>;
+  readonly placements: ReadonlyMap<string, Versioned<StreamPlacement>>;
+}
+
+/** Follows the records of streams and reports this peer's state. On the manager it also places them (HOST-1). */
+export class StreamPeer {
+  readonly #host: StreamPeerHost;
+  readonly #term: ManagerTerm;
+  readonly #governor: Governor;
+  readonly #log: DecisionLog;
+  readonly #reports = new PeerReports<VideoPeer>();
+  readonly #actions = { streams: 0, seeding: 0, admission: 0 };
+  /** When each peer with a role was first missed. */
+  #absences = new Map<string, number>();
+  #controller: StreamController | undefined;
+  #governedMs = Number.NEGATIVE_INFINITY;
+  #reported = { text: '', atMs: 0 };
+  #passes = 0;
+  /** The result of the last pass. */
+  snapshot: StreamSnapshot = { streams: [], peers: [] };
+  /** Whether each peer that was alive in the last pass had reported. */
+  isComplete = false;
+
+  constructor(host: StreamPeerHost) {
+    this.#host = host;
+    this.#term = new ManagerTerm(host.records, streamManager, host.name);
+    this.#governor = new Governor(host.records, {});
+    this.#log = new DecisionLog(host.records, host.name, host.wallMs);
+  }
+
+  get loops(): readonly LoopReport[] {
+    return streamLoops.map((loop) => {
+      const [restraint, actions] = [this.#restraintOf(loop.name), this.#actions[loop.name]];
+      return { ...loop, restraint, looks: this.#passes, actions, held: {} };
+    });
+  }
+
+  /** Runs one pass. Without the store the video process continues with its last order. */
+  reconcile(done: () => void): void {
+    const { records } = this.#host;
+    records.list(streams, (found) => {
+      if (found === undefined) return done();
+      if (found.size === 0) {
+        this.snapshot = { streams: [], peers: [] };
+        this.#host.follow(this.snapshot);
+        return done();
+      }
+      this.#report();
+      this.#followPolicy();
+      records.list(streamPlacements, (placements) =>
+        records.list(videoPeers, (reports) => {
+          if (placements === undefined || reports === undefined) return done();
+          const values = [...reports.values()].map(({ value }) => value);
+          this.#reports.learn(values, this.#host.nowMs());
+          this.#host.readStanding((standing) => this.#onRead({ streams: found, placements }, standing, done));
+        }),
+      );
+    });
+  }
+
+  #onRead(stored: Stored, { view, isManager }: Standing, done: () => void): void {
+    const nowMs = this.#host.nowMs();
+    const alive = new Map(view?.peers.filter(isAlive).map((one) => [one.name, one]));
+    const peers = this.#reports.all.filter(({ peer }) => alive.has(peer));
+    const placed = [...stored.streams].map(([name, { value: stream }]) => {
+      const placement = stored.placements.get(name)?.value;
+      return { stream, placement: placement?.id === stream.id ? placement : unplaced(stream) };
+    });
+    this.snapshot = { streams: placed, peers };
+    this.isComplete = peers.length === alive.size;
+    this.#host.follow(this.snapshot);
+    const missed = placed
+      .flatMap(({ placement: { ingest, coordinator, copies } }) => [ingest, coordinator, ...copies])
+      .filter((name) => peers.every(({ peer }) => peer !== name));
+    this.#absences = new Map(missed.map((name) => [name, this.#absences.get(name) ?? nowMs]));
+    // The defaults may allow more than the policy does.
+    this.#controller =
+      isManager && this.#governor.isInformed ? (this.#controller ?? new StreamController()) : undefined;
+    if (this.#controller === undefined) return done();
+    this.#passes++;
+    const changes = this.#controller.reconcile({
+      ...{ ...this.snapshot, nowMs, isComplete: this.isComplete },
+      absentMs: (peer) => nowMs - (this.#absences.get(peer) ?? nowMs),
+      machineOf: (peer) => `${alive.get(peer)?.zone} ${alive.get(peer)?.host}`,
+      mayAct: (loop) => this.#restraintOf(loop) === '',
+    });
+    if (changes.length === 0) done();
+    else this.#write(changes, stored, done);
+  }
+
+  /** The write checks the term, and that the streams and their placements are as they were read. */
+  #write(changes: readonly StreamChange[], stored: Stored, done: () => void): void {
+    const checks = changes.flatMap(({ stream: { name } }) => [
+      { record: streams.at(name), version: stored.streams.get(name)!.version },
+      { record: streamPlacements.at(name), version: stored.placements.get(name)?.version ?? 0 },
+    ]);
+    const commands: Command[] = changes.map(({ stream, placement }) =>
+      putOf(streamPlacements.at(stream.name), placement),
+    );
+    this.#term.acquire((fence) => {
+      if (fence === undefined) return done();
+      this.#host.records.commit([fence, ...checks], commands, (outcome) => {
+        if (outcome === 'done')
+          for (const { loop, ...reason } of changes.flatMap(({ decisions }) => decisions)) {
+            this.#actions[loop]++;
+            this.#log.begin(loopNamed(loop), { ...reason, expected: {} }, 'done', () => undefined);
+          }
+        done();
+      });
+    });
+  }
+
+  #restraintOf(loop: StreamLoopName): '' | 'off' | 'held' | 'advises' {
+    const { settings, held } = this.#governor.rules;
+    const may = settings.authority[loopNamed(loop).axis];
+    return may === 'off' ? 'off' : held.has(loop) ? 'held' : may === 'advise' ? 'advises' : '';
+  }
+
+  #followPolicy(): void {
+    const nowMs = this.#host.nowMs();
+    if (this.#governor.isInformed && nowMs - this.#governedMs <= policyMs) return;
+    this.#governedMs = nowMs;
+    this.#governor.read(() => undefined);
+  }
+
+  /** Reports each change of state at once, and the counters from time to time. */
+  #report(): void {
+    const [report, atMs] = [this.#host.report(), this.#host.nowMs()];
+    if (report === undefined) return;
+    const text = JSON.stringify(report, (key, value) => (key === 'counters' || key === 'freeBytes' ? 0 : value));
+    if (text === this.#reported.text && atMs - this.#reported.atMs < streamReportMs) return;
+    this.#reported = { text, atMs };
+    const expiry = { kind: 'after', afterMs: reportKeptMs } as const;
+    this.#host.records.call({ ...putOf(videoPeers.at(report.peer), report), expiry }, () => undefined);
+  }
+}
+
+function loopNamed(name: StreamLoopName): (typeof streamLoops)[number] {
+  return streamLoops.find((loop) => loop.name === name)!;
+}

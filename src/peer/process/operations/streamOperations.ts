@@ -1,0 +1,118 @@
+import type { Context } from 'hono';
+import { z } from 'zod';
+import type { Result } from '../../../base/index.ts';
+import { streamNamePattern } from '../../../hosting/index.ts';
+import { uploadPartBytes } from '../../../httpApi/index.ts';
+import { heightMax, heightMin } from '../../../video/server/index.ts';
+import { renditionsMax, shareScopes } from '../../../video/stream/index.ts';
+import { lines } from '../http/lineStream.ts';
+import { publishBytesMax } from '../limits.ts';
+import type { StreamAdmin } from '../video/streamAdmin.ts';
+import { uploadIdPattern } from '../video/uploads.ts';
+import { jsonOr, type Operation, operation, reply } from './operation.ts';
+import { textOrEmpty } from './parameters.ts';
+
+const change = { role: 'operate', needsDeployKey: true } as const;
+
+const heightAdvice = `Invalid renditions. Use up to ${renditionsMax} heights from ${heightMin} to ${heightMax}, such as 360,720.`;
+const sourceAdvice = 'Invalid source. Use a file, or a URL that begins with http://, https://, rtmp:// or rtmps://.';
+const listenAdvice =
+  'Invalid address to listen at. Use a loopback address with a port, such as 127.0.0.1:1935: any sender is accepted there.';
+
+const publishSchema = z.object(
+  {
+    source: z.discriminatedUnion(
+      'kind',
+      [
+        z.object({ kind: z.literal('test') }),
+        z.object({ kind: z.literal('url'), url: z.string().regex(/^(https?|rtmps?):\/\/[!-~]+$/, sourceAdvice) }),
+        z.object({ kind: z.literal('listen'), address: z.string().refine(isLoopbackPort, listenAdvice) }),
+        z.object({ kind: z.literal('file'), upload: z.string().regex(uploadIdPattern, 'Invalid id of an upload.') }),
+      ],
+      sourceAdvice,
+    ),
+    heights: z
+      .array(z.int(heightAdvice).min(heightMin, heightAdvice).max(heightMax, heightAdvice))
+      .max(renditionsMax, heightAdvice)
+      .default([]),
+    share: z.enum(shareScopes, `Invalid scope of sharing. Use ${shareScopes.join(', ')}.`).default('all'),
+  },
+  'Invalid body. Use JSON with source, heights and share.',
+);
+
+export const streamOperations: readonly Operation[] = [
+  operation({
+    route: 'GET /tv',
+    role: 'read',
+    summary: 'JSON: the [video streams](../operate/video.md) (type `StreamReport`)',
+    run: async ({ streams }) => jsonOr('Cannot list the streams', await streams.admin.list()),
+  }),
+  operation({
+    ...change,
+    route: 'PUT /tv/:name',
+    bodyBytesMax: publishBytesMax,
+    summary:
+      'Publishes a stream. The body is JSON (type `PublishRequest`). The response has lines of JSON (type `DeployLine`)',
+    run: ({ streams }, _, context) => nameRefusal(context) ?? publish(streams.admin, context),
+  }),
+  operation({
+    ...change,
+    route: 'PUT /tv/:name/upload',
+    // The audit trail has the request that publishes the file.
+    isUnaudited: true,
+    input: { id: textOrEmpty('ID'), offset: textOrEmpty('BYTES') },
+    bodyBytesMax: uploadPartBytes,
+    summary:
+      'Stores the next part of a file on this peer, up to 4 MiB. The client chooses the id: 16 to 64 hexadecimal digits',
+    async run({ streams }, { id, offset }, context) {
+      if (!uploadIdPattern.test(id) || !/^\d{1,15}$/.test(offset))
+        return reply('Invalid part. Use an id of 16 to 64 hexadecimal digits, and an offset in bytes.', 400);
+      const part = new Uint8Array(await context.req.arrayBuffer());
+      const store = () => streams.admin.upload(nameOf(context), id, Number(offset), part);
+      return nameRefusal(context) ?? replyTo(await store(), 'Nothing was published', 409);
+    },
+  }),
+  ...(['stop', 'start'] as const).map((action) =>
+    operation({
+      ...change,
+      route: `POST /tv/:name/${action}`,
+      summary: action === 'stop' ? 'Stops serving a stream. Its files stay' : 'Serves a stopped stream again',
+      run: async ({ streams }, _, context) =>
+        replyTo(await streams.admin.setStopped(nameOf(context), action === 'stop')),
+    }),
+  ),
+  operation({
+    ...change,
+    route: 'DELETE /tv/:name',
+    summary: 'Removes a stream and its files',
+    run: async ({ streams }, _, context) => replyTo(await streams.admin.remove(nameOf(context))),
+  }),
+];
+
+function nameOf({ req }: Context): string {
+  return req.param('name')!;
+}
+
+function nameRefusal(context: Context): Response | undefined {
+  const name = nameOf(context);
+  if (streamNamePattern.test(name)) return undefined;
+  return reply(`Invalid name ${name}. Use up to 63 small letters, digits and dashes, no dash first.`, 400);
+}
+
+function isLoopbackPort(address: string): boolean {
+  const port = Number(/^(?:127(?:\.(?:0|[1-9]\d?|1\d\d|2[0-4]\d|25[0-5])){3}|\[::1\]):(\d{1,5})$/.exec(address)?.[1]);
+  return port >= 1 && port <= 65_535;
+}
+
+function replyTo(result: Result<unknown, string>, problem = 'Nothing has changed', status = 400): Response {
+  return result.ok ? new Response(null, { status: 204 }) : reply(`${problem}: ${result.error}.`, status);
+}
+
+async function publish(admin: StreamAdmin, context: Context): Promise<Response> {
+  const parsed = publishSchema.safeParse(await context.req.json().catch(() => undefined));
+  if (!parsed.success) return reply(parsed.error.issues[0]!.message, 400);
+  return lines(context, async (say, left) => {
+    const done = await admin.publish(nameOf(context), parsed.data, left);
+    await say(done.ok ? { kind: 'stream', stream: done.value } : { kind: 'error', error: done.error });
+  });
+}

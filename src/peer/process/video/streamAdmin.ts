@@ -1,0 +1,202 @@
+import { randomBytes } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
+import { failure, type Result, success } from '../../../base/index.ts';
+import {
+  fileCopies,
+  type Stream,
+  type StreamPeer,
+  streamLevel,
+  streamsMax,
+  videoPeersKnownMs,
+} from '../../../hosting/index.ts';
+import type { PublishRequest, StreamReport } from '../../../httpApi/index.ts';
+import { systemRecords } from '../../../records/index.ts';
+import { nodeCryptography } from '../../../video/server/index.ts';
+import { hexOf, keyBytes } from '../../../video/stream/index.ts';
+import type { SecretSeal } from '../hosting/secretSeal.ts';
+import { copyBytesPerSecondMin, levelMsMax, publishMsMax, publishPollMs } from '../limits.ts';
+import { unreachable } from '../records/recordStore.ts';
+import type { Root } from '../root.ts';
+import type { LocalVideo } from './localVideo.ts';
+import { streamReport } from './streamReports.ts';
+import type { Uploads } from './uploads.ts';
+
+const { streams, streamPlacements } = systemRecords;
+const noHost = 'this peer has no ingress. Publish through another one';
+const unknown = (name: string): string => `there is no stream ${name}. selfman tv list shows them`;
+
+export interface StreamAdminHost {
+  readonly name: string;
+  readonly root: Root;
+  readonly seal: SecretSeal;
+  readonly peer: StreamPeer;
+  /** Missing if this peer runs no applications. */
+  readonly local: { readonly video: LocalVideo; readonly uploads: Uploads } | undefined;
+  /** Resolves after a pass that began after the call. */
+  reconcile(): Promise<void>;
+}
+
+/** The operations of operators on streams. Each failure is a reason. */
+export class StreamAdmin {
+  readonly #host: StreamAdminHost;
+
+  constructor(host: StreamAdminHost) {
+    this.#host = host;
+  }
+
+  async list(): Promise<Result<readonly StreamReport[], string>> {
+    const { root, peer, name } = this.#host;
+    const [found] = await Promise.all([root.records.list(streams), this.#host.reconcile()]);
+    if (!found.ok) return failure(unreachable);
+    return success(peer.snapshot.streams.map((placed) => streamReport(placed, peer.snapshot.peers, name)));
+  }
+
+  /** Stores a part of a file. The first one fails if the stream could not be published. */
+  async upload(name: string, id: string, offset: number, part: Uint8Array): Promise<Result<unknown, string>> {
+    const obstacle = offset === 0 ? await this.#obstacleOf(name) : '';
+    return obstacle === ''
+      ? (this.#host.local?.uploads.append(id, offset, part) ?? failure(noHost))
+      : failure(obstacle);
+  }
+
+  /** Resolves when all peers serve the stream, and a file has its copies. A stream that does not start is removed. */
+  async publish(name: string, request: PublishRequest, left: AbortSignal): Promise<Result<StreamReport, string>> {
+    const obstacle = await this.#obstacleOf(name);
+    if (obstacle !== '') return failure(obstacle);
+    const id = randomBytes(8).toString('hex');
+    const release = this.#host.local!.video.hold(id);
+    try {
+      const stream = await this.#create(name, id, request, left);
+      if (!stream.ok) return stream;
+      const stored = await this.#store(stream.value);
+      if (!stored.ok) return stored;
+      const started = await this.#untilServed(stream.value);
+      if (!started.ok) await this.remove(name, id);
+      return started;
+    } finally {
+      await this.#host.reconcile();
+      release();
+    }
+  }
+
+  async setStopped(name: string, isStopped: boolean): Promise<Result<unknown, string>> {
+    const done = await this.#host.root.records.transact(async (tx) => {
+      const stream = await tx.get(streams.at(name));
+      if (stream === undefined) return failure(unknown(name));
+      return success(tx.put(streams.at(name), { ...stream, isStopped }));
+    });
+    await this.#host.reconcile();
+    return done.ok ? done.value : done;
+  }
+
+  /** With `id`, a later stream with the same name stays. */
+  async remove(name: string, id?: string): Promise<Result<unknown, string>> {
+    const done = await this.#host.root.records.transact(async (tx) => {
+      const stream = await tx.get(streams.at(name));
+      if (stream === undefined || (id ?? stream.id) !== stream.id) return failure(unknown(name));
+      tx.delete(streamPlacements.at(name));
+      return success(tx.delete(streams.at(name)));
+    });
+    await this.#host.reconcile();
+    return done.ok ? done.value : done;
+  }
+
+  /** Returns why a stream with this name cannot be published; empty if it can. */
+  async #obstacleOf(name: string): Promise<string> {
+    const { root, local } = this.#host;
+    if (local === undefined) return noHost;
+    // A new system reaches the level a moment after its start.
+    const hasLevel = async (): Promise<true | undefined> =>
+      (await root.state()).versions.level >= streamLevel || undefined;
+    if (!(await poll(hasLevel, levelMsMax)))
+      return `video needs feature level ${streamLevel}, and a peer still runs an older version. Upgrade all peers first`;
+    const found = await root.records.list(streams);
+    return found.ok ? conflictOf(name, found.value) : unreachable;
+  }
+
+  async #create(
+    name: string,
+    id: string,
+    { source: requested, heights = [], share = 'all' }: PublishRequest,
+    left: AbortSignal,
+  ): Promise<Result<Stream, string>> {
+    const { seal, local } = this.#host;
+    const key = randomBytes(keyBytes);
+    const keys = { publicKey: hexOf(nodeCryptography.publicKeyOf(key)), secretKey: seal.seal(hexOf(key)) };
+    const of = (source: Stream['source']): Result<Stream, string> =>
+      success({ name, id, source, heights, share, ...keys, isStopped: false });
+    if (requested.kind === 'test') return of(requested);
+    if (requested.kind === 'url') return of({ kind: 'url', url: seal.seal(requested.url) });
+    if (requested.kind === 'listen') return of({ ...requested, peer: this.#host.name });
+    const { video, uploads } = local!;
+    const converted = await uploads.consume(requested.upload, async (path) => {
+      await this.#host.reconcile();
+      const process = await poll(() => video.process?.report && video.process, publishMsMax);
+      if (process === undefined || left.aborted) return failure('the video process of this peer does not start');
+      return process.convert({ id, path, heights, secretKey: hexOf(key) }, left);
+    });
+    return converted.ok ? of(converted.value) : converted;
+  }
+
+  async #store(stream: Stream): Promise<Result<unknown, string>> {
+    const done = await this.#host.root.records.transact(async (tx) => {
+      const conflict = conflictOf(stream.name, await tx.list(streams));
+      return conflict === '' ? success(tx.put(streams.at(stream.name), stream)) : failure(conflict);
+    });
+    await this.#host.reconcile();
+    return done.ok ? done.value : done;
+  }
+
+  async #untilServed({ id, source }: Stream): Promise<Result<StreamReport, string>> {
+    const { peer, name } = this.#host;
+    const beganMs = performance.now();
+    const limitMs = publishMsMax + (source.kind === 'file' ? (1_000 * source.bytes) / copyBytesPerSecondMin : 0);
+    const check = (isLast = false): Result<StreamReport, string> | undefined => {
+      const { streams: all, peers } = peer.snapshot;
+      const placed = all.find(({ stream }) => stream.id === id);
+      if (placed === undefined)
+        return isLast ? failure('the stream was removed, or the store is unreachable') : undefined;
+      const report = streamReport(placed, peers, name);
+      if (report.state === 'stopped') return success(report);
+      const isKnown = peer.isComplete || performance.now() - beganMs > videoPeersKnownMs;
+      if (!isKnown || report.coordinator === '') return undefined;
+      if (report.problem !== '' && (report.state === 'failing' || isLast)) return failure(report.problem);
+      const wanted = source.kind === 'file' ? Math.min(fileCopies, peers.length) : 0;
+      const { copies } = placed.placement;
+      const isShort = copies.length < wanted || copies.some((one) => !report.copies.includes(one));
+      const roomy = peers.filter(
+        ({ peer, freeBytes, streams }) =>
+          report.copies.includes(peer) ||
+          (source.kind === 'file' && freeBytes >= source.bytes && !streams[id]?.problem),
+      );
+      if (isShort && roomy.length < wanted)
+        return failure(report.problem || `the disks of the peers are too full for ${wanted} copies. Free some space`);
+      const isServed = peers.every(
+        ({ streams }) => streams[id] && (streams[id].renditions > 0 || report.state === 'waiting'),
+      );
+      return !isShort && report.state !== 'starting' && (isServed || isLast) ? success(report) : undefined;
+    };
+    return (
+      (await poll(check, limitMs)) ?? check(true) ?? failure('the peers did not serve it in time. Check selfman status')
+    );
+  }
+}
+
+/** A stopped live stream has no files, so a new one may replace it. */
+function conflictOf(name: string, all: ReadonlyMap<string, Stream>): string {
+  const known = all.get(name);
+  if (known === undefined)
+    return all.size < streamsMax ? '' : `a system has at most ${streamsMax} streams. Remove one first`;
+  if (known.isStopped && known.source.kind !== 'file') return '';
+  return `the stream ${name} exists. Choose another name with --name, or run: selfman tv remove ${name}`;
+}
+
+/** Returns the first result of `check`; undefined if there is none within the limit. */
+async function poll<T>(check: () => T | undefined | Promise<T | undefined>, limitMs: number): Promise<T | undefined> {
+  const endMs = performance.now() + limitMs;
+  for (;;) {
+    const found = await check();
+    if (found !== undefined || performance.now() > endMs) return found;
+    await pause(publishPollMs, undefined, { ref: false });
+  }
+}

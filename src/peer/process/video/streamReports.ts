@@ -1,0 +1,57 @@
+import { audienceOf, holdersOf, type PlacedStream, type VideoPeer } from '../../../hosting/index.ts';
+import type { StreamReport } from '../../../httpApi/index.ts';
+import { viewerPathPrefix } from '../../../runner/index.ts';
+
+/** Describes a stream for operators. `self`: the name of this peer. */
+export function streamReport(placed: PlacedStream, peers: readonly VideoPeer[], self: string): StreamReport {
+  const { id, name, source, share } = placed.stream;
+  const { ingest, coordinator, epoch, originSlots, droppedRenditions, isFull } = placed.placement;
+  const counters = peers.flatMap(({ streams }) => streams[id]?.counters ?? []);
+  const mediaRate = Math.max(0, ...counters.map((one) => one.mediaBytesPerSecond));
+  const originRate = counters.reduce((sum, one) => sum + one.originBytesPerSecond, 0);
+  const audience = audienceOf(placed.placement, peers);
+  const urls = peers
+    .filter(({ url, streams }) => url !== '' && streams[id] !== undefined)
+    .sort((a, b) => Number(b.peer === self) - Number(a.peer === self))
+    .map(({ peer, url }) => ({ peer, url: url + viewerPathPrefix + name }));
+  return {
+    ...{ name, ...stateOf(placed, peers), source: source.kind, share },
+    durationMs: source.kind === 'file' ? source.durationMs : 0,
+    ...{ ingest, coordinator, epoch, copies: holdersOf(placed.stream, peers) },
+    ...{ viewers: audience?.viewers ?? null, sites: audience?.sites ?? null },
+    originBytes: counters.reduce((sum, one) => sum + one.originBytes, 0),
+    originCopies: mediaRate === 0 ? null : originRate / mediaRate,
+    ...{ originSlots, droppedRenditions, isFull, urls },
+  };
+}
+
+function stateOf(placed: PlacedStream, peers: readonly VideoPeer[]): Pick<StreamReport, 'state' | 'problem'> {
+  const { stream, placement } = placed;
+  if (stream.isStopped) return { state: 'stopped', problem: '' };
+  if (stream.source.kind === 'file') return fileStateOf(placed, peers);
+  const ingest = peers.find(({ peer }) => peer === placement.ingest);
+  const state = ingest?.streams[stream.id];
+  const problem = ingest === undefined ? ingestProblemOf(placed, peers) : (state?.problem ?? '');
+  if (problem !== '') return { state: 'failing', problem };
+  if (state?.isListening) return { state: 'waiting', problem };
+  return { state: state?.epoch === placement.epoch ? 'live' : 'starting', problem };
+}
+
+function ingestProblemOf({ stream: { source }, placement }: PlacedStream, peers: readonly VideoPeer[]): string {
+  if (placement.ingest !== '') return `its ingest peer ${placement.ingest} does not answer`;
+  const candidates = peers.filter(({ peer }) => source.kind !== 'listen' || peer === source.peer);
+  const isHopeless = placement.coordinator !== '' && candidates.every(({ ffmpegProblem }) => ffmpegProblem !== '');
+  return (isHopeless && candidates[0]?.ffmpegProblem) || '';
+}
+
+function fileStateOf(
+  { stream, placement }: PlacedStream,
+  peers: readonly VideoPeer[],
+): Pick<StreamReport, 'state' | 'problem'> {
+  if (holdersOf(stream, peers).length > 0) {
+    const failed = peers.find(({ peer, streams }) => placement.copies.includes(peer) && streams[stream.id]?.problem);
+    return { state: 'ready', problem: failed ? `peer ${failed.peer}: ${failed.streams[stream.id]!.problem}` : '' };
+  }
+  if (placement.copies.length === 0) return { state: 'starting', problem: '' };
+  return { state: 'failing', problem: 'no running peer has the file. Start one that had it, or publish it again' };
+}

@@ -1,0 +1,118 @@
+import { type ChildProcess, fork } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { fileURLToPath } from 'node:url';
+import { failure, type Result } from '../../../base/index.ts';
+import type { FileSource } from '../../../hosting/index.ts';
+import type { VideoRoute } from '../../../runner/index.ts';
+import type {
+  Conversion,
+  VideoCommand,
+  VideoMessage,
+  VideoOrder,
+  VideoReport,
+  VideoSettings,
+} from '../../../video/server/index.ts';
+import { videoCountersMsMax, videoRestartMs } from '../limits.ts';
+import { withTimeLimit } from '../timeLimit.ts';
+
+const program = fileURLToPath(new URL('../../../video/server/main.js', import.meta.url));
+
+export interface VideoProcessHost {
+  /** The process has started or ended. */
+  onChange(): void;
+  warn(problem: string): void;
+}
+
+/** The process that serves the streams of this peer. It is started again if it ends. */
+export class VideoProcess {
+  readonly #settings: VideoSettings;
+  readonly #host: VideoProcessHost;
+  /** The receivers of replies, by the id of the request. They get undefined if the process ends. */
+  readonly #requests = new Map<string, (reply: VideoMessage | undefined) => void>();
+  #process: ChildProcess;
+  #token = '';
+  #order: VideoOrder | undefined;
+  #isOver = false;
+  /** Both are undefined while the process starts. */
+  report: VideoReport | undefined;
+  route: VideoRoute | undefined;
+
+  constructor(settings: VideoSettings, host: VideoProcessHost) {
+    this.#settings = settings;
+    this.#host = host;
+    this.#process = this.#start();
+  }
+
+  follow(order: VideoOrder): void {
+    if (JSON.stringify(order) === JSON.stringify(this.#order)) return;
+    this.#order = order;
+    if (this.report !== undefined) this.#send(order);
+  }
+
+  /** Updates `report`, unless the process is too busy to reply. */
+  async refresh(): Promise<void> {
+    if (this.report === undefined) return;
+    const id = randomBytes(8).toString('hex');
+    await withTimeLimit(this.#request({ kind: 'measure', id }), videoCountersMsMax);
+    this.#requests.delete(id);
+  }
+
+  /** Converts an uploaded file. The failure is a reason. */
+  async convert(conversion: Conversion, left: AbortSignal): Promise<Result<FileSource, string>> {
+    left.addEventListener('abort', () => this.#send({ kind: 'cancel', id: conversion.id }));
+    const reply = await this.#request({ kind: 'convert', ...conversion });
+    return reply?.kind === 'converted' ? reply.result : failure('the video process has ended. Try again');
+  }
+
+  stop(): void {
+    this.#isOver = true;
+    if (this.#process.connected) this.#process.disconnect();
+  }
+
+  #request(command: VideoCommand & { readonly id: string }): Promise<VideoMessage | undefined> {
+    if (!this.#process.connected) return Promise.resolve(undefined);
+    this.#send(command);
+    return new Promise((resolve) => this.#requests.set(command.id, resolve));
+  }
+
+  #send(command: VideoCommand): void {
+    // A failed write means that the process has ended, which `exit` reports.
+    if (this.#process.connected) this.#process.send(command, () => undefined);
+  }
+
+  #start(): ChildProcess {
+    this.#token = randomBytes(24).toString('hex');
+    // Every user can read the arguments of a process. The variables of the peer may hold its secrets.
+    const env = { PATH: process.env['PATH'], SELFMAN_VIDEO_TOKEN: this.#token };
+    const words = [JSON.stringify(this.#settings)];
+    const child = fork(program, words, { env, stdio: ['ignore', 'ignore', 'inherit', 'ipc'], execArgv: [] });
+    child.on('message', (message: VideoMessage) => this.#onMessage(message));
+    child.on('error', () => child.pid === undefined && this.#onEnd('it cannot start'));
+    child.once('exit', (code, signal) => this.#onEnd(signal ?? `exit code ${code}`));
+    return child;
+  }
+
+  #onMessage(message: VideoMessage): void {
+    if (message.kind === 'report') this.report = message.report;
+    if (message.kind === 'report' && this.route === undefined) {
+      this.route = { address: message.report.address, token: this.#token };
+      if (this.#order !== undefined) this.#send(this.#order);
+      this.#host.onChange();
+    }
+    this.#requests.get(message.id)?.(message);
+    this.#requests.delete(message.id);
+  }
+
+  #onEnd(how: string): void {
+    for (const reply of this.#requests.values()) reply(undefined);
+    this.#requests.clear();
+    if (this.#isOver) return;
+    this.#host.warn(`the video process ended (${how}), and starts again`);
+    // A process that fails at its start is retried less often.
+    const pauseMs = this.report === undefined ? 10 * videoRestartMs : videoRestartMs;
+    this.report = this.route = undefined;
+    setTimeout(() => {
+      if (!this.#isOver) this.#process = this.#start();
+    }, pauseMs).unref();
+  }
+}

@@ -1,0 +1,15 @@
+import { timingSafeEqual } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
+
+/** The paths of the video process for viewers, and for other peers. Only the relay forwards the second. */
+export const viewerPathPrefix = '/.tv/';
+export const peerPathPrefix = '/.tv-peer/';
+/** Carries `VideoRoute.token`. */
+export const tokenHeader = 'x-selfman-video';
+/** Names the relay to which the tunnel forwards a WebSocket. */
+export const relayHeader = 'x-selfman-relay';
+
+export function hasToken({ headers }: IncomingMessage, token: string): boolean {
+  const [given, expected] = [Buffer.from(String(headers[tokenHeader])), Buffer.from(token)];
+  return given.length === expected.length && timingSafeEqual(given, expected);
+}

@@ -1,0 +1,107 @@
+import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
+import { connect, type Server } from 'node:net';
+import type { Duplex } from 'node:stream';
+import type { Pool } from 'undici';
+import type { VideoRoute } from '../messages.ts';
+import { forward, newPool } from './forward.ts';
+import { passedHeaders, releaseHeader } from './headers.ts';
+import type { PeerLinks } from './peerLinks.ts';
+import { type Handlers, openPlainPort, tcpOptions } from './port.ts';
+import { RequestTracker } from './requestTracker.ts';
+import { abortResponse, isOver } from './response.ts';
+import type { TrustedProxies } from './trustedProxies.ts';
+import { passUpgrade, refuseUpgrade } from './upgrade.ts';
+import { hasToken, peerPathPrefix, relayHeader, tokenHeader, viewerPathPrefix } from './videoProtocol.ts';
+
+const unavailable = { 'retry-after': '1', 'access-control-allow-origin': '*', 'content-type': 'text/plain' };
+
+/** Connects the video process with viewers, and with the video processes of other peers. */
+export class VideoProxy {
+  readonly #links: PeerLinks;
+  readonly #proxies: TrustedProxies;
+  readonly #tracker = new RequestTracker();
+  #target: (VideoRoute & { readonly pool: Pool }) | undefined;
+
+  constructor(links: PeerLinks, proxies: TrustedProxies) {
+    this.#links = links;
+    this.#proxies = proxies;
+  }
+
+  follow(route: VideoRoute | undefined): void {
+    if (route?.address === this.#target?.address && route?.token === this.#target?.token) return;
+    void this.#target?.pool.close();
+    this.#target = route && { ...route, pool: newPool(route.address) };
+  }
+
+  /** Returns handlers that forward `/.tv/` for any host, and leave other requests to `others`. */
+  forViewers(others: Handlers): Handlers {
+    const isOwn = ({ url = '' }: IncomingMessage): boolean =>
+      this.#target !== undefined && url.startsWith(viewerPathPrefix);
+    const headersOf = (request: IncomingMessage): IncomingHttpHeaders => ({
+      ...passedHeaders(request, this.#proxies.originOf(request)),
+      [tokenHeader]: this.#target!.token,
+    });
+    return {
+      request: (request, response) =>
+        isOwn(request) ? this.#forward(request, response, headersOf(request)) : others.request(request, response),
+      upgrade: (request, client, head) =>
+        isOwn(request)
+          ? this.#upgrade(request, client, head, headersOf(request), () => this.#connect())
+          : others.upgrade(request, client, head),
+    };
+  }
+
+  /** Returns the handlers of the relay. A relayed request of a client always names a release, so it never matches. */
+  forPeers(others: Handlers): Handlers {
+    const upgrade: Handlers['upgrade'] = (request, client, head) => {
+      const isOwn = request.url?.startsWith(peerPathPrefix) && request.headers[releaseHeader] === undefined;
+      if (!isOwn || this.#target === undefined) return others.upgrade(request, client, head);
+      const headers = { ...passedHeaders(request, undefined), [tokenHeader]: this.#target.token };
+      this.#upgrade(request, client, head, headers, () => this.#connect());
+    };
+    return { ...others, upgrade };
+  }
+
+  /** Serves the video process, which has no key to authenticate at other peers. It reaches only their video processes. */
+  openTunnel(): Server {
+    const upgrade: Handlers['upgrade'] = (request, client, head) => {
+      const isAllowed = this.#target !== undefined && hasToken(request, this.#target.token);
+      if (!isAllowed || !request.url?.startsWith(peerPathPrefix))
+        return refuseUpgrade(
+          client.on('error', () => undefined),
+          '403 Forbidden',
+        );
+      const { [tokenHeader]: _token, [relayHeader]: relay, ...headers } = passedHeaders(request, undefined);
+      this.#upgrade(request, client, head, headers, async () => this.#links.connect(String(relay)));
+    };
+    return openPlainPort({ request: (_request, response) => void response.writeHead(404).end(), upgrade });
+  }
+
+  #forward(request: IncomingMessage, response: ServerResponse, headers: IncomingHttpHeaders): void {
+    forward(this.#target!.pool, request, response, headers)
+      .then((outcome) => {
+        if (outcome !== 'done' && !isOver(response))
+          response.writeHead(503, unavailable).end('The video process of this peer is restarting.\n');
+      })
+      .catch(() => abortResponse(response));
+  }
+
+  #upgrade(
+    request: IncomingMessage,
+    client: Duplex,
+    head: Buffer,
+    headers: IncomingHttpHeaders,
+    open: () => Promise<Duplex>,
+  ): void {
+    client.on('error', () => client.destroy());
+    passUpgrade(request, client, head, headers, { connect: open, tracker: this.#tracker }).then(
+      (outcome) => outcome !== 'done' && refuseUpgrade(client, '503 Service Unavailable'),
+      () => client.destroy(),
+    );
+  }
+
+  async #connect(): Promise<Duplex> {
+    const [host, port] = this.#target!.address.split(':');
+    return connect({ host: host!, port: Number(port), ...tcpOptions });
+  }
+}

@@ -1,0 +1,95 @@
+import { closeSync, openSync } from 'node:fs';
+import { type Bytes, encode, failure, type Result, success } from '../../../base/index.ts';
+import type { FileSource } from '../../../hosting/index.ts';
+import { bytesOfHex, type Rendition } from '../../stream/index.ts';
+import { conversionStallMs, indexBytesMax } from '../limits.ts';
+import { FileFolder } from '../media/fileFolder.ts';
+import { indexFormat } from '../media/fileIndex.ts';
+import { storageProblemOf } from '../media/folders.ts';
+import { hashOf } from '../media/media.ts';
+import type { Conversion } from '../messages.ts';
+import { alignedFragments, readTracks, signedSet } from './encoder.ts';
+import { fileInput, ladderFor, outputWords, probeWords, type Rung } from './encodingPlan.ts';
+import type { Ffmpeg, FfmpegRun } from './ffmpeg.ts';
+
+/** Encodes an uploaded file, and stores its segments and its index in `path`. The failure is a reason. */
+export async function convertFile(
+  ffmpeg: Ffmpeg,
+  conversion: Conversion,
+  path: string,
+  left: AbortSignal,
+): Promise<Result<FileSource, string>> {
+  const folder = new FileFolder(path);
+  let run: FfmpegRun | undefined;
+  let interruption = '';
+  const interrupt = (reason: string): void => {
+    interruption = reason;
+    run?.kill();
+  };
+  const watchdog = setTimeout(() => interrupt('ffmpeg makes no progress with the file'), conversionStallMs);
+  left.addEventListener('abort', () => interrupt('the client has left'));
+  try {
+    run = startOn(conversion.path, ffmpeg, probeWords, 1);
+    const tracks = await readTracks(run.outputs[0]!);
+    if (tracks === undefined) throw unreadable(await run.ended);
+    run.kill();
+    if (interruption !== '') throw new Error(interruption);
+    const ladder = ladderFor(tracks, conversion.heights);
+    run = startOn(conversion.path, ffmpeg, [...fileInput, ...outputWords(ladder, 'file')], ladder.length);
+    return success(await store(run, ladder, bytesOfHex(conversion.secretKey), folder, () => watchdog.refresh()));
+  } catch (thrown) {
+    folder.remove();
+    const error = thrown as NodeJS.ErrnoException;
+    return failure(interruption || (/^E[A-Z]+$/.test(error.code ?? '') ? storageProblemOf(error) : error.message));
+  } finally {
+    clearTimeout(watchdog);
+    run?.kill();
+  }
+}
+
+function unreadable(error: string): Error {
+  return new Error(
+    `ffmpeg cannot read the file (${error || 'it has no video or audio'}). Use a video file, such as MP4`,
+  );
+}
+
+function startOn(file: string, ffmpeg: Ffmpeg, words: readonly string[], outputs: number): FfmpegRun {
+  const descriptor = openSync(file, 'r');
+  try {
+    return ffmpeg.start(words, outputs, descriptor);
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+async function store(
+  run: FfmpegRun,
+  ladder: readonly Rung[],
+  secretKey: Bytes,
+  folder: FileFolder,
+  onProgress: () => void,
+): Promise<FileSource> {
+  const announcements = ladder.map((): Bytes[] => []);
+  let renditions: readonly Rendition[] = [];
+  let [sequence, durationMs, bytes, indexBytes] = [0, 0, 0, 0];
+  for await (const fragments of alignedFragments(run.outputs)) {
+    const set = signedSet(secretKey, ladder, fragments, { epoch: 0, sequence, discontinuity: 0, startMs: 0 });
+    for (const [rendition, { announcement, init, content }] of set.segments.entries()) {
+      for (const file of sequence === 0 ? [init, content] : [content]) await folder.write(hashOf(file), file);
+      announcements[rendition]!.push(announcement);
+      bytes += content.length;
+      indexBytes += announcement.length;
+    }
+    if (indexBytes > indexBytesMax) throw new Error('the video is too long. Split it, or use fewer renditions');
+    renditions = set.renditions;
+    durationMs += fragments[0]!.durationMs;
+    sequence++;
+    onProgress();
+  }
+  const error = await run.ended;
+  if (error !== '' || sequence === 0) throw unreadable(error);
+  const index = encode(indexFormat, { renditions, announcements });
+  await folder.write(hashOf(index), index);
+  await folder.markComplete();
+  return { kind: 'file', index: hashOf(index), durationMs: Math.round(durationMs), bytes: bytes + index.length };
+}

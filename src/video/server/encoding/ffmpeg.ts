@@ -1,0 +1,108 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { mkdtempSync, realpathSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { Readable } from 'node:stream';
+import { shellWord } from '../../../hosting/index.ts';
+import { findProgram, Guard, Launcher, remove, signal } from '../../../runner/index.ts';
+import { errorBytesMax, errorLengthMax } from '../limits.ts';
+import { videoFolders } from '../media/folders.ts';
+import type { VideoSettings } from '../messages.ts';
+
+/** No application has this name. */
+const app = '_video';
+/** The descriptor of the first output. */
+export const firstOutput = 3;
+
+/** A running ffmpeg. */
+export interface FfmpegRun {
+  readonly child: ChildProcess;
+  /** The pipes from `firstOutput` on. */
+  readonly outputs: readonly Readable[];
+  /** Resolves with ffmpeg's error, or with an empty text after a success. */
+  readonly ended: Promise<string>;
+  kill(): void;
+}
+
+/** Starts the ffmpeg of this machine, isolated like an application. It gets no folder with data: all output is piped. */
+export class Ffmpeg {
+  readonly #settings: VideoSettings;
+  #launcher: Launcher | undefined;
+  #guard: Guard | undefined;
+
+  constructor(settings: VideoSettings) {
+    this.#settings = settings;
+  }
+
+  /** Why ffmpeg cannot run here; empty if it can. */
+  get problem(): string {
+    const { peer, isSecured } = this.#settings;
+    if (findProgram('ffmpeg') === undefined)
+      return `ffmpeg is missing on peer ${peer}. Install the package ffmpeg there, for example with apt install ffmpeg`;
+    if (!isSecured || this.#isolating.isolation !== 'none') return '';
+    return `peer ${peer} cannot isolate ffmpeg: ${this.#isolating.advice}`;
+  }
+
+  /** `input`: the descriptor of a file, or whether standard input is a pipe. Throws if ffmpeg cannot run. */
+  start(words: readonly string[], outputs: number, input: number | 'pipe' | 'ignore' = 'ignore'): FfmpegRun {
+    if (this.problem !== '') throw new Error(this.problem);
+    const program = realpathSync(findProgram('ffmpeg')!);
+    const { homes } = videoFolders(this.#settings.apps);
+    const home = mkdtempSync(join(homes, 'ffmpeg-'));
+    const all = [program, '-nostdin', '-hide_banner', '-loglevel', 'error', ...words];
+    const launch = this.#isolating.launch({
+      ...{ app, isolation: this.#isolating.isolation, command: `exec ${all.map(shellWord).join(' ')}`, env: {} },
+      places: { release: dirname(program), own: home },
+    });
+    const { uid, env, mark } = launch;
+    const child = spawn(launch.words[0]!, launch.words.slice(1), {
+      ...{ cwd: '/', env, detached: true, ...(uid !== undefined && { uid, gid: uid }) },
+      stdio: [input, 'pipe', 'pipe', ...Array.from({ length: outputs }, () => 'pipe' as const)],
+    });
+    const ended = endOf(child).finally(() => void remove(home));
+    const { pid } = child;
+    if (pid === undefined) throw new Error('the peer cannot start another process');
+    this.#guard ??= new Guard(homes);
+    this.#guard.add(pid, mark);
+    child.once('exit', () => this.#guard?.remove(pid, mark));
+    // A broken pipe means that ffmpeg has ended, which `ended` reports.
+    for (const pipe of child.stdio) pipe?.on('error', () => undefined);
+    const kill = (): void => {
+      if (child.exitCode === null && child.signalCode === null) signal(-pid, 'SIGKILL');
+      for (const pipe of child.stdio) if (pipe !== child.stderr) pipe?.destroy();
+    };
+    return { child, outputs: child.stdio.slice(firstOutput) as Readable[], ended, kill };
+  }
+
+  /** Probing the machine takes a moment, so it waits for the first use. */
+  get #isolating(): Launcher {
+    this.#launcher ??= new Launcher(dirname(this.#settings.apps), this.#settings.apps);
+    return this.#launcher;
+  }
+}
+
+function endOf(child: ChildProcess): Promise<string> {
+  let output = '';
+  child.stderr?.on('data', (chunk) => (output = (output + String(chunk)).slice(-errorBytesMax)));
+  return new Promise((resolve) => {
+    child.once('error', (error) => resolve(error.message));
+    const exited = new Promise((done) => child.once('exit', done));
+    const read = new Promise((done) => child.stderr?.once('close', done));
+    void Promise.all([exited, read]).then(() =>
+      resolve(child.exitCode === 0 ? '' : errorIn(output) || (child.signalCode ?? `exit code ${child.exitCode}`)),
+    );
+  });
+}
+
+/** Returns the last error in ffmpeg's output. URLs may hold passwords, so they are left out. */
+export function errorIn(output: string): string {
+  const lines = output.split('\n').map((line) =>
+    line
+      .replace(/^\[[^\]]* @ [^\]]*\] /, '')
+      .replace(/^(file:)?\/dev\/stdin: |^\w+:\/\/\S+: /, '')
+      .replace(/\w+:\/\/\S+/g, 'URL')
+      .replace(/[^ -~]/g, '')
+      .trim(),
+  );
+  const last = lines.findLast((line) => line !== '' && !/^(Last message|Conversion failed)/.test(line));
+  return (last ?? '').slice(0, errorLengthMax).replace(/[.!]$/, '');
+}

@@ -1,0 +1,5 @@
+/** The video process of a peer: it runs ffmpeg, stores segments, and serves viewers over HTTP, WebSocket and STUN. */
+export { heightMax, heightMin } from './limits.ts';
+export { freeBytesIn, prepareFolders, storageProblemOf, videoFolders } from './media/folders.ts';
+export type { Conversion, VideoCommand, VideoMessage, VideoOrder, VideoReport, VideoSettings } from './messages.ts';
+export { nodeCryptography } from './nodeCryptography.ts';

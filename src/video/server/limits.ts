@@ -1,0 +1,62 @@
+/** The WebSockets of viewers on a peer, and the rate at which one address may open them. */
+export const socketsMax = 5_000;
+export const joinsPerSecond = 50;
+/** Number of addresses whose rates are remembered. The oldest is forgotten first. */
+export const addressesMax = 20_000;
+/** A WebSocket is pinged at this interval, and closed after this number of intervals without a sign of life. */
+export const pingMs = 2_500;
+export const missedPingsMax = 3;
+/** A viewer must send its first message within this time. */
+export const helloMsMax = 10_000;
+/** The burst of the egress budget, in seconds. Pushed pieces feed other viewers, so they may use twice as much. */
+export const egressBurstSeconds = 4;
+/** The window of the reported rates, in seconds. */
+export const rateSeconds = 10;
+/** Maximum number of other peers in the description of a stream. */
+export const mirrorsMax = 8;
+/** STUN responses per second: to one address, and in all. */
+export const stunPerSecond = 200;
+export const stunTotalPerSecond = 5_000;
+
+/** How often the process reports to its peer. */
+export const reportMs = 250;
+/** Timeout for opening a WebSocket to another peer, and the pause before the next attempt. */
+export const dialMsMax = 3_000;
+export const redialMs = 250;
+/** A new ingest waits this long for the last segments of the other peers. */
+export const catchUpMsMax = 1_500;
+/** The size of a message between peers, and the bytes that may wait for a slow peer before its link is closed. */
+export const peerMessageBytesMax = 160 * 1024 * 1024;
+export const peerQueueBytesMax = 128 * 1024 * 1024;
+
+/** Number of live segments that a peer keeps in memory: one minute. */
+export const windowSegments = 30;
+/** The memory for segments of files. */
+export const cacheBytesMax = 64 * 1024 * 1024;
+/** Maximum number of segments of files that are being read from the disk or from other peers. */
+export const loadsMax = 256;
+/** Timeout for one file from another peer, and the pause after a failed copy. */
+export const fetchMsMax = 30_000;
+export const copyRetryMs = 1_000;
+/** The size of the index of a file, which every peer keeps in memory. */
+export const indexBytesMax = 64 * 1024 * 1024;
+/** Video leaves this much of the disk to the store. */
+export const reservedDiskBytes = 1024 * 1024 * 1024;
+
+/** The heights of renditions, in pixels. */
+export const heightMin = 90;
+export const heightMax = 2_160;
+export const heightsDefault: readonly number[] = [360, 720];
+/** A live source has stalled after this time without a segment; the second value applies before the first segment. */
+export const stallMs = 10_000;
+export const firstSegmentMsMax = 20_000;
+/** The conversion of a file fails after this time without a segment. */
+export const conversionStallMs = 120_000;
+/** The pause before a live source is opened again. It doubles up to the second value. */
+export const retryMs = 500;
+export const retryMsMax = 8_000;
+/** Number of segments by which one rendition may be ahead of another. */
+export const leadSegmentsMax = 16;
+/** How much of ffmpeg's output is kept, and how much of it an error quotes. */
+export const errorBytesMax = 4_096;
+export const errorLengthMax = 200;

@@ -1,0 +1,143 @@
+import { join } from 'node:path';
+import type { WebSocket } from 'ws';
+import {
+  audienceOf,
+  holdersOf,
+  isSurplusCopy,
+  type PlacedStream,
+  type StreamState,
+  type VideoPeer,
+} from '../../hosting/index.ts';
+import { viewerPathPrefix } from '../../runner/index.ts';
+import { bytesOfHex, latencyFor, type StreamInfo } from '../stream/index.ts';
+import type { Ffmpeg } from './encoding/ffmpeg.ts';
+import { mirrorsMax } from './limits.ts';
+import { LiveMedia } from './media/liveMedia.ts';
+import type { Media } from './media/media.ts';
+import type { SegmentCache } from './media/segmentCache.ts';
+import { StoredFile } from './media/storedFile.ts';
+import { Coordination } from './peers/coordination.ts';
+import type { PeerSockets } from './peers/peerSockets.ts';
+import { isLoopbackUrl } from './viewers/addresses.ts';
+import { type EgressBudget, EgressMeter } from './viewers/egress.ts';
+
+/** The parts of the video process that all streams share. */
+export interface StreamServices {
+  readonly peer: string;
+  readonly bootId: string;
+  /** The folder with the files of all streams. */
+  readonly media: string;
+  readonly ffmpeg: Ffmpeg;
+  readonly cache: SegmentCache;
+  readonly peers: PeerSockets;
+  readonly budget: EgressBudget;
+}
+
+/** One stream on one peer. */
+export class ServedStream {
+  readonly coordination: Coordination;
+  readonly egress: EgressMeter;
+  /** The WebSockets of its viewers. */
+  readonly sockets = new Set<WebSocket>();
+  readonly #services: StreamServices;
+  readonly #media: LiveMedia | StoredFile;
+  #placed: PlacedStream;
+  #peers: readonly VideoPeer[] = [];
+
+  constructor(placed: PlacedStream, services: StreamServices) {
+    const { stream } = placed;
+    const { id, source } = stream;
+    this.#services = services;
+    this.#placed = placed;
+    this.egress = new EgressMeter(services.budget);
+    this.coordination = new Coordination(stream, services.peers, () => this.#description);
+    this.#media =
+      source.kind === 'file'
+        ? new StoredFile({ ...services, id, index: source.index, folder: join(services.media, id) })
+        : new LiveMedia({
+            ...{ ...services, id, source, heights: stream.heights },
+            ...{ secretKey: bytesOfHex(stream.secretKey), publicKey: bytesOfHex(stream.publicKey) },
+            onSegment: (announcement, bytes) => this.coordination.hub.publish(announcement, bytes),
+          });
+  }
+
+  get name(): string {
+    return this.#placed.stream.name;
+  }
+
+  get isStopped(): boolean {
+    return this.#placed.stream.isStopped;
+  }
+
+  /** Whether the loop `admission` refuses new viewers. */
+  get isFull(): boolean {
+    return this.#placed.placement.isFull;
+  }
+
+  get media(): Media {
+    return this.#media;
+  }
+
+  get state(): StreamState {
+    const { renditions, state, bytesPerSecond } = this.#media;
+    const { audience } = this.coordination;
+    const sent = { originBytes: this.egress.bytes, originBytesPerSecond: this.egress.bytesPerSecond };
+    const counters = { ...sent, mediaBytesPerSecond: bytesPerSecond, sockets: this.sockets.size };
+    return { renditions: renditions.length, ...state, counters: { ...counters, ...(audience && { audience }) } };
+  }
+
+  /** Returns the description for a new viewer. Only a viewer on this machine is told of loopback addresses. */
+  infoFor(isLocal: boolean): StreamInfo {
+    const info = this.#description;
+    const isUsable = (url: string): boolean => url !== '' && (isLocal || !isLoopbackUrl(url));
+    const at = this.#peers.findIndex(({ peer }) => peer === this.#services.peer);
+    // Each peer names those that follow it, which spreads the viewers of a lost one.
+    const urls = [...this.#peers.slice(at + 1), ...this.#peers.slice(0, Math.max(0, at))].map(({ url }) => url);
+    const mirrors = [...new Set(urls)].filter((url) => isUsable(url) && url !== this.#peers[at]?.url);
+    const offered = Math.max(1, info.renditions.length - this.#placed.placement.droppedRenditions);
+    return {
+      ...{ ...info, renditions: info.renditions.slice(0, offered) },
+      mirrors: mirrors.slice(0, mirrorsMax).map((url) => `${url}${viewerPathPrefix}${this.name}/`),
+      stunUrls: [...new Set(this.#peers.map(({ stunUrl }) => stunUrl))].filter(isUsable).slice(0, 2),
+    };
+  }
+
+  follow(placed: PlacedStream, peers: readonly VideoPeer[]): void {
+    const { stream, placement } = placed;
+    const { peer, bootId } = this.#services;
+    this.#placed = placed;
+    this.#peers = peers;
+    if (stream.isStopped) this.#closeSockets();
+    this.coordination.follow(stream.isStopped ? '' : placement.coordinator, placement.originSlots);
+    if (this.#media instanceof LiveMedia) {
+      const isIngest = placement.ingest === peer && placement.ingestBootId === bootId;
+      return this.#media.follow(placement.ingest, isIngest ? placement.epoch : undefined);
+    }
+    const duty = placement.copies.includes(peer) ? 'store' : isSurplusCopy(peer, placed, peers) ? 'delete' : 'keep';
+    this.#media.follow(duty, holdersOf(stream, peers));
+  }
+
+  /** Returns the handler of a WebSocket from another peer; undefined if this peer does not offer the service now. */
+  peerService(service: string, words: readonly string[]): ((socket: WebSocket) => void) | undefined {
+    return service === 'coordinator' ? this.coordination.service : this.#media.peerService(service, words);
+  }
+
+  close(): void {
+    this.#closeSockets();
+    this.coordination.follow('', 1);
+    this.#media.close();
+  }
+
+  #closeSockets(): void {
+    for (const socket of this.sockets) socket.terminate();
+  }
+
+  get #description(): StreamInfo {
+    const { stream, placement } = this.#placed;
+    const { name, publicKey, share, source } = stream;
+    const { renditions, segments } = this.#media;
+    const latencyMs = latencyFor(audienceOf(placement, this.#peers)?.sites ?? 0);
+    const isLive = source.kind !== 'file';
+    return { name, isLive, segments, publicKey, share, renditions, latencyMs, mirrors: [], stunUrls: [] };
+  }
+}

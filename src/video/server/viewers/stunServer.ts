@@ -1,0 +1,44 @@
+import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
+import { TokenBucket } from '../../stream/index.ts';
+import { stunPerSecond, stunTotalPerSecond } from '../limits.ts';
+import { NetworkLimit, networkOf } from './addresses.ts';
+import { bindingResponse, isBindingRequest } from './stunMessage.ts';
+
+/** Answers STUN binding requests. Senders can be forged, so the rate of responses is limited. */
+export class StunServer {
+  readonly #networks = new NetworkLimit(stunPerSecond);
+  readonly #total = new TokenBucket();
+  #address = '';
+  #socket: Socket | undefined;
+  isListening = false;
+
+  /** Listens for UDP at `host:port`; an empty address closes the port. A port in use is tried again at the next call. */
+  follow(address: string): void {
+    if (address === this.#address) return;
+    this.#close();
+    this.#address = address;
+    if (address === '') return;
+    const at = address.lastIndexOf(':');
+    const host = address.slice(0, at).replace(/^\[|\]$/g, '');
+    const socket = createSocket(host.includes(':') ? 'udp6' : 'udp4');
+    this.#socket = socket;
+    socket.on('message', (datagram, sender) => this.#answer(socket, datagram, sender));
+    socket.on('error', () => this.#socket === socket && this.#close());
+    socket.bind(Number(address.slice(at + 1)), host, () => void (this.isListening = this.#socket === socket));
+  }
+
+  #answer(socket: Socket, datagram: Buffer, { address, port }: RemoteInfo): void {
+    const nowMs = performance.now();
+    if (port === 0 || !isBindingRequest(datagram) || !this.#networks.take(networkOf(address), nowMs)) return;
+    if (!this.#total.take(nowMs, 1, stunTotalPerSecond, stunTotalPerSecond)) return;
+    // The client repeats a request whose response is lost.
+    socket.send(bindingResponse(datagram, address, port), port, address, () => undefined);
+  }
+
+  #close(): void {
+    this.#socket?.close();
+    this.#socket = undefined;
+    this.#address = '';
+    this.isListening = false;
+  }
+}
