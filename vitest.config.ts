@@ -35,6 +35,15 @@ export default defineConfig({
       },
       {
         test: {
+          name: 'webrtc',
+          include: ['test/webrtc/**/*.test.ts'],
+          testTimeout: 120_000,
+          hookTimeout: 120_000,
+          fileParallelism: false,
+        },
+      },
+      {
+        test: {
           name: 'torment',
           include: ['test/torment/**/*.test.ts'],
           testTimeout: 120_000,

@@ -1,4 +1,6 @@
+import { isIP } from 'node:net';
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { wholeNumber } from './wholeNumber.ts';
 
 /** Adds the commands for video. `ofPeers`: the options that select a peer. */
 export function addTvCommands(program: Command, ofPeers: readonly Option[]): void {
@@ -35,6 +37,18 @@ export function addTvCommands(program: Command, ofPeers: readonly Option[]): voi
     add(tv, `${action} <name>`, about).action(async (name, options) =>
       (await import('./tv/streams.ts')).changeStream(action, name, options),
     );
+  tv.command('relay')
+    .description('watch a stream without a screen, and pass it on to other viewers')
+    .argument('<url>', "the address of the stream's page")
+    .option('--rendition <index>', 'the rendition, 0 for the lowest (default: the highest)', wholeNumber)
+    .option('--bind <address>', 'local IP address for the connections to viewers (default: any)', ipAddress)
+    .option('--json', 'print the traffic as JSON lines')
+    .action(async (url, options) => (await import('./tv/relay.ts')).relay(url, options));
+}
+
+function ipAddress(text: string): string {
+  if (isIP(text) === 0) throw new InvalidArgumentError(`${text} is not an IP address.`);
+  return text;
 }
 
 function heights(text: string): number[] {

@@ -12,6 +12,7 @@ import { RingRun } from './rings/ringRun.ts';
 import type { Scenario } from './scenario.ts';
 import { SimulatedSystem } from './simulatedSystem.ts';
 import type { Script, Step } from './step.ts';
+import { VideoRun } from './video/videoRun.ts';
 import { AdminOperations } from './workloads/adminOperations.ts';
 import { Bank } from './workloads/bank.ts';
 import { EventualWriters } from './workloads/eventualWriters.ts';
@@ -91,7 +92,8 @@ export function checkRepeats(scenario: Scenario, report: RunReport): string[] {
   return [`SIM-1: the seed does not repeat: the trace hash was ${report.traceHash}, and then ${again}`];
 }
 
-function begin(scenario: Scenario, setting: Setting, options: RunOptions): Run | RingRun {
+function begin(scenario: Scenario, setting: Setting, options: RunOptions): Run | RingRun | VideoRun {
+  if (scenario.hasViewers) return new VideoRun(scenario.name, setting, options);
   const { rings } = scenario;
   return rings === undefined ? new Run(scenario, setting, options) : new RingRun(scenario, rings, setting, options);
 }

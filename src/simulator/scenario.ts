@@ -60,6 +60,8 @@ export interface Scenario {
   readonly loops?: Partial<Settings>;
   /** The run has only ring peers, without a store and without clients. */
   readonly rings?: RingsOptions;
+  /** The run has only the viewers of a video stream, as many as `peers` says, and the peers that serve it. */
+  readonly hasViewers?: boolean;
 }
 
 /** Probabilities of the features of a run with rings. */
@@ -402,6 +404,16 @@ export const scenarios: readonly Scenario[] = [
     hasRedisClients: false,
     tellers: 0,
     rings: { oneRing: 0.6, allTalk: 0.6, translated: 0.15, gossip: 0.12, groups: 0.3, seats: 0.15 },
+  },
+  {
+    name: 'tv',
+    about: 'Viewers share a live stream or a file. They join, crash, forge pieces and are cut off, and a peer dies.',
+    peers: { least: 4, most: 24 },
+    nemesis: { weights: {}, pauseMs: 0 },
+    targets: [],
+    hasRedisClients: false,
+    tellers: 0,
+    hasViewers: true,
   },
 ];
 

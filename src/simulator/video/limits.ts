@@ -16,3 +16,7 @@ export const silentViewerMs = 10_000;
 export const deadPeerMs = 2_500;
 /** Time until another peer takes over as coordinator or ingest. */
 export const takeoverMs = 8_000;
+/** The phase with faults of the scenario `tv`, the longest time between two faults, and each of two quiet phases. */
+export const videoChaosMs = 50_000;
+export const videoFaultMs = 8_000;
+export const quietMs = 20_000;

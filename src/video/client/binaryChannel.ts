@@ -14,7 +14,7 @@ export class BinaryChannel<Out, In> implements Channel<Out> {
   }
 
   get queuedBytes(): number {
-    return this.#transport?.bufferedAmount ?? 0;
+    return this.#isClosed ? 0 : (this.#transport?.bufferedAmount ?? 0);
   }
 
   protected get isClosed(): boolean {
@@ -24,7 +24,10 @@ export class BinaryChannel<Out, In> implements Channel<Out> {
   attach(transport: WebSocket | RTCDataChannel): void {
     this.#transport = transport;
     transport.binaryType = 'arraybuffer';
-    transport.onopen = () => this.#isClosed || this.#listener.onOpen();
+    const onOpen = (): void => (this.#isClosed ? undefined : this.#listener.onOpen());
+    transport.onopen = onOpen;
+    // A data channel that the other side has created may be open already.
+    if (transport.readyState === 'open') queueMicrotask(onOpen);
     transport.onclose = transport.onerror = () => this.fail();
     transport.onmessage = ({ data }: MessageEvent) => {
       if (this.#isClosed) return;

@@ -5,6 +5,20 @@ import type { Audience } from './messages.ts';
 export type Source = 'http' | 'socket' | 'site' | 'remote';
 
 /** The traffic of a viewer, in bytes of video. */
+export interface SwarmStats {
+  /** From the peers of the system, by HTTP or WebSocket. */
+  readonly originBytes: number;
+  /** From viewers in the same network, and from those in others. */
+  readonly siteBytes: number;
+  readonly remoteBytes: number;
+  readonly uploadedBytes: number;
+  /** Number of pieces and announcements that failed their check. None of them was played. */
+  readonly rejected: number;
+  /** Number of connected viewers. */
+  readonly neighbours: number;
+}
+
+/** Counts the traffic of a viewer. */
 export class Counters {
   readonly received: Record<Source, number> = { http: 0, socket: 0, site: 0, remote: 0 };
   uploaded = 0;
@@ -17,6 +31,12 @@ export class Counters {
   /** The counts of the last complete period. */
   get recent(): Audience {
     return this.#last;
+  }
+
+  stats(neighbours: number): SwarmStats {
+    const { http, socket, site: siteBytes, remote: remoteBytes } = this.received;
+    const { uploaded: uploadedBytes, rejected } = this;
+    return { originBytes: http + socket, siteBytes, remoteBytes, uploadedBytes, rejected, neighbours };
   }
 
   countPiece(isLate: boolean): void {

@@ -1,7 +1,7 @@
 /** The protocol of a video viewer: verified pieces, the ring of its site, parents in other sites, and HTTP fallback. */
-export type { Counters, Source } from './counters.ts';
+export { Counters, type SwarmStats } from './counters.ts';
 export type { Channel, ChannelListener, Connection, HttpRequest, ViewerHost } from './host.ts';
-export { copiesMax, queuedBytesMax } from './limits.ts';
+export { copiesMax, queuedBytesMax, uploadBurstSeconds } from './limits.ts';
 export type { Mechanisms } from './live/liveSession.ts';
 export {
   type Audience,

@@ -8,7 +8,7 @@ import {
   stripeCount,
   stripes,
 } from '../stream/index.ts';
-import { Counters, type Source } from './counters.ts';
+import { Counters, type Source, type SwarmStats } from './counters.ts';
 import type { ViewerHost } from './host.ts';
 import { relaysMax, tickMs } from './limits.ts';
 import type { Mechanisms } from './live/liveSession.ts';
@@ -72,9 +72,8 @@ export class Viewer {
     return this.#rendition;
   }
 
-  /** Number of viewers that it is connected to. */
-  get neighbours(): number {
-    return this.#sharing?.links?.open.length ?? 0;
+  get stats(): SwarmStats {
+    return this.counters.stats(this.#sharing?.links?.open.length ?? 0);
   }
 
   /** Without sharing it has no WebSocket and no links, and reveals its address to no other viewer. */

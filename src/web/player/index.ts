@@ -2,7 +2,8 @@
 import { Swarm, type SwarmOptions } from './swarm.ts';
 
 export type { StreamInfo } from '../../video/stream/index.ts';
-export type { Swarm, SwarmOptions, SwarmStats } from './swarm.ts';
+export type { SwarmStats } from '../../video/swarm/index.ts';
+export type { Swarm, SwarmOptions } from './swarm.ts';
 
 /** `url` is that of the stream's page, such as `https://example.org/.tv/talk`. */
 export function createSwarm(url: string | URL, options?: SwarmOptions): Swarm {

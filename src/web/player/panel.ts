@@ -1,4 +1,4 @@
-import type { SwarmStats } from './swarm.ts';
+import type { SwarmStats } from '../../video/swarm/index.ts';
 
 const sources = [
   { field: 'originBytes', label: 'From the server', colour: '#8a94a3' },

@@ -3,23 +3,9 @@ import type { FragmentLoaderContext, HlsConfig, PlaylistLoaderContext } from 'hl
 import { type Bytes, concatBytes, textOfBytes } from '../../base/index.ts';
 import { fetchInfo, streamUrlOf, WebHost, type WebPlatform } from '../../video/client/index.ts';
 import { masterPlaylist, mediaPlaylist, type StreamInfo, streamPaths } from '../../video/stream/index.ts';
-import { Viewer } from '../../video/swarm/index.ts';
+import { Counters, type SwarmStats, Viewer } from '../../video/swarm/index.ts';
 import { pausedMsMax, reloadWaitMs } from './limits.ts';
 import { type Load, type Loaded, loaderOf } from './loaders.ts';
-
-/** The traffic of a viewer, in bytes of video. */
-export interface SwarmStats {
-  /** From the peers of the system, by HTTP or WebSocket. */
-  readonly originBytes: number;
-  /** From viewers in the same network, and from those in others. */
-  readonly siteBytes: number;
-  readonly remoteBytes: number;
-  readonly uploadedBytes: number;
-  /** Number of pieces and announcements that failed their check. None of them was played. */
-  readonly rejected: number;
-  /** Number of connected viewers. */
-  readonly neighbours: number;
-}
 
 export interface SwarmOptions {
   /** With false the viewer gets everything from the peers, and reveals its address to no other viewer. Default: true. */
@@ -72,10 +58,7 @@ export class Swarm {
   }
 
   get stats(): SwarmStats {
-    const { counters, neighbours = 0 } = this.#stream?.viewer ?? {};
-    const { http = 0, socket = 0, site = 0, remote = 0 } = counters?.received ?? {};
-    const { uploaded: uploadedBytes = 0, rejected = 0 } = counters ?? {};
-    return { originBytes: http + socket, siteBytes: site, remoteBytes: remote, uploadedBytes, rejected, neighbours };
+    return this.#stream?.viewer.stats ?? new Counters().stats(0);
   }
 
   get sharing(): boolean {

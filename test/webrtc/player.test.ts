@@ -1,0 +1,120 @@
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import type { Browser } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { run } from '../e2e/processes.ts';
+import { VideoPeers } from '../e2e/video/videoPeers.ts';
+import { launch, PlayerPage } from './browsers.ts';
+import { requireOffline } from './offline.ts';
+
+let peers: VideoPeers;
+let browser: Browser;
+let urls: readonly string[];
+const pages: PlayerPage[] = [];
+
+/** Another site that embeds the player under a strict content security policy. */
+const site = createServer((_, response) => {
+  const { origin, host } = new URL(urls[0]!);
+  const policy = `default-src 'none'; script-src ${origin}; connect-src ${origin} ws://${host}; media-src blob:`;
+  response.writeHead(200, { 'content-type': 'text/html', 'content-security-policy': policy });
+  response.end(`<!doctype html><h1>News</h1><script src="${origin}/.tv/player.js" data-stream="test"></script>`);
+});
+
+beforeAll(async () => {
+  requireOffline();
+  peers = await VideoPeers.start();
+  await peers.tv('publish', '--test');
+  urls = await peers.urls('test');
+  browser = await launch();
+  await new Promise<void>((resolve) => site.listen(0, '127.0.0.1', resolve));
+});
+
+afterEach(async () => {
+  const closed = pages.splice(0);
+  await Promise.all(closed.map(({ page }) => page.close()));
+  expect(closed.flatMap(({ errors }) => errors)).toEqual([]);
+});
+
+afterAll(async () => {
+  site.close();
+  await browser?.close();
+  await peers?.stop();
+});
+
+async function open(url: string, prepare?: () => void): Promise<PlayerPage> {
+  const page = await PlayerPage.open(browser, url, prepare);
+  pages.push(page);
+  return page;
+}
+
+test('four pages play a live stream and exchange pieces, one of them embedded in another site', async () => {
+  const embedding = `http://localhost:${(site.address() as AddressInfo).port}/`;
+  for (const url of [urls[0]!, urls[1]!, urls[0]!, embedding]) await open(url);
+  for (const page of pages) await page.until('pieces from viewers', ({ siteBytes }) => siteBytes > 100_000);
+  const before = await Promise.all(pages.map((page) => page.plays()));
+  const after = await Promise.all(pages.map((page) => page.plays(8)));
+  const gain = (field: 'originBytes' | 'siteBytes') =>
+    after.reduce((sum, one, i) => sum + one[field] - before[i]![field], 0);
+  expect(gain('siteBytes')).toBeGreaterThan(gain('originBytes'));
+  await peers.stream('test', ({ viewers, sites }) => viewers === 4 && sites === 1);
+
+  const [first] = pages;
+  expect(await first!.page.evaluate(() => document.documentElement.scrollWidth)).toBe(360);
+  expect(await first!.page.textContent('body')).toMatch(/From viewers in your network\d+\.\d MB \(\d+%\)/);
+  await first!.page.screenshot({ path: join(process.env['SELFMAN_PICTURES'] ?? peers.processes.folder, 'player.png') });
+
+  await first!.page.getByLabel('Share with other viewers').uncheck();
+  const alone = await first!.until('no neighbours', ({ neighbours }) => neighbours === 0);
+  expect((await first!.plays(6)).siteBytes).toBe(alone.siteBytes);
+});
+
+test('a corrupted piece is not played', async () => {
+  const forger = await open(urls[0]!, () => {
+    const { send } = RTCDataChannel.prototype;
+    RTCDataChannel.prototype.send = function (bytes) {
+      return send.call(this, bytes.length > 16_000 ? bytes.with(8_000, ~bytes[8_000]) : bytes);
+    };
+  });
+  await forger.plays();
+  // The forger may own no stripe of the ring. Then it forges the pieces that it passes on to a third viewer.
+  const honest = [await open(urls[0]!)];
+  const rejects = () =>
+    Promise.any(honest.map((page) => page.until('a rejected piece', ({ rejected }) => rejected > 0, 12_000)));
+  await rejects().catch(async () => {
+    await honest.pop()!.page.getByLabel('Share with other viewers').uncheck();
+    honest.push(await open(urls[0]!));
+    await rejects();
+  });
+  await honest[0]!.plays(5);
+  expect(await honest[0]!.page.evaluate(() => document.querySelector('video')!.error)).toBeNull();
+});
+
+test('a second viewer of a file seeks, and gets most of its bytes from the first', async () => {
+  await peers.tv('stop', 'test');
+  const file = join(peers.processes.folder, 'talk.mp4');
+  const source = ['-f', 'lavfi', '-i', 'testsrc2=size=320x180:rate=10', '-f', 'lavfi', '-i', 'sine', '-t', '90'];
+  await run('ffmpeg', ['-v', 'error', ...source, '-preset', 'ultrafast', '-pix_fmt', 'yuv420p', file]);
+  await peers.tv('publish', file);
+  const [url] = await peers.urls('talk');
+  const seek = (page: PlayerPage, seconds: number) =>
+    page.page.evaluate(
+      (to) => Object.assign(document.querySelector('video')!, { currentTime: to }).currentTime,
+      seconds,
+    );
+  const bufferedEnd = (page: PlayerPage) =>
+    page.page.evaluate(() => {
+      const { buffered } = document.querySelector('video')!;
+      return buffered.length === 0 ? 0 : buffered.end(buffered.length - 1);
+    });
+
+  const first = await open(url!);
+  await first.plays();
+  await expect.poll(() => bufferedEnd(first), { timeout: 30_000 }).toBeGreaterThan(89);
+  const second = await open(url!);
+  await second.until('the first frame', ({ frames }) => frames > 0);
+  await seek(second, 70);
+  await second.until('playing after the seek', ({ position }) => position > 72);
+  const { originBytes, siteBytes } = await second.state();
+  expect(siteBytes / (originBytes + siteBytes)).toBeGreaterThanOrEqual(0.8);
+});
