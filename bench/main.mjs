@@ -15,6 +15,7 @@ const names = [
   'powerloss',
   'restart',
   'seats',
+  'tv',
   'world',
 ];
 const [name, ...rest] = process.argv.slice(2);

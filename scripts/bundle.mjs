@@ -54,10 +54,16 @@ const { output } = await bundle.write({ dir: target, format: 'esm', chunkFileNam
 await bundle.close();
 writeFileSync(join(target, 'LICENCES'), licences(output.flatMap(({ moduleIds }) => moduleIds ?? [])).join('\n---\n\n'));
 
-/** A content security policy may forbid `new Function`. */
-const compilesNothing = {
-  name: 'compiles nothing',
-  load: (id) => (id.endsWith('/base/canCompile.js') ? 'export const canCompile = false;' : null),
+/**
+ * A content security policy may forbid `new Function`. And the player never inspects its components, but a bundler
+ * cannot remove the methods of `System` that do.
+ */
+const forPlayer = {
+  name: 'for the player',
+  load: (id) => {
+    if (id.endsWith('/base/canCompile.js')) return 'export const canCompile = false;';
+    return id.includes('/component/reflection/') ? 'export {};' : null;
+  },
 };
 
 // The files that peers serve under /.tv/, and the entry point selfman/player.
@@ -68,7 +74,13 @@ for (const [entry, name, format] of [
   ['embed.js', 'player.js', 'iife'],
   ['index.js', 'swarm.js', 'esm'],
 ]) {
-  const script = await rolldown({ input: join(player, entry), cwd: root, plugins: [compilesNothing] });
+  const script = await rolldown({
+    input: join(player, entry),
+    cwd: root,
+    plugins: [forPlayer],
+    shimMissingExports: true,
+    logLevel: 'silent',
+  });
   const written = await script.write({ file: join(player, 'bundle', name), format, minify: true });
   await script.close();
   modules.push(...written.output[0].moduleIds);

@@ -57,6 +57,7 @@ export class SimulatedPeers {
   readonly #secretKey: Bytes;
   readonly #timelines: readonly Timeline[];
   readonly #files = new Map<string, Bytes>();
+  readonly #backbone = new Line({ up: peerRate, down: peerRate }, peerDelayMs / 2);
   #epoch = 1;
   #next = 0;
   #isIngesting = true;
@@ -89,7 +90,7 @@ export class SimulatedPeers {
       share,
       renditions: bandwidths.map((bandwidth) => ({ bandwidth, width: 0, height: 0, codecs: '' })),
       latencyMs: latencyFor(sites),
-      mirrors: this.peers.slice(1).map((_, i) => `mirror${i}`),
+      mirrors: Array.from({ length: peerCount - 1 }, (_, i) => `mirror${i}`),
       stunUrls: [],
     };
   }
@@ -140,11 +141,11 @@ export class SimulatedPeers {
   }
 
   #createPeer(): SimulatedPeer {
-    const info = this.info.bind(this);
+    const info = this.info();
     const hub = new Hub({
       cryptography: cheapCryptography,
       secretKey: this.#secretKey,
-      info,
+      info: () => info,
       nowMs: () => this.#universe.nowMs,
       randomHex: (digits) => this.#random.hex(digits),
       toCoordinator: (event) => {
@@ -156,8 +157,6 @@ export class SimulatedPeers {
     const peer: SimulatedPeer = { line, hub, sockets: new Set(), isAlive: true, toCoordinator: undefined };
     return peer;
   }
-
-  readonly #backbone = new Line({ up: peerRate, down: peerRate }, peerDelayMs / 2);
 
   #pass(arrive: () => void): void {
     this.#backbone.send(this.#universe, this.#backbone, 1, arrive);

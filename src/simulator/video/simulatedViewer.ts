@@ -1,4 +1,5 @@
 import { type Bytes, encode, type Random } from '../../base/index.ts';
+import type { SocketListener } from '../../video/coordinator/index.ts';
 import {
   type Channel,
   type ChannelListener,
@@ -25,6 +26,8 @@ export class SimulatedViewer implements ViewerHost, Endpoint {
   readonly site: Site;
   readonly localLine = localLine();
   readonly connections = new Set<SimulatedConnection>();
+  /** The address that the peers see. */
+  network: string;
   isAlive = true;
   side = 0;
   remoteBytes = 0;
@@ -39,6 +42,7 @@ export class SimulatedViewer implements ViewerHost, Endpoint {
 
   constructor(universe: Universe, peers: SimulatedPeers, switchboard: Switchboard, site: Site) {
     this.site = site;
+    this.network = site.address;
     this.#universe = universe;
     this.#random = universe.random.fork();
     this.#peers = peers;
@@ -97,16 +101,20 @@ export class SimulatedViewer implements ViewerHost, Endpoint {
     const closeAtPeer = (): void => {
       if (!this.#sockets.delete(closeAtPeer)) return;
       peer.sockets.delete(closeAtPeer);
-      hub.onClose();
+      hub?.onClose();
       this.#download(peer, overheadBytes, 0, () => isOpen && listener.onClose());
     };
-    const hub = peer.hub.accept(this.site.address, { send, close: closeAtPeer, queuedBytes: 0 });
+    let hub: SocketListener | undefined;
     for (const sockets of [this.#sockets, peer.sockets]) sockets.add(closeAtPeer);
     const openMs = socketRoundTrips * this.site.line.roundTripMs(peer.line);
-    this.after(openMs, () => (peer.isAlive ? isOpen && listener.onOpen() : closeAtPeer()));
+    this.after(openMs, () => {
+      if (!peer.isAlive || !isOpen) return closeAtPeer();
+      hub = peer.hub.accept(this.network, { send, close: closeAtPeer, queuedBytes: 0 });
+      listener.onOpen();
+    });
     const upload = (arrive: () => void): void => this.site.line.send(this.#universe, peer.line, overheadBytes, arrive);
     return {
-      send: (message) => upload(() => hub.onMessage(message)),
+      send: (message) => upload(() => hub?.onMessage(message)),
       close: () => {
         isOpen = false;
         upload(closeAtPeer);

@@ -146,7 +146,7 @@ export class Coordinator {
     }
     if (outcome === 'connected') return;
     for (const row of member.rows.values()) {
-      if (row.told !== id) continue;
+      if (row.told !== id && !(row.parent instanceof Row && row.parent.member.id === id)) continue;
       row.told = '';
       row.attach(undefined);
     }

@@ -25,7 +25,10 @@ export class Forest {
     const isNew = member.rows.size === 0;
     for (const row of member.rows.values()) if (!owned.includes(row.stripe)) this.#removeRow(row);
     for (const stripe of owned) {
-      if (member.rows.has(stripe)) continue;
+      const known = member.rows.get(stripe);
+      // If the viewer has missed an assignment, the next round repeats it.
+      if (known !== undefined) known.told = member.report.parents[stripe]!;
+      if (known !== undefined) continue;
       const row = new Row(member, stripe, member.report.parents[stripe]!);
       member.rows.set(stripe, row);
       this.#trees[stripe]!.rows.add(row);

@@ -1,5 +1,5 @@
 import type { Timeout } from '../../world/index.ts';
-import { type StreamInfo, segmentMs } from '../stream/index.ts';
+import { playbackRateFor, type StreamInfo, segmentMs } from '../stream/index.ts';
 import { type Segment, Viewer, type ViewerHost, type ViewerOptions } from '../swarm/index.ts';
 import { bufferMs, waitMs } from './limits.ts';
 
@@ -25,6 +25,7 @@ export class Playback {
   #skipMs = 0;
   /** The time at which the buffer runs empty. */
   #emptyMs: number | undefined;
+  #newest = { sequence: 0, announcedMs: 0 };
   #stalledMs = 0;
   #longestStallMs = 0;
   #cancel: (() => void) | undefined;
@@ -34,7 +35,7 @@ export class Playback {
     this.#world = world;
     this.#options = options;
     this.#createdMs = world.nowMs();
-    this.viewer = new Viewer(world, { ...options, onAnnouncement: () => this.#advanceIn(0) });
+    this.viewer = new Viewer(world, { ...options, onAnnouncement: ({ sequence }) => this.#onAnnouncement(sequence) });
     this.viewer.setSharing(true);
     this.viewer.select(options.rendition);
     if (!options.info.isLive) this.seek(0);
@@ -62,6 +63,11 @@ export class Playback {
     this.#cancel = () => undefined;
     this.#timeout?.cancel();
     this.viewer.select(undefined);
+  }
+
+  #onAnnouncement(sequence: number): void {
+    if (sequence >= this.#newest.sequence) this.#newest = { sequence, announcedMs: this.#world.nowMs() };
+    this.#advanceIn(0);
   }
 
   #presentStallMs(): number {
@@ -101,6 +107,11 @@ export class Playback {
     return this.#next >= first && this.#next <= newest ? this.#next : undefined;
   }
 
+  /** Returns the time at which a segment was complete, judged by the newest announcement. */
+  #endOf({ announcement }: Segment): number {
+    return this.#newest.announcedMs - (this.#newest.sequence - announcement.sequence) * announcement.durationMs;
+  }
+
   #append(segment: Segment | undefined): void {
     this.#cancel = undefined;
     if (segment === undefined) return this.#advanceIn(waitMs);
@@ -109,7 +120,10 @@ export class Playback {
     this.#stalledMs += stallMs;
     this.#longestStallMs = Math.max(this.#longestStallMs, stallMs);
     this.startupMs ??= nowMs - this.#createdMs;
-    this.#emptyMs = Math.max(nowMs, this.#emptyMs ?? 0) + segment.announcement.durationMs - this.#skipMs;
+    const [startMs, durationMs] = [Math.max(nowMs, this.#emptyMs ?? 0), segment.announcement.durationMs - this.#skipMs];
+    const { isLive, latencyMs } = this.#options.info;
+    const rate = isLive ? playbackRateFor(startMs - this.#endOf(segment) + durationMs, latencyMs) : 1;
+    this.#emptyMs = startMs + durationMs / rate;
     this.#skipMs = 0;
     this.#next = segment.announcement.sequence + 1;
     this.#options.onSegment?.(segment);

@@ -26,6 +26,7 @@ export { masterPlaylist, mediaPlaylist } from './playlist.ts';
 export { SignedFormat } from './signedFormat.ts';
 export {
   latencyFor,
+  playbackRateFor,
   type Rendition,
   type ShareScope,
   type StreamInfo,

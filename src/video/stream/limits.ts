@@ -15,3 +15,7 @@ export const announcementsPerPage = 32;
 export const latencyMs = 5_000;
 export const largeAudienceLatencyMs = 10_000;
 export const largeAudienceSites = 32;
+/** A player whose latency is off by more than this plays at one of these speeds. */
+export const latencyToleranceMs = 400;
+export const slowRate = 0.92;
+export const fastRate = 1.05;

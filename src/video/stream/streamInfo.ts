@@ -1,6 +1,13 @@
 import type { Bytes } from '../../base/index.ts';
 import { hexOf } from './cryptography.ts';
-import { largeAudienceLatencyMs, largeAudienceSites, latencyMs } from './limits.ts';
+import {
+  fastRate,
+  largeAudienceLatencyMs,
+  largeAudienceSites,
+  latencyMs,
+  latencyToleranceMs,
+  slowRate,
+} from './limits.ts';
 
 /** The viewers that exchange pieces: all, those behind one public address, or none. */
 export const shareScopes = ['all', 'site', 'off'] as const;
@@ -37,6 +44,15 @@ export interface StreamInfo {
 
 export function latencyFor(sites: number): number {
   return sites > largeAudienceSites ? largeAudienceLatencyMs : latencyMs;
+}
+
+/**
+ * Returns the speed that brings a live player back to its latency. After a pause of the source it resumes at the live
+ * edge, where no time is left for other viewers to deliver.
+ */
+export function playbackRateFor(presentMs: number, targetMs: number): number {
+  if (presentMs < targetMs - latencyToleranceMs) return slowRate;
+  return presentMs > targetMs + 2 * latencyToleranceMs ? fastRate : 1;
 }
 
 /** The resources of a stream, relative to `/.tv/NAME/`. */

@@ -140,8 +140,7 @@ export class Links {
   }
 
   close(): void {
-    for (const { connection } of this.#links.values()) connection.close();
-    this.#links.clear();
+    for (const link of this.#links.values()) this.#drop(link);
   }
 
   #answer(id: string, offer: Signal, isLocal: boolean): void {

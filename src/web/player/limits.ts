@@ -1,5 +1,7 @@
 /** The longest time that a reload of the live playlist waits for a new segment. */
 export const reloadWaitMs = 2_000;
+/** A live playlist that has not changed for this time counts as failed. A takeover of the ingest is shorter. */
+export const staleMsMax = 20_000;
 /** A live player that is paused for this time leaves the swarm until it plays again. */
 export const pausedMsMax = 10_000;
 /** Pause before a stream that is missing or has failed is tried again. */

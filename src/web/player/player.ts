@@ -47,8 +47,11 @@ export class Player {
   #load(HlsClass: typeof Hls, startPosition: number): void {
     const hls = this.swarm.attach(new HlsClass({ ...this.swarm.config, startPosition }));
     this.hls = hls;
+    const { MANIFEST_LOAD_ERROR, LEVEL_LOAD_ERROR } = HlsClass.ErrorDetails;
+    const isPlaylistLost = (details: string): boolean =>
+      details === MANIFEST_LOAD_ERROR || details === LEVEL_LOAD_ERROR;
     hls.on(HlsClass.Events.ERROR, (_, { fatal, details }) => {
-      if (!fatal && details !== HlsClass.ErrorDetails.MANIFEST_LOAD_ERROR) return;
+      if (!fatal && !isPlaylistLost(details)) return;
       const position = this.swarm.info?.isLive === false ? this.video.currentTime || startPosition : -1;
       this.#showStatus(this.swarm.problem || 'The stream was interrupted. Trying again.');
       queueMicrotask(() => hls.destroy());

@@ -2,9 +2,15 @@ import type Hls from 'hls.js';
 import type { FragmentLoaderContext, HlsConfig, PlaylistLoaderContext } from 'hls.js';
 import { type Bytes, concatBytes, textOfBytes } from '../../base/index.ts';
 import { fetchInfo, streamUrlOf, WebHost, type WebPlatform } from '../../video/client/index.ts';
-import { masterPlaylist, mediaPlaylist, type StreamInfo, streamPaths } from '../../video/stream/index.ts';
+import {
+  masterPlaylist,
+  mediaPlaylist,
+  playbackRateFor,
+  type StreamInfo,
+  streamPaths,
+} from '../../video/stream/index.ts';
 import { Counters, type SwarmStats, Viewer } from '../../video/swarm/index.ts';
-import { pausedMsMax, reloadWaitMs } from './limits.ts';
+import { pausedMsMax, reloadWaitMs, staleMsMax } from './limits.ts';
 import { type Load, type Loaded, loaderOf } from './loaders.ts';
 
 export interface SwarmOptions {
@@ -29,7 +35,7 @@ export class Swarm {
   /** The reloads of the live playlist that wait for an announcement. */
   readonly #waiting = new Set<() => void>();
   /** The last playlist that hls.js got. */
-  #served = '';
+  #served = { data: '', sinceMs: 0 };
   #pauseTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(url: string | URL, { sharing = true }: SwarmOptions = {}) {
@@ -75,7 +81,10 @@ export class Swarm {
     const { Events } = hls.constructor as typeof Hls;
     this.#hls = hls;
     hls.on(Events.DESTROYING, () => this.#detach());
-    hls.on(Events.MEDIA_ATTACHED, (_, { media }) => this.#followPauses(hls, media));
+    hls.on(Events.MEDIA_ATTACHED, (_, { media }) => {
+      this.#followPauses(hls, media);
+      this.#keepLatency(hls, media);
+    });
     hls.loadSource(new URL(streamPaths.master, this.#url).href);
     return hls;
   }
@@ -84,6 +93,16 @@ export class Swarm {
     clearTimeout(this.#pauseTimer);
     this.#hls = undefined;
     this.#stream?.viewer.select(undefined);
+  }
+
+  /** Changes the speed of a live video slightly, unless the user has chosen one. */
+  #keepLatency(hls: Hls, media: HTMLMediaElement): void {
+    let rate = 1;
+    media.addEventListener('timeupdate', () => {
+      if (this.#hls !== hls || !this.info?.isLive || (media.playbackRate !== rate && media.playbackRate !== 1)) return;
+      rate = playbackRateFor(hls.latency * 1_000, this.info.latencyMs);
+      if (media.playbackRate !== rate) media.playbackRate = rate;
+    });
   }
 
   /** A paused live player would go on downloading for ever. */
@@ -107,20 +126,30 @@ export class Swarm {
 
   readonly #loadPlaylist: Load<PlaylistLoaderContext> = ({ url }, done) => {
     const viewer = this.#stream?.viewer;
-    const path = url.slice(this.#url.href.length).replace(/\?.*/, '');
+    const path = this.#pathOf(url);
     if (viewer === undefined || path === streamPaths.master) void this.#open().then(done);
     else if (this.info!.isLive) return this.#loadLive(viewer, Number.parseInt(path, 10), done);
     else viewer.fetch(path, (body) => done(body && { data: textOfBytes(body) }));
     return () => undefined;
   };
 
+  #pathOf(url: string): string {
+    return url.slice(this.#url.href.length).replace(/\?.*/, '');
+  }
+
   async #open(): Promise<Loaded> {
-    const found = await fetchInfo(this.#url);
+    let [url, found] = [this.#url, await fetchInfo(this.#url)];
+    // The peer that has served the page may be gone.
+    for (const mirror of this.info?.mirrors ?? []) {
+      if (found.ok || (found.error.status > 0 && found.error.status < 500)) break;
+      url = new URL(mirror);
+      found = await fetchInfo(url);
+    }
     this.#problem = found.ok ? '' : found.error.message;
     if (!found.ok || this.#hls === undefined) return undefined;
     const info = found.value;
     const { type, saveData } = (navigator as { connection?: { type?: string; saveData?: boolean } }).connection ?? {};
-    const viewer = new Viewer(new WebHost(platform, this.#url, info), {
+    const viewer = new Viewer(new WebHost(platform, url, info), {
       info,
       mayUpload: type !== 'cellular' && saveData !== true,
       // A page of announcements is complete before the playlist is built.
@@ -145,12 +174,13 @@ export class Swarm {
     };
     const serve = (data: string): void => {
       cancel();
-      this.#served = data;
-      done(data === '' ? undefined : { data });
+      if (data !== this.#served.data) this.#served = { data, sinceMs: performance.now() };
+      // An error makes the player load the stream again, and show why it has ended.
+      done(data === '' || performance.now() - this.#served.sinceMs > staleMsMax ? undefined : { data });
     };
     const check = (): void => {
       const data = current();
-      if (data !== '' && data !== this.#served) serve(data);
+      if (data !== '' && data !== this.#served.data) serve(data);
     };
     const timer = setTimeout(() => serve(current()), reloadWaitMs * (current() === '' ? 3 : 1));
     this.#waiting.add(check);
@@ -163,7 +193,7 @@ export class Swarm {
   readonly #loadFragment: Load<FragmentLoaderContext> = ({ frag, url }, done) => {
     const { viewer } = this.#stream!;
     if (frag.sn === 'initSegment') {
-      viewer.fetch(url.slice(this.#url.href.length), (body) => done(body && { data: bufferOf([body]) }));
+      viewer.fetch(this.#pathOf(url), (body) => done(body && { data: bufferOf([body]) }));
       return () => undefined;
     }
     const dueMs = (): number => {
@@ -172,7 +202,7 @@ export class Swarm {
       return performance.now() + aheadSeconds * 1_000;
     };
     return viewer.request({
-      rendition: frag.level,
+      rendition: Number.parseInt(this.#pathOf(frag.baseurl), 10),
       sequence: frag.sn,
       dueMs,
       done: (segment) => done(segment && { data: bufferOf(segment.pieces as Bytes[]), transferMs: segment.transferMs }),
