@@ -8,6 +8,8 @@ export const peerRate = 1_250_000_000;
 /** The one-way delay within a site, and the range of the delay between a site and the backbone. */
 export const localDelayMs = 1;
 export const accessDelayMs = { least: 5, most: 40 };
+/** A message that takes less than this on an idle downlink passes it at once. */
+export const negligibleMs = 1;
 /** Opening a data channel takes this number of round trips after the answer, and a WebSocket the second value. */
 export const handshakeRoundTrips = 5;
 export const socketRoundTrips = 3;

@@ -1,5 +1,5 @@
 import type { Access, Universe } from '../../world/simulated/index.ts';
-import { accessDelayMs, localDelayMs, localRate } from './limits.ts';
+import { accessDelayMs, localDelayMs, localRate, negligibleMs } from './limits.ts';
 
 /** The rates of an access line, in bytes per second. */
 export interface LineRates {
@@ -28,7 +28,10 @@ export class Line {
     const startMs = Math.max(this.#upFreeMs, universe.nowMs);
     this.#upFreeMs = startMs + (bytes * 1_000) / this.#rates.up;
     universe.after(this.#upFreeMs + this.#delayMs + to.#delayMs - universe.nowMs, () => {
-      to.#downFreeMs = Math.max(to.#downFreeMs, universe.nowMs) + (bytes * 1_000) / to.#rates.down;
+      const transferMs = (bytes * 1_000) / to.#rates.down;
+      // This saves an event for most messages.
+      if (transferMs < negligibleMs && to.#downFreeMs < universe.nowMs) return arrive();
+      to.#downFreeMs = Math.max(to.#downFreeMs, universe.nowMs) + transferMs;
       universe.after(to.#downFreeMs - universe.nowMs, arrive);
     });
   }

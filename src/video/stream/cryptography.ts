@@ -16,7 +16,9 @@ export interface Cryptography {
 }
 
 export function hexOf(bytes: Bytes): string {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+  let hex = '';
+  for (const byte of bytes) hex += (byte + 256).toString(16).slice(1);
+  return hex;
 }
 
 export function bytesOfHex(hex: string): Bytes {

@@ -9,7 +9,7 @@ export class FileSession implements Session {
   readonly needsSocket = true;
   readonly pullAfterMs = 0;
   readonly hasAllParents = false;
-  readonly successor = undefined;
+  readonly isInRing = false;
   readonly #parts: SessionParts;
   #position: number;
   #sources: readonly string[] = [];

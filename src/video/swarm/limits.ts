@@ -42,7 +42,7 @@ export const localConnectMs = 3_000;
 export const remoteConnectMs = 5_000;
 /** Pause before a viewer that could not be reached is called again. It doubles up to the second value. */
 export const redialMs = 2_000;
-export const redialMsMax = 120_000;
+export const redialMsMax = 16_000;
 /** Maximum number of viewers that are remembered as unreachable, and as banned. */
 export const rememberedMax = 1_024;
 export const keepAliveMs = 1_500;
@@ -59,7 +59,8 @@ export const queuedBytesMax = 4 * 1024 * 1024;
 export const linkMessagesPerSecond = 200;
 /** The rate at which signatures of offers and answers are checked. */
 export const signalsPerSecond = 32;
-export const signalHopsMax = 32;
+/** Maximum number of viewers that pass on an offer or answer, on each leg of its way. */
+export const signalHopsMax = 24;
 
 /** A viewer sends at most this many copies of the stream to other sites, and to one viewer of its own site. */
 export const copiesMax = 4;

@@ -65,7 +65,7 @@ export const linkMessage = union({
   ring: variant(11, { rendition: u8, message: ringProtocol.schema }),
   group: variant(12, { rendition: u8, message: groupProtocol.schema }),
   /** An offer or answer on its way through the ring: to its receiver, up to a peer, or down from one. */
-  relay: variant(13, { to: text, signal: bytes, leg: oneOf(['ring', 'up', 'down']), hops: u8 }),
+  relay: variant(13, { to: text, signal: bytes, leg: oneOf(['ring', 'up', 'down']), visited: list(text) }),
 });
 export type LinkMessage = Infer<typeof linkMessage>;
 export type Subscription = Extract<LinkMessage, { kind: keyof typeof subscriptions }>;

@@ -26,7 +26,8 @@ export interface Session {
   readonly expectsSources: boolean;
   /** Whether a parent sends it each stripe. */
   readonly hasAllParents: boolean;
-  readonly successor: string | undefined;
+  /** Whether it has a successor on the ring of its site. */
+  readonly isInRing: boolean;
   /** Whether it fetches this stripe for other viewers of its site. */
   fetchesForSite(stripe: number): boolean;
   /** Whether the stripe has no way to get here, so that waiting is useless. */

@@ -168,8 +168,8 @@ export class Sharing {
       counters.uploaded += bytes;
     };
     const uploads = new Uploads(this.#world, { mayUpload, streamRate, onUploaded }, links, segments);
-    const successor = (): string | undefined => this.#session?.successor;
-    const router = new SignalRouter({ id: ticket.id, links, socket: this.#socket, successor });
+    const isInRing = (): boolean => this.#session?.isInRing === true;
+    const router = new SignalRouter({ id: ticket.id, links, socket: this.#socket, isInRing });
     return { id: ticket.id, links, uploads, router };
   }
 
@@ -200,7 +200,7 @@ export class Sharing {
 
   #onHubMessage(message: HubMessage): void {
     if (message.kind === 'announce' || message.kind === 'piece') this.#host.receive(message, 'socket');
-    else if (message.kind === 'signal') this.#member?.router.route({ ...message, kind: 'relay', leg: 'down', hops: 0 });
+    else if (message.kind === 'signal') this.#member?.router.route({ ...message, kind: 'relay', leg: 'down', visited: [] });
     else if (message.kind !== 'welcome') this.#session?.onOrder(message);
   }
 

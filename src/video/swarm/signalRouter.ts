@@ -11,12 +11,13 @@ export interface SignalRouterHost {
   readonly id: string;
   readonly links: Links;
   readonly socket: HubSocket;
-  successor(): string | undefined;
+  isInRing(): boolean;
 }
 
 /**
  * Delivers offers and answers. Within a site they follow the open links towards the receiver's position, and need no
- * peer. If no link leads nearer, the first viewer with a WebSocket hands them to the coordinator.
+ * peer. If no link leads nearer, the first viewer with a WebSocket hands them to the coordinator. From there they may
+ * take detours, because the links of rings that merge have dead ends.
  */
 export class SignalRouter {
   readonly #host: SignalRouterHost;
@@ -27,29 +28,33 @@ export class SignalRouter {
 
   send(to: string, signal: Bytes, isLocal: boolean): void {
     const { socket } = this.#host;
-    if (isLocal && this.#host.successor() !== undefined)
-      this.route({ kind: 'relay', to, signal, leg: 'ring', hops: 0 });
+    if (isLocal && this.#host.isInRing())
+      this.route({ kind: 'relay', to, signal, leg: 'ring', visited: [] });
     else socket.send({ kind: 'signal', to, signal, mayEnterRing: isLocal });
   }
 
   route(relay: Relay): void {
     const { id, links, socket } = this.#host;
-    const { to, signal, leg, hops } = relay;
+    const { to, signal, visited } = relay;
     if (to === id) return links.onSignal(signal);
-    if (hops >= signalHopsMax || !isId(to)) return;
-    const nearer = leg === 'up' ? undefined : this.#nearerTo(to);
-    if (nearer !== undefined) return links.send(nearer, { ...relay, hops: hops + 1 });
-    if (leg === 'down') return;
+    if (visited.length >= signalHopsMax || !isId(to)) return;
+    const pass = (next: Link | undefined, leg: Relay['leg']): void =>
+      next && links.send(next, { ...relay, leg, visited: [...(leg === relay.leg ? visited : []), id] });
+    const nearest = this.#nearestTo(to, visited);
+    if (relay.leg === 'down' || nearest?.id === to) return pass(nearest, relay.leg);
+    if (relay.leg === 'ring' && nearest !== undefined && distance(nearest.id, to) < distance(id, to))
+      return pass(nearest, 'ring');
     if (socket.isReady) return socket.send({ kind: 'signal', to, signal, mayEnterRing: true });
-    // The owner of a stripe has a socket. It is the viewer nearest to the key, or the successor of that one.
-    const next = this.#nearerTo(keyOfStripe(0)) ?? links.get(this.#host.successor() ?? '');
-    if (next !== undefined) links.send(next, { ...relay, leg: 'up', hops: hops + 1 });
+    // The owner of a stripe has a socket.
+    pass(this.#nearestTo(keyOfStripe(0), relay.leg === 'up' ? visited : []), 'up');
   }
 
-  #nearerTo(key: string): Link | undefined {
-    let [best, bestDistance]: [Link | undefined, number] = [undefined, distance(this.#host.id, key)];
-    for (const link of this.#host.links.open)
-      if (link.isLocal && distance(link.id, key) < bestDistance) [best, bestDistance] = [link, distance(link.id, key)];
+  #nearestTo(key: string, visited: readonly string[]): Link | undefined {
+    let best: Link | undefined;
+    for (const link of this.#host.links.open) {
+      const isNearer = best === undefined || distance(link.id, key) < distance(best.id, key);
+      if (link.isLocal && isNearer && !visited.includes(link.id)) best = link;
+    }
     return best;
   }
 }

@@ -55,7 +55,7 @@ export class Viewer {
     this.#segments = new Segments(world.cryptography, info);
     this.#mirrors = new Mirrors(world, info.mirrors.length + 1, () => this.#sharing?.onMirrorChange());
     const announcementsHost = {
-      isOwner: () => session()?.needsSocket ?? true,
+      isOwner: () => !session()?.isInRing || stripes.some((stripe) => session()?.fetchesForSite(stripe)),
       onAnnouncement: (announcement: Bytes) => void this.#receive({ kind: 'announce', announcement }, 'http'),
     };
     this.#announcements = new AnnouncementFetcher(world, announcementsHost, this.#mirrors, this.#segments);

@@ -46,8 +46,9 @@ export class LiveSession implements Session {
     this.#ring = new SiteRing(parts.world, { ...host, onOwnership }, parts);
   }
 
+  /** Offers may not find their way through a damaged ring. */
   get needsSocket(): boolean {
-    return !this.#ring.isPlaced || this.#parents.ownsAny;
+    return !this.#ring.isPlaced || this.#parents.ownsAny || this.#ring.isUnstable;
   }
 
   get reported(): Session['reported'] {
@@ -63,8 +64,8 @@ export class LiveSession implements Session {
     return !this.#ring.hasOthers && stripes.every((stripe) => this.#parents.isFed(stripe));
   }
 
-  get successor(): string | undefined {
-    return this.#ring.successor;
+  get isInRing(): boolean {
+    return this.#ring.successor !== undefined;
   }
 
   fetchesForSite(stripe: number): boolean {
@@ -118,7 +119,7 @@ export class LiveSession implements Session {
     if (message.kind === 'announce') return this.#ring.broadcast(message);
     if (message.rendition !== this.#parts.rendition) return;
     // A newcomer fetches segments that the site already has.
-    const has = this.#parts.links.get(this.successor ?? '')?.has;
+    const has = this.#parts.links.get(this.#ring.successor ?? '')?.has;
     if (has?.rendition !== message.rendition || !runsInclude(has.runs, message.sequence)) this.#ring.broadcast(message);
   }
 
