@@ -25,8 +25,8 @@ const findsPage = {
   transform: (code, id) => {
     if (id.endsWith('/peerOperations.js')) return code.replace("'../../../web/dashboard/'", "'../web/dashboard/'");
     if (id.endsWith('/runnerProcess.js')) return code.replace("'../../../runner/main.js'", "'../runner/main.js'");
-    if (id.endsWith('/videoProcess.js'))
-      return code.replace("'../../../video/server/main.js'", "'../video/server/main.js'");
+    if (id.endsWith('/videoProcess.js')) return code.replace("'../../../video/server/main.js'", "'./video.js'");
+    if (id.endsWith('/playerFiles.js')) return code.replace("'../../../web/player/'", "'../web/player/'");
     if (id.endsWith('/buildCommand.js')) return code.replace("'../../../dist/runner/build'", "'../runner/build'");
     return null;
   },
@@ -52,6 +52,17 @@ const bundle = await rolldown({
 });
 const { output } = await bundle.write({ dir: target, format: 'esm', chunkFileNames: '[name].js' });
 await bundle.close();
+
+// The video process shares no chunk with the peer. The externals are optional native helpers of ws.
+const video = await rolldown({
+  input: join(root, 'dist/video/server/main.js'),
+  cwd: root,
+  platform: 'node',
+  external: ['bufferutil', 'utf-8-validate'],
+  plugins: [findsPage],
+});
+output.push(...(await video.write({ file: join(target, 'video.js'), format: 'esm' })).output);
+await video.close();
 writeFileSync(join(target, 'LICENCES'), licences(output.flatMap(({ moduleIds }) => moduleIds ?? [])).join('\n---\n\n'));
 
 /** A content security policy may forbid `new Function`. */

@@ -60,10 +60,8 @@ export { bucketOf, latencyBuckets, quantile } from './scaling/latency.ts';
 export { shellWord } from './shellWord.ts';
 export {
   fileCopies,
-  idleStreamTickMs,
   streamLevel,
   streamsMax,
-  streamTickMs,
   videoPeersKnownMs,
 } from './streams/limits.ts';
 export {

@@ -61,6 +61,8 @@ export const connectionMegabytesMax = 64;
 /** Socket.IO sessions that an ingress remembers, and how much of a handshake is searched for the session ID. */
 export const sessionsMax = 100_000;
 export const handshakeBytesMax = 1_024;
+/** Maximum number of open HTTP requests for video. */
+export const videoRequestsMax = 5_000;
 /** How long a request waits for an instance that is ready. */
 export const readyMsMax = 10_000;
 export const readyPollMs = 50;

@@ -55,6 +55,8 @@ function coordinatorOf({ coordinator, ingest }: StreamPlacement, input: RoleInpu
 function copiesOf(placement: StreamPlacement, bytes: number, input: RoleInput): readonly string[] {
   const { peers, absentMs, machineOf } = input;
   const holders = holdersOf(placement, peers);
+  // The peer that has converted the file gets the first place.
+  if (holders.length === 0) return placement.copies;
   const able = peers.filter(
     ({ peer, freeBytes, streams }) => holders.includes(peer) || (freeBytes >= bytes && !streams[placement.id]?.problem),
   );

@@ -4,8 +4,15 @@ import type { View } from '../../membership/index.ts';
 import { ManagerTerm, putOf, type RecordClient, systemRecords, type Versioned } from '../../records/index.ts';
 import { policyMs, reportKeptMs } from '../limits.ts';
 import { isAlive, PeerReports } from '../peerReports.ts';
-import { streamReportMs } from './limits.ts';
-import { type Stream, type StreamPlacement, type StreamSnapshot, unplaced, type VideoPeer } from './stream.ts';
+import { idleStreamTickMs, streamReportMs, streamTickMs, streamTickMsPerPeer } from './limits.ts';
+import {
+  needsVideoProcess,
+  type Stream,
+  type StreamPlacement,
+  type StreamSnapshot,
+  unplaced,
+  type VideoPeer,
+} from './stream.ts';
 import { type StreamChange, StreamController } from './streamController.ts';
 import { type StreamLoopName, streamLoops } from './streamLoops.ts';
 
@@ -68,6 +75,13 @@ export class StreamPeer {
       const [restraint, actions] = [this.#restraintOf(loop.name), this.#actions[loop.name]];
       return { ...loop, restraint, looks: this.#passes, actions, held: {} };
     });
+  }
+
+  /** The pause before the next pass. */
+  get pauseMs(): number {
+    const { streams: placed, peers } = this.snapshot;
+    if (!placed.some(({ stream }) => needsVideoProcess(stream))) return idleStreamTickMs;
+    return Math.min(idleStreamTickMs, Math.max(streamTickMs, streamTickMsPerPeer * peers.length));
   }
 
   /** Runs one pass. Without the store the video process continues with its last order. */

@@ -2,6 +2,7 @@ import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:
 import { connect, type Server } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Pool } from 'undici';
+import { videoRequestsMax } from '../limits.ts';
 import type { VideoRoute } from '../messages.ts';
 import { forward, newPool } from './forward.ts';
 import { passedHeaders, releaseHeader } from './headers.ts';
@@ -78,7 +79,9 @@ export class VideoProxy {
   }
 
   #forward(request: IncomingMessage, response: ServerResponse, headers: IncomingHttpHeaders): void {
-    forward(this.#target!.pool, request, response, headers)
+    if (this.#tracker.inFlight >= videoRequestsMax)
+      return void response.writeHead(503, unavailable).end('This peer has too many requests for video.\n');
+    forward(this.#target!.pool, request, response, headers, this.#tracker)
       .then((outcome) => {
         if (outcome !== 'done' && !isOver(response))
           response.writeHead(503, unavailable).end('The video process of this peer is restarting.\n');

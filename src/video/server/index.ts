@@ -1,4 +1,5 @@
 /** The video process of a peer: it runs ffmpeg, stores segments, and serves viewers over HTTP, WebSocket and STUN. */
+export { missingFfmpegOn } from './encoding/ffmpeg.ts';
 export { heightMax, heightMin } from './limits.ts';
 export { freeBytesIn, prepareFolders, storageProblemOf, videoFolders } from './media/folders.ts';
 export type { Conversion, VideoCommand, VideoMessage, VideoOrder, VideoReport, VideoSettings } from './messages.ts';

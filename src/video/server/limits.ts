@@ -38,6 +38,8 @@ export const loadsMax = 256;
 /** Timeout for one file from another peer, and the pause after a failed copy. */
 export const fetchMsMax = 30_000;
 export const copyRetryMs = 1_000;
+/** A peer reports a failed copy for this time, so that the manager does not choose it again at once. */
+export const copyProblemMs = 60_000;
 /** The size of the index of a file, which every peer keeps in memory. */
 export const indexBytesMax = 64 * 1024 * 1024;
 /** Video leaves this much of the disk to the store. */

@@ -1,12 +1,6 @@
 import type { LoopReport } from '../../../autopilot/index.ts';
 import { ledRecordCell } from '../../../cell/index.ts';
-import {
-  idleStreamTickMs,
-  type Standing,
-  type StreamCounters,
-  StreamPeer,
-  streamTickMs,
-} from '../../../hosting/index.ts';
+import { type Standing, type StreamCounters, StreamPeer } from '../../../hosting/index.ts';
 import { recordClientOf } from '../records/recordStore.ts';
 import type { Root } from '../root.ts';
 import { LocalVideo, type LocalVideoInit } from './localVideo.ts';
@@ -77,8 +71,7 @@ export class HostedStreams {
     clearTimeout(this.#timer);
     if (!this.#isOver) await new Promise<void>((done) => this.#peer.reconcile(done));
     if (this.#isOver || this.#video === undefined) return;
-    const everyMs = this.#video.process === undefined ? idleStreamTickMs : streamTickMs;
-    this.#timer = setTimeout(() => void this.#reconcile(), everyMs).unref();
+    this.#timer = setTimeout(() => void this.#reconcile(), this.#peer.pauseMs).unref();
   }
 }
 

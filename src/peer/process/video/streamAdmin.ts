@@ -1,23 +1,17 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { failure, type Result, success } from '../../../base/index.ts';
-import {
-  fileCopies,
-  type Stream,
-  type StreamPeer,
-  streamLevel,
-  streamsMax,
-  videoPeersKnownMs,
-} from '../../../hosting/index.ts';
+import { type Stream, type StreamPeer, streamLevel, streamsMax, videoPeersKnownMs } from '../../../hosting/index.ts';
 import type { PublishRequest, StreamReport } from '../../../httpApi/index.ts';
 import { systemRecords } from '../../../records/index.ts';
-import { nodeCryptography } from '../../../video/server/index.ts';
+import { missingFfmpegOn, nodeCryptography } from '../../../video/server/index.ts';
 import { hexOf, keyBytes } from '../../../video/stream/index.ts';
 import type { SecretSeal } from '../hosting/secretSeal.ts';
 import { copyBytesPerSecondMin, levelMsMax, publishMsMax, publishPollMs } from '../limits.ts';
 import { unreachable } from '../records/recordStore.ts';
 import type { Root } from '../root.ts';
 import type { LocalVideo } from './localVideo.ts';
+import { publishOutcome } from './publishOutcome.ts';
 import { streamReport } from './streamReports.ts';
 import type { Uploads } from './uploads.ts';
 
@@ -53,7 +47,7 @@ export class StreamAdmin {
 
   /** Stores a part of a file. The first one fails if the stream could not be published. */
   async upload(name: string, id: string, offset: number, part: Uint8Array): Promise<Result<unknown, string>> {
-    const obstacle = offset === 0 ? await this.#obstacleOf(name) : '';
+    const obstacle = offset === 0 ? (await this.#obstacleOf(name)) || missingFfmpegOn(this.#host.name) : '';
     return obstacle === ''
       ? (this.#host.local?.uploads.append(id, offset, part) ?? failure(noHost))
       : failure(obstacle);
@@ -83,6 +77,9 @@ export class StreamAdmin {
     const done = await this.#host.root.records.transact(async (tx) => {
       const stream = await tx.get(streams.at(name));
       if (stream === undefined) return failure(unknown(name));
+      // The next ingest needs a new epoch, even if the manager never sees the stop.
+      const placement = isStopped ? await tx.get(streamPlacements.at(name)) : undefined;
+      if (placement !== undefined) tx.put(streamPlacements.at(name), { ...placement, ingest: '', ingestBootId: '' });
       return success(tx.put(streams.at(name), { ...stream, isStopped }));
     });
     await this.#host.reconcile();
@@ -149,36 +146,12 @@ export class StreamAdmin {
 
   async #untilServed({ id, source }: Stream): Promise<Result<StreamReport, string>> {
     const { peer, name } = this.#host;
-    const beganMs = performance.now();
     const limitMs = publishMsMax + (source.kind === 'file' ? (1_000 * source.bytes) / copyBytesPerSecondMin : 0);
-    const check = (isLast = false): Result<StreamReport, string> | undefined => {
-      const { streams: all, peers } = peer.snapshot;
-      const placed = all.find(({ stream }) => stream.id === id);
-      if (placed === undefined)
-        return isLast ? failure('the stream was removed, or the store is unreachable') : undefined;
-      const report = streamReport(placed, peers, name);
-      if (report.state === 'stopped') return success(report);
-      const isKnown = peer.isComplete || performance.now() - beganMs > videoPeersKnownMs;
-      if (!isKnown || report.coordinator === '') return undefined;
-      if (report.problem !== '' && (report.state === 'failing' || isLast)) return failure(report.problem);
-      const wanted = source.kind === 'file' ? Math.min(fileCopies, peers.length) : 0;
-      const { copies } = placed.placement;
-      const isShort = copies.length < wanted || copies.some((one) => !report.copies.includes(one));
-      const roomy = peers.filter(
-        ({ peer, freeBytes, streams }) =>
-          report.copies.includes(peer) ||
-          (source.kind === 'file' && freeBytes >= source.bytes && !streams[id]?.problem),
-      );
-      if (isShort && roomy.length < wanted)
-        return failure(report.problem || `the disks of the peers are too full for ${wanted} copies. Free some space`);
-      const isServed = peers.every(
-        ({ streams }) => streams[id] && (streams[id].renditions > 0 || report.state === 'waiting'),
-      );
-      return !isShort && report.state !== 'starting' && (isServed || isLast) ? success(report) : undefined;
-    };
-    return (
-      (await poll(check, limitMs)) ?? check(true) ?? failure('the peers did not serve it in time. Check selfman status')
-    );
+    await poll(() => peer.isComplete || undefined, videoPeersKnownMs);
+    const outcome = (isLate: boolean): Result<StreamReport, string> | undefined =>
+      publishOutcome(id, peer.snapshot, name, isLate);
+    const late = 'the peers did not serve it in time. Check selfman status';
+    return (await poll(() => outcome(false), limitMs)) ?? outcome(true) ?? failure(late);
   }
 }
 

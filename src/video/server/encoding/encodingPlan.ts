@@ -1,6 +1,6 @@
 import type { LiveSource } from '../../../hosting/index.ts';
 import { segmentMs } from '../../stream/index.ts';
-import { heightsDefault } from '../limits.ts';
+import { firstSegmentMsMax, heightsDefault } from '../limits.ts';
 import { firstOutput } from './ffmpeg.ts';
 
 /** The tracks of a source. */
@@ -27,6 +27,9 @@ export const fileInput = ['-protocol_whitelist', 'file', '-format_whitelist', fi
 /** The output of a reader is standard input. */
 export const pipeInput = ['-protocol_whitelist', 'pipe', '-analyzeduration', '200000', '-f', 'nut', '-i', 'pipe:0'];
 
+/** A sender that connects and stays silent must not block the port. The timeout is in microseconds. */
+const listening = ['-listen', '1', '-rw_timeout', String(1_000 * firstSegmentMsMax)];
+
 /** An output that lists the tracks in its header. See `tracksIn`. */
 const trackList = [
   '-c',
@@ -48,7 +51,7 @@ export function readerWords(source: Exclude<LiveSource, { readonly kind: 'test' 
   // HLS arrives in bursts, so it is read at its own pace. No list has `file`, which a playlist could name.
   const input = url.startsWith('http')
     ? ['-protocol_whitelist', 'http,https,tcp,tls,crypto', '-format_whitelist', `hls,webvtt,${fileFormats}`, '-re']
-    : ['-protocol_whitelist', 'rtmp,rtmps,tcp,tls', '-f', 'flv', ...(source.kind === 'listen' ? ['-listen', '1'] : [])];
+    : ['-protocol_whitelist', 'rtmp,rtmps,tcp,tls', '-f', 'flv', ...(source.kind === 'listen' ? listening : [])];
   const copy = ['-sn', '-dn', '-c', 'copy', '-flush_packets', '1', '-f', 'nut', '-write_index', '0', 'pipe:1'];
   return [...input, '-analyzeduration', '1500000', '-i', url, '-sn', '-dn', ...trackList, ...copy];
 }

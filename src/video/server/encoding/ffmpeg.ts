@@ -23,6 +23,12 @@ export interface FfmpegRun {
   kill(): void;
 }
 
+/** Returns the reason if this machine has no ffmpeg, otherwise an empty text. `peer`: the name of this peer. */
+export function missingFfmpegOn(peer: string): string {
+  if (findProgram('ffmpeg') !== undefined) return '';
+  return `ffmpeg is missing on peer ${peer}. Install the package ffmpeg there, for example with apt install ffmpeg`;
+}
+
 /** Starts the ffmpeg of this machine, isolated like an application. It gets no folder with data: all output is piped. */
 export class Ffmpeg {
   readonly #settings: VideoSettings;
@@ -36,9 +42,8 @@ export class Ffmpeg {
   /** Why ffmpeg cannot run here; empty if it can. */
   get problem(): string {
     const { peer, isSecured } = this.#settings;
-    if (findProgram('ffmpeg') === undefined)
-      return `ffmpeg is missing on peer ${peer}. Install the package ffmpeg there, for example with apt install ffmpeg`;
-    if (!isSecured || this.#isolating.isolation !== 'none') return '';
+    const missing = missingFfmpegOn(peer);
+    if (missing !== '' || !isSecured || this.#isolating.isolation !== 'none') return missing;
     return `peer ${peer} cannot isolate ffmpeg: ${this.#isolating.advice}`;
   }
 

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { WebSocket } from 'ws';
 import type { Bytes } from '../../../base/index.ts';
 import type { Announcement, Rendition } from '../../stream/index.ts';
-import { copyRetryMs } from '../limits.ts';
+import { copyProblemMs, copyRetryMs } from '../limits.ts';
 import { FileRequests, serveFiles } from '../peers/fileRequests.ts';
 import type { PeerSockets } from '../peers/peerSockets.ts';
 import { FileFolder } from './fileFolder.ts';
@@ -33,6 +33,7 @@ export class StoredFile implements Media {
   #duty: CopyDuty = 'keep';
   #holders: readonly string[] = [];
   #problem = '';
+  #attemptedMs = 0;
   #isWorking = false;
   #isClosed = false;
 
@@ -55,7 +56,8 @@ export class StoredFile implements Media {
   }
 
   get state(): Media['state'] {
-    return { epoch: 0, isListening: false, hasCopy: this.#folder.isComplete, problem: this.#problem };
+    const problem = this.#mustCopy || performance.now() - this.#attemptedMs < copyProblemMs ? this.#problem : '';
+    return { epoch: 0, isListening: false, hasCopy: this.#folder.isComplete, problem };
   }
 
   playlist(rendition: number): readonly Announcement[] {
@@ -73,7 +75,6 @@ export class StoredFile implements Media {
     this.#duty = duty;
     this.#holders = holders.filter((peer) => peer !== this.#init.peers.self);
     if (duty === 'delete') this.#folder.remove();
-    if (duty !== 'store' && this.#problem !== '') setTimeout(() => (this.#problem = ''), 60 * copyRetryMs).unref();
     void this.#work();
   }
 
@@ -108,6 +109,7 @@ export class StoredFile implements Media {
       this.#index ??= content && readIndex(content);
       if (this.#index === undefined || !this.#mustCopy) continue;
       this.#problem = await this.#copy(this.#index).then(() => '', storageProblemOf);
+      this.#attemptedMs = performance.now();
     }
     this.#isWorking = false;
   }

@@ -1,0 +1,37 @@
+import { failure, type Result, success } from '../../../base/index.ts';
+import { fileCopies, type StreamSnapshot } from '../../../hosting/index.ts';
+import type { StreamReport } from '../../../httpApi/index.ts';
+import { streamReport } from './streamReports.ts';
+
+/**
+ * Returns the result of publishing the stream with this id; undefined while it is open. With `isLate`, peers that do
+ * not serve it yet are no longer awaited.
+ */
+export function publishOutcome(
+  id: string,
+  { streams, peers }: StreamSnapshot,
+  self: string,
+  isLate: boolean,
+): Result<StreamReport, string> | undefined {
+  const placed = streams.find(({ stream }) => stream.id === id);
+  if (placed === undefined) return isLate ? failure('the stream was removed, or the store is unreachable') : undefined;
+  const { source } = placed.stream;
+  const report = streamReport(placed, peers, self);
+  if (report.state === 'stopped') return success(report);
+  if (report.state === 'failing') return failure(report.problem);
+  if (report.state === 'starting' || report.coordinator === '') return undefined;
+  if (source.kind === 'file') {
+    const wanted = Math.min(fileCopies, peers.length);
+    const unable = peers.filter(
+      ({ peer, freeBytes, streams }) =>
+        !report.copies.includes(peer) && (freeBytes < source.bytes || streams[id]?.problem),
+    );
+    const reasons = unable.map(
+      ({ peer, streams }) => `${peer}: ${streams[id]?.problem || 'its disk is full. Free some space'}`,
+    );
+    if (peers.length - unable.length < wanted) return failure(`the file needs ${wanted} copies. Peer ${reasons[0]}`);
+    if (report.copies.length < wanted) return undefined;
+  }
+  const isServed = peers.every(({ streams }) => (report.state === 'waiting' ? streams[id] : streams[id]?.renditions));
+  return isServed || isLate ? success(report) : undefined;
+}
