@@ -99,7 +99,7 @@ function nameRefusal(context: Context): Response | undefined {
   return reply(`Invalid name ${name}. Use up to 63 small letters, digits and dashes, no dash first.`, 400);
 }
 
-function isLoopbackPort(address: string): boolean {
+export function isLoopbackPort(address: string): boolean {
   const port = Number(/^(?:127(?:\.(?:0|[1-9]\d?|1\d\d|2[0-4]\d|25[0-5])){3}|\[::1\]):(\d{1,5})$/.exec(address)?.[1]);
   return port >= 1 && port <= 65_535;
 }

@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest';
+import { ladderFor, readerWords, tracksIn } from './encodingPlan.ts';
+import { errorIn } from './ffmpeg.ts';
+
+test.each([
+  [1_080, [], [360, 720]],
+  [481, [], [360, 480]],
+  [180, [], [180]],
+  [1_080, [2_160, 241], [240, 1_080]],
+  [0, [360, 720], [0]],
+])('a source with %i lines and the heights %j', (height, requested, heights) => {
+  expect(ladderFor({ height, hasAudio: true }, requested).map((rung) => rung.height)).toEqual(heights);
+});
+
+test('the tracks are known once the first packet follows the header', () => {
+  const header = '#tb 0: 1/15\n#media_type 0: video\n#dimensions 0: 320x180\n';
+  expect(tracksIn(header)).toBeUndefined();
+  expect(tracksIn(`${header}0,  0,  0`)).toEqual({ height: 180, hasAudio: false });
+  expect(tracksIn('#media_type 0: audio\n0,  0')).toEqual({ height: 0, hasAudio: true });
+});
+
+test.each(['https://example.org/a.m3u8', 'rtmp://example.org/a'])('%s may use no local protocol', (url) => {
+  const words = readerWords({ kind: 'url', url });
+  expect(words[words.indexOf('-protocol_whitelist') + 1]).toMatch(/^((https?|rtmps?|tcp|tls|crypto),?)+$/);
+});
+
+test('an error of ffmpeg quotes no URL', () => {
+  expect(errorIn('first\nhttps://me:secret@example.org/a: Server returned 404 Not Found\n')).toBe(
+    'Server returned 404 Not Found',
+  );
+  expect(errorIn('[rtmp @ 0x55] Cannot open rtmp://example.org/secret now.\nConversion failed!')).toBe(
+    'Cannot open URL now',
+  );
+});

@@ -1,0 +1,125 @@
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { builtCommit } from '../../bench/builtCommit.mjs';
+import type { StreamReport } from '../../src/httpApi/index.ts';
+import { hexOf, streamPaths } from '../../src/video/stream/index.ts';
+import { PeerProcess } from '../e2e/peerProcess.ts';
+import { Processes, run, until } from '../e2e/processes.ts';
+import { SecuredPeers } from '../e2e/securedPeers.ts';
+import { makeClip, playedTracks } from '../e2e/video/sources.ts';
+import { announcementsOf, resourceOf, VideoPeers } from '../e2e/video/videoPeers.ts';
+
+const ingress = ['--ingress', '127.0.0.1:0'];
+
+async function started(...words: Parameters<typeof VideoPeers.start>): Promise<VideoPeers> {
+  const peers = await VideoPeers.start(...words);
+  onTestFinished(() => peers.stop());
+  return peers;
+}
+
+test('a peer without a copy serves a file, and damaged and lost copies are replaced', async () => {
+  const peers = await started(4);
+  await peers.tv('publish', await makeClip(peers.processes.folder, 'talk.mp4', 5));
+  const { copies } = await peers.stream('talk', (report) => report.copies.length === 3);
+  const urls = await peers.urls('talk');
+  const media = join(peers.peer(copies[0]!).data, 'apps/video/media');
+  const [{ hash }] = (await announcementsOf(urls[0]!)) as [{ hash: Uint8Array }];
+  const file = join(media, readdirSync(media)[0]!, hexOf(hash));
+  writeFileSync(file, 'damaged');
+  for (const url of urls) expect(await playedTracks(url, 5)).toEqual(['video', 'audio']);
+  const segment = await resourceOf(urls[0]!, streamPaths.segment(hash));
+  await until('the repair', async () => readFileSync(file).equals(segment) || undefined);
+  await peers.peer(copies[0]!).kill();
+  await peers.stream('talk', (report) => report.copies.length === 3 && !report.copies.includes(copies[0]!));
+  expect((await peers.selfman('why', 'talk')).out).toContain(`stores a copy instead of ${copies[0]}`);
+  await peers.peer(copies[0]!).start();
+  await until('the removal of the fourth copy', async () => !existsSync(file) || undefined);
+});
+
+test('a missing ffmpeg names the package, and the ingest goes to a peer that has it', async () => {
+  const bin = mkdtempSync(join(tmpdir(), 'selfman-bin-'));
+  onTestFinished(() => rmSync(bin, { recursive: true }));
+  for (const name of ['sh', 'sleep']) symlinkSync(`/bin/${name}`, join(bin, name));
+  const peers = await started(1, ['--new'], { PATH: bin });
+  const { folder } = peers.processes;
+  for (const source of ['--test', await makeClip(folder, 'talk.mp4', 1)])
+    expect((await peers.selfman('tv', 'publish', source)).errors).toContain(
+      'missing on peer a. Install the package ffmpeg',
+    );
+  const b = new PeerProcess({
+    name: 'b',
+    data: join(folder, 'b'),
+    contacts: [peers.peer('a').address],
+    words: ingress,
+    environment: {},
+  });
+  peers.processes.peers.push(b);
+  await b.start();
+  expect(await peers.tv('publish', '--test')).toContain('ingest on b');
+});
+
+test('a full disk refuses a file, and leaves a live stream running', async () => {
+  const peers = await started(2);
+  await peers.tv('publish', '--test');
+  const disk = join(peers.peer('b').data, 'apps/video/media');
+  mkdirSync(disk, { recursive: true });
+  await run('mount', ['-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', disk]);
+  try {
+    const clip = await makeClip(peers.processes.folder, 'talk.mp4', 3);
+    for (const { http } of peers.running)
+      expect((await peers.selfman('tv', 'publish', clip, '--http', http)).errors).toMatch(
+        /^Nothing was published: .*disk.* is full/,
+      );
+  } finally {
+    await run('umount', [disk]);
+  }
+  expect(JSON.parse(await peers.tv('list', '--json'))).toMatchObject([{ name: 'test', state: 'live' }]);
+});
+
+test('peers with TLS exchange live video and files, also after their key is replaced', async () => {
+  const peers = new SecuredPeers();
+  onTestFinished(() => peers.stop());
+  await peers.begin('a', 'start', '--name', 'a', '--data', 'a', '--secure', '--new', ...peers.at(1), ...ingress);
+  await peers.begin('b', 'join', await peers.invite('a'), '--name', 'b', '--data', 'b', ...peers.at(2), ...ingress);
+  await peers.selfman('a', 'tv', 'publish', '--test');
+  expect(await peers.selfman('b', 'tv', 'publish', await makeClip(peers.folder, 'talk.mp4', 3))).toContain(
+    'stored on a, b',
+  );
+  await peers.selfman('a', 'ca', 'rotate');
+  await peers.end('b');
+  await peers.begin('b', 'start', '--data', 'b');
+  const streams = await until('both peers', async () => {
+    const all = JSON.parse(await peers.selfman('b', 'tv', 'list', '--json').catch(() => '[]')) as StreamReport[];
+    const urls = all.flatMap((one) => one.urls.map(({ url }) => url));
+    const responses = await Promise.all(urls.map((url) => resourceOf(url, streamPaths.info).catch(() => undefined)));
+    return responses.filter(Boolean).length === 4 ? urls : undefined;
+  });
+  for (const url of streams) expect(await playedTracks(url)).toEqual(['video', 'audio']);
+});
+
+test('publishing is refused until the last released peer is upgraded', { timeout: 300_000 }, async () => {
+  const processes = await Processes.start(0, ingress);
+  const peers = new VideoPeers(processes);
+  onTestFinished(() => peers.stop());
+  processes.checkout = builtCommit('1c2f2605');
+  const old = await processes.startPeer('a');
+  processes.checkout = undefined;
+  const { http, checkout } = await processes.startPeer('b');
+  for (const at of [old.http, http])
+    expect((await peers.selfman('tv', 'publish', '--test', '--http', at)).errors).toContain('Upgrade all peers first');
+  await old.stop();
+  old.checkout = checkout;
+  await old.start();
+  expect(await peers.tv('publish', '--test')).toContain('test: live');
+});
