@@ -242,9 +242,9 @@ function overview(doors) {
 function doorsOf({ name, exports }) {
   const all = Object.entries(exports);
   const current = all.filter(([, { default: built }], i) => all.findIndex(([, one]) => one.default === built) === i);
-  return current.map(([key, { default: built }]) => ({
+  return current.map(([key, { types }]) => ({
     door: key.replace('.', name),
-    path: join(root, built.replace('./dist/', 'src/').replace(/\.js$/, '.ts')),
+    path: join(root, types.replace('./dist/', 'src/').replace(/\.d\.ts$/, '.ts')),
     file: `${key === '.' ? name : key.slice(2).replaceAll('/', '-')}.md`,
   }));
 }

@@ -31,7 +31,7 @@ export interface TaskOrder {
 
 /** The way to the video process of this peer. */
 export interface VideoRoute {
-  /** `host:port` on loopback. */
+  /** `host:port` on loopback; empty while the process starts. */
   readonly address: string;
   /** Applications can reach loopback ports too, so the runner and the video process prove themselves with it. */
   readonly token: string;

@@ -100,13 +100,7 @@ test('viewers on different peers get pieces, form one site, and are counted', as
   const body = await resourceOf(urls[0]!, streamPaths.playlist(0));
   // A client cannot choose its address.
   const viewers = urls.map((url, i) => new SocketViewer(url, { headers: { 'x-forwarded-for': `203.0.113.${i}` } }));
-  const audience = { viewers: 1, pieces: 0, latePieces: 0 };
-  const rest = { slots: 0, hopMs: 100, budgetMs: 2_000, nat: 'unknown', position: 0, runs: [] } as const;
-  for (const viewer of viewers) {
-    await viewer.received('welcome');
-    viewer.send({ kind: 'report', rendition: 0, parents: [], audience, ...rest });
-    await viewer.received('contacts');
-  }
+  await Promise.all(viewers.map((viewer) => viewer.join()));
   await peers.stream('test', (report) => report.viewers === 3 && report.sites === 1);
   expect(await peers.tv('list')).toMatch(/^NAME +STATE +VIEWERS +SITES +ORIGIN COPIES\ntest +live +3 +1 +\d\.\d\n$/);
   const received = viewers.reduce((sum, one) => sum + one.receivedBytes, body.length);

@@ -1,10 +1,12 @@
 import {
+  chmodSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
@@ -15,9 +17,10 @@ import { builtCommit } from '../../bench/builtCommit.mjs';
 import type { StreamReport } from '../../src/httpApi/index.ts';
 import { hexOf, streamPaths } from '../../src/video/stream/index.ts';
 import { PeerProcess } from '../e2e/peerProcess.ts';
-import { Processes, run, until } from '../e2e/processes.ts';
+import { freePort, Processes, run, until } from '../e2e/processes.ts';
 import { SecuredPeers } from '../e2e/securedPeers.ts';
-import { makeClip, playedTracks } from '../e2e/video/sources.ts';
+import { SocketViewer } from '../e2e/video/socketViewer.ts';
+import { makeClip, playedTracks, processIdsWith } from '../e2e/video/sources.ts';
 import { announcementsOf, resourceOf, VideoPeers } from '../e2e/video/videoPeers.ts';
 
 const ingress = ['--ingress', '127.0.0.1:0'];
@@ -47,11 +50,44 @@ test('a peer without a copy serves a file, and damaged and lost copies are repla
   await until('the removal of the fourth copy', async () => !existsSync(file) || undefined);
 });
 
-test('a missing ffmpeg names the package, and the ingest goes to a peer that has it', async () => {
+test('the successor of a killed coordinator learns the viewers from the hubs', async () => {
+  const peers = await started(3);
+  await peers.tv('publish', '--test');
+  const { ingest, coordinator, urls } = await peers.stream('test');
+  const viewer = new SocketViewer(urls.find(({ peer }) => peer === ingest)!.url);
+  onTestFinished(() => viewer.socket.terminate());
+  await viewer.join();
+  await peers.peer(coordinator).kill();
+  const after = await peers.stream('test', (report) => report.coordinator !== coordinator && report.viewers === 1);
+  expect(after).toMatchObject({ ingest, epoch: 1 });
+});
+
+/** Returns a folder for `PATH` that has only these programs. */
+function folderWith(...programs: readonly string[]): string {
   const bin = mkdtempSync(join(tmpdir(), 'selfman-bin-'));
   onTestFinished(() => rmSync(bin, { recursive: true }));
-  for (const name of ['sh', 'sleep']) symlinkSync(`/bin/${name}`, join(bin, name));
-  const peers = await started(1, ['--new'], { PATH: bin });
+  for (const name of ['sh', 'sleep', 'grep', 'cut', ...programs]) symlinkSync(`/usr/bin/${name}`, join(bin, name));
+  return bin;
+}
+
+test('without bubblewrap ffmpeg runs as a user of its own, and ends with its peer', async () => {
+  const peers = await started(1, ['--new'], { PATH: folderWith('ffmpeg') });
+  const { folder } = peers.processes;
+  chmodSync(folder, 0o711);
+  await peers.tv('publish', await makeClip(folder, 'talk.mp4', 3));
+  const address = `127.0.0.1:${await freePort()}`;
+  await peers.tv('publish', '--listen', address);
+  const [reader] = processIdsWith('ffmpeg', `rtmp://${address}/`);
+  expect(statSync(`/proc/${reader}`).uid).not.toBe(0);
+  await peers.peer('a').kill();
+  await until(
+    'the end of ffmpeg',
+    async () => processIdsWith('ffmpeg', `rtmp://${address}/`).length === 0 || undefined,
+  );
+});
+
+test('a missing ffmpeg names the package, and the ingest goes to a peer that has it', async () => {
+  const peers = await started(1, ['--new'], { PATH: folderWith() });
   const { folder } = peers.processes;
   for (const source of ['--test', await makeClip(folder, 'talk.mp4', 1)])
     expect((await peers.selfman('tv', 'publish', source)).errors).toContain(

@@ -91,8 +91,16 @@ test('a remote playlist cannot name a local file', async () => {
 
 test('after its video process is killed, a peer ingests in a new epoch with one ffmpeg', async () => {
   const { epoch } = await peers.stream('test');
+  const [url] = await peers.urls('test');
   const encoders = processIdsWith(`${folder}/a/apps/video/homes/`, 'testsrc2');
   process.kill(processIdsWith('video.js', `${folder}/a/apps`)[0]!, 'SIGKILL');
+  // A player would give up after 404.
+  const statuses = new Set<number>();
+  await until('the next process', async () => {
+    const { status } = await fetch(`${url}/0.m3u8`);
+    return (statuses.add(status).has(503) && status === 200) || undefined;
+  });
+  expect(statuses).not.toContain(404);
   await peers.stream('test', (report) => report.state === 'live' && report.epoch === epoch + 1);
   expect(encoders).not.toEqual([]);
   expect(processIdsWith(`${folder}/a/apps/video/homes/`, 'testsrc2').filter((id) => encoders.includes(id))).toEqual([]);

@@ -21,7 +21,7 @@ export class VideoProxy {
   readonly #links: PeerLinks;
   readonly #proxies: TrustedProxies;
   readonly #tracker = new RequestTracker();
-  #target: (VideoRoute & { readonly pool: Pool }) | undefined;
+  #target: (VideoRoute & { readonly pool: Pool | undefined }) | undefined;
 
   constructor(links: PeerLinks, proxies: TrustedProxies) {
     this.#links = links;
@@ -30,8 +30,8 @@ export class VideoProxy {
 
   follow(route: VideoRoute | undefined): void {
     if (route?.address === this.#target?.address && route?.token === this.#target?.token) return;
-    void this.#target?.pool.close();
-    this.#target = route && { ...route, pool: newPool(route.address) };
+    void this.#target?.pool?.close();
+    this.#target = route && { ...route, pool: route.address === '' ? undefined : newPool(route.address) };
   }
 
   /** Returns handlers that forward `/.tv/` for any host, and leave other requests to `others`. */
@@ -81,10 +81,11 @@ export class VideoProxy {
   #forward(request: IncomingMessage, response: ServerResponse, headers: IncomingHttpHeaders): void {
     if (this.#tracker.inFlight >= videoRequestsMax)
       return void response.writeHead(503, unavailable).end('This peer has too many requests for video.\n');
-    forward(this.#target!.pool, request, response, headers, this.#tracker)
+    const { pool } = this.#target!;
+    (pool ? forward(pool, request, response, headers, this.#tracker) : Promise.resolve('again'))
       .then((outcome) => {
         if (outcome !== 'done' && !isOver(response))
-          response.writeHead(503, unavailable).end('The video process of this peer is restarting.\n');
+          response.writeHead(503, unavailable).end('The video process of this peer is starting.\n');
       })
       .catch(() => abortResponse(response));
   }
@@ -105,6 +106,7 @@ export class VideoProxy {
 
   async #connect(): Promise<Duplex> {
     const [host, port] = this.#target!.address.split(':');
+    if (port === undefined) throw new Error('the video process is starting');
     return connect({ host: host!, port: Number(port), ...tcpOptions });
   }
 }

@@ -10,7 +10,7 @@ import type { FileSource } from '../../hosting/index.ts';
 import { hasToken, peerPathPrefix, remove, removedName } from '../../runner/index.ts';
 import { convertFile } from './encoding/conversion.ts';
 import { Ffmpeg } from './encoding/ffmpeg.ts';
-import { freeBytesIn, prepareFolders, videoFolders } from './media/folders.ts';
+import { freeBytesIn, prepareFolders, removeLeftovers, videoFolders } from './media/folders.ts';
 import { SegmentCache } from './media/segmentCache.ts';
 import type { Conversion, VideoOrder, VideoReport, VideoSettings } from './messages.ts';
 import { PeerSockets } from './peers/peerSockets.ts';
@@ -38,6 +38,7 @@ export class VideoServer {
     this.#settings = settings;
     this.#token = token;
     prepareFolders(settings.apps);
+    removeLeftovers(settings.apps);
     this.#services = {
       ...{ peer: settings.peer, bootId: randomBytes(8).toString('hex'), media: videoFolders(settings.apps).media },
       ...{ ffmpeg: new Ffmpeg(settings), cache: new SegmentCache(), peers: new PeerSockets(settings.peer, token) },

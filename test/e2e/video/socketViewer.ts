@@ -37,6 +37,15 @@ export class SocketViewer {
     this.socket.send(encode(viewerMessage, message));
   }
 
+  /** Reports to the coordinator as one viewer without a ring, until it gets its contacts. */
+  async join(): Promise<void> {
+    await this.received('welcome');
+    const audience = { viewers: 1, pieces: 0, latePieces: 0 };
+    const uplink = { slots: 0, hopMs: 100, budgetMs: 2_000, nat: 'unknown' } as const;
+    this.send({ kind: 'report', rendition: 0, parents: [], audience, ...uplink, position: 0, runs: [] });
+    await this.received('contacts');
+  }
+
   /** Waits for the first message of a kind. */
   received<Kind extends HubMessage['kind']>(kind: Kind): Promise<Extract<HubMessage, { kind: Kind }>> {
     return until(`a message ${kind}`, async () => this.messages.find((one) => one.kind === kind) as never);

@@ -30,12 +30,11 @@ export class VideoProcess {
   /** The receivers of replies, by the id of the request. They get undefined if the process ends. */
   readonly #requests = new Map<string, (reply: VideoMessage | undefined) => void>();
   #process: ChildProcess;
-  #token = '';
   #order: VideoOrder | undefined;
   #isOver = false;
-  /** Both are undefined while the process starts. */
+  /** Undefined while the process starts. */
   report: VideoReport | undefined;
-  route: VideoRoute | undefined;
+  route = newRoute();
 
   constructor(settings: VideoSettings, host: VideoProcessHost) {
     this.#settings = settings;
@@ -81,9 +80,8 @@ export class VideoProcess {
   }
 
   #start(): ChildProcess {
-    this.#token = randomBytes(24).toString('hex');
     // Every user can read the arguments of a process. The variables of the peer may hold its secrets.
-    const env = { PATH: process.env['PATH'], SELFMAN_VIDEO_TOKEN: this.#token };
+    const env = { PATH: process.env['PATH'], SELFMAN_VIDEO_TOKEN: this.route.token };
     const words = [JSON.stringify(this.#settings)];
     const child = fork(program, words, { env, stdio: ['ignore', 'ignore', 'inherit', 'ipc'], execArgv: [] });
     child.on('message', (message: VideoMessage) => this.#onMessage(message));
@@ -94,8 +92,8 @@ export class VideoProcess {
 
   #onMessage(message: VideoMessage): void {
     if (message.kind === 'report') this.report = message.report;
-    if (message.kind === 'report' && this.route === undefined) {
-      this.route = { address: message.report.address, token: this.#token };
+    if (message.kind === 'report' && this.route.address === '') {
+      this.route = { ...this.route, address: message.report.address };
       if (this.#order !== undefined) this.#send(this.#order);
       this.#host.onChange();
     }
@@ -110,9 +108,15 @@ export class VideoProcess {
     this.#host.warn(`the video process ended (${how}), and starts again`);
     // A process that fails at its start is retried less often.
     const pauseMs = this.report === undefined ? 10 * videoRestartMs : videoRestartMs;
-    this.report = this.route = undefined;
+    this.report = undefined;
+    this.route = newRoute();
+    this.#host.onChange();
     setTimeout(() => {
       if (!this.#isOver) this.#process = this.#start();
     }, pauseMs).unref();
   }
+}
+
+function newRoute(): VideoRoute {
+  return { address: '', token: randomBytes(24).toString('hex') };
 }

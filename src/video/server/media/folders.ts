@@ -1,6 +1,6 @@
-import { statfsSync } from 'node:fs';
+import { readdirSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
-import { makePassage, makePrivate } from '../../../runner/index.ts';
+import { makePassage, makePrivate, remove, removedName } from '../../../runner/index.ts';
 import { reservedDiskBytes } from '../limits.ts';
 
 /** Returns the folders for the segments of files, for uploads, and for the home folders of ffmpeg. */
@@ -17,6 +17,13 @@ export function videoFolders(apps: string): {
 export function prepareFolders(apps: string): void {
   for (const folder of ['', 'run', 'releases']) makePassage(join(apps, folder));
   for (const folder of [join(apps, 'video'), ...Object.values(videoFolders(apps))]) makePrivate(folder);
+}
+
+/** Removes what a crash has left: the home folders of ffmpeg, and unfinished deletions. */
+export function removeLeftovers(apps: string): void {
+  const { homes, media } = videoFolders(apps);
+  for (const name of readdirSync(homes)) void remove(join(homes, name));
+  for (const name of readdirSync(media)) if (name.startsWith(removedName)) void remove(join(media, name));
 }
 
 /** Returns the space that video may still use on the disk of a folder. */
