@@ -7,8 +7,8 @@ const flags = [
   ...['--disable-component-update', '--disable-sync', '--disable-background-timer-throttling'],
 ];
 
-export async function launch(): Promise<Browser> {
-  const executablePath = (await run('sh', ['-c', 'command -v chromium'])).trim();
+export async function launch(script?: string): Promise<Browser> {
+  const executablePath = script ?? (await run('sh', ['-c', 'command -v chromium'])).trim();
   return chromium.launch({ executablePath, args: flags });
 }
 

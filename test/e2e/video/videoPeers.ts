@@ -26,8 +26,9 @@ export class VideoPeers {
     count = 3,
     words: readonly string[] = [],
     environment: Readonly<Record<string, string>> = {},
+    host = '127.0.0.1',
   ): Promise<VideoPeers> {
-    const processes = await Processes.start(count, ['--ingress', '127.0.0.1:0', ...words], environment);
+    const processes = await Processes.start(count, ['--ingress', `${host}:0`, ...words], environment);
     await processes.untilWhole();
     return new VideoPeers(processes);
   }
