@@ -32,6 +32,8 @@ export async function passUpgrade(
   const all = { ...headers, upgrade: incoming.headers.upgrade, connection: 'Upgrade' };
   const options = { method, path: url, headers: all, maxHeaderSize: responseHeaderBytesMax };
   const sent = request({ ...options, createConnection: () => target as Socket }).end();
+  // A TLS connection to another peer is paused after its handshake, and Node's client does not resume it.
+  sent.once('socket', () => target.resume());
   const leave = (): void => void sent.destroy();
   client.once('close', leave);
   const outcome = new Promise<Outcome>((resolve) => {

@@ -28,7 +28,7 @@ export class VideoPeers {
     environment: Readonly<Record<string, string>> = {},
   ): Promise<VideoPeers> {
     const processes = await Processes.start(count, ['--ingress', '127.0.0.1:0', ...words], environment);
-    await processes.untilWhole();
+    await processes.untilWhole(count < 3 ? 1 : 3);
     return new VideoPeers(processes);
   }
 
