@@ -29,7 +29,7 @@ export class VideoPeers {
     host = '127.0.0.1',
   ): Promise<VideoPeers> {
     const processes = await Processes.start(count, ['--ingress', `${host}:0`, ...words], environment);
-    await processes.untilWhole();
+    await processes.untilWhole(count < 3 ? 1 : 3);
     return new VideoPeers(processes);
   }
 
