@@ -37,7 +37,7 @@ export default defineConfig({
         test: {
           name: 'webrtc',
           include: ['test/webrtc/**/*.test.ts'],
-          testTimeout: 120_000,
+          testTimeout: 240_000,
           hookTimeout: 120_000,
           fileParallelism: false,
         },

@@ -1,3 +1,4 @@
+import { videoMutants } from './videoMutants.ts';
 import type { Mutation } from './workshop.ts';
 
 /** A way in which the state of a cell could be wrong, and the tests that notice it without a seed of the simulator. */
@@ -9,6 +10,7 @@ export interface StoryMutant extends Mutation {
 }
 
 export const storyMutants: readonly StoryMutant[] = [
+  ...videoMutants,
   {
     name: 'serve before caught up',
     about: 'A new leader answers reads before what it took over is applied (CELL-8).',

@@ -77,17 +77,18 @@ test('a corrupted piece is not played', async () => {
     };
   });
   await forger.plays();
-  // The forger may own no stripe of the ring. Then it forges the pieces that it passes on to a third viewer.
-  const honest = [await open(urls[0]!)];
-  const rejects = () =>
-    Promise.any(honest.map((page) => page.until('a rejected piece', ({ rejected }) => rejected > 0, 12_000)));
-  await rejects().catch(async () => {
-    await honest.pop()!.page.getByLabel('Share with other viewers').uncheck();
-    honest.push(await open(urls[0]!));
-    await rejects();
-  });
-  await honest[0]!.plays(5);
-  expect(await honest[0]!.page.evaluate(() => document.querySelector('video')!.error)).toBeNull();
+  // In one of eight rings of two, the forger owns no stripe and sends nothing.
+  const rejecting = async (tries: number): Promise<PlayerPage> => {
+    const page = await open(urls[0]!);
+    const seen = await page.until('a rejected piece', ({ rejected }) => rejected > 0, 15_000).catch(() => undefined);
+    if (seen !== undefined) return page;
+    expect(tries, 'no piece was rejected').toBeGreaterThan(1);
+    await pages.pop()!.page.close();
+    return rejecting(tries - 1);
+  };
+  const honest = await rejecting(8);
+  await honest.plays(5);
+  expect(await honest.page.evaluate(() => document.querySelector('video')!.error)).toBeNull();
 });
 
 test('a second viewer of a file seeks, and gets most of its bytes from the first', async () => {

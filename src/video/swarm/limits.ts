@@ -37,9 +37,8 @@ export const httpFailuresMax = 6;
 export const linksMax = 32;
 export const connectionsBurst = 48;
 export const connectionsPerSecond = 2;
-/** Timeouts for opening a link within the site, and to another site. */
-export const localConnectMs = 3_000;
-export const remoteConnectMs = 5_000;
+/** Timeout for opening a link. A page that is still loading needs seconds for it. */
+export const connectMs = 5_000;
 /** Pause before a viewer that could not be reached is called again. It doubles up to the second value. */
 export const redialMs = 2_000;
 export const redialMsMax = 16_000;

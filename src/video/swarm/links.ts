@@ -4,17 +4,16 @@ import type { Connection, ViewerHost } from './host.ts';
 import {
   connectionsBurst,
   connectionsPerSecond,
+  connectMs,
   evictableMs,
   idleMs,
   keepAliveMs,
   linkMessagesPerSecond,
   linksMax,
-  localConnectMs,
   pendingMessagesMax,
   redialMs,
   redialMsMax,
   rememberedMax,
-  remoteConnectMs,
   signalsPerSecond,
   silentMs,
 } from './limits.ts';
@@ -132,7 +131,7 @@ export class Links {
     const nowMs = this.#world.nowMs();
     for (const link of this.#links.values()) {
       if (!link.isOpen) {
-        if (nowMs - link.createdMs > (link.usesStun ? remoteConnectMs : localConnectMs)) this.#drop(link);
+        if (nowMs - link.createdMs > connectMs) this.#drop(link);
       } else if (nowMs - link.heardMs > silentMs) this.#drop(link);
       else if (link.isCaller && nowMs - link.usedMs > idleMs && !this.#host.isNeeded(link.id)) this.#drop(link);
       else if (nowMs - link.sentMs >= keepAliveMs) this.send(link, { kind: 'keepAlive' });

@@ -1,7 +1,7 @@
 import { type Bytes, encode, parse } from '../../../base/index.ts';
 import { isWithin, type Phase, type Place, type RingMessage } from '../../../overlay/ring/index.ts';
 import type { ViewerHost } from '../host.ts';
-import { countMs, joinMsMax, linkMessagesPerSecond, localConnectMs } from '../limits.ts';
+import { connectMs, countMs, joinMsMax, linkMessagesPerSecond } from '../limits.ts';
 import type { Link, Links } from '../links.ts';
 import { type Audience, type MediaMessage, mediaMessage } from '../messages.ts';
 import { isId, keyOfStripe } from '../positions.ts';
@@ -119,7 +119,7 @@ export class SiteRing {
   tick(isCounting: boolean): void {
     const nowMs = this.#world.nowMs();
     const waitedMs = nowMs - this.#joinedMs;
-    if (this.#state === 'joining' && waitedMs > (this.#hasHeard ? joinMsMax : localConnectMs)) this.#beAlone();
+    if (this.#state === 'joining' && waitedMs > (this.#hasHeard ? joinMsMax : connectMs)) this.#beAlone();
     if (!isCounting || !this.hasOthers || nowMs < this.#nextCountMs) return;
     this.#nextCountMs = nowMs + countMs;
     this.#node?.call((inlet) =>
