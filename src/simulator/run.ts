@@ -1,11 +1,11 @@
 import type { Moment, TraceFilter } from '../world/simulated/index.ts';
 import { AppOperators } from './apps/appOperators.ts';
 import { checkExpiries } from './checks/expiryCheck.ts';
-import { History } from './checks/history.ts';
+import { History, shortened } from './checks/history.ts';
 import { checkLinearizable } from './checks/linearizability.ts';
 import { coverageNames, type Seen } from './coverage.ts';
 import { Nemesis } from './faults/nemesis.ts';
-import { chaosMs, historyLinesMax, quietMsMax, settleMs, upgradeBeginsMs } from './limits.ts';
+import { chaosMs, quietMsMax, settleMs, upgradeBeginsMs } from './limits.ts';
 import { localitiesOf } from './localities.ts';
 import type { AppliedEntry } from './observedState.ts';
 import { RingRun } from './rings/ringRun.ts';
@@ -106,6 +106,16 @@ function settingOf(scenario: Scenario, seed: number): Setting {
   return { seed, peers, reads: (draw >>> 4) % 2 === 0 ? 'quorum' : 'lease' };
 }
 
+/** Clients that take part in some runs only, and act at random also in a script. */
+interface Clients {
+  start(): void;
+  /** Missing if the clients continue to the end of the run. */
+  stop?(): void;
+  /** Reads all their keys after the last fault. `then` is told whether that was possible. */
+  readAll?(then: (isDone: boolean) => void): void;
+  readonly violations: readonly string[];
+}
+
 class Run {
   readonly #scenario: Scenario;
   readonly #seed: number;
@@ -122,12 +132,13 @@ class Run {
   readonly #multiCellTransactions: MultiCellTransactions | undefined;
   /** Set in some runs of scenarios with watch clients. */
   readonly #watchClients: WatchClients | undefined;
-  readonly #staleReaders: StaleReaders | undefined;
   readonly #eventualWriters: EventualWriters | undefined;
   readonly #lockingClients: LockingClients | undefined;
   readonly #beginnings: Beginnings | undefined;
   /** Set in scenarios with applications. */
   readonly #apps: AppOperators | undefined;
+  /** In the order in which they start. */
+  readonly #clients: readonly Clients[];
   readonly #steps: Step[] = [];
   readonly #violations: string[] = [];
 
@@ -162,15 +173,17 @@ class Run {
       this.#subject.log.changes = record;
       this.#watchClients = new WatchClients(this.#subject, seed, record);
     }
-    if (scenario.hasStaleReaders) this.#staleReaders = new StaleReaders(this.#subject, seed);
+    const staleReaders = scenario.hasStaleReaders ? new StaleReaders(this.#subject, seed) : undefined;
     if (scenario.hasEventualWriters) this.#eventualWriters = new EventualWriters(this.#subject, seed);
     if (scenario.hasEditors) this.#lockingClients = new LockingClients(this.#subject, seed);
     this.#nemesis = new Nemesis(this.#subject, random.fork(), scenario.nemesis, record);
     if (scenario.beginsTogether) this.#beginnings = new Beginnings(this.#subject, seed);
-    this.#splits = new Splits(home, seed);
-    this.#merges = new Merges({ subject: this.#subject, record }, seed);
-    this.#adminOperations = new AdminOperations({ subject: this.#subject, record }, seed);
+    this.#splits = new Splits(this.#subject, record, seed);
+    this.#merges = new Merges(this.#subject, record, seed);
+    this.#adminOperations = new AdminOperations(this.#subject, record, seed);
     if (scenario.hasRedisClients) this.#redis = new RedisClients(this.#subject, random.fork(), this.#history);
+    const clients = [this.#watchClients, staleReaders, this.#eventualWriters, this.#lockingClients, this.#apps];
+    this.#clients = clients.filter((one) => one !== undefined);
   }
 
   /** The recorded steps, in order of time. */
@@ -196,11 +209,7 @@ class Run {
       this.#multiCellTransactions.start();
       this.#splits.divide(withinMs);
     }
-    this.#watchClients?.start();
-    this.#staleReaders?.start();
-    this.#eventualWriters?.start();
-    this.#lockingClients?.start();
-    this.#apps?.start();
+    for (const clients of this.#clients) clients.start();
     coverage.begin();
     universe.runFor(withinMs);
     this.#nemesis.stop();
@@ -218,11 +227,7 @@ class Run {
     if (hasBank) this.#bank.follow();
     this.#redis?.start();
     this.#multiCellTransactions?.start();
-    this.#watchClients?.start();
-    this.#staleReaders?.start();
-    this.#eventualWriters?.start();
-    this.#lockingClients?.start();
-    this.#apps?.start();
+    for (const clients of this.#clients) clients.start();
     this.#nemesis.follow();
     coverage.begin();
     for (const step of steps) universe.after(step.atMs - universe.nowMs, () => this.#perform(step));
@@ -262,61 +267,37 @@ class Run {
   }
 
   #perform(step: Step): void {
+    // The nemesis records a fault itself, if it can inject it.
+    if (step.kind !== 'fault') this.#steps.push(step);
     switch (step.kind) {
       case 'fault':
         return this.#nemesis.perform(step);
       case 'call':
-        this.#steps.push(step);
         return this.#workload.perform(step);
       case 'transfer':
-        this.#steps.push(step);
         return this.#bank.perform(step);
       case 'split':
-        this.#steps.push(step);
         return this.#splits.perform(step);
       case 'merge':
-        this.#steps.push(step);
         return this.#merges.perform(step);
       case 'arrange':
-        this.#steps.push(step);
         return this.#adminOperations.perform(step);
     }
   }
 
   /** Liveness: after the last fault every command is answered, every key can be read and no outcome stays unknown. */
   #quieten(hasBank: boolean): void {
-    this.#workload.stop();
-    this.#bank.stop();
-    this.#splits.stop();
-    this.#merges.stop();
-    this.#adminOperations.stop();
-    this.#redis?.stop();
-    this.#multiCellTransactions?.stop();
-    this.#staleReaders?.stop();
-    this.#eventualWriters?.stop();
-    this.#lockingClients?.stop();
-    this.#apps?.stop();
-    const others = [this.#multiCellTransactions, this.#eventualWriters].filter((one) => one !== undefined);
-    let open = (hasBank ? 2 : 1) + others.length;
-    const done = (): void => {
-      open--;
-    };
-    const audit = (): void => this.#bank.audit((isDone) => (isDone ? done() : this.#subject.after(500, audit)));
-    const cross = (): void =>
-      this.#multiCellTransactions?.readAll((isDone) => (isDone ? done() : this.#subject.after(500, cross)));
-    const poll = (): void =>
-      this.#eventualWriters?.readAll((isDone) => (isDone ? done() : this.#subject.after(500, poll)));
-    const readAll = (): void => {
-      const before = this.#workload.done;
-      this.#workload.readAll(() =>
-        this.#workload.done - before >= this.#workload.keys ? done() : this.#subject.after(500, readAll),
-      );
-    };
+    const operators = [this.#splits, this.#merges, this.#adminOperations];
+    const clients: (Clients | undefined)[] = [this.#multiCellTransactions, ...this.#clients];
+    for (const one of [this.#workload, this.#bank, this.#redis, ...operators, ...clients]) one?.stop?.();
+    const readers = [hasBank ? this.#bank : undefined, ...clients, this.#workload].filter(
+      (one) => one?.readAll !== undefined,
+    );
+    let open = readers.length;
+    const read = (reader: Pick<Clients, 'readAll'>): void =>
+      reader.readAll?.((isDone) => (isDone ? open-- : this.#subject.after(500, () => read(reader))));
     this.#subject.after(settleMs, () => {
-      if (hasBank) audit();
-      cross();
-      poll();
-      readAll();
+      for (const reader of readers) read(reader!);
     });
     const unresolved = (): number => this.#workload.unresolved + (this.#multiCellTransactions?.unresolved ?? 0);
     const isSettled = (): boolean => this.#subject.undecided() + this.#subject.reserved() === 0;
@@ -376,10 +357,8 @@ class Run {
     this.#violations.push(...this.#workload.surprises, ...this.#bank.violations, ...(this.#redis?.violations ?? []));
     // If clocks jump, the right expiry time is unknown. That an expired value never comes back is checked anyway.
     if (this.#scenario.nemesis.weights.jump === undefined) this.#violations.push(...checkExpiries(this.#history));
-    this.#violations.push(...(this.#multiCellTransactions?.violations() ?? []).map(shortened));
-    this.#violations.push(...(this.#watchClients?.violations ?? []), ...(this.#staleReaders?.violations ?? []));
-    this.#violations.push(...(this.#eventualWriters?.violations ?? []), ...(this.#apps?.violations ?? []));
-    this.#violations.push(...(this.#lockingClients?.violations ?? []), ...(this.#beginnings?.violations ?? []));
+    for (const one of [this.#multiCellTransactions, ...this.#clients, this.#beginnings])
+      this.#violations.push(...(one?.violations ?? []));
     for (const violation of checkLinearizable(this.#history)) this.#violations.push(shortened(violation));
   }
 }
@@ -392,9 +371,4 @@ function endOf(steps: readonly Step[]): number {
 
 function textOf(error: unknown): string {
   return error instanceof Error ? `${error.message}\n${error.stack ?? ''}` : String(error);
-}
-
-function shortened(text: string): string {
-  const lines = text.split('\n');
-  return lines.length <= historyLinesMax ? text : [...lines.slice(0, historyLinesMax), '  ...'].join('\n');
 }

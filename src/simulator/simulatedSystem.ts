@@ -1,4 +1,4 @@
-import type { GivenSettings, LoopReport, Question, Settings } from '../autopilot/index.ts';
+import type { GivenSettings, Question, Settings } from '../autopilot/index.ts';
 import { intersection, prefixRange, type Range, userEnd } from '../base/index.ts';
 import { type CellReport, isReservedCell, type Locality, sharedDomains } from '../cell/index.ts';
 import type { Command } from '../command/index.ts';
@@ -27,8 +27,8 @@ import {
   usualCosts,
 } from './limits.ts';
 import { type AppliedEntry, AppliedLog, charged, observed } from './observedState.ts';
+import type { Subject } from './workloads/actor.ts';
 import { type Ask, type AskWay, EmbeddedClient } from './workloads/embeddedClient.ts';
-import type { Subject } from './workloads/workload.ts';
 
 /** The costs of one command: executing it, and applying one that another peer has executed. */
 export interface Costs {
@@ -82,7 +82,6 @@ interface Resident {
   /** Reaches the system's own records. */
   askRecords: Ref<Ask> | undefined;
   report: Ref<(state: PeerState) => void> | undefined;
-  loops: Ref<(reports: readonly LoopReport[]) => void> | undefined;
   explain: Ref<{ readonly question: Question; readonly done: (lines: readonly string[]) => void }> | undefined;
   leave: Ref<void> | undefined;
   standDown: Ref<(hasLed: boolean) => void> | undefined;
@@ -155,12 +154,7 @@ export class SimulatedSystem implements Subject, FaultTarget {
     const ready = this.#residents.filter(({ host, ask }) => host.isRunning && ask !== undefined);
     if (ready.length === 0) return undefined;
     const resident = ready.find(({ host }) => host.name === via) ?? this.universe.random.pick(ready);
-    const lost = (): void => done('lost');
-    resident.open.add(lost);
-    const told = (reply: Reply): void => {
-      if (resident.open.delete(lost)) done(reply);
-    };
-    resident.ask!.tell({ command, timeoutMs, how, done: told });
+    resident.ask!.tell({ command, timeoutMs, how, done: tracked(resident, done) });
     return resident.host.name;
   }
 
@@ -168,12 +162,7 @@ export class SimulatedSystem implements Subject, FaultTarget {
   askRecords(via: string, command: Command, timeoutMs: number, done: (reply: Reply | 'lost') => void): boolean {
     const resident = this.#residents.find(({ host, askRecords }) => host.name === via && host.isRunning && askRecords);
     if (resident === undefined) return false;
-    const lost = (): void => done('lost');
-    resident.open.add(lost);
-    const told = (reply: Reply): void => {
-      if (resident.open.delete(lost)) done(reply);
-    };
-    resident.askRecords!.tell({ command, timeoutMs, how: {}, done: told });
+    resident.askRecords!.tell({ command, timeoutMs, how: {}, done: tracked(resident, done) });
     return true;
   }
 
@@ -272,14 +261,6 @@ export class SimulatedSystem implements Subject, FaultTarget {
       const peers = this.#residents.find(({ state }) => state?.view?.self === leader)?.state?.view?.peers ?? [];
       return sharedDomains(members, peers).map((text) => `liveness: in cell ${cell} ${text}`);
     });
-  }
-
-  /** The loops of a running peer. */
-  loopsOf(peer: string): readonly LoopReport[] {
-    let reports: readonly LoopReport[] = [];
-    this.#residents.find(({ host }) => host.name === peer)?.loops?.tell((told) => (reports = told));
-    this.universe.runFor(1);
-    return reports;
   }
 
   /** Returns the reasons that the loops of a running peer give for not taking an action. */
@@ -386,7 +367,6 @@ export class SimulatedSystem implements Subject, FaultTarget {
       ask: undefined,
       askRecords: undefined,
       report: undefined,
-      loops: undefined,
       explain: undefined,
       leave: undefined,
       standDown: undefined,
@@ -437,7 +417,6 @@ export class SimulatedSystem implements Subject, FaultTarget {
         resident.leave = context.ref(() => lifecycle.emit.leave());
         resident.standDown = context.ref((done) => lifecycle.emit.standDown({ reply: context.ref(done) }));
         const loops = context.attach(peer.provides.loops);
-        resident.loops = context.ref((done) => loops.emit.report({ reply: context.ref(done) }));
         resident.explain = context.ref(({ question, done }) =>
           loops.emit.explain({ question, reply: context.ref(done) }),
         );
@@ -536,6 +515,15 @@ export class SimulatedSystem implements Subject, FaultTarget {
     }
     this.universe.after(observeEveryMs, () => this.#observeAgain());
   }
+}
+
+/** Returns the callback for the reply of a peer. If the peer ends first, `done` gets 'lost' instead. */
+function tracked({ open }: Resident, done: (reply: Reply | 'lost') => void): (reply: Reply) => void {
+  const lost = (): void => done('lost');
+  open.add(lost);
+  return (reply) => {
+    if (open.delete(lost)) done(reply);
+  };
 }
 
 function isServing({ role }: CellReport): boolean {

@@ -1,4 +1,4 @@
-import { bytesOfText, Random, textOfBytes } from '../../base/index.ts';
+import { bytesOfText, type Random, textOfBytes } from '../../base/index.ts';
 import type { Answer, Command } from '../../command/index.ts';
 import {
   type App,
@@ -14,8 +14,9 @@ import {
 import { systemRecords } from '../../records/index.ts';
 import type { Reply } from '../../router/index.ts';
 import type { SimulatedHost } from '../../world/simulated/index.ts';
+import { seededRandom } from '../seededDraw.ts';
 import type { AppMachines } from '../simulatedSystem.ts';
-import type { Subject } from '../workloads/workload.ts';
+import { answerIn, type Subject } from '../workloads/actor.ts';
 import { SimulatedRunner } from './simulatedRunner.ts';
 import { Stage } from './stage.ts';
 
@@ -57,7 +58,7 @@ export class AppOperators implements AppMachines {
 
   constructor(subject: () => Operated, seed: number) {
     this.#subject = subject;
-    this.#random = new Random(Math.imul(seed, 0x4c957f2d) >>> 0);
+    this.#random = seededRandom(seed, 0x4c957f2d);
   }
 
   begin(host: SimulatedHost): Runner {
@@ -149,9 +150,7 @@ export class AppOperators implements AppMachines {
   #ask(command: Command, done: (answer: Answer | undefined) => void): void {
     const subject = this.#subject();
     const via = subject.serving(this.#random.fraction());
-    const told = (reply: Reply | 'lost'): void =>
-      done(reply !== 'lost' && reply.kind === 'done' ? reply.answer : undefined);
-    if (via === undefined || !subject.askRecords(via, command, timeoutMs, told))
+    if (via === undefined || !subject.askRecords(via, command, timeoutMs, (reply) => done(answerIn(reply))))
       subject.after(pollMs, () => done(undefined));
   }
 

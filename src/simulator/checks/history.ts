@@ -1,4 +1,5 @@
 import type { Key } from '../../base/index.ts';
+import { historyLinesMax } from '../limits.ts';
 
 /** A client's operation on one key. Written values are unique strings, so that a read identifies the write it saw. */
 export type Act =
@@ -120,4 +121,10 @@ export function describe(operation: Operation): string {
   const span = `${invokedMs.toFixed(1)} .. ${returnedMs.toFixed(1)}`;
   const outcome = seen === undefined ? (isExecuted ? 'executed, answer unseen' : 'unknown') : JSON.stringify(seen);
   return `${span}  client ${client}  ${actText(key, act)}  ${outcome}`;
+}
+
+/** Cuts the text of a violation after `historyLinesMax` lines. */
+export function shortened(text: string): string {
+  const lines = text.split('\n');
+  return lines.length <= historyLinesMax ? text : [...lines.slice(0, historyLinesMax), '  ...'].join('\n');
 }

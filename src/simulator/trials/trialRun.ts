@@ -1,6 +1,7 @@
 import { assert } from '../../base/index.ts';
+import { shortened } from '../checks/history.ts';
 import { Nemesis } from '../faults/nemesis.ts';
-import { clientPatienceMs, historyLinesMax, quietMsMax, trialMsMax } from '../limits.ts';
+import { clientPatienceMs, quietMsMax, trialMsMax } from '../limits.ts';
 import type { RunOptions } from '../run.ts';
 import type { AskStep, ChangeStep, TrialScript, TrialStep } from '../step.ts';
 import { breach, type Check } from './check.ts';
@@ -201,9 +202,4 @@ export class TrialRun<Call, Answer, View> {
     for (const [kind, count] of this.#nemesis.counts) counts[`fault ${kind}`] = count;
     return counts;
   }
-}
-
-function shortened(text: string): string {
-  const lines = text.split('\n');
-  return lines.length <= historyLinesMax ? text : [...lines.slice(0, historyLinesMax), '  ...'].join('\n');
 }

@@ -1,8 +1,9 @@
-import { bytesOfText, prefixRange, type Random, textOfBytes } from '../../base/index.ts';
+import { prefixRange, type Random, textOfBytes } from '../../base/index.ts';
 import type { Answer, Command } from '../../command/index.ts';
-import type { Reply } from '../../router/index.ts';
 import type { TransferStep } from '../step.ts';
-import type { Home, Subject } from './workload.ts';
+import { Actor } from './actor.ts';
+import type { Home } from './workload.ts';
+import { increment, put } from './workloadCommands.ts';
 
 const prefix = 'bank/';
 
@@ -30,57 +31,48 @@ interface Account {
  * Clients transfer money between accounts in transactions, while audits add up all accounts with one range read.
  * Whatever fails, the sum must stay the same. This is the cheapest second check of transactions.
  */
-export class Bank {
-  readonly #subject: Subject;
-  readonly #random: Random;
+export class Bank extends Actor {
   readonly #options: BankOptions;
   readonly #record: (step: TransferStep) => void;
-  #isRunning = false;
   #isOpen = false;
   transfers = 0;
-  conflicts = 0;
   audits = 0;
   readonly violations: string[] = [];
 
   constructor(home: Pick<Home, 'subject' | 'record'>, random: Random, options: BankOptions) {
-    this.#subject = home.subject;
+    super(home.subject, random);
     this.#record = home.record;
-    this.#random = random;
     this.#options = options;
   }
 
   /** Creates the accounts, and then transfers money until it is stopped. */
   start(): void {
-    this.#isRunning = true;
+    this.isRunning = true;
     this.#found(() => this.#move());
   }
 
   /** Creates the accounts. Transfers happen only through `perform`. */
   follow(): void {
-    this.#isRunning = true;
+    this.isRunning = true;
     this.#found(() => undefined);
   }
 
   /** Transfers money now as the step says, if all accounts can be read. */
   perform({ from, to, amount }: TransferStep): void {
-    this.#readAll((accounts) => {
+    this.#readAccounts((accounts) => {
       const [payer, payee] = [accounts?.[from], accounts?.[to]];
       if (payer !== undefined && payee !== undefined) this.#transfer(payer, payee, amount, () => undefined);
     });
   }
 
-  stop(): void {
-    this.#isRunning = false;
-  }
-
   /** Adds up all accounts once more. `then` is told whether they could be read. */
-  audit(then: (isDone: boolean) => void): void {
-    this.#readAll((accounts) => then(accounts !== undefined));
+  readAll(then: (isDone: boolean) => void): void {
+    this.#readAccounts((accounts) => then(accounts !== undefined));
   }
 
   /** Creates the accounts in one transaction that succeeds only if there are none yet, so that it can be retried. */
   #found(then: () => void): void {
-    if (!this.#isRunning) return;
+    if (!this.isRunning) return;
     const range = { ...prefixRange(prefix), count: 0, newestVersion: 0 };
     const commands = Array.from({ length: this.#options.accounts }, (_, i) =>
       put(`${prefix}${i}`, this.#options.balance),
@@ -90,14 +82,14 @@ export class Bank {
         this.#isOpen = true;
         then();
       } else {
-        this.#subject.after(this.#options.pauseMs, () => this.#found(then));
+        this.subject.after(this.#options.pauseMs, () => this.#found(then));
       }
     });
   }
 
   /** One round: each teller makes one transfer. A pause follows when all are done. */
   #move(): void {
-    if (!this.#isRunning) return;
+    if (!this.isRunning) return;
     let open = this.#options.tellers;
     const done = (): void => {
       open--;
@@ -107,18 +99,18 @@ export class Bank {
   }
 
   #moveOnce(then: () => void): void {
-    const atMs = this.#subject.nowMs;
-    this.#readAll((accounts) => {
+    const atMs = this.subject.nowMs;
+    this.#readAccounts((accounts) => {
       if (accounts === undefined) return then();
-      const [from, to] = this.#random.shuffle(accounts);
-      const amount = this.#random.between(1, 10);
+      const [from, to] = this.random.shuffle(accounts);
+      const amount = this.random.between(1, 10);
       this.#record({ kind: 'transfer', atMs, from: accounts.indexOf(from!), to: accounts.indexOf(to!), amount });
       this.#transfer(from!, to!, amount, then);
     });
   }
 
   #transfer(from: Account, to: Account, amount: number, then: () => void): void {
-    if (this.#options.isDivided && this.#random.chance(0.4)) return this.#push(from, to, amount, then);
+    if (this.#options.isDivided && this.random.chance(0.4)) return this.#push(from, to, amount, then);
     const command: Command = {
       kind: 'transaction',
       checks: [
@@ -130,7 +122,6 @@ export class Bank {
     };
     this.#ask(command, (answer) => {
       if (answer?.kind === 'executed') this.transfers++;
-      if (answer?.kind === 'conflict') this.conflicts++;
       then();
     });
   }
@@ -145,10 +136,10 @@ export class Bank {
   }
 
   #later(): void {
-    this.#subject.after(this.#random.fraction() * this.#options.pauseMs * 2, () => this.#move());
+    this.subject.after(this.random.fraction() * this.#options.pauseMs * 2, () => this.#move());
   }
 
-  #readAll(then: (accounts: Account[] | undefined) => void): void {
+  #readAccounts(then: (accounts: Account[] | undefined) => void): void {
     const { from, to } = prefixRange(prefix);
     const limits = { rowsMax: 1000, bytesMax: 1_000_000, isDown: false, withValues: true };
     const range = { kind: 'range', from, to, ...limits } as const;
@@ -176,28 +167,10 @@ export class Bank {
     const expected = this.#options.accounts * this.#options.balance;
     if (accounts.length === this.#options.accounts && sum === expected) return;
     const held = accounts.map(({ key, balance }) => `${key}=${balance}`).join(' ');
-    this.violations.push(`at ${this.#subject.nowMs.toFixed(1)} the bank holds ${sum}, not ${expected}: ${held}`);
+    this.violations.push(`at ${this.subject.nowMs.toFixed(1)} the bank holds ${sum}, not ${expected}: ${held}`);
   }
 
   #ask(command: Command, then: (answer: Answer | undefined) => void): void {
-    const via = this.#subject.ask(command, this.#options.timeoutMs, (reply: Reply | 'lost') =>
-      then(reply !== 'lost' && reply.kind === 'done' ? reply.answer : undefined),
-    );
-    if (via === undefined) this.#subject.after(this.#options.pauseMs, () => then(undefined));
+    this.request(command, this.#options.timeoutMs, this.#options.pauseMs, then);
   }
-}
-
-function increment(key: string, by: number) {
-  return { kind: 'increment', key, by } as const;
-}
-
-function put(key: string, balance: number) {
-  return {
-    kind: 'put',
-    key,
-    value: bytesOfText(String(balance)),
-    when: { kind: 'always' },
-    expiry: { kind: 'never' },
-    returnPrevious: false,
-  } as const;
 }

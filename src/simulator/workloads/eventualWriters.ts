@@ -1,8 +1,9 @@
-import { Random, textOfBytes } from '../../base/index.ts';
+import { textOfBytes } from '../../base/index.ts';
 import type { Command } from '../../command/index.ts';
 import type { EventualFigures, Reply } from '../../router/index.ts';
+import { seededRandom } from '../seededDraw.ts';
+import { Actor, type Subject } from './actor.ts';
 import type { AskWay } from './embeddedClient.ts';
-import type { Subject } from './workload.ts';
 import { commandFor } from './workloadCommands.ts';
 
 /** The operations that these clients need from the system. */
@@ -43,25 +44,17 @@ const diaryWritesMax = 60;
  * numbers read from a key never fall. A read through the peer that answered the writes sees all of them (TX-24). In the
  * end every read does (TX-23). Both hold only as long as that peer keeps running.
  */
-export class EventualWriters {
-  readonly #subject: EventualSubject;
-  readonly #random: Random;
+export class EventualWriters extends Actor<EventualSubject> {
   readonly #diaries: Diary[] = [];
-  #isRunning = false;
   readonly violations: string[] = [];
 
   constructor(subject: EventualSubject, seed: number) {
-    this.#subject = subject;
-    this.#random = new Random(Math.imul(seed, 0x1b873593) >>> 0);
+    super(subject, seededRandom(seed, 0x1b873593));
   }
 
   start(): void {
-    this.#isRunning = true;
-    for (let i = 0; i < writers; i++) this.#pause(() => this.#go(undefined));
-  }
-
-  stop(): void {
-    this.#isRunning = false;
+    this.isRunning = true;
+    for (let i = 0; i < writers; i++) this.pause(pauseMs, () => this.#go(undefined));
   }
 
   /** Number of eventual writes that are still pending. */
@@ -75,7 +68,7 @@ export class EventualWriters {
   }
 
   #living(): readonly EventualFigures[] {
-    const living = this.#diaries.filter(({ peer, figures }) => this.#subject.eventualOf(peer) === figures);
+    const living = this.#diaries.filter(({ peer, figures }) => this.subject.eventualOf(peer) === figures);
     return [...new Set(living.map(({ figures }) => figures))];
   }
 
@@ -92,25 +85,19 @@ export class EventualWriters {
     }
   }
 
-  #pause(then: () => void): void {
-    this.#subject.after(-Math.log(1 - this.#random.fraction()) * pauseMs, () => {
-      if (this.#isRunning) then();
-    });
-  }
-
   #go(open: Diary | undefined): void {
     const goesOn = open !== undefined && open.written < diaryWritesMax && this.#isSure(open);
     const diary = goesOn ? open : this.#begin();
-    const again = (): void => this.#pause(() => this.#go(diary));
+    const again = (): void => this.pause(pauseMs, () => this.#go(diary));
     if (diary === undefined) return again();
-    if (this.#random.chance(1 - reads)) return this.#write(diary, again);
-    const isOwn = this.#random.chance(ownReads);
+    if (this.random.chance(1 - reads)) return this.#write(diary, again);
+    const isOwn = this.random.chance(ownReads);
     this.#read(diary, isOwn ? diary.peer : undefined, isOwn ? 'answered' : 'seen', again);
   }
 
   #begin(): Diary | undefined {
-    const peer = this.#subject.serving(this.#random.fraction());
-    const figures = peer === undefined ? undefined : this.#subject.eventualOf(peer);
+    const peer = this.subject.serving(this.random.fraction());
+    const figures = peer === undefined ? undefined : this.subject.eventualOf(peer);
     if (peer === undefined || figures === undefined) return undefined;
     const key = `e${String(this.#diaries.length).padStart(4, '0')}`;
     const diary = { key, peer, figures, written: 0, answered: 0, seen: 0, isUnsure: false };
@@ -154,11 +141,11 @@ export class EventualWriters {
 
   /** Whether all answered writes have taken effect, or will. */
   #isSure({ peer, figures, isUnsure }: Diary): boolean {
-    return !isUnsure && figures.lost === 0 && this.#subject.eventualOf(peer) === figures;
+    return !isUnsure && figures.lost === 0 && this.subject.eventualOf(peer) === figures;
   }
 
   #ask(via: string | undefined, command: Command, how: AskWay, done: (reply: Reply | 'lost') => void): void {
-    if (this.#subject.ask(command, timeoutMs, done, via, how) === undefined) done('lost');
+    if (this.subject.ask(command, timeoutMs, done, via, how) === undefined) done('lost');
   }
 }
 

@@ -1,8 +1,9 @@
-import { Random } from '../../base/index.ts';
+import type { Random } from '../../base/index.ts';
 import { beginFailpoints } from '../../membership/index.ts';
 import type { SimulatedHost } from '../../world/simulated/index.ts';
 import type { FaultTarget } from '../faults/nemesis.ts';
 import { beginCutMsMax, beginPollMs, lateStartMsMax } from '../limits.ts';
+import { seededRandom } from '../seededDraw.ts';
 
 /** A system whose peers start with the same list of addresses. */
 export interface Begun extends FaultTarget {
@@ -24,7 +25,7 @@ export class Beginnings {
 
   constructor(subject: Begun, seed: number) {
     this.#subject = subject;
-    this.#random = new Random(Math.imul(seed, 0x2c1b3c6d) >>> 0);
+    this.#random = seededRandom(seed, 0x2c1b3c6d);
   }
 
   start(): void {

@@ -1,7 +1,8 @@
-import { bytesOfText, Random, textOfBytes } from '../../base/index.ts';
+import { textOfBytes } from '../../base/index.ts';
 import type { Answer, Command, SimpleCommand } from '../../command/index.ts';
-import type { Reply } from '../../router/index.ts';
-import type { Subject } from './workload.ts';
+import { seededRandom } from '../seededDraw.ts';
+import { Actor, type Subject } from './actor.ts';
+import { increment, put } from './workloadCommands.ts';
 
 /** These keys lie between borders at which scenarios split cells, so that they can be in several cells. */
 const documents: readonly string[] = ['x0-page', 'x1-page', 'x2-page', 'x3-page'];
@@ -38,27 +39,19 @@ interface Attempt {
  * was read under a reservation must still be true when the transaction that relies on it commits (TX-20, TX-21), and
  * the total number of words must stay the same.
  */
-export class LockingClients {
-  readonly #subject: Subject;
-  readonly #random: Random;
-  #isRunning = false;
+export class LockingClients extends Actor {
   #tries = 0;
   edits = 0;
   counts = 0;
   readonly violations: string[] = [];
 
   constructor(subject: Subject, seed: number) {
-    this.#subject = subject;
-    this.#random = new Random(Math.imul(seed, 0x7feb352d) >>> 0);
+    super(subject, seededRandom(seed, 0x7feb352d));
   }
 
   start(): void {
-    this.#isRunning = true;
+    this.isRunning = true;
     this.#found();
-  }
-
-  stop(): void {
-    this.#isRunning = false;
   }
 
   /** Creates the pages in one transaction that succeeds only if they do not exist. */
@@ -66,16 +59,16 @@ export class LockingClients {
     const checks = documents.map((key) => ({ key, version: 0 }));
     const commands = documents.map((key) => put(key, wordsOfPage));
     this.#ask({ kind: 'transaction', checks, ranges: [], commands }, (answer) => {
-      if (answer?.kind !== 'executed' && answer?.kind !== 'conflict') return this.#later(() => this.#found());
+      if (answer?.kind !== 'executed' && answer?.kind !== 'conflict') return this.pause(pauseMs, () => this.#found());
       for (let i = 0; i < editors; i++) this.#begin(i);
       for (let i = 0; i < pushers; i++) this.#push();
     });
   }
 
   #begin(editor: number): void {
-    const isExclusive = this.#random.chance(0.7);
-    const order = this.#random.shuffle(documents).slice(0, isExclusive ? 2 : documents.length);
-    this.#later(() => this.#try({ editor, isExclusive, order, sinceMs: undefined, readsLeft: readsMax }));
+    const isExclusive = this.random.chance(0.7);
+    const order = this.random.shuffle(documents).slice(0, isExclusive ? 2 : documents.length);
+    this.pause(pauseMs, () => this.#try({ editor, isExclusive, order, sinceMs: undefined, readsLeft: readsMax }));
   }
 
   #try(plan: Plan): void {
@@ -95,8 +88,8 @@ export class LockingClients {
       if (obstacle !== undefined) {
         if (plan.readsLeft-- === 0) return this.#end(attempt);
         const isOlder = (plan.sinceMs - obstacle.sinceMs || (holder < obstacle.holder ? -1 : 1)) < 0;
-        if (at > 0 && !isOlder) return this.#release(attempt, () => this.#later(() => this.#try(plan)));
-        return this.#subject.after(20 + 60 * this.#random.fraction(), () => this.#reserve(attempt, at));
+        if (at > 0 && !isOlder) return this.#release(attempt, () => this.pause(pauseMs, () => this.#try(plan)));
+        return this.subject.after(20 + 60 * this.random.fraction(), () => this.#reserve(attempt, at));
       }
       this.#ask({ kind: 'get', key }, (found) => {
         if (found?.kind !== 'value') return this.#end(attempt);
@@ -108,15 +101,15 @@ export class LockingClients {
 
   #think(attempt: Attempt): void {
     const { plan } = attempt;
-    const thoughtMs = this.#random.fraction() * thoughtMsMax;
-    const renews = !this.#random.chance(forgetful);
+    const thoughtMs = this.random.fraction() * thoughtMsMax;
+    const renews = !this.random.chance(forgetful);
     for (let atMs = leaseMs / 3; renews && atMs < thoughtMs; atMs += leaseMs / 3) {
       const renewAll = (): void => {
         for (const key of plan.order) this.#ask(renewal(attempt, key), () => undefined);
       };
-      this.#subject.after(atMs, renewAll);
+      this.subject.after(atMs, renewAll);
     }
-    this.#subject.after(thoughtMs, () => this.#commit(attempt));
+    this.subject.after(thoughtMs, () => this.#commit(attempt));
   }
 
   /**
@@ -127,7 +120,7 @@ export class LockingClients {
     const { plan, read } = attempt;
     const renewals = plan.order.map((key) => renewal(attempt, key));
     const reads = plan.order.map((key): SimpleCommand => ({ kind: 'get', key }));
-    const moved = this.#random.between(1, 9);
+    const moved = this.random.between(1, 9);
     const [from, to] = plan.order;
     const writes = plan.isExclusive ? [put(from!, read.get(from!)! - moved), put(to!, read.get(to!)! + moved)] : [];
     const commands = [...renewals, ...reads, ...writes];
@@ -153,12 +146,12 @@ export class LockingClients {
   }
 
   #wrong(text: string): void {
-    this.violations.push(`at ${this.#subject.nowMs.toFixed(1)} ${text}`);
+    this.violations.push(`at ${this.subject.nowMs.toFixed(1)} ${text}`);
   }
 
   #end(attempt: Attempt): void {
     // Some clients end without releasing their reservations.
-    if (this.#random.chance(0.1)) this.#begin(attempt.plan.editor);
+    if (this.random.chance(0.1)) this.#begin(attempt.plan.editor);
     else this.#release(attempt, () => this.#begin(attempt.plan.editor));
   }
 
@@ -174,35 +167,16 @@ export class LockingClients {
 
   /** Moves words without a reservation. This waits for reserved pages. */
   #push(): void {
-    const [from, to] = this.#random.shuffle(documents);
+    const [from, to] = this.random.shuffle(documents);
     const commands: SimpleCommand[] = [increment(from!, -1), increment(to!, 1)];
-    this.#ask({ kind: 'transaction', checks: [], ranges: [], commands }, () => this.#later(() => this.#push()));
+    this.#ask({ kind: 'transaction', checks: [], ranges: [], commands }, () => this.pause(pauseMs, () => this.#push()));
   }
 
-  #later(then: () => void): void {
-    this.#subject.after(-Math.log(1 - this.#random.fraction()) * pauseMs, () => {
-      if (this.#isRunning) then();
-    });
-  }
-
-  /** Calls `then` with undefined if the outcome is unknown, or nothing was done. */
   #ask(command: Command, then: (answer: Answer | undefined) => void): void {
-    const via = this.#subject.ask(command, timeoutMs, (reply: Reply | 'lost') =>
-      then(reply !== 'lost' && reply.kind === 'done' ? reply.answer : undefined),
-    );
-    if (via === undefined) this.#subject.after(pauseMs, () => then(undefined));
+    this.request(command, timeoutMs, pauseMs, then);
   }
 }
 
 function renewal({ plan: { isExclusive }, holder }: Attempt, key: string): SimpleCommand {
   return { kind: 'renew', key, holder, isExclusive, leaseMs };
-}
-
-function increment(key: string, by: number): SimpleCommand {
-  return { kind: 'increment', key, by };
-}
-
-function put(key: string, counters: number): SimpleCommand {
-  const how = { when: { kind: 'always' }, expiry: { kind: 'never' }, returnPrevious: false } as const;
-  return { kind: 'put', key, value: bytesOfText(String(counters)), ...how };
 }

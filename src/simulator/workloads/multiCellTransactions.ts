@@ -1,11 +1,12 @@
-import { bytesOfText, Random, textOfBytes } from '../../base/index.ts';
-import type { Answer, Command, OperationId, SimpleCommand } from '../../command/index.ts';
+import { bytesOfText, textOfBytes } from '../../base/index.ts';
+import type { Answer, Command, SimpleCommand } from '../../command/index.ts';
 import type { Reply } from '../../router/index.ts';
+import { shortened } from '../checks/history.ts';
 import { strictlySerializable } from '../checks/serializability.ts';
-import { resolveAttemptsMax, resolveEveryMs } from '../limits.ts';
 import type { Scenario } from '../scenario.ts';
+import { seededRandom } from '../seededDraw.ts';
 import type { Exchange } from '../trials/exchange.ts';
-import type { Subject } from './workload.ts';
+import { Actor, kindOf, type Outcome, type Subject } from './actor.ts';
 
 const prefix = 'x';
 const keys = Array.from({ length: 6 }, (_, i) => `${prefix}${i}`);
@@ -32,31 +33,21 @@ type CrossingOptions = Pick<Scenario, 'commit' | 'company'>;
  * transactions must explain all answers. All draws come from a generator of their own. These clients exist only in runs
  * that ask for them, so other runs stay the same.
  */
-export class MultiCellTransactions {
-  readonly #subject: Subject;
-  readonly #random: Random;
+export class MultiCellTransactions extends Actor {
   readonly #options: CrossingOptions;
   readonly #exchanges = new Map<number, Crossing>();
-  #isRunning = false;
   #values = 0;
   #lastId = 0;
-  /** Number of transactions whose outcome is still being asked for. */
-  unresolved = 0;
   done = 0;
 
   constructor(subject: Subject, seed: number, options: CrossingOptions) {
-    this.#subject = subject;
+    super(subject, seededRandom(seed, 0x27d4eb2f));
     this.#options = options;
-    this.#random = new Random(Math.imul(seed, 0x27d4eb2f) >>> 0);
   }
 
   start(): void {
-    this.#isRunning = true;
+    this.isRunning = true;
     for (let client = 1; client <= clients; client++) this.#pause(client);
-  }
-
-  stop(): void {
-    this.#isRunning = false;
   }
 
   /** Reads all keys at one moment. `then` is told whether that was possible. */
@@ -64,17 +55,18 @@ export class MultiCellTransactions {
     this.#run(clients + 1, this.#read(keys), (reply) => then(reply !== 'lost' && reply.kind === 'done'));
   }
 
-  violations(): readonly string[] {
+  get violations(): readonly string[] {
     const transaction = ({ writes }: TransactionRequest, told: Told | undefined) => ({
       reads: told?.reads ?? [],
       writes,
     });
-    return strictlySerializable({ transaction }).judge([...this.#exchanges.values()]);
+    return strictlySerializable({ transaction })
+      .judge([...this.#exchanges.values()])
+      .map(shortened);
   }
 
   #pause(client: number): void {
-    this.#subject.after(-Math.log(1 - this.#random.fraction()) * pauseMs, () => {
-      if (!this.#isRunning) return;
+    this.pause(pauseMs, () => {
       const [own = keys, ...others] = this.#lots();
       const via = this.#run(client, this.#drawRequest(own), () => this.#pause(client));
       // The others ask the same peer at the same moment, and never start on their own.
@@ -89,18 +81,18 @@ export class MultiCellTransactions {
   #lots(): readonly (readonly string[])[] {
     const { company = 1 } = this.#options;
     if (company === 1) return [];
-    const shuffled = this.#random.shuffle(keys);
+    const shuffled = this.random.shuffle(keys);
     return Array.from({ length: company }, (_, i) => shuffled.filter((_, at) => at % company === i));
   }
 
   #drawRequest(from: readonly string[]): TransactionRequest {
-    const chosen = this.#random.shuffle(from).slice(0, this.#random.between(2, 3));
-    const draw = this.#random.fraction();
+    const chosen = this.random.shuffle(from).slice(0, this.random.between(2, 3));
+    const draw = this.random.fraction();
     if (draw < 0.25) return this.#read(draw < 0.1 ? from : chosen);
     if (draw < 0.35) return this.#read(chosen.slice(0, 1));
     if (draw < 0.45) return this.#write([], chosen.slice(0, 1));
     if (draw < 0.6) return this.#write([], chosen);
-    return this.#write(chosen, chosen.slice(0, this.#random.between(1, chosen.length)));
+    return this.#write(chosen, chosen.slice(0, this.random.between(1, chosen.length)));
   }
 
   #read(reads: readonly string[]): TransactionRequest {
@@ -122,19 +114,19 @@ export class MultiCellTransactions {
     then: (reply: Reply | 'lost') => void,
     at?: string,
   ): string | undefined {
-    const { nowMs } = this.#subject;
+    const { nowMs } = this.subject;
     const id = ++this.#lastId;
     const done = (reply: Reply | 'lost'): void => {
-      this.#subject.note(`crosser-${client}`, 'told', () => `${id}: ${reply === 'lost' ? reply : reply.kind}`);
+      this.subject.note(`crosser-${client}`, 'told', () => `${id}: ${kindOf(reply)}`);
       this.#settle(id, reply);
       then(reply);
     };
-    const via = this.#subject.ask(request.command, timeoutMs, done, at, { commit: this.#options.commit });
+    const via = this.subject.ask(request.command, timeoutMs, done, at, { commit: this.#options.commit });
     if (via === undefined) {
       then('lost');
       return undefined;
     }
-    this.#subject.note(
+    this.subject.note(
       `crosser-${client}`,
       'asks',
       () => `${id}: ${JSON.stringify({ ...request, command: undefined })}`,
@@ -147,35 +139,21 @@ export class MultiCellTransactions {
   #settle(id: number, reply: Reply | 'lost'): void {
     if (reply === 'lost') return;
     if (reply.kind === 'refused') return void this.#exchanges.delete(id);
-    if (reply.kind === 'unknown') {
-      this.unresolved++;
-      return this.#resolve(id, reply.operation, resolveAttemptsMax);
-    }
+    if (reply.kind === 'unknown')
+      return this.resolve(reply.operation, timeoutMs, (outcome) => this.#learn(id, outcome));
     this.done++;
     this.#told(id, readIn(this.#exchanges.get(id)!.call, reply.answer));
   }
 
   #told(id: number, reads: Told['reads']): void {
-    const returnedMs = this.#subject.nowMs;
+    const returnedMs = this.subject.nowMs;
     this.#exchanges.set(id, { ...this.#exchanges.get(id)!, returnedMs, answer: { reads } });
   }
 
-  /** Asks until the outcome is known. No read may see a transaction that never happened. */
-  #resolve(id: number, operation: OperationId, attempts: number): void {
-    const again = (): void => {
-      if (attempts > 1) this.#resolve(id, operation, attempts - 1);
-      else this.unresolved--;
-    };
-    this.#subject.after(resolveEveryMs, () => {
-      const via = this.#subject.ask({ kind: 'resolve', ...operation }, timeoutMs, (reply) => {
-        const answer = reply !== 'lost' && reply.kind === 'done' ? reply.answer : undefined;
-        if (answer?.kind !== 'outcome') return again();
-        this.unresolved--;
-        if (answer.state === 'never') this.#exchanges.delete(id);
-        if (answer.state === 'executed') this.#told(id, []);
-      });
-      if (via === undefined) again();
-    });
+  /** No read may see a transaction that never happened. */
+  #learn(id: number, { state }: Outcome): void {
+    if (state === 'never') this.#exchanges.delete(id);
+    if (state === 'executed') this.#told(id, []);
   }
 }
 

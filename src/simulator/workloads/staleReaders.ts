@@ -1,7 +1,8 @@
-import { Random, textOfBytes } from '../../base/index.ts';
+import { textOfBytes } from '../../base/index.ts';
 import type { Command, SimpleCommand } from '../../command/index.ts';
 import type { Reply } from '../../router/index.ts';
-import type { Subject } from './workload.ts';
+import { seededRandom } from '../seededDraw.ts';
+import { Actor, type Subject } from './actor.ts';
 
 const prefix = 'y';
 const counters = Array.from({ length: 4 }, (_, i) => `${prefix}${i}`);
@@ -24,41 +25,27 @@ interface Told {
  * the reader accepts, or if the value is higher than the number of increments. All draws come from a generator of their
  * own.
  */
-export class StaleReaders {
-  readonly #subject: Subject;
-  readonly #random: Random;
+export class StaleReaders extends Actor {
   readonly #told = new Map<string, Told[]>();
   readonly #begun = new Map<string, number>();
-  #isRunning = false;
   readonly violations: string[] = [];
 
   constructor(subject: Subject, seed: number) {
-    this.#subject = subject;
-    this.#random = new Random(Math.imul(seed, 0x2c1b3c6d) >>> 0);
+    super(subject, seededRandom(seed, 0x2c1b3c6d));
   }
 
   start(): void {
-    this.#isRunning = true;
-    for (let i = 0; i < writers; i++) this.#pause(() => this.#count());
-    for (let i = 0; i < readers; i++) this.#pause(() => this.#read());
-  }
-
-  stop(): void {
-    this.#isRunning = false;
-  }
-
-  #pause(then: () => void): void {
-    this.#subject.after(-Math.log(1 - this.#random.fraction()) * pauseMs, () => {
-      if (this.#isRunning) then();
-    });
+    this.isRunning = true;
+    for (let i = 0; i < writers; i++) this.pause(pauseMs, () => this.#count());
+    for (let i = 0; i < readers; i++) this.pause(pauseMs, () => this.#read());
   }
 
   #count(): void {
-    const chosen = this.#random.shuffle(counters).slice(0, this.#random.between(1, 3));
+    const chosen = this.random.shuffle(counters).slice(0, this.random.between(1, 3));
     const commands = chosen.map((key): SimpleCommand => ({ kind: 'increment', key, by: 1 }));
     for (const key of chosen) this.#begun.set(key, (this.#begun.get(key) ?? 0) + 1);
-    const again = (): void => this.#pause(() => this.#count());
-    const via = this.#subject.ask({ kind: 'transaction', checks: [], ranges: [], commands }, timeoutMs, (reply) => {
+    const again = (): void => this.pause(pauseMs, () => this.#count());
+    const via = this.subject.ask({ kind: 'transaction', checks: [], ranges: [], commands }, timeoutMs, (reply) => {
       this.#note(chosen, reply);
       again();
     });
@@ -67,7 +54,7 @@ export class StaleReaders {
 
   #note(keys: readonly string[], reply: Reply | 'lost'): void {
     if (reply === 'lost' || reply.kind !== 'done' || reply.answer.kind !== 'executed') return;
-    const atMs = this.#subject.nowMs;
+    const atMs = this.subject.nowMs;
     for (const [i, answer] of reply.answer.answers.entries()) {
       const value = answer.kind === 'integer' ? Number(answer.value) : 0;
       const told = this.#told.get(keys[i]!) ?? [];
@@ -77,15 +64,15 @@ export class StaleReaders {
   }
 
   #read(): void {
-    const maxStalenessMs = this.#random.pick(agesMs);
-    const key = this.#random.chance(0.7) ? this.#random.pick(counters) : undefined;
-    const sentMs = this.#subject.nowMs;
-    const again = (): void => this.#pause(() => this.#read());
+    const maxStalenessMs = this.random.pick(agesMs);
+    const key = this.random.chance(0.7) ? this.random.pick(counters) : undefined;
+    const sentMs = this.subject.nowMs;
+    const again = (): void => this.pause(pauseMs, () => this.#read());
     const done = (reply: Reply | 'lost'): void => {
       for (const [one, value] of valuesIn(key, reply)) this.#judge(one, value, sentMs, maxStalenessMs);
       again();
     };
-    const via = this.#subject.ask(key === undefined ? all : { kind: 'get', key }, timeoutMs, done, undefined, {
+    const via = this.subject.ask(key === undefined ? all : { kind: 'get', key }, timeoutMs, done, undefined, {
       maxStalenessMs,
     });
     if (via === undefined) again();

@@ -4,7 +4,7 @@ import {
   fullRange,
   parse,
   prefixRange,
-  Random,
+  type Random,
   type Range,
   reservedFrom,
 } from '../../base/index.ts';
@@ -18,7 +18,8 @@ import {
   type Reply,
   rangeBehind,
 } from '../../router/index.ts';
-import type { Subject } from './workload.ts';
+import { seededRandom } from '../seededDraw.ts';
+import { answerIn, type Subject } from './actor.ts';
 
 const timeoutMs = 4_000;
 const retryMs = 300;
@@ -72,7 +73,7 @@ function byPlace(a: ChangePosition, b: ChangePosition): number {
 
 /** Whether the run of a seed has watch clients. */
 export function isWatched(seed: number, probability: number): boolean {
-  return probability > 0 && new Random(Math.imul(seed, 0x5bd1e995) >>> 0).chance(probability);
+  return probability > 0 && seededRandom(seed, 0x5bd1e995).chance(probability);
 }
 
 /** The events that one watch client received, in order, and the positions at which it began. */
@@ -97,7 +98,7 @@ export class WatchClients {
 
   constructor(subject: Subject, seed: number, record: ChangeRecord) {
     this.#subject = subject;
-    this.#random = new Random(Math.imul(seed, 0x165667b1) >>> 0);
+    this.#random = seededRandom(seed, 0x165667b1);
     this.#record = record;
   }
 
@@ -176,7 +177,7 @@ export class WatchClients {
 
   #ask(wanted: Wanted, since: ChangePosition | undefined, done: (answer: ChangesAnswer | undefined) => void): void {
     const told = (reply: Reply | 'lost'): void => {
-      const answer = reply !== 'lost' && reply.kind === 'done' ? reply.answer : undefined;
+      const answer = answerIn(reply);
       done(answer?.kind === 'changes' ? answer : undefined);
     };
     const command = { ...changesCommand(wanted, since, wanted.locks), rowsMax: this.#random.between(1, 8) };

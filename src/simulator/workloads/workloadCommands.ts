@@ -1,6 +1,16 @@
 import { bytesOfText, textOfBytes } from '../../base/index.ts';
-import type { Answer, Command } from '../../command/index.ts';
+import type { Answer, Command, CommandOf, SimpleCommand } from '../../command/index.ts';
 import type { Act, Seen } from '../checks/history.ts';
+
+/** An unconditional write of a value that never expires. */
+export function put(key: string, value: string | number): CommandOf<'put'> {
+  const how = { when: { kind: 'always' }, expiry: { kind: 'never' }, returnPrevious: false } as const;
+  return { kind: 'put', key, value: bytesOfText(String(value)), ...how };
+}
+
+export function increment(key: string, by: number): SimpleCommand {
+  return { kind: 'increment', key, by };
+}
 
 /** The command of the store for an act. */
 export function commandFor(key: string, act: Act): Command {
@@ -11,19 +21,16 @@ export function commandFor(key: string, act: Act): Command {
     case 'putExpiring':
     case 'putIfAbsent':
       return {
-        kind: 'put',
-        key,
-        value: bytesOfText(act.value),
+        ...put(key, act.value),
         when: { kind: act.kind === 'putIfAbsent' ? 'absent' : 'always' },
         expiry: act.kind === 'putExpiring' ? { kind: 'after', afterMs: act.afterMs } : { kind: 'never' },
-        returnPrevious: false,
       };
     case 'append':
       return { kind: 'append', key, value: bytesOfText(act.value) };
     case 'delete':
       return { kind: 'delete', keys: [key] };
     case 'increment':
-      return { kind: 'increment', key, by: act.by };
+      return increment(key, act.by);
   }
 }
 
