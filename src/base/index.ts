@@ -33,7 +33,7 @@ export { isLoopback } from './loopback.ts';
 export { orThrow } from './orThrow.ts';
 export { Random } from './random.ts';
 export { MalformedError, Reader } from './reader.ts';
-export { failure, type Result, success } from './result.ts';
+export { attempt, failure, type Result, success } from './result.ts';
 export {
   bool,
   byteSlice,
@@ -64,6 +64,6 @@ export {
   varint,
 } from './schema.ts';
 export { allocate, type ByteSlice, lastingMax, reserveLasting, SlabAllocator } from './slab.ts';
-export { lowerBound, SortedMap } from './sortedMap.ts';
+export { lowerBound, partitionPoint, SortedMap } from './sortedMap.ts';
 export { StringHashMap } from './stringHashMap.ts';
 export { Writer } from './writer.ts';

@@ -10,3 +10,12 @@ export function success<T>(value: T): Result<T, never> {
 export function failure<E>(error: E): Result<never, E> {
   return { ok: false, error };
 }
+
+/** Returns the value of `act`, or undefined if it throws. For calls where every failure means "there is none". */
+export function attempt<T>(act: () => T): T | undefined {
+  try {
+    return act();
+  } catch {
+    return undefined;
+  }
+}

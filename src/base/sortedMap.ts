@@ -126,3 +126,14 @@ export function lowerBound(keys: readonly Key[], key: Key): number {
   }
   return low;
 }
+
+/** Binary search: the number of leading items for which `isBefore` holds. It must hold for no later item. */
+export function partitionPoint<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
+  let [low, high] = [0, items.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (isBefore(items[middle]!)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

@@ -13,4 +13,4 @@ export { levelWithoutData, PeersWithoutData, withoutDataHint } from './peersWith
 export { isPresent } from './peerTable.ts';
 export { featureLevel, levelHint, PeerVersions } from './peerVersions.ts';
 export { belongingIn } from './persistedPeers.ts';
-export { peerAt, peersFrom } from './ringOrder.ts';
+export { peersFrom } from './ringOrder.ts';

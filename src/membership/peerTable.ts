@@ -1,4 +1,4 @@
-import { assert, compareKeys } from '../base/index.ts';
+import { assert, compareKeys, partitionPoint } from '../base/index.ts';
 import { type Digests, sectionOf } from './digests.ts';
 import { hashOf, mix } from './hash.ts';
 import { peersMax } from './limits.ts';
@@ -284,14 +284,10 @@ export class PeerTable {
   }
 
   #placeOf({ info }: Entry): number {
-    let [low, high] = [0, this.#sorted.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const other = this.#sorted[middle]!.info;
-      if ((compareKeys(other.seat, info.seat) || compareKeys(other.id, info.id)) < 0) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(
+      this.#sorted,
+      ({ info: other }) => (compareKeys(other.seat, info.seat) || compareKeys(other.id, info.id)) < 0,
+    );
   }
 }
 

@@ -1,4 +1,4 @@
-import { bool, encode, type Infer, key, list, parse, record, text, u32 } from '../base/index.ts';
+import { bool, encode, type Infer, key, list, parse, record, type Schema, text, u32 } from '../base/index.ts';
 import type { Storage } from '../world/index.ts';
 import { firstMember } from './foundingMessages.ts';
 import { hashOf } from './hash.ts';
@@ -70,12 +70,12 @@ export class PersistedPeers {
 
   /** The last saved revision of a peer. */
   statementOf(id: PeerId): number {
-    return this.#read().find((peer) => peer.id === id)?.revision ?? 0;
+    return this.#listIn(peersRow, acquaintances).find((peer) => peer.id === id)?.revision ?? 0;
   }
 
   /** Whether that peer left the system for good. */
   hasLeft(id: PeerId): boolean {
-    return this.#read().find((peer) => peer.id === id)?.status === 'left';
+    return this.#listIn(peersRow, acquaintances).find((peer) => peer.id === id)?.status === 'left';
   }
 
   /**
@@ -83,8 +83,8 @@ export class PersistedPeers {
    * anything that these peers publish now counts as new. A number replaces the unknown generation.
    */
   peers(): PeerInfo[] {
-    const known = new Map(this.#readStands().map((stand) => [stand.id, stand]));
-    return this.#read().map((peer) => {
+    const known = new Map(this.#listIn(standsRow, stands).map((stand) => [stand.id, stand]));
+    return this.#listIn(peersRow, acquaintances).map((peer) => {
       const { zone, host } = known.get(peer.id) ?? { zone: '', host: '' };
       const revision = peer.status === 'left' ? peer.revision : 0;
       const status = peer.status === 'suspected' || peer.status === 'leaving' ? 'alive' : peer.status;
@@ -101,17 +101,11 @@ export class PersistedPeers {
     return this.#storage.commit({ clear: [], rows });
   }
 
-  #readStands(): Infer<typeof stands> {
-    const row = this.#storage.get(standsRow);
+  /** The list in a row. Empty if the row is missing or invalid. */
+  #listIn<T>(name: string, schema: Schema<readonly T[]>): readonly T[] {
+    const row = this.#storage.get(name);
     if (row === undefined || row === 'damaged') return [];
-    const parsed = parse(stands, row);
-    return parsed.ok ? parsed.value : [];
-  }
-
-  #read(): readonly Infer<typeof acquaintance>[] {
-    const row = this.#storage.get(peersRow);
-    if (row === undefined || row === 'damaged') return [];
-    const parsed = parse(acquaintances, row);
+    const parsed = parse(schema, row);
     return parsed.ok ? parsed.value : [];
   }
 }

@@ -8,8 +8,3 @@ export function peersFrom(view: View, key: Key): PeerInfo[] {
   const first = present.findIndex((peer) => peer.seat >= key);
   return first <= 0 ? present : [...present.slice(first), ...present.slice(0, first)];
 }
-
-/** The peer whose range contains `key`: the first at or after it, or the lowest if there is none. */
-export function peerAt(view: View, key: Key): PeerInfo | undefined {
-  return peersFrom(view, key)[0];
-}

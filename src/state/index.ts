@@ -11,7 +11,6 @@ export {
   keyBytesMax,
   rangeRowsMax,
   reservedKeyBytesMax,
-  sessionIdleMsMin,
   valueBytesMax,
 } from './limits.ts';
 export type { MergeStage } from './mergeStage.ts';

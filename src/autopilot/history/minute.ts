@@ -1,4 +1,4 @@
-import type { Key } from '../../base/index.ts';
+import { attempt, type Key } from '../../base/index.ts';
 import type { PeerId } from '../../membership/index.ts';
 import type { CellLoad } from '../loadHistory.ts';
 import type { PeerLoad } from '../peerLoads.ts';
@@ -67,10 +67,6 @@ export function lineOfMinute(minute: Minute): string {
 /** The minutes in a record. A line that was cut is left out. */
 export function minutesIn(text: string): readonly Minute[] {
   return text.split('\n').flatMap((line) => {
-    try {
-      return line === '' ? [] : [JSON.parse(line) as Minute];
-    } catch {
-      return [];
-    }
+    return attempt(() => (line === '' ? [] : [JSON.parse(line) as Minute])) ?? [];
   });
 }

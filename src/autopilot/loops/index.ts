@@ -1,6 +1,5 @@
 import { assert } from '../../base/index.ts';
-import type { Action } from '../action.ts';
-import { byUrgency, type Loop, type LoopName } from '../loop.ts';
+import { byUrgency, type Loop } from '../loop.ts';
 import { copiesLoop } from './copies.ts';
 import { diskLoop } from './disk.ts';
 import { leadLoop } from './lead.ts';
@@ -29,8 +28,4 @@ export function checkLoops(all: readonly Loop[]): void {
       assert(!share || areDeclared, () => `AUTO-1: ${one.name} and ${other.name} share an actuator without saying so`);
     }
   }
-}
-
-export function loopNamed(name: LoopName): Loop<Action> | undefined {
-  return loops.find((loop) => loop.name === name);
 }

@@ -4,7 +4,7 @@ import { effectOf } from '../effect.ts';
 import { whyNot } from '../explanation.ts';
 import { outcomeMsMax } from '../limits.ts';
 import { decide, type LoopName } from '../loop.ts';
-import { loopNamed, loops } from '../loops/index.ts';
+import { loops } from '../loops/index.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { asOf, type Decision, textOfDecision, textOfProposal } from './decision.ts';
 
@@ -73,7 +73,9 @@ function reasonIn(sentence: string): string {
 test('each loop gives the figure that decided as its reason', () => {
   expect(new Set(cases.map(([name]) => name))).toEqual(new Set(loops.map(({ name }) => name)));
   for (const [loop, snapshot, reason] of cases)
-    expect(reasonIn(textOfProposal({ ...decide(loopNamed(loop)!, snapshot).proposal!, loop }))).toBe(reason);
+    expect(
+      reasonIn(textOfProposal({ ...decide(loops.find(({ name }) => name === loop)!, snapshot).proposal!, loop })),
+    ).toBe(reason);
 });
 
 test.each([
@@ -92,7 +94,7 @@ test('a cell without a neighbour is not said to be merged into a cell without a 
 });
 
 test('a transfer away from a slow disk is evaluated by the disk of the new leader, whatever the load is', () => {
-  const proposal = decide(loopNamed('slowPeer')!, seen(slowDisk, led)).proposal!;
+  const proposal = decide(loops.find(({ name }) => name === 'slowPeer')!, seen(slowDisk, led)).proposal!;
   expect(effectOf({ name: 'slowPeer' }, proposal, seen(uneven, led))).toEqual({
     state: 'helped',
     after: { sync: 1 },

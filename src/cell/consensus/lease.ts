@@ -65,8 +65,6 @@ export class LeaseGranter {
   readonly #clock: Clock;
   #holder: PeerId;
   #untilMs: number;
-  /** Number of promises that were delayed by a lease. */
-  refusals = 0;
 
   /** Grants are not stored. After a restart the holder of the last promise may still have a lease (CELL-7). */
   constructor(clock: Clock, promised: Ballot) {

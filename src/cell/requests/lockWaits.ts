@@ -3,14 +3,7 @@ import { type CellState, lockedResult } from '../../state/index.ts';
 import type { Address } from '../../world/index.ts';
 import { lockWaitMs, lockWaitsMax } from '../limits.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
-import type { ReadOrigin } from './quorumReads.ts';
-
-interface LockedRead {
-  readonly id: number;
-  readonly command: Bytes;
-  readonly from: ReadOrigin;
-  readonly sinceMs: number;
-}
+import type { Read, ReadOrigin } from './quorumReads.ts';
 
 interface LockedWrite {
   readonly session: string;
@@ -28,7 +21,7 @@ export class LockWaits {
   readonly #context: ReplicaContext;
   readonly #cell: string;
   readonly #state: CellState;
-  #reads: LockedRead[] = [];
+  #reads: Read[] = [];
   #writes: LockedWrite[] = [];
 
   constructor(context: ReplicaContext, cell: string, state: CellState) {
@@ -101,7 +94,7 @@ export class LockWaits {
     }
   }
 
-  #answerRead({ id, from }: LockedRead, result: Bytes): void {
+  #answerRead({ id, from }: Read, result: Bytes): void {
     const { index } = this.#state.applied;
     const answers = [{ id, result }];
     this.#context.answer(from.address, { kind: 'answers', cell: this.#cell, reader: from.reader, index, answers });

@@ -12,7 +12,7 @@ export interface ReadOrigin {
   readonly reader: string;
 }
 
-interface Read {
+export interface Read {
   readonly id: number;
   readonly command: Bytes;
   readonly from: ReadOrigin;

@@ -1,12 +1,10 @@
 import type { InventoryEntry } from '../../component/index.ts';
 import type { NodeReport, NodesReport } from '../../httpApi/index.ts';
 import { table } from '../format.ts';
-import { fetchText } from '../httpClient.ts';
+import { fetchText, type PeerFlags } from '../httpClient.ts';
 
-export interface ComponentsFlags {
+export interface ComponentsFlags extends PeerFlags {
   readonly json?: boolean;
-  readonly http?: string;
-  readonly data: string;
 }
 
 /** Prints the component types of one peer, or the nodes that a path selects. */

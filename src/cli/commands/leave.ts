@@ -7,17 +7,10 @@ import { fetchPeer } from '../peerLogin.ts';
 export async function leave(flags: NamedFlags): Promise<void> {
   const { name, url } = await namedPeer(flags);
   console.log(`Peer ${name} moves its data to other peers ...`);
-  const response = await post(`${url}/leave`);
+  const response = await fetchPeer(`${url}/leave`, { method: 'POST' }).catch(() => undefined);
   if (response === undefined)
     throw new Exit(3, `Peer ${name} stopped answering. selfman status shows whether it has left.`);
   if (!response.ok) throw new Exit(1, await refusalIn(response));
   console.log(`Peer ${name} has left. You can delete its folder.`);
 }
 
-async function post(url: string): Promise<Response | undefined> {
-  try {
-    return await fetchPeer(url, { method: 'POST' });
-  } catch {
-    return undefined;
-  }
-}

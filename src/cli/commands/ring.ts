@@ -1,14 +1,12 @@
 import type { CellReport, PeerReport, StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { table } from '../format.ts';
-import { fetchJson } from '../httpClient.ts';
+import { fetchJson, type PeerFlags } from '../httpClient.ts';
 import { ringEveryMs } from '../limits.ts';
 
-interface RingFlags {
+interface RingFlags extends PeerFlags {
   readonly watch?: boolean;
   readonly json?: boolean;
-  readonly http?: string;
-  readonly data: string;
 }
 
 /** Number of digits of a position that are shown. Neighbours differ in the first ones. */

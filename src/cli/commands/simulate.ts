@@ -2,6 +2,7 @@ import { overWorkers } from '../../simulator/explorer/index.ts';
 import {
   type RunOptions,
   type RunReport,
+  repeatEverySeeds,
   runScript,
   runSeed,
   type Scenario,
@@ -10,24 +11,17 @@ import {
 } from '../../simulator/index.ts';
 import { Exit } from '../exit.ts';
 import { runJob, runReporting, type SeedJob } from '../simulation/seedJob.ts';
-import { isTraceWanted, optionsOf, type ShowFlags, showTrace } from '../simulation/showRun.ts';
+import { isTraceWanted, optionsOf, type RunFlags, type ShowFlags, showTrace } from '../simulation/showRun.ts';
 import { readScript, shrinkSeed } from '../simulation/shrink.ts';
 import { judge, printFailure, printTallies, showProgress, Tally } from '../simulation/tally.ts';
 import { type Page, serveViewer } from '../simulation/viewer.ts';
 
-interface SimulateFlags extends ShowFlags {
+interface SimulateFlags extends RunFlags {
   readonly scenario: string;
-  readonly seed: number;
-  readonly seeds: number;
-  readonly shrink?: boolean;
-  readonly save?: string;
-  readonly replay?: string;
   readonly view?: boolean;
   readonly port: number;
 }
 
-/** Every 50th seed, and the first of each scenario, runs twice to check that the traces are equal. */
-const repeatEvery = 50;
 /** Maximum seed of the input field on the page. */
 const seedOfPageMax = 0xffff_ffff;
 
@@ -111,8 +105,11 @@ function show(scenario: Scenario, seed: number, flags: ShowFlags, run: (options:
 }
 
 async function runOverWorkers(tallies: readonly Tally[], seed: number, seeds: number): Promise<void> {
-  const jobs = tallies.flatMap(({ scenario }) =>
-    Array.from({ length: seeds }, (_, i): SeedJob => jobFor(scenario, seed + i, i % repeatEvery === 0)),
+  const jobs = tallies.flatMap(({ scenario: { name } }) =>
+    Array.from(
+      { length: seeds },
+      (_, i): SeedJob => ({ scenario: name, seed: seed + i, isRepeated: i % repeatEverySeeds === 0 }),
+    ),
   );
   const count = (report: RunReport): void => {
     tallies.find(({ scenario }) => scenario.name === report.scenario)!.count(report);
@@ -122,10 +119,6 @@ async function runOverWorkers(tallies: readonly Tally[], seed: number, seeds: nu
   };
   if (jobs.length === 1) return count(runJob(jobs[0]!));
   await overWorkers<SeedJob, RunReport>({ file: new URL('../simulation/seedWorker.js', import.meta.url) }, jobs, count);
-}
-
-function jobFor(scenario: Scenario, seed: number, isRepeated: boolean): SeedJob {
-  return { scenario: scenario.name, seed, isRepeated };
 }
 
 function sumOf(tallies: readonly Tally[], of: (tally: Tally) => number): number {

@@ -1,15 +1,13 @@
 import { allCells, type PeerReport, type StatusReport } from '../../httpApi/index.ts';
 import { faultToleranceText, size, table } from '../format.ts';
-import { fetchJson } from '../httpClient.ts';
+import { fetchJson, type PeerFlags } from '../httpClient.ts';
 import { majorityAdvice } from '../silence.ts';
 import { whole } from './statusWait.ts';
 
-interface StatusFlags {
+interface StatusFlags extends PeerFlags {
   readonly wait?: boolean;
   readonly all?: boolean;
   readonly json?: boolean;
-  readonly http?: string;
-  readonly data: string;
 }
 
 /** Prints the system as one peer sees it. */

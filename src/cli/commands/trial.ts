@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import type { Result } from '../../base/index.ts';
+import { attempt, type Result } from '../../base/index.ts';
 import {
   type AnyTrial,
   type AnyTrialReport,
@@ -13,23 +13,15 @@ import {
 import { type RunOptions, replay, shrinkTrial, stepText, type TrialScript } from '../../simulator/index.ts';
 import { Exit } from '../exit.ts';
 import { table } from '../format.ts';
-import { isTraceWanted, optionsOf, type ShowFlags, showTrace } from '../simulation/showRun.ts';
-import { showProgress } from '../simulation/tally.ts';
+import { isTraceWanted, optionsOf, type RunFlags, showTrace } from '../simulation/showRun.ts';
+import { showShrinking } from '../simulation/shrink.ts';
+import { showProgress, violationsShown } from '../simulation/tally.ts';
 
-interface TrialFlags extends ShowFlags {
-  readonly seed: number;
-  readonly seeds: number;
-  readonly shrink?: boolean;
-  readonly save?: string;
-  readonly replay?: string;
-}
-
-/** Maximum number of violations printed for a seed, and of lines for each. */
-const violationsShown = 5;
+/** Maximum number of lines printed for a violation. */
 const violationLines = 40;
 
 /** Runs seeds of the trial in a file on all cores and prints the results. Exits with code 1 if a check failed. */
-export async function trial(file: string, flags: TrialFlags): Promise<void> {
+export async function trial(file: string, flags: RunFlags): Promise<void> {
   const { seed, seeds } = flags;
   const own = valueOr(2, await loadTrial(file));
   const isOfOne = isTraceWanted(flags) || flags.shrink || flags.replay !== undefined;
@@ -72,7 +64,7 @@ function shortened(text: string): string {
 }
 
 /** Prints or draws the trace of one run, then its violations. */
-function show(flags: TrialFlags, run: (options: RunOptions) => AnyTrialReport): void {
+function show(flags: RunFlags, run: (options: RunOptions) => AnyTrialReport): void {
   const report = run(optionsOf({ ...flags, trace: true }));
   if (showTrace(report, flags.svg)) return;
   const { traceHash, violations } = report;
@@ -82,11 +74,8 @@ function show(flags: TrialFlags, run: (options: RunOptions) => AnyTrialReport): 
 }
 
 /** Runs a seed. If it fails, prints the fewest steps that still fail and writes them to a script. */
-function shrink(own: AnyTrial, file: string, { seed, save }: TrialFlags): void {
-  const onProgress = (runs: number, steps: number): void => {
-    if (process.stderr.isTTY) process.stderr.write(`\r${runs} runs, ${steps} steps left   `);
-  };
-  const shrunk = shrinkTrial(own, seed, { onProgress });
+function shrink(own: AnyTrial, file: string, { seed, save }: RunFlags): void {
+  const shrunk = shrinkTrial(own, seed, { onProgress: showShrinking });
   if (process.stderr.isTTY) process.stderr.write('\n');
   if (shrunk === undefined) {
     return console.log(
@@ -102,18 +91,10 @@ function shrink(own: AnyTrial, file: string, { seed, save }: TrialFlags): void {
 }
 
 function readScript(own: AnyTrial, file: string): TrialScript<unknown> {
-  const script = scriptOf(readFileSync(file, 'utf8'));
+  const text = readFileSync(file, 'utf8');
+  const script = attempt(() => JSON.parse(text) as TrialScript<unknown>);
   if (script?.trial !== own.name || typeof script.seed !== 'number' || !Array.isArray(script.steps)) {
     throw new Exit(2, `${file} is not a script of the trial ${own.name}. Make one with --shrink.`);
   }
   return script;
-}
-
-function scriptOf(text: string): TrialScript<unknown> | undefined {
-  try {
-    return JSON.parse(text) as TrialScript<unknown>;
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
 }

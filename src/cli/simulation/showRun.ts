@@ -11,6 +11,15 @@ export interface ShowFlags {
   readonly svg?: string;
 }
 
+/** Flags of the commands that run seeds. */
+export interface RunFlags extends ShowFlags {
+  readonly seed: number;
+  readonly seeds: number;
+  readonly shrink?: boolean;
+  readonly save?: string;
+  readonly replay?: string;
+}
+
 export function isTraceWanted({ trace, only, peer, until, untilEvent, svg }: ShowFlags): boolean {
   return [trace, only, peer, until, untilEvent, svg].some((flag) => flag !== undefined);
 }

@@ -22,7 +22,7 @@ export function shrinkSeed(scenario: Scenario, seed: number, file: string | unde
     return;
   }
   console.log(`${scenario.name}, seed ${seed} fails; looking for fewer than ${script.steps.length} steps ...`);
-  const shrunk = shrink(scenario, script, report.violations, { onProgress: showProgress });
+  const shrunk = shrink(scenario, script, report.violations, { onProgress: showShrinking });
   if (process.stderr.isTTY) process.stderr.write('\n');
   if (shrunk === undefined) {
     throw new Exit(
@@ -38,7 +38,7 @@ export function shrinkSeed(scenario: Scenario, seed: number, file: string | unde
   throw new Exit(1, `\nRun them again: selfman simulate --replay ${kept} --trace`);
 }
 
-function showProgress(runs: number, steps: number): void {
+export function showShrinking(runs: number, steps: number): void {
   if (process.stderr.isTTY) process.stderr.write(`\r${runs} runs, ${steps} steps left   `);
 }
 

@@ -7,7 +7,7 @@ const coverageLeastPercent = 5;
 /** Minimum number of seeds for that check. */
 const seedsThatTell = 20;
 /** Maximum number of violations printed for a seed. */
-const violationsShown = 5;
+export const violationsShown = 5;
 
 /** Results of the seeds of one scenario. */
 export class Tally {

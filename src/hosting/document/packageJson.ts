@@ -1,3 +1,5 @@
+import { attempt } from '../../base/index.ts';
+
 /** The files of an application that say how to run it. */
 export interface PlanFiles {
   has(path: string): boolean;
@@ -27,11 +29,7 @@ export function packageIn(files: PlanFiles): Package {
 /** Returns undefined for a missing or invalid file. */
 export function jsonIn<T>(files: PlanFiles, path: string): T | undefined {
   const text = files.has(path) ? files.read(path) : '';
-  try {
-    return JSON.parse(text) ?? undefined;
-  } catch {
-    return undefined;
-  }
+  return attempt(() => JSON.parse(text)) ?? undefined;
 }
 
 export function packagesOf({ dependencies, devDependencies }: Package): ReadonlySet<string> {

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { attempt } from '../../base/index.ts';
 import type { Log } from '../../world/index.ts';
 
 const noteName = 'addresses.json';
@@ -61,11 +62,7 @@ export function removeNote(folder: string): void {
 
 /** Undefined if there is no complete note, because the peer has never listened. */
 export function readNote(folder: string): FolderNote | undefined {
-  try {
-    return JSON.parse(readFileSync(join(folder, noteName), 'utf8')) as FolderNote;
-  } catch {
-    return undefined;
-  }
+  return attempt(() => JSON.parse(readFileSync(join(folder, noteName), 'utf8')) as FolderNote);
 }
 
 /** The folder of an additional peer thread, inside the folder of the first peer. */

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { attempt } from '../../base/index.ts';
 import { keptLogMs, keptLogsMax } from '../limits.ts';
 import { remove, removedName } from './removal.ts';
 
@@ -47,18 +48,10 @@ export class KeptLogs {
 
 /** Empty if the folder or its disk is gone. */
 function namesIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
+  return attempt(() => readdirSync(folder)) ?? [];
 }
 
 function writtenMs(file: string): number | undefined {
-  try {
-    return statSync(file).mtimeMs;
-  } catch {
-    // Commands of operators have no log.
-    return undefined;
-  }
+  // Commands of operators have no log.
+  return attempt(() => statSync(file).mtimeMs);
 }

@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { attempt } from '../../base/index.ts';
 
 /** A process of this machine. */
 export interface Process {
@@ -25,24 +26,13 @@ const ticksPerSecond = 100;
  * Returns all processes from `/proc`. Empty on systems other than Linux, and while this process cannot open more files.
  */
 export function processes(): readonly Process[] {
-  return entries().flatMap((name) => (/^\d+$/.test(name) ? (processWith(Number(name)) ?? []) : []));
-}
-
-function entries(): readonly string[] {
-  try {
-    return readdirSync('/proc');
-  } catch {
-    return [];
-  }
+  const names = attempt(() => readdirSync('/proc')) ?? [];
+  return names.flatMap((name) => (/^\d+$/.test(name) ? (processWith(Number(name)) ?? []) : []));
 }
 
 /** Returns an empty text if the process has exited or access is denied. */
 export function readProcFile(pid: number | 'self', name: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/${name}`, 'utf8');
-  } catch {
-    return '';
-  }
+  return attempt(() => readFileSync(`/proc/${pid}/${name}`, 'utf8')) ?? '';
 }
 
 /** Returns undefined if there is no such process. */
@@ -98,9 +88,5 @@ export function isAlive(group: number): boolean {
 
 /** Returns false if there is no such process any more. A negative `pid` is a process group. */
 export function signal(pid: number, name: NodeJS.Signals | 0): boolean {
-  try {
-    return process.kill(pid, name);
-  } catch {
-    return false;
-  }
+  return attempt(() => process.kill(pid, name)) ?? false;
 }

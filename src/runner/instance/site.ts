@@ -3,6 +3,7 @@ import { constants } from 'node:fs';
 import { open, realpath } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { join, posix, relative, sep } from 'node:path';
+import { attempt } from '../../base/index.ts';
 import type { Task } from '../messages.ts';
 import { type FoundFile, send, sendMissing } from './fileResponse.ts';
 
@@ -104,11 +105,7 @@ export class Site {
 }
 
 function decoded(path: string): string {
-  try {
-    return decodeURIComponent(path);
-  } catch {
-    return path;
-  }
+  return attempt(() => decodeURIComponent(path)) ?? path;
 }
 
 /**

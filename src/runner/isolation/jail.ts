@@ -1,5 +1,6 @@
 import { lstatSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { attempt } from '../../base/index.ts';
 import { privateDirectoryMode } from './permissions.ts';
 
 /** The folders that a command may read and write. */
@@ -54,13 +55,9 @@ export function jailArguments({ release, own, packages }: Places, etc = '/etc'):
   ];
 }
 
+/** Undefined if the path is missing, or the peer has no access. */
 function statsOf(path: string): ReturnType<typeof lstatSync> {
-  try {
-    return lstatSync(path);
-  } catch {
-    // It is missing, or the peer has no access.
-    return undefined;
-  }
+  return attempt(() => lstatSync(path));
 }
 
 function bindReadOnly(path: string): readonly string[] {

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { attempt } from '../../base/index.ts';
 import { processes, readProcFile, withDescendants } from '../instance/processTable.ts';
 
 const peerName = 'selfman-peer';
@@ -40,7 +41,8 @@ export class MemoryGroups {
 
   /**
    * Returns undefined unless the peer has a cgroup to itself that it may change, as systemd's `Delegate=yes` gives it.
-   * A cgroup with limits below it cannot hold processes, so those of the peer move into a leaf.
+   * A cgroup with limits below it cannot hold processes, so those of the peer move into a leaf. Without a cgroup the
+   * runner measures memory itself, so a refusal is no error.
    */
   static open(own = ownCgroup()): MemoryGroups | undefined {
     if (own === undefined) return undefined;
@@ -84,13 +86,4 @@ function ownCgroup(): string | undefined {
 function isOfPeer(): (pid: string) => boolean {
   const own = withDescendants(processes(), ({ pid }) => pid === process.ppid);
   return (member) => own.some(({ pid }) => String(pid) === member);
-}
-
-/** Without a cgroup the runner measures memory itself, so a refusal is no error. */
-function attempt<T>(act: () => T): T | undefined {
-  try {
-    return act();
-  } catch {
-    return undefined;
-  }
 }

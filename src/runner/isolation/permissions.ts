@@ -1,6 +1,7 @@
 import { chmodSync, lchownSync, lstatSync, mkdirSync, readdirSync } from 'node:fs';
 import { chmod, lchown, lstat, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { attempt } from '../../base/index.ts';
 import { remove } from '../instance/removal.ts';
 
 /** Modes of the peer's private files, and of the parent directories of application files. */
@@ -42,13 +43,9 @@ export function restrictAppsFolder(folder: string): void {
   }
 }
 
+/** Empty if the folder was removed meanwhile. */
 function pathsIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder).map((name) => join(folder, name));
-  } catch {
-    // It was removed meanwhile.
-    return [];
-  }
+  return attempt(() => readdirSync(folder).map((name) => join(folder, name))) ?? [];
 }
 
 /** Removes all permissions of other users. */

@@ -1,3 +1,5 @@
+import { partitionPoint } from '../../base/index.ts';
+
 /** A transaction that was executed: its reads and writes, with values as texts. */
 export interface TransactionRecord {
   readonly invokedMs: number;
@@ -101,24 +103,14 @@ function addTimes(records: readonly TransactionRecord[], edges: DependencyEdge[]
   const byBegin = records.map((_, index) => index).sort((a, b) => records[a]!.invokedMs - records[b]!.invokedMs);
   for (const [from, { returnedMs }] of records.entries()) {
     let endMs = Number.POSITIVE_INFINITY;
-    for (let i = firstBehind(records, byBegin, returnedMs); i < byBegin.length; i++) {
+    const firstLater = partitionPoint(byBegin, (index) => records[index]!.invokedMs <= returnedMs);
+    for (let i = firstLater; i < byBegin.length; i++) {
       const to = byBegin[i]!;
       if (records[to]!.invokedMs > endMs) break;
       endMs = Math.min(endMs, records[to]!.returnedMs);
       edges.push({ from, to, why: 'which began when it had ended' });
     }
   }
-}
-
-/** The first position in the order of begins that is after the given time. */
-function firstBehind(records: readonly TransactionRecord[], byBegin: readonly number[], timeMs: number): number {
-  let [low, high] = [0, byBegin.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (records[byBegin[middle]!]!.invokedMs <= timeMs) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 /** A cycle of edges, each leading to where the next one begins. Undefined if there is none. */

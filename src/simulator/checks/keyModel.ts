@@ -1,3 +1,4 @@
+import { lowerBound } from '../../base/index.ts';
 import { execute, isSame, type KeyState, mayExpire, type Operation } from './history.ts';
 import type { Judge } from './linearizationSearch.ts';
 
@@ -71,13 +72,7 @@ export class KeyModel implements Judge<KeyState> {
    * before it.
    */
   #mayBeRead(state: string): boolean {
-    let [low, high] = [0, this.#read.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#read[middle]! < state) low = middle + 1;
-      else high = middle;
-    }
-    return this.#read[low]?.startsWith(state) === true;
+    return this.#read[lowerBound(this.#read, state)]?.startsWith(state) === true;
   }
 
   #mayGrowTo(state: KeyState): boolean {

@@ -2,7 +2,7 @@ import { copyBytes, emptyBytes, type Key } from '../../base/index.ts';
 import type { Answer, CollectionKind, CommandOf, Expiry, SimpleAnswer, SimpleCommand } from '../../command/index.ts';
 import { rowOfName } from '../collections/collection.ts';
 import { validateContents, validateNamed } from '../validation.ts';
-import type { MultiCellCommand } from './multiCellCommand.ts';
+import { type MultiCellCommand, reading } from './multiCellCommand.ts';
 
 type Found = SimpleAnswer & { readonly kind: 'value' | 'contents' };
 
@@ -120,14 +120,6 @@ export function moveMemberTask(command: CommandOf<'moveMember'>): MultiCellComma
       };
     },
   );
-}
-
-function reading(
-  commands: SimpleCommand[],
-  again: () => MultiCellCommand,
-  answer: MultiCellCommand['answer'],
-): MultiCellCommand {
-  return { work: { checks: [], ranges: [], commands }, isRead: true, answer, conflict: again };
 }
 
 /** Writes the value to another key, if the original is unchanged. */

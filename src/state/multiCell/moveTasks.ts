@@ -1,7 +1,7 @@
 import { copyBytes } from '../../base/index.ts';
-import type { Answer, CommandOf, SimpleAnswer, SimpleCommand } from '../../command/index.ts';
+import type { Answer, CommandOf, SimpleCommand } from '../../command/index.ts';
 import { validateContents } from '../validation.ts';
-import type { MultiCellCommand } from './multiCellCommand.ts';
+import { type MultiCellCommand, reading } from './multiCellCommand.ts';
 
 /** Moves an element from one cell to another: it is read first, and must be unchanged when it is written. */
 export function moveElementTask(command: CommandOf<'moveElement'>): MultiCellCommand {
@@ -67,11 +67,3 @@ export function popFirstTask(command: CommandOf<'popFirst'>): MultiCellCommand {
 }
 
 const missing: Answer = { kind: 'missing' };
-
-function reading(
-  commands: readonly SimpleCommand[],
-  again: () => MultiCellCommand,
-  answer: (answers: readonly SimpleAnswer[]) => Answer | MultiCellCommand,
-): MultiCellCommand {
-  return { work: { checks: [], ranges: [], commands }, isRead: true, answer, conflict: again };
-}

@@ -1,4 +1,4 @@
-import type { Answer, SimpleAnswer, Work } from '../../command/index.ts';
+import type { Answer, SimpleAnswer, SimpleCommand, Work } from '../../command/index.ts';
 
 /** A command over several cells, converted to a transaction: what to execute, and how to compute the answer. */
 export interface MultiCellCommand {
@@ -8,4 +8,13 @@ export interface MultiCellCommand {
   answer(answers: readonly SimpleAnswer[], version: number): Answer | MultiCellCommand;
   /** The same for the case that a check failed. */
   conflict(): Answer | MultiCellCommand;
+}
+
+/** A transaction that only reads. After a conflict the command starts `again`. */
+export function reading(
+  commands: readonly SimpleCommand[],
+  again: () => MultiCellCommand,
+  answer: MultiCellCommand['answer'],
+): MultiCellCommand {
+  return { work: { checks: [], ranges: [], commands }, isRead: true, answer, conflict: again };
 }

@@ -8,9 +8,10 @@ export function element<T extends Element = HTMLElement>(id: string): T {
 }
 
 /** A shape of a drawing. */
-export function shape(name: string, attributes: Readonly<Record<string, string | number>>): Element {
+export function shape(name: string, attributes: Readonly<Record<string, string | number>>, text = ''): Element {
   const made = document.createElementNS(namespace, name);
   for (const [key, value] of Object.entries(attributes)) made.setAttribute(key, String(value));
+  made.textContent = text;
   return made;
 }
 

@@ -1,3 +1,4 @@
+import { partitionPoint } from '../../base/index.ts';
 import type { InteractiveRun, TraceLine } from '../../simulator/index.ts';
 import { aheadMs, linesMax, messagesShownMax, scenesMax, stepEventsMax } from './limits.ts';
 
@@ -132,12 +133,5 @@ function messageOf({ kind, peer, atMs, text }: TraceLine): Message | undefined {
 
 /** Number of moments that are not after `ms`. They must be sorted by time. */
 function countUpTo(moments: readonly { readonly atMs: number }[], ms: number): number {
-  let low = 0;
-  let high = moments.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (moments[middle]!.atMs <= ms) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(moments, ({ atMs }) => atMs <= ms);
 }

@@ -1,13 +1,10 @@
 import type { Scene, WatchedPeer } from '../../simulator/index.ts';
 import { arrowHead, shape } from './element.ts';
 import type { Message } from './playback.ts';
+import type { Point } from './ringLayout.ts';
+import { drawMessage } from './ringPicture.ts';
 
 const radius = 105;
-
-interface Place {
-  readonly x: number;
-  readonly y: number;
-}
 
 /** Draws the key space as a circle that begins at the top, with the peers and the messages between them. */
 export function drawRing(svg: Element, scene: Scene, messages: readonly Message[], shownMs: number): void {
@@ -22,14 +19,14 @@ export function drawRing(svg: Element, scene: Scene, messages: readonly Message[
 }
 
 /** A peer's position on the circle. Peers that are not known to others yet are in a row in the centre. */
-function placeOf({ place }: WatchedPeer, index: number, count: number): Place {
+function placeOf({ place }: WatchedPeer, index: number, count: number): Point {
   if (place === undefined) return { x: (index - (count - 1) / 2) * 30, y: 0 };
   const angle = place * 2 * Math.PI - Math.PI / 2;
   return { x: Math.cos(angle) * radius, y: Math.sin(angle) * radius };
 }
 
 /** An arrow to the peer's successor as it sees it, along the outside of the circle. */
-function successorArrow(peer: WatchedPeer, places: ReadonlyMap<string, Place>): Element[] {
+function successorArrow(peer: WatchedPeer, places: ReadonlyMap<string, Point>): Element[] {
   const from = places.get(peer.name)!;
   const to = peer.isUp && peer.successor !== undefined ? places.get(peer.successor) : undefined;
   if (to === undefined) return [];
@@ -41,7 +38,7 @@ function successorArrow(peer: WatchedPeer, places: ReadonlyMap<string, Place>): 
   return [shape('path', { class: 'successor', d, 'data-from': peer.name, 'data-to': peer.successor! })];
 }
 
-function cutLines(peer: WatchedPeer, places: ReadonlyMap<string, Place>): Element[] {
+function cutLines(peer: WatchedPeer, places: ReadonlyMap<string, Point>): Element[] {
   const from = places.get(peer.name)!;
   return peer.cutFrom
     .filter((other) => other > peer.name && places.has(other))
@@ -51,23 +48,18 @@ function cutLines(peer: WatchedPeer, places: ReadonlyMap<string, Place>): Elemen
     });
 }
 
-function dot(message: Message, places: ReadonlyMap<string, Place>, shownMs: number): Element[] {
-  const [from, to] = [places.get(message.from), places.get(message.to)];
-  if (from === undefined || to === undefined) return [];
-  const way = Math.min(1, (shownMs - message.sentMs) / Math.max(0.001, message.heardMs - message.sentMs));
-  const [x, y] = [from.x + (to.x - from.x) * way, from.y + (to.y - from.y) * way];
-  const line = shape('line', { class: 'way', x1: from.x, y1: from.y, x2: x, y2: y });
-  const head = shape('circle', { class: 'message', cx: x, cy: y, r: 3 });
-  head.append(title(`${message.from} to ${message.to}: ${message.text}`));
-  return [line, head];
+/** A message on its way: a line from its sender, and a dot with its text. */
+function dot(message: Message, places: ReadonlyMap<string, Point>, shownMs: number): Element[] {
+  const parts = drawMessage(message, places, shownMs, 3);
+  parts[1]?.append(shape('title', {}, `${message.from} to ${message.to}: ${message.text}`));
+  return parts;
 }
 
-function seat(peer: WatchedPeer, { x, y }: Place): Element[] {
+function seat(peer: WatchedPeer, { x, y }: Point): Element[] {
   const tone = peer.isUp ? (peer.isStalled ? 'warn' : peer.role === 'leader' ? 'leader' : 'up') : 'bad';
   const made = shape('circle', { class: `seat ${tone}`, cx: x, cy: y, r: peer.role === 'leader' ? 12 : 9 });
-  made.append(title(`${peer.name}: ${stateText(peer)}`));
-  const name = shape('text', { x: x * 1.22, y: y * 1.22 + 5, 'text-anchor': 'middle' });
-  name.textContent = peer.name;
+  made.append(shape('title', {}, `${peer.name}: ${stateText(peer)}`));
+  const name = shape('text', { x: x * 1.22, y: y * 1.22 + 5, 'text-anchor': 'middle' }, peer.name);
   return [made, name];
 }
 
@@ -78,10 +70,4 @@ export function stateText(peer: WatchedPeer): string {
   const cut = peer.cutFrom.length > 0 ? `, cut from ${peer.cutFrom.join(', ')}` : '';
   if (peer.isStalled) return `stalled${cut}`;
   return `${{ leader: 'leads', member: 'member', none: 'no replica' }[peer.role]}${cut}`;
-}
-
-function title(text: string): Element {
-  const made = shape('title', {});
-  made.textContent = text;
-  return made;
 }

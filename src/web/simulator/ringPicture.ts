@@ -159,14 +159,14 @@ function barriers({ name, cutFrom, apart }: RingPeerScene, { places }: Sheet): E
   return [...lines(apart, 'apart'), ...lines(cutFrom, 'cut')];
 }
 
-function drawMessage(message: Message, places: ReadonlyMap<string, Point>, shownMs: number): Element[] {
+export function drawMessage(message: Message, places: ReadonlyMap<string, Point>, shownMs: number, r = 2.5): Element[] {
   const [from, to] = [places.get(message.from), places.get(message.to)];
   if (from === undefined || to === undefined) return [];
   const way = Math.min(1, (shownMs - message.sentMs) / Math.max(0.001, message.heardMs - message.sentMs));
   const [x, y] = [from.x + (to.x - from.x) * way, from.y + (to.y - from.y) * way];
   return [
     shape('line', { class: 'way', x1: from.x, y1: from.y, x2: x, y2: y }),
-    shape('circle', { class: 'message', cx: x, cy: y, r: 2.5 }),
+    shape('circle', { class: 'message', cx: x, cy: y, r }),
   ];
 }
 
@@ -217,7 +217,5 @@ function besideMark(name: string, spot: Spot, places: ReadonlyMap<string, Point>
 }
 
 function words(text: string, name: string, x: number, y: number): Element {
-  const made = shape('text', { class: name, x: x.toFixed(1), y: y.toFixed(1), 'text-anchor': 'middle' });
-  made.textContent = text;
-  return made;
+  return shape('text', { class: name, x: x.toFixed(1), y: y.toFixed(1), 'text-anchor': 'middle' }, text);
 }

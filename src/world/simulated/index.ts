@@ -1,8 +1,6 @@
 /** The simulated world: virtual time, a network and hosts that fail in every way, all decided by one seed. */
 export { type Bandwidth, type Flow, fairShares } from './bandwidth.ts';
 export { type ClientEars, SimulatedClient } from './client.ts';
-export type { SimulatedClock } from './clock.ts';
-export type { SimulatedDisk } from './disk.ts';
 export { type PeerRun, SimulatedHost, type StartPeer } from './host.ts';
 export {
   type Coordinate,

@@ -1,6 +1,6 @@
 import type { Context } from 'hono';
 import { z } from 'zod';
-import { failure, type Result } from '../../../base/index.ts';
+import { attempt, failure, type Result } from '../../../base/index.ts';
 import { appNamePattern, countAdvice, parseCount, planSchema } from '../../../hosting/document/index.ts';
 import { releaseBytesMax } from '../../../hosting/index.ts';
 import type { Output } from '../../../runner/index.ts';
@@ -145,11 +145,7 @@ async function setSecrets(admin: AppAdmin, name: string, body: string): Promise<
 
 /** Parses JSON. Returns undefined if it is invalid. */
 function valueIn(text: unknown): unknown {
-  try {
-    return JSON.parse(String(text));
-  } catch {
-    return undefined;
-  }
+  return attempt(() => JSON.parse(String(text)));
 }
 
 async function deploy(apps: HostedApps, context: Context): Promise<Response> {

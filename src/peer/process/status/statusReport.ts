@@ -1,3 +1,4 @@
+import { attempt } from '../../../base/index.ts';
 import type { Figures } from '../../../gateway/index.ts';
 import {
   type BackupReport,
@@ -93,9 +94,5 @@ function figureReport({ figures, eventual, platform, events }: Sources): FigureR
 
 /** Reading the resident size needs a file. If none can be opened, the peak is reported. */
 function residentBytes(): number {
-  try {
-    return process.memoryUsage.rss();
-  } catch {
-    return process.resourceUsage().maxRSS * 1024;
-  }
+  return attempt(() => process.memoryUsage.rss()) ?? process.resourceUsage().maxRSS * 1024;
 }

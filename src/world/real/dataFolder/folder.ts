@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { getSystemErrorName } from 'node:util';
-import { assert, failure, type Result, success } from '../../../base/index.ts';
+import { assert, attempt, failure, type Result, success } from '../../../base/index.ts';
 import { keyFileNames } from '../../../security/index.ts';
 import type { Identity } from '../../index.ts';
 import { lockCheckMs } from '../limits.ts';
@@ -206,12 +206,7 @@ export function identityIn(
 }
 
 function parseIdentity(text: string): IdentityRecord | undefined {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  const value: unknown = attempt(() => JSON.parse(text));
   const { format, name, incarnation, inode } = (value ?? {}) as Record<keyof IdentityRecord, unknown>;
   if (typeof format !== 'number' || format < 1) return undefined;
   if (format > folderFormat) return { format, name: '', incarnation: '', inode: 0 };

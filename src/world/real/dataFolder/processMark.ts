@@ -1,4 +1,5 @@
 import { readFileSync, readlinkSync } from 'node:fs';
+import { attempt } from '../../../base/index.ts';
 
 /**
  * Identifies one run of a process. The process id alone does not: ids are reused after a restart, and each container
@@ -34,24 +35,16 @@ export function stateOf(mark: ProcessMark): 'runs' | 'ended' | 'unknown' {
  * this process has another id.
  */
 function numbering(): string | undefined {
-  return fromProc(() => {
+  return attempt(() => {
     const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
     return readlinkSync('/proc/self') === `${process.pid}` ? `${boot} ${readlinkSync('/proc/self/ns/pid')}` : undefined;
   });
 }
 
 function startTicksOf(processId: number): number | undefined {
-  return fromProc(() => {
+  return attempt(() => {
     const line = readFileSync(`/proc/${processId}/stat`, 'latin1');
     // The program's name is in parentheses and may contain anything. The start time is the 20th field after it.
     return Number(line.slice(line.lastIndexOf(')') + 2).split(' ')[19]);
   });
-}
-
-function fromProc<Value>(read: () => Value | undefined): Value | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }
