@@ -1,6 +1,20 @@
 import { availableParallelism } from 'node:os';
-import { defineConfig } from 'vitest/config';
+import { defaultExclude, defineConfig } from 'vitest/config';
 import { hangMs } from './test/hangLimit.ts';
+
+/** Unit tests that need a process of their own. */
+const isolated = [
+  // `acmeOrder.ts` configures a global of `acme-client`, and so does its copy in `dist`, which other tests load.
+  'src/peer/process/hosting/certificates/*.test.ts',
+  // These change the process: its environment, or its listeners.
+  'src/cli/switches.test.ts',
+  'src/client/transactions/transactionScope.test.ts',
+  // These set a flag of V8 to collect garbage.
+  'src/client/watch.test.ts',
+  'src/gateway/protocol/requestParser.test.ts',
+  'src/state/history.test.ts',
+];
+const patience = { testTimeout: 3 * hangMs, hookTimeout: 3 * hangMs, expect: { poll: { timeout: hangMs } } };
 
 export default defineConfig({
   test: {
@@ -11,11 +25,13 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: ['src/**/*.test.ts', 'test/*.test.ts'],
-          testTimeout: 3 * hangMs,
-          hookTimeout: 3 * hangMs,
-          expect: { poll: { timeout: hangMs } },
+          exclude: [...defaultExclude, ...isolated],
+          // Loading the modules anew for each file would take a quarter of the time.
+          isolate: false,
+          ...patience,
         },
       },
+      { test: { name: 'isolated', include: isolated, ...patience } },
       {
         test: {
           name: 'mutants',

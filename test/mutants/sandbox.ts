@@ -49,7 +49,13 @@ export class Sandbox {
 
   /** Exit code 1 says that a test failed; anything else is no verdict. */
   async #run(story: string, options: readonly string[] = []): Promise<boolean> {
-    const words = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', '--project', 'unit', join('src', story)];
+    const words = [
+      join(root, 'node_modules/vitest/vitest.mjs'),
+      'run',
+      '--project=unit',
+      '--project=isolated',
+      join('src', story),
+    ];
     return run(process.execPath, [...words, ...options], { cwd: this.#folder, timeout: msMax }).then(
       () => true,
       (error: { readonly code?: unknown; readonly stdout?: string }) => {
