@@ -55,7 +55,7 @@ export const avoidedMs = 600_000;
 export const balanceMs = 60_000;
 
 /** A release is rolled back if no peer has capacity for it for this long. */
-export const roomMs = 8_000;
+export const capacityWaitMs = 8_000;
 /** The length of a canary phase: without requests, and otherwise at most. */
 export const quietMs = 5_000;
 export const canaryMsMax = 20_000;

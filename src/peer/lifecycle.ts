@@ -20,7 +20,7 @@ export interface PeerState {
 }
 
 /** The port by which a process controls its peer. */
-export const Lifecycle = port('life', {
+export const Lifecycle = port('lifecycle', {
   requests: {
     /** Moves the data of this peer to others and leaves the system for good. `ended` follows. */
     leave: event<void>(),

@@ -94,7 +94,7 @@ const provides = {
   loops: Loops,
   /** Only of a peer with a runner. */
   apps: Apps,
-  life: Lifecycle,
+  lifecycle: Lifecycle,
 } as const;
 type PeerContext = Context<typeof provides, Record<never, never>>;
 
@@ -132,7 +132,7 @@ class Assembly {
     context.connect(this.#autopilot.provides.loops, context.inner.provides.loops);
     this.#hosting = hostingOf(context, init, this.#parts, () => this.#status !== undefined);
     this.#membership = context.attach(overlay.provides.membership);
-    const { life: lifecycle } = context.provides;
+    const { lifecycle } = context.provides;
     this.#membership.on.joined(({ isFounding, firstMembers }) => {
       const first = isFounding ? [{ id: idOf(init.platform), address: init.platform.address }] : firstMembers;
       this.#begin(this.#holds ? first : undefined);
@@ -206,7 +206,7 @@ class Assembly {
       this.#replicaTarget = replicas;
     });
     this.#status.on.vacated(() => this.#goodbye());
-    this.#status.on.failed(({ reason }) => this.#context.provides.life.emit.ended({ kind: 'failed', reason }));
+    this.#status.on.failed(({ reason }) => this.#context.provides.lifecycle.emit.ended({ kind: 'failed', reason }));
     // The cells did not exist yet when the overlay sent its first indications.
     this.#membership.emit.repeat();
     this.#readyIfServing();
@@ -253,7 +253,7 @@ class Assembly {
     if (this.#isReady || this.#status === undefined || this.#cells.hints.length === 0) return;
     if (!this.#holds && this.#versions.level < levelWithoutData) return;
     this.#isReady = true;
-    this.#context.provides.life.emit.ready();
+    this.#context.provides.lifecycle.emit.ready();
   }
 
   get #holds(): boolean {
@@ -269,7 +269,7 @@ class Assembly {
       if (this.#isReady || this.#view === undefined) return;
       const reason = reasonToUpgrade(this.#view, this.#cells.hints, this.#versions);
       if (reason === undefined) this.#checkUpgrade();
-      else this.#context.provides.life.emit.trouble({ reason, isFinal: true });
+      else this.#context.provides.lifecycle.emit.trouble({ reason, isFinal: true });
     });
     this.#init.platform.world.timer.after(upgradeCheckMs, check);
   }
@@ -294,7 +294,7 @@ class Assembly {
     this.#membership.emit.leave();
     // The goodbye is sent at the end of this turn. Shortly after, no other peer waits for a reply from this one.
     const ended = this.#context.ref(() =>
-      this.#context.provides.life.emit.ended({ kind: 'left', reason: 'this peer has left its system' }),
+      this.#context.provides.lifecycle.emit.ended({ kind: 'left', reason: 'this peer has left its system' }),
     );
     this.#init.platform.world.timer.after(waitForLeavingMs, ended);
   }

@@ -405,7 +405,7 @@ export class SimulatedSystem implements Subject, FaultTarget {
         const records = (ref: Ref<Ask>): void => void (resident.askRecords = ref);
         const operator = context.create(EmbeddedClient, { hand: records }, { name: 'operator' });
         context.connect(peer.provides.records, operator.requires.access);
-        const lifecycle = context.attach(peer.provides.life);
+        const lifecycle = context.attach(peer.provides.lifecycle);
         lifecycle.on.ended(({ kind }) => this.#ended(resident, kind));
         lifecycle.on.trouble(({ reason, isFinal }) => {
           if (!isFinal) return;

@@ -82,7 +82,7 @@ async function choose(peer: string): Promise<void> {
 }
 
 function clickAction(name: string): Promise<void> {
-  return page.locator('#deeds').getByRole('button', { name }).click();
+  return page.locator('#actions').getByRole('button', { name }).click();
 }
 
 test('two rings are two circles, and become one when they are introduced', async () => {

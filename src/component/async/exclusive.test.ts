@@ -5,8 +5,8 @@ import { parkedEventsMax } from '../limits.ts';
 import { exclusive, interleaved, type Undertaking } from './index.ts';
 
 const Work = port('work', {
-  requests: { fetch: event<string>(), look: event<string>() },
-  indications: { fetched: event<string>(), looked: event<string>() },
+  requests: { fetch: event<string>(), peek: event<string>() },
+  indications: { fetched: event<string>(), peeked: event<string>() },
 });
 
 interface Pending {
@@ -38,8 +38,8 @@ function make(makeHandler: MakeHandler = alone, supervise: Supervision = { on: '
     setup: (context) => {
       const { work } = context.provides;
       work.on.fetch(makeHandler(context, fetch));
-      work.on.look((word) => {
-        work.emit.looked(word);
+      work.on.peek((word) => {
+        work.emit.peeked(word);
         context.atTurnEnd(() => heard.push('turn end'));
       });
     },
@@ -48,7 +48,7 @@ function make(makeHandler: MakeHandler = alone, supervise: Supervision = { on: '
     const worker = context.create(Worker, undefined, { supervise });
     const attached = context.attach(worker.provides.work);
     attached.on.fetched((text) => heard.push(text));
-    attached.on.looked((text) => heard.push(`looked ${text}`));
+    attached.on.peeked((text) => heard.push(`peeked ${text}`));
     return { handle: worker, emit: attached.emit };
   });
   /** Settles promises and lets the system handle the results. */
@@ -67,18 +67,18 @@ describe('an exclusive handler', () => {
   test('delays all other events until its promise settles, and then handles them in order', async () => {
     const { rig, heard, pending, emit, settle } = make();
     emit.fetch('a');
-    emit.look('1');
+    emit.peek('1');
     emit.fetch('b');
     rig.system.run();
-    emit.look('2');
+    emit.peek('2');
     await settle();
     expect([heard, pending.length]).toEqual([[], 1]);
     pending[0]!.resolve('done');
     await settle();
-    expect([heard, pending.length]).toEqual([['a: done', 'looked 1'], 2]);
+    expect([heard, pending.length]).toEqual([['a: done', 'peeked 1'], 2]);
     pending[1]!.resolve('done');
     await settle();
-    expect(heard.filter((text) => text !== 'turn end')).toEqual(['a: done', 'looked 1', 'b: done', 'looked 2']);
+    expect(heard.filter((text) => text !== 'turn end')).toEqual(['a: done', 'peeked 1', 'b: done', 'peeked 2']);
     expect(heard).toHaveLength(6);
   });
 
@@ -86,7 +86,7 @@ describe('an exclusive handler', () => {
     const { rig, heard, pending, emit, settle } = make();
     emit.fetch('a');
     emit.fetch('throw');
-    emit.look('1');
+    emit.peek('1');
     rig.system.run();
     pending[0]!.reject(new Error('refused'));
     await settle();
@@ -94,7 +94,7 @@ describe('an exclusive handler', () => {
       'root/worker a refused',
       'root/worker throw no promise at all',
     ]);
-    expect(heard[0]).toBe('looked 1');
+    expect(heard[0]).toBe('peeked 1');
   });
 
   test('causes a fault if it takes too long, and its result is dropped', async () => {
@@ -102,13 +102,13 @@ describe('an exclusive handler', () => {
       exclusive(context, fetch, (result) => context.provides.work.emit.fetched(result), { withinMs: 50 });
     const { rig, heard, pending, emit, settle } = make(slow);
     emit.fetch('a');
-    emit.look('1');
+    emit.peek('1');
     rig.system.run();
     rig.advance(50);
     expect(String(rig.faults[0]?.error)).toContain('root/worker has been blocked by fetch for more than 50 ms');
     pending[0]!.resolve('late');
     await settle();
-    expect(heard).toEqual(['looked 1', 'turn end']);
+    expect(heard).toEqual(['peeked 1', 'turn end']);
   });
 
   test('is informed if its component restarts meanwhile, and its result is dropped', async () => {
@@ -118,20 +118,20 @@ describe('an exclusive handler', () => {
     rig.system.run();
     pending[0]!.undertaking!.onDismissed(() => dismissed.push('old'));
     // Too many waiting events are a fault. The restart continues with them.
-    for (let i = 0; i <= parkedEventsMax; i++) emit.look('x');
+    for (let i = 0; i <= parkedEventsMax; i++) emit.peek('x');
     rig.system.run();
     expect(String(rig.faults[0]?.error)).toContain(`${parkedEventsMax} events already wait for it`);
     expect([dismissed, pending[0]!.undertaking!.isOver]).toEqual([['old'], true]);
     pending[0]!.resolve('stale');
     await settle();
-    expect(heard.filter((text) => text === 'looked x')).toHaveLength(parkedEventsMax);
+    expect(heard.filter((text) => text === 'peeked x')).toHaveLength(parkedEventsMax);
     expect(heard).not.toContain('old: stale');
   });
 
   test('finishes when a stopped component is active again, and never if it was killed', async () => {
     const { rig, heard, pending, emit, settle, handle } = make();
     emit.fetch('a');
-    emit.look('1');
+    emit.peek('1');
     rig.system.run();
     handle.stop();
     pending[0]!.resolve('done');
@@ -139,7 +139,7 @@ describe('an exclusive handler', () => {
     expect(heard).toEqual([]);
     handle.start();
     await settle();
-    expect(heard).toEqual(['a: done', 'looked 1', 'turn end']);
+    expect(heard).toEqual(['a: done', 'peeked 1', 'turn end']);
     emit.fetch('b');
     rig.system.run();
     handle.kill();
@@ -159,12 +159,12 @@ describe('an interleaved handler', () => {
   test('lets other events be handled, and gets results as they arrive', async () => {
     const { rig, heard, pending, emit, settle } = make(both);
     emit.fetch('a');
-    emit.look('1');
+    emit.peek('1');
     await settle();
-    expect(heard).toEqual(['looked 1', 'turn end']);
+    expect(heard).toEqual(['peeked 1', 'turn end']);
     emit.fetch('b');
     await settle();
-    emit.look('2');
+    emit.peek('2');
     emit.fetch('c');
     await settle();
     expect([heard.length, pending.length]).toEqual([2, 2]);
@@ -172,7 +172,7 @@ describe('an interleaved handler', () => {
     await settle();
     pending[0]!.reject(new Error('refused'));
     await settle();
-    expect(heard.slice(2)).toEqual(['looked 2', 'turn end', 'b: second']);
+    expect(heard.slice(2)).toEqual(['peeked 2', 'turn end', 'b: second']);
     expect(rig.faults.map(({ error }) => String(error))).toEqual(['Error: refused']);
     expect(pending).toHaveLength(3);
   });
@@ -181,11 +181,11 @@ describe('an interleaved handler', () => {
 test('events that waited for a component are handled before those that arrived after its start', () => {
   const { rig, heard, emit, handle } = make();
   handle.stop();
-  emit.look('1');
+  emit.peek('1');
   rig.system.run();
-  emit.look('2');
+  emit.peek('2');
   handle.start();
-  emit.look('3');
+  emit.peek('3');
   rig.system.run();
-  expect(heard.filter((text) => text !== 'turn end')).toEqual(['looked 1', 'looked 2', 'looked 3']);
+  expect(heard.filter((text) => text !== 'turn end')).toEqual(['peeked 1', 'peeked 2', 'peeked 3']);
 });

@@ -82,7 +82,7 @@ const Post = component('post', {
 });
 
 /** Forwards requests from other hosts to the rollout target of its own host, and returns the answers. */
-const Counter = component('desk', {
+const Counter = component('counter', {
   requires: { sites: RolloutTargets, letters: letters.port },
   setup: ({ requires: { sites, letters } }) => {
     letters.on.received(({ message }) => {

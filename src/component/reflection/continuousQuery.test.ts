@@ -36,35 +36,35 @@ function place(name: string, version: number) {
     },
   });
 }
-const [Hall, Room, NewRoom] = [place('hall', 1), place('room', 1), place('room', 2)];
+const [Pool, Worker, NewWorker] = [place('pool', 1), place('worker', 1), place('worker', 2)];
 
 const paths = [
-  '//room',
+  '//worker',
   '//*',
   '/.//.',
-  '/root/hall/room',
-  "//room[version='2' and not(@isBusy)]",
-  '//room[@isBusy]',
-  "//hall[@isBusy=true]//room[state='active']",
-  '//hall[@share>4]/*[@share<=4]',
-  '//room/@share',
+  '/root/pool/worker',
+  "//worker[version='2' and not(@isBusy)]",
+  '//worker[@isBusy]',
+  "//pool[@isBusy=true]//worker[state='active']",
+  '//pool[@share>4]/*[@share<=4]',
+  '//worker/@share',
   '//attribute::*[value=true]',
-  '//room/provides::*[isConnected]',
+  '//worker/provides::*[isConnected]',
   '//*[@isBusy]/inner::work',
   "//port::*[direction='attached']",
-  '//hall//room | //room[@isBusy]',
-  '//room & //*[@isBusy]',
-  '//* \\ //room',
+  '//pool//worker | //worker[@isBusy]',
+  '//worker & //*[@isBusy]',
+  '//* \\ //worker',
   // These must be walked for.
-  '//room/..',
-  '//hall[count(./room)>1]',
+  '//worker/..',
+  '//pool[count(./worker)>1]',
   "//channel::*[state='open']",
-  '//room[sibling::hall]',
+  '//worker[sibling::pool]',
 ];
 
 type Act = readonly [kind: number, which: number, other: number];
 
-/** A tree of `Hall` and `Room` components that changes at random, with all its current and former components. */
+/** A tree of `Pool` and `Worker` components that changes at random, with all its current and former components. */
 class Building {
   readonly rig = new ComponentRig();
   readonly standing: Standing[] = [];
@@ -73,7 +73,7 @@ class Building {
   #made = 0;
 
   constructor() {
-    const root = component('root', { setup: ({ create }) => void this.#add(create, Hall, 0) });
+    const root = component('root', { setup: ({ create }) => void this.#add(create, Pool, 0) });
     this.rig.system.create(root).start();
   }
 
@@ -91,7 +91,7 @@ class Building {
   #do(kind: number, one: Standing, two: Standing, other: number): void {
     const context = this.#contexts.get(one);
     if (kind <= 2 && context !== undefined && one.state !== 'destroyed')
-      this.#add(context.create, kind === 0 ? Hall : Room, other);
+      this.#add(context.create, kind === 0 ? Pool : Worker, other);
     else if (kind === 3) one.attributes.isBusy.set(other % 2 === 0);
     else if (kind === 4) one.attributes.share.set(other % 10);
     else if (kind === 5) one.stop();
@@ -111,13 +111,13 @@ class Building {
   #replace(one: Standing, other: number): void {
     const made = (context: Within): void => {
       this.#contexts.set(one, context);
-      for (const rule of [1, 2]) this.#add(context.create, Room, rule);
+      for (const rule of [1, 2]) this.#add(context.create, Worker, rule);
     };
     const check = (): string | undefined => (other % 2 === 0 ? 'it is not wanted' : undefined);
-    this.rig.system.reconfigure((tx) => tx.replace(one, NewRoom, { init: made }), { check, ...drained(one, other) });
+    this.rig.system.reconfigure((tx) => tx.replace(one, NewWorker, { init: made }), { check, ...drained(one, other) });
   }
 
-  #add(create: Within['create'], definition: typeof Hall, rule: number): void {
+  #add(create: Within['create'], definition: typeof Pool, rule: number): void {
     let within: Within | undefined;
     const made = (context: Within): void => {
       within = context;
@@ -161,7 +161,7 @@ describe('a continuous query', () => {
       fc.property(fc.array(fc.array(kept, { minLength: 1, maxLength: 5 }), { maxLength: 25 }), (turns) => {
         const building = new Building();
         const { system } = building.rig;
-        const queries = [...paths.map((path) => system.query(path)), system.query(Room), system.query(NewRoom)];
+        const queries = [...paths.map((path) => system.query(path)), system.query(Worker), system.query(NewWorker)];
         const watched = queries.map((query) => {
           const believer = new Believer();
           (query as { watch(hearer: Believer): void }).watch(believer);
@@ -191,7 +191,7 @@ describe('a continuous query', () => {
     for (let i = 0; i < 50; i++) building.act([1, 0, 0]);
     system.run();
     const told: string[][] = [];
-    const busy = system.query("//room[@isBusy and state='active']");
+    const busy = system.query("//worker[@isBusy and state='active']");
     busy.watch({ tell: ({ added }: Found<GraphNode>) => told.push(added.map(({ path }) => path)) });
     system.run();
     // The query skips components that were not reported as changed. Only this reveals which ones it evaluated.
@@ -199,6 +199,6 @@ describe('a continuous query', () => {
     first!.attributes.isBusy.set(true);
     second!.stop();
     system.run();
-    expect(told).toEqual([['root/hall 1/room 2']]);
+    expect(told).toEqual([['root/pool 1/worker 2']]);
   });
 });

@@ -20,18 +20,18 @@ const Names = port('names', {
   requests: { seek: event(record({ number: varint, correlation })) },
   indications: { found: event(record({ name: text, correlation })) },
 });
-const Orders = port('wishes', { requests: { wish: event(varint) }, indications: { heard: event(text) } });
+const Orders = port('orders', { requests: { order: event(varint) }, indications: { heard: event(text) } });
 
 test('an answer reaches its asker, even if askers on two peers have the same number', () => {
   const correlations: Correlation[] = [];
   const heard: string[] = [];
   const Asker = component('asker', {
-    provides: { wishes: Orders },
+    provides: { orders: Orders },
     requires: { names: Names },
-    setup: ({ provides: { wishes }, requires: { names } }) => {
+    setup: ({ provides: { orders }, requires: { names } }) => {
       const find = ask(names, 'seek', 'found', { timeoutMs: 5000 });
-      wishes.on.wish((number) =>
-        find({ number }, (found) => wishes.emit.heard(found.ok ? found.value.name : found.error.kind)),
+      orders.on.order((number) =>
+        find({ number }, (found) => orders.emit.heard(found.ok ? found.value.name : found.error.kind)),
       );
     },
   });
@@ -58,9 +58,9 @@ test('an answer reaches its asker, even if askers on two peers have the same num
           for (let i = 0; i < 8; i++) {
             const asker = context.create(definition, undefined, { name: `${name} ${i}` });
             context.connect(clerk, asker.requires.names);
-            const { on, emit } = context.attach(asker.provides.wishes);
+            const { on, emit } = context.attach(asker.provides.orders);
             on.heard((text) => heard.push(`${name} ${i}: ${text}`));
-            context.onStart(() => emit.wish(i + (name === 'here' ? 0 : 100)));
+            context.onStart(() => emit.order(i + (name === 'here' ? 0 : 100)));
           }
         }
       },

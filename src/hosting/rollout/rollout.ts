@@ -11,7 +11,7 @@ import {
 } from '../app.ts';
 import { hasRoomFor } from '../capacity.ts';
 import type { Host, InstanceReport } from '../instance.ts';
-import { roomMs, slowPasses } from '../limits.ts';
+import { capacityWaitMs, slowPasses } from '../limits.ts';
 import { type AppSnapshot, isOnceIn } from '../placement.ts';
 import { quantile } from '../scaling/latency.ts';
 import { added, type Figures, noFigures, type TrafficHistory } from '../scaling/trafficHistory.ts';
@@ -93,15 +93,15 @@ function instancesOf({ hosts, app, placed }: AppSnapshot, { number }: Release): 
 function startFault(snapshot: AppSnapshot, release: Release): string | undefined {
   const run = snapshot.placed.runs.find(({ id }) => id === preparationOf(release.number));
   if (run?.state === 'failed' || run?.state === 'lost') return `its preparation ended: ${run.problem}`;
-  const room = roomFault(snapshot, release);
+  const room = capacityFault(snapshot, release);
   if (room !== undefined) return room;
   const failing = instancesOf(snapshot, release).find(({ state, restarts }) => state === 'failing' || restarts > 0);
   return failing && `${failing.id} on peer ${failing.peer} does not start: ${failing.problem}`;
 }
 
 /** Which service finds no peer that could take one more instance. */
-function roomFault({ app, placed, hosts, nowMs }: AppSnapshot, { services, number }: Release): string | undefined {
-  if (hosts.length === 0 || nowMs - app.rollout!.sinceMs < roomMs) return undefined;
+function capacityFault({ app, placed, hosts, nowMs }: AppSnapshot, { services, number }: Release): string | undefined {
+  if (hosts.length === 0 || nowMs - app.rollout!.sinceMs < capacityWaitMs) return undefined;
   const isPlaced = ({ name }: Service): boolean =>
     placed.instances.some(({ service, release }) => service === name && release === number);
   const without = services.find(

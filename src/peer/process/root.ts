@@ -74,7 +74,7 @@ export function machineRoot(system: System, init: RootInit): Root {
       context.connect(peer.provides.access, users.requires.access);
       context.connect(peer.provides.records, records.requires.access);
       const [loops, apps] = [context.attach(peer.provides.loops).emit, context.attach(peer.provides.apps).emit];
-      const { on, emit: lifecycle } = context.attach(peer.provides.life);
+      const { on, emit: lifecycle } = context.attach(peer.provides.lifecycle);
       on.joined(({ isFounding }) => init.joined(isFounding));
       on.ready(init.ready);
       on.trouble(({ reason, isFinal }) => init.startupStatus(reason, isFinal));

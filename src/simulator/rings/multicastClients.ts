@@ -4,7 +4,7 @@ import type { SimulatedHost } from '../../world/simulated/index.ts';
 import { ringTalkEveryMs, ringTalkMs } from '../limits.ts';
 import type { RingPeers, RunningPeer } from './ringPeers.ts';
 
-const topic = 'town';
+const topic = 'news';
 /** Time limit for a message to all peers that needs no answer. */
 const spreadMs = 500;
 

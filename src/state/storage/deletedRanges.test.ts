@@ -13,7 +13,7 @@ test('a table returns exactly the existing keys after any deletions, in both dir
   const step = fc.oneof(
     { weight: 3, arbitrary: fc.record({ does: fc.constant('fill' as const), from: place, to: place }) },
     { weight: 3, arbitrary: fc.record({ does: fc.constant('empty' as const), from: place, to: place }) },
-    { weight: 8, arbitrary: fc.record({ does: fc.constant('look' as const), from: place, to: place }) },
+    { weight: 8, arbitrary: fc.record({ does: fc.constant('read' as const), from: place, to: place }) },
     { weight: 2, arbitrary: fc.record({ does: fc.constant('set' as const), from: place, to: place }) },
     { weight: 1, arbitrary: fc.record({ does: fc.constant('commit' as const), from: place, to: place }) },
   );

@@ -33,7 +33,7 @@ export class PeerCard {
     ];
     const introduction = make('span', '', this.#others.at(-1)!, this.#to);
     introduction.className = 'pair';
-    element('deeds').replaceChildren(this.#crash, ...this.#others.slice(0, -1), introduction);
+    element('actions').replaceChildren(this.#crash, ...this.#others.slice(0, -1), introduction);
   }
 
   show(scene: RingScene, selected: string | undefined): void {

@@ -65,10 +65,10 @@ export const busyReportMs = 50;
 export const lockCheckMs = 250;
 /**
  * After the peer has closed a connection, a client that keeps its own side open is disconnected after
- * `lastWordsIdleMs` without activity, and in any case after `lastWordsMsMax`.
+ * `lingerIdleMs` without activity, and in any case after `lingerMsMax`.
  */
-export const lastWordsIdleMs = 5_000;
-export const lastWordsMsMax = 60_000;
+export const lingerIdleMs = 5_000;
+export const lingerMsMax = 60_000;
 /** How often the free space of the disk is read, at most. */
 export const diskPollMs = 5_000;
 /** Minimum time between two syncs that are timed, and the number of such samples that are kept. */

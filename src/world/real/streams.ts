@@ -12,7 +12,7 @@ import {
   type StreamReport,
 } from '../index.ts';
 import { listenOn } from './address.ts';
-import { clientInboundBytesMax, lastWordsIdleMs, lastWordsMsMax, refusedClientsMax } from './limits.ts';
+import { clientInboundBytesMax, lingerIdleMs, lingerMsMax, refusedClientsMax } from './limits.ts';
 import { ReadBackpressure } from './readBackpressure.ts';
 
 const plainRefusal = '-ERR this port needs TLS: connect with rediss://\r\n';
@@ -94,8 +94,8 @@ export class TcpStreams implements ClientStreams {
     socket.end();
     socket.removeAllListeners('data').resume();
     // A client that neither reads nor closes would keep its side open forever.
-    const last = setTimeout(() => socket.destroy(), lastWordsMsMax);
-    socket.setTimeout(lastWordsIdleMs, () => socket.destroy());
+    const last = setTimeout(() => socket.destroy(), lingerMsMax);
+    socket.setTimeout(lingerIdleMs, () => socket.destroy());
     socket.once('close', () => clearTimeout(last));
   }
 
