@@ -1,6 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { attempt } from '../../base/index.ts';
 
 /** The fields of a `package.json` that the build reads. */
 interface Manifest {
@@ -15,7 +14,11 @@ export function textAt(path: string): string {
 
 /** Returns an empty manifest for an invalid file: the package manager names the problem, if it reads the file. */
 export function manifestAt(path: string): Manifest {
-  return attempt(() => JSON.parse(textAt(path).replace(/^\ufeff/, ''))) ?? {};
+  try {
+    return JSON.parse(textAt(path).replace(/^\ufeff/, '')) ?? {};
+  } catch {
+    return {};
+  }
 }
 
 /** Returns the paths with a name in the project itself, outside of its packages and hidden folders. */
