@@ -94,3 +94,9 @@ test('no unit test sets a time limit of its own, which a slow machine would exce
   const limited = files.filter((file) => file.endsWith('.test.ts') && limit.test(readFileSync(file, 'utf8')));
   expect(limited).toEqual([]);
 });
+
+test('the build program imports nothing from outside its folder, which is copied into releases', () => {
+  const files = sourceFiles('src/runner/build').filter((file) => !file.endsWith('.test.ts'));
+  const outside = /^import (?!type )[^;]* from '(?!node:|\.\/)/m;
+  expect(files.filter((file) => outside.test(readFileSync(file, 'utf8')))).toEqual([]);
+});
