@@ -1,7 +1,6 @@
-import type { Ref } from '../component/index.ts';
 import type { Address, World } from '../world/index.ts';
 import { type Gossip, nothingNew } from './dissemination/gossip.ts';
-import { FailureDetector } from './failureDetection/failureDetector.ts';
+import { FailureDetector, type FailureDetectorEffects } from './failureDetection/failureDetector.ts';
 import { ObserverRings } from './failureDetection/observerRings.ts';
 import { isGone, type Reports } from './failureDetection/reports.ts';
 import { tellAllMax } from './limits.ts';
@@ -14,11 +13,7 @@ import { isSameElectorate } from './viewChange/fastPaxos.ts';
 export type Ping = Extract<OverlayMessage, { readonly kind: 'ping' }>;
 type Answer = Extract<OverlayMessage, { readonly kind: 'ack' | 'pingFor' | 'vouch' }>;
 
-export interface MembershipMonitorEffects {
-  send(to: Address, message: OverlayMessage): void;
-  ref<E>(handler: (event: E) => void): Ref<E>;
-  /** Sends the pending gossip to a peer. */
-  sendNews(to: Address): void;
+export interface MembershipMonitorEffects extends Omit<FailureDetectorEffects, 'reported'> {
   /** The status of a peer in the view changed. */
   shown(info: PeerInfo): void;
   /** The generation of this peer was removed. */

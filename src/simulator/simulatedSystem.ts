@@ -78,14 +78,14 @@ interface Resident {
   readonly host: SimulatedHost;
   /** False for a peer without data, which only sends requests. It runs the new program. */
   readonly holds: boolean;
-  ask: Ref<Ask> | undefined;
+  ask?: Ref<Ask> | undefined;
   /** Reaches the system's own records. */
-  askRecords: Ref<Ask> | undefined;
-  report: Ref<(state: PeerState) => void> | undefined;
-  explain: Ref<{ readonly question: Question; readonly done: (lines: readonly string[]) => void }> | undefined;
-  leave: Ref<void> | undefined;
-  standDown: Ref<(hasLed: boolean) => void> | undefined;
-  state: PeerState | undefined;
+  askRecords?: Ref<Ask> | undefined;
+  report?: Ref<(state: PeerState) => void> | undefined;
+  explain?: Ref<{ readonly question: Question; readonly done: (lines: readonly string[]) => void }> | undefined;
+  leave?: Ref<void> | undefined;
+  standDown?: Ref<(hasLed: boolean) => void> | undefined;
+  state?: PeerState | undefined;
   hasLeft: boolean;
   isLeaving: boolean;
   /** The feature level of its program. */
@@ -364,13 +364,6 @@ export class SimulatedSystem implements Subject, FaultTarget {
     const resident: Resident = {
       host,
       holds,
-      ask: undefined,
-      askRecords: undefined,
-      report: undefined,
-      explain: undefined,
-      leave: undefined,
-      standDown: undefined,
-      state: undefined,
       hasLeft: false,
       isLeaving: false,
       level: 0,
