@@ -82,7 +82,7 @@ const Post = component('post', {
 });
 
 /** Forwards requests from other hosts to the rollout target of its own host, and returns the answers. */
-const Counter = component('counter', {
+const Endpoint = component('endpoint', {
   requires: { sites: RolloutTargets, letters: letters.port },
   setup: ({ requires: { sites, letters } }) => {
     letters.on.received(({ message }) => {
@@ -125,7 +125,7 @@ class Fleet {
           ...{ name, system, catalogue: [CounterV1, CounterV2] },
           check: (graph) => this.#check(name, graph),
         });
-        const receiver = context.create(Counter);
+        const receiver = context.create(Endpoint);
         context.connect(site.provides.sites, receiver.requires.sites);
         context.connect(transport.provides.letters, receiver.requires.letters);
         for (const counter of ['left', 'right']) {
