@@ -13,4 +13,3 @@ export async function leave(flags: NamedFlags): Promise<void> {
   if (!response.ok) throw new Exit(1, await refusalIn(response));
   console.log(`Peer ${name} has left. You can delete its folder.`);
 }
-
