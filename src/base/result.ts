@@ -1,12 +1,10 @@
 /** Expected failures are values: a result is either a success with a value or a failure with a typed reason. */
 export type Result<T, E> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: E };
 
-/** A successful result. */
 export function success<T>(value: T): Result<T, never> {
   return { ok: true, value };
 }
 
-/** A failed result with its reason. */
 export function failure<E>(error: E): Result<never, E> {
   return { ok: false, error };
 }

@@ -282,7 +282,6 @@ export class Applier implements MergeApplierHost, CatchUpHost, ScrubberHost {
     return this.#acceptor.checkpoint(this.#isAmnesiac ? 'damaged' : 'installing', this.#wholeUpTo);
   }
 
-  /** The slot that holds the state. */
   get slot(): SlotLayout {
     return this.#context.rowSlots.active;
   }

@@ -1,7 +1,6 @@
 import type { AppliedGroup } from '../state/index.ts';
 import type { Ballot } from './consensus/ballot.ts';
 
-/** Callbacks of the applier to its replica. */
 export interface ApplierHost {
   applied(index: number, groups: readonly AppliedGroup[]): void;
   /** A stop-sign is chosen and applied: the epoch ends, and the next one begins right after this call. */

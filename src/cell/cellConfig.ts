@@ -74,7 +74,6 @@ export function isWithin(part: CellConfig, whole: CellConfig): boolean {
   return part.from >= whole.from && (whole.to === undefined || (part.to !== undefined && part.to <= whole.to));
 }
 
-/** The number of members that form a majority. */
 export function majorityOf(config: Pick<CellConfig, 'members'>): number {
   return (config.members.length >>> 1) + 1;
 }

@@ -145,7 +145,6 @@ const cellMessage = union({
   merge: variant(24, { ...header, part: mergePart }),
 });
 export type CellMessage = Infer<typeof cellMessage>;
-/** Messages about one cell. */
 export type ReplicaMessage = Exclude<CellMessage, { kind: 'ping' | 'pong' }>;
 export type MessageOf<K extends CellMessage['kind']> = Extract<CellMessage, { kind: K }>;
 

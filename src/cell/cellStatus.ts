@@ -17,7 +17,6 @@ export interface RescueRequest {
   readonly reply: Ref<Result<DataLoss, string>>;
 }
 
-/** The settings of the cells that the policy of the system decides. */
 export type GovernedSettings = Pick<CellPolicy, 'memberDeadMs' | 'scrubEveryMs'>;
 
 /** Reports on the cells of this peer, and requests to them. */

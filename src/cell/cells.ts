@@ -267,7 +267,6 @@ class CellHost {
     });
   }
 
-  /** Starts the replica of a cell that was split off. */
   #startSplitOff({ checkpoint, slot, leads, timeMs, version, past }: SplitOffCell): void {
     const replica = this.#host(checkpoint, slot);
     const { state } = replica.applier;

@@ -26,7 +26,6 @@ export interface EpochParts {
   giveWay(ballot: Ballot): void;
 }
 
-/** Passes a message of this epoch to the part that handles it. */
 export function dispatchEpochMessage(parts: EpochParts, from: Address, message: EpochMessage): void {
   const { voter, requestHandler, applier, leadership } = parts;
   switch (message.kind) {

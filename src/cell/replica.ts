@@ -41,7 +41,6 @@ export class Replica
   readonly #context: ReplicaContext;
   readonly #acceptor: Acceptor;
   readonly #voter: Voter;
-  /** Handles the requests of callers. */
   readonly requestHandler: RequestHandler;
   readonly #reconfigurer: Reconfigurer;
   readonly #catchUpPoller: CatchUpPoller;
@@ -197,7 +196,6 @@ export class Replica
     dispatchEpochMessage(this.#epochParts, from, message);
   }
 
-  /** Ends a round of heartbeats. */
   endRound(): void {
     // A ballot that this member cannot promise to itself must not be shown: others would wait for it.
     const mayLead =
@@ -224,7 +222,6 @@ export class Replica
     this.flush();
   }
 
-  /** Periodic work of a leader. */
   #runLeaderTasks(): void {
     const isHeld = this.applier.state.stage !== undefined;
     const isHeard = (peer: PeerId): boolean => this.heartbeat.lastOf(peer) !== undefined;

@@ -27,7 +27,6 @@ export interface CellPolicy {
   readonly scrubEveryMs?: number | undefined;
 }
 
-/** Creates the state of a cell from its rows. */
 export type MakeState = (cell: string, range: Range, rows: RowReader) => CellState;
 
 /** A cell that a split created on this peer: its initial checkpoint and its rows. */
@@ -55,7 +54,6 @@ export interface LocalReplica {
   readonly isSealed: boolean;
   readonly applier: {
     readonly state: CellState;
-    /** The slot that holds the state. */
     readonly slot: SlotLayout;
     readonly rows: {
       /** The changes that remove the replica as part of another cell's commit. */
@@ -82,7 +80,6 @@ export interface ReplicaContext {
   readonly world: World;
   readonly policy: CellPolicy;
   readonly stateRanges: StateRanges;
-  /** The slots that hold the rows of the state. */
   readonly rowSlots: RowSlots;
   readonly snapshotLimiter: SnapshotLimiter;
   readonly spareCopies: SpareCopies;
@@ -103,7 +100,6 @@ export interface ReplicaContext {
   /** Answers at the address from which the message came. */
   reply(to: Address, message: CellMessage): void;
   answer(to: Address, message: RequestMessage): void;
-  /** Writes a record to the journal. */
   append(record: JournalRecord): JournalPosition;
   /** The position of the cell's last record in the journal. */
   readonly journaledUpTo: JournalPosition;

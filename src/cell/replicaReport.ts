@@ -14,7 +14,6 @@ import type { ReplicaContext } from './replicaContext.ts';
 import type { RequestHandler } from './requests/requestHandler.ts';
 import type { Merger } from './splitMerge/merger.ts';
 
-/** The parts from which a report is built. */
 interface ReplicaParts {
   readonly context: ReplicaContext;
   readonly acceptor: Acceptor;

@@ -95,7 +95,6 @@ function addUserCommands(program: Command, [anyHttp, dataOfPeers]: readonly [htt
     .action(async (options) => (await import('./access/user.ts')).listUsers(options));
 }
 
-/** Commands for machines without a peer. */
 function addRemoteCommands(program: Command, [anyHttp, dataOfPeers]: readonly [http: Option, data: Option]): void {
   program
     .command('login')

@@ -4,7 +4,6 @@ import { wholeNumber } from './wholeNumber.ts';
 /** The options that select a peer. */
 type OfPeers = readonly [http: Option, data: Option];
 
-/** Adds the commands for applications. */
 export function addAppCommands(program: Command, ofPeers: OfPeers): void {
   const add = (parent: Command, line: string, about: string): Command => {
     const command = parent.command(line).description(about);

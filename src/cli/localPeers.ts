@@ -5,7 +5,6 @@ import { type FolderNote, readNote, seatFolder, seatsIn } from '../peer/folder/i
 /** Where `selfman cluster` keeps the folders of its peers, and where commands look for them. */
 export const dataDefault = '.selfman';
 
-/** A peer with its folder on this machine. */
 export interface LocalPeer extends FolderNote {
   readonly folder: string;
 }

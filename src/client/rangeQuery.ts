@@ -25,7 +25,6 @@ export interface RangeQuery<K> {
   readonly isDown?: boolean;
 }
 
-/** The range of store keys for a query. */
 export function boundsOf<K>(keys: KeyCodec<K>, query: RangeQuery<K>): Range {
   const from = query.from === undefined ? '' : keys.encode(keyAt<K>(query.from));
   const to = query.to === undefined ? undefined : keys.encode(keyAt<K>(query.to));

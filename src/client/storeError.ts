@@ -20,7 +20,6 @@ export type StoreError =
   /** The operation itself is invalid. Retrying does not help. */
   | { readonly kind: 'invalid'; readonly message: string; readonly problem: Problem | 'malformed' };
 
-/** The error for a command that the store refused. */
 export function refused({ reason, blockedBy }: Reply & { readonly kind: 'refused' }): StoreError {
   if (blockedBy === 'reserved') return reserved(reason);
   return blockedBy === 'apart' ? invalid('malformed', reason) : unavailable(reason);

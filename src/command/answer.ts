@@ -48,7 +48,6 @@ export const problem = oneOf([
 ]);
 export type Problem = Infer<typeof problem>;
 
-/** A key with its value. */
 const rowAnswer = record({ key, value: bytes, version: f64, expiresAtMs: optional(f64) });
 export type RowAnswer = Infer<typeof rowAnswer>;
 
@@ -83,7 +82,6 @@ const simpleVariants = {
   type: variant(22, { type: optional(valueKind) }),
   /** A whole collection: its rows, with the internal names of the store. */
   contents: variant(23, { of: collectionKind, rows: list(element), version: f64, expiresAtMs: optional(f64) }),
-  /** The score of a member. */
   score: variant(40, { score: f64 }),
   /** The number of members before this one, and its score. */
   rank: variant(41, { rank: varint, score: f64 }),
@@ -92,7 +90,6 @@ const simpleVariants = {
   ...reservationAnswers,
 };
 
-/** The answer to a simple command. */
 const simpleAnswer = union(simpleVariants);
 export type SimpleAnswer = Infer<typeof simpleAnswer>;
 

@@ -47,7 +47,6 @@ export const expiry = union({
 });
 export type Expiry = Infer<typeof expiry>;
 
-/** The condition for a put. */
 export const condition = union({
   always: variant(0, {}),
   absent: variant(1, {}),
@@ -393,10 +392,8 @@ export const commandRows = {
   release: mutation(92, { key, holder: text }, { key: 'read', holder: 'data' }, { needsNoSpace: true }),
 };
 
-/** A command to the store. */
 export const command = union(commandRows);
 export type Command = Infer<typeof command>;
-/** The commands of these kinds. */
 export type CommandOf<K extends Command['kind']> = Extract<Command, { readonly kind: K }>;
 export type Get = CommandOf<'get'>;
 

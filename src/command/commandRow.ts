@@ -53,7 +53,6 @@ type Uses<C> = {
 
 type Flag<C> = boolean | ((command: C) => boolean);
 
-/** The optional columns of a row. */
 interface Traits<C> {
   /**
    * How a transaction splits the command over cells. `byKey`: each cell gets its share of the list of keys. A function

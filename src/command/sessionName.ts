@@ -1,4 +1,3 @@
-/** The first cell of a system. */
 const firstCell = '1';
 
 /**
@@ -9,7 +8,6 @@ export function sessionNameOf(cell: string, digits: string): string {
   return cell === firstCell ? digits : `${digits}.${cell}`;
 }
 
-/** The cell that a session belongs to. */
 export function cellOfSession(session: string): string {
   const dot = session.indexOf('.');
   return dot < 0 ? firstCell : session.slice(dot + 1);

@@ -24,7 +24,6 @@ export const sortedSetQueries = {
   rank: variant(22, { name: key, isDown: bool }),
 };
 
-/** Additional changes for sorted sets. */
 export const sortedSetEdits = {
   /**
    * Sets the scores of members, or with `increments` adds to them. `when: absent` changes only new members, `present`

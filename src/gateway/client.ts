@@ -41,7 +41,6 @@ export class Client {
   isLoggedIn = false;
   /** RESET logs a client out, and connection pools keep it open after that. */
   hasEverLoggedIn = false;
-  /** The hash of the password that it gave. */
   passwordHash = '';
   name = '';
   libraryName = '';

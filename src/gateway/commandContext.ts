@@ -8,7 +8,6 @@ import type { Figures } from './figures.ts';
 /** The identity of this peer, as INFO shows it. */
 export interface Identity {
   readonly name: string;
-  /** The version of the program. */
   readonly version: string;
   /** The address for clients: `host:port`. */
   readonly address: string;
@@ -34,12 +33,10 @@ export interface CommandContext {
   readonly blockedClients: BlockedClientList;
   /** Missing in a system without passwords. */
   readonly users?: UserDirectory | undefined;
-  /** The stores of applications. */
   readonly stores?: StoreUsers | undefined;
   /** Empty until the peer has joined a system. */
   systemId(): string;
   /** Number of peers that this peer believes alive. */
   peersAlive(): number;
-  /** Closes the connection of a client. */
   disconnect(client: Client): void;
 }

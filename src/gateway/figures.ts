@@ -21,7 +21,6 @@ export class Figures {
   errors = 0;
   /** Commands that were refused because of overload. */
   busy = 0;
-  /** Commands in flight. */
   inFlight = 0;
   /** Commands whose outcome is unknown. */
   unknown = 0;

@@ -9,7 +9,6 @@ export class Digests {
   readonly #digests = new Uint32Array(sections);
   #all = 0;
 
-  /** One digest over all sections. */
   get digest(): number {
     return this.#all;
   }

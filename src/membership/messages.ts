@@ -71,7 +71,6 @@ export const overlayMessage = union({
   news: variant(14, { news }),
   /** The digest of everything the sender knows. The receiver answers if its own digest differs. */
   digest: variant(15, { digest: u32, number: u32 }),
-  /** The digests of all sections. */
   sections: variant(16, { digests: list(u32) }),
   /** The sender's data in these sections. The receiver replies with its own. */
   difference: variant(17, { sections: list(u8), isReply: bool, news }),

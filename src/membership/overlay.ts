@@ -136,7 +136,6 @@ class OwnMembership {
     context.onStart(() => this.#start(stored === 'damaged'));
   }
 
-  /** The callbacks for the parts of the overlay. */
   #effects(): MembershipMonitorEffects & AntiEntropyEffects & JoiningEffects & FoundingEffects {
     const { ref, provides } = this.#context;
     return {

@@ -37,7 +37,6 @@ export function isAboutVersions({ topic }: Fact): boolean {
   return topic === levelTopic || topic.startsWith(versionTopicPrefix);
 }
 
-/** The known program versions of all peers. */
 export class PeerVersions {
   readonly #versions = new PeerFacts<PeerVersion>();
   #level = 0;

@@ -73,7 +73,6 @@ export class PersistedPeers {
     return this.#listIn(peersRow, acquaintances).find((peer) => peer.id === id)?.revision ?? 0;
   }
 
-  /** Whether that peer left the system for good. */
   hasLeft(id: PeerId): boolean {
     return this.#listIn(peersRow, acquaintances).find((peer) => peer.id === id)?.status === 'left';
   }

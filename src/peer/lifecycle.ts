@@ -3,7 +3,6 @@ import { event, port, type Ref } from '../component/index.ts';
 import type { PeersWithoutData, PeerVersions, View } from '../membership/index.ts';
 import type { Absences } from './absences.ts';
 
-/** State of a peer, for its status report. */
 export interface PeerState {
   /** Undefined until it has joined a system. */
   readonly view: View | undefined;

@@ -34,7 +34,6 @@ function bytesOfPiece(one: Piece): Bytes {
   return known;
 }
 
-/** A cell's answer to a request for changes. */
 export type ChangesAnswer = Answer & { readonly kind: 'changes' };
 
 /** A change in a range; `change` is undefined if the history does not reach back far enough. */

@@ -43,7 +43,6 @@ type Ports = Context<typeof ports.provides, typeof ports.requires>;
 
 interface RouterInit {
   readonly world: World;
-  /** The address of this peer. */
   readonly address: Address;
   /** Counters that the router updates. */
   readonly eventual: EventualFigures;

@@ -30,7 +30,6 @@ export type Reply =
 /** The reply without the call's tag. */
 export type ReplyBody = Reply extends infer R ? (R extends Reply ? Omit<R, 'tag'> : never) : never;
 
-/** The reply to the call with that tag. */
 export function replyTo(tag: number, reply: ReplyBody): Reply {
   // Most replies are of this kind, and a spread costs ten times as much.
   return reply.kind === 'done' ? { kind: 'done', tag, answer: reply.answer } : { ...reply, tag };

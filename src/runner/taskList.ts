@@ -152,7 +152,6 @@ export class TaskList {
     this.#machine.changed();
   }
 
-  /** The report on all instances. */
   get report(): Pick<RunnerReport, 'instances' | 'traffic' | 'freeBytes' | 'hasRoom' | 'installing' | 'installed'> {
     const all = [...this.#instances.values()];
     const traffic = new Map(this.#past);

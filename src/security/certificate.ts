@@ -32,7 +32,6 @@ const ids = {
   clientAuth: objectId('1.3.6.1.5.5.7.3.2'),
 } as const;
 
-/** A new private key, as PEM. */
 export function newKey(): string {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   return privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
@@ -95,7 +94,6 @@ export function hashOfKey(publicKey: Uint8Array): Buffer {
   return createHash('sha256').update(publicKey).digest();
 }
 
-/** The hash that identifies the key of a certificate. */
 export function keyHashIn({ publicKey }: X509Certificate): Buffer {
   return hashOfKey(publicKey.export({ type: 'spki', format: 'der' }));
 }

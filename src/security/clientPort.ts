@@ -5,7 +5,6 @@ import { handshakeMsMax, localSilenceMsMax } from './limits.ts';
 import type { PeerCredential } from './peerCredential.ts';
 import { SecureAcceptor, SortedConnections } from './secureSocket.ts';
 
-/** The handlers for the connections of a client port. */
 interface ClientPortHost {
   /** The connection is encrypted, or comes from this machine. */
   accepted(socket: Socket): void;
@@ -39,7 +38,6 @@ export class ClientPort {
     this.#connections.sort(tcp, sorted, isLocal ? localSilenceMsMax : handshakeMsMax);
   }
 
-  /** Closes all connections. */
   close(): void {
     this.#connections.close();
   }

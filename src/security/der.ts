@@ -1,6 +1,5 @@
 /** The parts of DER (ITU-T X.690) that a certificate needs. Each function returns a whole element. */
 
-/** Tags of elements. */
 const tags = {
   boolean: 0x01,
   integer: 0x02,

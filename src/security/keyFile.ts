@@ -14,7 +14,6 @@ import { failure, type Result, success } from '../base/index.ts';
 import { type Authorities, listOf } from './authorities.ts';
 import { newKey } from './certificate.ts';
 
-/** The file with the keys of a peer, in its folder. */
 export const keyFileName = 'keys.json';
 const newKeyFileName = 'keys.json.new';
 /** The private key of a machine that is redeeming an invitation. */

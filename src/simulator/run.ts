@@ -217,7 +217,6 @@ class Run {
     this.#quieten(true);
   }
 
-  /** Clients and nemesis follow the given steps. */
   follow(steps: readonly Step[]): void {
     const { universe, coverage } = this.#subject;
     const hasBank = steps.some(({ kind }) => kind === 'transfer');

@@ -46,11 +46,9 @@ export interface SubjectOptions {
   readonly memberDeadMs?: number | undefined;
   /** The costs of commands and messages for their peers, in milliseconds. Default: as measured on real peers. */
   readonly costs?: Partial<Costs> | undefined;
-  /** Settings of the loops of all peers. */
   readonly loops?: Partial<Settings> | undefined;
   /** Interval at which leaders compare the rows of their members. */
   readonly scrubEveryMs?: number | undefined;
-  /** Admission limits of the gateways. */
   readonly admission?: AdmissionPolicy;
   /** Peers that start before this time run the program of the first release. Later starts may get the new program. */
   readonly upgradesFromMs?: number | undefined;
@@ -278,7 +276,6 @@ export class SimulatedSystem implements Subject, FaultTarget {
     return new Set(views.filter((id) => id !== undefined));
   }
 
-  /** Number of cells that have a leader. */
   get cells(): number {
     return this.leaders().length;
   }
@@ -348,7 +345,6 @@ export class SimulatedSystem implements Subject, FaultTarget {
     });
   }
 
-  /** The latest report of any leader. */
   leaderReport(): CellReport | undefined {
     for (const { host, state } of this.#residents) {
       const report = host.isRunning ? state?.replicas.find(({ role }) => role === 'leader') : undefined;

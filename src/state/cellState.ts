@@ -56,7 +56,6 @@ export interface CellState {
   readonly stage: MergeStage | undefined;
   /** The feature level that the cell uses: 0 is that of the first released version. */
   readonly level: number;
-  /** Whether all keys are counted. */
   readonly isCounted: boolean;
   /** A sample of the commands to this cell, to measure its load. */
   readonly loadSampler: LoadSampler;

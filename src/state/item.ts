@@ -61,7 +61,6 @@ export class Item {
     return this.kind === 'plain';
   }
 
-  /** The head of a collection. */
   get collectionHeader(): CollectionHead {
     return headOf(this.value);
   }

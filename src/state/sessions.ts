@@ -24,7 +24,6 @@ import {
 } from './limits.ts';
 import type { CellRow } from './storage/cellRow.ts';
 
-/** The state of one session. */
 export interface Session {
   readonly id: string;
   /** Operations below this sequence are not remembered and never executed. */

@@ -68,7 +68,6 @@ interface StateOptions {
   readonly range: Range;
 }
 
-/** Loads the state of a cell from the engine. */
 export function makeState(options: StateOptions): CellState {
   return new State(options);
 }

@@ -57,7 +57,6 @@ export class StateData {
   timeMs = 0;
   /** The version that the current operation gives to its writes. The highest one so far. */
   version = 0;
-  /** The feature level of the cell. */
   level = 0;
   keys = 0;
   bytes = 0;
@@ -85,7 +84,6 @@ export class StateData {
   #range: Range;
   readonly #items: Table<Item>;
   readonly #expiries: Expiries;
-  /** The elements of collections. */
   readonly elements: Elements;
   /** After a split keys are counted again, step by step. Keys from here on are not counted yet. */
   #uncountedFrom: Key | undefined;
@@ -205,7 +203,6 @@ export class StateData {
     this.#replace(key, old, bytesOfHead(head), expiresAtMs, kind);
   }
 
-  /** Changes the expiry of a key. */
   expire(key: Key, item: Item, expiresAtMs: number): void {
     this.#replace(key, item, item.value, expiresAtMs, item.kind);
   }

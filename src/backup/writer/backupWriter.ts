@@ -13,7 +13,6 @@ import type { CellStream } from './cellStream.ts';
 import type { Sink } from './fileSink.ts';
 import { drain, openRecords, openSource, type Source, type SystemEntry } from './systemSource.ts';
 
-/** A complete backup. */
 export interface SavedBackup extends Amount {
   readonly source: Source;
   /** A sentence if the system's own records could not be read. */

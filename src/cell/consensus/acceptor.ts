@@ -222,7 +222,6 @@ export class Acceptor {
     };
   }
 
-  /** Whether this peer is a member of the epoch. */
   isMember(): boolean {
     return isMember(this.#config, this.#context.self);
   }

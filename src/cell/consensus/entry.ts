@@ -15,7 +15,6 @@ import {
 import { type CellConfig, cellConfig } from '../cellConfig.ts';
 import { entryOverheadBytes } from '../limits.ts';
 
-/** An entry of the log of a cell. */
 export const entry = union({
   /** The bytes of a `batch` (operation.ts), as the leader gathered them. */
   batch: variant(1, { batch: bytes }),

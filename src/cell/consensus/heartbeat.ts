@@ -39,7 +39,6 @@ export class Heartbeat {
     this.stalenessBound = new StalenessBound(context.world.clock);
   }
 
-  /** The current heartbeat of this replica. */
   get own(): Beat {
     return this.#beat(false);
   }

@@ -10,7 +10,6 @@ export class StallHistory {
   /** How much later than usual the silence of other members counts. */
   patienceMs = 0;
 
-  /** A round of heartbeats begins. */
   onRound(nowMs: number): void {
     const gapMs = nowMs - (this.#roundMs ?? nowMs);
     this.#roundMs = nowMs;

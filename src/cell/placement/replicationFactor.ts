@@ -8,7 +8,6 @@ export type ReplicationFactor = Infer<typeof degree>;
 export const replicationFactors = list(degree);
 export type Degrees = Infer<typeof replicationFactors>;
 
-/** Valid replication factors. */
 export const degreesAllowed: readonly number[] = [1, 3, 5, 7];
 
 /** The number of members for a cell: the setting of the longest prefix, or the default. */

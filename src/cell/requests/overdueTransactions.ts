@@ -11,7 +11,6 @@ import type { ReplicaContext } from '../replicaContext.ts';
 export class Overdue {
   readonly #context: ReplicaContext;
   readonly #cell: string;
-  /** The time of the last check. */
   #checkedMs = 0;
   /** The number of routers that were told of each transaction, by its id. */
   #told = new Map<string, number>();
@@ -21,7 +20,6 @@ export class Overdue {
     this.#cell = cell;
   }
 
-  /** `names` returns the transactions that are overdue now. */
   tick(names: () => readonly TransactionName[]): void {
     const now = this.#context.world.clock.monotonicMs();
     if (now - this.#checkedMs < overdueCheckMs) return;

@@ -4,7 +4,6 @@ import type { CellState } from '../../state/index.ts';
 import { changesHoldMs, watchersMax } from '../limits.ts';
 import type { ReadOrigin } from './quorumReads.ts';
 
-/** A request for changes. */
 type ChangesCommand = Command & { readonly kind: 'changes' };
 
 interface Watcher {
@@ -22,7 +21,6 @@ interface Held {
   readonly range: Range;
 }
 
-/** Answers a request for changes. */
 type AnswerChanges = (to: ReadOrigin, id: number, result: Bytes) => void;
 
 /**

@@ -32,7 +32,6 @@ export class PendingSplits {
     return [...this.#waiting, ...this.#underWay].map(({ checkpoint }) => checkpoint.config);
   }
 
-  /** Adds the cell that a split at this index created. */
   add(config: CellConfig, index: number, parts: Omit<SplitOffCell, 'checkpoint'>): void {
     // An earlier replica of the cell may have been removed here, before this one lost its state and started again
     // (CELL-10).

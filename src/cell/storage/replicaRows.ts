@@ -16,7 +16,6 @@ export class ReplicaRows {
     this.#acceptor = acceptor;
   }
 
-  /** The ranges of the state in a slot. */
   on(slot: SlotLayout): readonly Range[] {
     const { config } = this.#acceptor;
     return rangesInSlot(slot, this.#context.stateRanges(config.cell, rangeOfConfig(config)));

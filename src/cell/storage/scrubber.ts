@@ -34,7 +34,6 @@ import type { Checkpointer } from './checkpointer.ts';
 /** The services of the replica's applier that this class needs. */
 export interface ScrubberHost {
   readonly state: CellState;
-  /** The slot that holds the state. */
   readonly slot: SlotLayout;
   readonly checkpointer: Checkpointer;
   readonly hasState: boolean;

@@ -19,7 +19,6 @@ import { filesIn, uncommittedIn } from './deployedFiles.ts';
 /** Names of an application file. The first one is written for new applications. */
 const appFileNames = ['selfman.yaml', 'selfman.yml'] as const;
 
-/** An application as read from its folder. */
 export interface AppFolder {
   readonly name: string;
   readonly file: AppFile;

@@ -165,7 +165,6 @@ async function passInput(url: string, headers: Readonly<Record<string, string>>)
   }
 }
 
-/** An application by its name. */
 export async function appNamed(name: string, flags: PeerFlags): Promise<AppReport> {
   const app = (await fetchJson<readonly AppReport[]>('/apps', flags)).find((one) => one.name === name);
   if (app === undefined) throw new Exit(1, `There is no application ${name}. selfman apps lists them.`);

@@ -48,7 +48,6 @@ export async function checkHead(source: FileSource): Promise<void> {
   checkMagic(source, await source.head());
 }
 
-/** The records of a backup in order. */
 export async function* recordsOf(source: FileSource, isLast = false): AsyncGenerator<BackupRecord> {
   const reader = new PieceReader();
   let head: Buffer | undefined = Buffer.alloc(0);

@@ -1,7 +1,6 @@
 import type { BackupRecord } from '../../backup/index.ts';
 import type { Row } from './jsonLine.ts';
 
-/** The rows in one record of a backup. */
 export function rowsIn(piece: BackupRecord): readonly Row[] {
   if (piece.kind === 'elements') {
     const elements = piece.elements.map(({ name, value }) => ({ name: bytesOf(name), value: Buffer.from(value) }));

@@ -45,7 +45,6 @@ export class RedisWriter {
     return this.#hasFlushed && this.#peers.hasConnected;
   }
 
-  /** The number of keys in the store. */
   async countKeys(): Promise<number> {
     const [reply] = await this.#untilDone([['DBSIZE']]);
     return reply?.kind === 'integer' ? Number(reply.text) : 0;

@@ -1,7 +1,6 @@
 import { escapeText, runGuarded } from '../../simulator/guard/index.ts';
 import { checkRepeats, type RunReport, runSeed, scenarios } from '../../simulator/index.ts';
 
-/** One seed of one scenario to run. */
 export interface SeedJob {
   readonly scenario: string;
   readonly seed: number;

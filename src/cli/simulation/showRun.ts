@@ -1,7 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { type RunOptions, spaceTimeDiagram } from '../../simulator/index.ts';
 
-/** Flags for the output of a single run. */
 export interface ShowFlags {
   readonly trace?: boolean;
   readonly only?: readonly string[];
@@ -11,7 +10,6 @@ export interface ShowFlags {
   readonly svg?: string;
 }
 
-/** Flags of the commands that run seeds. */
 export interface RunFlags extends ShowFlags {
   readonly seed: number;
   readonly seeds: number;
@@ -24,7 +22,6 @@ export function isTraceWanted({ trace, only, peer, until, untilEvent, svg }: Sho
   return [trace, only, peer, until, untilEvent, svg].some((flag) => flag !== undefined);
 }
 
-/** The run options for the output flags. */
 export function optionsOf(flags: ShowFlags): RunOptions {
   const { only: kinds, peer: peers, until: ms, untilEvent: event } = flags;
   return {

@@ -42,7 +42,6 @@ export class SetChanges {
     return this.#changes.get(key)?.get(name);
   }
 
-  /** The set after the changes. */
   applied(key: Key, names: ReadonlySet<Key>): ReadonlySet<Key> {
     const after = new Set(names);
     for (const [name, isThere] of this.#changes.get(key) ?? []) {

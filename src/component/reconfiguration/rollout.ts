@@ -74,7 +74,6 @@ export const Rollout = component('rollout', {
 type Later = (delayMs: number, act: () => void) => void;
 type Answered = (reason: string | undefined) => void;
 
-/** A running rollout. */
 class Run {
   readonly #plan: RolloutPlan;
   readonly #sites: InsideRequired<typeof RolloutTargets>;

@@ -41,7 +41,6 @@ export class PathReader {
     return this.#token;
   }
 
-  /** The token after the next one. */
   get afterNext(): Token {
     const [token, end] = [this.#token, this.#end];
     this.#token = this.#read();

@@ -81,7 +81,6 @@ export function instancesOf(system: Runtime, definition: AnyDefinition): Questio
   };
 }
 
-/** The nodes that a path finds. */
 export function nodesAt(system: Runtime, path: Path): Question<GraphNode> {
   const local = localPathOf(path);
   const all = () => new Graph(system).path(path).map(answerOf);

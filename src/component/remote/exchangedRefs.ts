@@ -83,7 +83,6 @@ export class ExchangedRefs implements RefCodec {
     else this.#forgotten(read(parse(forgotten, payload)));
   }
 
-  /** The connection ended. */
   end(reason: string): void {
     if (this.#isOver) return;
     this.#isOver = true;

@@ -92,7 +92,6 @@ export class RuntimeHandle implements Handle<Ports, Ports> {
   }
 }
 
-/** The instance of a handle. */
 export function instanceBehind(handle: AnyHandle): Instance {
   assert(handle instanceof RuntimeHandle, () => `${handle.path} is not a component handle`);
   return RuntimeHandle.instanceOf(handle);

@@ -1,6 +1,5 @@
 import type { CommandEntry } from '../commandEntry.ts';
 
-/** Categories by the group of a command. */
 const ofGroup: Readonly<Record<string, string>> = {
   generic: 'keyspace',
   string: 'string',

@@ -17,7 +17,6 @@ export const storeRights = new Rights({
   commands: ['+@all', '-@admin', '-@dangerous', '-selfman', '+keys', '+flushdb', '+flushall', '+info'],
 });
 
-/** Returns the prefix of all keys of an application's store. */
 export function prefixOf(user: string): Key {
   return `selfman:store:${user}:`;
 }

@@ -32,7 +32,6 @@ const always = ['-@dangerous', '+info', '+time', '+acl|whoami'];
 const reading = ['+@connection', '+@read', '+@transaction'];
 const writing = [...reading, '+@write', '+@blocking'];
 
-/** The rules of a role. */
 export const rulesOfRole: Readonly<Record<Role, readonly string[]>> = {
   read: [...reading, ...always],
   write: [...writing, ...always],

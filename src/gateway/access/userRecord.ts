@@ -4,7 +4,6 @@ import type { User } from './user.ts';
 
 const { users } = systemRecords;
 
-/** Returns the reserved key of a user's record. */
 export function userKey(name: string): Key {
   return users.at(name).key;
 }

@@ -7,7 +7,6 @@ import { renderAnswer, renderFlag } from './render.ts';
 
 const entry = entriesOf('generic');
 
-/** Commands for keys of any type. */
 export const keyCommands: readonly CommandEntry[] = [
   entry('del', -2, 'write', '1.0.0', 'Deletes keys.', planDelete, allKeys),
   entry('unlink', -2, 'write fast', '4.0.0', 'Deletes keys.', planDelete, allKeys),

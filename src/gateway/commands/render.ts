@@ -14,7 +14,6 @@ const problemTexts: ReadonlyMap<Problem, string> = new Map([
 ]);
 
 const wrongTypeText = 'WRONGTYPE Operation against a key holding the wrong kind of value';
-/** Redis names of the types. */
 export const typeNames = {
   none: 'none',
   plain: 'string',

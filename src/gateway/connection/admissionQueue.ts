@@ -1,7 +1,6 @@
 import type { Protection } from '../../autopilot/index.ts';
 import type { Admission } from './admission.ts';
 
-/** A client that can wait for admission. */
 interface WaitingClient {
   readonly user: string;
   /**

@@ -70,7 +70,6 @@ export class BlockedClients {
     this.#host = host;
   }
 
-  /** Number of blocked clients. */
   get count(): number {
     return this.#waiters.size;
   }

@@ -27,7 +27,6 @@ export class WaitRegistration {
     return keys.map((key) => this.#wait(key, this.#leaseMs(nowMs)));
   }
 
-  /** The command that ends the registration for a key. */
   end(key: Key): Command {
     return this.#wait(key, 0);
   }

@@ -20,7 +20,6 @@ export class Request {
     return this.#spans.length >>> 1;
   }
 
-  /** The request that consists of the arguments from `first` on. */
   from(first: number): Request {
     const part = new Request();
     part.fill(this.#bytes, this.#spans.slice(2 * first));
@@ -59,7 +58,6 @@ export class Request {
     return keyIn(this.#bytes, this.#spans[2 * index]!, this.#spans[2 * index + 1]!);
   }
 
-  /** The arguments from `first` on, as keys. */
   keys(first: number): Key[] {
     const keys: Key[] = [];
     for (let i = first; i < this.count; i++) keys.push(this.key(i));

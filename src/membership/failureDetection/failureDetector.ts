@@ -309,7 +309,6 @@ export class FailureDetector {
       this.#effects.reported(observedPeer.generation);
   }
 
-  /** Ends a probe. */
   #end(sequence: number): Probe | undefined {
     const probe = this.#probes.get(sequence);
     if (probe === undefined) return undefined;

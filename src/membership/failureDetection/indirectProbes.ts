@@ -7,7 +7,6 @@ import type { PeerTable } from '../peerTable.ts';
 export interface FavourEffects {
   send(to: Address, message: OverlayMessage): void;
   ref<E>(handler: (event: E) => void): Ref<E>;
-  /** The next sequence number for a probe. */
   next(): number;
 }
 

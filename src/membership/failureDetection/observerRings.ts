@@ -20,7 +20,6 @@ export class ObserverRings {
     this.#table = table;
   }
 
-  /** Number of observers of each peer. */
   get count(): number {
     this.#refresh();
     return countOf(this.#present.length);

@@ -78,7 +78,6 @@ export function seatsIn(data: string): number[] {
   return names.map(Number).sort((a, b) => a - b);
 }
 
-/** Returns the path of the note in a data folder. */
 export function notePathIn(folder: string): string {
   return join(folder, noteName);
 }

@@ -11,7 +11,6 @@ import type { Routes } from './routes.ts';
 
 /** The services of the router that a dispatcher needs. */
 interface DispatcherHost {
-  /** Sends the call to that cell. */
   send(route: Route, pending: Pending): void;
   /** Refuses the call and tells its caller why. */
   refuse(pending: Pending, reason: string): void;

@@ -11,7 +11,6 @@ const ports = {
 type Ports = Context<typeof ports.provides, typeof ports.requires>;
 
 interface RelayInit {
-  /** The address of this peer. */
   readonly address: Address;
 }
 

@@ -49,7 +49,6 @@ export class Routes {
     return this.#old.find((old) => old.hint.cell === cell && isMeant(old));
   }
 
-  /** Adds the route to a new cell. */
   add(hint: CellHint, version: number, session: string): void {
     const absorber = this.#routes.find((route) => supersedes(route.hint, hint));
     if (absorber !== undefined) return void this.#absorbers.set(hint.cell, absorber.hint.cell);

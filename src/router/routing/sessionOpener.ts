@@ -37,7 +37,6 @@ export class SessionOpener {
     return route.isOpen;
   }
 
-  /** A new session name for a cell. */
   nameFor(cell: string): string {
     return sessionNameOf(cell, this.#world.entropy.hex(16));
   }

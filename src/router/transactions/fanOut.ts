@@ -6,7 +6,6 @@ import type { Reply } from '../storePort.ts';
 
 /** The services of the router that transactions over several cells need. */
 export interface TransactionsHost {
-  /** The address of this peer. */
   readonly address: Address;
   /** The monotonic clock, for deadlines. */
   readonly nowMs: number;
@@ -18,11 +17,9 @@ export interface TransactionsHost {
   hear(version: number): void;
   /** A random number from 0 to below 1. */
   fraction(): number;
-  /** A unique id for a transaction. */
   newId(): string;
   after(delayMs: number, run: () => void): void;
   atTurnEnd(run: () => void): void;
-  /** Reports that a failpoint is reached. */
   reach(failpoint: Failpoint): void;
   /** The parts of a range that each known cell holds; undefined if the cell of some key is unknown. */
   spans(range: Range): readonly Range[] | undefined;

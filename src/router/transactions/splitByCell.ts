@@ -94,7 +94,6 @@ export function divide(part: Part, spans: readonly Range[], piecesIn = within): 
   return parts;
 }
 
-/** Joins the answers to the parts of a command. */
 export function join(command: SimpleCommand, parts: readonly PlacedAnswer[]): SimpleAnswer {
   if (parts.length === 1) return parts[0]!.answer;
   const problem = parts.find(({ answer }) => answer.kind === 'error');

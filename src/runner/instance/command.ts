@@ -11,7 +11,6 @@ export class Command extends Instance {
   readonly #folder: string;
   readonly #errorTail = new ErrorTail();
   #group: ProcessGroup | undefined;
-  /** Its exit code. */
   readonly code: Promise<number>;
 
   /** `input`: standard input; undefined: it is empty. */

@@ -12,7 +12,6 @@ import {
 import { listeningPorts, loopbackHosts } from './ports.ts';
 import type { ProcessGroup } from './processGroup.ts';
 
-/** The settings for the health checks of an instance. */
 export interface HealthCheck {
   /** Empty for a worker, which serves no requests. */
   readonly path: string;

@@ -22,7 +22,6 @@ import { InstanceLog } from './instanceLog.ts';
 import { logName } from './keptLogs.ts';
 import { type Print, ProcessGroup, type StartOptions } from './processGroup.ts';
 
-/** The options for starting a task. */
 interface StartRequest extends Pick<StartOptions, 'env' | 'input'> {
   readonly release: string;
   /** From `makeHome`. */

@@ -19,7 +19,6 @@ import {
 /** Receives the output of a command. The next chunk follows when the result resolves. */
 export type Print = (chunk: Buffer, isError: boolean) => void | Promise<void>;
 
-/** The options for starting a command. */
 export interface StartOptions {
   readonly cwd: string;
   readonly env: Record<string, string>;

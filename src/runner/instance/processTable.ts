@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { attempt } from '../../base/index.ts';
 
-/** A process of this machine. */
 export interface Process {
   readonly pid: number;
   readonly name: string;

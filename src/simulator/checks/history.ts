@@ -109,7 +109,6 @@ export function isSame(a: Seen, b: Seen): boolean {
   return a.kind === b.kind && a.value === (b as { value: unknown }).value;
 }
 
-/** An act on a key as readable text. */
 export function actText(key: Key, act: Act): string {
   const argument = 'value' in act ? ` ${act.value}` : 'by' in act ? ` ${act.by}` : '';
   return `${act.kind} ${key}${argument}`;

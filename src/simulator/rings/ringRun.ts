@@ -63,7 +63,6 @@ export class RingRun {
     this.#quieten();
   }
 
-  /** The nemesis follows the given steps. */
   follow(steps: readonly Step[]): void {
     const { universe } = this.#subject;
     this.#nemesis.follow();

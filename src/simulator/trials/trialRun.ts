@@ -74,7 +74,6 @@ export class TrialRun<Call, Answer, View> {
     this.#quieten();
   }
 
-  /** Performs the given steps. */
   follow(steps: readonly TrialStep<Call>[]): void {
     const { universe } = this.#subject;
     for (const step of steps) universe.after(step.atMs, () => this.#perform(step));

@@ -3,7 +3,6 @@ import { seededRandom } from '../seededDraw.ts';
 import type { MergeStep, Step } from '../step.ts';
 import { type Administered, Operator } from './operator.ts';
 
-/** Merges cells. */
 export class Merges extends Operator<MergeStep> {
   protected readonly most = mergesMost;
 

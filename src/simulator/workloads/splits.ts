@@ -33,7 +33,6 @@ const beginnings = ['a', 'bank', 'c', 'd', 'f', 'k', 'k', 'k', 'm', 'z'];
 /** Borders between keys that transactions use together. */
 const dividing = ['bank/1', 'bank/2', 'bank/3', 'bank/4', 'n1', 'x1', 'x2', 'x3', 'x4', 'x5'];
 
-/** Splits cells. */
 export class Splits extends Operator<SplitStep> {
   protected readonly most = splitsMost;
   readonly #dividing: Random;

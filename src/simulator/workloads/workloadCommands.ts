@@ -12,7 +12,6 @@ export function increment(key: string, by: number): SimpleCommand {
   return { kind: 'increment', key, by };
 }
 
-/** The command of the store for an act. */
 export function commandFor(key: string, act: Act): Command {
   switch (act.kind) {
     case 'get':

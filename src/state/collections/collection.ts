@@ -146,7 +146,6 @@ export class Collection {
   }
 }
 
-/** The row key of an element with a name. */
 export function rowOfName(name: Key): Key {
   return spelledPlace(checksum(bytesOfKey(name))) + name;
 }

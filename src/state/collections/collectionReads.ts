@@ -26,7 +26,6 @@ export const wrongType: SimpleAnswer & { readonly kind: 'error' } = {
   text: 'the key holds a value of another kind',
 };
 
-/** Answers a read command for collections. */
 export function readCollection(data: StateData, command: CollectionRead): SimpleAnswer {
   switch (command.kind) {
     case 'collectionRead': {

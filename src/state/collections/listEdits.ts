@@ -49,7 +49,6 @@ export function sliceOf(
   return elementsAnswer(data, from > to ? [] : elementsIn(list, { from: rowAt(list, from), to: rowAt(list, to + 1) }));
 }
 
-/** The positions of a value in a list. */
 export function positionsIn(
   data: StateData,
   list: Collection,

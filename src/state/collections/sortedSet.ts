@@ -128,7 +128,6 @@ export function elementOfMember({ name, score }: Member): Element {
   return { name, value: bytesOfScore(score) };
 }
 
-/** The score in the value of a member. */
 export function scoreIn(value: Bytes): number {
   return must(scoreOf(value), 'TX-17: a member of a sorted set has no score');
 }

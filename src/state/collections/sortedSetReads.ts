@@ -7,7 +7,6 @@ import { elementOfMember, type Member, SortedSet } from './sortedSet.ts';
 
 type SortedSetQuery = CollectionQuery & { readonly kind: 'selected' | 'countIn' | 'rank' };
 
-/** Answers the reads that only sorted sets support. */
 export function answerSortedQuery(data: StateData, rows: Collection, query: SortedSetQuery): SimpleAnswer {
   const sorted = new SortedSet(rows);
   switch (query.kind) {

@@ -48,7 +48,6 @@ export function levelRows(cell: string, level: number): CellRow[] {
   return level === 0 ? [] : [{ key: levelKey(cell), value: encode(varint, level) }];
 }
 
-/** The key of the row with the feature level of a cell. */
 export function levelKey(cell: string): Key {
   return metaPrefix(cell) + levelSuffix;
 }

@@ -43,7 +43,6 @@ export class DeletedRanges {
     this.#ends.set(begin, end);
   }
 
-  /** A key was added. */
   onInsert(key: Key): void {
     if (this.#ends.size === 0) return;
     const [gap] = this.#ends.entriesDown('', `${key}\0`);

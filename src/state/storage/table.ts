@@ -35,7 +35,6 @@ export interface RowCodec<V> {
 
 interface TableOptions<V> {
   readonly storage: RowReader;
-  /** The prefix of all row keys. */
   readonly prefix: Key;
   /** The initial range of keys. */
   readonly range: Range;

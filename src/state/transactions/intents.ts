@@ -79,7 +79,6 @@ export class Intents {
     return this.#votes;
   }
 
-  /** Memory of all write intents. */
   get bytes(): number {
     return this.#bytes;
   }

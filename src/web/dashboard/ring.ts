@@ -6,7 +6,6 @@ const radius = 82;
 /** Distance between two labels, and the largest distance of a label from the centre, in units of the picture. */
 const lineHeight = 13;
 const namesTo = 122;
-/** Half of the width of the picture. */
 const halfWidth = 160;
 
 /** A peer's position on the circle, and its label. */

@@ -1,6 +1,5 @@
 import { make, write } from './element.ts';
 
-/** A cell of a table. */
 export interface Field {
   readonly text: string;
   readonly tone?: string;

@@ -23,7 +23,6 @@ export class PeerTable {
     this.#perform = perform;
   }
 
-  /** Removes all peers. */
   clear(): void {
     this.#rows.clear();
     this.#body.replaceChildren();

@@ -63,7 +63,6 @@ function seat(peer: WatchedPeer, { x, y }: Point): Element[] {
   return [made, name];
 }
 
-/** The state of a peer in a few words. */
 export function stateText(peer: WatchedPeer): string {
   if (peer.hasLeft) return 'has left';
   if (!peer.isUp) return 'down';

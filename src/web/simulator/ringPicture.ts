@@ -49,7 +49,6 @@ export class RingPicture {
     return nearest;
   }
 
-  /** The place of a peer in pixels of the picture. */
   placeOf(name: string): Point | undefined {
     return this.#places.get(name);
   }

@@ -66,7 +66,6 @@ export class RingTable {
   }
 }
 
-/** The state of a peer in a few words. */
 export function stateText(peer: RingPeerScene): string {
   const [phase] = markStyles[markOf(peer)].words.split(':');
   const { length } = peer.cutFrom;

@@ -23,7 +23,6 @@ interface Stream {
   isCongested: boolean;
 }
 
-/** Streams of clients over TCP. */
 export class TcpStreams implements ClientStreams {
   /** The address on which it listens; undefined if this peer accepts no clients. */
   readonly address: Address | undefined;

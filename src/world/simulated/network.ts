@@ -82,7 +82,6 @@ export class SimulatedNetwork {
     this.#universe.note('network', 'conditions', () => JSON.stringify(this.#conditions));
   }
 
-  /** Restores the conditions from the start. */
   restoreConditions(): void {
     this.setConditions(this.#usual);
   }

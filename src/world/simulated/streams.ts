@@ -68,7 +68,6 @@ export class SimulatedStreams implements ClientStreams {
     client.end();
   }
 
-  /** The connection is closed. */
   closed(connection: ConnectionId): void {
     this.report({ kind: 'closed', connection });
     this.#connections.delete(connection);

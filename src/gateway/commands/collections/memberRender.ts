@@ -21,7 +21,6 @@ export const renderScores = rendererOf('many', (reply, answer) => {
 
 export const renderFirstScore = rendererOf('many', (reply, answer) => sayScore(reply, answer.answers[0]!));
 
-/** The rank of a member, with its score. */
 export const renderRank: RenderReply = (reply, answer) => {
   if (answer.kind === 'missing') return reply.nilArray();
   if (answer.kind !== 'rank') return renderAnswer(reply, answer);
