@@ -23,8 +23,8 @@ export const layers: readonly (readonly string[])[] = [
   ['peer', 'client', 'hosting/document', 'runner'],
   ['layers', 'backup/writer'],
   ['simulator'],
-  ['peer/process', 'web/dashboard', 'web/simulator', 'simulator/guard'],
-  ['simulator/explorer'],
+  ['peer/process', 'web/dashboard', 'simulator/guard'],
+  ['simulator/explorer', 'web/simulator'],
   ['cli'],
 ];
 

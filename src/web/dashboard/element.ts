@@ -1,20 +1,24 @@
 const namespace = 'http://www.w3.org/2000/svg';
 
-/** An element of the page, by its id. */
 export function element<T extends Element = HTMLElement>(id: string): T {
   const found = document.querySelector<T>(`#${id}`);
   if (found === null) throw new Error(`the page has no element ${id}`);
   return found;
 }
 
-/** Writes a text only if it has changed, so that selected text stays selected. */
+/** Writes a text only if it has changed, so that selected text stays selected and the page needs no new layout. */
 export function write(one: Element, text: string): void {
   if (one.textContent !== text) one.textContent = text;
 }
 
-export function make(tag: string, text: string): HTMLElement {
-  const made = document.createElement(tag);
+export function make<K extends keyof HTMLElementTagNameMap>(
+  name: K,
+  text: string,
+  ...inside: readonly Node[]
+): HTMLElementTagNameMap[K] {
+  const made = document.createElement(name);
   made.textContent = text;
+  made.append(...inside);
   return made;
 }
 

@@ -1,19 +1,4 @@
-const namespace = 'http://www.w3.org/2000/svg';
-
-/** An element of the page, by its id. */
-export function element<T extends Element = HTMLElement>(id: string): T {
-  const found = document.querySelector<T>(`#${id}`);
-  if (found === null) throw new Error(`the page has no element ${id}`);
-  return found;
-}
-
-/** A shape of a drawing. */
-export function shape(name: string, attributes: Readonly<Record<string, string | number>>, text = ''): Element {
-  const made = document.createElementNS(namespace, name);
-  for (const [key, value] of Object.entries(attributes)) made.setAttribute(key, String(value));
-  made.textContent = text;
-  return made;
-}
+import { make, shape } from '../dashboard/index.ts';
 
 /** The head of the arrows of a drawing, by its id. */
 export function arrowHead(id: string): Element {
@@ -21,22 +6,6 @@ export function arrowHead(id: string): Element {
   const marker = shape('marker', { id, viewBox: '0 0 8 8', orient: 'auto', ...size });
   marker.append(shape('path', { d: 'M0 0L8 4L0 8z', class: id }));
   return marker;
-}
-
-/** Writes a text only if it has changed, to avoid a new layout of the page. */
-export function write(one: Element, text: string): void {
-  if (one.textContent !== text) one.textContent = text;
-}
-
-export function make<K extends keyof HTMLElementTagNameMap>(
-  name: K,
-  text: string,
-  ...inside: readonly Node[]
-): HTMLElementTagNameMap[K] {
-  const made = document.createElement(name);
-  made.textContent = text;
-  made.append(...inside);
-  return made;
 }
 
 export function button(text: string, press: () => void): HTMLButtonElement {

@@ -1,5 +1,6 @@
 import type { RingIntervention, RingPeerScene, RingScene } from '../../simulator/index.ts';
-import { button, element, make, write } from './element.ts';
+import { element, make, write } from '../dashboard/index.ts';
+import { button } from './element.ts';
 import { stallMs } from './limits.ts';
 import { percent } from './ringFigures.ts';
 import { neighbourText, stateText } from './ringTable.ts';

@@ -1,5 +1,6 @@
 import type { Intervention, Scene, WatchedPeer } from '../../simulator/index.ts';
-import { button, make, write } from './element.ts';
+import { make, write } from '../dashboard/index.ts';
+import { button } from './element.ts';
 import { stallMs } from './limits.ts';
 import { stateText } from './ring.ts';
 
@@ -45,9 +46,8 @@ export class PeerTable {
   }
 
   #add(name: string): Row {
-    const crash = button('Crash', () =>
-      this.#perform({ kind: this.#find(name)?.isUp ? 'crash' : 'start', peer: name }),
-    );
+    const isUp = () => this.#scene?.peers.find((peer) => peer.name === name)?.isUp;
+    const crash = button('Crash', () => this.#perform({ kind: isUp() ? 'crash' : 'start', peer: name }));
     const others = [
       button('Stall', () => this.#perform({ kind: 'stall', peer: name, lastsMs: stallMs })),
       button('Cut off', () => this.#perform({ kind: 'cut', peer: name, from: this.#othersThan(name) })),
@@ -60,10 +60,6 @@ export class PeerTable {
     this.#body.append(made);
     this.#rows.set(name, row);
     return row;
-  }
-
-  #find(name: string): WatchedPeer | undefined {
-    return this.#scene?.peers.find((peer) => peer.name === name);
   }
 
   #othersThan(name: string): readonly string[] {

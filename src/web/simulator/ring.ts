@@ -1,5 +1,6 @@
 import type { Scene, WatchedPeer } from '../../simulator/index.ts';
-import { arrowHead, shape } from './element.ts';
+import { shape } from '../dashboard/index.ts';
+import { arrowHead } from './element.ts';
 import type { Message } from './playback.ts';
 import type { Point } from './ringLayout.ts';
 import { drawMessage } from './ringPicture.ts';
@@ -10,7 +11,7 @@ const radius = 105;
 export function drawRing(svg: Element, scene: Scene, messages: readonly Message[], shownMs: number): void {
   const peers = scene.peers.filter(({ hasLeft }) => !hasLeft);
   const places = new Map(peers.map((peer, i) => [peer.name, placeOf(peer, i, peers.length)]));
-  const parts = [shape('circle', { class: 'key-space', r: radius })];
+  const parts: Element[] = [shape('circle', { class: 'key-space', r: radius })];
   parts.push(...peers.flatMap((peer) => successorArrow(peer, places)));
   parts.push(...peers.flatMap((peer) => cutLines(peer, places)));
   parts.push(...messages.flatMap((message) => dot(message, places, shownMs)));

@@ -1,6 +1,7 @@
 import type { RingPeerScene, RingScene } from '../../simulator/index.ts';
+import { shape } from '../dashboard/index.ts';
 import { Easing } from './easing.ts';
-import { arrowHead, shape } from './element.ts';
+import { arrowHead } from './element.ts';
 import { fitting, type Label, reach } from './labels.ts';
 import { headedPx, pointerPx } from './limits.ts';
 import { drawMark, markOf } from './phaseMark.ts';
@@ -68,17 +69,15 @@ export class RingPicture {
       arrowHead('hanging-head'),
       ...layout.circles.flatMap((circle) => drawCircle(circle, sheet)),
       ...scene.peers.flatMap((peer) => successorLine(peer, sheet)),
-      ...scene.peers.filter(({ name }) => name === focusOf(attention)).flatMap((peer) => barriers(peer, sheet)),
+      ...scene.peers
+        .filter(({ name }) => name === (attention.hovered ?? attention.selected))
+        .flatMap((peer) => barriers(peer, sheet)),
       ...messages.flatMap((message) => drawMessage(message, this.#places, shownMs)),
       ...scene.peers.map((peer) => drawPeer(peer, sheet)),
       ...drawNames(sheet),
     );
     return this.#easing.isMoving;
   }
-}
-
-function focusOf({ hovered, selected }: Attention): string | undefined {
-  return hovered ?? selected;
 }
 
 /** Everything that moves: peers by their names, and the centre and radius of each circle. */

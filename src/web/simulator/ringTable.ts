@@ -1,5 +1,6 @@
 import type { RingPeerScene, RingScene } from '../../simulator/index.ts';
-import { button, make, write } from './element.ts';
+import { make, write } from '../dashboard/index.ts';
+import { button } from './element.ts';
 import { markOf, markStyles } from './phaseMark.ts';
 import { percent } from './ringFigures.ts';
 
@@ -23,7 +24,6 @@ export class RingTable {
     this.#hover = hover;
   }
 
-  /** Removes all peers. */
   clear(): void {
     this.#rows.clear();
     this.#body.replaceChildren();
