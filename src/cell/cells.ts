@@ -312,6 +312,7 @@ class CellHost {
       replicaTarget: this.#replicaTarget,
       readTime: this.#readTime,
       levels: this.#levels,
+      nowMs: () => world.clock.monotonicMs(),
       commonLevel: () => this.#commonLevel(),
       get takesNoEntries() {
         return hosting.#isDiskFull || hosting.#isDiskBehind;

@@ -21,8 +21,7 @@ export {
   tolerableFailures,
 } from './placement/failureDomains.ts';
 export type { MembersChange } from './placement/membersChange.ts';
-export type { DataLoss } from './placement/quorumLossRecovery.ts';
-export { degreesAllowed, type ReplicationFactor, replicasFor } from './placement/replicationFactor.ts';
+export { degreesAllowed, replicasFor } from './placement/replicationFactor.ts';
 export type { CellPolicy, MakeState } from './replicaContext.ts';
 export { LocalReads } from './requests/localReads.ts';
 export type { BorderFound } from './splitMerge/borderSearch.ts';

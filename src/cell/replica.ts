@@ -134,7 +134,7 @@ export class Replica
   }
 
   get hearsMajority(): boolean {
-    return this.config.members.length === 1 || this.election?.mayHearMajority(this.#now()) === true;
+    return this.config.members.length === 1 || this.election?.mayHearMajority(this.#context.nowMs()) === true;
   }
 
   /** The other members, which receive heartbeats. */
@@ -199,8 +199,11 @@ export class Replica
   endRound(): void {
     // A ballot that this member cannot promise to itself must not be shown: others would wait for it.
     const mayLead =
-      !this.isRetired && !this.#standsDown && this.applier.mayLead && !this.#acceptor.isDiskStuck(this.#now());
-    const elected = this.election?.endRound(this.#now(), mayLead);
+      !this.isRetired &&
+      !this.#standsDown &&
+      this.applier.mayLead &&
+      !this.#acceptor.isDiskStuck(this.#context.nowMs());
+    const elected = this.election?.endRound(this.#context.nowMs(), mayLead);
     if (elected === undefined) return;
     this.#elections++;
     this.#startLeading();
@@ -382,7 +385,7 @@ export class Replica
   #beginElection(floor: Ballot): void {
     const { self } = this.#context;
     const isMember = this.#acceptor.isMember();
-    this.election = isMember ? new Election(self, this.config.members.length, floor, this.#now()) : undefined;
+    this.election = isMember ? new Election(self, this.config.members.length, floor, this.#context.nowMs()) : undefined;
   }
 
   /** Whether the ballot with which this member was elected can still lead. */
@@ -443,9 +446,5 @@ export class Replica
   #addressOf(id: PeerId): Address {
     const member = this.config.members.find((one) => one.id === id);
     return member === undefined ? '' : this.#context.addressOf(member);
-  }
-
-  #now(): number {
-    return this.#context.world.clock.monotonicMs();
   }
 }

@@ -86,6 +86,8 @@ export interface ReplicaContext {
   readonly replicaTarget: ReplicaTarget;
   readonly readTime: ReadTime;
   readonly levels: FeatureLevels;
+  /** The time of the monotonic clock. */
+  nowMs(): number;
   /** The highest feature level that every peer supports. */
   commonLevel(): number;
   /** The current address of a member. */

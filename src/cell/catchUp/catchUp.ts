@@ -3,10 +3,10 @@ import type { PeerId } from '../../membership/index.ts';
 import { type CellRow, rangesInSlot, rowsInSlot, type SlotLayout, slotRow } from '../../state/index.ts';
 import type { Address, JournalPosition } from '../../world/index.ts';
 import { type CellConfig, isWithin, rangeOfConfig } from '../cellConfig.ts';
-import type { MessageOf, ReplicaMessage } from '../cellMessages.ts';
+import type { MessageOf } from '../cellMessages.ts';
 import type { Acceptor } from '../consensus/acceptor.ts';
 import type { Entry } from '../consensus/entry.ts';
-import { type Failpoint, reachFailpoint } from '../failpoints.ts';
+import { reachFailpoint } from '../failpoints.ts';
 import { type CheckpointRow, checkpointKey, checkpointRow } from '../journalRecords.ts';
 import { chunksInFlightMax, lonePullsMax, pullsMax, resendMs, tickMs } from '../limits.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
@@ -90,12 +90,12 @@ export class CatchUp {
   fetch(source: Address): void {
     if (this.#install !== undefined) return;
     const timeoutMs = source === this.#source ? resendMs : tickMs;
-    if (this.#requestedMs !== undefined && this.#now() - this.#requestedMs < timeoutMs) return;
+    if (this.#requestedMs !== undefined && this.#context.nowMs() - this.#requestedMs < timeoutMs) return;
     this.#source = source;
-    if (this.#requestedMs === undefined) this.#waitsSinceMs = this.#now();
-    this.#requestedMs = this.#now();
+    if (this.#requestedMs === undefined) this.#waitsSinceMs = this.#context.nowMs();
+    this.#requestedMs = this.#context.nowMs();
     const { chosen } = this.#host;
-    this.#tell(source, { ...this.#header(), kind: 'fetch', chosen });
+    this.#context.reply(source, { ...this.#header(), kind: 'fetch', chosen });
   }
 
   /** A leader has sent its log of the epoch, which is more than the request asked for. */
@@ -143,7 +143,7 @@ export class CatchUp {
     // The snapshot is written beside the current state. An earlier one may have left incomplete rows there (CELL-16).
     this.#commit(this.#install, rangesInSlot(slotLayout, ranges), rows);
     this.#pull(this.#install);
-    this.#reach('snapshot/1 offered');
+    reachFailpoint(this.#context.world.log, 'snapshot/1 offered');
   }
 
   onRows(from: Address, message: MessageOf<'rows'>): void {
@@ -159,7 +159,7 @@ export class CatchUp {
       install.range++;
       install.after = '';
     }
-    this.#reach('snapshot/2 rows came');
+    reachFailpoint(this.#context.world.log, 'snapshot/2 rows came');
     this.#proceed(install);
   }
 
@@ -178,7 +178,7 @@ export class CatchUp {
 
   /** Repeats unanswered requests. `other` is a source to try if the last one does not answer. */
   tick(other: Address | undefined): void {
-    const now = this.#now();
+    const now = this.#context.nowMs();
     const install = this.#install;
     if (install !== undefined) {
       if (install.pulledMs === undefined) this.#proceed(install);
@@ -219,9 +219,9 @@ export class CatchUp {
   }
 
   #pull(install: Install): void {
-    install.pulledMs = this.#now();
+    install.pulledMs = this.#context.nowMs();
     const { transfer, range, after } = install;
-    this.#tell(install.source, { ...this.#header(), kind: 'pull', transfer, range, after });
+    this.#context.reply(install.source, { ...this.#header(), kind: 'pull', transfer, range, after });
   }
 
   #commit(install: Install, clear: readonly Range[], rows: readonly CellRow[]): void {
@@ -236,7 +236,7 @@ export class CatchUp {
   /** Replaces the current state by the snapshot in one commit, so that a disk always has one of them whole. */
   #complete(install: Install): void {
     assert(install.range === install.ranges.length, 'CELL-16: a state is replaced by an incomplete snapshot');
-    this.#reach('snapshot/3 complete');
+    reachFailpoint(this.#context.world.log, 'snapshot/3 complete');
     const { rowSlots } = this.#context;
     const { slotLayout } = install;
     // Cells that this one has absorbed are removed in the same commit: a disk has either them or this cell.
@@ -263,25 +263,13 @@ export class CatchUp {
       rowSlots.change(slotLayout);
       for (const replica of displaced) this.#context.absorbed(replica);
       this.#host.installed(row);
-      this.#reach('snapshot/4 in place');
+      reachFailpoint(this.#context.world.log, 'snapshot/4 in place');
       this.fetch(install.source);
     });
-  }
-
-  #reach(failpoint: Failpoint): void {
-    reachFailpoint(this.#context.world.log, failpoint);
-  }
-
-  #tell(to: Address, message: ReplicaMessage): void {
-    this.#context.reply(to, message);
   }
 
   #header(): { cell: string; epoch: number; from: PeerId } {
     const { cell, epoch } = this.#host;
     return { cell, epoch, from: this.#context.self };
-  }
-
-  #now(): number {
-    return this.#context.world.clock.monotonicMs();
   }
 }

@@ -3,7 +3,7 @@ import type { PeerId } from '../../membership/index.ts';
 import { type SlotLayout, scanSlot } from '../../state/index.ts';
 import type { Address, Snapshot } from '../../world/index.ts';
 import { isMember, rangeOfConfig } from '../cellConfig.ts';
-import type { MessageOf, ReplicaMessage } from '../cellMessages.ts';
+import type { MessageOf } from '../cellMessages.ts';
 import type { Acceptor } from '../consensus/acceptor.ts';
 import { type CheckpointRow, checkpointKey, checkpointRow } from '../journalRecords.ts';
 import {
@@ -87,8 +87,8 @@ export class CatchUpServer {
     // A peer that repeats the same request makes no progress, and the log is not kept for it: its disk may be full for
     // hours.
     else if (this.#followers.get(peer)?.chosen !== chosen)
-      this.#followers.set(peer, { chosen, requestedMs: this.#now() });
-    this.#tell(to, { ...this.#header(), kind: 'chosen', first: chosen + 1, entries });
+      this.#followers.set(peer, { chosen, requestedMs: this.#context.nowMs() });
+    this.#context.reply(to, { ...this.#acceptor.header(), kind: 'chosen', first: chosen + 1, entries });
     return true;
   }
 
@@ -100,10 +100,10 @@ export class CatchUpServer {
   onPull(to: Address, pull: MessageOf<'pull'>): void {
     const transfer = this.#timelyTransfer(pull.from);
     if (transfer === undefined || transfer.id !== pull.transfer || transfer.ranges[pull.range] === undefined) {
-      this.#tell(to, { ...this.#header(), kind: 'expired', transfer: pull.transfer });
+      this.#context.reply(to, { ...this.#acceptor.header(), kind: 'expired', transfer: pull.transfer });
       return;
     }
-    const now = this.#now();
+    const now = this.#context.nowMs();
     transfer.usedMs = now;
     transfer.isPulled = true;
     if (transfer.rest !== undefined) return;
@@ -121,13 +121,21 @@ export class CatchUpServer {
     const page = scanSlot(transfer.slot, transfer.snapshot, rest, limit);
     if (page === 'damaged') {
       this.#end(from);
-      this.#silentUntilMs = this.#now() + snapshotIdleMs;
-      this.#tell(to, { ...this.#header(), kind: 'expired', transfer: id });
+      this.#silentUntilMs = this.#context.nowMs() + snapshotIdleMs;
+      this.#context.reply(to, { ...this.#acceptor.header(), kind: 'expired', transfer: id });
       return;
     }
-    transfer.sentMs = this.#now();
+    transfer.sentMs = this.#context.nowMs();
     const { rows, more } = page;
-    this.#tell(to, { ...this.#header(), kind: 'rows', transfer: id, range: number, after, rows, more });
+    this.#context.reply(to, {
+      ...this.#acceptor.header(),
+      kind: 'rows',
+      transfer: id,
+      range: number,
+      after,
+      rows,
+      more,
+    });
   }
 
   /** Whether the cell has all the copies that it needs without the one of this peer, so that it is in no hurry. */
@@ -151,7 +159,7 @@ export class CatchUpServer {
 
   /** Closes snapshots that are not pulled any more, and stops keeping the log for peers that stopped asking. */
   tick(): void {
-    const now = this.#now();
+    const now = this.#context.nowMs();
     for (const [peer, transfer] of this.#transfers) {
       const { rest, usedMs } = transfer;
       if (rest !== undefined && now >= rest.untilMs) {
@@ -182,12 +190,12 @@ export class CatchUpServer {
     }
     if (transfer === undefined) return true;
     const { id, bytes } = transfer;
-    this.#tell(to, { ...this.#header(), kind: 'snapshot', transfer: id, checkpoint: bytes });
+    this.#context.reply(to, { ...this.#acceptor.header(), kind: 'snapshot', transfer: id, checkpoint: bytes });
     return true;
   }
 
   get #mayOpen(): boolean {
-    return this.#transfers.size < snapshotsMax && this.#now() >= this.#silentUntilMs;
+    return this.#transfers.size < snapshotsMax && this.#context.nowMs() >= this.#silentUntilMs;
   }
 
   /** The log after it is gone, or the peer never pulled it, perhaps because it is from an epoch with another range. */
@@ -217,7 +225,7 @@ export class CatchUpServer {
     // A commit that changes the slot ends all transfers, so the current slot holds the rows of the snapshot.
     const slot = this.#context.rowSlots.active;
     const content = { snapshot, checkpoint, bytes, ranges, slot };
-    const now = this.#now();
+    const now = this.#context.nowMs();
     const progress = { usedMs: now, sentMs: now, isPulled: false, rest: undefined };
     const transfer: Transfer = { id: this.#nextTransfer++, ...content, ...progress };
     this.#transfers.set(peer, transfer);
@@ -231,18 +239,5 @@ export class CatchUpServer {
     transfer.snapshot.close();
     this.#transfers.delete(peer);
     this.#context.snapshotLimiter.end(peer);
-  }
-
-  #tell(to: Address, message: ReplicaMessage): void {
-    this.#context.reply(to, message);
-  }
-
-  #header(): { cell: string; epoch: number; from: PeerId } {
-    const { cell, epoch } = this.#acceptor.config;
-    return { cell, epoch, from: this.#context.self };
-  }
-
-  #now(): number {
-    return this.#context.world.clock.monotonicMs();
   }
 }

@@ -1,4 +1,5 @@
 import { assert } from '../../base/index.ts';
+import type { PeerId } from '../../membership/index.ts';
 import type { JournalPosition } from '../../world/index.ts';
 import { type CellConfig, isMember } from '../cellConfig.ts';
 import type { CheckpointRow, JournalRecord } from '../journalRecords.ts';
@@ -49,6 +50,11 @@ export class Acceptor {
 
   get epoch(): number {
     return this.#config.epoch;
+  }
+
+  /** The fields with which each message of this replica begins. */
+  header(): { cell: string; epoch: number; from: PeerId } {
+    return { cell: this.#config.cell, epoch: this.#config.epoch, from: this.#context.self };
   }
 
   get start(): number {

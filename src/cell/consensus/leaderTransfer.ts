@@ -86,7 +86,7 @@ export class LeaderTransfer {
     }
     if (heir === this.#context.self) return true;
     reachFailpoint(this.#context.world.log, 'lead/1 left');
-    this.#pending = { peer: heir, epoch: config.epoch, untilMs: this.#now() + takeOverMs, declined: [] };
+    this.#pending = { peer: heir, epoch: config.epoch, untilMs: this.#context.nowMs() + takeOverMs, declined: [] };
     this.#ask(heir);
     return false;
   }
@@ -100,7 +100,7 @@ export class LeaderTransfer {
 
   /** Whether the epoch still has no leader: a new leader sends its log to all members at once. */
   #isAwaited({ epoch, untilMs }: PendingTransfer): boolean {
-    return this.#acceptor.epoch === epoch && this.#acceptor.accepted.n === 0 && this.#now() < untilMs;
+    return this.#acceptor.epoch === epoch && this.#acceptor.accepted.n === 0 && this.#context.nowMs() < untilMs;
   }
 
   #ask(peer: PeerId): void {
@@ -108,9 +108,5 @@ export class LeaderTransfer {
     const heir = config.members.find(({ id }) => id === peer);
     if (heir === undefined) return;
     this.#context.send(heir, { kind: 'takeOver', cell: config.cell, epoch: config.epoch, from: this.#context.self });
-  }
-
-  #now(): number {
-    return this.#context.world.clock.monotonicMs();
   }
 }

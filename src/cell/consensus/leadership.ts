@@ -112,7 +112,7 @@ export class Leadership {
     assert(message.upTo <= this.#acceptor.log.end, 'CELL-3: a follower accepted what its leader does not have');
     if (message.upTo <= follower.acked) return;
     follower.acked = message.upTo;
-    follower.progressMs = this.#now();
+    follower.progressMs = this.#context.nowMs();
     this.#advanceChosen();
   }
 
@@ -154,7 +154,7 @@ export class Leadership {
   /** Resends what was lost. */
   tick(): void {
     if (!this.#acceptor.isPromiseDurable) return;
-    const now = this.#now();
+    const now = this.#context.nowMs();
     for (const follower of this.#followers.values()) {
       if (follower.promised === undefined || (this.#isLeading && !follower.isSynced)) {
         // A candidate retries faster: a promise may only be waiting for a lease that ends soon.
@@ -167,8 +167,15 @@ export class Leadership {
 
   #prepare(follower: Follower): void {
     const { accepted, chosen, log } = this.#acceptor;
-    follower.progressMs = this.#now();
-    this.#tell(follower, { ...this.#header(), kind: 'prepare', ballot: this.ballot, accepted, end: log.end, chosen });
+    follower.progressMs = this.#context.nowMs();
+    this.#tell(follower, {
+      ...this.#acceptor.header(),
+      kind: 'prepare',
+      ballot: this.ballot,
+      accepted,
+      end: log.end,
+      chosen,
+    });
   }
 
   #tryLead(): void {
@@ -245,7 +252,7 @@ export class Leadership {
   sync(follower: Follower): void {
     const { log, chosen } = this.#acceptor;
     const first = follower.chosen + 1;
-    follower.progressMs = this.#now();
+    follower.progressMs = this.#context.nowMs();
     // More is chosen than this leader ever proposed. So another one leads, which it cannot hear; the entries that it
     // fetches will show that.
     if (follower.chosen > log.end) return this.#host.fetchFrom(follower.member);
@@ -259,12 +266,12 @@ export class Leadership {
     // a majority.
     if (follower.acked > 0) follower.acked = Math.max(follower.acked, Math.min(follower.chosen, chosen));
     const entries = log.slice(first, log.end, Number.POSITIVE_INFINITY);
-    this.#tell(follower, { ...this.#header(), kind: 'sync', ballot: this.ballot, first, chosen, entries });
+    this.#tell(follower, { ...this.#acceptor.header(), kind: 'sync', ballot: this.ballot, first, chosen, entries });
   }
 
   #resend(follower: Follower): void {
     const { log, chosen } = this.#acceptor;
-    follower.progressMs = this.#now();
+    follower.progressMs = this.#context.nowMs();
     if (follower.acked === 0 || follower.acked + 1 < log.first) {
       follower.isSynced = false;
       this.#prepare(follower);
@@ -272,15 +279,15 @@ export class Leadership {
     }
     const first = follower.acked + 1;
     const entries = log.slice(first, log.end, chunkBytesMax);
-    this.#tell(follower, { ...this.#header(), kind: 'accept', ballot: this.ballot, first, chosen, entries });
+    this.#tell(follower, { ...this.#acceptor.header(), kind: 'accept', ballot: this.ballot, first, chosen, entries });
   }
 
   #send(first: number, entries: readonly Entry[]): void {
     const { chosen } = this.#acceptor;
     // All fields are listed because this runs for each entry: a spread costs ten times as much.
-    const { cell, epoch, from } = this.#header();
+    const { cell, epoch, from } = this.#acceptor.header();
     const message = { kind: 'accept', cell, epoch, from, ballot: this.ballot, first, chosen, entries } as const;
-    const now = this.#now();
+    const now = this.#context.nowMs();
     for (const follower of this.#followers.values()) {
       if (!follower.isSynced) continue;
       // A follower that had everything gets more now: its silence counts from here.
@@ -306,14 +313,5 @@ export class Leadership {
 
   #tell(follower: Follower, message: ReplicaMessage): void {
     this.#context.send(follower.member, message);
-  }
-
-  #header(): { cell: string; epoch: number; from: PeerId } {
-    const { cell, epoch } = this.#acceptor.config;
-    return { cell, epoch, from: this.#context.self };
-  }
-
-  #now(): number {
-    return this.#context.world.clock.monotonicMs();
   }
 }

@@ -4,8 +4,7 @@ import { othersOf } from '../cellConfig.ts';
 import type { MessageOf } from '../cellMessages.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
 import type { Acceptor } from './acceptor.ts';
-import type { Ballot } from './ballot.ts';
-import { compareBallots, noBallot } from './ballot.ts';
+import { type Ballot, compareBallots, noBallot } from './ballot.ts';
 
 /** Lets a replica that lost synced records find out what it may have promised, and answers others that ask. */
 export class PromiseRecovery {
@@ -30,7 +29,7 @@ export class PromiseRecovery {
   /** Another member lost its promises and asks for this one. */
   answer(to: Address, { nonce }: MessageOf<'recover'>): void {
     if (!this.#acceptor.isPromiseDurable) return;
-    this.#context.reply(to, { ...this.#header(), kind: 'recovered', nonce, promise: this.#acceptor.promise });
+    this.#context.reply(to, { ...this.#acceptor.header(), kind: 'recovered', nonce, promise: this.#acceptor.promise });
   }
 
   /** The highest promise, if this was the last missing answer. */
@@ -51,13 +50,8 @@ export class PromiseRecovery {
     );
     const { missing, nonce } = this.#promiseQuery;
     for (const member of others) {
-      if (missing.has(member.id)) this.#context.send(member, { ...this.#header(), kind: 'recover', nonce });
+      if (missing.has(member.id)) this.#context.send(member, { ...this.#acceptor.header(), kind: 'recover', nonce });
     }
-  }
-
-  #header(): { cell: string; epoch: number; from: PeerId } {
-    const { cell, epoch } = this.#acceptor.config;
-    return { cell, epoch, from: this.#context.self };
   }
 }
 

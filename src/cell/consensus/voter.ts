@@ -1,5 +1,4 @@
 import { assert } from '../../base/index.ts';
-import type { PeerId } from '../../membership/index.ts';
 import type { Address } from '../../world/index.ts';
 import type { Applier } from '../applier.ts';
 import type { MessageOf } from '../cellMessages.ts';
@@ -82,7 +81,7 @@ export class Voter {
 
   onConfirm(to: Address, { ballot, round }: MessageOf<'confirm'>): void {
     if (this.#host.mayVote !== 'yes' || !this.#isCurrent(to, ballot) || !this.#acceptor.isPromiseDurable) return;
-    this.#context.reply(to, { ...this.#header(), kind: 'confirmed', ballot, round });
+    this.#context.reply(to, { ...this.#acceptor.header(), kind: 'confirmed', ballot, round });
   }
 
   /** Runs at the end of a turn: sends one acknowledgement for everything that was synced in it. */
@@ -92,7 +91,7 @@ export class Voter {
     this.#ack = undefined;
     if (!sameBallot(ack.ballot, this.#acceptor.accepted)) return;
     assert(ack.upTo <= this.#acceptor.durableEnd, 'CELL-1: entries are acknowledged before they are synced');
-    const { cell, epoch, from } = this.#header();
+    const { cell, epoch, from } = this.#acceptor.header();
     this.#context.reply(ack.to, { kind: 'accepted', cell, epoch, from, ballot: ack.ballot, upTo: ack.upTo });
   }
 
@@ -147,7 +146,7 @@ export class Voter {
     const fits = isAhead && first >= log.first && log.bytesFrom(first, syncBytesMax) <= syncBytesMax;
     const entries = fits ? log.slice(first, log.end, Number.POSITIVE_INFINITY) : [];
     this.#context.reply(to, {
-      ...this.#header(),
+      ...this.#acceptor.header(),
       kind: 'promise',
       ballot,
       isWhole: this.#host.mayVote === 'yes',
@@ -166,11 +165,6 @@ export class Voter {
   }
 
   #refuse(to: Address): void {
-    this.#context.reply(to, { ...this.#header(), kind: 'refused', promise: this.#acceptor.promise });
-  }
-
-  #header(): { cell: string; epoch: number; from: PeerId } {
-    const { cell, epoch } = this.#acceptor.config;
-    return { cell, epoch, from: this.#context.self };
+    this.#context.reply(to, { ...this.#acceptor.header(), kind: 'refused', promise: this.#acceptor.promise });
   }
 }

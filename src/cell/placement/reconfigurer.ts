@@ -93,9 +93,9 @@ export class Reconfigurer {
   onLearnerProgress(peer: PeerId, hasState: boolean, chosen: number): void {
     const learner = this.#learners.get(peer);
     if (learner === undefined) return;
-    if (hasState && chosen !== learner.chosen) learner.movedMs = this.#now();
+    if (hasState && chosen !== learner.chosen) learner.movedMs = this.#context.nowMs();
     learner.chosen = hasState ? chosen : undefined;
-    learner.heardMs = this.#now();
+    learner.heardMs = this.#context.nowMs();
   }
 
   /** A learner asks for rows of a snapshot, which may take long. One that starts over and over makes no progress. */
@@ -105,13 +105,13 @@ export class Reconfigurer {
     const [lastRange, lastAfter] = learner.fedUpTo;
     if (range < lastRange || (range === lastRange && after <= lastAfter)) return;
     learner.fedUpTo = [range, after];
-    learner.movedMs = this.#now();
+    learner.movedMs = this.#context.nowMs();
   }
 
   /** A learner must wait because it is receiving copies of other cells first. That does not count against it. */
   onLearnerWaiting(peer: PeerId): void {
     const learner = this.#learners.get(peer);
-    if (learner !== undefined) learner.movedMs = this.#now();
+    if (learner !== undefined) learner.movedMs = this.#context.nowMs();
   }
 
   /**
@@ -123,7 +123,7 @@ export class Reconfigurer {
     this.#wanted = undefined;
     this.#hasPlan = false;
     this.#isMajorityFull = false;
-    this.#leadsSinceMs = this.#now();
+    this.#leadsSinceMs = this.#context.nowMs();
     this.publish(ballot);
   }
 
@@ -159,7 +159,7 @@ export class Reconfigurer {
 
   /** Requests these members for a limited time, so that the cell can be merged. */
   matchMembers(members: readonly Member[]): void {
-    this.#aligned = { members, untilMs: this.#now() + mergeRequestMs };
+    this.#aligned = { members, untilMs: this.#context.nowMs() + mergeRequestMs };
   }
 
   /**
@@ -167,7 +167,7 @@ export class Reconfigurer {
    * dead, whatever the overlay still reports. `bytes`: the size of the cell.
    */
   tick(leadership: Leadership, { isHeld, isHeard, bytes, level, isMajorityFull }: CellNow): void {
-    const now = this.#now();
+    const now = this.#context.nowMs();
     const view = this.#context.view();
     if (view === undefined || now - this.#planMs < planMs) return;
     this.#planMs = now;
@@ -252,7 +252,13 @@ export class Reconfigurer {
     for (const member of members) {
       if (this.#learners.has(member.id)) continue;
       const heardMs = Number.NEGATIVE_INFINITY;
-      this.#learners.set(member.id, { member, chosen: undefined, heardMs, movedMs: this.#now(), fedUpTo: [0, ''] });
+      this.#learners.set(member.id, {
+        member,
+        chosen: undefined,
+        heardMs,
+        movedMs: this.#context.nowMs(),
+        fedUpTo: [0, ''],
+      });
       isChanged = true;
     }
     if (isChanged && members.length > 0) reachFailpoint(this.#context.world.log, 'members/1 learners wanted');
@@ -289,10 +295,6 @@ export class Reconfigurer {
     const { log, chosen: upTo } = this.#acceptor;
     if (upTo - chosen > learnerLagMax || chosen + 1 < log.first) return false;
     return log.slice(chosen + 1, upTo, Number.POSITIVE_INFINITY).every(({ kind }) => kind !== 'absorb');
-  }
-
-  #now(): number {
-    return this.#context.world.clock.monotonicMs();
   }
 }
 

@@ -2,7 +2,7 @@ import { type Bytes, encode, type Key, parse, unreachable, userEnd } from '../..
 import { type AdminRequest, type Answer, batch, command, operationResult } from '../../command/index.ts';
 import { isPresent, processOf } from '../../membership/index.ts';
 import type { Applier } from '../applier.ts';
-import { type CellConfig, type Member, rangeOfConfig } from '../cellConfig.ts';
+import { type Member, rangeOfConfig } from '../cellConfig.ts';
 import type { Acceptor } from '../consensus/acceptor.ts';
 import type { Follower } from '../consensus/follower.ts';
 import type { Heartbeat } from '../consensus/heartbeat.ts';
@@ -52,10 +52,6 @@ export class AdminRequests {
     this.#parts = parts;
   }
 
-  get #config(): CellConfig {
-    return this.#acceptor.config;
-  }
-
   /** Carries out an encoded command as far as possible now. The caller repeats the request until it is done. */
   handle(leadership: Leadership | undefined, request: Bytes): AdminResult {
     const parsed = parse(command, request);
@@ -77,7 +73,7 @@ export class AdminRequests {
   }
 
   #merge(leadership: Leadership): AdminResult {
-    const { from, degrees } = this.#config;
+    const { from, degrees } = this.#acceptor.config;
     const lower = this.#context.cellBelow(from);
     if (lower !== undefined && !sameDegrees(lower.degrees, degrees)) {
       return declined(
@@ -150,9 +146,9 @@ export class AdminRequests {
   #move(from: string, to: string): AdminResult {
     const view = this.#context.view();
     if (view === undefined) return 'ask again';
-    const members = replaced(this.#config, view.peers, from, to);
+    const members = replaced(this.#acceptor.config, view.peers, from, to);
     if (!members.ok) return declined(members.error);
-    if (members.value === 'done') return result({ kind: 'arranged', upTo: userEnd(this.#config.to) });
+    if (members.value === 'done') return result({ kind: 'arranged', upTo: userEnd(this.#acceptor.config.to) });
     // The reconfigurer feeds the newcomer and then gives it a vote. The caller repeats the request until then.
     this.#parts.reconfigurer.matchMembers(members.value);
     return 'ask again';
@@ -199,15 +195,11 @@ export class AdminRequests {
     if (sameDegrees(degrees, config.degrees)) return result({ kind: 'arranged', upTo: userEnd(config.to) });
     const border = borderOf(prefix, rangeOfConfig(config));
     if (border !== undefined) return this.#split(leadership, border);
-    if (!this.#isFree(leadership)) return 'ask again';
+    if (!this.#isQuiet(leadership) || this.#context.takesNoWrites) return 'ask again';
     const text = `prefix ${JSON.stringify(prefix)} asks for ${replicas ?? 'nothing of its own'}`;
     this.#context.world.log.note('info', 'cell', () => `cell ${config.cell}: ${text} (epoch ${config.epoch + 1})`);
     leadership.propose({ kind: 'stopSign', config: { ...config, epoch: config.epoch + 1, degrees } });
     return 'under way';
-  }
-
-  #isFree(leadership: Leadership): boolean {
-    return this.#isQuiet(leadership) && !this.#context.takesNoWrites;
   }
 
   /** Whether no other change of the cell is in progress. */

@@ -33,7 +33,7 @@ export class LockWaits {
   /** Keeps a read that met a lock; false if too many wait. */
   addRead(id: number, command: Bytes, from: ReadOrigin): boolean {
     if (this.#reads.length >= lockWaitsMax) return false;
-    this.#reads.push({ id, command: copyBytes(command), from, sinceMs: this.#now() });
+    this.#reads.push({ id, command: copyBytes(command), from, sinceMs: this.#context.nowMs() });
     return true;
   }
 
@@ -43,7 +43,7 @@ export class LockWaits {
    */
   addWrite(session: string, sequence: number, command: Bytes, to: Address): boolean {
     if (this.#writes.length >= lockWaitsMax) return false;
-    this.#writes.push({ session, sequence, command: copyBytes(command), to, sinceMs: this.#now() });
+    this.#writes.push({ session, sequence, command: copyBytes(command), to, sinceMs: this.#context.nowMs() });
     return true;
   }
 
@@ -70,7 +70,7 @@ export class LockWaits {
   }
 
   tick(): void {
-    const beforeMs = this.#now() - lockWaitMs;
+    const beforeMs = this.#context.nowMs() - lockWaitMs;
     if (this.#writes.length > 0) this.#release(({ sinceMs }) => sinceMs <= beforeMs);
     const late = this.#reads.filter(({ sinceMs }) => sinceMs <= beforeMs);
     if (late.length === 0) return;
@@ -98,9 +98,5 @@ export class LockWaits {
     const { index } = this.#state.applied;
     const answers = [{ id, result }];
     this.#context.answer(from.address, { kind: 'answers', cell: this.#cell, reader: from.reader, index, answers });
-  }
-
-  #now(): number {
-    return this.#context.world.clock.monotonicMs();
   }
 }

@@ -141,7 +141,6 @@ export class RequestHandler {
     this.#watchers.moved(this.#state);
   }
 
-  /** The command of an operation in the log. */
   #operationAt(index: number, group: number, sequence: number): Bytes | undefined {
     const { log } = this.#acceptor;
     const entry = index >= log.first && index <= log.end ? log.get(index) : undefined;

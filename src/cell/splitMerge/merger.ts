@@ -54,7 +54,7 @@ export class Merger {
   }
 
   get #isMergeWanted(): boolean {
-    return this.#now() - this.#wantedMs < mergeRequestMs;
+    return this.#context.nowMs() - this.#wantedMs < mergeRequestMs;
   }
 
   get #config(): CellConfig {
@@ -63,7 +63,7 @@ export class Merger {
 
   /** A client wants the cell to be merged with the one below. */
   request(leadership: Leadership): void {
-    if (leadership.isLeading && this.#applier.state.stage === undefined) this.#wantedMs = this.#now();
+    if (leadership.isLeading && this.#applier.state.stage === undefined) this.#wantedMs = this.#context.nowMs();
   }
 
   tick(leadership: Leadership): void {
@@ -223,7 +223,7 @@ export class Merger {
   }
 
   #isTime(): boolean {
-    const now = this.#now();
+    const now = this.#context.nowMs();
     if (now - this.#requestedMs < resendMs) return false;
     this.#requestedMs = now;
     return true;
@@ -235,9 +235,5 @@ export class Merger {
 
   #note(text: string): void {
     this.#context.world.log.note('info', 'cell', () => `cell ${this.#config.cell}: ${text}`);
-  }
-
-  #now(): number {
-    return this.#context.world.clock.monotonicMs();
   }
 }

@@ -3,7 +3,7 @@ import { type CellRow, slotRow } from '../../state/index.ts';
 import type { World } from '../../world/index.ts';
 import type { CellConfig } from '../cellConfig.ts';
 import { noBallot } from '../consensus/ballot.ts';
-import { type Failpoint, reachFailpoint } from '../failpoints.ts';
+import { reachFailpoint } from '../failpoints.ts';
 import { checkpointKey, checkpointRow } from '../journalRecords.ts';
 import type { ReplicaContext, SplitOffCell } from '../replicaContext.ts';
 import { trimPositionRow } from './journalTrim.ts';
@@ -40,10 +40,6 @@ export class PendingSplits {
     this.#waiting.push({ ...parts, checkpoint: { status: 'whole', config, ...place } });
   }
 
-  #reach(failpoint: Failpoint): void {
-    reachFailpoint(this.#context.world.log, failpoint);
-  }
-
   /** Commits ranges and rows, including the checkpoint of the original cell, together with all waiting cells. */
   commit(clear: readonly Range[], rows: readonly CellRow[], then: () => void): void {
     const children = this.#waiting;
@@ -53,14 +49,14 @@ export class PendingSplits {
       clear: [...clear, ...children.flatMap((splitOffCell) => splitOffCell.clear)],
       rows: [...rows, ...children.flatMap((splitOffCell) => rowsOf(splitOffCell, this.#context.world))],
     });
-    if (children.length > 0) this.#reach('split/3 both parts on their way to the disk');
+    if (children.length > 0) reachFailpoint(this.#context.world.log, 'split/3 both parts on their way to the disk');
     this.#context.whenCommitted(ticket, () => {
-      if (children.length > 0) this.#reach('split/4 both parts on the disk');
+      if (children.length > 0) reachFailpoint(this.#context.world.log, 'split/4 both parts on the disk');
       for (const splitOffCell of children) {
         this.#underWay.delete(splitOffCell);
         this.#context.startSplitOff(splitOffCell);
       }
-      if (children.length > 0) this.#reach('split/5 the upper part begins');
+      if (children.length > 0) reachFailpoint(this.#context.world.log, 'split/5 the upper part begins');
       then();
     });
   }

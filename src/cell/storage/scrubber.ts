@@ -112,7 +112,13 @@ export class Scrubber {
       if (this.#acceptor.epoch !== epoch || this.#wantedRound !== round) return;
       assert(index === applied.index, 'CELL-17: rows are pinned after another entry than on the other members');
       const snapshot = this.#context.world.storage.snapshot();
-      this.#pin = { round, snapshot, slot: this.#host.slot, range: rangeOfConfig(config), usedMs: this.#now() };
+      this.#pin = {
+        round,
+        snapshot,
+        slot: this.#host.slot,
+        range: rangeOfConfig(config),
+        usedMs: this.#context.nowMs(),
+      };
     });
     checkpointer.take();
   }
@@ -140,12 +146,12 @@ export class Scrubber {
       this.#behind = undefined;
       this.#rest();
     } else if (this.#round !== undefined) this.#go(this.#round);
-    else if (this.#now() - this.#restedSinceMs >= scrubEveryMs) this.#begin(leadership);
+    else if (this.#context.nowMs() - this.#restedSinceMs >= scrubEveryMs) this.#begin(leadership);
   }
 
   /** Releases rows that the leader does not ask for any more. */
   tick(): void {
-    if (this.#pin !== undefined && this.#now() - this.#pin.usedMs >= pinIdleMs) this.unpin();
+    if (this.#pin !== undefined && this.#context.nowMs() - this.#pin.usedMs >= pinIdleMs) this.unpin();
   }
 
   unpin(): void {
@@ -157,7 +163,7 @@ export class Scrubber {
 
   #rest(): void {
     this.#round = undefined;
-    this.#restedSinceMs = this.#now();
+    this.#restedSinceMs = this.#context.nowMs();
   }
 
   /** The round failed because a member was busy or silent: the next one starts soon. */
@@ -181,7 +187,7 @@ export class Scrubber {
     if (!isQuiet || this.#host.checkpointer.isUnderWay || !followers.every(({ isSynced }) => isSynced)) return;
     const number = this.#context.world.entropy.u32();
     const index = this.#acceptor.log.end + 1;
-    const now = this.#now();
+    const now = this.#context.nowMs();
     this.#want(number, index);
     this.#round = { number, beganMs: now, part: undefined, nextMs: now + scrubPauseMs, after: this.#behind };
     this.#tellAll({ kind: 'pin', round: number, index });
@@ -190,7 +196,7 @@ export class Scrubber {
   }
 
   #go(round: Round): void {
-    const now = this.#now();
+    const now = this.#context.nowMs();
     const { part } = round;
     if (this.#pin?.round !== round.number) {
       // This leader was busy with another checkpoint at that moment, or its disk is slow.
@@ -215,7 +221,7 @@ export class Scrubber {
 
   #askFor(round: Round, part: Part): void {
     part.asks++;
-    part.requestedMs = this.#now();
+    part.requestedMs = this.#context.nowMs();
     const { after, upTo, sums } = part;
     this.#tellAll({ kind: 'ask', round: round.number, after, upTo }, sums);
   }
@@ -229,7 +235,7 @@ export class Scrubber {
     const page = this.#read(this.#pin, after, upTo, { rowsMax: scrubRows * 4, bytesMax: scrubBytes * 4 });
     if (page === 'damaged') return this.#host.damaged();
     const sum = sumOf(page.rows);
-    this.#context.reply(to, { ...this.#header(), kind: 'scrub', part: { kind: 'sum', round, after, sum } });
+    this.#context.reply(to, { ...this.#acceptor.header(), kind: 'scrub', part: { kind: 'sum', round, after, sum } });
   }
 
   #onSums(from: PeerId, { round, after, sum }: Extract<MessageOf<'scrub'>['part'], { kind: 'sum' }>): void {
@@ -244,10 +250,10 @@ export class Scrubber {
     if (counts.size > 1) return this.#report(round, sums, counts);
     round.part = undefined;
     round.after = upTo;
-    round.nextMs = this.#now() + scrubPauseMs;
+    round.nextMs = this.#context.nowMs() + scrubPauseMs;
     this.#behind = upTo;
     if (upTo !== undefined) {
-      if (this.#now() - round.beganMs < scrubPinnedMsMax) return;
+      if (this.#context.nowMs() - round.beganMs < scrubPinnedMsMax) return;
       // The disk cannot reuse space while old rows are pinned. The rest is compared in a new round, with new pins.
       this.unpin();
       return this.#tryAgain();
@@ -278,7 +284,11 @@ export class Scrubber {
       config.members.find(({ id }) => id === unsound),
       'members were compared',
     );
-    this.#context.send(member, { ...this.#header(), kind: 'scrub', part: { kind: 'differs', round: round.number } });
+    this.#context.send(member, {
+      ...this.#acceptor.header(),
+      kind: 'scrub',
+      part: { kind: 'differs', round: round.number },
+    });
   }
 
   #giveUpRows(): void {
@@ -287,7 +297,7 @@ export class Scrubber {
   }
 
   #read(pin: PinnedRows, after: Key | undefined, upTo: Key | undefined, limit: ScanLimit): Scan | 'damaged' {
-    pin.usedMs = this.#now();
+    pin.usedMs = this.#context.nowMs();
     // Compares only the rows of keys and elements, which are the first two ranges. The rest of the state follows from
     // the log in the same way.
     const ranges = this.#context.stateRanges(this.#acceptor.config.cell, pin.range).slice(0, 2);
@@ -311,17 +321,8 @@ export class Scrubber {
 
   #tellAll(part: MessageOf<'scrub'>['part'], except: ReadonlyMap<PeerId, unknown> = new Map()): void {
     for (const member of othersOf(this.#acceptor.config, this.#context.self)) {
-      if (!except.has(member.id)) this.#context.send(member, { ...this.#header(), kind: 'scrub', part });
+      if (!except.has(member.id)) this.#context.send(member, { ...this.#acceptor.header(), kind: 'scrub', part });
     }
-  }
-
-  #header(): { cell: string; epoch: number; from: PeerId } {
-    const { cell, epoch } = this.#acceptor.config;
-    return { cell, epoch, from: this.#context.self };
-  }
-
-  #now(): number {
-    return this.#context.world.clock.monotonicMs();
   }
 }
 
