@@ -6,13 +6,12 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { Peer } from '../dist/peer/process/index.js';
 import { exchange } from '../src/cli/data/redisConnection.ts';
 import { bareReply } from '../src/cli/data/redisReply.ts';
-import { redisAddressOf } from '../src/cli/data/redisSocket.ts';
 import { commandTable } from '../src/gateway/commands/commandTable.ts';
 import { type Role, roles, rulesOfRole } from '../src/gateway/index.ts';
 import { routes } from '../src/peer/process/http/httpRoutes.ts';
 import type { PeerServices } from '../src/peer/process/operations/operation.ts';
 import { ChangeFeed } from '../src/router/index.ts';
-import { localPassword } from '../src/security/index.ts';
+import { localPassword, splitAddress } from '../src/security/index.ts';
 import { hangMs } from './hangLimit.ts';
 import { httpRequests } from './permissions/httpRequests.ts';
 import { redisRequests } from './permissions/redisRequests.ts';
@@ -43,7 +42,7 @@ async function redis(
   [user, password]: readonly [string, string],
   ...commands: (readonly string[])[]
 ): Promise<string[]> {
-  const socket = connect(redisAddressOf(peer.redis));
+  const socket = connect(splitAddress(peer.redis));
   const [, ...replies] = await exchange(socket, [['AUTH', user, password], ...commands]).finally(() =>
     socket.destroy(),
   );

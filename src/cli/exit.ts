@@ -1,3 +1,6 @@
+/** The exit code that shells give a program ended by SIGINT. */
+export const interruptedCode = 130;
+
 /** Ends the program with an exit code. The message is printed on standard error unless it is empty. */
 export class Exit extends Error {
   readonly code: number;

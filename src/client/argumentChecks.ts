@@ -1,6 +1,5 @@
 import { type Bytes, type Key, reservedFrom } from '../base/index.ts';
-import type { Expiry } from '../command/index.ts';
-import { type Integer, isInteger, type OperationId } from '../command/index.ts';
+import { type Expiry, type Integer, isInteger, type OperationId } from '../command/index.ts';
 import { keyBytesMax, reservedKeyBytesMax, validateNamed, valueBytesMax } from '../state/index.ts';
 import type { KeyCodec } from './keyCodec.ts';
 import { memberBytesMax } from './limits.ts';

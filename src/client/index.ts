@@ -12,4 +12,4 @@ export type { LockNews } from './transactions/eagerLocks.ts';
 export type { Transaction, TransactionReadOptions } from './transactions/transaction.ts';
 export type { TransactOptions } from './transactions/transactionRetry.ts';
 export { bytes, json, text, type ValueCodec } from './valueCodec.ts';
-export { type AffectedKeys, type Change, Watch, type WatchParts } from './watch.ts';
+export { type AffectedKeys, type Change, Watch } from './watch.ts';

@@ -92,7 +92,7 @@ export const collectionEdit = union({
 });
 export type Edit = Infer<typeof collectionEdit>;
 
-const removals: ReadonlySet<Edit['kind']> = new Set([
+export const removals: ReadonlySet<Edit['kind']> = new Set([
   'remove',
   'removeIn',
   'removeValues',
@@ -100,10 +100,6 @@ const removals: ReadonlySet<Edit['kind']> = new Set([
   'pop',
   'trim',
 ]);
-
-export function isRemoval({ kind }: Edit): boolean {
-  return removals.has(kind);
-}
 
 export const combination = oneOf(['union', 'intersection', 'difference']);
 export type Combination = Infer<typeof combination>;

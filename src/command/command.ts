@@ -27,7 +27,7 @@ import {
   combination,
   combinationIn,
   element,
-  isRemoval,
+  removals,
   scoreCombinationIn,
 } from './collectionCommand.ts';
 import { allKeys, mutation, protocol, query, rangeOfKeys } from './commandRow.ts';
@@ -166,7 +166,7 @@ const simpleRows = {
     70,
     { key, of: collectionKind, does: collectionEdit },
     { key: 'write', does: 'data' },
-    { needsNoSpace: (edit) => isRemoval(edit.does) },
+    { needsNoSpace: (edit) => removals.has(edit.does.kind) },
   ),
   /** Replaces whatever the key holds by a collection. `rows` are those of `contents`, in any order. Answers `ok`. */
   replace: mutation(

@@ -59,8 +59,7 @@ export {
   operationGroup,
 } from './operation.ts';
 export { accessMessage, accessProtocol, type RequestMessage } from './requestMessages.ts';
-export type { Obstacle } from './reservationCommand.ts';
-export { type ReservationHolder, type ReservationRow, reservationRow } from './reservationCommand.ts';
+export { type Obstacle, type ReservationHolder, type ReservationRow, reservationRow } from './reservationCommand.ts';
 export { behindScore, bytesOfScore, scoreBefore, scoreOf, spelledScore } from './score.ts';
 export { cellOfSession, sessionNameOf } from './sessionName.ts';
 export type { Aggregate, Selection, Span } from './sortedSetCommand.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { encode } from '../base/index.ts';
-import { answerBytesMax } from '../state/index.ts';
+import { answerBytesMax } from '../state/limits.ts';
 import { messageBytesMax } from '../world/index.ts';
 import { accessMessage } from './requestMessages.ts';
 import { splitMessage } from './splitMessage.ts';

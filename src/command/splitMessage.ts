@@ -6,40 +6,13 @@ import type { RequestMessage } from './requestMessages.ts';
 export function splitMessage(message: RequestMessage): readonly RequestMessage[] {
   switch (message.kind) {
     case 'results':
-      return split(
-        message.results,
-        ({ result }) => result.length,
-        (results) => ({ ...message, results }),
-        message,
-      );
+      return split(message, 'results', ({ result }) => result.length);
     case 'answers':
-      return split(
-        message.answers,
-        ({ result }) => result.length,
-        (answers) => ({ ...message, answers }),
-        message,
-      );
-    case 'read':
-      return split(
-        message.reads,
-        ({ command }) => command.length,
-        (reads) => ({ ...message, reads }),
-        message,
-      );
-    case 'followerRead':
-      return split(
-        message.reads,
-        ({ command }) => command.length,
-        (reads) => ({ ...message, reads }),
-        message,
-      );
     case 'nearAnswers':
-      return split(
-        message.answers,
-        ({ result }) => result?.length ?? 0,
-        (answers) => ({ ...message, answers }),
-        message,
-      );
+      return split(message, 'answers', ({ result }) => result?.length ?? 0);
+    case 'read':
+    case 'followerRead':
+      return split(message, 'reads', ({ command }) => command.length);
     case 'forward':
     case 'notLeader':
     case 'leaderChanged':
@@ -52,28 +25,28 @@ export function splitMessage(message: RequestMessage): readonly RequestMessage[]
 }
 
 /**
- * Splits the list into parts of at most `groupBytesMax` bytes. A single item may be larger, up to the limits of
- * commands and answers.
+ * Splits the list in `field` into parts of at most `groupBytesMax` bytes. A single item may be larger, up to the
+ * limits of commands and answers.
  */
-function split<T>(
-  items: readonly T[],
-  lengthOf: (item: T) => number,
-  withItems: (items: readonly T[]) => RequestMessage,
-  whole: RequestMessage,
+function split<F extends string, M extends RequestMessage & Record<F, readonly unknown[]>>(
+  whole: M,
+  field: F,
+  lengthOf: (item: M[F][number]) => number,
 ): readonly RequestMessage[] {
+  const items = whole[field];
   const pieces: RequestMessage[] = [];
   let from = 0;
   let size = 0;
   for (let i = 0; i < items.length; i++) {
     const length = lengthOf(items[i]!);
     if (size + length > groupBytesMax && i > from) {
-      pieces.push(withItems(items.slice(from, i)));
+      pieces.push({ ...whole, [field]: items.slice(from, i) });
       from = i;
       size = 0;
     }
     size += length;
   }
   if (pieces.length === 0) return [whole];
-  pieces.push(withItems(items.slice(from)));
+  pieces.push({ ...whole, [field]: items.slice(from) });
   return pieces;
 }

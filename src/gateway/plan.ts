@@ -1,3 +1,4 @@
+import type { Key } from '../base/index.ts';
 import type { Answer, Command } from '../command/index.ts';
 import { patternBytesMax } from './limits.ts';
 import type { ReplyWriter } from './protocol/replyWriter.ts';
@@ -70,4 +71,11 @@ export function invalidExpiry(name: string): Failure {
 
 export function wrongArity(name: string): Failure {
   return fail(`ERR wrong number of arguments for '${name}' command`);
+}
+
+export function sayKeys(keys: readonly Key[]): Plan {
+  return replyWith((reply) => {
+    reply.array(keys.length);
+    for (const key of keys) reply.bulkKey(key);
+  });
 }

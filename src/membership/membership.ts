@@ -1,5 +1,4 @@
-import type { Key } from '../base/index.ts';
-import { type Bytes, type Infer, key, oneOf, record, text, u32 } from '../base/index.ts';
+import { type Bytes, type Infer, type Key, key, oneOf, record, text, u32 } from '../base/index.ts';
 import { event, port } from '../component/index.ts';
 import type { FirstMember } from './foundingMessages.ts';
 

@@ -364,7 +364,6 @@ function autopilotOf(
   return autopilot;
 }
 
-/** The applications of the peer, if it runs any. */
 function hostingOf(
   context: PeerContext,
   { platform, runner }: PeerComponentInit,

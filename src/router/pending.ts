@@ -97,7 +97,7 @@ export function decodeResult(bytes: Bytes): OperationResult {
 }
 
 /** Whether another cell holds the keys: then the operation was not executed, and never will be under that name. */
-export function hasMoved(result: OperationResult): boolean {
+export function hasMoved(result: OperationResult | Reply): boolean {
   return result.kind === 'done' && result.answer.kind === 'error' && result.answer.problem === 'moved';
 }
 

@@ -19,6 +19,7 @@ export {
   type JoinRequest,
   redeemInvitation,
   serveNewcomer,
+  splitAddress,
   trusting,
   type Welcome,
 } from './joinExchange.ts';

@@ -81,7 +81,7 @@ export async function redeemInvitation(invitation: Invitation, key: string): Pro
     if (authority === 'foreign')
       return failure(`Another system answers at ${contact}. Nothing was sent. Copy the line again`);
     if (typeof authority === 'object') reason = `${contact} does not answer: ${authority.error}`;
-    else return ask({ ...contactOf(contact), ...trusting(authority) }, invitation, key);
+    else return ask({ ...splitAddress(contact), ...trusting(authority) }, invitation, key);
   }
   return failure(`No peer of the system can be reached. ${reason}`);
 }
@@ -91,7 +91,8 @@ export function trusting(authority: string): ConnectionOptions {
   return { ca: authority, allowPartialTrustChain: true, servername: peersName, minVersion: 'TLSv1.3' };
 }
 
-function contactOf(contact: string): { readonly host: string; readonly port: number } {
+/** Splits `host:port`. An IPv6 host loses its brackets. */
+export function splitAddress(contact: string): { readonly host: string; readonly port: number } {
   const at = contact.lastIndexOf(':');
   return { host: contact.slice(0, at).replace(/^\[|\]$/g, ''), port: Number(contact.slice(at + 1)) };
 }
@@ -101,7 +102,7 @@ export async function findAuthority(
   contact: string,
   wanted: Uint8Array,
 ): Promise<string | 'foreign' | { readonly error: string }> {
-  const opened = await open({ ...contactOf(contact), rejectUnauthorized: false });
+  const opened = await open({ ...splitAddress(contact), rejectUnauthorized: false });
   if (!opened.ok) return { error: opened.error };
   const [, ...authorities] = chainIn(opened.value);
   opened.value.destroy();

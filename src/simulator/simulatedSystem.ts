@@ -11,7 +11,7 @@ import { putOf, systemRecords } from '../records/index.ts';
 import { EventualFigures, type Reply } from '../router/index.ts';
 import { makeState, type RowReader } from '../state/index.ts';
 import type { Platform } from '../world/index.ts';
-import { type Moment, type PeerRun, type SimulatedHost, type TraceFilter, Universe } from '../world/simulated/index.ts';
+import { type PeerRun, type SimulatedHost, Universe } from '../world/simulated/index.ts';
 import { viewDisagreements } from './checks/viewAgreement.ts';
 import { Coverage } from './coverage.ts';
 import { DiskDamageLimit } from './faults/diskDamageLimit.ts';
@@ -26,7 +26,8 @@ import {
   standDownMsMax,
   usualCosts,
 } from './limits.ts';
-import { type AppliedEntry, AppliedLog, charged, observed } from './observedState.ts';
+import { AppliedLog, charged, observed } from './observedState.ts';
+import type { RunOptions } from './run.ts';
 import type { Subject } from './workloads/actor.ts';
 import { type Ask, type AskWay, EmbeddedClient } from './workloads/embeddedClient.ts';
 
@@ -36,7 +37,7 @@ export interface Costs {
   readonly writeMs: number;
 }
 
-export interface SubjectOptions {
+export interface SubjectOptions extends Pick<RunOptions, 'trace' | 'until' | 'releasedLevel' | 'onApplied'> {
   readonly seed: number;
   readonly peers: number;
   readonly reads: 'lease' | 'quorum';
@@ -52,16 +53,10 @@ export interface SubjectOptions {
   readonly admission?: AdmissionPolicy;
   /** Peers that start before this time run the program of the first release. Later starts may get the new program. */
   readonly upgradesFromMs?: number | undefined;
-  /** The feature level of that program instead. Default: 0. */
-  readonly releasedLevel?: number | undefined;
   /** All peers get the same list of addresses and found the system together. The caller starts them. */
   readonly beginsTogether?: boolean | undefined;
   /** Runs the applications of the peers. Default: there are none. */
   readonly machines?: AppMachines | undefined;
-  /** Called once for each entry that a cell applies. */
-  readonly onApplied?: ((entry: AppliedEntry) => void) | undefined;
-  readonly trace?: TraceFilter | undefined;
-  readonly until?: Moment | undefined;
 }
 
 /** The machines of the peers, as their applications see them. */

@@ -98,6 +98,7 @@ export interface TrialScript<Call> {
 /** One step of a trial: a fault, a call, or a change of a running peer. */
 export type TrialStep<Call> = FaultStep | AskStep<Call> | ChangeStep;
 
+/** A step as one readable line. */
 export function stepText(step: Step | TrialStep<unknown>): string {
   return `${step.atMs.toFixed(3).padStart(11)}  ${actionText(step)}`;
 }

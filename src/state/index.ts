@@ -6,13 +6,7 @@ export type { TransactionFigures } from './figures.ts';
 export { History } from './history.ts';
 export { itemCodec, noExpiry } from './item.ts';
 export { levelWithWaiters } from './levels.ts';
-export {
-  answerBytesMax,
-  keyBytesMax,
-  rangeRowsMax,
-  reservedKeyBytesMax,
-  valueBytesMax,
-} from './limits.ts';
+export { keyBytesMax, rangeRowsMax, reservedKeyBytesMax, valueBytesMax } from './limits.ts';
 export type { MergeStage } from './mergeStage.ts';
 export { joinResults, joinScores } from './multiCell/joinCombinations.ts';
 export type { MultiCellCommand } from './multiCell/multiCellCommand.ts';

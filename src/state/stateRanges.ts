@@ -5,8 +5,6 @@ import { itemPrefix } from './storage/slotLayout.ts';
 import { rowRange } from './storage/table.ts';
 
 /** Items: one row for each key. All cells share the prefix, because their ranges do not overlap. */
-export { itemPrefix };
-
 /** The expiry index: eight bytes of time, highest byte first, then the key. */
 export function expiryPrefix(cell: string): Key {
   return `e${cell}\0`;

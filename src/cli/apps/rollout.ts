@@ -1,14 +1,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { AppReport } from '../../httpApi/index.ts';
-import { Exit } from '../exit.ts';
+import { Exit, interruptedCode } from '../exit.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
 import { deployMsMax, deployPollMs, peersFollowMs } from '../limits.ts';
 import { addressesOf } from './appAddress.ts';
 
 type Rollout = NonNullable<AppReport['rollout']>;
-
-/** The exit code that shells give a program ended by SIGINT. */
-const interruptedCode = 130;
 
 /** A description of each rollout phase that takes time. */
 const phases: Readonly<Partial<Record<Rollout['phase'], (app: AppReport, to: number) => string>>> = {

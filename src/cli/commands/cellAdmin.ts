@@ -1,7 +1,6 @@
 import type { StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
-import type { PeerFlags } from '../httpClient.ts';
-import { fetchJson, fetchText } from '../httpClient.ts';
+import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
 
 /** Splits a cell at a key. Nothing changes if a cell already begins there, so repeating it is safe. */
 export async function split(key: string, flags: PeerFlags): Promise<void> {

@@ -37,15 +37,11 @@ function nodesTable({ found, nodes }: NodesReport): string {
     node.path || '/',
     node.type ?? '',
     node.state ?? '',
-    waitingOf(node),
+    String(node.waiting ?? ''),
     valuesOf(node),
   ]);
   const whole = table([nodes[0]!.kind.toUpperCase(), 'TYPE', 'STATE', 'WAITING', 'VALUES'], rows);
   return found > nodes.length ? `${whole}\n... and ${found - nodes.length} more` : whole;
-}
-
-function waitingOf({ waiting }: NodeReport): string {
-  return waiting === undefined ? '' : String(waiting);
 }
 
 function valuesOf({ value, attributes = {} }: NodeReport): string {

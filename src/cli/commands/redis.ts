@@ -1,8 +1,9 @@
 import type { StatusReport } from '../../httpApi/index.ts';
+import { splitAddress } from '../../security/index.ts';
 import { redisAddresses } from '../data/redisAddresses.ts';
 import { encodeCommand } from '../data/redisConnection.ts';
 import { bareReply, formatReply, type RedisReply, ReplyReader } from '../data/redisReply.ts';
-import { openRedisSocket, type RedisAddress, redisAddressOf } from '../data/redisSocket.ts';
+import { openRedisSocket, type RedisAddress } from '../data/redisSocket.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, presentPeers } from '../httpClient.ts';
 import { portMax, redisReplyMsMax } from '../limits.ts';
@@ -35,11 +36,11 @@ async function addressFor({ host, port, data }: RedisFlags): Promise<RedisAddres
   const login = here.length > 0 ? undefined : readLogin();
   if (login !== undefined) useLogin(login);
   if (host !== undefined) return { host, port: port ?? usual.port };
-  const addresses = here.map(({ redis }) => redisAddressOf(redis));
+  const addresses = here.map(({ redis }) => splitAddress(redis));
   if (port !== undefined) return addresses.find((one) => one.port === port) ?? { ...usual, port };
   if (here.length === 0 && login === undefined && data === dataDefault) return usual;
   const report = await fetchJson<StatusReport>('/status', { data });
-  return redisAddressOf((await redisAddresses(report, { data }))[0]!);
+  return splitAddress((await redisAddresses(report, { data }))[0]!);
 }
 
 async function roundTrip(words: readonly string[], host: string, port: number): Promise<RedisReply> {

@@ -2,8 +2,7 @@ import { degreesAllowed } from '../../cell/index.ts';
 import type { DegreeReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { printJson, table } from '../format.ts';
-import type { PeerFlags } from '../httpClient.ts';
-import { fetchJson } from '../httpClient.ts';
+import { fetchJson, type PeerFlags } from '../httpClient.ts';
 import { request } from './cellAdmin.ts';
 
 interface ReplicaFlags extends PeerFlags {

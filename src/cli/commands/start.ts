@@ -1,18 +1,14 @@
 import { isLoopback } from '../../base/index.ts';
-import { readNote } from '../../peer/folder/index.ts';
+import { hostOf } from '../../gateway/index.ts';
+import { type RememberedOptions, readNote } from '../../peer/folder/index.ts';
 import { Peer, type PeerOptions, StartError } from '../../peer/process/index.ts';
 import { readAuthorityFile } from '../authorityFile.ts';
-import { Exit, ignoreBrokenPipe, ignoreHangUps } from '../exit.ts';
+import { Exit, ignoreBrokenPipe, ignoreHangUps, interruptedCode } from '../exit.ts';
 
-export interface StartFlags {
+export interface StartFlags extends RememberedOptions {
   /** Missing if the peer in the folder is started again. */
   readonly name?: string;
   readonly data: string;
-  readonly seats?: number;
-  readonly zone?: string;
-  readonly host?: string;
-  readonly listen: string;
-  readonly advertise?: string;
   readonly redis: string;
   readonly http: string;
   readonly ingress?: string;
@@ -33,9 +29,6 @@ export interface StartFlags {
   readonly ca?: string;
 }
 
-/** Exit code that shells use for a program ended by SIGINT. */
-const interruptedCode = 130;
-
 /** Messages of a peer to the process that started it. */
 export type StartReport =
   | { readonly kind: 'progress'; readonly text: string }
@@ -52,12 +45,12 @@ function remembered(flags: StartFlags, isGiven: (name: string) => boolean): Star
     throw new Exit(2, `There is no peer in ${flags.data} yet. Give the new one a name with --name.`);
   const { name, address, redis, http, ingress = '' } = note;
   const before = { ...(note.options ?? { listen: address, redis, http }), ingress };
-  const [oldHost, newHost] = [hostIn(before.listen), hostIn(isGiven('listen') ? flags.listen : before.listen)];
+  const [oldHost, newHost] = [hostOf(before.listen), hostOf(isGiven('listen') ? flags.listen : before.listen)];
   // The machine has a new address: servers that listened at the old one move with it.
   const moved = (list: string): string =>
     list
       .split(',')
-      .map((at) => (hostIn(at) === oldHost ? at.replace(oldHost, newHost) : at))
+      .map((at) => (hostOf(at) === oldHost ? at.replace(oldHost, newHost) : at))
       .join(',');
   const mayMove = (option: string): boolean => ['redis', 'http', 'ingress'].includes(option) && !isLocal(oldHost);
   const known = Object.entries(before)
@@ -68,16 +61,12 @@ function remembered(flags: StartFlags, isGiven: (name: string) => boolean): Star
 
 /** A peer with TLS on a network address serves clients at the same host, unless `--redis` or `--http` say otherwise. */
 function reachable(flags: StartFlags, isGiven: (name: string) => boolean): StartFlags {
-  if (flags.insecure || isLocal(hostIn(flags.listen))) return flags;
+  if (flags.insecure || isLocal(hostOf(flags.listen))) return flags;
   // A server that listens on every address is announced with the advertised host.
-  const host = flags.advertise === undefined ? hostIn(flags.listen) : flags.listen.startsWith('[') ? '[::]' : '0.0.0.0';
+  const host = flags.advertise === undefined ? hostOf(flags.listen) : flags.listen.startsWith('[') ? '[::]' : '0.0.0.0';
   const there = (option: 'redis' | 'http'): string =>
     isGiven(option) ? flags[option] : flags[option].replace(/^.*:/, `${host}:`);
   return { ...flags, redis: there('redis'), http: there('http') };
-}
-
-function hostIn(address: string): string {
-  return address.slice(0, address.lastIndexOf(':'));
 }
 
 function isLocal(host: string): boolean {

@@ -38,7 +38,6 @@ export async function* csvEntriesOf(source: FileSource, options: CsvOptions): As
   }
 }
 
-/** The options as words of a shell command. */
 function flagsOf({ key, prefix, separator }: CsvOptions): string {
   return Object.entries({ key, prefix, separator })
     .flatMap(([name, value]) => (value === undefined ? [] : [`--${name} ${shellWord(value)}`]))

@@ -1,10 +1,11 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
+import { splitAddress } from '../../security/index.ts';
 import { Exit } from '../exit.ts';
 import { replyMsMax } from '../limits.ts';
 import { usedSystem } from '../peerLogin.ts';
 import { type RedisReply, ReplyReader } from './redisReply.ts';
-import { openRedisSocket, redisAddressOf } from './redisSocket.ts';
+import { openRedisSocket } from './redisSocket.ts';
 
 /** A command with its arguments. */
 export type Words = readonly (string | Buffer)[];
@@ -47,7 +48,7 @@ export class RedisConnection {
 
 /** Opens a connection to a peer of the system that the command works with. Throws an `Exit` at a peer of another one. */
 async function openPeer(address: string): Promise<Socket> {
-  const socket = await openRedisSocket(redisAddressOf(address));
+  const socket = await openRedisSocket(splitAddress(address));
   const [reply] = await exchange(socket, [['INFO', 'selfman']]);
   const info = reply?.kind === 'bulk' ? reply.bytes.toString() : '';
   // Peers before version 0.4.0 do not name their system. With TLS the peer has proved it, and the user may lack INFO.

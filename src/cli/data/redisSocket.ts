@@ -10,12 +10,6 @@ export interface RedisAddress {
   readonly port: number;
 }
 
-/** Parses `host:port`. */
-export function redisAddressOf(address: string): RedisAddress {
-  const colon = address.lastIndexOf(':');
-  return { host: address.slice(0, colon).replace(/^\[|\]$/g, ''), port: Number(address.slice(colon + 1)) };
-}
-
 /** Opens a connection to a Redis port. Where the system has passwords, this machine logs in as its peers do. */
 export async function openRedisSocket(at: RedisAddress): Promise<Socket> {
   const login = loginFor(`${at.host.includes(':') ? `[${at.host}]` : at.host}:${at.port}`);

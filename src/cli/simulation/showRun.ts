@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { type RunOptions, spaceTimeDiagram } from '../../simulator/index.ts';
+import { type RunOptions, type RunReport, spaceTimeDiagram } from '../../simulator/index.ts';
 
 export interface ShowFlags {
   readonly trace?: boolean;
@@ -31,12 +31,7 @@ export function optionsOf(flags: ShowFlags): RunOptions {
 }
 
 /** The parts of a run report that are shown. */
-export interface Shown {
-  readonly trace: readonly string[];
-  readonly isStopped: boolean;
-  readonly simulatedMs: number;
-  readonly traceHash: string;
-}
+export type Shown = Pick<RunReport, 'trace' | 'isStopped' | 'simulatedMs' | 'traceHash'>;
 
 /** Prints or draws the trace of a run. Returns true if the run was stopped early, so that its checks say nothing. */
 export function showTrace({ trace, isStopped, simulatedMs, traceHash }: Shown, svg: string | undefined): boolean {

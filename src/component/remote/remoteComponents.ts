@@ -78,7 +78,6 @@ export class RemoteComponents {
     return this.#ticketOf(passage);
   }
 
-  /** Opens one end of a connection. */
   #open(
     name: string,
     to: Address,

@@ -1,8 +1,7 @@
 import type { AnyDefinition, LifecycleState } from '../definition.ts';
 import type { State } from '../state.ts';
 import type { AttributeValues } from './attributeValues.ts';
-import type { Children } from './children.ts';
-import { listChildren } from './children.ts';
+import { type Children, listChildren } from './children.ts';
 import type { Hooks } from './hooks.ts';
 import type { Instance } from './instance.ts';
 import { eachChannel } from './portChannels.ts';

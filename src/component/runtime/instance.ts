@@ -13,8 +13,7 @@ import {
   withChild,
   withoutChild,
 } from './children.ts';
-import type { SetupResult } from './compositeContent.ts';
-import { CompositeContent } from './compositeContent.ts';
+import { CompositeContent, type SetupResult } from './compositeContent.ts';
 import { EventInbox } from './eventInbox.ts';
 import { type Hooks, runAllHooks, runHooks } from './hooks.ts';
 import { RestartHistory, recover } from './recovery.ts';

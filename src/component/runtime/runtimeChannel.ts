@@ -133,7 +133,7 @@ export class RuntimeChannel implements Channel<AnyPort> {
       () => `${this.path} keeps ${heldEventsMax} events already: it was held for too long`,
     );
     this.#kept.push(held);
-    this.#anyEnd?.runtimePort.component.system.keptByChange?.push(this);
+    (this.#provided ?? this.#required)?.runtimePort.component.system.keptByChange?.push(this);
   }
 
   /** Removes the event that was kept last, because the step that sent it was undone. */
@@ -166,10 +166,6 @@ export class RuntimeChannel implements Channel<AnyPort> {
   #changed(): void {
     if (this.#provided !== undefined) changed(this.#provided);
     if (this.#required !== undefined) changed(this.#required);
-  }
-
-  get #anyEnd(): PortSide | undefined {
-    return this.#provided ?? this.#required;
   }
 
   #forget(): void {

@@ -78,7 +78,7 @@ export class RuntimeContext {
   }
 
   get ref() {
-    return (handler: Handler) => makeRef(this.#instance, handler);
+    return (handler: Handler) => new RuntimeRef(this.#instance, handler);
   }
 
   get atTurnEnd() {
@@ -97,7 +97,7 @@ export class RuntimeContext {
 
   get onAttribute() {
     const instance = this.#instance;
-    return (name: string, handler: Handler) => watchOwn(instance, name, makeRef(instance, handler));
+    return (name: string, handler: Handler) => watchOwn(instance, name, new RuntimeRef(instance, handler));
   }
 
   get onStart() {
@@ -176,8 +176,4 @@ class RuntimeRef implements Ref<unknown> {
   #run(event: unknown): void {
     if (this.#instance.generation === this.#generation) this.#handler(event);
   }
-}
-
-function makeRef(instance: Instance, handler: Handler): Ref<unknown> {
-  return new RuntimeRef(instance, handler);
 }

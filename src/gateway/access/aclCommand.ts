@@ -6,7 +6,7 @@ import { type CommandEntry, entriesOf, isFitting, noKeys } from '../commandEntry
 import { numberAt } from '../commands/numbers.ts';
 import { planSubcommand, type Subcommand } from '../commands/subcommands.ts';
 import { passwordBitsMax } from '../limits.ts';
-import { fail, notAnInteger, type Plan, replyWith, sayOk } from '../plan.ts';
+import { fail, notAnInteger, type Plan, replyWith, sayKeys, sayOk } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
 import { categories, categoriesOf, ruleNameOf } from './commandCategories.ts';
@@ -34,8 +34,8 @@ const everybody: User = {
 export function aclCommand(table: Table): CommandEntry {
   const subcommands: ReadonlyMap<string, Subcommand> = new Map<string, Subcommand>([
     ['whoami', { arity: 2, plan: (_request, client) => replyWith((reply) => reply.bulkKey(client.user)) }],
-    ['users', { arity: 2, plan: (_request, _client, context) => sayTexts(usersIn(context).map(({ name }) => name)) }],
-    ['list', { arity: 2, plan: (_request, _client, context) => sayTexts(usersIn(context).map(ruleOf)) }],
+    ['users', { arity: 2, plan: (_request, _client, context) => sayKeys(usersIn(context).map(({ name }) => name)) }],
+    ['list', { arity: 2, plan: (_request, _client, context) => sayKeys(usersIn(context).map(ruleOf)) }],
     ['getuser', { arity: 3, plan: planGetUser }],
     ['setuser', { arity: -3, plan: (request, _client, context) => planSetUser(request, table, context) }],
     ['deluser', { arity: -3, plan: (request, _client, context) => planDeleteUsers(request, context) }],
@@ -58,13 +58,6 @@ export function aclCommand(table: Table): CommandEntry {
 
 function usersIn({ users }: CommandContext): readonly User[] {
   return users?.users ?? [everybody];
-}
-
-function sayTexts(texts: readonly string[]): Plan {
-  return replyWith((reply) => {
-    reply.array(texts.length);
-    for (const text of texts) reply.bulkKey(text);
-  });
 }
 
 /** A user as ACL LIST shows it. */
@@ -123,13 +116,11 @@ function planGetUser(request: Request, _client: Client, context: CommandContext)
 
 /** CAT [category]: all categories, or the commands of one. */
 function planCategories(request: Request, table: Table): Plan {
-  if (request.count === 2) return sayTexts(categories);
+  if (request.count === 2) return sayKeys(categories);
   const category = request.word(2);
   if (request.count > 3) return fail("ERR unknown subcommand or wrong number of arguments for 'CAT'. Try ACL HELP.");
   if (!categories.includes(category)) return fail(`ERR Unknown category '${request.key(2).slice(0, 128)}'`);
-  return sayTexts(
-    [...table.values()].filter((entry) => categoriesOf(entry).includes(category)).map(({ name }) => name),
-  );
+  return sayKeys([...table.values()].filter((entry) => categoriesOf(entry).includes(category)).map(({ name }) => name));
 }
 
 /** GENPASS [bits]: a random password in hex. */

@@ -8,8 +8,7 @@ import type { Request } from '../protocol/request.ts';
 import { rightsOf } from './accessCheck.ts';
 import { hostOf } from './auditEvent.ts';
 import { prefixOf } from './storeSpace.ts';
-import type { UserDirectory } from './userDirectory.ts';
-import { defaultUser } from './userDirectory.ts';
+import { defaultUser, type UserDirectory } from './userDirectory.ts';
 import { userIn, userKey } from './userRecord.ts';
 
 const wrongPasswordText = 'WRONGPASS invalid username-password pair or user is disabled.';

@@ -1,7 +1,7 @@
 import type { Key } from '../../base/index.ts';
 import { categoriesOf } from '../access/commandCategories.ts';
 import { type CommandEntry, entriesOf, isFitting, noKeys } from '../commandEntry.ts';
-import { fail, type Plan, replyWith, syntaxError } from '../plan.ts';
+import { fail, type Plan, replyWith, sayKeys, syntaxError } from '../plan.ts';
 import { Glob } from '../protocol/glob.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
@@ -45,13 +45,6 @@ function choiceOf(filter: string, value: string): ((entry: CommandEntry) => bool
   if (filter === 'aclcat') return (entry) => categoriesOf(entry).includes(value);
   const glob = filter === 'pattern' ? Glob.of(value) : undefined;
   return glob === undefined ? undefined : ({ name }) => glob.matches(name);
-}
-
-function sayKeys(keys: readonly Key[]): Plan {
-  return replyWith((reply) => {
-    reply.array(keys.length);
-    for (const key of keys) reply.bulkKey(key);
-  });
 }
 
 /** GETKEYS command ...: returns the keys among the words of a command. */

@@ -1,5 +1,5 @@
 import { aclCommand } from '../access/aclCommand.ts';
-import { type CommandEntry, isFitting } from '../commandEntry.ts';
+import type { CommandEntry } from '../commandEntry.ts';
 import { argumentTextMax } from '../limits.ts';
 import type { Request } from '../protocol/request.ts';
 import { clientCommands } from './client/clientCommand.ts';
@@ -63,9 +63,4 @@ export function unknownCommand(request: Request): string {
     given += `'${request.key(i).slice(0, argumentTextMax - given.length)}' `;
   }
   return `ERR unknown command '${request.key(0).slice(0, argumentTextMax)}', with args beginning with: ${given}`;
-}
-
-/** Whether the number of words fits the command. */
-export function fitsArity(entry: CommandEntry, request: Request): boolean {
-  return isFitting(entry.arity, request.count);
 }

@@ -9,7 +9,8 @@ import type { UserDirectory } from '../access/userDirectory.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import type { CommandEntry } from '../commandEntry.ts';
-import { commandTable, fitsArity, unknownCommand } from '../commands/commandTable.ts';
+import { isFitting } from '../commandEntry.ts';
+import { commandTable, unknownCommand } from '../commands/commandTable.ts';
 import { refuseUnselected } from '../commands/database.ts';
 import { queue } from '../commands/transactions.ts';
 import {
@@ -287,7 +288,6 @@ export class Connection {
     return this.#isFlooded || this.#waitedMs(parsedCommand) > this.#host.waitMs;
   }
 
-  /** How long a command has waited for admission. */
   #waitedMs({ sentMs }: ParsedCommand): number {
     if (this.#deniedMs === undefined) return 0;
     return this.#commandContext.world.clock.monotonicMs() - Math.max(sentMs, this.#deniedMs);
@@ -383,7 +383,7 @@ export class Connection {
     if (entry === undefined && (name === 'post' || name === 'host:')) return this.#refuseBrowser();
     const size = request.size;
     if (entry === undefined) return this.#refuse(noCommand(unknownCommand(request)), size);
-    if (!fitsArity(entry, request)) return this.#refuse(noCommand(wrongArity(name).error), size);
+    if (!isFitting(entry.arity, request.count)) return this.#refuse(noCommand(wrongArity(name).error), size);
     const { users } = this.#commandContext;
     const isChecked = users !== undefined || client.space !== '';
     const denied = isChecked ? this.#deny(entry, request, users) : undefined;

@@ -8,7 +8,6 @@ import {
   windowInitial,
 } from '../limits.ts';
 
-/** A request that the store has answered. */
 export interface Answered {
   readonly size: number;
   readonly calledMs: number;

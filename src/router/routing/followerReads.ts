@@ -1,6 +1,5 @@
 import { IntMap } from '../../base/index.ts';
-import type { RequestMessage } from '../../command/index.ts';
-import { splitMessage } from '../../command/index.ts';
+import { type RequestMessage, splitMessage } from '../../command/index.ts';
 import type { Address, World } from '../../world/index.ts';
 import { nearKnownMs, nearSilenceMs } from '../limits.ts';
 import { decodeResult, hasMoved, type Pending, replyFor } from '../pending.ts';

@@ -7,8 +7,9 @@ import {
   twoPhaseId,
   type Work,
 } from '../../command/index.ts';
+import { hasMoved } from '../pending.ts';
 import type { Obstruction, Reply } from '../storePort.ts';
-import { isMoved, type TransactionsHost } from './fanOut.ts';
+import type { TransactionsHost } from './fanOut.ts';
 import type { Outcomes } from './outcomes.ts';
 import { type CellPlan, divide, join, type Part, type PlacedAnswer } from './splitByCell.ts';
 import type { TwoPhase } from './twoPhase.ts';
@@ -112,7 +113,7 @@ export class Commit {
   }
 
   #take(part: Part, reply: Reply): void {
-    if (isMoved(reply)) return this.#divideAgain(part);
+    if (hasMoved(reply)) return this.#divideAgain(part);
     if (reply.kind === 'unknown') return void this.#failures.push({ kind: 'unknown', operation: reply.operation });
     if (reply.kind === 'refused') return void this.#failures.push(reply);
     const { answer } = reply;
@@ -173,7 +174,6 @@ export class Commit {
     if (locked.length > 0) this.#outcomes.aborted(this.#name, locked.sort(byBeginning));
   }
 
-  /** The participants that voted yes. */
   #agreed(): Range[] {
     return this.#votes.flatMap(({ part }) => part.pieces);
   }

@@ -1,7 +1,8 @@
 import { bytesEqual, encode } from '../../base/index.ts';
 import { type Answer, answer, type SimpleAnswer, type Work } from '../../command/index.ts';
+import { hasMoved } from '../pending.ts';
 import type { Reply } from '../storePort.ts';
-import { isMoved, type TransactionsHost } from './fanOut.ts';
+import type { TransactionsHost } from './fanOut.ts';
 import { type CellPlan, join, type Part, type PlacedAnswer } from './splitByCell.ts';
 
 type Executed = Answer & { readonly kind: 'executed' };
@@ -74,7 +75,7 @@ function verdictOf(failures: readonly Reply[]): ReadVerdict {
   const refused = failures.find(({ kind }) => kind === 'refused');
   if (refused?.kind === 'refused') return { reason: refused.reason };
   const hasConflict = failures.some((reply) => reply.kind === 'done' && reply.answer.kind === 'conflict');
-  return hasConflict && !failures.some(isMoved) ? 'conflict' : 'changed';
+  return hasConflict && !failures.some(hasMoved) ? 'conflict' : 'changed';
 }
 
 /**

@@ -2,6 +2,7 @@ import type { Range } from '../../base/index.ts';
 import type { Failpoint } from '../../cell/index.ts';
 import { type Answer, type Command, within } from '../../command/index.ts';
 import type { Address } from '../../world/index.ts';
+import { hasMoved } from '../pending.ts';
 import type { Reply } from '../storePort.ts';
 
 /** The services of the router that transactions over several cells need. */
@@ -27,10 +28,6 @@ export interface TransactionsHost {
   cellOf(range: Range): string;
   /** Sends a command to one cell. If no single cell holds all its keys, the answer is the error `moved`. */
   ask(command: Command, deadlineMs: number, then: (reply: Reply) => void): void;
-}
-
-export function isMoved(reply: Reply): boolean {
-  return reply.kind === 'done' && reply.answer.kind === 'error' && reply.answer.problem === 'moved';
 }
 
 /** The spans between the first and the last of some ranges, each with the parts of the ranges that it contains. */
@@ -81,7 +78,7 @@ export class FanOut {
     for (const pieces of parts) {
       this.#open++;
       this.#host.ask(this.#make(pieces), this.#deadlineMs, (reply) => {
-        if (isMoved(reply)) this.#askAll(pieces, 1);
+        if (hasMoved(reply)) this.#askAll(pieces, 1);
         else if (reply.kind === 'done' && reply.answer.kind !== 'error') this.#answers.push(reply.answer);
         else this.#hasFailed = true;
         this.#close();

@@ -1,8 +1,9 @@
 import { enclosingRange, type Range } from '../../base/index.ts';
 import { type Command, within } from '../../command/index.ts';
 import { finishPatienceMs, gatheredMax } from '../limits.ts';
+import { hasMoved } from '../pending.ts';
 import type { Reply } from '../storePort.ts';
-import { FanOut, isMoved, type TransactionsHost } from './fanOut.ts';
+import { FanOut, type TransactionsHost } from './fanOut.ts';
 
 /** A message for all cells that hold these pieces, which do not overlap and are sorted. */
 interface OutcomeMessage {
@@ -128,7 +129,7 @@ export class OutcomeBatcher<T extends OutcomeMessage> {
     const command = this.#options.make(items, whole);
     this.#host.ask(command, this.#deadlineMs, (reply) => {
       for (const share of shares) {
-        if (isMoved(reply)) this.#sayAlone(share);
+        if (hasMoved(reply)) this.#sayAlone(share);
         else this.#answered(share.open, isHeard(reply));
       }
     });

@@ -68,7 +68,7 @@ export class Site {
   #pathOf({ url = '/' }: IncomingMessage): string {
     const { path } = this.#place;
     const own = url.replace(/\?.*$/s, '').slice(path.length > 1 ? path.length : 0);
-    return posix.normalize(`/${decoded(own)}`);
+    return posix.normalize(`/${attempt(() => decodeURIComponent(own)) ?? own}`);
   }
 
   async #find(path: string): Promise<FoundFile | undefined> {
@@ -102,10 +102,6 @@ export class Site {
     if (real !== undefined && ownFiles.has(relative(this.#release, real))) return undefined;
     return real === this.#release || real?.startsWith(this.#release + sep) ? real : undefined;
   }
-}
-
-function decoded(path: string): string {
-  return attempt(() => decodeURIComponent(path)) ?? path;
 }
 
 /**

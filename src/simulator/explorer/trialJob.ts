@@ -7,6 +7,7 @@ import { checkTrialRepeats, type RunOptions, simulate, type Trial, type TrialRep
 
 /** A trial with calls and answers of any type. */
 export type AnyTrial = Trial<unknown, unknown>;
+/** The report of such a trial. */
 export type AnyTrialReport = TrialReport<unknown, unknown>;
 /**
  * The part of a report that can be sent between threads. Calls and answers may be of any type, so they are left out.

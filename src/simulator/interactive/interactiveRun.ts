@@ -5,6 +5,7 @@ export interface InteractiveRun<Scene extends { readonly atMs: number }, Interve
   readonly nowMs: number;
   /** Continues the run up to a moment of virtual time. */
   advanceTo(ms: number): void;
+  /** Runs the next event. */
   step(): void;
   /** The trace lines since the last call. */
   takeLines(): readonly TraceLine[];

@@ -139,7 +139,7 @@ export class WatchClients {
   #begin(name: string, rest: Wanted, known: Piece[]): void {
     const { locks } = rest;
     this.#ask(rest, undefined, (answer) => {
-      if (answer === undefined) return this.#later(() => this.#begin(name, rest, known));
+      if (answer === undefined) return this.#subject.after(retryMs, () => this.#begin(name, rest, known));
       const { from, to, next } = answer;
       known.push({ from, to, since: next });
       const behind = rangeBehind(rest, to);
@@ -162,7 +162,7 @@ export class WatchClients {
       open.add(piece);
       this.#ask({ ...piece, locks: account.locks }, piece.since, (answer) => {
         if (answer === undefined) {
-          return this.#later(() => {
+          return this.#subject.after(retryMs, () => {
             open.delete(piece);
             this.#pursue(account, changeFeed, open);
           });
@@ -181,11 +181,8 @@ export class WatchClients {
       done(answer?.kind === 'changes' ? answer : undefined);
     };
     const command = { ...changesCommand(wanted, since, wanted.locks), rowsMax: this.#random.between(1, 8) };
-    if (this.#subject.ask(command, timeoutMs, told) === undefined) this.#later(() => this.#ask(wanted, since, done));
-  }
-
-  #later(run: () => void): void {
-    this.#subject.after(retryMs, run);
+    if (this.#subject.ask(command, timeoutMs, told) === undefined)
+      this.#subject.after(retryMs, () => this.#ask(wanted, since, done));
   }
 }
 

@@ -1,5 +1,5 @@
-import type { Bytes, Key } from '../../base/index.ts';
 import type { IntendedWrite, SimpleCommand } from '../../command/index.ts';
+import type { Row } from '../../world/index.ts';
 import { noExpiry } from '../item.ts';
 import { validateEntry } from '../validation.ts';
 import { isBlind } from './writes.ts';
@@ -29,15 +29,10 @@ function putsOf(one: SimpleCommand): readonly IntendedWrite[] | undefined {
     : undefined;
 }
 
-interface Entry {
-  readonly key: Key;
-  readonly value: Bytes;
-}
-
-function isAllowed({ key, value }: Entry): boolean {
+function isAllowed({ key, value }: Row): boolean {
   return validateEntry(key, value.length) === undefined;
 }
 
-function putOf({ key, value }: Entry): IntendedWrite {
+function putOf({ key, value }: Row): IntendedWrite {
   return { key, value, expiresAtMs: noExpiry, kind: 'plain' };
 }

@@ -113,17 +113,15 @@ export function isLaidOutByKey(at: Key): boolean {
 export function slotRanges({ rest, items }: SlotLayout, range: Range): SlotRange[] {
   if (!isLaidOutByKey(range.from)) return [{ ...range, slot: rest }];
   if (items.length === 1) return [{ ...range, slot: items[0]!.slot }];
-  const [prefix, place] = range.from.startsWith(itemPrefix) ? [itemPrefix, asItIs] : [elementPrefix, spelled];
+  const [prefix, place] = range.from.startsWith(itemPrefix)
+    ? [itemPrefix, (key: Key) => key]
+    : [elementPrefix, spelled];
   return items.flatMap(({ from, slot }, i) => {
     const next = items[i + 1]?.from;
     const to = next === undefined ? prefixRange(prefix).to : prefix + place(next);
     const part = intersection(range, { from: prefix + place(from), to });
     return part === undefined ? [] : [{ ...part, slot }];
   });
-}
-
-function asItIs(key: Key): Key {
-  return key;
 }
 
 /** The range of a part in the engine. */

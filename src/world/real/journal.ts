@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { assert, type Bytes } from '../../base/index.ts';
 import { type DiskReport, type JournalPosition, type Recovery, recordBytesMax } from '../index.ts';
 import { SyncTime } from './disk/syncTime.ts';
@@ -146,7 +147,7 @@ export class Journal {
         if (error.code === 'ENOENT' && tries > 1) return;
         if (!isPassing(error)) return this.#fail(error);
       }
-      await untilNextTry();
+      await pause(diskRetryMs);
     }
   }
 
@@ -234,7 +235,7 @@ export class Journal {
     }
     if (!this.#isFull) this.#report({ kind: 'full', reason: error.message });
     this.#isFull = true;
-    await untilNextTry();
+    await pause(diskRetryMs);
   }
 
   #fail(error: Error): void {
@@ -317,8 +318,4 @@ export class Journal {
  */
 function isPassing({ code }: NodeJS.ErrnoException): boolean {
   return code === 'ENOSPC' || code === 'EDQUOT' || code === 'EMFILE' || code === 'ENFILE';
-}
-
-function untilNextTry(): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, diskRetryMs));
 }

@@ -17,7 +17,6 @@ function framedText(bytes: Bytes, { tag, at, end }: MessageCursor, protocols: Pr
   return `${protocol.name}.${messageText(message.value)}`.slice(0, messageTextMax);
 }
 
-/** The kind of a message, and its fields. */
 function messageText(message: unknown): string {
   if (typeof message !== 'object' || message === null) return `value ${valueText(message)}`;
   const { kind = 'record', ...fields } = message as { readonly kind?: string };

@@ -82,6 +82,7 @@ export class SimulatedNetwork {
     this.#universe.note('network', 'conditions', () => JSON.stringify(this.#conditions));
   }
 
+  /** Restores the conditions from the start. */
   restoreConditions(): void {
     this.setConditions(this.#usual);
   }
