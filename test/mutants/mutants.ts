@@ -170,7 +170,7 @@ export const mutants: readonly Mutant[] = [
     name: 'a split off cell before it is on the disk',
     about: 'The replica of a cell that was split off begins before its rows are committed (CELL-14).',
     file: 'cell/storage/pendingSplits.ts',
-    find: `    this.#context.whenCommitted(ticket, () => {\n      if (children.length > 0) this.#reach('split/4 both parts on the disk');\n      for (const splitOffCell of children) {\n        this.#underWay.delete(splitOffCell);\n        this.#context.startSplitOff(splitOffCell);\n      }\n`,
+    find: `    this.#context.whenCommitted(ticket, () => {\n      if (children.length > 0) reachFailpoint(this.#context.world.log, 'split/4 both parts on the disk');\n      for (const splitOffCell of children) {\n        this.#underWay.delete(splitOffCell);\n        this.#context.startSplitOff(splitOffCell);\n      }\n`,
     replace:
       '    for (const splitOffCell of children) {\n      this.#underWay.delete(splitOffCell);\n      this.#context.startSplitOff(splitOffCell);\n    }\n    this.#context.whenCommitted(ticket, () => {\n',
     scenario: 'cells',
