@@ -267,7 +267,6 @@ class CellHost {
     });
   }
 
-  /** Starts the replica of a cell that was split off. */
   #startSplitOff({ checkpoint, slot, leads, timeMs, version, past }: SplitOffCell): void {
     const replica = this.#host(checkpoint, slot);
     const { state } = replica.applier;
@@ -313,6 +312,7 @@ class CellHost {
       replicaTarget: this.#replicaTarget,
       readTime: this.#readTime,
       levels: this.#levels,
+      nowMs: () => world.clock.monotonicMs(),
       commonLevel: () => this.#commonLevel(),
       get takesNoEntries() {
         return hosting.#isDiskFull || hosting.#isDiskBehind;

@@ -27,7 +27,7 @@ import {
   combination,
   combinationIn,
   element,
-  isRemoval,
+  removals,
   scoreCombinationIn,
 } from './collectionCommand.ts';
 import { allKeys, mutation, protocol, query, rangeOfKeys } from './commandRow.ts';
@@ -47,7 +47,6 @@ export const expiry = union({
 });
 export type Expiry = Infer<typeof expiry>;
 
-/** The condition for a put. */
 export const condition = union({
   always: variant(0, {}),
   absent: variant(1, {}),
@@ -167,7 +166,7 @@ const simpleRows = {
     70,
     { key, of: collectionKind, does: collectionEdit },
     { key: 'write', does: 'data' },
-    { needsNoSpace: (edit) => isRemoval(edit.does) },
+    { needsNoSpace: (edit) => removals.has(edit.does.kind) },
   ),
   /** Replaces whatever the key holds by a collection. `rows` are those of `contents`, in any order. Answers `ok`. */
   replace: mutation(
@@ -393,10 +392,8 @@ export const commandRows = {
   release: mutation(92, { key, holder: text }, { key: 'read', holder: 'data' }, { needsNoSpace: true }),
 };
 
-/** A command to the store. */
 export const command = union(commandRows);
 export type Command = Infer<typeof command>;
-/** The commands of these kinds. */
 export type CommandOf<K extends Command['kind']> = Extract<Command, { readonly kind: K }>;
 export type Get = CommandOf<'get'>;
 

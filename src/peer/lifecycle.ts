@@ -3,7 +3,6 @@ import { event, port, type Ref } from '../component/index.ts';
 import type { PeersWithoutData, PeerVersions, View } from '../membership/index.ts';
 import type { Absences } from './absences.ts';
 
-/** State of a peer, for its status report. */
 export interface PeerState {
   /** Undefined until it has joined a system. */
   readonly view: View | undefined;
@@ -20,7 +19,7 @@ export interface PeerState {
 }
 
 /** The port by which a process controls its peer. */
-export const Lifecycle = port('life', {
+export const Lifecycle = port('lifecycle', {
   requests: {
     /** Moves the data of this peer to others and leaves the system for good. `ended` follows. */
     leave: event<void>(),

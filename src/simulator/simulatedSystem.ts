@@ -1,4 +1,4 @@
-import type { GivenSettings, LoopReport, Question, Settings } from '../autopilot/index.ts';
+import type { GivenSettings, Question, Settings } from '../autopilot/index.ts';
 import { intersection, prefixRange, type Range, userEnd } from '../base/index.ts';
 import { type CellReport, isReservedCell, type Locality, sharedDomains } from '../cell/index.ts';
 import type { Command } from '../command/index.ts';
@@ -11,7 +11,7 @@ import { putOf, systemRecords } from '../records/index.ts';
 import { EventualFigures, type Reply } from '../router/index.ts';
 import { makeState, type RowReader } from '../state/index.ts';
 import type { Platform } from '../world/index.ts';
-import { type Moment, type PeerRun, type SimulatedHost, type TraceFilter, Universe } from '../world/simulated/index.ts';
+import { type PeerRun, type SimulatedHost, Universe } from '../world/simulated/index.ts';
 import { viewDisagreements } from './checks/viewAgreement.ts';
 import { Coverage } from './coverage.ts';
 import { DiskDamageLimit } from './faults/diskDamageLimit.ts';
@@ -26,9 +26,10 @@ import {
   standDownMsMax,
   usualCosts,
 } from './limits.ts';
-import { type AppliedEntry, AppliedLog, charged, observed } from './observedState.ts';
+import { AppliedLog, charged, observed } from './observedState.ts';
+import type { RunOptions } from './run.ts';
+import type { Subject } from './workloads/actor.ts';
 import { type Ask, type AskWay, EmbeddedClient } from './workloads/embeddedClient.ts';
-import type { Subject } from './workloads/workload.ts';
 
 /** The costs of one command: executing it, and applying one that another peer has executed. */
 export interface Costs {
@@ -36,7 +37,7 @@ export interface Costs {
   readonly writeMs: number;
 }
 
-export interface SubjectOptions {
+export interface SubjectOptions extends Pick<RunOptions, 'trace' | 'until' | 'releasedLevel' | 'onApplied'> {
   readonly seed: number;
   readonly peers: number;
   readonly reads: 'lease' | 'quorum';
@@ -46,24 +47,16 @@ export interface SubjectOptions {
   readonly memberDeadMs?: number | undefined;
   /** The costs of commands and messages for their peers, in milliseconds. Default: as measured on real peers. */
   readonly costs?: Partial<Costs> | undefined;
-  /** Settings of the loops of all peers. */
   readonly loops?: Partial<Settings> | undefined;
   /** Interval at which leaders compare the rows of their members. */
   readonly scrubEveryMs?: number | undefined;
-  /** Admission limits of the gateways. */
   readonly admission?: AdmissionPolicy;
   /** Peers that start before this time run the program of the first release. Later starts may get the new program. */
   readonly upgradesFromMs?: number | undefined;
-  /** The feature level of that program instead. Default: 0. */
-  readonly releasedLevel?: number | undefined;
   /** All peers get the same list of addresses and found the system together. The caller starts them. */
   readonly beginsTogether?: boolean | undefined;
   /** Runs the applications of the peers. Default: there are none. */
   readonly machines?: AppMachines | undefined;
-  /** Called once for each entry that a cell applies. */
-  readonly onApplied?: ((entry: AppliedEntry) => void) | undefined;
-  readonly trace?: TraceFilter | undefined;
-  readonly until?: Moment | undefined;
 }
 
 /** The machines of the peers, as their applications see them. */
@@ -78,15 +71,14 @@ interface Resident {
   readonly host: SimulatedHost;
   /** False for a peer without data, which only sends requests. It runs the new program. */
   readonly holds: boolean;
-  ask: Ref<Ask> | undefined;
+  ask?: Ref<Ask> | undefined;
   /** Reaches the system's own records. */
-  askRecords: Ref<Ask> | undefined;
-  report: Ref<(state: PeerState) => void> | undefined;
-  loops: Ref<(reports: readonly LoopReport[]) => void> | undefined;
-  explain: Ref<{ readonly question: Question; readonly done: (lines: readonly string[]) => void }> | undefined;
-  leave: Ref<void> | undefined;
-  standDown: Ref<(hasLed: boolean) => void> | undefined;
-  state: PeerState | undefined;
+  askRecords?: Ref<Ask> | undefined;
+  report?: Ref<(state: PeerState) => void> | undefined;
+  explain?: Ref<{ readonly question: Question; readonly done: (lines: readonly string[]) => void }> | undefined;
+  leave?: Ref<void> | undefined;
+  standDown?: Ref<(hasLed: boolean) => void> | undefined;
+  state?: PeerState | undefined;
   hasLeft: boolean;
   isLeaving: boolean;
   /** The feature level of its program. */
@@ -155,12 +147,7 @@ export class SimulatedSystem implements Subject, FaultTarget {
     const ready = this.#residents.filter(({ host, ask }) => host.isRunning && ask !== undefined);
     if (ready.length === 0) return undefined;
     const resident = ready.find(({ host }) => host.name === via) ?? this.universe.random.pick(ready);
-    const lost = (): void => done('lost');
-    resident.open.add(lost);
-    const told = (reply: Reply): void => {
-      if (resident.open.delete(lost)) done(reply);
-    };
-    resident.ask!.tell({ command, timeoutMs, how, done: told });
+    resident.ask!.tell({ command, timeoutMs, how, done: tracked(resident, done) });
     return resident.host.name;
   }
 
@@ -168,12 +155,7 @@ export class SimulatedSystem implements Subject, FaultTarget {
   askRecords(via: string, command: Command, timeoutMs: number, done: (reply: Reply | 'lost') => void): boolean {
     const resident = this.#residents.find(({ host, askRecords }) => host.name === via && host.isRunning && askRecords);
     if (resident === undefined) return false;
-    const lost = (): void => done('lost');
-    resident.open.add(lost);
-    const told = (reply: Reply): void => {
-      if (resident.open.delete(lost)) done(reply);
-    };
-    resident.askRecords!.tell({ command, timeoutMs, how: {}, done: told });
+    resident.askRecords!.tell({ command, timeoutMs, how: {}, done: tracked(resident, done) });
     return true;
   }
 
@@ -274,14 +256,6 @@ export class SimulatedSystem implements Subject, FaultTarget {
     });
   }
 
-  /** The loops of a running peer. */
-  loopsOf(peer: string): readonly LoopReport[] {
-    let reports: readonly LoopReport[] = [];
-    this.#residents.find(({ host }) => host.name === peer)?.loops?.tell((told) => (reports = told));
-    this.universe.runFor(1);
-    return reports;
-  }
-
   /** Returns the reasons that the loops of a running peer give for not taking an action. */
   whyNot(peer: string, question: Question): readonly string[] {
     let lines: readonly string[] = [];
@@ -297,7 +271,6 @@ export class SimulatedSystem implements Subject, FaultTarget {
     return new Set(views.filter((id) => id !== undefined));
   }
 
-  /** Number of cells that have a leader. */
   get cells(): number {
     return this.leaders().length;
   }
@@ -367,7 +340,6 @@ export class SimulatedSystem implements Subject, FaultTarget {
     });
   }
 
-  /** The latest report of any leader. */
   leaderReport(): CellReport | undefined {
     for (const { host, state } of this.#residents) {
       const report = host.isRunning ? state?.replicas.find(({ role }) => role === 'leader') : undefined;
@@ -383,14 +355,6 @@ export class SimulatedSystem implements Subject, FaultTarget {
     const resident: Resident = {
       host,
       holds,
-      ask: undefined,
-      askRecords: undefined,
-      report: undefined,
-      loops: undefined,
-      explain: undefined,
-      leave: undefined,
-      standDown: undefined,
-      state: undefined,
       hasLeft: false,
       isLeaving: false,
       level: 0,
@@ -425,7 +389,7 @@ export class SimulatedSystem implements Subject, FaultTarget {
         const records = (ref: Ref<Ask>): void => void (resident.askRecords = ref);
         const operator = context.create(EmbeddedClient, { hand: records }, { name: 'operator' });
         context.connect(peer.provides.records, operator.requires.access);
-        const lifecycle = context.attach(peer.provides.life);
+        const lifecycle = context.attach(peer.provides.lifecycle);
         lifecycle.on.ended(({ kind }) => this.#ended(resident, kind));
         lifecycle.on.trouble(({ reason, isFinal }) => {
           if (!isFinal) return;
@@ -437,7 +401,6 @@ export class SimulatedSystem implements Subject, FaultTarget {
         resident.leave = context.ref(() => lifecycle.emit.leave());
         resident.standDown = context.ref((done) => lifecycle.emit.standDown({ reply: context.ref(done) }));
         const loops = context.attach(peer.provides.loops);
-        resident.loops = context.ref((done) => loops.emit.report({ reply: context.ref(done) }));
         resident.explain = context.ref(({ question, done }) =>
           loops.emit.explain({ question, reply: context.ref(done) }),
         );
@@ -536,6 +499,15 @@ export class SimulatedSystem implements Subject, FaultTarget {
     }
     this.universe.after(observeEveryMs, () => this.#observeAgain());
   }
+}
+
+/** Returns the callback for the reply of a peer. If the peer ends first, `done` gets 'lost' instead. */
+function tracked({ open }: Resident, done: (reply: Reply | 'lost') => void): (reply: Reply) => void {
+  const lost = (): void => done('lost');
+  open.add(lost);
+  return (reply) => {
+    if (open.delete(lost)) done(reply);
+  };
 }
 
 function isServing({ role }: CellReport): boolean {

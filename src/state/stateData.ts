@@ -26,11 +26,12 @@ import { type ChangeKind, History } from './history.ts';
 import { type Item, itemCodec, makeItem, noExpiry } from './item.ts';
 import { levelWithBulkRemoval } from './levels.ts';
 import { answerBytesMax, purgedPerBatchMin } from './limits.ts';
-import { expiryPrefix, itemPrefix, reservationPrefix } from './stateRanges.ts';
+import { expiryPrefix, reservationPrefix } from './stateRanges.ts';
 import type { CellRow } from './storage/cellRow.ts';
 import { DeferredLookups } from './storage/deferredLookups.ts';
 import { Expiries } from './storage/expiries.ts';
 import type { RowReader } from './storage/rowSlots.ts';
+import { itemPrefix } from './storage/slotLayout.ts';
 import { Table } from './storage/table.ts';
 import { Intents } from './transactions/intents.ts';
 import { Reservations } from './transactions/reservations.ts';
@@ -57,7 +58,6 @@ export class StateData {
   timeMs = 0;
   /** The version that the current operation gives to its writes. The highest one so far. */
   version = 0;
-  /** The feature level of the cell. */
   level = 0;
   keys = 0;
   bytes = 0;
@@ -85,7 +85,6 @@ export class StateData {
   #range: Range;
   readonly #items: Table<Item>;
   readonly #expiries: Expiries;
-  /** The elements of collections. */
   readonly elements: Elements;
   /** After a split keys are counted again, step by step. Keys from here on are not counted yet. */
   #uncountedFrom: Key | undefined;
@@ -205,7 +204,6 @@ export class StateData {
     this.#replace(key, old, bytesOfHead(head), expiresAtMs, kind);
   }
 
-  /** Changes the expiry of a key. */
   expire(key: Key, item: Item, expiresAtMs: number): void {
     this.#replace(key, item, item.value, expiresAtMs, item.kind);
   }

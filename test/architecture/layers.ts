@@ -23,8 +23,8 @@ export const layers: readonly (readonly string[])[] = [
   ['peer', 'client', 'hosting/document', 'runner'],
   ['layers', 'backup/writer', 'video/server', 'video/native'],
   ['simulator'],
-  ['peer/process', 'web/dashboard', 'web/simulator', 'web/player', 'simulator/guard'],
-  ['simulator/explorer'],
+  ['peer/process', 'web/dashboard', 'web/player', 'simulator/guard'],
+  ['simulator/explorer', 'web/simulator'],
   ['cli'],
 ];
 

@@ -3,14 +3,7 @@ import { type CellState, lockedResult } from '../../state/index.ts';
 import type { Address } from '../../world/index.ts';
 import { lockWaitMs, lockWaitsMax } from '../limits.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
-import type { ReadOrigin } from './quorumReads.ts';
-
-interface LockedRead {
-  readonly id: number;
-  readonly command: Bytes;
-  readonly from: ReadOrigin;
-  readonly sinceMs: number;
-}
+import type { Read, ReadOrigin } from './quorumReads.ts';
 
 interface LockedWrite {
   readonly session: string;
@@ -28,7 +21,7 @@ export class LockWaits {
   readonly #context: ReplicaContext;
   readonly #cell: string;
   readonly #state: CellState;
-  #reads: LockedRead[] = [];
+  #reads: Read[] = [];
   #writes: LockedWrite[] = [];
 
   constructor(context: ReplicaContext, cell: string, state: CellState) {
@@ -40,7 +33,7 @@ export class LockWaits {
   /** Keeps a read that met a lock; false if too many wait. */
   addRead(id: number, command: Bytes, from: ReadOrigin): boolean {
     if (this.#reads.length >= lockWaitsMax) return false;
-    this.#reads.push({ id, command: copyBytes(command), from, sinceMs: this.#now() });
+    this.#reads.push({ id, command: copyBytes(command), from, sinceMs: this.#context.nowMs() });
     return true;
   }
 
@@ -50,7 +43,7 @@ export class LockWaits {
    */
   addWrite(session: string, sequence: number, command: Bytes, to: Address): boolean {
     if (this.#writes.length >= lockWaitsMax) return false;
-    this.#writes.push({ session, sequence, command: copyBytes(command), to, sinceMs: this.#now() });
+    this.#writes.push({ session, sequence, command: copyBytes(command), to, sinceMs: this.#context.nowMs() });
     return true;
   }
 
@@ -77,7 +70,7 @@ export class LockWaits {
   }
 
   tick(): void {
-    const beforeMs = this.#now() - lockWaitMs;
+    const beforeMs = this.#context.nowMs() - lockWaitMs;
     if (this.#writes.length > 0) this.#release(({ sinceMs }) => sinceMs <= beforeMs);
     const late = this.#reads.filter(({ sinceMs }) => sinceMs <= beforeMs);
     if (late.length === 0) return;
@@ -101,13 +94,9 @@ export class LockWaits {
     }
   }
 
-  #answerRead({ id, from }: LockedRead, result: Bytes): void {
+  #answerRead({ id, from }: Read, result: Bytes): void {
     const { index } = this.#state.applied;
     const answers = [{ id, result }];
     this.#context.answer(from.address, { kind: 'answers', cell: this.#cell, reader: from.reader, index, answers });
-  }
-
-  #now(): number {
-    return this.#context.world.clock.monotonicMs();
   }
 }

@@ -1,12 +1,10 @@
 import type { InventoryEntry } from '../../component/index.ts';
 import type { NodeReport, NodesReport } from '../../httpApi/index.ts';
 import { table } from '../format.ts';
-import { fetchText } from '../httpClient.ts';
+import { fetchText, type PeerFlags } from '../httpClient.ts';
 
-export interface ComponentsFlags {
+export interface ComponentsFlags extends PeerFlags {
   readonly json?: boolean;
-  readonly http?: string;
-  readonly data: string;
 }
 
 /** Prints the component types of one peer, or the nodes that a path selects. */
@@ -39,15 +37,11 @@ function nodesTable({ found, nodes }: NodesReport): string {
     node.path || '/',
     node.type ?? '',
     node.state ?? '',
-    waitingOf(node),
+    String(node.waiting ?? ''),
     valuesOf(node),
   ]);
   const whole = table([nodes[0]!.kind.toUpperCase(), 'TYPE', 'STATE', 'WAITING', 'VALUES'], rows);
   return found > nodes.length ? `${whole}\n... and ${found - nodes.length} more` : whole;
-}
-
-function waitingOf({ waiting }: NodeReport): string {
-  return waiting === undefined ? '' : String(waiting);
 }
 
 function valuesOf({ value, attributes = {} }: NodeReport): string {

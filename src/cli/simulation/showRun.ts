@@ -1,7 +1,6 @@
 import { writeFileSync } from 'node:fs';
-import { type RunOptions, spaceTimeDiagram } from '../../simulator/index.ts';
+import { type RunOptions, type RunReport, spaceTimeDiagram } from '../../simulator/index.ts';
 
-/** Flags for the output of a single run. */
 export interface ShowFlags {
   readonly trace?: boolean;
   readonly only?: readonly string[];
@@ -11,11 +10,18 @@ export interface ShowFlags {
   readonly svg?: string;
 }
 
+export interface RunFlags extends ShowFlags {
+  readonly seed: number;
+  readonly seeds: number;
+  readonly shrink?: boolean;
+  readonly save?: string;
+  readonly replay?: string;
+}
+
 export function isTraceWanted({ trace, only, peer, until, untilEvent, svg }: ShowFlags): boolean {
   return [trace, only, peer, until, untilEvent, svg].some((flag) => flag !== undefined);
 }
 
-/** The run options for the output flags. */
 export function optionsOf(flags: ShowFlags): RunOptions {
   const { only: kinds, peer: peers, until: ms, untilEvent: event } = flags;
   return {
@@ -25,12 +31,7 @@ export function optionsOf(flags: ShowFlags): RunOptions {
 }
 
 /** The parts of a run report that are shown. */
-export interface Shown {
-  readonly trace: readonly string[];
-  readonly isStopped: boolean;
-  readonly simulatedMs: number;
-  readonly traceHash: string;
-}
+export type Shown = Pick<RunReport, 'trace' | 'isStopped' | 'simulatedMs' | 'traceHash'>;
 
 /** Prints or draws the trace of a run. Returns true if the run was stopped early, so that its checks say nothing. */
 export function showTrace({ trace, isStopped, simulatedMs, traceHash }: Shown, svg: string | undefined): boolean {

@@ -3,6 +3,7 @@ import { constants } from 'node:fs';
 import { open, realpath } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { join, posix, relative, sep } from 'node:path';
+import { attempt } from '../../base/index.ts';
 import type { Task } from '../messages.ts';
 import { type FoundFile, send, sendMissing } from './fileResponse.ts';
 
@@ -67,7 +68,7 @@ export class Site {
   #pathOf({ url = '/' }: IncomingMessage): string {
     const { path } = this.#place;
     const own = url.replace(/\?.*$/s, '').slice(path.length > 1 ? path.length : 0);
-    return posix.normalize(`/${decoded(own)}`);
+    return posix.normalize(`/${attempt(() => decodeURIComponent(own)) ?? own}`);
   }
 
   async #find(path: string): Promise<FoundFile | undefined> {
@@ -100,14 +101,6 @@ export class Site {
     const real = await realpath(join(this.#release, this.#place.folder, name)).catch(() => undefined);
     if (real !== undefined && ownFiles.has(relative(this.#release, real))) return undefined;
     return real === this.#release || real?.startsWith(this.#release + sep) ? real : undefined;
-  }
-}
-
-function decoded(path: string): string {
-  try {
-    return decodeURIComponent(path);
-  } catch {
-    return path;
   }
 }
 

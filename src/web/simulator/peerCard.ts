@@ -1,5 +1,6 @@
 import type { RingIntervention, RingPeerScene, RingScene } from '../../simulator/index.ts';
-import { button, element, make, write } from './element.ts';
+import { element, make, write } from '../dashboard/index.ts';
+import { button } from './element.ts';
 import { stallMs } from './limits.ts';
 import { percent } from './ringFigures.ts';
 import { neighbourText, stateText } from './ringTable.ts';
@@ -33,7 +34,7 @@ export class PeerCard {
     ];
     const introduction = make('span', '', this.#others.at(-1)!, this.#to);
     introduction.className = 'pair';
-    element('deeds').replaceChildren(this.#crash, ...this.#others.slice(0, -1), introduction);
+    element('actions').replaceChildren(this.#crash, ...this.#others.slice(0, -1), introduction);
   }
 
   show(scene: RingScene, selected: string | undefined): void {

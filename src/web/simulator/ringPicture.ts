@@ -1,6 +1,7 @@
 import type { RingPeerScene, RingScene } from '../../simulator/index.ts';
+import { shape } from '../dashboard/index.ts';
 import { Easing } from './easing.ts';
-import { arrowHead, shape } from './element.ts';
+import { arrowHead } from './element.ts';
 import { fitting, type Label, reach } from './labels.ts';
 import { headedPx, pointerPx } from './limits.ts';
 import { drawMark, markOf } from './phaseMark.ts';
@@ -49,7 +50,6 @@ export class RingPicture {
     return nearest;
   }
 
-  /** The place of a peer in pixels of the picture. */
   placeOf(name: string): Point | undefined {
     return this.#places.get(name);
   }
@@ -69,17 +69,15 @@ export class RingPicture {
       arrowHead('hanging-head'),
       ...layout.circles.flatMap((circle) => drawCircle(circle, sheet)),
       ...scene.peers.flatMap((peer) => successorLine(peer, sheet)),
-      ...scene.peers.filter(({ name }) => name === focusOf(attention)).flatMap((peer) => barriers(peer, sheet)),
+      ...scene.peers
+        .filter(({ name }) => name === (attention.hovered ?? attention.selected))
+        .flatMap((peer) => barriers(peer, sheet)),
       ...messages.flatMap((message) => drawMessage(message, this.#places, shownMs)),
       ...scene.peers.map((peer) => drawPeer(peer, sheet)),
       ...drawNames(sheet),
     );
     return this.#easing.isMoving;
   }
-}
-
-function focusOf({ hovered, selected }: Attention): string | undefined {
-  return hovered ?? selected;
 }
 
 /** Everything that moves: peers by their names, and the centre and radius of each circle. */
@@ -159,14 +157,14 @@ function barriers({ name, cutFrom, apart }: RingPeerScene, { places }: Sheet): E
   return [...lines(apart, 'apart'), ...lines(cutFrom, 'cut')];
 }
 
-function drawMessage(message: Message, places: ReadonlyMap<string, Point>, shownMs: number): Element[] {
+export function drawMessage(message: Message, places: ReadonlyMap<string, Point>, shownMs: number, r = 2.5): Element[] {
   const [from, to] = [places.get(message.from), places.get(message.to)];
   if (from === undefined || to === undefined) return [];
   const way = Math.min(1, (shownMs - message.sentMs) / Math.max(0.001, message.heardMs - message.sentMs));
   const [x, y] = [from.x + (to.x - from.x) * way, from.y + (to.y - from.y) * way];
   return [
     shape('line', { class: 'way', x1: from.x, y1: from.y, x2: x, y2: y }),
-    shape('circle', { class: 'message', cx: x, cy: y, r: 2.5 }),
+    shape('circle', { class: 'message', cx: x, cy: y, r }),
   ];
 }
 
@@ -217,7 +215,5 @@ function besideMark(name: string, spot: Spot, places: ReadonlyMap<string, Point>
 }
 
 function words(text: string, name: string, x: number, y: number): Element {
-  const made = shape('text', { class: name, x: x.toFixed(1), y: y.toFixed(1), 'text-anchor': 'middle' });
-  made.textContent = text;
-  return made;
+  return shape('text', { class: name, x: x.toFixed(1), y: y.toFixed(1), 'text-anchor': 'middle' }, text);
 }
