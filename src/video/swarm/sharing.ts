@@ -200,7 +200,8 @@ export class Sharing {
 
   #onHubMessage(message: HubMessage): void {
     if (message.kind === 'announce' || message.kind === 'piece') this.#host.receive(message, 'socket');
-    else if (message.kind === 'signal') this.#member?.router.route({ ...message, kind: 'relay', leg: 'down', visited: [] });
+    else if (message.kind === 'signal')
+      this.#member?.router.route({ ...message, kind: 'relay', leg: 'down', visited: [] });
     else if (message.kind !== 'welcome') this.#session?.onOrder(message);
   }
 

@@ -28,8 +28,7 @@ export class SignalRouter {
 
   send(to: string, signal: Bytes, isLocal: boolean): void {
     const { socket } = this.#host;
-    if (isLocal && this.#host.isInRing())
-      this.route({ kind: 'relay', to, signal, leg: 'ring', visited: [] });
+    if (isLocal && this.#host.isInRing()) this.route({ kind: 'relay', to, signal, leg: 'ring', visited: [] });
     else socket.send({ kind: 'signal', to, signal, mayEnterRing: isLocal });
   }
 
