@@ -14,7 +14,7 @@ export const layers: readonly (readonly string[])[] = [
     'world/simulated',
   ],
   ['command', 'overlay/spatialIndex'],
-  ['state'],
+  ['state', 'overlay'],
   ['cell'],
   ['router'],
   ['records'],

@@ -17,10 +17,11 @@ import { exclusive } from 'selfman/component/async';
 import { place } from 'selfman/component/placement';
 import { check } from 'selfman/component/testing';
 import { abroad, Ferry, offer, watchLoss } from 'selfman/ferry';
+import { createOverlay, type Found } from 'selfman/overlay';
 import { asks, course, exponential, linearizable, simulate, startAfter, stochastic } from 'selfman/simulator';
 import { exploreFile } from 'selfman/simulator/explorer';
 import { guarded } from 'selfman/simulator/guard';
-import { service } from 'selfman/world';
+import { type ProgramInit, protocol, service, text } from 'selfman/world';
 import { startProgram } from 'selfman/world/real';
 
 const Count = port('count', { requests: { add: event<number>() }, indications: { total: event<number>() } });
@@ -86,6 +87,15 @@ export function misuse(tx: Transaction<string, unknown>): void {
   // @ts-expect-error: the store alone commits a transaction
   tx.command();
 }
+export const Finder = component('finder', {
+  provides: { service: service<Key, Found>('finder') },
+  setup: (context, init: ProgramInit) => {
+    const { ring, network } = createOverlay(context, { ...init, protocols: { chat: protocol('chat', 100, text) } });
+    context.provides.service.on.ask(({ call, reply }) => ring.emit.find({ key: call, reply }));
+    // @ts-expect-error: a message of this protocol is a text
+    network.chat.emit.send({ to: 'example.org:7000', message: 1 });
+  },
+});
 export const entryPoints = {
   start: Peer.start,
   exclusive,

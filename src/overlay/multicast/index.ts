@@ -3,7 +3,7 @@
  * back.
  */
 export type { Answer } from './answerCollector.ts';
-export { arc, type KeySet, keySetOf } from './keySet.ts';
+export { allKeys, arc, type KeySet, keySetOf } from './keySet.ts';
 export { groupProtocol } from './messages.ts';
 export {
   type Delivered,

@@ -4,10 +4,12 @@ import { fullRange, intersection, type Key, keyAfter, lowestKey, type Range } fr
 export type KeySet = readonly Range[];
 
 export const noKeys: KeySet = [];
+/** The whole key space. A message to its holders is a broadcast. */
+export const allKeys: KeySet = [fullRange];
 
 /** The keys of the ring clockwise from `after` (excluded) to `upTo` (included); all keys if both are equal. */
 export function arc(after: Key, upTo: Key): KeySet {
-  if (after === upTo) return [fullRange];
+  if (after === upTo) return allKeys;
   const [from, to] = [keyAfter(after), keyAfter(upTo)];
   if (after < upTo) return [{ from, to }];
   return [
