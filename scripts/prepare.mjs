@@ -123,7 +123,9 @@ function sources(folder) {
 /** Of all that the build depends on. */
 function buildMark() {
   const configs = readdirSync(root).filter((name) => /^tsconfig.*\.json$/.test(name));
-  return fingerprint([...configs.sort(), 'package-lock.json', 'scripts/bundle.mjs', ...sources('src')]);
+  const scripts = ['scripts/bundle.mjs', 'scripts/strip-examples.mjs'];
+  const examples = sources('examples/overlay').filter((path) => path.endsWith('.mts'));
+  return fingerprint([...configs.sort(), 'package-lock.json', ...scripts, ...examples, ...sources('src')]);
 }
 
 function isBuilt() {
@@ -138,6 +140,7 @@ async function build() {
   await run('Building', process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-b']);
   for (const page of ['web', 'web/dashboard', 'web/simulator']) copyPage(page);
   await run('Bundling', process.execPath, [join(root, 'scripts/bundle.mjs')]);
+  await run('Building the examples', process.execPath, [join(root, 'scripts/strip-examples.mjs')]);
   // The command was this file once, and npx remembers its links.
   chmodSync(join(root, 'dist/cli/main.js'), 0o755);
   remember('built', mark);

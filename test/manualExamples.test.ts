@@ -9,7 +9,7 @@ const files = ['README.md', ...['docs', 'examples', 'src'].flatMap(filesIn)];
 function filesIn(folder: string): string[] {
   const names = readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' });
   return names
-    .filter((name) => /\.(md|ts|mjs|yaml|html)$/.test(name) && !/\.test\.ts$|node_modules/.test(name))
+    .filter((name) => /\.(md|m?ts|mjs|yaml|html)$/.test(name) && !/\.test\.ts$|node_modules/.test(name))
     .map((name) => `${folder}/${name}`);
 }
 

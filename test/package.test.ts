@@ -1,34 +1,21 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { rolldown } from 'rolldown';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { scriptIn } from './guideBlock.ts';
 import { hangMs } from './hangLimit.ts';
+import { installPackage } from './packedPackage.ts';
 
 const root = resolve(import.meta.dirname, '..');
 let folder: string;
 /** The paths that the package holds. */
 let files: readonly { readonly path: string }[];
 
-/** An empty project with the packed package in it, and beside it those packages alone that it says it needs. */
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'selfman-package-'));
-  const packed = execFileSync('npm', ['pack', '--json', '--pack-destination', folder], { cwd: root, encoding: 'utf8' });
-  const [{ filename, files: listed }] = JSON.parse(packed) as [{ filename: string; files: { path: string }[] }];
-  files = listed;
-  const installed = join(folder, 'node_modules/selfman');
-  mkdirSync(installed, { recursive: true });
-  execFileSync('tar', ['xzf', join(folder, filename), '-C', installed, '--strip-components', '1']);
-  const { dependencies } = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8')) as {
-    dependencies: Record<string, string>;
-  };
-  for (const name of Object.keys(dependencies)) {
-    const link = join(folder, 'node_modules', name);
-    mkdirSync(dirname(link), { recursive: true });
-    symlinkSync(join(root, 'node_modules', name), link);
-  }
+  files = installPackage(folder);
 });
 
 afterAll(() => {
