@@ -19,6 +19,8 @@ export function runExample(path: string): string[] {
 export function wrongBlocks(guide: string, example: string, tested: readonly string[]): string[] {
   return blocksIn(`docs/${guide}.md`).flatMap(({ how, what, code }) => {
     if (how === 'test') return tested.includes(what) ? [] : [`no test runs ${what}`];
+    // A part runs with the tested programs after it.
+    if (how === 'part') return [];
     if (how === undefined) return [`nothing is said of: ${code}`];
     const source = readFileSync(join(root, 'examples', example, what), 'utf8');
     return source.includes(code) ? [] : [`${what} has not: ${code}`];
