@@ -14,7 +14,7 @@ export const layers: readonly (readonly string[])[] = [
     'world/simulated',
   ],
   ['command', 'overlay/spatialIndex', 'video/swarm'],
-  ['state', 'video/coordinator', 'video/playback', 'video/client'],
+  ['state', 'overlay', 'video/coordinator', 'video/playback', 'video/client'],
   ['cell'],
   ['router'],
   ['records'],

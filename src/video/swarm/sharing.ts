@@ -175,7 +175,7 @@ export class Sharing {
 
   #startSession(): void {
     if (this.#member === undefined || this.#selected === undefined) return;
-    const { info, mechanisms, counters, downloads, segments, mayRelay } = this.#host;
+    const { info, mechanisms, mayUpload, counters, downloads, segments, mayRelay } = this.#host;
     const { rendition, position } = this.#selected;
     const { id, links } = this.#member;
     const parts = { world: this.#world, id, rendition, links, socket: this.#socket, report: () => this.#report() };
@@ -183,6 +183,7 @@ export class Sharing {
       ? new FileSession(parts, position)
       : new LiveSession(parts, {
           mechanisms,
+          mayUpload,
           firstLacking: (stripe) => downloads.firstLacking(rendition, stripe),
           newestSequence: () => segments.timelines[rendition]?.newest?.sequence ?? 0,
           feeds: (stripe) => this.feeds(stripe),

@@ -97,10 +97,10 @@ test('random changes to the messages of a viewer break no other viewer', () => {
   expect(stallsOf(audience)).toBe(0);
 });
 
-test('a viewer on mobile data sends no video, and one that stops sharing has no links', () => {
-  const { audience, universe } = audienceOf(2, false);
-  const mobile = audience.join(audience.addSite(), { mayUpload: false });
-  const later = audience.join(audience.addSite());
+test.each(layouts)('in %s a viewer on mobile data sends no video, and one that stops sharing has no links', (_, isOneSite) => {
+  const { audience, site, universe } = audienceOf(2, isOneSite);
+  const mobile = audience.join(isOneSite ? site : audience.addSite(), { mayUpload: false });
+  const later = audience.join(isOneSite ? site : audience.addSite());
   universe.runFor(12_000);
   expect(mobile.playback.viewer.stats).toMatchObject({ uploadedBytes: 0, remoteBytes: expect.toSatisfy((n) => n > 0) });
   later.playback.viewer.setSharing(false);
@@ -141,4 +141,14 @@ test('viewers of a file in other sites get at most four copies from one viewer (
   const copies = audience.watchers[0].host.remoteBytes / audience.copyBytes(20_000 + 6_000);
   expect(copies).toBeGreaterThan(3);
   expect(copies).toBeLessThanOrEqual(4);
+});
+
+test('sources of a file that send nothing delay the start, but cause no stall', () => {
+  const { audience, site, universe } = audienceOf(0, true, { segments: 60 });
+  for (let i = 0; i < 4; i++) audience.join(site, { misconduct: 'withholds' });
+  universe.runFor(60_000);
+  const { playback } = audience.join(site);
+  universe.runFor(40_000);
+  expect(playback.startupMs).toBeLessThan(3_000);
+  expect(playback.stalls).toBe(0);
 });

@@ -19,6 +19,8 @@ export interface Mechanisms {
 
 export interface LiveSessionHost extends Omit<SiteRingHost, 'onOwnership'>, Omit<ParentsHost, 'onChange'> {
   readonly mechanisms: Mechanisms;
+  /** A viewer that may not upload stays out of the ring, where it would have to pass pieces on. */
+  readonly mayUpload: boolean;
 }
 
 /** Shares a live rendition: on the ring within the site, and with parents for the stripes that this viewer owns. */
@@ -26,6 +28,7 @@ export class LiveSession implements Session {
   readonly expectsSources = false;
   readonly #parts: SessionParts;
   readonly #mechanisms: Mechanisms;
+  readonly #mayUpload: boolean;
   readonly #ring: SiteRing;
   readonly #parents: Parents;
   /** Until when it waits for contacts. */
@@ -36,6 +39,7 @@ export class LiveSession implements Session {
   constructor(parts: SessionParts, host: LiveSessionHost) {
     this.#parts = parts;
     this.#mechanisms = host.mechanisms;
+    this.#mayUpload = host.mayUpload;
     this.#waitsUntilMs = parts.world.nowMs() + coordinatorWaitMs;
     this.#parents = new Parents(parts.world, { ...host, onChange: parts.report }, parts);
     const onOwnership: SiteRingHost['onOwnership'] = (isOwned) => {
@@ -92,7 +96,7 @@ export class LiveSession implements Session {
     if (order.kind === 'queued') this.#waitsUntilMs = this.#parts.world.nowMs() + queuedMsMax;
     if (!('rendition' in order) || order.rendition !== this.#parts.rendition) return;
     if (order.kind === 'assign') return this.#parents.assign(order.stripe, order.parent);
-    if (!this.#hasContacts || this.#mechanisms.merge !== false) this.#ring.onContacts(order.viewers);
+    if (!this.#hasContacts || this.#mechanisms.merge !== false) this.#ring.onContacts(this.#mayUpload ? order.viewers : []);
     this.#hasContacts = true;
   }
 
@@ -102,7 +106,8 @@ export class LiveSession implements Session {
 
   onMessage(link: Link, message: LinkMessage): void {
     if (message.kind === 'refuse') return this.#parents.onRefused(link.id, message.stripe);
-    if (!link.isLocal || !('rendition' in message) || message.rendition !== this.#parts.rendition) return;
+    if (!link.isLocal || !this.#mayUpload) return;
+    if (!('rendition' in message) || message.rendition !== this.#parts.rendition) return;
     if (message.kind === 'ring') this.#ring.onRing(link, message.message);
     if (message.kind === 'group') this.#ring.onGroup(link, message.message);
   }

@@ -32,6 +32,8 @@ export interface Download {
 
 interface Progress {
   readonly startMs: number;
+  /** The player is starting or seeking, so waiting for viewers causes no stall. */
+  readonly isDueAtOnce: boolean;
   /** A random fraction, so that few viewers of a site fetch the same piece. */
   readonly jitter: number;
   nextPullMs: number;
@@ -90,7 +92,8 @@ export class Downloads {
   /** Returns a function that cancels the download. */
   add(download: Download): () => void {
     const [startMs, jitter] = [this.#world.nowMs(), this.#world.fraction()];
-    const progress = { startMs, jitter, nextPullMs: 0, pulledFrom: undefined, nextFetchMs: 0, failures: 0 };
+    const isDueAtOnce = download.dueMs() - startMs < downloadTickMs;
+    const progress = { startMs, isDueAtOnce, jitter, nextPullMs: 0, pulledFrom: undefined, nextFetchMs: 0, failures: 0 };
     this.#downloads.set(download, progress);
     this.#schedule(0);
     return () => void this.#downloads.delete(download);
@@ -176,14 +179,14 @@ export class Downloads {
   }
 
   /** Returns the test of whether a piece must be fetched by HTTP now. */
-  #isLate(download: Download, { startMs, jitter }: Progress, hasHolder: boolean): (index: number) => boolean {
+  #isLate(download: Download, { startMs, isDueAtOnce, jitter }: Progress, hasHolder: boolean): (index: number) => boolean {
     const nowMs = this.#world.nowMs();
     const leftMs = download.dueMs() - nowMs;
     const sharing = this.#host.sharing();
     if (sharing === undefined) return () => true;
     if (!this.#host.isLive) {
       const isShared = hasHolder || sharing.expectsSources;
-      const isLate = !isShared || (leftMs < fallbackMs && nowMs - startMs > sourceWaitMs);
+      const isLate = !isShared || (leftMs < fallbackMs && (!isDueAtOnce || nowMs - startMs > sourceWaitMs));
       return () => isLate;
     }
     const isLate = stripes.map((stripe) => {

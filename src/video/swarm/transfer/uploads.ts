@@ -1,3 +1,4 @@
+import type { Timeout } from '../../../world/index.ts';
 import { pieceBytes, stripeCount, stripeOf, stripes, TokenBucket } from '../../stream/index.ts';
 import type { ViewerHost } from '../host.ts';
 import {
@@ -36,7 +37,7 @@ export class Uploads {
   readonly #remoteLimit = new TokenBucket();
   readonly #uplink = new Uplink();
   readonly #queue = new UploadQueue();
-  #isDraining = false;
+  #timeout: Timeout | undefined;
   #hadSlotsMs = 0;
 
   constructor(world: ViewerHost, host: UploadsHost, links: Links, segments: Segments) {
@@ -148,7 +149,8 @@ export class Uploads {
       );
     if (remote.length === 0) return;
     this.#queue.add({ links: remote, piece, untilMs: this.#world.nowMs() + uploadWaitMsMax }, isUrgent);
-    if (!this.#isDraining) this.#drain();
+    // Not only by the timer, which a hidden tab delays.
+    this.#drain();
   }
 
   /** Sends at the rate of the uplink. A queue in the router would also delay this viewer's own requests. */
@@ -159,7 +161,8 @@ export class Uploads {
       if (burst === undefined) break;
       this.#sendBurst(burst.links, burst.piece);
     }
-    this.#isDraining = !this.#queue.isEmpty;
-    if (this.#isDraining) this.#world.after(this.#uplink.busyMs(nowMs) - uplinkQueueMs / 2, () => this.#drain());
+    this.#timeout?.cancel();
+    const waitMs = this.#uplink.busyMs(nowMs) - uplinkQueueMs / 2;
+    this.#timeout = this.#queue.isEmpty ? undefined : this.#world.after(waitMs, () => this.#drain());
   }
 }
