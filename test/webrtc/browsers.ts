@@ -15,7 +15,7 @@ export async function launch(script?: string): Promise<Browser> {
 export interface PlayerState extends SwarmStats {
   readonly position: number;
   readonly frames: number;
-  readonly level: number;
+  readonly height: number;
   readonly status: string;
 }
 
@@ -42,10 +42,10 @@ export class PlayerPage {
 
   state(): Promise<PlayerState> {
     return this.page.evaluate(() => {
-      const { swarm, video, hls, element } = document.querySelector('script[src$="player.js"]').player;
+      const { swarm, video, element } = window.player ?? document.querySelector('script[src$="player.js"]').player;
       const frames = video.getVideoPlaybackQuality().totalVideoFrames;
-      const status = element.querySelector('[role=status]').textContent;
-      return { ...swarm.stats, position: video.currentTime, frames, level: hls?.currentLevel, status };
+      const status = element?.querySelector('[role=status]').textContent;
+      return { ...swarm.stats, position: video.currentTime, frames, height: video.videoHeight, status };
     });
   }
 

@@ -1,9 +1,11 @@
+import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { run } from '../e2e/processes.ts';
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { freePort, run } from '../e2e/processes.ts';
+import { sendRtmp } from '../e2e/video/sources.ts';
 import { VideoPeers } from '../e2e/video/videoPeers.ts';
 import { launch, PlayerPage } from './browsers.ts';
 import { requireOffline } from './offline.ts';
@@ -13,13 +15,29 @@ let browser: Browser;
 let urls: readonly string[];
 const pages: PlayerPage[] = [];
 
-/** Another site that embeds the player under a strict content security policy. */
-const site = createServer((_, response) => {
+const ownPage = `<!doctype html><video autoplay muted></video><script type="module">
+  import Hls from './hls.mjs';
+  import { createSwarm } from './swarm.mjs';
+  const [swarm, video] = [createSwarm(location.search.slice(1)), document.querySelector('video')];
+  window.player = { swarm, video, hls: swarm.attach(new Hls(swarm.config)) };
+  player.hls.attachMedia(video);
+</script>`;
+const modules = { '/hls.mjs': 'node_modules/hls.js/dist/hls.mjs', '/swarm.mjs': 'dist/web/player/bundle/swarm.js' };
+
+/** Another site. It embeds the player under a strict content security policy, or uses `selfman/player`. */
+const site = createServer(({ url = '' }, response) => {
+  if (url.startsWith('/own')) return response.setHeader('content-type', 'text/html').end(ownPage);
+  if (url in modules)
+    return response
+      .setHeader('content-type', 'text/javascript')
+      .end(readFileSync(join(import.meta.dirname, '../..', modules[url])));
   const { origin, host } = new URL(urls[0]!);
   const policy = `default-src 'none'; script-src ${origin}; connect-src ${origin} ws://${host}; media-src blob:`;
   response.writeHead(200, { 'content-type': 'text/html', 'content-security-policy': policy });
   response.end(`<!doctype html><h1>News</h1><script src="${origin}/.tv/player.js" data-stream="test"></script>`);
 });
+
+const siteUrl = (): string => `http://localhost:${(site.address() as AddressInfo).port}`;
 
 beforeAll(async () => {
   requireOffline();
@@ -49,8 +67,7 @@ async function open(url: string, prepare?: () => void): Promise<PlayerPage> {
 }
 
 test('four pages play a live stream and exchange pieces, one of them embedded in another site', async () => {
-  const embedding = `http://localhost:${(site.address() as AddressInfo).port}/`;
-  for (const url of [urls[0]!, urls[1]!, urls[0]!, embedding]) await open(url);
+  for (const url of [urls[0]!, urls[1]!, urls[0]!, siteUrl()]) await open(url);
   for (const page of pages) await page.until('pieces from viewers', ({ siteBytes }) => siteBytes > 100_000);
   const before = await Promise.all(pages.map((page) => page.plays()));
   const after = await Promise.all(pages.map((page) => page.plays(8)));
@@ -89,6 +106,42 @@ test('a corrupted piece is not played', async () => {
   const honest = await rejecting(8);
   await honest.plays(5);
   expect(await honest.page.evaluate(() => document.querySelector('video')!.error)).toBeNull();
+});
+
+test('an RTMP source plays in a page with its own hls.js, which changes the rendition', async () => {
+  const address = `127.0.0.1:${await freePort()}`;
+  await peers.tv('publish', '--listen', address, '--name', 'pushed', '--renditions', '90,180');
+  const encoder = sendRtmp(`rtmp://${address}/live`);
+  onTestFinished(() => void encoder.kill('SIGKILL'));
+  await peers.stream('pushed', ({ state }) => state === 'live');
+  const page = await open(`${siteUrl()}/own?${(await peers.urls('pushed'))[0]}`);
+  await page.plays();
+  for (const [level, height] of [90, 180].entries()) {
+    await page.page.evaluate((next) => Object.assign(window.player.hls, { nextLevel: next }).nextLevel, level);
+    await page.until(`${height} lines`, (state) => state.height === height);
+    await page.plays();
+  }
+  await peers.tv('remove', 'pushed');
+});
+
+test('an HLS source plays, and its page says so when the stream is stopped', async () => {
+  await peers.tv('publish', `${urls[0]}/master.m3u8`, '--name', 'copy');
+  const page = await open((await peers.urls('copy'))[0]!);
+  await page.plays(2);
+  await peers.tv('stop', 'copy');
+  const { status } = await page.until('a message', (state) => state.status.startsWith('There'), 60_000);
+  expect(status).toBe('There is no such stream, or it has stopped.');
+});
+
+test('a page goes on playing after its peer, which is also the ingest, is killed', async () => {
+  const { ingest, urls: all } = await peers.stream('test');
+  const page = await open(all.find(({ peer }) => peer === ingest)!.url);
+  await page.plays();
+  await peers.peer(ingest!).kill();
+  // More than any buffer holds.
+  await page.plays(12);
+  await peers.peer(ingest!).start();
+  await peers.processes.untilWhole();
 });
 
 test('a second viewer of a file seeks, and gets most of its bytes from the first', async () => {
