@@ -52,6 +52,14 @@ test('a new coordinator keeps the parents that the viewers report', () => {
   expect(orders).toEqual([]);
 });
 
+test('viewers that report one long chain do not get it', () => {
+  const { parents, report, rounds } = rig();
+  for (let i = 0; i < 300; i++) report(`v${i}`, { budgetMs: 1e9, parents: [i === 0 ? 'origin' : `v${i - 1}`] });
+  rounds();
+  const depthOf = (id) => (id === 'origin' ? 0 : 1 + depthOf(parents.get(id)[0]));
+  expect(Math.max(...[...parents.keys()].map(depthOf))).toBeLessThan(130);
+});
+
 test('a pair that has failed is not assigned again', () => {
   const { parents, send, report, rounds } = rig();
   report('a');

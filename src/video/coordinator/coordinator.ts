@@ -9,7 +9,15 @@ import {
   runsInclude,
 } from '../swarm/index.ts';
 import { Forest } from './forest.ts';
-import { failuresMax, halfLifeRounds, meetEveryRounds, namedMax, sourceSearchMax, warmUpRounds } from './limits.ts';
+import {
+  budgetMsMax,
+  failuresMax,
+  halfLifeRounds,
+  meetEveryRounds,
+  namedMax,
+  sourceSearchMax,
+  warmUpRounds,
+} from './limits.ts';
 import { Member, Row } from './member.ts';
 import type { HubEvent, HubOrder } from './messages.ts';
 import { Reachability } from './reachability.ts';
@@ -66,7 +74,8 @@ export class Coordinator {
         const { viewer, site, request } = event;
         if (request.kind !== 'report') return member?.hub === hub ? this.#onRequest(member, request) : undefined;
         if (request.rendition >= renditionsMax) return;
-        const report = { ...request, slots: Math.min(request.slots, copiesMax * stripeCount) };
+        const slots = Math.min(request.slots, copiesMax * stripeCount);
+        const report = { ...request, slots, budgetMs: Math.min(request.budgetMs, budgetMsMax) };
         if (member?.hub === hub && member.report.rendition === report.rendition) return this.#update(member, report);
         if (member !== undefined) this.#remove(member);
         this.#add(new Member(viewer, site, hub, report));

@@ -1,6 +1,7 @@
 import type { Random } from '../../base/index.ts';
 import { stripes } from '../stream/index.ts';
 import { origin } from '../swarm/index.ts';
+import { budgetSlack } from './limits.ts';
 import { type Member, Row } from './member.ts';
 import type { Reachability } from './reachability.ts';
 import { StripeTree } from './stripeTree.ts';
@@ -45,7 +46,11 @@ export class Forest {
 
   /** Assigns parents, and tells the viewers whose parent has changed. Without `isShared` all use the origin. */
   round(originSlots: number, isShared: boolean, memberOf: (id: string) => Member | undefined): void {
-    for (const row of this.#claims.splice(0)) this.#adopt(row, memberOf);
+    // From the origin downwards, so that each delay is known and bounds the depth.
+    for (let claims = this.#claims.splice(0), before = 0; claims.length !== before; ) {
+      before = claims.length;
+      claims = claims.filter((row) => !this.#adopt(row, memberOf));
+    }
     for (const [stripe, tree] of this.#trees.entries()) {
       tree.round(isShared ? originSlots : tree.rows.size);
       this.#homeSlots[stripe] = 0;
@@ -59,14 +64,15 @@ export class Forest {
     }
   }
 
-  /** Keeps the parent that a viewer reports. Only a row of this forest with a free slot can be one. */
-  #adopt(row: Row, memberOf: (id: string) => Member | undefined): void {
+  /** Keeps the parent that a viewer reports, if that is a row of this forest with a free slot that delivers in time. */
+  #adopt(row: Row, memberOf: (id: string) => Member | undefined): boolean {
     const { rows } = this.#trees[row.stripe]!;
-    if (!rows.has(row)) return;
-    if (row.told === origin) return row.attach('origin');
-    const parent = memberOf(row.told)?.rows.get(row.stripe);
-    if (parent === undefined || !rows.has(parent) || row.contains(parent)) return;
-    if (parent.member.usedSlots < parent.member.slots) row.attach(parent);
+    const parent = row.told === origin ? 'origin' : memberOf(row.told)?.rows.get(row.stripe);
+    if (!rows.has(row) || parent === undefined) return false;
+    if (parent !== 'origin' && !(rows.has(parent) && parent.member.usedSlots < parent.member.slots)) return false;
+    if (parent !== 'origin' && parent.childDelayMs > row.member.report.budgetMs * budgetSlack) return false;
+    row.attach(parent);
+    return true;
   }
 
   #removeRow(row: Row): void {

@@ -38,6 +38,8 @@ export const halfValueMs = 2_000;
 /** The price of taking a slot from its child, and the smallest raise of a bid. A leaf values a slot at up to 1. */
 export const displacementPrice = 0.5;
 export const bidStep = 0.02;
+/** The highest budget that a viewer can claim. With `hopMsMin` it bounds the depth of the trees. */
+export const budgetMsMax = 10_000;
 /** A row keeps a parent that delivers within this multiple of its budget. */
 export const budgetSlack = 1.25;
 

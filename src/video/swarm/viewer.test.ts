@@ -97,17 +97,23 @@ test('random changes to the messages of a viewer break no other viewer', () => {
   expect(stallsOf(audience)).toBe(0);
 });
 
-test.each(layouts)('in %s a viewer on mobile data sends no video, and one that stops sharing has no links', (_, isOneSite) => {
-  const { audience, site, universe } = audienceOf(2, isOneSite);
-  const mobile = audience.join(isOneSite ? site : audience.addSite(), { mayUpload: false });
-  const later = audience.join(isOneSite ? site : audience.addSite());
-  universe.runFor(12_000);
-  expect(mobile.playback.viewer.stats).toMatchObject({ uploadedBytes: 0, remoteBytes: expect.toSatisfy((n) => n > 0) });
-  later.playback.viewer.setSharing(false);
-  universe.runFor(12_000);
-  expect(later.host.connections.size).toBe(0);
-  expect(stallsOf(audience)).toBe(0);
-});
+test.each(layouts)(
+  'in %s a viewer on mobile data sends no video, and one that stops sharing has no links',
+  (_, isOneSite) => {
+    const { audience, site, universe } = audienceOf(2, isOneSite);
+    const mobile = audience.join(isOneSite ? site : audience.addSite(), { mayUpload: false });
+    const later = audience.join(isOneSite ? site : audience.addSite());
+    universe.runFor(12_000);
+    expect(mobile.playback.viewer.stats).toMatchObject({
+      uploadedBytes: 0,
+      remoteBytes: expect.toSatisfy((n) => n > 0),
+    });
+    later.playback.viewer.setSharing(false);
+    universe.runFor(12_000);
+    expect(later.host.connections.size).toBe(0);
+    expect(stallsOf(audience)).toBe(0);
+  },
+);
 
 test('a slow line is offered only as far as it carries', () => {
   const { audience, universe } = audienceOf(0, false);

@@ -96,7 +96,8 @@ export class LiveSession implements Session {
     if (order.kind === 'queued') this.#waitsUntilMs = this.#parts.world.nowMs() + queuedMsMax;
     if (!('rendition' in order) || order.rendition !== this.#parts.rendition) return;
     if (order.kind === 'assign') return this.#parents.assign(order.stripe, order.parent);
-    if (!this.#hasContacts || this.#mechanisms.merge !== false) this.#ring.onContacts(this.#mayUpload ? order.viewers : []);
+    if (!this.#hasContacts || this.#mechanisms.merge !== false)
+      this.#ring.onContacts(this.#mayUpload ? order.viewers : []);
     this.#hasContacts = true;
   }
 

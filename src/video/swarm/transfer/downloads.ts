@@ -93,7 +93,15 @@ export class Downloads {
   add(download: Download): () => void {
     const [startMs, jitter] = [this.#world.nowMs(), this.#world.fraction()];
     const isDueAtOnce = download.dueMs() - startMs < downloadTickMs;
-    const progress = { startMs, isDueAtOnce, jitter, nextPullMs: 0, pulledFrom: undefined, nextFetchMs: 0, failures: 0 };
+    const progress = {
+      startMs,
+      isDueAtOnce,
+      jitter,
+      nextPullMs: 0,
+      pulledFrom: undefined,
+      nextFetchMs: 0,
+      failures: 0,
+    };
     this.#downloads.set(download, progress);
     this.#schedule(0);
     return () => void this.#downloads.delete(download);
@@ -179,7 +187,11 @@ export class Downloads {
   }
 
   /** Returns the test of whether a piece must be fetched by HTTP now. */
-  #isLate(download: Download, { startMs, isDueAtOnce, jitter }: Progress, hasHolder: boolean): (index: number) => boolean {
+  #isLate(
+    download: Download,
+    { startMs, isDueAtOnce, jitter }: Progress,
+    hasHolder: boolean,
+  ): (index: number) => boolean {
     const nowMs = this.#world.nowMs();
     const leftMs = download.dueMs() - nowMs;
     const sharing = this.#host.sharing();
