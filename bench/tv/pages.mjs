@@ -38,7 +38,7 @@ async function measure(stream, browser) {
   for (const page of pages) await page.evaluate(observe);
   const copies = await stream.copiesIn(segments);
   const steady = await take(pages);
-  stream.system.peers.find(({ name }) => name === coordinator).process.kill('SIGKILL');
+  await stream.system.lose(stream.system.peers.find(({ name }) => name === coordinator));
   await pause(20_000);
   return { copies, steady, killed: await take(pages) };
 }

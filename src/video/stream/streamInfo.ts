@@ -52,7 +52,7 @@ export function latencyFor(sites: number): number {
  */
 export function playbackRateFor(presentMs: number, targetMs: number): number {
   if (presentMs < targetMs - latencyToleranceMs) return slowRate;
-  return presentMs > targetMs + 2 * latencyToleranceMs ? fastRate : 1;
+  return presentMs > targetMs + latencyToleranceMs ? fastRate : 1;
 }
 
 /** The resources of a stream, relative to `/.tv/NAME/`. */

@@ -2,6 +2,9 @@
 export const reloadWaitMs = 2_000;
 /** A live playlist that has not changed for this time counts as failed. A takeover of the ingest is shorter. */
 export const staleMsMax = 20_000;
+/** This long after its start a live player knows its latency. It skips ahead if that is too high by the second value. */
+export const settleMs = 3_000;
+export const startExcessMsMax = 900;
 /** A live player that is paused for this time leaves the swarm until it plays again. */
 export const pausedMsMax = 10_000;
 /** Pause before a stream that is missing or has failed is tried again. */

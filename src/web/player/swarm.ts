@@ -10,7 +10,7 @@ import {
   streamPaths,
 } from '../../video/stream/index.ts';
 import { Counters, type SwarmStats, Viewer } from '../../video/swarm/index.ts';
-import { pausedMsMax, reloadWaitMs, staleMsMax } from './limits.ts';
+import { pausedMsMax, reloadWaitMs, settleMs, staleMsMax, startExcessMsMax } from './limits.ts';
 import { type Load, type Loaded, loaderOf } from './loaders.ts';
 
 export interface SwarmOptions {
@@ -36,6 +36,7 @@ export class Swarm {
   readonly #waiting = new Set<() => void>();
   /** The last playlist that hls.js got. */
   #served = { data: '', sinceMs: 0 };
+  #announcedMs = 0;
   #pauseTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(url: string | URL, { sharing = true }: SwarmOptions = {}) {
@@ -98,8 +99,16 @@ export class Swarm {
   /** Changes the speed of a live video slightly, unless the user has chosen one. */
   #keepLatency(hls: Hls, media: HTMLMediaElement): void {
     let rate = 1;
+    let settledMs: number | undefined;
     media.addEventListener('timeupdate', () => {
       if (this.#hls !== hls || !this.info?.isLive || (media.playbackRate !== rate && media.playbackRate !== 1)) return;
+      const excessMs = hls.latency * 1_000 - this.info.latencyMs;
+      settledMs ??= performance.now() + settleMs;
+      if (performance.now() > settledMs) {
+        settledMs = Number.POSITIVE_INFINITY;
+        // A slow start would take a minute to make up for.
+        if (excessMs > startExcessMsMax) media.currentTime += excessMs / 1_000;
+      }
       rate = playbackRateFor(hls.latency * 1_000, this.info.latencyMs);
       if (media.playbackRate !== rate) media.playbackRate = rate;
     });
@@ -153,7 +162,10 @@ export class Swarm {
       info,
       mayUpload: type !== 'cellular' && saveData !== true,
       // A page of announcements is complete before the playlist is built.
-      onAnnouncement: () => queueMicrotask(() => this.#waiting.forEach((check) => void check())),
+      onAnnouncement: () => {
+        this.#announcedMs = performance.now();
+        queueMicrotask(() => this.#waiting.forEach((check) => void check()));
+      },
     });
     this.#stream?.viewer.select(undefined);
     this.#stream = { info, viewer };
@@ -175,8 +187,10 @@ export class Swarm {
     const serve = (data: string): void => {
       cancel();
       if (data !== this.#served.data) this.#served = { data, sinceMs: performance.now() };
+      // hls.js takes the start of the transfer for the time of the live edge.
+      const transferMs = Math.min(performance.now() - this.#announcedMs, reloadWaitMs);
       // An error makes the player load the stream again, and show why it has ended.
-      done(data === '' || performance.now() - this.#served.sinceMs > staleMsMax ? undefined : { data });
+      done(data === '' || performance.now() - this.#served.sinceMs > staleMsMax ? undefined : { data, transferMs });
     };
     const check = (): void => {
       const data = current();
