@@ -7,7 +7,15 @@ export { lastHopsMax, successorsMax } from './limits.ts';
 export type { MergingPace } from './merging.ts';
 export { type RingMessage, ringProtocol } from './messages.ts';
 export type { Phase } from './phase.ts';
-export { type Replaced, Ring, type RingInit, RingPeer, type RingPeriods, type RingWorld, type Surroundings } from './ring.ts';
+export {
+  type Replaced,
+  Ring,
+  type RingInit,
+  RingPeer,
+  type RingPeriods,
+  type RingWorld,
+  type Surroundings,
+} from './ring.ts';
 export type { Place, RingView } from './ringView.ts';
 export type { Arity } from './routing/fingerTable.ts';
 export type { Found } from './routing/lookups.ts';
