@@ -87,8 +87,8 @@ function run({ seed }) {
   return {
     method:
       `Simulated: ${viewers} viewers of one office watch 664 kb/s. Each figure is the mean of ${runs} seeds. Copies are those that leave the peers. ` +
-      'Without the ring, the coordinator assigns the parents of every viewer. Without broadcast, viewers only pull. Without merge, the coordinator ' +
-      'introduces no rings. Without phase, a viewer waits equally long before it pulls, whatever the state of its ring.',
+      'Without the ring, the coordinator assigns the parents of every viewer. Without broadcast, viewers pull only complete segments. Without merge, ' +
+      'rings ignore each other. Without phase, a viewer waits equally long before it pulls, whatever the state of its ring.',
     columns: ['mechanism', 'figure', 'on', 'off'],
     rows,
     goals: [],

@@ -40,7 +40,8 @@ export class Swarm {
   #pauseTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(url: string | URL, { sharing = true }: SwarmOptions = {}) {
-    this.#url = streamUrlOf(new URL(url, location.href));
+    // A page that is rendered on a server has no location.
+    this.#url = streamUrlOf(new URL(url, globalThis.location?.href));
     this.#isSharing = sharing;
     this.config = {
       pLoader: loaderOf<PlaylistLoaderContext>((context, done) => this.#loadPlaylist(context, done)),

@@ -109,6 +109,7 @@ export class LiveSession implements Session {
     if (message.kind === 'refuse') return this.#parents.onRefused(link.id, message.stripe);
     if (!link.isLocal || !this.#mayUpload) return;
     if (!('rendition' in message) || message.rendition !== this.#parts.rendition) return;
+    if (message.kind === 'ring' && message.message.kind === 'tryMerge' && this.#mechanisms.merge === false) return;
     if (message.kind === 'ring') this.#ring.onRing(link, message.message);
     if (message.kind === 'group') this.#ring.onGroup(link, message.message);
   }
