@@ -88,7 +88,7 @@ function run({ seed }) {
     method:
       `Simulated: ${viewers} viewers of one office watch 664 kb/s. Each figure is the mean of ${runs} seeds. Copies are those that leave the peers. ` +
       'Without the ring, the coordinator assigns the parents of every viewer. Without broadcast, viewers pull only complete segments. Without merge, ' +
-      'rings ignore each other. Without phase, a viewer waits equally long before it pulls, whatever the state of its ring.',
+      'rings get no introductions and ignore merge proposals. Without phase, a viewer waits equally long before it pulls, whatever the state of its ring.',
     columns: ['mechanism', 'figure', 'on', 'off'],
     rows,
     goals: [],
