@@ -113,7 +113,7 @@ interface Clients {
   start(): void;
   /** Missing if the clients continue to the end of the run. */
   stop?(): void;
-  /** Reads all their keys after the last fault. `then` is told whether that was possible. */
+  /** Reads all their keys after the last fault. `then` gets false if that failed. */
   readAll?(then: (isDone: boolean) => void): void;
   readonly violations: readonly string[];
 }

@@ -50,7 +50,7 @@ export class MultiCellTransactions extends Actor {
     for (let client = 1; client <= clients; client++) this.#pause(client);
   }
 
-  /** Reads all keys at one moment. `then` is told whether that was possible. */
+  /** Reads all keys at one moment. `then` gets false if that failed. */
   readAll(then: (isDone: boolean) => void): void {
     this.#run(clients + 1, this.#read(keys), (reply) => then(reply !== 'lost' && reply.kind === 'done'));
   }

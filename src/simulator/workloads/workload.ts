@@ -63,7 +63,7 @@ export class Workload extends Actor {
     this.#run({ client, key, act, via }, () => undefined);
   }
 
-  /** Reads every key once, as a client of its own. `then` is told whether that was possible. */
+  /** Reads every key once, as a client of its own. `then` gets false if that failed. */
   readAll(then: (isDone: boolean) => void): void {
     const before = this.done;
     const keys = Array.from({ length: this.keys }, (_, i) => i);

@@ -86,7 +86,7 @@ export class ServedStream {
     return { renditions: renditions.length, ...state, counters: { ...counters, ...(audience && { audience }) } };
   }
 
-  /** Returns the description for a new viewer. Only a viewer on this machine is told of loopback addresses. */
+  /** Returns the description for a new viewer. Only a viewer on this machine gets loopback addresses. */
   infoFor(isLocal: boolean): StreamInfo {
     const info = this.#description;
     const isUsable = (url: string): boolean => url !== '' && (isLocal || !isLoopbackUrl(url));

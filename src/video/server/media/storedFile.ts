@@ -20,8 +20,8 @@ export interface StoredFileInit {
   readonly peers: PeerSockets;
 }
 
-/** What this peer does about its copy. `keep`: it fetches none, and deletes none. */
-export type CopyDuty = 'store' | 'keep' | 'delete';
+/** The action of this peer for its copy. `keep`: it fetches none, and deletes none. */
+export type CopyAction = 'store' | 'keep' | 'delete';
 
 /** A published file. A peer without a copy fetches each segment when a viewer requests it. */
 export class StoredFile implements Media {
@@ -30,7 +30,7 @@ export class StoredFile implements Media {
   readonly #requests: FileRequests;
   readonly #served = new Set<WebSocket>();
   #index: FileIndex | undefined;
-  #duty: CopyDuty = 'keep';
+  #action: CopyAction = 'keep';
   #holders: readonly string[] = [];
   #problem = '';
   #attemptedMs = 0;
@@ -71,10 +71,10 @@ export class StoredFile implements Media {
   }
 
   /** `holders`: the peers that have the whole file. */
-  follow(duty: CopyDuty, holders: readonly string[]): void {
-    this.#duty = duty;
+  follow(action: CopyAction, holders: readonly string[]): void {
+    this.#action = action;
     this.#holders = holders.filter((peer) => peer !== this.#init.peers.self);
-    if (duty === 'delete') this.#folder.remove();
+    if (action === 'delete') this.#folder.remove();
     void this.#work();
   }
 
@@ -94,7 +94,7 @@ export class StoredFile implements Media {
   }
 
   get #mustCopy(): boolean {
-    return !this.#isClosed && this.#duty === 'store' && !this.#folder.isComplete;
+    return !this.#isClosed && this.#action === 'store' && !this.#folder.isComplete;
   }
 
   /** Gets the index, and a copy if this peer must have one. It retries until both are there. */
