@@ -113,8 +113,8 @@ export class ServedStream {
       const isIngest = placement.ingest === peer && placement.ingestBootId === bootId;
       return this.#media.follow(placement.ingest, isIngest ? placement.epoch : undefined);
     }
-    const duty = placement.copies.includes(peer) ? 'store' : isSurplusCopy(peer, placed, peers) ? 'delete' : 'keep';
-    this.#media.follow(duty, holdersOf(stream, peers));
+    const action = placement.copies.includes(peer) ? 'store' : isSurplusCopy(peer, placed, peers) ? 'delete' : 'keep';
+    this.#media.follow(action, holdersOf(stream, peers));
   }
 
   /** Returns the handler of a WebSocket from another peer; undefined if this peer does not offer the service now. */
