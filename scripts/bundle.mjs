@@ -2,6 +2,7 @@
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { rolldown } from 'rolldown';
+import { buildClientPackage } from './client-package.mjs';
 
 const root = join(import.meta.dirname, '..');
 const target = join(root, 'dist/program');
@@ -28,6 +29,7 @@ const findsPage = {
     if (id.endsWith('/videoProcess.js')) return code.replace("'../../../video/server/main.js'", "'./video.js'");
     if (id.endsWith('/playerFiles.js')) return code.replace("'../../../web/player/'", "'../web/player/'");
     if (id.endsWith('/buildCommand.js')) return code.replace("'../../../dist/runner/build'", "'../runner/build'");
+    if (id.endsWith('/clientPackage.js')) return code.replace("'../../../dist/client/package'", "'../client/package'");
     return null;
   },
 };
@@ -64,6 +66,8 @@ const video = await rolldown({
 output.push(...(await video.write({ file: join(target, 'video.js'), format: 'esm' })).output);
 await video.close();
 writeFileSync(join(target, 'LICENCES'), licences(output.flatMap(({ moduleIds }) => moduleIds ?? [])).join('\n---\n\n'));
+
+await buildClientPackage(root);
 
 /**
  * A content security policy may forbid `new Function`. And the player never inspects its components, but a bundler

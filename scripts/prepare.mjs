@@ -123,7 +123,7 @@ function sources(folder) {
 /** Of all that the build depends on. */
 function buildMark() {
   const configs = readdirSync(root).filter((name) => /^tsconfig.*\.json$/.test(name));
-  const scripts = ['scripts/bundle.mjs', 'scripts/strip-examples.mjs'];
+  const scripts = ['scripts/bundle.mjs', 'scripts/client-package.mjs', 'scripts/strip-examples.mjs'];
   const examples = sources('examples/overlay').filter((path) => path.endsWith('.mts'));
   return fingerprint([...configs.sort(), 'package-lock.json', ...scripts, ...examples, ...sources('src')]);
 }

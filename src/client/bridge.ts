@@ -13,7 +13,8 @@ export interface Bridge {
   /** The peer has stopped: every call is refused, and `sleep` returns at once. */
   readonly isOver: boolean;
   call(command: Command, timeoutMs: number, how?: CallWay): Promise<Reply>;
-  sleep(ms: number): Promise<void>;
+  /** A pause in the background does not keep a program from ending. */
+  sleep(ms: number, isInBackground?: boolean): Promise<void>;
   /** A number in [0, 1). */
   fraction(): number;
   /** The id of the system, for resume tokens. Empty while older peers run, which could not read such a token. */

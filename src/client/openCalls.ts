@@ -1,7 +1,6 @@
 import { IntMap } from '../base/index.ts';
-import { type Command, isRead } from '../command/index.ts';
+import { type Command, isRead, unnamedOperation } from '../command/index.ts';
 import type { Reply } from '../router/index.ts';
-import { unnamed } from './storeError.ts';
 
 interface OpenCall {
   readonly isWrite: boolean;
@@ -67,7 +66,7 @@ export class OpenCalls {
   stop(): void {
     this.#isOver = true;
     for (const [tag, { isWrite }] of this.#calls) {
-      if (isWrite) this.end({ kind: 'unknown', tag, operation: unnamed });
+      if (isWrite) this.end({ kind: 'unknown', tag, operation: unnamedOperation });
       else this.end({ kind: 'refused', tag, reason: 'this peer is stopping' });
     }
     for (const done of this.#pauses) this.wake(done);

@@ -1,4 +1,4 @@
-import type { OperationId, Problem } from '../command/index.ts';
+import { type OperationId, type Problem, unnamedOperation } from '../command/index.ts';
 import type { Reply } from '../router/index.ts';
 
 /** Why an operation failed. Errors are returned as values, not thrown. `message` is a text for people. */
@@ -7,7 +7,7 @@ export type StoreError =
   | { readonly kind: 'unavailable'; readonly message: string }
   /**
    * The operation may have been executed. `store.outcome(operation)` returns what happened, once the cell answers
-   * again. If the peer was stopped meanwhile, that is `forgotten`.
+   * again. If the peer stopped or the connection ended meanwhile, that is `forgotten`.
    */
   | { readonly kind: 'unknown'; readonly message: string; readonly operation: OperationId }
   /** Other writes changed what the transaction had read, in every attempt. */
@@ -17,11 +17,12 @@ export type StoreError =
    * again later.
    */
   | { readonly kind: 'reserved'; readonly message: string }
-  /** The operation itself is invalid. Retrying does not help. */
-  | { readonly kind: 'invalid'; readonly message: string; readonly problem: Problem | 'malformed' };
+  /** The operation itself is invalid, or the user of a client may not do it (`denied`). Retrying does not help. */
+  | { readonly kind: 'invalid'; readonly message: string; readonly problem: Problem | 'denied' };
 
 export function refused({ reason, blockedBy }: Reply & { readonly kind: 'refused' }): StoreError {
   if (blockedBy === 'reserved') return reserved(reason);
+  if (blockedBy === 'denied') return invalid('denied', reason);
   return blockedBy === 'apart' ? invalid('malformed', reason) : unavailable(reason);
 }
 
@@ -39,14 +40,11 @@ export function reserved(message: string): StoreError {
   return { kind: 'reserved', message };
 }
 
-/** Stands for an operation whose id is not known here. No session has this name, so its outcome is `forgotten`. */
-export const unnamed: OperationId = { session: '', sequence: 0 };
-
 export function unknownOutcome(operation: OperationId): StoreError {
   const { session, sequence } = operation;
   const message =
-    session === unnamed.session
-      ? 'this peer stopped before the answer arrived. The write may have been executed: read the current value'
+    session === unnamedOperation.session
+      ? 'the peer stopped or the connection ended before the answer arrived. The write may have been executed: read the current value'
       : `operation ${session}-${sequence} timed out and may have been executed. Before you repeat it, call store.outcome(error.operation)`;
   return { kind: 'unknown', operation, message };
 }
@@ -58,6 +56,6 @@ export function conflict(attempts: number): StoreError {
   };
 }
 
-export function invalid(problem: Problem | 'malformed', message: string): StoreError {
+export function invalid(problem: Problem | 'denied', message: string): StoreError {
   return { kind: 'invalid', problem, message };
 }

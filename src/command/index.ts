@@ -17,6 +17,7 @@ export {
   type Vote,
 } from './answer.ts';
 export { type ChangePosition, historyPlace, isBefore } from './changePosition.ts';
+export { type ClientReply, type ClientRequest, clientReply, clientRequest } from './clientProtocol.ts';
 export type { CollectionQuery, Combination, Edit, Element } from './collectionCommand.ts';
 export {
   type Command,
@@ -57,6 +58,7 @@ export {
   type Operation,
   type OperationId,
   operationGroup,
+  unnamedOperation,
 } from './operation.ts';
 export { accessMessage, accessProtocol, type RequestMessage } from './requestMessages.ts';
 export { type Obstacle, type ReservationHolder, type ReservationRow, reservationRow } from './reservationCommand.ts';

@@ -10,6 +10,9 @@ export interface OperationId {
   readonly sequence: number;
 }
 
+/** Stands for an operation whose id the caller does not know. No session has this name: its outcome is `forgotten`. */
+export const unnamedOperation: OperationId = { session: '', sequence: 0 };
+
 /** `after` is an earlier operation of the session that must have been executed before. 0 if there is none. */
 function operationOf<B>(inner: Schema<B>) {
   return record({ sequence: varint, after: varint, command: inner });

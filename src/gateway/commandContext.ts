@@ -2,6 +2,7 @@ import type { ConnectionId, World } from '../world/index.ts';
 import type { StoreUsers } from './access/storeSpace.ts';
 import type { UserDirectory } from './access/userDirectory.ts';
 import type { Client } from './client.ts';
+import type { CommandEntry } from './commandEntry.ts';
 import type { Cursors } from './commands/cursors.ts';
 import type { Figures } from './figures.ts';
 
@@ -28,6 +29,7 @@ export interface CommandContext {
   readonly identity: Identity;
   readonly figures: Figures;
   readonly clientsMax: number;
+  readonly commands: ReadonlyMap<string, CommandEntry>;
   readonly cursors: Cursors;
   readonly clientRegistry: ReadonlyMap<number, Client>;
   readonly blockedClients: BlockedClientList;
@@ -36,6 +38,8 @@ export interface CommandContext {
   readonly stores?: StoreUsers | undefined;
   /** Empty until the peer has joined a system. */
   systemId(): string;
+  /** The feature level of the system. */
+  level(): number;
   /** Number of peers that this peer believes alive. */
   peersAlive(): number;
   disconnect(client: Client): void;

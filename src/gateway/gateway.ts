@@ -10,6 +10,7 @@ import type { StoreUsers } from './access/storeSpace.ts';
 import type { UserDirectory } from './access/userDirectory.ts';
 import { Client } from './client.ts';
 import type { CommandContext, Identity } from './commandContext.ts';
+import { commandTable } from './commands/commandTable.ts';
 import { Cursors } from './commands/cursors.ts';
 import { Admission, type AdmissionPolicy } from './connection/admission.ts';
 import { AdmissionQueue } from './connection/admissionQueue.ts';
@@ -23,6 +24,7 @@ import {
   clientsMax,
   loginMsMax,
   pauseBytes,
+  pollsMax,
   queryBytesTotalMax,
   replyBytesTotalMax,
   reviewMs,
@@ -30,6 +32,7 @@ import {
   timeoutMs,
   writerBytesMax,
 } from './limits.ts';
+import type { ClientCall } from './plan.ts';
 import { ReplyWriter } from './protocol/replyWriter.ts';
 
 const tooManyClients = bytesOfText('-ERR max number of clients reached\r\n');
@@ -103,6 +106,8 @@ class ClientRegistry implements ConnectionHost {
   readonly #replies;
   readonly #later;
   #lastTag = 0;
+  /** Requests for changes that wait. They are not in `#inFlight`, because their duration says nothing about load. */
+  #polls = 0;
   #turnMs: number | undefined;
   #queryBytes = 0;
   #replyBytes = 0;
@@ -117,10 +122,12 @@ class ClientRegistry implements ConnectionHost {
     this.#commandContext = {
       ...init,
       clientsMax: Math.min(clientsMax, init.clientsMax ?? clientsMax),
+      commands: commandTable,
       cursors: new Cursors(init.world.entropy),
       clientRegistry: this.#clients,
       blockedClients: this.#blockedClients,
       systemId: () => this.systemId,
+      level: () => this.versions.level,
       peersAlive: () => this.peersAlive,
       disconnect: (client) => this.#disconnect(client),
     };
@@ -260,12 +267,44 @@ class ClientRegistry implements ConnectionHost {
     this.#figures.clients = this.#clients.size;
   }
 
-  call(command: Command, replySlot: ReplySlot): void {
-    const tag = ++this.#lastTag;
-    this.#inFlight.set(tag, replySlot);
+  get hasRoomForPoll(): boolean {
+    return this.#polls < pollsMax;
+  }
+
+  callForLibrary(command: Command, call: ClientCall, replySlot: ReplySlot): void {
+    const isPoll = call.callClass === 'poll';
+    this.#context.requires.access.emit.call({
+      command,
+      encoded: call.encoded,
+      timeoutMs: call.timeoutMs - replySlot.waitedMs,
+      reply: isPoll ? this.#beginPoll(replySlot) : this.#replies,
+      tag: isPoll ? 0 : this.#enter(replySlot),
+      connectionOrder: 0,
+      maxStalenessMs: call.maxStalenessMs,
+      isEventual: call.isEventual,
+      commit: call.commit,
+    });
+  }
+
+  #beginPoll(replySlot: ReplySlot): Call['reply'] {
+    this.#polls++;
+    return this.#context.ref<Reply>((reply) => {
+      this.#polls--;
+      replySlot.connection.onReply(replySlot, reply);
+    });
+  }
+
+  /** Counts a command as in flight. Returns the tag for its call. */
+  #enter(replySlot: ReplySlot): number {
+    this.#inFlight.set(++this.#lastTag, replySlot);
     replySlot.calledMs = this.#nowMs;
     this.#admission.enter();
     this.#figures.inFlight = this.#inFlight.size;
+    return this.#lastTag;
+  }
+
+  call(command: Command, replySlot: ReplySlot): void {
+    const tag = this.#enter(replySlot);
     // Every field is named because this runs for each command, and spreading costs ten times as much.
     const { client } = replySlot.connection;
     const isOld = mayBeOld(command, client);

@@ -87,6 +87,13 @@ export const watchesMax = 10_000;
  */
 export const timeoutMs = 4_000;
 
+// Calls of the client library.
+/** The longest timeout that a call may ask for. */
+export const callTimeoutMsMax = 10_000;
+/** Requests for changes that wait, of one connection and of a peer. A watch has one for each cell of its range. */
+export const connectionPollsMax = 4_096;
+export const pollsMax = 32_768;
+
 // Blocking commands.
 /** Blocked clients of a peer, and the keys that they wait for. */
 export const waitersMax = 4_096;
@@ -123,6 +130,8 @@ export const refusalsMax = 1_024;
 export const reviewMs = 50;
 
 // Listing keys.
+/** Bytes of keys and values in one reply for a range. */
+export const rangeBytesMax = 8 * 1024 * 1024;
 /** Scan positions that are remembered. */
 export const cursorsMax = 16_384;
 /** Keys that one step of a scan examines. */

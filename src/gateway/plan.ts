@@ -1,5 +1,6 @@
 import type { Key } from '../base/index.ts';
 import type { Answer, Command } from '../command/index.ts';
+import type { Call, Reply } from '../router/index.ts';
 import { patternBytesMax } from './limits.ts';
 import type { ReplyWriter } from './protocol/replyWriter.ts';
 
@@ -39,6 +40,18 @@ export interface Ask {
   readonly isRecord?: boolean;
   /** The reply lists only the keys that the user may use. */
   readonly isFiltered?: boolean;
+  /** Set for a call of the client library, whose reply does not wait for earlier ones. */
+  readonly call?: ClientCall;
+}
+
+/** `read`: the reply may be large. `write`: it is short. `poll`: a request for changes that waits for one. */
+export type CallClass = 'read' | 'write' | 'poll';
+
+/** The options with which a call of the client library goes to the store. */
+export interface ClientCall extends Pick<Call, 'encoded' | 'timeoutMs' | 'maxStalenessMs' | 'isEventual' | 'commit'> {
+  readonly callClass: CallClass;
+  /** Returns the plan of the reply if the store gave no answer. */
+  planFailure(failure: Exclude<Reply, { readonly kind: 'done' }>): Plan;
 }
 
 export function fail(error: string): Failure {

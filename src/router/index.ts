@@ -8,6 +8,7 @@ export {
   type Piece,
   rangeBehind,
 } from './changeFeed.ts';
+export { refuseCommand } from './commandSize.ts';
 export { EventualFigures } from './eventualFigures.ts';
 export { timedOut } from './pending.ts';
 export { Router } from './router.ts';
@@ -15,4 +16,4 @@ export { reservedKeys } from './routing/keySpace.ts';
 export { Relay } from './routing/relay.ts';
 export { relayProtocol } from './routing/relayMessages.ts';
 export { Routes } from './routing/routes.ts';
-export { type Call, type CommitWay, type Reply, StorePort } from './storePort.ts';
+export { type Call, type CommitWay, type Reply, replyTo, StorePort } from './storePort.ts';

@@ -4,9 +4,9 @@ import { event, port, type Ref } from '../component/index.ts';
 
 /**
  * Why a command could not be executed on its keys. `apart`: they lie in several cells, but the command needs a single
- * one, so a retry does not help.
+ * one, so a retry does not help. `denied`: the user of a client lacks a permission.
  */
-export type Obstruction = 'locked' | 'reserved' | 'apart';
+export type Obstruction = 'locked' | 'reserved' | 'apart' | 'denied';
 
 /** The result of a call. */
 export type Reply =
@@ -24,7 +24,7 @@ export type Reply =
       readonly kind: 'refused';
       readonly tag: number;
       readonly reason: string;
-      readonly blockedBy?: Obstruction;
+      readonly blockedBy?: Obstruction | undefined;
     };
 
 /** The reply without the call's tag. */

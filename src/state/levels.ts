@@ -6,3 +6,5 @@ export const levelWithWaiters = 3;
 export const levelWithManySessions = 3;
 export const levelWithEvenRounding = 3;
 export const levelWithBulkRemoval = 3;
+/** From this level on resume tokens name their system, and ids of operations are signed for their user. */
+export const levelOfBoundIds = 3;

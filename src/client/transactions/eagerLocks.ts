@@ -132,7 +132,7 @@ export class EagerLocks {
   async #keep(): Promise<void> {
     const { bridge, leaseMs } = this.#options;
     for (;;) {
-      await bridge.sleep(leaseMs / renewalsPerLease);
+      await bridge.sleep(leaseMs / renewalsPerLease, true);
       if (this.#isOver || this.#isLost || bridge.isOver) return;
       await Promise.all([...this.#held].map(([key, isExclusive]) => this.#renew(key, isExclusive)));
     }

@@ -30,6 +30,7 @@ const special: Readonly<Record<string, readonly string[]>> = {
   'acl|whoami': ['slow'],
   'selfman|range': ['read', 'slow'],
   'selfman|outcome': ['connection', 'slow'],
+  'selfman|call': ['connection', 'slow'],
   'selfman|stale': ['connection', 'fast'],
   'selfman|eventual': ['connection', 'fast'],
 };

@@ -1,11 +1,15 @@
 import type { Key } from '../../base/index.ts';
 import { type Answer, type SimpleAnswer, withPrefix } from '../../command/index.ts';
 import type { Ask, Plan } from '../plan.ts';
+import type { IdSigner } from './operationId.ts';
 import { Rights } from './rights.ts';
 import { newUser } from './user.ts';
 
-/** Authenticates the stores of applications. Each store has a user, and keys that only this user sees. */
-export interface StoreUsers {
+/**
+ * Authenticates the stores of applications, and signs the ids of their operations. Each store has a user, and keys that
+ * only this user sees.
+ */
+export interface StoreUsers extends IdSigner {
   /** Whether this is the name and the password of a store. */
   accepts(user: string, password: string): boolean;
 }
@@ -49,6 +53,8 @@ function withoutPrefix<A extends Answer | SimpleAnswer>(answer: A, prefix: Key):
       return { ...answer, key: take(answer.key) };
     case 'executed':
       return { ...answer, answers: answer.answers.map((one) => withoutPrefix(one, prefix)) };
+    case 'outcome':
+      return { ...answer, answer: answer.answer && withoutPrefix(answer.answer, prefix) };
     case 'changes': {
       // The cell may begin before the keys of the store, and end after them.
       const end = answer.to?.startsWith(prefix) ? take(answer.to) : undefined;

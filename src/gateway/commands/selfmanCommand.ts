@@ -1,10 +1,11 @@
 import type { Command } from '../../command/index.ts';
 import { rangeRowsMax } from '../../state/index.ts';
 import { operationIn, unsigned } from '../access/operationId.ts';
+import { planCall } from '../calls/planCall.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import { type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
-import { textBytesMax } from '../limits.ts';
+import { rangeBytesMax } from '../limits.ts';
 import { ask, fail, notAnInteger, type Plan, syntaxError } from '../plan.ts';
 import type { Request } from '../protocol/request.ts';
 import { planEventual, planStale } from './consistencyCommands.ts';
@@ -13,7 +14,6 @@ import { renderAnswer } from './render.ts';
 import { planSubcommand } from './subcommands.ts';
 
 const entry = entriesOf('selfman', noKeys);
-const rangeBytesMax = 8 * 1024 * 1024;
 
 /** Commands that Redis does not have. */
 export const selfmanCommands: readonly CommandEntry[] = [
@@ -22,7 +22,7 @@ export const selfmanCommands: readonly CommandEntry[] = [
     -2,
     '',
     '7.2.0',
-    'RANGE returns keys and values in order. OUTCOME returns the outcome of a command that was answered UNKNOWN. STALE allows replicas to answer reads. EVENTUAL answers writes before they are committed.',
+    'RANGE returns keys and values in order. OUTCOME returns the outcome of a command that was answered UNKNOWN. STALE allows replicas to answer reads. EVENTUAL answers writes before they are committed. CALL carries a command of the TypeScript client.',
     (request: Request, client: Client, commandContext: CommandContext) =>
       planSubcommand('selfman', subcommands, request, client, commandContext),
   ),
@@ -33,6 +33,7 @@ const subcommands = new Map([
   ['outcome', { arity: 3, plan: planOutcome }],
   ['stale', { arity: 3, plan: planStale }],
   ['eventual', { arity: 3, plan: planEventual }],
+  ['call', { arity: 3, plan: planCall }],
 ]);
 
 /**
@@ -69,7 +70,7 @@ function planRange(request: Request): Plan {
 /** OUTCOME id: the outcome of a command that was answered UNKNOWN. If it was not executed by then, it never will be. */
 function planOutcome(request: Request, { user }: Client, { users }: CommandContext): Plan {
   const id = request.key(2);
-  const operation = id.length > textBytesMax ? undefined : operationIn(id, user, users?.signer ?? unsigned);
+  const operation = operationIn(id, user, users?.signer ?? unsigned);
   if (operation === undefined)
     return fail(
       `ERR invalid id '${id.slice(0, 128)}'. Use the ID of an error "UNKNOWN outcome of ID"${users ? ' that this user got' : ''}`,

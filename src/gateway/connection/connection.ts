@@ -6,6 +6,7 @@ import { refuseCommand, refuseKeys, rightsOf } from '../access/accessCheck.ts';
 import { auditActionOf, hostOf } from '../access/auditEvent.ts';
 import { inSpace } from '../access/storeSpace.ts';
 import type { UserDirectory } from '../access/userDirectory.ts';
+import { CallsInFlight } from '../calls/callsInFlight.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import type { CommandEntry } from '../commandEntry.ts';
@@ -22,13 +23,13 @@ import {
   requestsMax,
   writerBytesMax,
 } from '../limits.ts';
-import { type Failure, fail, noCommand, wrongArity } from '../plan.ts';
+import { type ClientCall, type Failure, fail, noCommand, wrongArity } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
 import { type Parsed, RequestParser } from '../protocol/requestParser.ts';
 import { Arrivals } from './arrivals.ts';
 import { errorReplyFor } from './errorReply.ts';
-import { BusyReplies, type ParsedCommand, ReplySlot } from './replySlot.ts';
+import { BusyReplies, busyText, type ParsedCommand, ReplySlot } from './replySlot.ts';
 import { refuseSize } from './requestSize.ts';
 import { RequestWindow } from './requestWindow.ts';
 import { SlowReaderCheck } from './slowReaderCheck.ts';
@@ -43,7 +44,9 @@ export interface ConnectionHost {
   readonly share: number;
   /** Whether unread replies take so much memory that each connection may have only one command in progress. */
   readonly isSparing: boolean;
+  readonly hasRoomForPoll: boolean;
   call(command: Command, replySlot: ReplySlot): void;
+  callForLibrary(command: Command, call: ClientCall, replySlot: ReplySlot): void;
   /** Whether a blocking command keeps waiting and is answered later. */
   keeps(replySlot: ReplySlot, reply: Reply): boolean;
   write(connection: Connection, bytes: Bytes): void;
@@ -61,6 +64,7 @@ export interface ConnectionHost {
 /**
  * The requests and replies of one client, in order. Pipelined commands go to the store together, which keeps the order
  * of those that touch the same keys. So a client that pipelines finds each key as its earlier commands left it.
+ * Calls of the client library have no order: each takes its place among the replies when it is answered.
  */
 export class Connection {
   readonly client: Client;
@@ -78,6 +82,7 @@ export class Connection {
   /** If more bytes of requests than this are waiting for admission, the excess is refused. */
   #keptBytes = Number.POSITIVE_INFINITY;
   readonly #window = new RequestWindow();
+  readonly #calls = new CallsInFlight();
   #isAlone = false;
   #isPaused = false;
   /** The client broke the protocol. It gets the replies to its earlier requests, then the connection is closed. */
@@ -142,6 +147,8 @@ export class Connection {
 
   onReply(replySlot: ReplySlot, reply: Reply): void {
     if (this.isClosed) return;
+    const call = callOf(replySlot);
+    if (call !== undefined) return this.#endCall(call, replySlot, reply);
     if (replySlot.plan.kind === 'ask' && replySlot.plan.waitMs !== undefined && this.#host.keeps(replySlot, reply))
       return;
     if (reply.kind === 'done' && replySlot.plan.kind === 'ask') {
@@ -155,6 +162,34 @@ export class Connection {
     replySlot.isReady = true;
     this.#window.leave(replySlot);
     this.#host.flushAtTurnEnd(this);
+  }
+
+  #beginCall(command: Command, call: ClientCall, replySlot: ReplySlot): void {
+    const isRefused = call.callClass === 'poll' && !(this.#calls.hasRoomForPoll && this.#host.hasRoomForPoll);
+    if (isRefused) return this.#failCall(call, { kind: 'refused', tag: 0, reason: 'too many watches' });
+    this.#calls.enter(call.callClass, replySlot.size);
+    if (call.callClass === 'read') this.#window.enter(replySlot.size);
+    this.#host.callForLibrary(command, call, replySlot);
+  }
+
+  #endCall(call: ClientCall, replySlot: ReplySlot, reply: Reply): void {
+    this.#calls.leave(call.callClass, replySlot.size);
+    if (call.callClass === 'read') this.#window.leave(replySlot);
+    if (reply.kind !== 'done') return this.#failCall(call, reply);
+    replySlot.answer = reply.answer;
+    replySlot.isReady = true;
+    this.#replySlots.push(replySlot);
+    this.#host.flushAtTurnEnd(this);
+  }
+
+  #failCall(call: ClientCall, failure: Parameters<ClientCall['planFailure']>[0]): void {
+    this.#commandContext.figures.errors++;
+    this.#begin({ plan: call.planFailure(failure), size: 0, isExclusive: false, sentMs: 0 });
+  }
+
+  /** The number of requests whose reply is not sent yet, without requests for changes that wait. */
+  get #unanswered(): number {
+    return this.#replySlots.length + this.#calls.count;
   }
 
   /** Called when more commands may be admitted, or when some have waited too long. */
@@ -187,7 +222,7 @@ export class Connection {
     }
     if (writer.length > 0) this.#host.write(this, writer.take());
     this.#renderEarly(writer);
-    const isDone = this.#isEnding && this.#replySlots.length === 0 && this.#waiting === undefined;
+    const isDone = this.#isEnding && this.#unanswered === 0 && this.#waiting === undefined;
     if (isDone || this.client.isClosing) this.#host.close(this, !this.client.isClosing);
     else this.proceed();
   }
@@ -249,7 +284,7 @@ export class Connection {
       }
       this.#waiting = undefined;
       if (this.#isLate(parsedCommand)) {
-        this.#rejectBusy(1);
+        this.#rejectLate(parsedCommand);
         continue;
       }
       const isBehindOwn = parsedCommand.isExclusive && this.#replySlots.length > 0;
@@ -263,18 +298,18 @@ export class Connection {
     // A request that waits for its own client to read, or for an exclusive command of it, does not wait for admission.
     if (this.#isAlone || this.#reading.isCongested) this.#deniedMs = undefined;
     this.#updateBackpressure(isBlocked);
-    if (this.#hasEnded && !isBlocked && this.#replySlots.length === 0) this.#host.close(this, false);
+    if (this.#hasEnded && !isBlocked && this.#unanswered === 0) this.#host.close(this, false);
   }
 
   #mayTake(): boolean {
     if (this.#waiting === undefined && this.#isEnding) return false;
     if (this.#isAlone || this.#reading.isCongested || this.client.isClosing) return false;
-    if (this.#replySlots.length > 0 && this.#host.isSparing) return false;
-    return this.#replySlots.length < requestsMax && this.#window.hasRoom;
+    if (this.#unanswered > 0 && this.#host.isSparing) return false;
+    return this.#replySlots.length < requestsMax && this.#window.hasRoom && this.#calls.hasRoom;
   }
 
-  #isAdmitted({ plan }: ParsedCommand): boolean {
-    if (plan.kind !== 'ask' || this.#host.admits(this)) return true;
+  #isAdmitted(parsedCommand: ParsedCommand): boolean {
+    if (!needsAdmission(parsedCommand) || this.#host.admits(this)) return true;
     this.#deniedMs ??= this.#commandContext.world.clock.monotonicMs();
     return false;
   }
@@ -284,7 +319,7 @@ export class Connection {
    * count.
    */
   #isLate(parsedCommand: ParsedCommand): boolean {
-    if (this.#deniedMs === undefined || parsedCommand.plan.kind !== 'ask') return false;
+    if (this.#deniedMs === undefined || !needsAdmission(parsedCommand)) return false;
     return this.#isFlooded || this.#waitedMs(parsedCommand) > this.#host.waitMs;
   }
 
@@ -318,6 +353,13 @@ export class Connection {
     }
   }
 
+  #rejectLate(parsedCommand: ParsedCommand): void {
+    const call = callOf(parsedCommand);
+    if (call === undefined) return void this.#rejectBusy(1);
+    this.#commandContext.figures.busy++;
+    this.#failCall(call, { kind: 'refused', tag: 0, reason: busyText });
+  }
+
   /**
    * Refuses commands that never reached the store. They were not executed, so the client can safely retry. The last
    * `BusyReplies` must have room for `count` more.
@@ -336,9 +378,11 @@ export class Connection {
 
   #begin(parsedCommand: ParsedCommand): void {
     const replySlot = new ReplySlot(this, parsedCommand, this.#waitedMs(parsedCommand));
+    const { plan } = parsedCommand;
+    if (plan.kind === 'ask' && plan.call !== undefined) return this.#beginCall(plan.command, plan.call, replySlot);
     this.#replySlots.push(replySlot);
     if (parsedCommand.isExclusive) this.#isAlone = true;
-    const delayMs = parsedCommand.plan.kind === 'say' ? undefined : parsedCommand.plan.delayMs;
+    const delayMs = plan.kind === 'say' ? undefined : plan.delayMs;
     if (delayMs === undefined || delayMs === 0) return this.#run(parsedCommand, replySlot);
     replySlot.isReady = false;
     this.#host.after(delayMs, () => {
@@ -384,6 +428,11 @@ export class Connection {
     const size = request.size;
     if (entry === undefined) return this.#refuse(noCommand(unknownCommand(request)), size);
     if (!isFitting(entry.arity, request.count)) return this.#refuse(noCommand(wrongArity(name).error), size);
+    if (name === 'selfman' && request.count === 3 && request.word(1) === 'call') {
+      client.lastCommand = 'selfman|call';
+      const plan = entry.plan(request, client, this.#commandContext);
+      return { plan: client.space === '' ? plan : inSpace(plan, client.space), size, isExclusive: false, sentMs };
+    }
     const { users } = this.#commandContext;
     const isChecked = users !== undefined || client.space !== '';
     const denied = isChecked ? this.#deny(entry, request, users) : undefined;
@@ -455,6 +504,15 @@ export class Connection {
     if (mustPause) this.#host.pause(this);
     else this.#host.resume(this);
   }
+}
+
+function callOf({ plan }: Pick<ParsedCommand, 'plan'>): ClientCall | undefined {
+  return plan.kind === 'ask' ? plan.call : undefined;
+}
+
+/** A request for changes mostly waits, so it would only take the place of other commands. */
+function needsAdmission({ plan }: ParsedCommand): boolean {
+  return plan.kind === 'ask' && plan.call?.callClass !== 'poll';
 }
 
 /** Whether the command only accesses certain keys in the store, and changes no state of its connection. */

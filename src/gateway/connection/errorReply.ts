@@ -3,7 +3,7 @@ import type { Reply } from '../../router/index.ts';
 import { type IdSigner, textOfOperation, unsigned } from '../access/operationId.ts';
 
 /** Codes of Redis where it has one. Clients that know TRYAGAIN retry. */
-const refusalCodes = { locked: 'TRYAGAIN', reserved: 'RESERVED', apart: 'CROSSSLOT' } as const;
+const refusalCodes = { locked: 'TRYAGAIN', reserved: 'RESERVED', apart: 'CROSSSLOT', denied: 'NOPERM' } as const;
 
 /** The error reply for a command that the store did not execute, or whose outcome is unknown. */
 export function errorReplyFor(reply: Reply, user: string, signer: IdSigner = unsigned): string {

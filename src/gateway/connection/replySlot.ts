@@ -53,7 +53,8 @@ export class ReplySlot {
   }
 }
 
-const busy = bytesOfText('-BUSY server overloaded, command not executed, try again later\r\n');
+export const busyText = 'server overloaded, command not executed, try again later';
+const busy = bytesOfText(`-BUSY ${busyText}\r\n`);
 /** The largest number of refusals that are sent together. */
 const busies = repeated(busy, refusalsMax);
 

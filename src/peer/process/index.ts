@@ -1,44 +1,11 @@
 /**
  * Selfman: one program that you start on each machine, and the machines become one system that runs itself. This is
- * the main entry point of the package: `Peer.start` makes your program a part of the system.
+ * the main entry point of the package: `connect` opens the store of a system, and `Peer.start` makes your program a
+ * part of one.
  */
 
-export { type Bytes, type Key, orThrow as must, type Range, type Result } from '../../base/index.ts';
 export type { CellRemains } from '../../cell/index.ts';
-export {
-  type AffectedKeys,
-  type Bound,
-  bytes,
-  bytesKey,
-  type Change,
-  type Entry,
-  type EventualOptions,
-  type EventualPutOptions,
-  json,
-  type KeyCodec,
-  type LockNews,
-  type Moment,
-  type Page,
-  type PutOptions,
-  type RangeQuery,
-  type ReadOptions,
-  type SnapshotQuery,
-  type Store,
-  type StoreError,
-  type StoreView,
-  type Transaction,
-  type TransactionReadOptions,
-  type TransactOptions,
-  type Tuple,
-  type TuplePart,
-  text,
-  textKey,
-  tupleKey,
-  type ValueCodec,
-  type Watch,
-  type WatchQuery,
-} from '../../client/index.ts';
-export type { Integer, OperationId, Problem } from '../../command/index.ts';
+export * from '../../client/node/index.ts';
 export {
   type BackupReport,
   type CellReport,
@@ -49,17 +16,6 @@ export {
   type StatusReport,
   version,
 } from '../../httpApi/index.ts';
-export {
-  Blobs,
-  deleteRange,
-  type IndexedEntry,
-  IndexedTable,
-  Pages,
-  type Places,
-  Queue,
-  type TokenPage,
-} from '../../layers/index.ts';
-export type { CommitWay } from '../../router/index.ts';
 export { adoptFolder } from '../../world/real/index.ts';
 export { type FolderNote, readNote, seatFolder, seatsIn } from '../folder/index.ts';
 export * from './deprecated.ts';

@@ -3,8 +3,6 @@ export const nodesShownMax = 1_000;
 /** The feature level from which the records of the system have a cell, and the time within which a peer hears of it. */
 export const levelOfRecords = 2;
 export const recordCellMsMax = 10_000;
-/** The feature level from which resume tokens name their system, and ids of operations are signed for their user. */
-export const levelOfBoundIds = 3;
 /** The feature level from which the authority of a system can be replaced. */
 export const levelOfRotation = 3;
 /** Maximum number of addresses in an invitation. */

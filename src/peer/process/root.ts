@@ -7,10 +7,10 @@ import type { Figures, StoreUsers, UserDirectory } from '../../gateway/index.ts'
 import type { Apps } from '../../hosting/index.ts';
 import { version } from '../../httpApi/index.ts';
 import { featureLevel } from '../../membership/index.ts';
-import { makeState, type RowReader } from '../../state/index.ts';
+import { levelOfBoundIds, makeState, type RowReader } from '../../state/index.ts';
 import type { RealPlatform } from '../../world/real/index.ts';
 import { type Lifecycle, PeerComponent, type PeerComponentInit, type PeerState } from '../index.ts';
-import { levelOfBoundIds, reportMsMax } from './limits.ts';
+import { reportMsMax } from './limits.ts';
 import { RecordStore } from './records/recordStore.ts';
 import type { EndReason } from './startup/startupStatus.ts';
 

@@ -20,7 +20,7 @@ type Voted = Answer & { readonly kind: 'voted' };
 export type CommitVerdict =
   | { readonly kind: 'committed'; readonly answers: readonly SimpleAnswer[]; readonly version: number }
   | { readonly kind: 'conflict' | 'busy' }
-  | { readonly kind: 'refused'; readonly reason: string; readonly blockedBy?: Obstruction }
+  | { readonly kind: 'refused'; readonly reason: string; readonly blockedBy?: Obstruction | undefined }
   | { readonly kind: 'unknown'; readonly operation: OperationId };
 
 interface CommitOptions {

@@ -2,6 +2,7 @@ import { createHmac } from 'node:crypto';
 import { resolve } from 'node:path';
 import type { StoreUsers } from '../../../gateway/index.ts';
 import { idOfAuthority, type PeerCredential } from '../../../security/index.ts';
+import { signatureDigits } from '../limits.ts';
 import type { CheckedOptions } from '../options.ts';
 import { HostRunner } from './hostRunner.ts';
 import { SecretSeal } from './secretSeal.ts';
@@ -48,6 +49,8 @@ export class AppRuntime {
   /** The users of the stores of applications. Every peer knows their passwords. */
   readonly stores: StoreUsers = {
     accepts: (user, password) => this.deployKey !== '' && user.includes('.') && password === this.#passwordOf(user),
+    // No user has a space in its name, so a signature is no password.
+    signatures: (text) => [this.#passwordOf(`operation ${text}`).slice(0, signatureDigits)],
   };
 
   #passwordOf(user: string): string {

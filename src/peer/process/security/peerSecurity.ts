@@ -25,10 +25,11 @@ import {
   type Welcome,
   writeKeys,
 } from '../../../security/index.ts';
+import { levelOfBoundIds } from '../../../state/index.ts';
 import type { Log } from '../../../world/index.ts';
 import type { PlatformOptions } from '../../../world/real/index.ts';
 import { SecretSeal } from '../hosting/secretSeal.ts';
-import { levelOfBoundIds, levelOfRotation, peerRefreshMs, signatureDigits } from '../limits.ts';
+import { levelOfRotation, peerRefreshMs, signatureDigits } from '../limits.ts';
 import type { CheckedOptions } from '../options.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 import { AuditTrail } from './auditTrail.ts';

@@ -1,0 +1,5 @@
+/** The connection of a client that is not a peer: calls over the Redis port, with failover between addresses. */
+
+export type { ClientHost, LinkFailure, Stream, StreamEvents } from './clientHost.ts';
+export type { Login } from './link.ts';
+export { RemoteCalls } from './remoteCalls.ts';
