@@ -14,6 +14,7 @@ import {
 } from '../isolation/permissions.ts';
 import { installErrorLengthMax, installMsMax } from '../limits.ts';
 import type { Task } from '../messages.ts';
+import { installClientPackage } from '../release/clientPackage.ts';
 import { installCommand } from '../release/installCommand.ts';
 import { ReleaseFolders, type ReleaseFoldersHost } from '../release/releaseFolders.ts';
 import { baseEnvironment } from './environment.ts';
@@ -55,6 +56,7 @@ export class Machine implements ReleaseFoldersHost {
   readonly #groups = new Set<ProcessGroup>();
   readonly #isSecured: boolean;
   readonly #apps: string;
+  readonly #provided: string;
 
   /** `data` is the peer's folder. `folder` is the one for instances, inside the folder for applications. */
   constructor(
@@ -64,6 +66,7 @@ export class Machine implements ReleaseFoldersHost {
   ) {
     this.#apps = dirname(folder);
     restrictAppsFolder(this.#apps);
+    this.#provided = installClientPackage(this.#apps);
     this.#launcher = new Launcher(data, this.#apps);
     this.#guard = new Guard(folder);
     this.changed = changed;
@@ -148,7 +151,7 @@ export class Machine implements ReleaseFoldersHost {
     const authorities = join(home, authoritiesName);
     const { env: launchEnv, ...launch } = this.#launcher.launch({
       ...{ app, isolation, command, shell, memoryGroup },
-      places: { release, own: home, ...(packages && { packages }) },
+      places: { release, own: home, provided: this.#provided, ...(packages && { packages }) },
       env: {
         ...(isolation === 'user' && { USER: app }),
         ...env,

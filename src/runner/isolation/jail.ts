@@ -9,6 +9,8 @@ export interface Places {
   readonly release: string;
   /** Its private folder for temporary files. */
   readonly own: string;
+  /** The packages that the peer provides to all applications: read-only. */
+  readonly provided?: string;
   /** For a build or an installation: the folder with downloaded packages. */
   readonly packages?: string;
 }
@@ -27,7 +29,7 @@ const caches = ['_cacache', '_npx', 'pnpm', 'yarn'];
  * Returns the arguments of `bwrap`. In the jail a program sees the system read-only, its release and its own folder, and
  * no other process. `etc`: the settings of the machine.
  */
-export function jailArguments({ release, own, packages }: Places, etc = '/etc'): readonly string[] {
+export function jailArguments({ release, own, provided, packages }: Places, etc = '/etc'): readonly string[] {
   const prefix = dirname(dirname(process.execPath));
   const node = prefix.startsWith('/usr') ? [] : ['bin', 'lib', 'include', 'ssl'].map((name) => join(prefix, name));
   // They may contain the token of a registry.
@@ -38,6 +40,7 @@ export function jailArguments({ release, own, packages }: Places, etc = '/etc'):
     ...['bin', 'sbin', 'lib', 'lib64'].flatMap((name) => ['--symlink', `usr/${name}`, `/${name}`]),
     ...settings.flatMap((name) => bindPublic(join(etc, name))),
     ...[process.execPath, ...node].filter((path) => !path.startsWith('/usr')).flatMap(bindReadOnly),
+    ...(provided === undefined ? [] : bindReadOnly(provided)),
     ...(packages === undefined
       ? npmSettings.filter((path) => path.startsWith('/usr') && statsOf(path)?.isFile()).flatMap(hideFile)
       : [...npmSettings.filter((path) => !path.startsWith('/usr')).flatMap(bindReadOnly), ...bindCaches(packages)]),

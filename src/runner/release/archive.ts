@@ -2,6 +2,7 @@ import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { create, extract, type ReadEntry } from 'tar';
 import { makePrivate, privateDirectoryMode, privateFileMode } from '../isolation/permissions.ts';
+import { dropClientDependency } from './clientPackage.ts';
 
 /** Not part of a release: packages are installed on each peer, and caches belong to one machine. */
 const leftOut = /^(\.\/)?(node_modules|\.next\/cache|\.git)(\/|$)/;
@@ -10,8 +11,8 @@ function isExecutable(mode = 0): boolean {
   return (mode & 0o111) !== 0;
 }
 
-/** Unpacks an archive, given as its path or its bytes. Its owners and special mode bits are dropped. */
-export function unpack(archive: string | Uint8Array, folder: string): Promise<void> {
+/** Unpacks a release, given as its path or its bytes. Its owners and special mode bits are dropped. */
+export async function unpack(archive: string | Uint8Array, folder: string): Promise<void> {
   makePrivate(folder);
   const filter = (_path: string, entry: unknown): boolean => {
     const read = entry as ReadEntry;
@@ -19,11 +20,12 @@ export function unpack(archive: string | Uint8Array, folder: string): Promise<vo
     return true;
   };
   const source = typeof archive === 'string' ? createReadStream(archive) : Readable.from([Buffer.from(archive)]);
-  return new Promise((resolve, reject) => {
+  await new Promise((resolve, reject) => {
     const target = extract({ cwd: folder, preserveOwner: false, dmode: privateDirectoryMode, filter });
     target.once('close', resolve).on('error', reject);
     source.on('error', reject).pipe(target as unknown as NodeJS.WritableStream);
   });
+  dropClientDependency(folder);
 }
 
 /** Packs a built release. Stops after more than `bytesMax`: the rest may be larger than the memory. */
