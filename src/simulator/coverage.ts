@@ -17,7 +17,8 @@ export type Seen =
   | 'feature level raised'
   | 'rings merged'
   | 'branch'
-  | 'key with two holders';
+  | 'key with two holders'
+  | 'write with a lost connection';
 
 /** All these events. Reports tell for each one what share of a scenario's seeds included it. */
 export const coverageNames: readonly Seen[] = [
@@ -36,6 +37,7 @@ export const coverageNames: readonly Seen[] = [
   'rings merged',
   'branch',
   'key with two holders',
+  'write with a lost connection',
 ];
 
 /** Finds out from the reports of peers which events happened in a run. */

@@ -21,6 +21,7 @@ import { LockingClients } from './workloads/lockingClients.ts';
 import { Merges } from './workloads/merges.ts';
 import { MultiCellTransactions } from './workloads/multiCellTransactions.ts';
 import { RedisClients } from './workloads/redisClients.ts';
+import { RemoteClients } from './workloads/remoteClients.ts';
 import { dividesCells, Splits } from './workloads/splits.ts';
 import { StaleReaders } from './workloads/staleReaders.ts';
 import { ChangeRecord, isWatched, WatchClients } from './workloads/watchClients.ts';
@@ -130,6 +131,7 @@ class Run {
   readonly #merges: Merges;
   readonly #adminOperations: AdminOperations;
   readonly #redis: RedisClients | undefined;
+  readonly #remoteClients: RemoteClients | undefined;
   /** Set if cells are split between keys that transactions use together. */
   readonly #multiCellTransactions: MultiCellTransactions | undefined;
   /** Set in some runs of scenarios with watch clients. */
@@ -163,21 +165,23 @@ class Run {
     });
     const { random } = this.#subject.universe;
     const record = (step: Step): void => void this.#steps.push(step);
-    const home = { subject: this.#subject, history: this.#history, record };
+    if (scenario.hasRemoteClients) this.#remoteClients = new RemoteClients(this.#subject, seed);
+    const subject = this.#remoteClients ?? this.#subject;
+    const home = { subject, history: this.#history, record };
     const calls = { timeoutMs: 2_000, pauseMs: 150 };
     this.#workload = new Workload(home, random.fork(), { ...calls, clients: 5, keys: 12, expiringKeys: 3 });
     const isDivided = dividesCells(seed, scenario.divides ?? 0);
     const bank = { ...calls, accounts: 5, balance: 100, tellers: scenario.tellers, isDivided };
     this.#bank = new Bank(home, random.fork(), bank);
-    if (isDivided) this.#multiCellTransactions = new MultiCellTransactions(this.#subject, seed, scenario);
+    if (isDivided) this.#multiCellTransactions = new MultiCellTransactions(subject, seed, scenario);
     if (isWatched(seed, scenario.watches ?? 0)) {
       const record = new ChangeRecord();
       this.#subject.log.changes = record;
-      this.#watchClients = new WatchClients(this.#subject, seed, record);
+      this.#watchClients = new WatchClients(subject, seed, record);
     }
     const staleReaders = scenario.hasStaleReaders ? new StaleReaders(this.#subject, seed) : undefined;
     if (scenario.hasEventualWriters) this.#eventualWriters = new EventualWriters(this.#subject, seed);
-    if (scenario.hasEditors) this.#lockingClients = new LockingClients(this.#subject, seed);
+    if (scenario.hasEditors) this.#lockingClients = new LockingClients(subject, seed);
     this.#nemesis = new Nemesis(this.#subject, random.fork(), scenario.nemesis, record);
     if (scenario.beginsTogether) this.#beginnings = new Beginnings(this.#subject, seed);
     this.#splits = new Splits(this.#subject, record, seed);
@@ -246,6 +250,7 @@ class Run {
     if ((this.#lockingClients?.edits ?? 0) > 0 && (this.#lockingClients?.counts ?? 0) > 0)
       coverage.seen.add('reserved and written');
     if (this.#workload.resolved > 0) coverage.seen.add('unknown outcome resolved');
+    if (this.#remoteClients?.lostWrites) coverage.seen.add('write with a lost connection');
     for (const host of universe.hosts.values()) {
       if (host.disk.tornWrites > 0) coverage.seen.add('torn-write recovery');
     }

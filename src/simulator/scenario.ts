@@ -41,6 +41,8 @@ export interface Scenario {
   readonly company?: number;
   /** How transactions over several cells are committed. Default: by the votes of the cells. */
   readonly commit?: CommitWay;
+  /** Whether the workloads use the connection of `connect`, instead of embedding a peer. */
+  readonly hasRemoteClients?: boolean;
   /** Whether some clients read slightly old data from the nearest member. */
   readonly hasStaleReaders?: boolean;
   /** Whether some clients send eventual writes, which are answered before they are done. */
@@ -365,6 +367,19 @@ export const scenarios: readonly Scenario[] = [
     chaosMs: 30_000,
     watches: 0.5,
     hasEditors: true,
+  },
+  {
+    name: 'clients',
+    about: 'Programs that are not peers transact, reserve and watch, while their connections, peers and links fail.',
+    ...overCells,
+    targets: ['leader change', 'transaction over cells', 'reserved and written', 'write with a lost connection'],
+    peers: { least: 3, most: 4 },
+    nemesis: { ...overCells.nemesis, pauseMs: 1_500 },
+    chaosMs: 12_000,
+    afterMs: 1_000,
+    watches: 1,
+    hasEditors: true,
+    hasRemoteClients: true,
   },
   {
     name: 'beginning',

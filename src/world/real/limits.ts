@@ -27,6 +27,9 @@ export const silentMs = 2000;
 export const vainKnocksMax = 5;
 /** Timeout of a probe. The platform tries once in this time. */
 export const knockTimeoutMs = 900;
+/** A connection to a peer on which nothing was sent for this long is closed. Connections are checked this often too. */
+export const linkIdleMs = 15_000;
+export const idleCheckMs = 5_000;
 /** Delay before a peer is dialled again. It doubles from the first value to the second, with jitter. */
 export const redialFirstMs = 50;
 export const redialMaxMs = 2000;

@@ -7,6 +7,7 @@ import {
   gatherMsMax,
   handledBytesPerMs,
   largeFrameBytes,
+  linkIdleMs,
   redialFirstMs,
   redialMaxMs,
   silentMs,
@@ -29,8 +30,8 @@ export interface LinkSurroundings {
 }
 
 /**
- * The connection to one peer. It is opened when there is something to send, and again with back-off after it broke. A
- * peer that cannot be dialled because it is behind a NAT gets its frames on the connection that it made itself.
+ * The connection to one peer. It is opened when there is something to send, and again with back-off after it broke. It
+ * is closed when it is idle. A peer that cannot be dialled because it is behind a NAT gets its frames on the connection that it made itself.
  */
 export class OutboundLink {
   readonly #address: Address;
@@ -52,16 +53,22 @@ export class OutboundLink {
   /** Number of probes in a row that reached the peer although it sends nothing. */
   #vainKnocks = 0;
   #isClosed = false;
+  /** The time without a frame to send, in whole periods of `closeIfIdle`. */
+  #idleMs = 0;
+  /** The peer last sent on a connection of its own, so it does not depend on this one. */
+  #dialsBack: boolean;
   /** Number of frames that were dropped because too many bytes were waiting. */
   dropped = 0;
 
   constructor(address: Address, surroundings: LinkSurroundings) {
     this.#address = address;
     this.#surroundings = surroundings;
+    this.#dialsBack = surroundings.wayBack(address) !== undefined;
   }
 
   /** Sends a frame, given as consecutive pieces. */
   transmit(frame: readonly Bytes[]): void {
+    this.#idleMs = 0;
     const bytes = frame.reduce((sum, { length }) => sum + length, 0);
     const wayBack =
       this.#stream !== undefined || !this.#isUnreachable ? undefined : this.#surroundings.wayBack(this.#address);
@@ -88,8 +95,22 @@ export class OutboundLink {
     return this.#waitingBytes + (this.#stream?.writableLength ?? 0) >= largeFrameBytes;
   }
 
-  /** Something arrived from the peer, on any connection. */
-  heard(): void {
+  /**
+   * Closes the connection if it has been idle, without reporting the peer as down. It stays open if it may be the
+   * peer's only way to reach this one. `elapsedMs`: the time since the last call.
+   */
+  closeIfIdle(elapsedMs: number): void {
+    const stream = this.#stream;
+    this.#idleMs += elapsedMs;
+    if (stream === undefined || this.#idleMs <= linkIdleMs || !this.#dialsBack || stream.writableLength > 0) return;
+    this.#socket = undefined;
+    this.#stream = undefined;
+    stream.end(() => stream.destroy());
+  }
+
+  /** Something arrived from the peer: on a connection that it made itself, or on this one. */
+  heard(isOnOwnConnection: boolean): void {
+    this.#dialsBack = isOnOwnConnection;
     this.#unansweredSinceMs = undefined;
     this.#vainKnocks = 0;
   }
@@ -128,7 +149,7 @@ export class OutboundLink {
     });
     socket.on('close', () => {
       clearTimeout(patience);
-      this.#lose(reason);
+      if (this.#socket === socket) this.#lose(reason);
     });
   }
 

@@ -26,6 +26,7 @@ import {
   busyReportMs,
   firstFrameMsMax,
   handledBytesPerMs,
+  idleCheckMs,
   inboundBytesMax,
   inboundLinksMax,
   objectionEveryMs,
@@ -68,6 +69,9 @@ export class TcpWire implements Wire {
   readonly #waysBack = new Map<Address, Socket>();
   /** Addresses that were dialled and speak another protocol. */
   readonly #foreign = new Set<Address>();
+  readonly #idleCheck = setInterval(() => {
+    for (const link of this.#outbound.values()) link.closeIfIdle(idleCheckMs);
+  }, idleCheckMs).unref();
   #reports: Ref<WireReport> | undefined;
   #lastLink = 0;
 
@@ -123,7 +127,7 @@ export class TcpWire implements Wire {
         this.#read(
           socket,
           () => {
-            link.heard();
+            link.heard(false);
             return to;
           },
           to,
@@ -145,6 +149,7 @@ export class TcpWire implements Wire {
   }
 
   async close(): Promise<void> {
+    clearInterval(this.#idleCheck);
     for (const link of this.#outbound.values()) link.close();
     for (const { socket } of this.#inbound.values()) socket.destroy();
     this.#connections.close();
@@ -207,7 +212,7 @@ export class TcpWire implements Wire {
         from = addressOfSender(frame);
         if (from !== undefined) this.#waysBack.set(from, socket);
       }
-      if (from !== undefined) this.#outbound.get(from)?.heard();
+      if (from !== undefined) this.#outbound.get(from)?.heard(true);
       return from;
     });
     socket.on('error', (error) =>

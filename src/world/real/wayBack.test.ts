@@ -1,14 +1,16 @@
 import { connect, createServer, type Socket } from 'node:net';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import type { Bytes } from '../../base/index.ts';
 import { FrameWriter, frameStart, noSystemId, type WireReport, wireSystem } from '../index.ts';
 import { parseAddress } from './address.ts';
+import { idleCheckMs, linkIdleMs } from './limits.ts';
 import { TcpWire } from './tcpWire.ts';
 
 const quiet = { note: () => undefined };
 const ends: (() => unknown)[] = [];
 
 afterEach(async () => {
+  vi.useRealTimers();
   for (const end of ends.splice(0).reverse()) await end();
 });
 
@@ -72,4 +74,37 @@ test('a peer that dials also receives on that connection', async () => {
   transmit(wire, `127.0.0.1:${port}`, 'question');
   await until(() => kinds(reports).includes('frame'));
   expect(kinds(reports)).toEqual(['up', 'frame']);
+});
+
+test.each([
+  { dialsBack: true, connections: 2 },
+  { dialsBack: false, connections: 1 },
+])('an idle connection closes only if the peer can dial this one: %o', async ({ dialsBack, connections }) => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  const { wire, reports } = await openWire();
+  const accepted: Socket[] = [];
+  const other = createServer((socket) => void accepted.push(socket.resume()));
+  await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
+  ends.push(() => other.close());
+  const address = `127.0.0.1:${(other.address() as { port: number }).port}`;
+  const received = () => accepted.reduce((sum, { bytesRead }) => sum + bytesRead, 0);
+  const send = async () => {
+    const before = received();
+    transmit(wire, address, 'self');
+    while (received() === before) await new Promise((resolve) => setTimeout(resolve, 2));
+  };
+  await send();
+  const reply = dialsBack ? connect(Number(wire.address.split(':')[1]), '127.0.0.1') : accepted[0]!;
+  ends.push(() => reply.destroy());
+  reply.write(frameOf(address));
+  while (!kinds(reports).includes('frame')) await new Promise((resolve) => setTimeout(resolve, 2));
+
+  vi.advanceTimersByTime(linkIdleMs);
+  await send();
+  expect(accepted).toHaveLength(1);
+  vi.advanceTimersByTime(linkIdleMs + idleCheckMs);
+  await send();
+  expect(accepted).toHaveLength(connections);
+  await until(() => accepted[0]!.closed === dialsBack);
+  expect(kinds(reports)).not.toContain('down');
 });
