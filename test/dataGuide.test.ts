@@ -1,27 +1,45 @@
-import { expect, test } from 'vitest';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { Peer } from '../dist/peer/process/index.js';
 import { wrongBlocks } from './exampleGuide.ts';
-import { runBlock } from './guideBlock.ts';
+import { runBlock, runClient, scriptIn } from './guideBlock.ts';
 
-test('every program of the guide is run here', () => {
-  expect(wrongBlocks('program/store', 'data', ['tuples', 'sets', 'layers', 'editing'])).toEqual([]);
+const outputs = {
+  first: "{ text: 'hello' }\n",
+  tuples: "cellar at 9: 11.5; cellar at 10: 11.25\n[ 'cellar', 10 ]\n",
+  sets: "[ 'ada', 'bob', 'eve' ] 4\ntrue false\n",
+  layers: "[ 'ada', 'bob' ]\nwash dry undefined\n",
+  editing:
+    'Ada has locked page: Once upon a time\nBob waits for Ada\nOnce upon a time there was a peer that never slept.\n',
+};
+const data = mkdtempSync(join(tmpdir(), 'selfman-guide-'));
+let peer: Peer;
+
+beforeAll(async () => {
+  peer = await Peer.start({ name: 'a', data, redis: '127.0.0.1:0' });
 });
 
-test('tuples keep their order in their space', () => {
-  expect(runBlock('program/store', 'tuples')).toBe("cellar at 9: 11.5; cellar at 10: 11.25\n[ 'cellar', 10 ]\n");
+afterAll(async () => {
+  await peer?.stop();
+  rmSync(data, { recursive: true });
 });
 
-test('sets and counters are changed by many at once', () => {
-  expect(runBlock('program/store', 'sets')).toBe("[ 'ada', 'bob', 'eve' ] 4\ntrue false\n");
+test('every program of the guides is run here', () => {
+  expect(wrongBlocks('program/store', 'data', Object.keys(outputs))).toEqual([]);
+  expect(wrongBlocks('program/client', 'data', ['peer'])).toEqual([]);
 });
 
-test('an index finds rows, and a queue gives what was put in', () => {
-  expect(runBlock('program/store', 'layers')).toBe("[ 'ada', 'bob' ]\nwash dry undefined\n");
+test.each(Object.entries(outputs))('the program "%s" runs with connect', async (name, output) => {
+  const script = scriptIn('docs/program/store.md', name).replace(
+    /["']redis:\/\/127\.0\.0\.1:6401["']/,
+    'process.env.REDIS_URL',
+  );
+  expect(script).toContain('connect(process.env.REDIS_URL)');
+  expect(await runClient(script, peer.redis)).toBe(output);
 });
 
-test('a page is written by one after the other, and others see who has it', () => {
-  expect(runBlock('program/store', 'editing').trim().split('\n')).toEqual([
-    'Ada has locked page: Once upon a time',
-    'Bob waits for Ada',
-    'Once upon a time there was a peer that never slept.',
-  ]);
+test('a program is a peer', () => {
+  expect(runBlock('program/client', 'peer')).toBe('1\n');
 });

@@ -1,6 +1,7 @@
-import { execFileSync } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { promisify } from 'node:util';
 import { transformSync } from 'rolldown/utils';
 import { hangMs } from './hangLimit.ts';
 
@@ -59,4 +60,10 @@ export function runBlock(guide: string, name: string): string {
   } finally {
     rmSync(folder, { recursive: true });
   }
+}
+
+/** Runs the text of a program that connects to the store at `url`, which it gets as `REDIS_URL`. Returns its output. */
+export async function runClient(script: string, url: string): Promise<string> {
+  const options = { cwd: root, env: { ...process.env, REDIS_URL: url }, timeout: hangMs };
+  return (await promisify(execFile)(process.execPath, ['--input-type=module', '--eval', script], options)).stdout;
 }

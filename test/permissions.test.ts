@@ -148,7 +148,9 @@ describe.each(users)('user $name', (user) => {
         const lacksKeys = user.isLimited && (needsAllKeys || key.startsWith('other:'));
         const expected =
           !isAlways && !has(user, role)
-            ? `-NOPERM User ${user.name} has no permissions to run the '${name}' command`
+            ? name === 'selfman|call'
+              ? expect.stringContaining(`user ${user.name} has no permission to run the '${name}' command`)
+              : `-NOPERM User ${user.name} has no permissions to run the '${name}' command`
             : lacksKeys
               ? '-NOPERM No permissions to access a key'
               : name === 'selfman|outcome'

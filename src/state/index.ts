@@ -36,4 +36,4 @@ export {
   slotRow,
 } from './storage/slotLayout.ts';
 export { rowRange } from './storage/table.ts';
-export { validateNamed } from './validation.ts';
+export { validateKey, validateNamed } from './validation.ts';

@@ -5,6 +5,7 @@ import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { builtCommit } from '../../bench/builtCommit.mjs';
+import { connect } from '../../src/client/node/index.ts';
 import { featureLevel } from '../../src/membership/index.ts';
 import { folderFormat } from '../../src/world/real/dataFolder/folder.ts';
 import type { PeerProcess } from './peerProcess.ts';
@@ -109,10 +110,18 @@ describe.each(releases)('from commit $commit', ({ commit, format }) => {
     const addresses = peers.map(({ redis }) => redis);
     const adders = Array.from({ length: clients }, (_, i) => new Adder(`client${i}`, addresses));
     await until('the released format', async () => peers.every((peer) => formatOf(peer) === format) || undefined);
+    await expect(connect(addresses.join())).rejects.toThrow('the peer is too old for connect(). Upgrade it');
     for (const adder of adders) adder.start();
     for (const peer of peers) {
       expect(peers.map(formatOf)).toEqual([format, format, format]);
       await upgrade(peer);
+      // The client skips the peers that are not upgraded yet.
+      const { store, close } = await connect(addresses.toReversed().join());
+      const written = await store.transact(async (tx) => {
+        for (const key of ['b:peer', 'x:peer']) tx.put(key, peer.name);
+      });
+      expect(written).toEqual({ ok: true, value: undefined });
+      await close();
     }
     await until('the new feature level', async () => {
       const reports = await Promise.all(peers.map((peer) => peer.status()));

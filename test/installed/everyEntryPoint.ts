@@ -12,6 +12,7 @@ import {
   type StatusReport,
   type Transaction,
 } from 'selfman';
+import { type Client, connect } from 'selfman/client';
 import { component, event, port, type Scheduler, System, state, upgrade } from 'selfman/component';
 import { exclusive } from 'selfman/component/async';
 import { place } from 'selfman/component/placement';
@@ -107,3 +108,5 @@ export const entryPoints = {
   watchLoss,
   exploreFile,
 };
+
+export const client: Promise<Client> = connect('redis://127.0.0.1:6401');

@@ -1,3 +1,4 @@
+import { clientSeedMutants } from './clientMutants.ts';
 import { mergeMutants } from './mergeMutants.ts';
 import { mutants } from './mutants.ts';
 import { placementMutants } from './placementMutants.ts';
@@ -13,4 +14,5 @@ export const seedMutants = [
   ...transactionMutants,
   ...systemMutants,
   ...ringMutants,
+  ...clientSeedMutants,
 ];

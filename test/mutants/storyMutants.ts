@@ -1,3 +1,4 @@
+import { clientMutants } from './clientMutants.ts';
 import { videoMutants } from './videoMutants.ts';
 import type { Mutation } from './workshop.ts';
 
@@ -11,6 +12,7 @@ export interface StoryMutant extends Mutation {
 
 export const storyMutants: readonly StoryMutant[] = [
   ...videoMutants,
+  ...clientMutants,
   {
     name: 'serve before caught up',
     about: 'A new leader answers reads before what it took over is applied (CELL-8).',

@@ -29,6 +29,8 @@ const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
     'lib-name x': 'client|setinfo',
     'USER secret': 'auth',
     '1.a-1': 'selfman|outcome',
+    // The handshake of the client. src/client/node/connect.test.ts has its commands.
+    '\x01': 'selfman|call',
   },
   write: {
     K: 'decr del getdel getex incr lpop persist rpop spop unlink zpopmax zpopmin',

@@ -1,6 +1,6 @@
-import type { Range } from '../../base/index.ts';
-import { type Command, type CommandOf, footprintOf, rangesOf } from '../../command/index.ts';
-import { leaseMsMax, rangeRowsMax } from '../../state/index.ts';
+import type { Key, Range } from '../../base/index.ts';
+import { type Command, type CommandOf, footprintOf, rangesOf, type SimpleAnswer } from '../../command/index.ts';
+import { leaseMsMax, rangeRowsMax, validateKey, validateNamed } from '../../state/index.ts';
 import { rangeBytesMax } from '../limits.ts';
 
 /** The name of a Redis command in ACL rules, such as `get` or `selfman|range`. */
@@ -22,6 +22,22 @@ export function rulesFor(command: Command): readonly RuleName[] | undefined {
 /** The keys that a command reads, writes or watches. A watch takes no lock, so its footprint is empty. */
 export function keysOf(command: Command): readonly Range[] {
   return command.kind === 'changes' ? [command] : rangesOf(footprintOf(command));
+}
+
+/**
+ * Returns an error if a transaction writes a key or member that is too long with the prefix of a store. The library
+ * cannot know that, and the store would execute the other writes.
+ */
+export function tooLongIn(command: Command, prefix: Key): SimpleAnswer | undefined {
+  if (command.kind !== 'transaction' || prefix === '') return undefined;
+  const errors = command.commands.flatMap((one) => {
+    if (one.kind === 'put' || one.kind === 'increment') return [validateKey(prefix + one.key)];
+    if (one.kind !== 'collectionEdit' || one.does.kind !== 'add') return [];
+    const key = prefix + one.key;
+    return [validateKey(key), ...one.does.elements.map(({ name }) => validateNamed(key, 'set', name, 0))];
+  });
+  const error = errors.find((one) => one?.kind === 'error');
+  return error && { ...error, text: `${error.text}, with the ${prefix.length} bytes of the store's prefix` };
 }
 
 function rulesForTransaction({ checks, ranges, commands }: CommandOf<'transaction'>): readonly RuleName[] | undefined {

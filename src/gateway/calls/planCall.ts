@@ -18,7 +18,7 @@ import { callTimeoutMsMax } from '../limits.ts';
 import { type CallClass, fail, type Plan, replyWith } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
-import { keysOf, type RuleName, rulesFor } from './callRules.ts';
+import { keysOf, type RuleName, rulesFor, tooLongIn } from './callRules.ts';
 
 type CallRequest = ClientRequest & { readonly kind: 'call' };
 
@@ -50,6 +50,8 @@ function planCommand(request: CallRequest, client: Client, context: CommandConte
   const reason = missing();
   if (reason !== undefined) return answerWith(denial(tag, reason));
   const { user, space } = client;
+  const tooLong = tooLongIn(parsed.value, space);
+  if (tooLong !== undefined) return answerWith({ kind: 'done', tag, answer: tooLong });
   const signer = (space === '' ? context.users?.signer : context.stores) ?? unsigned;
   const command = withVerifiedOperation(parsed.value, user, signer);
   if (command === undefined) return answerWith(denial(tag, foreignOperation));

@@ -1,3 +1,4 @@
+import { defaultUser } from '../../access/userDirectory.ts';
 import type { Client } from '../../client.ts';
 import type { CommandContext } from '../../commandContext.ts';
 import { type Failure, fail, notAnInteger, type Plan, replyWith, syntaxError } from '../../plan.ts';
@@ -47,7 +48,7 @@ export function listOf(clientFilter: ClientFilter, commandContext: CommandContex
  */
 export function planKill(request: Request, client: Client, commandContext: CommandContext): Plan {
   const isOld = request.count === 3;
-  const clientFilters = isOld ? [addressAt(request, 2)] : choicesOf(request, client);
+  const clientFilters = isOld ? [addressAt(request, 2)] : choicesOf(request, client, commandContext);
   if ('kind' in clientFilters) return clientFilters;
   return replyWith((reply) => {
     const chosen = [...commandContext.clientRegistry.values()].filter((one) =>
@@ -62,13 +63,14 @@ export function planKill(request: Request, client: Client, commandContext: Comma
 }
 
 /** If a filter is given twice, the last one counts. */
-function choicesOf(request: Request, client: Client): ClientFilter[] | Failure {
+function choicesOf(request: Request, client: Client, context: CommandContext): ClientFilter[] | Failure {
   if (request.count % 2 !== 0) return syntaxError;
   const others: ClientFilter = (one) => one !== client;
   const clientFilters = new Map([['skipme', others]]);
   for (let i = 2; i < request.count; i += 2) {
     const name = request.word(i);
-    const clientFilter = name === 'skipme' ? skippingAt(request, i + 1, others) : choiceAt(request, i + 1, name);
+    const clientFilter =
+      name === 'skipme' ? skippingAt(request, i + 1, others) : choiceAt(request, i + 1, name, context);
     if (typeof clientFilter !== 'function') return clientFilter;
     clientFilters.set(name, clientFilter);
   }
@@ -81,11 +83,13 @@ function skippingAt(request: Request, index: number, others: ClientFilter): Clie
   return word === 'no' ? all : syntaxError;
 }
 
-function choiceAt(request: Request, index: number, name: string): ClientFilter | Failure {
+function choiceAt(request: Request, index: number, name: string, { users }: CommandContext): ClientFilter | Failure {
   if (name === 'addr') return addressAt(request, index);
   if (name === 'type') return typeAt(request, index);
   if (name === 'user') {
-    return request.key(index) === 'default' ? all : fail(`ERR No such user '${request.key(index).slice(0, 128)}'`);
+    const user = request.key(index);
+    const exists = user === defaultUser || users?.rightsOf(user) !== undefined;
+    return exists ? (one) => one.user === user : fail(`ERR No such user '${user.slice(0, 128)}'`);
   }
   if (name !== 'id') return syntaxError;
   const id = numberAt(request, index);
