@@ -1,6 +1,7 @@
 // Runs one benchmark by its name: npm run bench -- store
 const names = [
   'autopilot',
+  'client',
   'component',
   'contention',
   'simulator',

@@ -28,7 +28,7 @@ afterAll(async () => {
 
 test('every program of the guides is run here', () => {
   expect(wrongBlocks('program/store', 'data', Object.keys(outputs))).toEqual([]);
-  expect(wrongBlocks('program/client', 'data', ['peer'])).toEqual([]);
+  expect(wrongBlocks('program/client', 'data', ['embedded'])).toEqual([]);
 });
 
 test.each(Object.entries(outputs))('the program "%s" runs with connect', async (name, output) => {
@@ -41,5 +41,10 @@ test.each(Object.entries(outputs))('the program "%s" runs with connect', async (
 });
 
 test('a program is a peer', () => {
-  expect(runBlock('program/client', 'peer')).toBe('1\n');
+  expect(runBlock('program/client', 'embedded')).toContain("value: { colour: 'red' }");
+});
+
+test('the program of the README runs', async () => {
+  const script = scriptIn('README.md', 'first').replace(/redis:[^']+/, peer.redis);
+  expect(await runClient(script, '')).toMatch(/^1 { colour: 'red' }\n.*fruit:apple/s);
 });

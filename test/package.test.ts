@@ -26,10 +26,10 @@ function runNode(words: readonly string[]): string {
   return execFileSync(process.execPath, words, { cwd: folder, encoding: 'utf8', timeout: hangMs });
 }
 
-test('the ten lines of the README run in an empty folder, and again over what they left', () => {
-  const example = scriptIn('README.md', 'embedded');
+test('the program that is a peer runs in an empty folder, and again over what it left', () => {
+  const example = scriptIn('docs/program/client.md', 'embedded');
   writeFileSync(join(folder, 'example.mjs'), example);
-  for (const word of ['Peer.start', 'put', 'get', 'transact', 'range', 'stop']) expect(example).toContain(word);
+  for (const word of ['Peer.start', 'put', 'range', 'stop']) expect(example).toContain(word);
   for (const said of [runNode(['example.mjs']), runNode(['example.mjs'])]) {
     expect(said).not.toBe('');
     expect(said).not.toContain('ok: false');

@@ -8,6 +8,7 @@ import { type ConnectionId, Listener, type Timeout, type World } from '../world/
 import { rightsOf } from './access/accessCheck.ts';
 import type { StoreUsers } from './access/storeSpace.ts';
 import type { UserDirectory } from './access/userDirectory.ts';
+import { SharedPolls } from './calls/sharedPolls.ts';
 import { Client } from './client.ts';
 import type { CommandContext, Identity } from './commandContext.ts';
 import { commandTable } from './commands/commandTable.ts';
@@ -24,7 +25,6 @@ import {
   clientsMax,
   loginMsMax,
   pauseBytes,
-  pollsMax,
   queryBytesTotalMax,
   replyBytesTotalMax,
   reviewMs,
@@ -106,8 +106,11 @@ class ClientRegistry implements ConnectionHost {
   readonly #replies;
   readonly #later;
   #lastTag = 0;
-  /** Requests for changes that wait. They are not in `#inFlight`, because their duration says nothing about load. */
-  #polls = 0;
+  /** These are not in `#inFlight`, because their duration says nothing about load. */
+  readonly #polls = new SharedPolls((command, timeoutMs, onReply) => {
+    const reply = this.#context.ref(onReply);
+    this.#context.requires.access.emit.call({ command, timeoutMs, reply, tag: 0, connectionOrder: 0 });
+  });
   #turnMs: number | undefined;
   #queryBytes = 0;
   #replyBytes = 0;
@@ -268,29 +271,22 @@ class ClientRegistry implements ConnectionHost {
   }
 
   get hasRoomForPoll(): boolean {
-    return this.#polls < pollsMax;
+    return this.#polls.hasRoom;
   }
 
   callForLibrary(command: Command, call: ClientCall, replySlot: ReplySlot): void {
-    const isPoll = call.callClass === 'poll';
+    if (call.callClass === 'poll')
+      return this.#polls.add(command, call.timeoutMs, (reply) => replySlot.connection.onReply(replySlot, reply));
     this.#context.requires.access.emit.call({
       command,
       encoded: call.encoded,
       timeoutMs: call.timeoutMs - replySlot.waitedMs,
-      reply: isPoll ? this.#beginPoll(replySlot) : this.#replies,
-      tag: isPoll ? 0 : this.#enter(replySlot),
+      reply: this.#replies,
+      tag: this.#enter(replySlot),
       connectionOrder: 0,
       maxStalenessMs: call.maxStalenessMs,
       isEventual: call.isEventual,
       commit: call.commit,
-    });
-  }
-
-  #beginPoll(replySlot: ReplySlot): Call['reply'] {
-    this.#polls++;
-    return this.#context.ref<Reply>((reply) => {
-      this.#polls--;
-      replySlot.connection.onReply(replySlot, reply);
     });
   }
 

@@ -8,7 +8,7 @@ import { programIn, scriptIn } from '../guideBlock.ts';
 const root = resolve(import.meta.dirname, '../..');
 /** npm installs all packages and compiles the source, on a machine that may be busy. */
 const installMsMax = 400_000;
-const examples = { embedded: 'README.md', library: 'docs/program/simulator.md' };
+const examples = { embedded: 'docs/program/client.md', library: 'docs/program/simulator.md' };
 let folder: string;
 
 /** A repository with the files of this checkout, as they are now. */

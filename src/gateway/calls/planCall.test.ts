@@ -184,6 +184,17 @@ test('a watch that waits holds up no reply, and gets no change after its user ha
   expect(repliesOf(client)).toMatchObject([{ tag: 7, ...denied }]);
 });
 
+test('equal requests for changes share one call, and those of different stores do not', () => {
+  const { gateway, login } = setUp();
+  const clients = ['shop.data', 'shop.data', 'shop.cache'].map(login);
+  gateway.calls.length = 0;
+  for (const client of clients) send(client, changesCommand(fullRange, start, false));
+  expect(gateway.calls).toHaveLength(2);
+  call(login('shop.data'), put('a', '1'));
+  const told = [{ answer: { changes: [{ key: 'a' }] } }];
+  expect(clients.map(repliesOf)).toMatchObject([told, told, []]);
+});
+
 test('watches above the limit and calls that find no admission are refused with their tags', () => {
   const { gateway, login } = setUp({ ...admissionPolicy, callsInitial: 2, callsMin: 2, callsMax: 2 });
   const client = login('root');
