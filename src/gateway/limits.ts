@@ -88,7 +88,7 @@ export const watchesMax = 10_000;
 export const timeoutMs = 4_000;
 
 // Calls of the client library.
-/** The longest timeout that a call may ask for. */
+/** The longest timeout that a call may ask for. The shortest is `timeoutMs`. */
 export const callTimeoutMsMax = 10_000;
 /** Requests for changes that wait, of one connection and of a peer. A watch has one for each cell of its range. */
 export const connectionPollsMax = 4_096;

@@ -28,10 +28,11 @@ export function socketHost(isTls: boolean, ca: string | Uint8Array | undefined):
       socket.on('error', (error) => {
         failure = failureOf(error, socket);
       });
-      socket.on('close', () => events.onClosed(failure));
+      const onClose = (): void => events.onClosed(failure);
+      socket.on('close', onClose);
       return {
         write: (bytes) => void socket.write(bytes),
-        close: () => void socket.removeAllListeners('close').destroy(),
+        close: () => void socket.off('close', onClose).destroy(),
       };
     },
   };

@@ -38,6 +38,8 @@ export interface LinkHost<C extends LinkCall> {
 
 const hello = encode(clientRequest, { kind: 'hello' });
 const auth = bytesOfText('AUTH');
+const silent: LinkFailure = { kind: 'unreachable', reason: 'it does not answer' };
+const silentAtLogin: LinkFailure = { ...silent, reason: `${silent.reason}, or delays the refusal of a wrong password` };
 const invalidReply: LinkFailure = { kind: 'incompatible', reason: 'its reply cannot be read. Upgrade this client' };
 
 /** One connection to a peer: its login, the calls in flight on it, and the heartbeat that detects a silent peer. */
@@ -48,6 +50,7 @@ export class Link<C extends LinkCall> {
   readonly #stream: Stream;
   readonly #frames = new RespFrames();
   readonly #calls = new IntMap<C>();
+  readonly #hasLogin: boolean;
   #unwritten: Bytes[] = [];
   #inFlight = 0;
   #inFlightBytes = 0;
@@ -59,12 +62,13 @@ export class Link<C extends LinkCall> {
     this.address = address;
     this.#host = host;
     this.#owner = owner;
+    this.#hasLogin = login.length > 0;
     this.#stream = host.dial(address, {
       onData: (bytes) => this.#receive(bytes),
       onClosed: (failure) => this.close(failure),
     });
     const writer = new Writer();
-    if (login.length > 0) writeCommand(writer, [auth, ...login]);
+    if (this.#hasLogin) writeCommand(writer, [auth, ...login]);
     writeCall(writer, hello);
     this.#stream.write(writer.take());
   }
@@ -97,7 +101,7 @@ export class Link<C extends LinkCall> {
     const limitMs = this.isOpen
       ? heartbeatMs + heartbeatMsMax + this.#inFlightBytes / slowestBytesPerMs
       : handshakeMsMax;
-    if (this.#silentMs > limitMs) return this.close({ kind: 'unreachable', reason: 'it does not answer' });
+    if (this.#silentMs > limitMs) return this.close(this.#hasLogin && !this.isOpen ? silentAtLogin : silent);
     if (!this.isOpen || this.#silentMs <= heartbeatMs || !this.#isHeartbeatDue) return;
     this.#isHeartbeatDue = false;
     this.#write(hello);

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { answerOf, put, servingSystem } from '../../../test/servingSystem.ts';
+import { fullRange } from '../../base/index.ts';
 import type { Command } from '../../command/index.ts';
-import type { Reply } from '../../router/index.ts';
+import { changesCommand, type Reply } from '../../router/index.ts';
 import type { SimulatedSystem } from '../../simulator/simulatedSystem.ts';
 import type { ClientHost } from './clientHost.ts';
 import { RemoteCalls } from './remoteCalls.ts';
@@ -87,6 +88,31 @@ test('a peer that is cut off from the others is left after one timeout', () => {
   expect(call(increment).kind).toBe('unknown');
   expect(call(get).kind).toBe('done');
   expect(calls.address).toBe(names[1]);
+});
+
+test.each([0, 1])('a client that only watches leaves peer %i when that is cut off', (index) => {
+  const system = servingSystem(7);
+  const isolated = system.hosts[index]!;
+  const others = system.hosts.filter((host) => host !== isolated);
+  const { call } = clientOf(system, [isolated.name, others[0]!.name]);
+  const poll = changesCommand(fullRange, answerOf(call(changesCommand(fullRange, undefined, false))).next, false);
+  system.universe.network.partition([[isolated], others]);
+  system.universe.runFor(3_000);
+  clientOf(system, [others[1]!.name]).call(increment);
+  expect([call(poll), call(poll), call(poll)].at(-1)).toMatchObject({ answer: { changes: [{ key: 'k' }] } });
+});
+
+test('a silent first address is skipped, and after a long outage of all the client works again', () => {
+  const system = servingSystem(8);
+  const names = namesOf(system);
+  const { silent, call } = clientOf(system, names);
+  silent.add(names[0]!);
+  expect(call(get).kind).toBe('done');
+  for (const name of names) silent.add(name);
+  for (let i = 0; i < 5; i++) expect(call(get).kind).toBe('refused');
+  expect(call(increment)).toMatchObject({ kind: 'refused', reason: expect.stringContaining('does not answer') });
+  silent.clear();
+  expect(answerOf(call(increment))).toEqual({ kind: 'integer', value: 1 });
 });
 
 test('a client does not continue at a peer of another system', () => {

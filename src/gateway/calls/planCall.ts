@@ -14,7 +14,7 @@ import { rightsOf } from '../access/accessCheck.ts';
 import { type IdSigner, signedOperation, unsigned, verifiedOperation } from '../access/operationId.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
-import { callTimeoutMsMax } from '../limits.ts';
+import { callTimeoutMsMax, timeoutMs } from '../limits.ts';
 import { type CallClass, fail, type Plan, replyWith } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
@@ -68,7 +68,7 @@ function planCommand(request: CallRequest, client: Client, context: CommandConte
     call: {
       callClass,
       encoded: command === parsed.value && space === '' ? request.command : undefined,
-      timeoutMs: Math.min(request.timeoutMs, callTimeoutMsMax),
+      timeoutMs: Math.min(Math.max(request.timeoutMs, timeoutMs), callTimeoutMsMax),
       maxStalenessMs: mayBeOld ? maxStalenessMs : undefined,
       isEventual: request.isEventual,
       commit: request.commit,
