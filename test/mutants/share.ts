@@ -1,5 +1,5 @@
-/** The mutants of this run: all of them, or every third one if `MUTANT_THIRD` is 0, 1 or 2. */
+/** The mutants of this run: all of them, or every sixth one if `MUTANT_SIXTH` is 0 to 5. */
 export function shareOf<T>(all: readonly T[]): readonly T[] {
-  const third = process.env['MUTANT_THIRD'];
-  return third === undefined ? all : all.filter((_, i) => i % 3 === Number(third));
+  const sixth = process.env['MUTANT_SIXTH'];
+  return sixth === undefined ? all : all.filter((_, i) => i % 6 === Number(sixth));
 }
