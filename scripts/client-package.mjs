@@ -1,31 +1,42 @@
-// Makes dist/client/package: the client in one file, with its types. It is the entry point selfman/client, and the
-// package that peers give to their applications under the name selfman (docs/decisions/0099).
+// Makes dist/client/package: selfman/client, selfman/app and selfman/component as bundles, with their types. It is
+// the package that peers give to their applications under the name selfman (docs/decisions/0099).
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { rolldown } from 'rolldown';
+
+/** The entry points of the package, with their folders in dist. */
+const entries = { client: 'client/node', app: 'app', component: 'component' };
 
 export async function buildClientPackage(root) {
   const dist = join(root, 'dist');
   const target = join(dist, 'client/package');
   rmSync(target, { recursive: true, force: true });
-  const bundle = await rolldown({ input: join(dist, 'client/node/index.js'), cwd: root, platform: 'node' });
-  await bundle.write({ file: join(target, 'client.js'), format: 'esm' });
-  await bundle.close();
-  for (const [path, text] of declarationsFrom(join(dist, 'client/node/index.d.ts'))) {
+  // The client stays one file. The others must share one runtime of components.
+  for (const names of [['client'], ['app', 'component']]) {
+    const input = Object.fromEntries(names.map((name) => [name, join(dist, entries[name], 'index.js')]));
+    const bundle = await rolldown({ input, cwd: root, platform: 'node' });
+    await bundle.write({ dir: target, format: 'esm', chunkFileNames: 'shared.js' });
+    await bundle.close();
+  }
+  const exports = { './package.json': './package.json' };
+  for (const [name, folder] of Object.entries(entries))
+    exports[`./${name}`] = { types: `./types/${folder}/index.d.ts`, default: `./${name}.js` };
+  exports['.'] = exports['./client'];
+  for (const [path, text] of declarationsFrom(
+    Object.values(entries).map((folder) => join(dist, folder, 'index.d.ts')),
+  )) {
     const copy = join(target, 'types', relative(dist, path));
     mkdirSync(dirname(copy), { recursive: true });
     writeFileSync(copy, text);
   }
   const { name, version, license } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-  const entry = { types: './types/client/node/index.d.ts', default: './client.js' };
-  const exports = { '.': entry, './client': entry, './package.json': './package.json' };
   const manifest = { name, version, license, private: true, type: 'module', exports };
   writeFileSync(join(target, 'package.json'), JSON.stringify(manifest, undefined, 2));
 }
 
-/** Returns the text of a declaration file and of all that it imports, by path. */
-function declarationsFrom(first) {
-  const texts = new Map([[first, '']]);
+/** Returns the text of these declaration files and of all that they import, by path. */
+function declarationsFrom(paths) {
+  const texts = new Map(paths.map((path) => [path, '']));
   for (const path of texts.keys()) {
     const text = readFileSync(path, 'utf8');
     texts.set(path, text);

@@ -40,6 +40,13 @@ test.each(Object.entries(outputs))('the program "%s" runs with connect', async (
   expect(await runClient(script, peer.redis)).toBe(output);
 });
 
+test('the programs of the guide to loops run', async () => {
+  expect(wrongBlocks('program/loops', 'irrigation', ['trial', 'component'])).toEqual([]);
+  expect(runBlock('program/loops', 'trial')).toMatch(/^\d+ changes without damping, \d+ with it\n$/);
+  expect(await runClient(scriptIn('docs/program/loops.md', 'component'), peer.redis)).toBe('start 1\n');
+  expect(await runClient(scriptIn('docs/program/loops.md', 'component'), peer.redis)).toBe('start 2\n');
+});
+
 test('a program is a peer', () => {
   expect(runBlock('program/client', 'embedded')).toContain("value: { colour: 'red' }");
 });

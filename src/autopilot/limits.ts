@@ -106,8 +106,6 @@ export const outcomeMsMax = moveMsMax + 60_000;
 export const managerTickMs = 20_000;
 /** A leader that comes back within this time was moved in vain. */
 export const returnMs = 600_000;
-/** After this many returns in an hour the loop only advises. */
-export const returnsMax = 3;
 /** How often a peer keeps its measurements, and for how long. Systems with more than `cellsPerMinute` cells keep them less often. */
 export const minuteMs = 60_000;
 export const cellsPerMinute = 500;

@@ -1,8 +1,9 @@
+import { adviceMs, isOscillating, isReversal } from '../control/index.ts';
 import type { PeerId } from '../membership/index.ts';
 import { ManagerTerm, type RecordClient, systemRecords } from '../records/index.ts';
 import type { Action } from './action.ts';
 import { type Orders, ordersIn } from './governor.ts';
-import { returnMs, returnsMax } from './limits.ts';
+import { returnMs } from './limits.ts';
 import type { Decision } from './records/decision.ts';
 import type { ManagerSnapshot } from './snapshot.ts';
 
@@ -65,16 +66,13 @@ export class ManagerController {
     if (action.kind !== 'damp') return orders;
     const { [action.peer]: _, ...others } = orders.bands;
     const bands = action.band === 1 ? others : { ...others, [action.peer]: action.band };
-    const isThrashing = (returnsIn(this.#decisions).get(action.peer) ?? 0) >= returnsMax;
-    const demoted = isThrashing ? { ...orders.demoted, lead: this.#wallMs() + demotedMs } : orders.demoted;
+    const isThrashing = isOscillating(returnsIn(this.#decisions).get(action.peer) ?? 0);
+    const demoted = isThrashing ? { ...orders.demoted, lead: this.#wallMs() + adviceMs } : orders.demoted;
     return { ...orders, bands, demoted };
   }
 }
 
 const takenOver = 'another peer is the manager now';
-
-/** How long a loop that moves leaders back and forth only advises. */
-const demotedMs = 3_600_000;
 
 /** Maximum number of decisions that are read at once: more in an hour are unusual. */
 const decisionsRead = 256;
@@ -86,7 +84,7 @@ export function returnsIn(decisions: readonly Decision[]): ReadonlyMap<PeerId, n
   for (const { atMs, loop, action, state } of [...decisions].sort((a, b) => a.atMs - b.atMs)) {
     if (action.kind !== 'lead' || loop !== 'lead' || state === 'advice' || state === 'failed') continue;
     const before = given.get(`${action.cell} ${action.to}`);
-    if (before !== undefined && atMs - before < returnMs) returns.set(action.to, (returns.get(action.to) ?? 0) + 1);
+    if (isReversal(atMs, before, returnMs)) returns.set(action.to, (returns.get(action.to) ?? 0) + 1);
     given.set(`${action.cell} ${action.from}`, atMs);
   }
   return returns;

@@ -216,9 +216,12 @@ program
 program
   .command('why')
   .description(
-    'Show why a cell or a peer is as it is. With "not" and an action: why the system does not split, merge, move or lead a cell elsewhere.',
+    'Show why a cell, a peer or an application is as it is. With "not" and an action: why the system does not split, merge, move or lead a cell elsewhere.',
   )
-  .argument('<words...>', 'name of a cell or a peer, or: not split|merge|move|lead CELL [PEER]')
+  .argument(
+    '<words...>',
+    'name of a cell, a peer, an application or APP/LOOP, or: not split|merge|move|lead CELL [PEER]',
+  )
   .option('--json', 'the decisions as JSON')
   .addOption(anyHttp)
   .addOption(dataOfPeers)
@@ -230,20 +233,20 @@ program
 
 program
   .command('loops')
-  .description('List the feedback loops of a peer: what each aims for, and whether it acts.')
+  .description('List the feedback loops of a peer and of applications: what each aims for, and whether it acts.')
   .option('--json', 'print them as JSON')
   .addOption(anyHttp)
   .addOption(dataOfPeers)
   .action(async (options) => (await import('./commands/loops.ts')).loops(options));
 
 for (const [name, isHeld, description] of [
-  ['hold', true, 'Stop a feedback loop of all peers, or all loops, until selfman resume. Repairs go on.'],
+  ['hold', true, 'Stop a feedback loop, or all loops of the system, until selfman resume. Repairs go on.'],
   ['resume', false, 'Let a held feedback loop go on, or all.'],
 ] as const) {
   program
     .command(name)
     .description(description)
-    .argument('[loop]', 'name of the loop; selfman loops shows them')
+    .argument('[loop]', 'name of the loop, or APP/* for all of an application; selfman loops shows them')
     .addOption(anyHttp)
     .addOption(dataOfPeers)
     .action(async (loop, options) => (await import('./commands/loops.ts')).hold(loop, isHeld, options));
@@ -338,6 +341,7 @@ const anyComponents = program
   .command('components')
   .description('Show the components of a peer, or those that a path selects, such as //cells or //*[queued>0].')
   .argument('[path]', 'steps of the form axis::name[condition], separated by slashes')
+  .option('--app <name>', 'the loops and named components of this application instead')
   .option('--json', 'print it as JSON')
   .addOption(anyHttp)
   .addOption(dataOfPeers)
@@ -348,6 +352,7 @@ anyComponents
   .description('Set the attributes that a path selects, such as //cells/@memberDeadMs, at one peer.')
   .argument('<path>', 'path of the attributes')
   .argument('<value>', 'new value, as JSON or plain text')
+  .option('--app <name>', 'in the loops and named components of this application instead')
   .addOption(anyHttp)
   .addOption(dataOfPeers)
   .action(async (path, value, options) =>

@@ -1,12 +1,13 @@
 /** Client library: the store with promises, codecs for keys and values, and safe retries. */
 
+export { ask } from './ask.ts';
 export { type Bridge, BridgeComponent, type PeerBridge } from './bridge.ts';
 export type { Entry } from './codecs.ts';
 export { bytesKey, type KeyCodec, type Moment, type Tuple, type TuplePart, textKey, tupleKey } from './keyCodec.ts';
 export type { EventualOptions, EventualPutOptions, PutOptions, ReadOptions } from './options.ts';
 export type { Bound, RangeQuery } from './rangeQuery.ts';
 export type { SnapshotQuery } from './snapshot.ts';
-export { type Page, Store, type StoreView, type WatchQuery } from './store.ts';
+export { bridgeOf, type Page, Store, type StoreView, type WatchQuery } from './store.ts';
 export type { StoreError } from './storeError.ts';
 export type { LockNews } from './transactions/eagerLocks.ts';
 export type { Transaction, TransactionReadOptions } from './transactions/transaction.ts';

@@ -55,6 +55,11 @@ export class Store<K, V> {
     this.#values = values;
   }
 
+  /** @internal */
+  get bridge(): Bridge {
+    return this.#bridge;
+  }
+
   /** The same store with other codecs. */
   as<K2, V2>(keys: KeyCodec<K2>, values: ValueCodec<V2>): Store<K2, V2> {
     return new Store(this.#bridge, checkedKeys(keys), values);
@@ -281,3 +286,8 @@ export class Store<K, V> {
 
 /** Answers of operations that were executed but changed nothing. */
 const withoutEffect: ReadonlySet<Answer['kind']> = new Set(['notDone', 'conflict', 'error']);
+
+/** The bridge of a store, for packages that send commands of their own. The store may come from another bundle. */
+export function bridgeOf(store: Store<string, unknown>): Bridge {
+  return store.bridge;
+}

@@ -1,5 +1,19 @@
-import { bool, bytes, f64, type Infer, oneOf, optional, record, text, union, variant, varint } from '../base/index.ts';
+import {
+  bool,
+  bytes,
+  f64,
+  type Infer,
+  list,
+  oneOf,
+  optional,
+  record,
+  text,
+  union,
+  variant,
+  varint,
+} from '../base/index.ts';
 import { answer } from './answer.ts';
+import { keyRange } from './transactionName.ts';
 
 /**
  * The argument of `SELFMAN CALL`, which the client library sends to the Redis port. Programs are upgraded apart from
@@ -8,6 +22,8 @@ import { answer } from './answer.ts';
 export const clientRequest = union({
   /** Answered by `welcome`, or by `refused` with tag 0. It is the handshake and the heartbeat. */
   hello: variant(1, {}),
+  /** Answered by `phase`. */
+  phase: variant(3, { tag: varint }),
   /** `command` is an encoded `Command`. The other fields are those of the router's `Call`. */
   call: variant(2, {
     tag: varint,
@@ -20,10 +36,12 @@ export const clientRequest = union({
 });
 export type ClientRequest = Infer<typeof clientRequest>;
 
-/** The bulk reply to `SELFMAN CALL`. Replies come in any order. Except for `welcome` they are the router's replies. */
+/** The bulk reply to `SELFMAN CALL`. Replies come in any order. Except for `welcome` and `phase` they are the router's replies. */
 export const clientReply = union({
   /** `systemId` is empty until the peer has joined. `bindsTokens`: resume tokens may name the system. */
   welcome: variant(1, { systemId: text, bindsTokens: bool }),
+  /** The user's keys that cannot be committed now. Undefined while the peer finds that out. */
+  phase: variant(5, { tag: varint, unavailable: optional(list(keyRange)) }),
   done: variant(2, { tag: varint, answer }),
   unknown: variant(3, { tag: varint, operation: record({ session: text, sequence: varint }) }),
   refused: variant(4, {

@@ -49,7 +49,7 @@ export {
   type PortType,
   port,
 } from './port.ts';
-export type { Packed } from './reconfiguration/packing.ts';
+export { type Packed, packState, unpackState } from './reconfiguration/packing.ts';
 export { awakened, type Dormant, type Preservation, passivate } from './reconfiguration/passivation.ts';
 export type { Change, MakeChange, Reconfigured, ReconfigureOptions } from './reconfiguration/reconfiguration.ts';
 export type { ChronicleEntry } from './reconfiguration/reconfigurationLog.ts';

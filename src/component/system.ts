@@ -41,6 +41,8 @@ export interface SystemOptions {
   readonly onFault?: (fault: Fault) => void;
   /** First number that this system assigns, to keep its numbers distinct from those of systems in other threads. */
   readonly numbersFrom?: number;
+  /** Called with the path of a component that has called `keepState`, for example to store its state. */
+  readonly onKeepState?: (path: string) => void;
   /** Called when a fault reaches the root. The system handles no more events. */
   readonly onHalt?: (fault: Fault) => void;
 }
@@ -78,6 +80,11 @@ export class System {
   constructor(options: SystemOptions) {
     this.#options = options;
     this.#lastGeneration = options.numbersFrom ?? 0;
+  }
+
+  /** @internal */
+  get onKeepState(): SystemOptions['onKeepState'] {
+    return this.#options.onKeepState;
   }
 
   /** Number of events handled since the start. */

@@ -1,6 +1,7 @@
 import type { ConnectionId, World } from '../world/index.ts';
 import type { StoreUsers } from './access/storeSpace.ts';
 import type { UserDirectory } from './access/userDirectory.ts';
+import type { CellProbes } from './calls/cellProbes.ts';
 import type { Client } from './client.ts';
 import type { CommandEntry } from './commandEntry.ts';
 import type { Cursors } from './commands/cursors.ts';
@@ -31,6 +32,7 @@ export interface CommandContext {
   readonly clientsMax: number;
   readonly commands: ReadonlyMap<string, CommandEntry>;
   readonly cursors: Cursors;
+  readonly cellProbes: CellProbes;
   readonly clientRegistry: ReadonlyMap<number, Client>;
   readonly blockedClients: BlockedClientList;
   /** Missing in a system without passwords. */

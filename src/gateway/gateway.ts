@@ -8,6 +8,7 @@ import { type ConnectionId, Listener, type Timeout, type World } from '../world/
 import { rightsOf } from './access/accessCheck.ts';
 import type { StoreUsers } from './access/storeSpace.ts';
 import type { UserDirectory } from './access/userDirectory.ts';
+import { CellProbes } from './calls/cellProbes.ts';
 import { SharedPolls } from './calls/sharedPolls.ts';
 import { Client } from './client.ts';
 import type { CommandContext, Identity } from './commandContext.ts';
@@ -25,6 +26,7 @@ import {
   clientsMax,
   loginMsMax,
   pauseBytes,
+  probeTimeoutMs,
   queryBytesTotalMax,
   replyBytesTotalMax,
   reviewMs,
@@ -83,6 +85,18 @@ function mayBeOld(command: Command, { maxStalenessMs }: Client): boolean {
 
 const exact: ReadonlySet<Command['kind']> = new Set(['versions', 'changes', 'transaction']);
 
+function cellProbesOf(context: GatewayContext, { clock }: World): CellProbes {
+  const { emit } = context.requires.access;
+  return new CellProbes({
+    nowMs: () => clock.monotonicMs(),
+    cells: (done) => emit.cells({ reply: context.ref(done) }),
+    read: (key, done) => {
+      const command = { kind: 'versions', keys: [key] } as const;
+      emit.call({ command, timeoutMs: probeTimeoutMs, reply: context.ref(done), tag: 0, connectionOrder: 0 });
+    },
+  });
+}
+
 /** The clients of this peer and what their connections share. */
 class ClientRegistry implements ConnectionHost {
   peersAlive = 1;
@@ -125,6 +139,7 @@ class ClientRegistry implements ConnectionHost {
     this.#commandContext = {
       ...init,
       clientsMax: Math.min(clientsMax, init.clientsMax ?? clientsMax),
+      cellProbes: cellProbesOf(context, init.world),
       commands: commandTable,
       cursors: new Cursors(init.world.entropy),
       clientRegistry: this.#clients,

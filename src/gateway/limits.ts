@@ -93,6 +93,10 @@ export const callTimeoutMsMax = 10_000;
 /** Requests for changes that wait, of one connection and of a peer. A watch has one for each cell of its range. */
 export const connectionPollsMax = 4_096;
 export const pollsMax = 32_768;
+/** For the phase: the pause between two probes of a cell, the timeout of one, and how long its result counts. */
+export const probeEveryMs = 900;
+export const probeTimeoutMs = 2_000;
+export const probeValidMs = 5_000;
 
 // Blocking commands.
 /** Blocked clients of a peer, and the keys that they wait for. */

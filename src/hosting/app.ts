@@ -20,6 +20,8 @@ export interface Service {
   readonly instances: Count;
   /** The latency goal for autoscaling: the 99th percentile of its responses; 0 if there is none. */
   readonly goalMs: number;
+  /** Autoscaling by the sum of these keys in its first store: one instance for each `perInstance`. */
+  readonly backlog?: { readonly keys: readonly string[]; readonly perInstance: number } | undefined;
   /** The path of the health check. An instance is ready when it responds there with a status below 500. */
   readonly check: string;
   /** Services whose addresses it gets. */

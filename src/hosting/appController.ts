@@ -16,6 +16,7 @@ import {
 import type { PlacedApp } from './order.ts';
 import { type AppSnapshot, place } from './placement.ts';
 import { advance, type SlowPasses } from './rollout/rollout.ts';
+import { type BacklogChoice, BacklogScaler } from './scaling/backlog.ts';
 import { type Choice, Scaler } from './scaling/scaler.ts';
 import type { TrafficHistory } from './scaling/trafficHistory.ts';
 
@@ -33,6 +34,8 @@ export interface ReconcileInput {
   readonly allowed: Allowance;
   /** Whether every cell has all its members: only then instances are removed because of little load. */
   readonly isWhole: boolean;
+  /** The known backlogs, by `APP SERVICE`. */
+  readonly backlogs?: ReadonlyMap<string, number>;
 }
 
 /** The manager's changes to the records of an application. */
@@ -41,7 +44,7 @@ export interface Change {
   readonly app: App;
   readonly placed: AppPlacements;
   /** The choices behind new numbers of instances, by service. */
-  readonly choices: ReadonlyMap<string, Choice>;
+  readonly choices: ReadonlyMap<string, Choice | BacklogChoice>;
 }
 
 /**
@@ -52,6 +55,7 @@ export class AppController {
   readonly #traffic: TrafficHistory;
   readonly #slow: SlowPasses = new Map();
   readonly #scalers = new Map<string, Scaler>();
+  readonly #backlogScalers = new Map<string, BacklogScaler>();
   readonly #seenMs = new Map<string, number>();
   readonly #failedMs = new Map<string, number>();
   readonly #leaving = new Set<string>();
@@ -113,7 +117,7 @@ export class AppController {
     const { nowMs, hosts } = input;
     const seen = this.#snapshotOf({ ...before, app: within(input.allowed, before.app) }, input);
     const moved = advance(seen, this.#traffic, this.#slow);
-    const choices = new Map<string, Choice>();
+    const choices = new Map<string, Choice | BacklogChoice>();
     const app = isScaleDue && input.mayScale ? this.#scale(moved, input, choices) : moved;
     const isNew = before.placed.instances.length === 0 && nowMs - (app.releases.at(-1)?.atMs ?? 0) < peersKnownMs;
     // Wait until all peers have reported. Otherwise the first one would get all instances.
@@ -139,22 +143,34 @@ export class AppController {
   }
 
   /**
-   * Autoscaling: chooses the numbers of instances of services with a latency goal. They do not change during a rollout.
+   * Autoscaling: chooses the numbers of instances of services with a latency goal or a backlog. They do not change during a rollout.
    */
-  #scale(app: App, input: ReconcileInput, choices: Map<string, Choice>): App {
+  #scale(app: App, input: ReconcileInput, choices: Map<string, Choice | BacklogChoice>): App {
     const release = releaseOf(app, app.live);
     if (release === undefined || app.isStopped || isRollingOut(app)) return app;
     let chosen = app.chosen;
     for (const service of release.services) {
-      if (service.goalMs === 0) continue;
       const running = wantedOf(app, service);
-      const choice = this.#choose(app, service, running, input.nowMs);
+      const choice =
+        service.goalMs > 0
+          ? this.#choose(app, service, running, input.nowMs)
+          : this.#chooseForBacklog(app, service, input);
+      if (choice === undefined) continue;
       const isLess = choice.instances < running;
       if (choice.instances === running || (isLess && !input.isWhole)) continue;
       chosen = { ...chosen, [service.name]: choice.instances };
       choices.set(service.name, choice);
     }
     return chosen === app.chosen ? app : { ...app, chosen };
+  }
+
+  #chooseForBacklog(app: App, service: Service, { nowMs, backlogs }: ReconcileInput): BacklogChoice | undefined {
+    const name = `${app.name} ${service.name}`;
+    const backlog = backlogs?.get(name);
+    if (service.backlog === undefined || backlog === undefined) return void this.#backlogScalers.delete(name);
+    const scaler = this.#backlogScalers.get(name) ?? new BacklogScaler(nowMs, wantedOf(app, service));
+    this.#backlogScalers.set(name, scaler);
+    return { instances: scaler.choose(nowMs, backlog, service.backlog.perInstance, countOf(app, service)), backlog };
   }
 
   #choose(app: App, service: Service, running: number, nowMs: number): Choice {

@@ -5,6 +5,8 @@ import type { Host } from './instance.ts';
 import { jobStatusesOf } from './jobs/jobStatus.ts';
 import { minuteText } from './jobs/schedule.ts';
 import { jobDecisionLevel } from './limits.ts';
+import type { BacklogChoice } from './scaling/backlog.ts';
+import type { Choice } from './scaling/scaler.ts';
 
 /** Records why a change was made, where `selfman why` finds it. `level`: the feature level of the system. */
 export function noteChange(log: DecisionLog, change: Change, hosts: readonly Host[], level: number): void {
@@ -28,14 +30,20 @@ function noteStuckJobs(log: DecisionLog, { before, app, placed }: Change): void 
 }
 
 function noteInstances(log: DecisionLog, { before, app, choices }: Change): void {
-  for (const [name, { requestsPerSecond, latencyMs, usage }] of choices) {
+  for (const [name, choice] of choices) {
     const service = releaseOf(app, app.live)?.services.find((one) => one.name === name);
     if (service === undefined) continue;
     const numbers = { before: wantedOf(before.app, service), after: wantedOf(app, service) };
     const action = { kind: 'instances', app: app.name, service: name, ...numbers } as const;
-    const evidence = { requestsPerSecond, latencyMs, usage, goalMs: service.goalMs, most: countOf(app, service).max };
+    const evidence = { ...evidenceOf(choice, service), most: countOf(app, service).max };
     log.begin({ name: 'scale', axis: 'tune' }, { action, evidence, expected: {} }, 'done', () => undefined);
   }
+}
+
+function evidenceOf(choice: Choice | BacklogChoice, { goalMs, backlog }: Service): Readonly<Record<string, number>> {
+  if ('backlog' in choice) return { backlog: choice.backlog, perInstance: backlog?.perInstance ?? 0 };
+  const { requestsPerSecond, latencyMs, usage } = choice;
+  return { requestsPerSecond, latencyMs, usage, goalMs };
 }
 
 function noteLosses(log: DecisionLog, { before, app, placed }: Change, hosts: readonly Host[]): void {

@@ -13,6 +13,7 @@ import type { Host, HostReport } from './instance.ts';
 import { jobStatusesOf } from './jobs/jobStatus.ts';
 import { OwnRuns } from './jobs/ownRuns.ts';
 import {
+  backlogValidMs,
   busyReportMs,
   calmMs,
   figuresMs,
@@ -27,6 +28,7 @@ import {
 import { orderFor, type PlacedApp, type Runner } from './order.ts';
 import { hostsIn, isAlive, PeerReports } from './peerReports.ts';
 import { Apps, type ServiceFigures } from './port.ts';
+import { Backlogs } from './scaling/backlog.ts';
 import { quantile } from './scaling/latency.ts';
 import { added, noFigures, TrafficHistory } from './scaling/trafficHistory.ts';
 
@@ -40,7 +42,7 @@ export interface HostingInit {
 
 const ports = {
   provides: { apps: Apps },
-  requires: { membership: Membership, status: CellStatus, records: StorePort },
+  requires: { membership: Membership, status: CellStatus, records: StorePort, access: StorePort },
 } as const;
 type Ports = Context<typeof ports.provides, typeof ports.requires>;
 
@@ -61,6 +63,10 @@ class HostingPeer {
   readonly #runs: OwnRuns;
   readonly #reports = new PeerReports();
   readonly #traffic = new TrafficHistory(calmMs);
+  readonly #backlogs = new Backlogs((command, done) => {
+    const reply = this.#ports.ref<Reply>((one) => done(one.kind === 'done' ? one.answer : undefined));
+    this.#ports.requires.access.emit.call({ command, timeoutMs: backlogValidMs, reply, tag: 0, connectionOrder: 0 });
+  });
   #controller: AppController | undefined;
   #view: View | undefined;
   #stored: Stored = { apps: [], hosts: [] };
@@ -262,6 +268,10 @@ class HostingPeer {
       hosts: this.#hosts(),
       alive: new Set(this.#view.peers.filter(isAlive).map(({ name }) => name)),
       isWhole: this.#view.peers.every((one) => isAlive(one) || one.status === 'left'),
+      backlogs: this.#backlogs.measure(
+        this.#placedApps.map(({ app }) => app),
+        this.#nowMs,
+      ),
       ...allowed(this.#governor.rules),
     });
     const gone = this.#stored.apps.filter(({ app }) => app === undefined);

@@ -41,6 +41,7 @@ export { type JobStatus, jobStatusesOf } from './jobs/jobStatus.ts';
 export { minuteText, parseSchedule } from './jobs/schedule.ts';
 export {
   appsMax,
+  backlogLevel,
   instancesMax,
   memoryBytesDefault,
   partBytes,

@@ -106,6 +106,10 @@ export const addedMax = 4;
 export const calmMs = 300_000;
 export const reserveShare = 1 / 3;
 export const removedShareMax = 0.25;
+/** A backlog must be low for this long before instances are removed. A measurement counts for `backlogValidMs`. */
+export const backlogCalmMs = 60_000;
+export const backlogEveryMs = 2_000;
+export const backlogValidMs = 5_000;
 /** Below this share of a core, slow responses have another cause than too few instances. */
 export const busyShareMin = 0.5;
 
@@ -120,3 +124,5 @@ export const leaveAloneMs = 5_000;
 export const policyMs = 10_000;
 /** The window of the rates that operators see. */
 export const figuresMs = 10_000;
+/** The feature level from which all peers scale by a backlog. */
+export const backlogLevel = 3;

@@ -18,3 +18,12 @@ export interface NodeReport {
   readonly value?: unknown;
   readonly attributes?: Readonly<Record<string, unknown>>;
 }
+
+/** The response to `/apps/NAME/components`: the matching nodes of all instances. For a POST, the attributes that were set. */
+export interface AppNodesReport extends NodesReport {
+  readonly nodes: readonly (NodeReport & { readonly instance: string })[];
+  /** The instances that did not answer in time. */
+  readonly silent: readonly string[];
+  /** Why components refused the path or the value. */
+  readonly errors: readonly string[];
+}

@@ -6,7 +6,7 @@ export interface DecisionReport {
   readonly loop: string;
   /** `configure`, `heal`, `tune` or `protect`. */
   readonly axis: string;
-  /** The peer that decided. */
+  /** The peer that decided; for the loop of an application, its instance. */
   readonly by: string;
   /** The action; `kind` says which other fields there are. */
   readonly action: { readonly kind: string };
@@ -51,4 +51,24 @@ export interface LoopsReport {
     readonly looks: number;
     readonly actions: number;
   }[];
+}
+
+/** A loop of an application, as `/app-loops` shows it. */
+export interface AppLoopReport {
+  /** `APP/LOOP`. */
+  readonly name: string;
+  /** The name of its definition. */
+  readonly type: string;
+  /** The instance that runs it; empty if none does. */
+  readonly holder: string;
+  /** Grows with each takeover. */
+  readonly token: number;
+  readonly output: string | number;
+  /** Why the output cannot change now; empty if it can. */
+  readonly restraint: '' | 'held' | 'failing' | 'advises' | 'cooldown';
+  /** How long `advises` or `cooldown` still lasts. */
+  readonly leftMs: number;
+  /** Why its last pass failed; empty if it did not. */
+  readonly problem: string;
+  readonly decisions: number;
 }

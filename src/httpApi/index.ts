@@ -3,8 +3,8 @@
 export type { AppReport, CertificateReport, DeployLine, LogReport } from './apps.ts';
 export type { AuditReport, RotationReport } from './audit.ts';
 export { allCells, unavailableCells } from './cells.ts';
-export type { NodeReport, NodesReport } from './components.ts';
-export type { DecisionReport, LoadReport, LoopsReport } from './decisions.ts';
+export type { AppNodesReport, NodeReport, NodesReport } from './components.ts';
+export type { AppLoopReport, DecisionReport, LoadReport, LoopsReport } from './decisions.ts';
 export { type PolicyReport, policyBytesMax, type SettingReport } from './policy.ts';
 export type {
   BackupReport,

@@ -233,6 +233,7 @@ class Assembly {
     connect(records.provides.access, inner.provides.records);
     connect(records.provides.access, this.#autopilot.requires.records);
     if (this.#hosting !== undefined) connect(records.provides.access, this.#hosting.requires.records);
+    if (this.#hosting !== undefined) connect(router.provides.access, this.#hosting.requires.access);
     connect(router.provides.access, this.#autopilot.requires.access);
     connect(listener.provides.listener, gateway.requires.listener);
     connect(router.provides.access, gateway.requires.access);

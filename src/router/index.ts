@@ -16,4 +16,4 @@ export { reservedKeys } from './routing/keySpace.ts';
 export { Relay } from './routing/relay.ts';
 export { relayProtocol } from './routing/relayMessages.ts';
 export { Routes } from './routing/routes.ts';
-export { type Call, type CommitWay, type Reply, replyTo, StorePort } from './storePort.ts';
+export { type Call, type CellSpan, type CommitWay, type Reply, replyTo, StorePort } from './storePort.ts';

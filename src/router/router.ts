@@ -138,6 +138,7 @@ class RouterImpl {
       note: (text) => world.log.note('warn', 'store', text),
     });
     context.provides.access.on.call((call) => this.#onCall(call));
+    context.provides.access.on.cells(({ reply }) => reply.tell(this.#routes.cells));
     context.requires.membership.on.hint(({ topic, version, bytes }) => {
       if (topic.startsWith(cellTopicPrefix)) this.#learn(version, bytes);
     });

@@ -1,4 +1,4 @@
-import type { Bytes } from '../base/index.ts';
+import type { Bytes, Range } from '../base/index.ts';
 import type { Answer, Command, OperationId } from '../command/index.ts';
 import { event, port, type Ref } from '../component/index.ts';
 
@@ -71,7 +71,16 @@ export interface Call {
 
 export type CommitWay = 'votes' | 'twoPhase';
 
+/** The keys of a cell, and whether it is known to have a full disk. */
+export interface CellSpan extends Range {
+  readonly isFull: boolean;
+}
+
 /** The port through which all higher layers use the store. Calls of one turn are sent together. */
 export const StorePort = port('store access', {
-  requests: { call: event<Call>() },
+  requests: {
+    call: event<Call>(),
+    /** Returns all cells in order; none while the cell of some key is unknown. */
+    cells: event<{ readonly reply: Ref<readonly CellSpan[]> }>(),
+  },
 });

@@ -18,7 +18,8 @@ export type Seen =
   | 'rings merged'
   | 'branch'
   | 'key with two holders'
-  | 'write with a lost connection';
+  | 'write with a lost connection'
+  | 'loop taken over';
 
 /** All these events. Reports tell for each one what share of a scenario's seeds included it. */
 export const coverageNames: readonly Seen[] = [
@@ -38,6 +39,7 @@ export const coverageNames: readonly Seen[] = [
   'branch',
   'key with two holders',
   'write with a lost connection',
+  'loop taken over',
 ];
 
 /** Finds out from the reports of peers which events happened in a run. */

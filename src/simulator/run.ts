@@ -18,6 +18,7 @@ import { Bank } from './workloads/bank.ts';
 import { EventualWriters } from './workloads/eventualWriters.ts';
 import { Beginnings } from './workloads/firstStarts.ts';
 import { LockingClients } from './workloads/lockingClients.ts';
+import { LoopInstances } from './workloads/loopInstances.ts';
 import { Merges } from './workloads/merges.ts';
 import { MultiCellTransactions } from './workloads/multiCellTransactions.ts';
 import { RedisClients } from './workloads/redisClients.ts';
@@ -138,6 +139,7 @@ class Run {
   readonly #watchClients: WatchClients | undefined;
   readonly #eventualWriters: EventualWriters | undefined;
   readonly #lockingClients: LockingClients | undefined;
+  readonly #loopInstances: LoopInstances | undefined;
   readonly #beginnings: Beginnings | undefined;
   /** Set in scenarios with applications. */
   readonly #apps: AppOperators | undefined;
@@ -174,11 +176,9 @@ class Run {
     const bank = { ...calls, accounts: 5, balance: 100, tellers: scenario.tellers, isDivided };
     this.#bank = new Bank(home, random.fork(), bank);
     if (isDivided) this.#multiCellTransactions = new MultiCellTransactions(subject, seed, scenario);
-    if (isWatched(seed, scenario.watches ?? 0)) {
-      const record = new ChangeRecord();
-      this.#subject.log.changes = record;
-      this.#watchClients = new WatchClients(subject, seed, record);
-    }
+    const changes = () => (this.#subject.log.changes ??= new ChangeRecord());
+    if (isWatched(seed, scenario.watches ?? 0)) this.#watchClients = new WatchClients(subject, seed, changes());
+    if (scenario.hasAppLoops) this.#loopInstances = new LoopInstances(subject, seed, changes());
     const staleReaders = scenario.hasStaleReaders ? new StaleReaders(this.#subject, seed) : undefined;
     if (scenario.hasEventualWriters) this.#eventualWriters = new EventualWriters(this.#subject, seed);
     if (scenario.hasEditors) this.#lockingClients = new LockingClients(subject, seed);
@@ -189,7 +189,7 @@ class Run {
     this.#adminOperations = new AdminOperations(this.#subject, record, seed);
     if (scenario.hasRedisClients) this.#redis = new RedisClients(this.#subject, random.fork(), this.#history);
     const clients = [this.#watchClients, staleReaders, this.#eventualWriters, this.#lockingClients, this.#apps];
-    this.#clients = clients.filter((one) => one !== undefined);
+    this.#clients = [...clients, this.#loopInstances].filter((one) => one !== undefined);
   }
 
   /** The recorded steps, in order of time. */
@@ -251,6 +251,7 @@ class Run {
       coverage.seen.add('reserved and written');
     if (this.#workload.resolved > 0) coverage.seen.add('unknown outcome resolved');
     if (this.#remoteClients?.lostWrites) coverage.seen.add('write with a lost connection');
+    if (this.#loopInstances?.takeovers) coverage.seen.add('loop taken over');
     for (const host of universe.hosts.values()) {
       if (host.disk.tornWrites > 0) coverage.seen.add('torn-write recovery');
     }

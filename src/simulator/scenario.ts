@@ -43,6 +43,8 @@ export interface Scenario {
   readonly commit?: CommitWay;
   /** Whether the workloads use the connection of `connect`, instead of embedding a peer. */
   readonly hasRemoteClients?: boolean;
+  /** Whether instances of an application run feedback loops. */
+  readonly hasAppLoops?: boolean;
   /** Whether some clients read slightly old data from the nearest member. */
   readonly hasStaleReaders?: boolean;
   /** Whether some clients send eventual writes, which are answered before they are done. */
@@ -380,6 +382,19 @@ export const scenarios: readonly Scenario[] = [
     watches: 1,
     hasEditors: true,
     hasRemoteClients: true,
+  },
+  {
+    name: 'app-loops',
+    about: 'Instances run fenced loops while they stall and die, an operator holds loops, and peers and links fail.',
+    peers: { least: 3, most: 3 },
+    nemesis: { weights: { ...links, ...processes }, pauseMs: 3_000 },
+    targets: ['loop taken over'],
+    hasRedisClients: false,
+    tellers: 0,
+    divides: 0.5,
+    chaosMs: 10_000,
+    afterMs: 500,
+    hasAppLoops: true,
   },
   {
     name: 'beginning',

@@ -1,7 +1,7 @@
 /** The layers of packages, the lowest first. A package may import only from lower layers. */
 export const layers: readonly (readonly string[])[] = [
   ['base'],
-  ['component'],
+  ['component', 'control'],
   ['world', 'component/testing', 'component/async', 'component/worker'],
   ['overlay/ring', 'security', 'video/stream'],
   [
@@ -19,9 +19,9 @@ export const layers: readonly (readonly string[])[] = [
   ['router'],
   ['records'],
   ['httpApi', 'backup', 'autopilot'],
-  ['gateway', 'client/remote', 'httpApi/client', 'hosting', 'autopilot/document'],
+  ['gateway', 'app/core', 'client/remote', 'httpApi/client', 'hosting', 'autopilot/document'],
   ['peer', 'client', 'hosting/document', 'runner'],
-  ['layers', 'backup/writer', 'video/server', 'video/native'],
+  ['layers', 'app', 'backup/writer', 'video/server', 'video/native'],
   ['simulator', 'client/node'],
   ['peer/process', 'web/dashboard', 'web/player', 'simulator/guard'],
   ['simulator/explorer', 'web/simulator'],
@@ -35,6 +35,7 @@ export const environments: Readonly<Record<string, Environment>> = {
   client: 'promises',
   layers: 'promises',
   'client/node': 'node',
+  app: 'node',
   'component/async': 'promises',
   'component/worker': 'node',
   'autopilot/document': 'node',

@@ -41,6 +41,40 @@ test('an application imports the client without a registry, and reaches only its
   await admin.close();
 });
 
+test('operators see the loops of an application, set their attributes and hold them', async () => {
+  await apps.deploy('farm', {
+    'selfman.yaml': 'services:\n  worker: { command: node main.mjs, depends_on: [data] }\n  data: { store: redis }\n',
+    'main.mjs': `
+      import { connect } from 'selfman';
+      import { loop, openApp } from 'selfman/app';
+      import { attribute, wholeNumber } from 'selfman/component';
+      const app = await openApp((await connect(process.env.REDIS_URL)).store);
+      const rules = {
+        everyMs: 1000, initial: 'closed', safe: 'closed', attributes: { dry: attribute(wholeNumber({ max: 80 }), 10) },
+        measure: ({ name }) => { if (name === 'south') throw new Error('no \\x1b[2Jsensor'); return { moisture: 27 }; },
+        decide: ({ moisture }, _, { dry }) => (moisture < dry ? 'open' : 'closed'),
+        act: (valve, { tx, name }) => tx.put(name, valve),
+      };
+      for (const name of ['north', 'south']) app.run(name, loop('irrigate', rules));
+      process.once('SIGTERM', () => app.close());`,
+  });
+  const wait = { timeout: 30_000 };
+  const set = (value: string) => apps.selfman('components', 'set', '--app', 'farm', 'north/@dry', value);
+  await expect
+    .poll(() => apps.selfman('loops'), wait)
+    .toMatch(/farm\/north .* acts\nfarm\/south .* failing: measure failed: no +\[2Jsensor/);
+  await expect(set('99')).rejects.toThrow('99 is not a whole number up to 80');
+  expect(await set('30')).toBe('Set one attribute to 30.\n');
+  await expect.poll(() => apps.selfman('why', 'farm'), wait).toContain('north: closed -> open, moisture 27, dry 30');
+  expect(await apps.selfman('components', '--app', 'farm', '//irrigate[@dry>25]')).toMatch(
+    /^COMPONENT +INSTANCE.*\nnorth .* dry=30\n$/,
+  );
+  expect(await apps.selfman('hold', 'farm/*')).toBe('Held: farm/north, farm/south.\n');
+  await expect.poll(() => apps.selfman('why', 'farm/north'), wait).toContain('north: open -> closed, the loop is held');
+  await expect(apps.selfman('hold', 'farm/west')).rejects.toThrow('There is no loop farm/west');
+  await apps.selfman('apps', 'stop', 'farm');
+});
+
 test.each(['kill', 'pause'] as const)(
   'clients of the leader go on after its %s, and watches miss nothing',
   async (fault) => {

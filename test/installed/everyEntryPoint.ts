@@ -12,6 +12,7 @@ import {
   type StatusReport,
   type Transaction,
 } from 'selfman';
+import { type App, openApp } from 'selfman/app';
 import { type Client, connect } from 'selfman/client';
 import { component, event, port, type Scheduler, System, state, upgrade } from 'selfman/component';
 import { exclusive } from 'selfman/component/async';
@@ -110,3 +111,4 @@ export const entryPoints = {
 };
 
 export const client: Promise<Client> = connect('redis://127.0.0.1:6401');
+export const app: Promise<App> = client.then(({ store }) => openApp(store));

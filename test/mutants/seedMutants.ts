@@ -1,3 +1,4 @@
+import { appMutants } from './appMutants.ts';
 import { clientSeedMutants } from './clientMutants.ts';
 import { mergeMutants } from './mergeMutants.ts';
 import { mutants } from './mutants.ts';
@@ -15,4 +16,5 @@ export const seedMutants = [
   ...systemMutants,
   ...ringMutants,
   ...clientSeedMutants,
+  ...appMutants,
 ];

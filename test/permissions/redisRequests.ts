@@ -29,7 +29,7 @@ const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
     'lib-name x': 'client|setinfo',
     'USER secret': 'auth',
     '1.a-1': 'selfman|outcome',
-    // The handshake of the client. src/client/node/connect.test.ts has its commands.
+    // The handshake of the client. src/gateway/calls/planCall.test.ts has its commands.
     '\x01': 'selfman|call',
   },
   write: {

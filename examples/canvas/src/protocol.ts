@@ -52,4 +52,5 @@ export type Update =
   | { readonly kind: 'done'; readonly number: number; readonly error?: string }
   /** The drag that this browser began has ended without a drop. */
   | { readonly kind: 'refused'; readonly id: string; readonly error: string }
-  | { readonly kind: 'heartbeat' };
+  /** `isEditable`: whether the store can commit now. */
+  | { readonly kind: 'heartbeat'; readonly isEditable: boolean };

@@ -11,7 +11,7 @@ const messageBytesMax = 32 * 1024;
 const types: Record<string, string> = { '.html': 'text/html', '.css': 'text/css', '.js': 'text/javascript' };
 const policy = "default-src 'self'; img-src data:; frame-ancestors 'none'";
 
-const { store, close } = await connect(process.env.REDIS_URL);
+const { store, phase, close } = await connect(process.env.REDIS_URL);
 const boards = new Map<string, { readonly board: Board; readonly sockets: Set<WebSocket> }>();
 
 const files = new Map<string, Buffer>();
@@ -36,7 +36,7 @@ sockets.on('connection', (socket, request) => {
   if (sockets.clients.size > browsersMax) return socket.close(1013, 'too many browsers');
   const open = boards.get(name) ?? openBoard(name);
   open.sockets.add(socket);
-  new Session(socket, open.board);
+  new Session(socket, open.board, phase);
   socket.on('close', () => {
     open.sockets.delete(socket);
     if (open.sockets.size === 0) open.board.close();

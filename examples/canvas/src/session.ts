@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Result, StoreError } from 'selfman/client';
+import type { Phase, Result, StoreError } from 'selfman/client';
 import type { WebSocket } from 'ws';
 import type { Board } from './board.ts';
 import { heartbeatMs, pendingMax, silenceMsMax } from './browser/limits.ts';
@@ -20,15 +20,16 @@ export class Session {
   /** The drag in progress, and whether its transaction has stored the drop. */
   #drag: { readonly drag: Drag; isStored: boolean } | undefined;
 
-  constructor(socket: WebSocket, board: Board) {
+  constructor(socket: WebSocket, board: Board, phase: Phase) {
     this.#socket = socket;
     this.#board = board;
     const listener = (update: Update): void => this.#send(update);
     const silence = setTimeout(() => socket.terminate(), silenceMsMax);
-    const heartbeat = setInterval(() => {
+    const beat = (): void => {
       socket.ping();
-      this.#send({ kind: 'heartbeat' });
-    }, heartbeatMs);
+      this.#send({ kind: 'heartbeat', isEditable: phase.current === 'solid' });
+    };
+    const heartbeat = setInterval(beat, heartbeatMs);
     socket.on('pong', () => silence.refresh());
     socket.on('message', (data) => this.#receive(String(data)));
     socket.on('close', () => {

@@ -1,3 +1,4 @@
+import { cooldownLeftMs, isLasting } from '../../control/index.ts';
 import { cellOf } from '../action.ts';
 import {
   busyShare,
@@ -45,7 +46,7 @@ export const ifTooMuchLoad: Rule = (snapshot) => {
   if (!isHigh && !isPulled) return held('balanced', { own, mean });
   if (own < idleShare) return held('idle', { own, least: idleShare });
   const { highTicks } = snapshot.memory;
-  return highTicks < ticksMin ? held('tooShort', { ticks: highTicks, needed: ticksMin }) : undefined;
+  return isLasting(highTicks, ticksMin) ? undefined : held('tooShort', { ticks: highTicks, needed: ticksMin });
 };
 
 export const ifCellIsFree: Rule = (snapshot, action) => {
@@ -58,7 +59,8 @@ export const ifCellIsFree: Rule = (snapshot, action) => {
 export function ifCellRested(restMs: number): Rule {
   return (snapshot, action) => {
     const restedMs = cellIn(snapshot, cellOf(action) ?? '')?.restedMs ?? restMs;
-    return restedMs < restMs ? held('rests', { leftMs: restMs - restedMs }) : undefined;
+    const leftMs = cooldownLeftMs(restedMs, restMs);
+    return leftMs > 0 ? held('rests', { leftMs }) : undefined;
   };
 }
 

@@ -1,3 +1,4 @@
+import { backoffFactor } from '../../control/index.ts';
 import type { ActionOf } from '../action.ts';
 import type { Loop, Rule } from '../loop.ts';
 import { held } from '../reasons.ts';
@@ -5,13 +6,11 @@ import type { Snapshot } from '../snapshot.ts';
 
 type Damp = ActionOf<'damp'>;
 
-const bandMax = 4;
-
 /** The band doubles with each return, up to four times its normal width, and is normal again after a quiet hour. */
 function* dampOptions({ manager }: Snapshot): Iterable<Damp> {
   if (manager === undefined) return;
   for (const [peer, returns] of manager.returns) {
-    yield { kind: 'damp', peer, band: Math.min(bandMax, 2 ** returns) };
+    yield { kind: 'damp', peer, band: backoffFactor(returns) };
   }
   for (const peer of manager.bands.keys()) if (!manager.returns.has(peer)) yield { kind: 'damp', peer, band: 1 };
 }

@@ -125,6 +125,7 @@ function causeOf({ action, loop, evidence }: Pick<Decision, 'action' | 'loop' | 
     case 'turns':
       return `${action.user} sent ${percent(of('share'))} of the commands while others waited`;
     case 'instances':
+      if ('backlog' in evidence) return `its backlog is ${of('backlog')}, and an instance is for ${of('perInstance')}`;
       return `${Math.round(of('requestsPerSecond'))} requests per second need it, and 99 % of the answers took up to ${Math.round(of('latencyMs'))} ms of ${Math.round(of('goalMs'))} ms`;
     case 'replace':
       return 'the peer does not answer any more';

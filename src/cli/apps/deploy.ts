@@ -1,6 +1,8 @@
 import type { AppFile } from '../../hosting/document/index.ts';
+import { backlogLevel } from '../../hosting/index.ts';
+import type { StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
-import type { PeerFlags } from '../httpClient.ts';
+import { fetchJson, type PeerFlags } from '../httpClient.ts';
 import { appFileIn, appIn } from './appFolder.ts';
 import { type Form, followLines } from './deployLines.ts';
 import { writeAppFile } from './initialFile.ts';
@@ -18,6 +20,7 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   const found = appIn(folder, flags.name);
   if (flags.init) return writeAppFile(folder, found, flags);
   const { name } = found;
+  if (found.file.services.some(({ backlog }) => backlog !== undefined)) await checkBacklogLevel(flags);
   const hasFile = appFileIn(folder).isThere;
   const files = await packed(folder, found.files);
   console.log(`${name}: ${found.source}, ${filesText(found.files.length)}, ${megabytes(files.length)}`);
@@ -33,6 +36,13 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   if (done.kind !== 'release')
     throw new Exit(1, `Nothing was deployed: ${done.kind === 'error' ? done.error : done.code}.`);
   await followRollout(name, done.release, flags);
+}
+
+/** An older peer would drop the backlog from the plan, or ignore it as the manager. */
+async function checkBacklogLevel(flags: PeerFlags): Promise<void> {
+  const { featureLevel = 0 } = await fetchJson<StatusReport>('/status', flags);
+  if (featureLevel < backlogLevel)
+    throw new Exit(1, 'Nothing was deployed: backlog needs version 0.4.0 on all peers. Upgrade them, or remove it.');
 }
 
 function filesText(count: number): string {

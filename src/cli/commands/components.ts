@@ -1,15 +1,22 @@
 import type { InventoryEntry } from '../../component/index.ts';
-import type { NodeReport, NodesReport } from '../../httpApi/index.ts';
-import { table } from '../format.ts';
+import type { AppNodesReport, NodeReport, NodesReport } from '../../httpApi/index.ts';
+import { Exit } from '../exit.ts';
+import { printJson, table } from '../format.ts';
 import { fetchText, type PeerFlags } from '../httpClient.ts';
 
 export interface ComponentsFlags extends PeerFlags {
   readonly json?: boolean;
+  /** The application whose components are meant, instead of those of a peer. */
+  readonly app?: string;
 }
 
 /** Prints the component types of one peer, or the nodes that a path selects. */
 export async function components(path: string | undefined, flags: ComponentsFlags): Promise<void> {
   const query = path === undefined ? '' : `?${new URLSearchParams({ path })}`;
+  if (flags.app !== undefined) {
+    const report = await inspectApp(flags.app, query, 'GET', flags);
+    return flags.json ? printJson(report) : console.log(nodesTable(report));
+  }
   const body = await fetchText(`/components${query}`, flags);
   const known = (await body.json()) as readonly InventoryEntry[] | NodesReport;
   if (flags.json) console.log(JSON.stringify(known, undefined, 2));
@@ -18,9 +25,30 @@ export async function components(path: string | undefined, flags: ComponentsFlag
 
 /** Sets the attributes that a path selects at one peer. */
 export async function setAttributes(path: string, value: string, flags: ComponentsFlags): Promise<void> {
-  const body = await fetchText(`/components?${new URLSearchParams({ path, value })}`, flags, 'POST');
-  const { set } = (await body.json()) as { readonly set: number };
-  console.log(`Set ${set === 1 ? 'one attribute' : `${set} attributes`} to ${value} until the peer restarts.`);
+  const query = `?${new URLSearchParams({ path, value })}`;
+  const done = (count: number): string => `Set ${count === 1 ? 'one attribute' : `${count} attributes`} to ${value}`;
+  if (flags.app !== undefined) {
+    const { found, errors } = await inspectApp(flags.app, query, 'POST', flags);
+    if (found > 0) console.log(`${done(found)}.`);
+    if (errors.length > 0) throw new Exit(2, `${errors.join('.\n')}.`);
+    if (found === 0)
+      throw new Exit(1, `The path selects nothing. selfman components --app ${flags.app} shows the names.`);
+    return;
+  }
+  const { set } = (await (await fetchText(`/components${query}`, flags, 'POST')).json()) as { readonly set: number };
+  console.log(`${done(set)} until the peer restarts.`);
+}
+
+async function inspectApp(
+  app: string,
+  query: string,
+  method: 'GET' | 'POST',
+  flags: PeerFlags,
+): Promise<AppNodesReport> {
+  const response = await fetchText(`/apps/${encodeURIComponent(app)}/components${query}`, flags, method);
+  const report = (await response.json()) as AppNodesReport;
+  if (report.silent.length > 0) console.error(`No answer within 2 s from: ${report.silent.join(', ')}.`);
+  return report;
 }
 
 function inventoryTable(entries: readonly InventoryEntry[]): string {
@@ -31,16 +59,21 @@ function inventoryTable(entries: readonly InventoryEntry[]): string {
   return table(['COMPONENT', 'VERSION', 'RUNNING', 'SPEAKS WITH'], rows);
 }
 
-function nodesTable({ found, nodes }: NodesReport): string {
+function nodesTable({ found, nodes }: NodesReport | AppNodesReport): string {
   if (found === 0) return 'The path selects nothing. Without a path the command shows all components.';
   const rows = nodes.map((node) => [
     node.path || '/',
+    ...('instance' in node ? [node.instance] : []),
     node.type ?? '',
     node.state ?? '',
     String(node.waiting ?? ''),
     valuesOf(node),
   ]);
-  const whole = table([nodes[0]!.kind.toUpperCase(), 'TYPE', 'STATE', 'WAITING', 'VALUES'], rows);
+  const [first = { kind: 'node' }] = nodes;
+  const whole = table(
+    [first.kind.toUpperCase(), ...('instance' in first ? ['INSTANCE'] : []), 'TYPE', 'STATE', 'WAITING', 'VALUES'],
+    rows,
+  );
   return found > nodes.length ? `${whole}\n... and ${found - nodes.length} more` : whole;
 }
 

@@ -1,12 +1,16 @@
-import type { LoopsReport, StatusReport } from '../../httpApi/index.ts';
+import type { AppLoopReport, LoopsReport, StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { printJson, table } from '../format.ts';
-import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
+import { candidates, fetchFirst, fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
 
 /** Lists the loops of a peer: what each aims for, and whether it may act. */
 export async function loops(flags: PeerFlags & { readonly json?: boolean }): Promise<void> {
   const { loops: all, held } = await fetchJson<LoopsReport>('/loops', flags);
-  if (flags.json) return printJson({ loops: all, held });
+  // Older peers do not have the route, and a user that is limited to some keys may not use it.
+  const response = await fetchFirst(candidates(flags.http, flags.data), '/app-loops');
+  const appLoops = response?.ok ? ((await response.json()) as readonly AppLoopReport[]) : [];
+  if (response?.status === 503) console.error((await response.text()).trim());
+  if (flags.json) return printJson({ loops: all, held, appLoops });
   const rows = all.map(({ name, axis, goal, restraint, actions }) => [
     name,
     axis,
@@ -16,6 +20,14 @@ export async function loops(flags: PeerFlags & { readonly json?: boolean }): Pro
   ]);
   console.log(table(['LOOP', 'AXIS', 'STATE', 'ACTIONS', 'GOAL'], rows));
   if (held.length > 0) console.log(`\nHeld on all peers: ${held.join(', ')}. selfman resume lets them go on.`);
+  if (appLoops.length > 0)
+    console.log(`\n${table(['APPLICATION LOOP', 'HOLDER', 'OUTPUT', 'DECISIONS', 'STATE'], appLoops.map(rowOf))}`);
+}
+
+function rowOf({ name, holder, output, decisions, restraint, leftMs, problem }: AppLoopReport): string[] {
+  const detail = restraint === 'failing' ? `: ${problem}` : leftMs > 0 ? ` for ${Math.ceil(leftMs / 1_000)} s` : '';
+  const state = restraint || (holder === '' ? 'not running' : 'acts');
+  return [name, holder || 'none', String(output), String(decisions), state + detail];
 }
 
 /** Stops a loop of all peers, or all loops, until `resume`. Repairs go on. */

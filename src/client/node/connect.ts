@@ -1,6 +1,7 @@
 import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
 import { type Bridge, json, Store, textKey } from '../index.ts';
 import { type LinkFailure, RemoteCalls } from '../remote/index.ts';
+import { type Phase, phaseOf } from './phase.ts';
 import { socketHost } from './socketHost.ts';
 import { parseStoreUrl } from './storeUrl.ts';
 
@@ -20,6 +21,8 @@ export interface ConnectOptions {
 export interface Client {
   /** The store with strings as keys and JSON as values. `store.as(keys, values)` gives other types. */
   readonly store: Store<string, unknown>;
+  /** Tells which operations work now. */
+  readonly phase: Phase;
   /** `host:port` of the peer in use, or of the one that is dialled next. */
   readonly address: string;
   /** Waits up to two seconds for writes in flight, and disconnects. Watches end, and later calls are refused. */
@@ -55,6 +58,7 @@ export async function connect(url: string | undefined, { ca }: ConnectOptions = 
   const pauses = new Set<() => void>();
   return {
     store: new Store(bridgeOver(calls, pauses), textKey, json()),
+    phase: phaseOf(calls),
     get address() {
       return calls.address;
     },

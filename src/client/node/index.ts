@@ -46,4 +46,6 @@ export {
   type Watch,
   type WatchQuery,
 } from '../index.ts';
+export type { PhaseName, PhaseState } from '../remote/index.ts';
 export { type Client, ConnectError, type ConnectOptions, connect } from './connect.ts';
+export type { Phase } from './phase.ts';

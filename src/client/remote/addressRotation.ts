@@ -17,8 +17,9 @@ export class AddressRotation {
     return this.#addresses[this.#index]!;
   }
 
-  get hasOthers(): boolean {
-    return this.#addresses.length > 1;
+  /** The number of addresses besides the current one. */
+  get others(): number {
+    return this.#addresses.length - 1;
   }
 
   /** Whether every address has failed since the last success. */

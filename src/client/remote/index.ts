@@ -2,4 +2,5 @@
 
 export type { ClientHost, LinkFailure, Stream, StreamEvents } from './clientHost.ts';
 export type { Login } from './link.ts';
+export { type PhaseName, type PhaseState, PhaseTracker } from './phaseTracker.ts';
 export { RemoteCalls } from './remoteCalls.ts';

@@ -29,3 +29,9 @@ export const openBytesMax = 256 * 1024 * 1024;
 /** The longest reply, and the longest line in one. */
 export const replyBytesMax = 64 * 1024 * 1024;
 export const lineBytesMax = 4_096;
+/** How often the phase is requested, and after which silence it is gaseous. It improves after this many replies. */
+export const phaseEveryMs = 1_000;
+export const gaseousAfterMs = 3_000;
+export const goodRepliesMin = 2;
+/** A peer that reports unavailable keys this often in a row may be cut off, so the other addresses are tried once. */
+export const liquidRepliesMax = 3;

@@ -13,6 +13,7 @@ import {
   tickMs,
   watchHeartbeatAfterMs,
 } from './limits.ts';
+import type { PhaseReply } from './phaseTracker.ts';
 import { type RespFrame, RespFrames, writeCall, writeCommand } from './resp.ts';
 
 /** The arguments of `AUTH`: a password, or a user and a password. Empty in a system without users. */
@@ -32,7 +33,7 @@ export interface LinkCall {
 /** The owner of a link. `onClosed` is the last event, and has the calls that were not answered. */
 export interface LinkHost<C extends LinkCall> {
   onWelcome(link: Link<C>, welcome: Welcome): void;
-  onReply(link: Link<C>, call: C, reply: Reply): void;
+  onReply(link: Link<C>, call: C, reply: Reply | PhaseReply): void;
   onClosed(link: Link<C>, failure: LinkFailure, unanswered: readonly C[]): void;
 }
 

@@ -9,8 +9,9 @@ import {
 import { type Call, type Reply, refuseCommand, replyTo } from '../../router/index.ts';
 import { AddressRotation } from './addressRotation.ts';
 import type { ClientHost, LinkFailure } from './clientHost.ts';
-import { cutOffMs, openBytesMax, openCallsMax, tickMs } from './limits.ts';
+import { cutOffMs, gaseousAfterMs, liquidRepliesMax, openBytesMax, openCallsMax, tickMs } from './limits.ts';
 import { Link, type LinkCall, type LinkHost, type Login, type Welcome } from './link.ts';
+import type { PhaseReply } from './phaseTracker.ts';
 
 type CallOptions = Pick<Call, 'maxStalenessMs' | 'isEventual' | 'commit'>;
 
@@ -22,7 +23,8 @@ interface RemoteCall extends LinkCall {
   readonly needsLeader: boolean;
   readonly timeoutMs: number;
   readonly beganMs: number;
-  readonly done: (reply: Reply) => void;
+  /** Only a request for the phase gets a `PhaseReply`. */
+  done(reply: Reply | PhaseReply): void;
 }
 
 const repeatable: ReadonlySet<Command['kind']> = new Set(['reserve', 'renew', 'release', 'resolve']);
@@ -54,6 +56,8 @@ export class RemoteCalls implements LinkHost<RemoteCall> {
   #nowMs = 0;
   #dialMs = 0;
   #progressMs = 0;
+  /** Replies in a row that named unavailable keys. */
+  #liquidReplies = 0;
   #isTicking = false;
   #isClosed = false;
 
@@ -108,9 +112,29 @@ export class RemoteCalls implements LinkHost<RemoteCall> {
       beganMs: this.#nowMs,
       done,
     };
+    this.#begin(call);
+  }
+
+  /** `done` gets undefined if no peer has answered. */
+  askPhase(done: (reply: PhaseReply | undefined) => void): void {
+    if (this.#isClosed) return done(undefined);
+    const tag = ++this.#lastTag;
+    this.#begin({
+      ...{
+        tag,
+        request: encode(clientRequest, { kind: 'phase', tag }),
+        timeoutMs: gaseousAfterMs,
+        beganMs: this.#nowMs,
+      },
+      ...{ isPoll: false, isWrite: false, isRepeatable: true, needsLeader: false },
+      done: (reply) => done(reply.kind === 'phase' ? reply : undefined),
+    });
+  }
+
+  #begin(call: RemoteCall): void {
     this.#count(call, 1);
     const link = this.#link;
-    if (link?.isOpen && (isPoll || (link.hasRoom && this.#unsent.size === 0))) link.send(call);
+    if (link?.isOpen && (call.isPoll || (link.hasRoom && this.#unsent.size === 0))) link.send(call);
     else this.#unsent.add(call);
     this.#proceed();
   }
@@ -132,7 +156,7 @@ export class RemoteCalls implements LinkHost<RemoteCall> {
     this.#proceed();
   }
 
-  onReply(link: Link<RemoteCall>, call: RemoteCall, reply: Reply): void {
+  onReply(link: Link<RemoteCall>, call: RemoteCall, reply: Reply | PhaseReply): void {
     if (reply.kind === 'done') {
       if (call.needsLeader) this.#progressMs = this.#nowMs;
     } else if (link === this.#link && this.#suggestsCutOff(call, reply)) {
@@ -168,9 +192,17 @@ export class RemoteCalls implements LinkHost<RemoteCall> {
   }
 
   /** A peer on the minority side of a partition answers heartbeats, but its calls time out. */
-  #suggestsCutOff({ beganMs }: RemoteCall, reply: Reply): boolean {
+  #suggestsCutOff({ beganMs }: RemoteCall, reply: Reply | PhaseReply): boolean {
+    if (reply.kind === 'phase') return this.#staysLiquid(reply);
     const isTimeout = reply.kind !== 'refused' || reply.blockedBy === undefined;
-    return isTimeout && this.#rotation.hasOthers && this.#nowMs - Math.max(beganMs, this.#progressMs) >= cutOffMs;
+    return isTimeout && this.#rotation.others > 0 && this.#nowMs - Math.max(beganMs, this.#progressMs) >= cutOffMs;
+  }
+
+  #staysLiquid({ unavailable }: PhaseReply): boolean {
+    if (unavailable === undefined) return false;
+    this.#liquidReplies = unavailable.length === 0 ? 0 : this.#liquidReplies + 1;
+    const peersTried = this.#liquidReplies / liquidRepliesMax;
+    return Number.isInteger(peersTried) && peersTried > 0 && peersTried <= this.#rotation.others;
   }
 
   #leave(failure: LinkFailure): void {
@@ -232,7 +264,7 @@ export class RemoteCalls implements LinkHost<RemoteCall> {
     if (this.#unsent.delete(call)) this.#finish(call, { kind: 'refused', tag: call.tag, reason, blockedBy });
   }
 
-  #finish(call: RemoteCall, reply: Reply): void {
+  #finish(call: RemoteCall, reply: Reply | PhaseReply): void {
     this.#count(call, -1);
     call.done(reply);
   }

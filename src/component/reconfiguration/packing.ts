@@ -1,6 +1,7 @@
 import { assert, must } from '../../base/index.ts';
-import type { AnyDefinition } from '../definition.ts';
+import type { AnyDefinition, AnyHandle } from '../definition.ts';
 import { attributeValue, offerValue, putValue } from '../runtime/attributeValues.ts';
+import { instanceBehind } from '../runtime/create.ts';
 import type { Instance } from '../runtime/instance.ts';
 import { migrationBetween } from './upgrade.ts';
 
@@ -43,6 +44,17 @@ export function unpack(one: Instance, packed: Packed<unknown>): void {
     () => `${one.path} returned no state from its set-up: nothing is unpacked into it`,
   );
   carried.load(must(migrate, words)(packed.state));
+}
+
+/** Packs a component that keeps running. Undefined if it exports no state. */
+export function packState(handle: AnyHandle): Packed<unknown> | undefined {
+  const one = instanceBehind(handle);
+  return one.setupResult.carried === undefined ? undefined : pack(one);
+}
+
+/** Loads a packed state into a component that is not started yet. Throws if no upgrade leads to its version. */
+export function unpackState(handle: AnyHandle, packed: Packed<unknown>): void {
+  unpack(instanceBehind(handle), packed);
 }
 
 /** Formats a definition for messages. */

@@ -305,6 +305,7 @@ export class Instance {
   keepState(): void {
     const carried = must(this.#carried, () => `${this.path} exports no state: return state(...) from its setup`);
     (this.#restartHistory ??= new RestartHistory()).keptState = { value: carried.dump() };
+    this.system.onKeepState?.(this.path);
   }
 
   /**

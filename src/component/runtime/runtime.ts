@@ -6,6 +6,7 @@ import type { Listener } from './runtimePort.ts';
 
 /** The services that running components need from their system. */
 export interface Runtime {
+  readonly onKeepState: ((path: string) => void) | undefined;
   /** Components without an owner. */
   readonly roots: Set<Instance>;
   /** A fault reached the root: no more events are handled. */

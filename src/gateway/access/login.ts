@@ -1,3 +1,4 @@
+import { storePrefixOf } from '../../records/index.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import { renderAnswer } from '../commands/render.ts';
@@ -7,7 +8,6 @@ import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
 import { rightsOf } from './accessCheck.ts';
 import { hostOf } from './auditEvent.ts';
-import { prefixOf } from './storeSpace.ts';
 import { defaultUser, type UserDirectory } from './userDirectory.ts';
 import { userIn, userKey } from './userRecord.ts';
 
@@ -47,7 +47,7 @@ export function afterLogin(
 ): Plan {
   if (stores?.accepts(user, password)) {
     return replyWith((reply) => {
-      client.logIn(user, prefixOf(user));
+      client.logIn(user, storePrefixOf(user));
       say(reply);
     });
   }

@@ -48,6 +48,11 @@ export class Rights {
     return this.#isForAll || ranges.every((range) => this.#covers(range));
   }
 
+  /** For each pattern, the range of the keys that begin with its literal start. */
+  get ranges(): readonly Range[] {
+    return this.user.keys.map((pattern) => prefixRange(/^[^*?[\\]*/.exec(pattern)![0]));
+  }
+
   mayUseKey(key: Key): boolean {
     return this.#isForAll || this.#patterns.some((pattern) => pattern.matches(key));
   }

@@ -21,10 +21,6 @@ export const storeRights = new Rights({
   commands: ['+@all', '-@admin', '-@dangerous', '-selfman', '+keys', '+flushdb', '+flushall', '+info'],
 });
 
-export function prefixOf(user: string): Key {
-  return `selfman:store:${user}:`;
-}
-
 /** Adapts a plan to a client with a key prefix: adds the prefix to commands, and removes it from answers. */
 export function inSpace(plan: Plan, prefix: Key): Plan {
   if (plan.kind !== 'ask' || plan.isRecord) return plan;

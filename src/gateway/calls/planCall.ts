@@ -1,4 +1,4 @@
-import { encode, parse } from '../../base/index.ts';
+import { encode, fullRange, parse, prefixRange, type Range } from '../../base/index.ts';
 import {
   type ClientReply,
   type ClientRequest,
@@ -38,7 +38,18 @@ export function planCall(request: Request, client: Client, context: CommandConte
   if (parsed.value.kind === 'call') return planCommand(parsed.value, client, context);
   const reason = missingRule([], client, context);
   if (reason !== undefined) return answerWith(denial(0, reason));
+  if (parsed.value.kind === 'phase')
+    return answerWith({ ...parsed.value, unavailable: unavailableTo(client, context) });
   return answerWith({ kind: 'welcome', systemId: context.systemId(), bindsTokens: context.level() >= levelOfBoundIds });
+}
+
+/** The keys of the client's user that cannot be committed now, as that user names them. */
+function unavailableTo(client: Client, { users, cellProbes }: CommandContext): readonly Range[] | undefined {
+  const { space } = client;
+  if (space === '') return cellProbes.unavailableIn(rightsOf(client, users)?.ranges ?? [fullRange]);
+  return cellProbes.unavailableIn([prefixRange(space)])?.map(({ from, to }) => {
+    return { from: from.slice(space.length), to: to?.startsWith(space) ? to.slice(space.length) : undefined };
+  });
 }
 
 function planCommand(request: CallRequest, client: Client, context: CommandContext): Plan {

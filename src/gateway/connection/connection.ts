@@ -23,7 +23,7 @@ import {
   requestsMax,
   writerBytesMax,
 } from '../limits.ts';
-import { type ClientCall, type Failure, fail, noCommand, wrongArity } from '../plan.ts';
+import { type ClientCall, type Failure, fail, noCommand, type Plan, wrongArity } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
 import { type Parsed, RequestParser } from '../protocol/requestParser.ts';
@@ -431,7 +431,7 @@ export class Connection {
     if (name === 'selfman' && request.count === 3 && request.word(1) === 'call') {
       client.lastCommand = 'selfman|call';
       const plan = entry.plan(request, client, this.#commandContext);
-      return { plan: client.space === '' ? plan : inSpace(plan, client.space), size, isExclusive: false, sentMs };
+      return { plan: confined(plan, client), size, isExclusive: false, sentMs };
     }
     const { users } = this.#commandContext;
     const isChecked = users !== undefined || client.space !== '';
@@ -452,9 +452,8 @@ export class Connection {
     if (isQueued) return { plan: queue(client.transaction!, plan, size), size, isExclusive: false, sentMs };
     // No later command of the client runs between the pages of a paged command.
     const isPaged = plan.kind === 'ask' && plan.next !== undefined;
-    const own = client.space === '' ? plan : inSpace(plan, client.space);
     return {
-      plan: own,
+      plan: confined(plan, client),
       size,
       isExclusive: isPaged || entry.order === 'alone' || entry.order === 'throughAlone',
       sentMs,
@@ -504,6 +503,10 @@ export class Connection {
     if (mustPause) this.#host.pause(this);
     else this.#host.resume(this);
   }
+}
+
+function confined(plan: Plan, client: Client): Plan {
+  return client.space === '' ? plan : inSpace(plan, client.space);
 }
 
 function callOf({ plan }: Pick<ParsedCommand, 'plan'>): ClientCall | undefined {

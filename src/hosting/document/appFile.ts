@@ -14,6 +14,7 @@ import {
   variablePattern,
 } from '../index.ts';
 import { AppDocument, type Field, type ReadValue, type Value } from './appDocument.ts';
+import { backlogProblem, readBacklog } from './backlogField.ts';
 import {
   commandLengthMax,
   goalMsMax,
@@ -218,6 +219,7 @@ function readService(reading: Reading, name: string, group: Value): void {
     },
     instances: { alsoCalled: ['replicas', 'scale', 'count'], read: take((text) => readCount(text, service)) },
     goal: { alsoCalled: ['latency'], read: take((text) => readGoal(text, service)) },
+    backlog: { alsoCalled: ['queue', 'queues'], read: (value) => addBacklog(reading, service, value) },
     check: {
       alsoCalled: ['healthcheck', 'health', 'healthz'],
       read: take((text) => (/^\/\S*$/.test(text) ? void (service.check = text) : 'Use a path such as /healthz.')),
@@ -243,6 +245,14 @@ function readService(reading: Reading, name: string, group: Value): void {
   const other = others.find((one) => routesOf(one).some((route) => routesOf(service).includes(route)));
   if (other !== undefined)
     group.report(`The services ${other.name} and ${name} serve the same path. Give one of them another path.`);
+}
+
+function addBacklog({ document, services, later }: Reading, service: Open<Service>, value: Value): undefined {
+  service.backlog = readBacklog(document, value, service.name);
+  later.push(() => {
+    const problem = backlogProblem(service, services);
+    if (problem !== undefined) value.report(problem);
+  });
 }
 
 /** Where a service is found: its domains, or that of the application, each with its path. */

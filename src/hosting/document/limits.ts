@@ -13,3 +13,7 @@ export const valueLengthMax = 32_768;
 export const secretsMax = 1_000;
 /** Maximum nesting of groups that merge others. */
 export const mergeDepthMax = 20;
+/** Keys of a backlog, the length of each, and the largest `per_instance`. */
+export const backlogKeysMax = 16;
+export const backlogKeyLengthMax = 200;
+export const perInstanceMax = 1_000_000_000;

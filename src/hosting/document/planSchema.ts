@@ -1,7 +1,15 @@
 import { z } from 'zod';
 import { instancesMax, partsMax, startMsMost } from '../index.ts';
 import { appNamePattern, isWithin } from './appFile.ts';
-import { commandLengthMax, pathLengthMax, secretsMax, valueLengthMax } from './limits.ts';
+import {
+  backlogKeyLengthMax,
+  backlogKeysMax,
+  commandLengthMax,
+  pathLengthMax,
+  perInstanceMax,
+  secretsMax,
+  valueLengthMax,
+} from './limits.ts';
 
 const name = z.string().regex(appNamePattern);
 const command = z.string().max(commandLengthMax);
@@ -26,6 +34,12 @@ export const planSchema = z.object({
         domains: z.array(path).max(partsMax),
         instances: z.object({ min: count, max: count }),
         goalMs: z.number().min(0),
+        backlog: z
+          .object({
+            keys: z.array(z.string().max(backlogKeyLengthMax)).max(backlogKeysMax),
+            perInstance: z.number().int().min(1).max(perInstanceMax),
+          })
+          .optional(),
         stopMs: z.number().min(0),
         startMs: z.number().min(0).max(startMsMost).optional(),
         isolation: z.enum(['any', 'none']),

@@ -1,3 +1,4 @@
+import { cooldownLeftMs, RecentPeak } from '../../control/index.ts';
 import type { Count } from '../app.ts';
 import {
   addedMax,
@@ -55,7 +56,7 @@ export class Scaler {
   #shrunkMs = Number.NEGATIVE_INFINITY;
   readonly #beganMs: number;
   /** The needed numbers of instances in the last minutes. */
-  #needs: { readonly atMs: number; readonly needed: number }[] = [];
+  readonly #needs = new RecentPeak(calmMs);
 
   constructor(nowMs: number) {
     this.#beganMs = nowMs;
@@ -89,14 +90,13 @@ export class Scaler {
   }
 
   #limited(nowMs: number, running: number, needed: number): number {
-    this.#needs = [...this.#needs.filter(({ atMs }) => atMs > nowMs - calmMs), { atMs: nowMs, needed }];
+    const highest = this.#needs.add(nowMs, needed);
     if (needed > running) {
       const isSmall = needed - running < changeShareMin * running;
       return isSmall ? running : Math.min(needed, Math.max(2 * running, running + addedMax));
     }
     // Without the figures of some minutes nothing is removed.
-    if (nowMs - this.#beganMs < calmMs || nowMs - this.#shrunkMs < 60_000) return running;
-    const highest = Math.max(...this.#needs.map((one) => one.needed));
+    if (nowMs - this.#beganMs < calmMs || cooldownLeftMs(nowMs - this.#shrunkMs, 60_000) > 0) return running;
     const enough = Math.ceil(highest * (1 + reserveShare));
     if (running - enough < Math.max(1, changeShareMin * running)) return running;
     this.#shrunkMs = nowMs;

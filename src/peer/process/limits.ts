@@ -1,5 +1,6 @@
-/** Maximum number of nodes of the component graph in one response. */
-export const nodesShownMax = 1_000;
+/** How long a query waits for the instances of an application, and how often it looks for their responses. */
+export const inspectionMsMax = 2_000;
+export const inspectionPollMs = 40;
 /** The feature level from which the records of the system have a cell, and the time within which a peer hears of it. */
 export const levelOfRecords = 2;
 export const recordCellMsMax = 10_000;

@@ -21,6 +21,8 @@ import {
   reportMsMax,
   standDownMsMax,
 } from './limits.ts';
+import { AppLoops } from './loops/appLoops.ts';
+import { AppStores } from './loops/appStores.ts';
 import { LoopAdmin } from './loops/loopAdmin.ts';
 import type { PeerServices } from './operations/operation.ts';
 import { ignoredOptions, settingsIn } from './optionSettings.ts';
@@ -126,10 +128,13 @@ export class Peer {
       systemId = peer.#systemId = (await root.state()).view?.systemId ?? '';
       if (peer.#stopped === undefined) peer.#note({ hasLeft: false });
     });
+    const appStores = new AppStores(peer.store, root.records);
     const services = {
       ...{ root, system, security, store: peer.store, policy: peer.#policy, apps: peer.#apps, streams: peer.#streams },
       status: new CachedReport(() => peer.status()),
       loops: new LoopAdmin(root.records),
+      appStores,
+      appLoops: new AppLoops(appStores),
       systemId: () => systemId,
       leave: () => peer.leave(),
     };

@@ -1,5 +1,6 @@
 import { fullRange, intersection, type Key, keyAfter, type Range } from '../../base/index.ts';
 import { type CellHint, supersedes } from '../../cell/index.ts';
+import type { CellSpan } from '../storePort.ts';
 import { Route } from './route.ts';
 
 /** The routes to all known cells, sorted by range. */
@@ -25,6 +26,11 @@ export class Routes {
   *[Symbol.iterator](): Iterator<Route> {
     yield* this.#routes;
     yield* this.#old;
+  }
+
+  /** All cells in order; none while the cell of some key is unknown. */
+  get cells(): readonly CellSpan[] {
+    return (this.spans(this.whole) ?? []).map((span) => ({ ...span, isFull: this.isFull(span) }));
   }
 
   get(cell: string): Route | undefined {

@@ -16,9 +16,8 @@ const dependencyFields = ['dependencies', 'devDependencies', 'optionalDependenci
 export function installClientPackage(apps: string): string {
   const packages = join(apps, 'node_modules');
   const target = join(packages, name);
-  const isCurrent = ['client.js', 'package.json'].every(
-    (file) => textAt(join(target, file)) === textAt(join(compiled, file)),
-  );
+  const files = readdirSync(compiled).filter((file) => /\.js(on)?$/.test(file));
+  const isCurrent = files.every((file) => textAt(join(target, file)) === textAt(join(compiled, file)));
   // On a full disk applications that do not import it must still run. The next start tries again.
   if (!isCurrent)
     attempt(() => {

@@ -15,6 +15,7 @@ const view = new View(svg);
 let shapes = new Map<string, Shape>();
 let holds = new Map<string, Hold>();
 let isLoaded = false;
+let isEditable = true;
 /** The shape under the pointer: a new one, or one that is dragged by `grip`. */
 let gesture: { shape: Shape; readonly grip?: Position } | undefined;
 let notice = '';
@@ -37,6 +38,7 @@ function onUpdate(update?: Update): void {
   else if (update.kind === 'removed') shapes.delete(update.id);
   else if (update.kind === 'held') holds.set(update.id, update.hold);
   else if (update.kind === 'released') holds.delete(update.id);
+  else if (update.kind === 'heartbeat') isEditable = update.isEditable;
   else if (update.kind === 'refused' && gesture?.shape.id === update.id) gesture = undefined;
   if (update !== undefined && 'error' in update && update.error !== undefined) notify(update.error);
   redraw();
@@ -75,7 +77,9 @@ function redraw(): void {
     for (const edit of pending.values()) if (edit.kind === 'drop') others.delete(edit.id);
     if (gesture !== undefined) others.delete(gesture.shape.id);
     view.draw(shownShapes(), others);
-    status.value = notice || (!isOpen || !isLoaded ? 'Connecting…' : pending.size > 0 ? 'Saving…' : 'Saved');
+    const progress = !isOpen || !isLoaded ? 'Connecting…' : pending.size > 0 ? 'Saving…' : 'Saved';
+    status.value = notice || (isEditable ? progress : 'Read-only until the store is back');
+    (form.firstElementChild as HTMLFieldSetElement).disabled = !isEditable;
   });
 }
 
@@ -93,7 +97,7 @@ function newShape(type: Shape['type'], at: Position, text = ''): Shape {
 }
 
 svg.onpointerdown = (event) => {
-  if (!event.isPrimary || event.button !== 0) return;
+  if (!event.isPrimary || event.button !== 0 || !isEditable) return;
   if (connection.pending.size >= pendingMax) return notify('Too many changes are not saved yet.');
   const [tool, at] = [field('tool').value, positionOf(event)];
   const shape = shownShapes().get((event.target as Element).closest('g')?.dataset.id ?? '');

@@ -1,9 +1,13 @@
+import type { InspectionRequest } from '../../../app/core/index.ts';
 import { type Decision, type Question, textOfDecision } from '../../../autopilot/index.ts';
+import { success } from '../../../base/index.ts';
 import type { Watch } from '../../../client/index.ts';
+import { parsePath } from '../../../component/index.ts';
 import type { DecisionReport } from '../../../httpApi/index.ts';
 import { decisionsShown, decisionsShownMax } from '../limits.ts';
+import { inspectApp } from '../loops/appInspection.ts';
 import { eventStream, jsonOr, type Operation, operation, type PeerServices, reply } from './operation.ts';
-import { flag, limitParameter, optional, textOrEmpty } from './parameters.ts';
+import { flag, limitParameter, optional, required, textOrEmpty } from './parameters.ts';
 
 const actions = ['lead', 'move', 'split', 'merge'] as const satisfies readonly Question['kind'][];
 
@@ -19,8 +23,8 @@ export const loopOperations: readonly Operation[] = [
       watch: flag,
     },
     summary:
-      'JSON: the actions of the [loops](../operate/loops.md) with their reasons, the newest first (type `DecisionReport`). `subject` selects a cell or a peer. `watch` streams them as server-sent events',
-    async run({ loops }, { watch, ...query }) {
+      'JSON: the actions of the [loops](../operate/loops.md) with their reasons, the newest first (type `DecisionReport`). `subject` selects a cell, a peer, an application with its own loops, or `APP/LOOP`. `watch` streams them as server-sent events',
+    async run({ loops, appLoops }, { watch, ...query }) {
       if (watch) {
         const changes = await loops.watchDecisions();
         return changes.ok
@@ -28,9 +32,17 @@ export const loopOperations: readonly Operation[] = [
           : reply(`Cannot watch the decisions: ${changes.error}.`, 503);
       }
       const found = await loops.decisions(query);
-      return found.ok
-        ? Response.json(found.value.map(reportOf))
-        : reply(`Cannot read the decisions: ${found.error}.`, 503);
+      if (!found.ok) return reply(`Cannot read the decisions: ${found.error}.`, 503);
+      const reports = found.value.map(reportOf);
+      const ofApp = query.loop?.includes('/') === false ? undefined : (query.loop ?? query.subject);
+      const own = ofApp === undefined ? success([]) : await appLoops.decisions(ofApp, query.limit);
+      if (!own.ok) return reply(`Cannot read the decisions: ${own.error}.`, 503);
+      if (own.value.length === 0) return Response.json(reports);
+      // A busy loop must not hide why its application was scaled or released.
+      const shown = reports.slice(0, Math.max(query.limit - own.value.length, Math.floor(query.limit / 2)));
+      return Response.json(
+        [...own.value.slice(0, query.limit - shown.length), ...shown].sort((a, b) => b.atMs - a.atMs),
+      );
     },
   }),
   operation({
@@ -44,6 +56,30 @@ export const loopOperations: readonly Operation[] = [
         held,
       });
     },
+  }),
+  operation({
+    route: 'GET /app-loops',
+    role: 'read',
+    keys: 'all',
+    summary: 'JSON: the [loops of applications](../program/loops.md) (type `AppLoopReport`)',
+    run: async ({ appLoops }) => jsonOr('Cannot read the loops of applications', await appLoops.list()),
+  }),
+  operation({
+    route: 'GET /apps/:name/components',
+    role: 'operate',
+    keys: 'all',
+    input: { path: optional('PATH') },
+    summary:
+      'JSON: the loops and named components of an application, or the nodes that a path selects in them (type `AppNodesReport`)',
+    run: (peer, { path = '/*' }, { req }) => inspect(peer, req.param('name')!, { path }),
+  }),
+  operation({
+    route: 'POST /apps/:name/components',
+    role: 'operate',
+    keys: 'all',
+    input: { path: required('PATH'), value: required('VALUE', { mayBeEmpty: true }) },
+    summary: 'Sets the attributes that the path selects in them',
+    run: (peer, request, { req }) => inspect(peer, req.param('name')!, request),
   }),
   operation({
     route: 'GET /loads',
@@ -72,7 +108,8 @@ export const loopOperations: readonly Operation[] = [
     route: 'POST /hold',
     role: 'operate',
     input: { loop: optional('NAME') },
-    summary: 'Stops one loop or all loops, on all peers',
+    summary:
+      'Stops one loop or all loops of the system, on all peers. `APP/LOOP` and `APP/*` name loops of an application',
     run: (peer, { loop }) => hold(peer, loop, true),
   }),
   operation({
@@ -84,11 +121,29 @@ export const loopOperations: readonly Operation[] = [
   }),
 ];
 
-async function hold({ root, loops }: PeerServices, loop: string | undefined, isHeld: boolean): Promise<Response> {
+async function hold(peer: PeerServices, loop: string | undefined, isHeld: boolean): Promise<Response> {
+  if (loop?.includes('/')) return holdInApp(peer, loop, isHeld);
+  const { root, loops } = peer;
   const held = await loops.hold(loop, isHeld);
   if (!held.ok) return reply(`Nothing has changed: ${held.error}.`, 503);
   root.send(root.loops.refresh);
   return reply(held.value.length === 0 ? 'No loop is held.' : `Held on all peers: ${held.value.join(', ')}.`);
+}
+
+async function holdInApp({ appLoops }: PeerServices, pattern: string, isHeld: boolean): Promise<Response> {
+  const names = await appLoops.hold(pattern, isHeld);
+  if (!names.ok) return reply(`Some loops may be unchanged: ${names.error}.`, 503);
+  if (names.value.length === 0) return reply(`There is no loop ${pattern}. selfman loops shows them.`, 404);
+  return reply(`${isHeld ? 'Held' : 'Resumed'}: ${names.value.join(', ')}.`);
+}
+
+async function inspect({ appStores }: PeerServices, app: string, request: InspectionRequest): Promise<Response> {
+  const path = parsePath(request.path);
+  if (!path.ok) return reply(`${path.error.text}.`, 400);
+  const report = await inspectApp(appStores, app, request);
+  if (!report.ok) return reply(`Cannot reach the instances: ${report.error}.`, 503);
+  if (report.value !== undefined) return Response.json(report.value);
+  return reply(`No instance of ${app} has called openApp. selfman apps shows the applications.`, 404);
 }
 
 function reportOf(decision: Decision): DecisionReport {

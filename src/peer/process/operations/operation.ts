@@ -5,6 +5,8 @@ import type { System } from '../../../component/index.ts';
 import type { Permission } from '../../../gateway/index.ts';
 import type { HostedApps } from '../hosting/hostedApps.ts';
 import type { LeaveOutcome } from '../leaveOutcome.ts';
+import type { AppLoops } from '../loops/appLoops.ts';
+import type { AppStores } from '../loops/appStores.ts';
 import type { LoopAdmin } from '../loops/loopAdmin.ts';
 import type { SystemPolicy } from '../records/systemPolicy.ts';
 import type { Root } from '../root.ts';
@@ -21,6 +23,8 @@ export interface PeerServices {
   readonly status: CachedReport;
   readonly policy: SystemPolicy;
   readonly loops: LoopAdmin;
+  readonly appStores: AppStores;
+  readonly appLoops: AppLoops;
   readonly apps: HostedApps;
   readonly streams: HostedStreams;
   /** Missing in a system without TLS and passwords. */

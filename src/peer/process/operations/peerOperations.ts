@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { findNodes, setAttributes } from '../../../app/core/index.ts';
 import { usableKeys } from '../http/httpAccess.ts';
 import { contentTypes, pageFiles } from '../http/pageFiles.ts';
 import type { LeaveOutcome } from '../leaveOutcome.ts';
-import { findNodes, setAttributes } from '../status/componentGraph.ts';
 import { metricsOf } from '../status/metrics.ts';
 import { withoutHidden } from '../status/peerReports.ts';
 import { reasonNotReady } from '../status/readiness.ts';

@@ -1,7 +1,7 @@
-import { failure, type Result, success } from '../../../base/index.ts';
-import { type GraphNode, parsePath, type System } from '../../../component/index.ts';
-import type { NodeReport, NodesReport } from '../../../httpApi/index.ts';
-import { nodesShownMax } from '../limits.ts';
+import { failure, type Result, success } from '../../base/index.ts';
+import { type GraphNode, parsePath, type System } from '../../component/index.ts';
+import type { NodeReport, NodesReport } from '../../httpApi/index.ts';
+import { nodesShownMax } from './limits.ts';
 
 /** Returns the nodes of the component graph that a path selects. The failure says why the path is invalid. */
 export function findNodes(system: System, path: string): Result<NodesReport, string> {

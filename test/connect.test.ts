@@ -3,16 +3,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { Peer } from '../../../dist/peer/process/index.js';
-import { outcomeOf } from '../../../test/e2e/processes.ts';
-import { runClient } from '../../../test/guideBlock.ts';
-import { hangMs } from '../../../test/hangLimit.ts';
-import { rulesOfRole } from '../../gateway/index.ts';
-import { localPassword } from '../../security/index.ts';
-import { bytes, bytesKey, connect, must, text, textKey } from './index.ts';
+import { Peer } from '../dist/peer/process/index.js';
+import { bytes, bytesKey, connect, must, text, textKey } from '../src/client/node/index.ts';
+import { rulesOfRole } from '../src/gateway/index.ts';
+import { localPassword } from '../src/security/index.ts';
+import { outcomeOf } from './e2e/processes.ts';
+import { runClient } from './guideBlock.ts';
+import { hangMs } from './hangLimit.ts';
 
 const data = mkdtempSync(join(tmpdir(), 'selfman-connect-'));
-const program = join(import.meta.dirname, '../../../dist/cli/main.js');
+const program = join(import.meta.dirname, '../dist/cli/main.js');
 const denied = { ok: false, error: { kind: 'invalid', problem: 'denied' } };
 let peer: Peer;
 let admin: Redis;
@@ -122,6 +122,18 @@ test('after a broken connection a watch continues without a gap, and close ends 
   await Promise.all([close(), watching]);
   expect([seen, await write]).toEqual([[1, 2, 3], { ok: true, value: true }]);
   expect(await store.get('shop:n')).toMatchObject({ error: { message: expect.stringContaining('client is closed') } });
+});
+
+test('the phase is solid, and a listener learns when the peer is gone', async () => {
+  const folder = mkdtempSync(join(data, 'other-'));
+  const other = await Peer.start({ name: 'b', data: folder, redis: '127.0.0.1:0' });
+  const { phase } = await open(other.redis);
+  const changes: string[] = [];
+  const stop = phase.onChange(({ current }) => changes.push(current));
+  expect([phase.current, phase.unavailable]).toEqual(['solid', []]);
+  await other.stop();
+  await expect.poll(() => changes.at(-1)).toBe('gaseous');
+  stop();
 });
 
 test('a program ends without close, and loads no peer and no native module', async () => {

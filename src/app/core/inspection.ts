@@ -1,0 +1,62 @@
+import type { SimpleCommand } from '../../command/index.ts';
+import type { System } from '../../component/index.ts';
+import type { NodeReport } from '../../httpApi/index.ts';
+import { findNodes, setAttributes } from './componentGraph.ts';
+import { inspectionMs, nodesShownMax, responseBytesMax } from './limits.ts';
+import { attributeKey, putJson, responseKey } from './records.ts';
+
+/** A query of an operator, which every instance answers. With `value` it sets the attributes that the path selects. */
+export interface InspectionRequest {
+  readonly path: string;
+  readonly value?: string | undefined;
+}
+
+/** The answer of one instance. */
+export interface InspectionResponse {
+  readonly found: number;
+  readonly nodes: readonly NodeReport[];
+  /** Why the path or the value was refused. */
+  readonly error?: string | undefined;
+}
+
+export function isRequest(value: unknown): value is InspectionRequest {
+  const { path, value: text = '' } = (value ?? {}) as Record<string, unknown>;
+  return typeof path === 'string' && typeof text === 'string';
+}
+
+/** Applies a request to the systems of an instance. Returns the writes that store new attributes and the response. */
+export function inspect(id: string, holder: string, request: InspectionRequest, systems: readonly System[]) {
+  const writes: SimpleCommand[] = [];
+  const nodes: NodeReport[] = [];
+  let [found, error] = [0, undefined as string | undefined];
+  for (const system of systems) {
+    const selected = select(system, request);
+    if (!selected.ok) error = selected.error;
+    if (!selected.ok) continue;
+    found += selected.value.found;
+    nodes.push(...selected.value.nodes);
+    if (request.value !== undefined) writes.push(...selected.value.nodes.flatMap(writeOf));
+  }
+  const key = responseKey(id, holder);
+  const whole = putJson(key, { found, nodes: nodes.slice(0, nodesShownMax), error } satisfies InspectionResponse);
+  const response = whole.value.length <= responseBytesMax ? whole : putJson(key, { found, nodes: [], error });
+  return [...writes, { ...response, expiry: { kind: 'after', afterMs: inspectionMs } } as const];
+}
+
+function select(system: System, { path, value }: InspectionRequest): ReturnType<typeof findNodes> {
+  const before = findNodes(system, path);
+  if (value === undefined || !before.ok || before.value.found === 0) return before;
+  const set = setAttributes(system, path, value);
+  if (!set.ok) return set;
+  // The path may select by the old value, so the nodes are read again by their own paths.
+  const nodes = before.value.nodes.flatMap((node) => {
+    const again = findNodes(system, node.path.replace('@', '/@'));
+    return again.ok ? again.value.nodes : [];
+  });
+  return { ok: true, value: { found: set.value, nodes } };
+}
+
+/** Attributes of a named component itself are stored. Those of its children last until it moves. */
+function writeOf({ path, value }: NodeReport): readonly SimpleCommand[] {
+  return path.includes('/') ? [] : [putJson(attributeKey(path.replace('@', '/@')), value)];
+}

@@ -1,0 +1,23 @@
+import type { Mutant } from './mutants.ts';
+
+const seeds = { scenario: 'app-loops', firstSeed: 1, seeds: 6 } as const;
+
+/** Defects for the invariants of docs/internals/app-loops.md. */
+export const appMutants: readonly Mutant[] = [
+  {
+    name: 'commit without a fence',
+    about: "An instance writes a loop's record without checking that it is unchanged (APP-1).",
+    file: 'app/core/appInstance.ts',
+    find: 'const checks = [{ key, version: this.#view.versionOf(name) }];',
+    replace: 'const checks = [{ key, version: this.#view.versionOf(name) }].slice(1);',
+    ...seeds,
+  },
+  {
+    name: 'decide although held',
+    about: 'A measurement that began before a hold is still acted on (APP-2).',
+    file: 'app/core/loopRunner.ts',
+    find: "measured: record.isHeld ? 'held' :",
+    replace: "measured: measured === 'held' ? 'held' :",
+    ...seeds,
+  },
+];
