@@ -1,0 +1,6 @@
+import { connect } from 'selfman/client';
+import { SelfmanStorage } from './selfmanStorage.ts';
+import { serve } from './web/server.ts';
+
+const { store } = await connect(process.env.REDIS_URL);
+serve(new SelfmanStorage(store));

@@ -1,0 +1,130 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { json, type Result, type Store, type StoreError, type StoreView, type Tuple, tupleKey } from 'selfman/client';
+import { WikiError } from './errors.ts';
+import type { NewRevision, Revision, Storage, TitleList } from './storage.ts';
+
+/** A search for several terms reads this many titles of each in a round. After the last round it returns a position. */
+const searchRows = 200;
+const searchRounds = 25;
+const watchRetryMs = 500;
+
+interface IndexedTerms {
+  readonly number: number;
+  readonly terms: readonly string[];
+}
+
+/**
+ * The wiki in Selfman's store. Every key contains the title, so edits of different pages never conflict.
+ *
+ *   ['head', title]                   the latest Revision
+ *   ['revision', title, number]       Revision
+ *   ['text', title, number]           its text
+ *   ['edit', title, editId]           its number
+ *   ['recent', atMs, title, number]   Revision
+ *   ['terms', title]                  IndexedTerms
+ *   ['index', term, title]            1
+ */
+export class SelfmanStorage implements Storage {
+  readonly #store: Store<Tuple, unknown>;
+
+  constructor(store: StoreView) {
+    this.#store = store.as(tupleKey(), json());
+  }
+
+  async append({ revision, text, editId, terms }: NewRevision): Promise<boolean> {
+    const { title, number, atMs } = revision;
+    const result = await this.#store.transact(async (tx) => {
+      // The only read. If another edit of this page commits first, the body runs again and returns false.
+      const old = (await tx.get(['terms', title])) as IndexedTerms | undefined;
+      if ((old?.number ?? 0) !== number - 1) return false;
+      tx.put(['head', title], revision);
+      tx.put(['revision', title, number], revision);
+      tx.put(['text', title, number], text);
+      tx.put(['edit', title, editId], number);
+      tx.put(['recent', atMs, title, number], revision);
+      tx.put(['terms', title], { number, terms } satisfies IndexedTerms);
+      const stale = new Set(old?.terms);
+      for (const term of terms) if (!stale.delete(term)) tx.put(['index', term, title], 1);
+      for (const term of stale) tx.delete(['index', term, title]);
+      return true;
+    });
+    return unwrap(result);
+  }
+
+  head(title: string): Promise<Revision | undefined> {
+    return this.#get(['head', title]);
+  }
+
+  text(title: string, number: number): Promise<string | undefined> {
+    return this.#get(['text', title, number]);
+  }
+
+  numberOfEdit(title: string, editId: string): Promise<number | undefined> {
+    return this.#get(['edit', title, editId]);
+  }
+
+  async history(title: string, before: number, limit: number): Promise<Revision[]> {
+    const query = { prefix: ['revision', title], to: ['revision', title, before], reverse: true, limit };
+    return unwrap(await this.#store.range(query)).entries.map(({ value }) => value as Revision);
+  }
+
+  async recent(limit: number): Promise<Revision[]> {
+    const query = { prefix: ['recent'], reverse: true, limit };
+    return unwrap(await this.#store.range(query)).entries.map(({ value }) => value as Revision);
+  }
+
+  async find(terms: readonly string[], after: string, limit: number): Promise<TitleList> {
+    const rows = terms.length === 1 ? limit : searchRows;
+    const found: string[] = [];
+    let next: string | undefined = after;
+    for (let round = 0; round < searchRounds && next !== undefined && found.length < limit; round++) {
+      const position: string = next;
+      const lists = await Promise.all(terms.map((term) => this.#titlesWith(term, position, rows)));
+      const sets = lists.map(({ titles }) => new Set(titles));
+      found.push(...lists[0]!.titles.filter((title) => sets.every((set) => set.has(title))));
+      next = nextPosition(lists);
+    }
+    return found.length > limit ? { titles: found.slice(0, limit), next: found[limit - 1] } : { titles: found, next };
+  }
+
+  async watch(onRevision: (title: string, number: number) => void, onGap: () => void): Promise<void> {
+    // A watch outlives the failure of a peer. It needs a new start only if it could not begin, or was refused.
+    for (; ; await delay(watchRetryMs)) {
+      const watch = await this.#store.watch({ prefix: ['head'] });
+      if (!watch.ok) continue;
+      onGap();
+      for await (const change of watch.value) {
+        if (change.ok && change.value.kind === 'put') {
+          const { title, number } = change.value.value as Revision;
+          onRevision(title, number);
+        } else onGap();
+      }
+    }
+  }
+
+  async #get<T>(key: Tuple): Promise<T | undefined> {
+    return unwrap(await this.#store.get(key))?.value as T | undefined;
+  }
+
+  async #titlesWith(term: string, after: string, limit: number): Promise<TitleList> {
+    const page = unwrap(await this.#store.range({ prefix: ['index', term], after: ['index', term, after], limit }));
+    const titles = page.entries.map(({ key }) => key[2] as string);
+    return { titles, next: page.hasMore ? titles.at(-1) : undefined };
+  }
+}
+
+/** Returns the title up to which all lists are complete, or undefined if no later title can be in all of them. */
+function nextPosition(lists: readonly TitleList[]): string | undefined {
+  const compare = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
+  const [position] = lists.flatMap(({ next }) => next ?? []).sort(compare);
+  if (position === undefined) return undefined;
+  const hasEnded = ({ titles, next }: TitleList) => next === undefined && compare(titles.at(-1) ?? '', position) <= 0;
+  return lists.some(hasEnded) ? undefined : position;
+}
+
+/** `unknown` counts as temporary too: a repeated edit finds its own revision by its `editId`. */
+function unwrap<T>(result: Result<T, StoreError>): T {
+  if (result.ok) return result.value;
+  if (result.error.kind === 'invalid') throw new Error(result.error.message);
+  throw new WikiError(503, `The store did not answer (${result.error.kind}). Try again.`);
+}
