@@ -16,6 +16,7 @@ const names = [
   'restart',
   'seats',
   'tv',
+  'wiki',
   'world',
 ];
 const [name, ...rest] = process.argv.slice(2);
