@@ -21,7 +21,7 @@ default_toast_compression = lz4
 random_page_cost = 1.1
 autovacuum_naptime = 10s
 jit = off
-log_min_messages = fatal
+log_min_messages = panic
 `;
 
 /** Returns the folder with the programs of the newest installed version, or exits with a message. */

@@ -41,6 +41,7 @@ async function edit(page: Page, title: string, from: string, to: string): Promis
   await page.fill('textarea', (await page.inputValue('textarea')).replace(from, to));
 }
 
+const importDump = (xml: string) => wiki.apps.selfmanWith(xml, 'run', 'wiki', '--', 'node', 'dist/import.js');
 const clickSave = (page: Page) => page.getByRole('button', { name: 'Save' }).click();
 const shows = (page: Page, text: string) => page.locator('article', { hasText: text }).waitFor();
 
@@ -115,7 +116,14 @@ test('a save whose response is lost is repeated without a second revision', asyn
 
 test('hostile titles and texts stay text', async () => {
   const text = '\n</textarea></article><script>alert(1)</script><img src=x onerror=alert(2)> [x](javascript:alert(3))';
-  const titles = ['</title><script>alert("x")</script>', `a/../'b'?c#d&e`, '..', '100% %2F', 'שלום (عالم)'];
+  const titles = [
+    '</title><script>alert("x")</script>',
+    `a/../'b'?c#d&e`,
+    '..',
+    '100% %2F',
+    'C++ &amp; \\',
+    'שלום (عالم)',
+  ];
   for (const [i, title] of titles.entries()) {
     const { headers } = await wiki.save(title, 0, text, i % 2 === 0 ? 'wikitext' : 'markdown');
     await ada.goto(wiki.url(headers.location!));
@@ -141,14 +149,32 @@ test('posts from other sites and input beyond a limit are refused', async () => 
   expect((await wiki.save('x'.repeat(256), 0, 'x')).status).toBe(413);
   expect((await wiki.save('Refused', 9, 'x')).status).toBe(400);
   expect((await wiki.request('/source/Refused')).status).toBe(404);
+  const { origin, host } = new URL(wiki.url('/'));
+  expect((await wiki.request('/edit/Accepted', form, { origin, host })).status).toBe(303);
   const largest = 'x'.repeat(2_097_152);
   await wiki.save('Large', 0, largest, 'plain');
   expect((await wiki.source('Large'))[1] === largest).toBe(true);
 });
 
+test('a text that takes too long to format is stored and shown as plain text', async () => {
+  // Each unclosed CDATA section is searched to the end of the line.
+  const saving = wiki.save('Slow', 0, 'a <![CDATA['.repeat(180_000), 'wikitext');
+  expect((await wiki.save('Fast', 0, '*Fast*')).status).toBe(303);
+  expect((await saving).status).toBe(303);
+  expect((await wiki.request('/wiki/Slow')).body.includes('This page is too complex to format.')).toBe(true);
+});
+
+test('a search for two common words pages through all matches', async () => {
+  const titles = Array.from({ length: 260 }, (_, i) => `N${1000 + i}`);
+  const dump = dumpOf(Object.fromEntries(titles.map((title, i) => [title, [i % 4 === 0 ? 'common rare' : 'common']])));
+  await importDump(dump);
+  const first = await wiki.titles('/search?q=common+rare&in=texts');
+  const second = await wiki.titles(`/search?q=common+rare&in=texts&after=${first.at(-1)}`);
+  expect([first.length, [...first, ...second]]).toEqual([50, titles.filter((_, i) => i % 4 === 0)]);
+});
+
 test('a truncated dump gets an error, and the whole dump continues after it', async () => {
   const dump = dumpOf({ Old: ['first', 'second'], Cut: ['third', 'fourth'] });
-  const importDump = (xml: string) => wiki.apps.selfmanWith(xml, 'run', 'wiki', '--', 'node', 'dist/import.js');
   await expect(importDump(dump.slice(0, dump.indexOf('fourth')))).rejects.toThrow(/truncated.*in the page "Cut"/);
   expect([await wiki.source('Old'), await wiki.source('Cut')]).toEqual([
     [2, 'second'],

@@ -3,6 +3,8 @@ import { limits } from './limits.ts';
 
 /** Underscores are spaces, as in MediaWiki. Control characters and marks that change the text direction are removed. */
 export function normalizeTitle(input: string): string {
+  // Such input is refused anyway, and `normalize` may take quadratic time.
+  if (input.length > 4 * limits.titleBytes) return input;
   const visible = input.replace(/[\s_]/g, ' ').replace(/[\p{Cc}\p{Bidi_Control}]/gu, '');
   return visible.replace(/ +/g, ' ').trim().normalize('NFC');
 }

@@ -97,7 +97,6 @@ export class Wiki {
   }
 
   preview(source: Source): Promise<Rendering> {
-    checkSize('text', source.text, limits.textBytes);
     return this.workers.render(hashOfSource(source), async () => source);
   }
 

@@ -89,6 +89,7 @@ test('other input gets an error that says what it is', async () => {
     ['<html></html>', /not a MediaWiki export/],
     [pageOf('<text bytes="5" id="1"/>'), /stub dump/],
     [`<!DOCTYPE m [<!ENTITY e "x">]>${pageOf('<text>&e;</text>')}`, /damaged in line 1, in the page "A"/],
+    [dumpOf('<page><title>A</title><page></page>'), /in the page "A": the next page begins/],
     [dumpOf('<a>'.repeat(99)), /nested too deeply/],
     [Buffer.from(pageOf('<text>é</text>'), 'latin1'), /damaged .* utf-8/],
   ];

@@ -93,6 +93,7 @@ class DumpParser {
     if (this.#path.length === 0 && (name !== 'mediawiki' || !['0.10', '0.11'].includes(attributes.version ?? '')))
       throw new DumpError('The input is not a MediaWiki export of version 0.10 or 0.11.');
     if (this.#path.push(name) > depthMax) throw new Error('the elements are nested too deeply');
+    if (name === 'page' && this.#path.length !== 2) throw new Error('the next page begins before this one has ended');
     this.isComplete = false;
     const path = this.#path.slice(1).join('/');
     this.#current = wantedPattern.test(path) ? { text: '', attributes } : undefined;

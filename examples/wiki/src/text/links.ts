@@ -62,6 +62,7 @@ function htmlOf(link: string, label: string, context: Context): string {
   // The wiki stores no files. It shows the name and the caption, which follows the options.
   const file = nameIn(title, ['File', 'Image', context.keywords.file]);
   if (file === undefined) return linkHtml(title, label, context);
-  const caption = label.includes('|') ? `: ${label.split('|').at(-1)}` : '';
+  const last = label.split('|').slice(1).at(-1) ?? '';
+  const caption = /^\s*(thumb|frame|left|right|center|\w*\d+px|\w+=.*)?\s*$/.test(last) ? '' : `: ${last}`;
   return `<small>[${linkHtml(title, escapeHtml(file), context)}${caption}]</small>`;
 }

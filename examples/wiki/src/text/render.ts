@@ -37,6 +37,7 @@ export function render({ text, format, keywords }: Source): [Rendering, Context]
   const context: Context = { keywords, links: new Set(), categories: new Set() };
   if (format === 'plain') return [renderPlain(text), context];
   const html = format === 'markdown' ? markdown.render(text, context) : renderWikitext(text, context);
+  if (html.length > limits.htmlLength) throw new Error('the HTML is too long');
   const [, word, target = ''] = /^#(\p{L}+)[ :]*\[\[([^[\]|\n]+)[\]|]/u.exec(text.trimStart()) ?? [];
   const isRedirect = word !== undefined && (word.toUpperCase() === 'REDIRECT' || word === keywords.redirect);
   const categories = [...context.categories].slice(0, limits.indexedTerms);

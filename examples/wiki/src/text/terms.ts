@@ -2,8 +2,9 @@ import { limits } from '../limits.ts';
 import { capitalize } from '../titles.ts';
 import type { Links } from './links.ts';
 
+const wordPattern = /[\p{L}\p{N}\p{M}]+/gu;
 /** Longer words are indexed and searched by their beginning. */
-const wordPattern = /([\p{L}\p{N}\p{M}]{1,24})[\p{L}\p{N}\p{M}]*/gu;
+const lettersMax = 24;
 /** Scripts without spaces between words are indexed character by character. */
 const unspaced = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}]/gu;
 
@@ -19,8 +20,10 @@ export const term = {
 /** Returns the first `limit` distinct words, in lower case. */
 export function wordsOf(text: string, limit: number): string[] {
   const words = new Set<string>();
-  for (const match of text.normalize('NFC').toLowerCase().replace(unspaced, ' $& ').matchAll(wordPattern)) {
-    if (words.add(match[1]!).size === limit) break;
+  for (const word of new Set(text.toLowerCase().replace(unspaced, ' $& ').match(wordPattern))) {
+    // Cut first: normalizing takes quadratic time on a long run of accents, and cannot be interrupted.
+    const start = word.length > lettersMax ? [...word].slice(0, lettersMax).join('') : word;
+    if (words.add(start.normalize('NFC')).size === limit) break;
   }
   return [...words];
 }

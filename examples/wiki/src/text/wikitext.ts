@@ -15,6 +15,7 @@ const ignoredPattern =
   /<includeonly>.*?(?:<\/includeonly>|$)|<\/?(?:noinclude|onlyinclude|references)\b[^<>]*>|<(?:ref|nowiki)\b[^<>]*\/>/gis;
 const blockTagPattern = /<\/?(?:div|table|t[rdh]|d[ltd]|[uo]l|li|pre|p|h[1-6]|blockquote|center)\b/i;
 const externalLinkPattern = /\[((?:https?:\/\/|mailto:)[^\s[\]<>"]+)(?: ([^[\]\n]*))?\]/y;
+const needsParserPattern = /\[|:\/\/|<(?!\/?[a-z]+(?: [a-z]+="[^"<>]*")?>)/;
 const listTags: Record<string, readonly [list: string, item: string]> = {
   '*': ['ul', 'li'],
   '#': ['ol', 'li'],
@@ -29,7 +30,7 @@ export function renderWikitext(text: string, context: Context): string {
     .replace(ignoredPattern, '')
     .replace(/__[A-Z]{3,20}__/g, (word) => (/TOC|SECTION|INDEX|HIDDENCAT/.test(word) ? '' : word))
     .replace(/<(\/?)ref\b[^<>]*>/gi, (_, slash: string) => (slash ? ']</small>' : '<small> ['));
-  const blocks = new Blocks((line) => parser.renderInline(emphasize(line), context));
+  const blocks = new Blocks((line) => inline(line, context));
   for (const line of showTemplates(prepared, context).split('\n')) blocks.add(line);
   return blocks.end();
 }
@@ -40,6 +41,12 @@ function literal(tag: string, body: string): string {
   const text = body.replace(/^\n/, '').replace(/&#?\w+;|[<>[\]{}|'=*#:;!_\n-]/g, toEntity);
   if (tag === 'nowiki') return text;
   return tag === 'math' ? `<code>${text}</code>` : `<pre>${text}</pre>`;
+}
+
+/** The parser is the slowest step, and would not change a line that has only text, entities and simple tags. */
+function inline(line: string, context: Context): string {
+  const text = line.includes("''") ? emphasize(line) : line;
+  return needsParserPattern.test(text) ? parser.renderInline(text, context) : text;
 }
 
 function emphasize(line: string): string {

@@ -14,6 +14,8 @@ const heapMbMax = 256;
 /** Characters of HTML in the cache, and the size that an entry counts in addition. */
 const cacheSize = 64_000_000;
 const entrySize = 500;
+/** Entries expire only because a task may have timed out on an overloaded machine. */
+const cacheMs = 600_000;
 
 /**
  * Runs `tasks.ts` in worker threads, so that no text can block the server. A task that exceeds its time or memory is
@@ -26,7 +28,8 @@ export class TextWorkers {
   });
   readonly #cache = new LRUCache<string, Rendering>({
     maxSize: cacheSize,
-    sizeCalculation: ({ html }) => html.length + entrySize,
+    sizeCalculation: ({ html, categories }) => html.length + categories.join().length + entrySize,
+    ttl: cacheMs,
   });
   /** Results in progress, so that many readers of one page cause one task. */
   readonly #pending = new Map<string, Promise<Rendering>>();

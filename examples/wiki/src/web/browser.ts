@@ -103,7 +103,7 @@ function restoreDraft(): void {
   const draft = sessionStorage.getItem(draftKey);
   if (draft === null) return;
   for (const [name, value] of JSON.parse(draft) as [string, string][]) field(name).value = value;
-  notify('This is your unsaved draft. To discard it, edit the page in a new tab.');
+  notify('This is your unsaved draft.');
 }
 
 document.addEventListener('submit', async (event) => {
@@ -118,6 +118,10 @@ document.addEventListener('submit', async (event) => {
   isSubmitting = text.readOnly = false;
 });
 document.addEventListener('input', ({ target }) => editor()?.contains(target as Node) && saveDraft());
+document.addEventListener(
+  'click',
+  ({ target }) => (target as Element).matches('.discard') && sessionStorage.removeItem(draftKey),
+);
 document.addEventListener('visibilitychange', follow);
 follow();
 if (editor()) restoreDraft();

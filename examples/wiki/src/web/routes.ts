@@ -47,9 +47,10 @@ export const pageRoutes: Record<string, (wiki: Wiki, title: string, query: Query
   },
 };
 
-/** POST `/edit/TITLE`. Every reply other than a redirect is the editor with the user's text. */
+/** POST `/edit/TITLE`. Unless the text is saved or too large, the reply is the editor with that text. */
 export async function submit(wiki: Wiki, title: string, form: Query): Promise<Reply> {
   const edit = editOf(title, form);
+  checkSize('text', edit.text, limits.textBytes);
   try {
     if (form.has('preview')) {
       const keywords = (await wiki.storage.head(title))?.keywords ?? {};

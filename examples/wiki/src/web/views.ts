@@ -79,7 +79,8 @@ ${edit.text}</textarea>
 <label>Summary <input name="comment" value="${edit.comment}" dir="auto" maxlength="${limits.commentBytes}"></label>
 <label>Your name <input name="author" value="${edit.author}" dir="auto" maxlength="${limits.authorBytes}"></label>
 <label>Format <select name="format">${options}</select></label>
-<p><button class="primary">Save</button> <button name="preview" value="yes">Preview</button></p></form>
+<p><button class="primary">Save</button> <button name="preview" value="yes">Preview</button>
+<a class="discard" href="${pathOf('wiki', edit.title)}?redirect=no">Discard</a></p></form>
 ${preview && article(preview)}`;
   return layout(edit.title, content, { tab: 'edit', live: edit.base });
 }
