@@ -83,8 +83,11 @@ test('concurrent edits of different paragraphs all succeed, and repeating them c
 });
 
 test('the second editor of a paragraph sees both versions and keeps all text, also after a reload', async () => {
-  await wiki.save('Tea', 0, 'Green.\n\nHot.');
-  await Promise.all([edit(ada, 'Tea', 'Green', 'Black'), edit(bob, 'Tea', 'Green.\n\nHot', 'White.\n\nCold')]);
+  await wiki.save('Tea', 0, 'Green.\n\nLoose.\n\nHot.');
+  await Promise.all([
+    edit(ada, 'Tea', 'Green', 'Black'),
+    edit(bob, 'Tea', 'Green.\n\nLoose.\n\nHot', 'White.\n\nLoose.\n\nCold'),
+  ]);
   await clickSave(ada);
   await bob.getByText('This page has a newer revision').waitFor();
   await clickSave(bob);
@@ -156,9 +159,9 @@ test('posts from other sites and input beyond a limit are refused', async () => 
   expect((await wiki.source('Large'))[1] === largest).toBe(true);
 });
 
-test('a text that takes too long to format is stored and shown as plain text', async () => {
-  // Each unclosed CDATA section is searched to the end of the line.
-  const saving = wiki.save('Slow', 0, 'a <![CDATA['.repeat(180_000), 'wikitext');
+test('a text that is too costly to format is stored and shown as plain text', async () => {
+  // Its HTML would have 30 GB.
+  const saving = wiki.save('Slow', 0, `[x]: /${'x'.repeat(100_000)}\n${'\n[x]'.repeat(300_000)}`);
   expect((await wiki.save('Fast', 0, '*Fast*')).status).toBe(303);
   expect((await saving).status).toBe(303);
   expect((await wiki.request('/wiki/Slow')).body.includes('This page is too complex to format.')).toBe(true);

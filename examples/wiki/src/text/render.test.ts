@@ -14,8 +14,8 @@ test('wikitext has headings, emphasis, lists, tables, templates and literal text
     '{|\n!a!!b\n|-\n|colspan=2|[[c|d]]\n|}': '<table><th>a<th>b<tr><td colspan="2"><a href="/wiki/c">d</a></table>',
     '[https://example.org/?a&b c]': '<p><a href="https://example.org/?a&b">c</a></p>',
     'See https://example.org/a.': '<p>See <a href="https://example.org/a">https://example.org/a</a>.</p>',
-    "<nowiki>[[a]] ''b''</nowiki><!-- c -->": "<p>[[a]] ''b''</p>",
-    '<pre>a<b> {{c}}</pre>': '<pre>a&lt;b&gt; {{c}}</pre>',
+    "<nowiki>[[a]] ''b''</nowiki><!-- c -->": '<p>&#91;&#91;a&#93;&#93; &#39;&#39;b&#39;&#39;</p>',
+    '<pre>a<b> {{c}}</pre>': '<pre>a&#60;b&#62; &#123;&#123;c&#125;&#125;</pre>',
     '{{a|b=c}}': '<p><span class="template"><a href="/wiki/Template%3AA">a</a> b: c</span></p>',
     '{{a|unclosed': '<p>{{a|unclosed</p>',
   };
@@ -29,6 +29,11 @@ test('links, categories and redirects are found in both formats, but not in code
     const [{ redirect, categories }, { links }] = render({ text, format, keywords: { category: 'Kategorie' } });
     assert.deepEqual([redirect, categories, [...links]], ['A b', ['D'], ['A b', 'Category:E']]);
   }
+});
+
+test('links with a disguised scheme lose their target', () => {
+  for (const href of ['jaVasCript:x', ' javascript://%0d%0ax', 'java&#9;script&colon;x', 'data:text/html,x'])
+    assert.equal(htmlOf(`<a href="${href}">a</a>`), '<p><a href>a</a></p>');
 });
 
 test('no text yields a script, a handler, a style or a link with another scheme', () => {
