@@ -8,7 +8,7 @@ import type { PeerProcess } from '../e2e/peerProcess.ts';
 import { until } from '../e2e/processes.ts';
 
 const [pageCount, revisionCount] = [20, 25];
-const waitMs = 120_000;
+const waitMs = 60_000;
 
 let wiki: DeployedWiki;
 beforeAll(async () => {
@@ -19,7 +19,7 @@ afterAll(() => wiki?.apps.stop());
 
 /** Starts the import command through a peer. The caller writes the dump to `child.stdin`. */
 function startImport(peer: PeerProcess) {
-  const words = [program, 'run', 'wiki', '--data', peer.data, '--', 'node', 'dist/import.js'];
+  const words = [program, 'run', '--data', peer.data, 'wiki', '--', 'node', 'dist/import.js'];
   const child = spawn(process.execPath, words);
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += chunk));
