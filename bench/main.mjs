@@ -17,6 +17,7 @@ const names = [
   'restart',
   'seats',
   'tv',
+  'wiki',
   'world',
 ];
 const [name, ...rest] = process.argv.slice(2);
