@@ -20,7 +20,7 @@ import {
   journalRecord,
   originLevelKey,
 } from './journalRecords.ts';
-import { historiesBytesMax, historyTrimMs, tickMs, unsyncedBytesMax } from './limits.ts';
+import { historiesBytesMax, historyTrimMs, startupRouteMs, tickMs, unsyncedBytesMax } from './limits.ts';
 import { LivePolicy, policyAttributes } from './livePolicy.ts';
 import { recoverFromQuorumLoss } from './placement/quorumLossRecovery.ts';
 import { ReplicaTarget } from './placement/replicaTarget.ts';
@@ -31,6 +31,7 @@ import type { LocalReads } from './requests/localReads.ts';
 import { ReadTime } from './requests/readTime.ts';
 import { notLeaderReply } from './requests/redirect.ts';
 import { RedirectHints } from './requests/redirectHints.ts';
+import { startupRoute } from './requests/startupRoute.ts';
 import { LocalReplicas } from './splitMerge/localReplicas.ts';
 import { DiskQueue } from './storage/diskQueue.ts';
 import { positionIn, syncedEnd, trimmedKey, trimPositionKey } from './storage/journalTrim.ts';
@@ -112,6 +113,8 @@ class CellHost {
   #isBeginning = false;
   #trimmedTo = 0;
   #trimmedMs = 0;
+  /** When to route to the copies whose leaders are still unknown; infinite afterwards. */
+  #startupRoutesAtMs = Infinity;
   readonly #tickRef: Ref<void>;
 
   constructor(context: Ports, init: CellsInit) {
@@ -206,6 +209,7 @@ class CellHost {
     }
     const { genesis } = this.#init;
     if (genesis !== undefined && checkpoints.length === 0 && records.length === 0) this.#begin(genesis);
+    if (this.#replicas.size > 0) this.#startupRoutesAtMs = this.#world.clock.monotonicMs() + startupRouteMs;
     this.#tick();
   }
 
@@ -473,6 +477,17 @@ class CellHost {
     this.#notifyVacated();
     this.#pinnedSnapshots.tick();
     this.#trimHistories();
+    if (this.#world.clock.monotonicMs() >= this.#startupRoutesAtMs) this.#sendStartupRoutes();
+  }
+
+  #sendStartupRoutes(): void {
+    this.#startupRoutesAtMs = Infinity;
+    const { self } = this.#init;
+    for (const { config } of this.#replicas.values()) {
+      if (this.#neighbours.cellDirectory.get(config.cell) !== undefined) continue;
+      const message = startupRoute(config, self, (member) => this.#addressOf(member));
+      this.#ports.requires.access.emit.send({ to: self.address, message });
+    }
   }
 
   #trimHistories(): void {

@@ -190,3 +190,6 @@ export const orphanMs = 2_000;
 export const settleMs = 500;
 /** Number of heartbeat rounds whose start is remembered, to count leases from it. */
 export const roundsKept = 16;
+
+/** A peer that starts waits this long for the hints of leaders. Then it routes to its own copies of the other cells. */
+export const startupRouteMs = 3_000;

@@ -41,21 +41,22 @@ export function entryOf<K, V>(
 }
 
 export function keyOf<K>(keys: KeyCodec<K>, key: Key): Result<K, StoreError> {
-  return decoded(`decode the key "${spelled(key)}"`, () => keys.decode(key));
+  return decoded('the key', key, () => keys.decode(key));
 }
 
 /** Decodes the value of a key, or a member of its set. */
 export function valueAt<V>(values: ValueCodec<V>, key: Key, bytes: Bytes): Result<V, StoreError> {
   // The bytes may be memory of the store, and a codec may return a view of its input.
-  return decoded(`decode the value of "${spelled(key)}" holds`, () => values.decode(copyBytes(bytes)));
+  return decoded('the value of', key, () => values.decode(copyBytes(bytes)));
 }
 
-function decoded<T>(task: string, decode: () => T): Result<T, StoreError> {
+function decoded<T>(subject: string, key: Key, decode: () => T): Result<T, StoreError> {
   try {
     return success(decode());
   } catch (thrown) {
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
-    return failure(invalid('malformed', `the codec cannot ${task} (${reason}). Read it with another codec`));
+    const message = `the codec cannot decode ${subject} "${spelled(key)}" (${reason}). Read it with another codec`;
+    return failure(invalid('malformed', message));
   }
 }
 

@@ -16,10 +16,13 @@ export interface KeyCodec<K> {
   subspace?(prefix: K): Range;
 }
 
+/** ASCII text is its own key. */
+const isAscii = (key: string): boolean => !/[^\0-\x7f]/.test(key);
+
 /** Strings, in the order of their code points (which is the order of their UTF-8 bytes). */
 export const textKey: KeyCodec<string> = {
-  encode: (key) => keyOfBytes(text.encode(key)),
-  decode: (key) => textOfBytes(bytesOfKey(key)),
+  encode: (key) => (typeof key === 'string' && isAscii(key) ? key : keyOfBytes(text.encode(key))),
+  decode: (key) => (isAscii(key) ? key : textOfBytes(bytesOfKey(key))),
 };
 
 /** Plain bytes. */
@@ -128,7 +131,7 @@ function decodeTuple(key: Key): TuplePart[] {
 
 function decodeEnded(mark: string, raw: Key): TuplePart {
   if (mark === tupleMark) return decodeTuple(raw);
-  return mark === textMark ? textOfBytes(bytesOfKey(raw)) : bytesOfKey(raw);
+  return mark === textMark ? textKey.decode(raw) : bytesOfKey(raw);
 }
 
 function escapeZeros(raw: Key): Key {

@@ -208,3 +208,19 @@ test('two browsers edit one page while the leader is killed, lose nothing and se
   expect(await wiki.source('Shared')).toEqual([7, 'Ada 3.\n\nBob 3.']);
   expect(complaints).toEqual([]);
 });
+
+test('without a majority, pages are served with a notice, and an edit is saved when a peer is back', async () => {
+  const running = wiki.apps.processes.peers.filter((peer) => peer.isRunning);
+  const instances = (await wiki.apps.app('wiki'))!.instances;
+  const survivor = running.find(({ name }) => instances.some(({ peer, state }) => peer === name && state === 'ready'));
+  const other = running.find((peer) => peer !== survivor)!;
+  await wiki.avoid(other);
+  await edit(ada, 'Shared', 'Ada 3', 'Ada 4');
+  await other.kill();
+  const page = async () => (await wiki.request('/wiki/Shared')).body;
+  await expect.poll(page, patience).toMatch(/may be out of date.*Ada 3/s);
+  await clickSave(ada);
+  await other.start();
+  await shows(ada, 'Ada 4.');
+  await expect.poll(page, patience).not.toContain('may be out of date');
+});

@@ -167,18 +167,28 @@ test('a burst of 3,000 jobs scales a worker from 1 to 8 and back, and no job is 
   );
 }, 400_000);
 
-test('the phase follows peers that are killed and started one by one', async () => {
+test('the phase and the working operations follow peers that are killed and started one by one', async () => {
   const { peers } = apps.processes;
-  const { phase, close } = await connect(peers.map((peer) => peer.redis).join());
+  const { store: client, phase, close } = await connect(peers.map((peer) => peer.redis).join());
   onTestFinished(close);
   const seen: string[] = [];
+  const timeoutMs = 2_000;
+  await client.put('level', 0);
   for (const step of ['kill', 'start'] as const)
     for (const peer of peers) {
       // A peer without a majority does not become ready.
       peer[step]().catch(() => {});
       void phase.current;
       await delay(10_000);
-      seen.push(phase.current);
+      const { current } = phase;
+      const [write, read, stale] = await Promise.all([
+        client.put('level', 1, { timeoutMs }),
+        client.get('level', { timeoutMs }),
+        client.get('level', { timeoutMs, maxStalenessMs: Infinity }),
+      ]);
+      const working = Object.entries({ write, read, stale }).filter(([, { ok }]) => ok);
+      seen.push([current, ...working.map(([name]) => name)].join(' '));
     }
-  expect(seen).toEqual(['solid', 'liquid', 'gaseous', 'liquid', 'solid', 'solid']);
+  const [solid, liquid] = ['solid write read stale', 'liquid stale'];
+  expect(seen).toEqual([solid, liquid, 'gaseous', liquid, solid, solid]);
 }, 200_000);

@@ -1,5 +1,16 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { json, type Result, type Store, type StoreError, type StoreView, type Tuple, tupleKey } from 'selfman/client';
+import {
+  json,
+  type Page,
+  type Phase,
+  type RangeQuery,
+  type Result,
+  type Store,
+  type StoreError,
+  type StoreView,
+  type Tuple,
+  tupleKey,
+} from 'selfman/client';
 import { WikiError } from './errors.ts';
 import type { NewRevision, Revision, Storage, TitleList } from './storage.ts';
 
@@ -26,9 +37,20 @@ interface IndexedTerms {
  */
 export class SelfmanStorage implements Storage {
   readonly #store: Store<Tuple, unknown>;
+  readonly #phase: Phase | undefined;
 
-  constructor(store: StoreView) {
+  /** With a `phase`, pages are read from any replica while the majority is lost. */
+  constructor(store: StoreView, phase?: Phase) {
     this.#store = store.as(tupleKey(), json());
+    this.#phase = phase;
+  }
+
+  get isStale(): boolean {
+    return this.#phase?.current === 'liquid';
+  }
+
+  get #freshness(): { maxStalenessMs?: number } {
+    return this.isStale ? { maxStalenessMs: Infinity } : {};
   }
 
   async append({ revision, text, editId, terms }: NewRevision): Promise<boolean> {
@@ -60,17 +82,17 @@ export class SelfmanStorage implements Storage {
   }
 
   numberOfEdit(title: string, editId: string): Promise<number | undefined> {
-    return this.#get(['edit', title, editId]);
+    return this.#get(['edit', title, editId], {});
   }
 
   async history(title: string, before: number, limit: number): Promise<Revision[]> {
     const query = { prefix: ['revision', title], to: ['revision', title, before], reverse: true, limit };
-    return unwrap(await this.#store.range(query)).entries.map(({ value }) => value as Revision);
+    return (await this.#range(query)).entries.map(({ value }) => value as Revision);
   }
 
   async recent(limit: number): Promise<Revision[]> {
     const query = { prefix: ['recent'], reverse: true, limit };
-    return unwrap(await this.#store.range(query)).entries.map(({ value }) => value as Revision);
+    return (await this.#range(query)).entries.map(({ value }) => value as Revision);
   }
 
   async find(terms: readonly string[], after: string, limit: number): Promise<TitleList> {
@@ -102,12 +124,16 @@ export class SelfmanStorage implements Storage {
     }
   }
 
-  async #get<T>(key: Tuple): Promise<T | undefined> {
-    return unwrap(await this.#store.get(key))?.value as T | undefined;
+  async #get<T>(key: Tuple, freshness = this.#freshness): Promise<T | undefined> {
+    return unwrap(await this.#store.get(key, freshness))?.value as T | undefined;
+  }
+
+  async #range(query: RangeQuery<Tuple>): Promise<Page<Tuple, unknown>> {
+    return unwrap(await this.#store.range({ ...query, ...this.#freshness }));
   }
 
   async #titlesWith(term: string, after: string, limit: number): Promise<TitleList> {
-    const page = unwrap(await this.#store.range({ prefix: ['index', term], after: ['index', term, after], limit }));
+    const page = await this.#range({ prefix: ['index', term], after: ['index', term, after], limit });
     const titles = page.entries.map(({ key }) => key[2] as string);
     return { titles, next: page.hasMore ? titles.at(-1) : undefined };
   }

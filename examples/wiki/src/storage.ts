@@ -41,6 +41,8 @@ export interface TitleList {
 
 /** The database of the wiki. Reads show all acknowledged writes. Temporary failures are a `WikiError` with 503. */
 export interface Storage {
+  /** True while edits cannot be saved, and reads other than `numberOfEdit` may miss acknowledged writes. */
+  readonly isStale?: boolean;
   /** Returns the latest revision of a page. */
   head(title: string): Promise<Revision | undefined>;
   text(title: string, number: number): Promise<string | undefined>;

@@ -44,6 +44,7 @@ export class Wiki {
     const { title, base, author, comment } = edit;
     const editId = hashOf([base, edit.format, author, comment, edit.text]);
     for (let attempt = 0; attempt < attemptsMax; attempt++) {
+      if (this.storage.isStale) throw new WikiError(503, 'Edits cannot be saved right now. Try again.');
       const head = await this.storage.head(title);
       const number = head?.number ?? 0;
       if (base > number) throw new WikiError(400, `The page has no revision ${base}.`);
@@ -88,7 +89,10 @@ export class Wiki {
 
   /** A page without a revision has the empty text. */
   async text(revision: Revision | undefined): Promise<string> {
-    return (revision && (await this.storage.text(revision.title, revision.number))) ?? '';
+    const text = revision === undefined ? '' : await this.storage.text(revision.title, revision.number);
+    // A stale replica can have a revision before it has its text.
+    if (text === undefined) throw new WikiError(503, 'This revision cannot be read right now. Try again.');
+    return text;
   }
 
   render(revision: Revision): Promise<Rendering> {

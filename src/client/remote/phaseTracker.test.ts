@@ -49,8 +49,7 @@ test.each(seeds)('peers stop and start one by one, and each level has the same p
     host.start();
     seen.push(observe());
   }
-  // A peer that starts alone cannot route to its own copies yet (docs/limits.md).
-  expect(seen).toEqual([...levels, 'liquid: ', levels[1], levels[0]]);
+  expect(seen).toEqual([...levels, levels[2], levels[1], levels[0]]);
 });
 
 test('a client of a peer that is cut off finds the majority, and is liquid only when there is none', () => {

@@ -7,7 +7,7 @@ import { parseTitle } from '../titles.ts';
 import { Wiki } from '../wiki.ts';
 import { PageEvents } from './events.ts';
 import { pageRoutes, type Reply, siteRoutes, submit } from './routes.ts';
-import { errorView } from './views.ts';
+import { errorView, withStaleNotice } from './views.ts';
 
 const defaultHeaders = {
   'content-type': 'text/html; charset=utf-8',
@@ -30,9 +30,11 @@ export function serve(storage: Storage): void {
   const wiki = new Wiki(storage);
   const events = new PageEvents(storage);
   const server = createServer(async (request, response) => {
+    const wasStale = storage.isStale;
     const reply = await route(wiki, events, request, response).catch(errorReply);
     if (reply === undefined) return;
-    const body = Buffer.from(typeof reply.body === 'string' ? reply.body : reply.body.markup);
+    const content = wasStale || storage.isStale ? withStaleNotice(reply.body) : reply.body;
+    const body = Buffer.from(typeof content === 'string' ? content : content.markup);
     response.writeHead(reply.status ?? 200, { ...defaultHeaders, ...reply.headers, 'content-length': body.length });
     response.end(body);
   });

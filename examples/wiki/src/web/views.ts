@@ -26,6 +26,13 @@ function layout(title: string, content: Html, { tab = '', query = '', live = -1 
 ${content}</main></body></html>`;
 }
 
+/** Adds a notice to a page. Other content stays as it is. */
+export function withStaleNotice(page: Html | string): Html | string {
+  const notice = 'Some servers are unreachable. This page may be out of date, and edits wait until they are back.';
+  // The first heading is that of the layout: text before it is escaped.
+  return typeof page === 'string' ? page : new Html(page.markup.replace('<h1', `<p class="notice">${notice}</p><h1`));
+}
+
 function link(view: string, title: string, query = ''): Html {
   return html`<a href="${pathOf(view, title)}${query}"><bdi>${title}</bdi></a>`;
 }
