@@ -127,14 +127,14 @@ test('100 components keep their state through a release and a rollback, and a fa
   await expect.poll(shown, wait).toEqual(all((text) => ({ text })));
   await apps.selfman('rollback', 'meters');
   await expect.poll(shown, wait).toEqual(all(String));
+  const beganMs = performance.now();
+  await fetch(`http://${apps.processes.peers[0]!.http}/apps/meters/components`);
+  console.log('milliseconds for a query:', Math.round(performance.now() - beganMs));
   await expect(
     apps.deploy('meters', files('define(3, { upgrade: upgrade(v1, (text) => text.no.field) })')),
   ).rejects.toThrow(/loading the state of version 1 failed/);
   expect(await ask(await apps.ingress('meters'), 'meters')).toBe('1');
   await expect.poll(shown, wait).toEqual(all(String));
-  const beganMs = performance.now();
-  await fetch(`http://${apps.processes.peers[0]!.http}/apps/meters/components`);
-  console.log('milliseconds for a query:', Math.round(performance.now() - beganMs));
 }, 600_000);
 
 test('a burst of 3,000 jobs scales a worker from 1 to 8 and back, and no job is lost', async () => {
