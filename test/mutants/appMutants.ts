@@ -14,10 +14,10 @@ export const appMutants: readonly Mutant[] = [
   },
   {
     name: 'decide although held',
-    about: 'A measurement that began before a hold is still acted on (APP-2).',
+    about: 'A loop that is held goes on deciding (APP-2).',
     file: 'app/core/loopRunner.ts',
     find: "measured: record.isHeld ? 'held' :",
-    replace: "measured: measured === 'held' ? 'held' :",
+    replace: "measured: measured === 'held' ? { ok: true, value: 0 } :",
     ...seeds,
   },
 ];
