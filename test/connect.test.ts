@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { Peer } from '../dist/peer/process/index.js';
-import { bytes, bytesKey, connect, must, text, textKey } from '../src/client/node/index.ts';
+import { loop, openApp } from '../src/app/index.ts';
+import { bytes, bytesKey, connect, json, must, Queue, text, textKey, tupleKey } from '../src/client/node/index.ts';
+import { component, state } from '../src/component/index.ts';
 import { rulesOfRole } from '../src/gateway/index.ts';
 import { localPassword } from '../src/security/index.ts';
 import { outcomeOf } from './e2e/processes.ts';
@@ -65,6 +67,43 @@ test('the line of user add works with the certificate of the system, within the 
     Array(5).fill(denied),
   );
   expect(await store.get('x')).toMatchObject({ error: { message: expect.stringContaining('It may use: till:*') } });
+});
+
+test('a pattern confines a user to a subspace of tuple keys', async () => {
+  await addUser('tuples', '~\x02shop\x00*');
+  const { store } = await open(urlOf('tuples'));
+  const [own, other] = [store.as(tupleKey(['shop']), json()), store.as(tupleKey(['shops']), json())];
+  must(await own.put(['a', 1], 'x'));
+  expect(must(await own.range({})).entries).toMatchObject([{ key: ['a', 1] }]);
+  must(await own.watch()).close();
+  const queue = new Queue(store, ['shop', 'jobs']);
+  must(await queue.put('job'));
+  expect(must(await queue.take())).toBe('job');
+  expect([await other.get(['a']), await other.range({}), await other.watch()]).toMatchObject(Array(3).fill(denied));
+});
+
+test('an application whose client is closed stops its loops and components, and its close returns', async () => {
+  await addUser('app', '~selfman:*');
+  const client = await open(urlOf('app'));
+  const app = await openApp(client.store);
+  const seen: string[] = [];
+  const meter = component('meter', {
+    setup: (context) => {
+      context.onStart(() => void seen.push('start'));
+      context.onStop(() => void seen.push('stop'));
+      return state({ dump: () => 1, load: () => {} });
+    },
+  });
+  const measure = ({ signal }) => {
+    seen.push('measure');
+    return new Promise(() => signal.addEventListener('abort', () => seen.push('abort')));
+  };
+  await app.run('meter', meter);
+  await app.run('daily', loop('daily', { everyMs: 86_400_000, initial: 0, measure, decide: () => 1, act: () => {} }));
+  await expect.poll(() => seen, { timeout: hangMs }).toHaveLength(2);
+  await client.close();
+  await expect.poll(() => seen.toSorted(), { timeout: hangMs }).toEqual(['abort', 'measure', 'start', 'stop']);
+  await app.close();
 });
 
 test('each way to fail says what to do', async () => {

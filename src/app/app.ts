@@ -12,10 +12,11 @@ import {
   namePattern,
   problemOfDefinition,
   textOfThrown,
+  usualTiming,
 } from './core/index.ts';
 import type { Loop } from './loop.ts';
 
-/** One instance of an application. It keeps the program running until `close`. */
+/** One instance of an application. It keeps the program running until `close`, or until its client is closed. */
 export interface App {
   /**
    * Offers to run a loop under a name. Every instance makes the same call, and exactly one holds the loop. Throws a
@@ -41,7 +42,14 @@ export async function openApp(view: StoreView): Promise<App> {
   if (typeof view?.as !== 'function') throw new TypeError('openApp needs a store: (await connect(url)).store.');
   const store = view.as(textKey, json());
   let refusal = '';
-  const host = hostOf(bridgeOf(store), (reason) => void (refusal = reason));
+  const bridge = bridgeOf(store);
+  const host = hostOf(bridge, (reason) => {
+    refusal = reason;
+    // After its client is closed, an instance can commit nothing, so its loops and components must stop.
+    if (!bridge.isOver) return;
+    void close();
+    instance.abandon();
+  });
   const name = (process.env['APP_INSTANCE'] ?? `process-${process.pid}`).replace(/[^\w.-]/g, '-').slice(0, 64);
   const instance = new AppInstance(host, name);
   let closed: Promise<void> | undefined;
@@ -83,14 +91,15 @@ function hostOf(bridge: Bridge, onRefusal: (reason: string) => void): AppHost {
     nowMs: Date.now,
     uniqueText: () => randomBytes(8).toString('hex'),
     after(delayMs, run) {
-      // After its client is closed, an instance can do nothing, and must not keep the program running.
-      const timer = setTimeout(() => bridge.isOver || run(), delayMs);
+      const timer = setTimeout(run, delayMs);
+      // The reads keep the program running until `close`. The timeouts of components cannot be cancelled then.
+      if (delayMs > usualTiming.pollMs) timer.unref();
       return () => clearTimeout(timer);
     },
     call: (command, done) =>
       void bridge.call(command, callTimeoutMs).then((reply) => {
-        if (reply.kind !== 'done') onRefusal(reply.kind === 'refused' ? reply.reason : 'the store does not answer');
         done(reply.kind === 'done' ? reply.answer : undefined);
+        if (reply.kind !== 'done') onRefusal(reply.kind === 'refused' ? reply.reason : 'the store does not answer');
       }),
   };
 }

@@ -25,8 +25,12 @@ export interface Loop<M = unknown, O extends Output = Output, A extends Attribut
   readonly type: string;
 }
 
-/** Widens a literal such as `'closed'`, so that `initial` alone does not decide which outputs exist. */
-type Widened<O> = O extends string ? string : number;
+/**
+ * Widens a single literal such as `'closed'`, so that `initial` alone does not decide which outputs exist. A union, as
+ * in `initial: 'closed' as Valve`, stays.
+ */
+type Widened<O extends Output, All = O> = O extends unknown ? ([All] extends [O] ? Base<O> : O) : never;
+type Base<O> = O extends string ? string : number;
 
 /** Defines a loop. Throws a `TypeError` that names the field if the definition is invalid. */
 export function loop<M, O extends Output, A extends Attributes = Record<never, never>>(

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { faultToleranceText } from './format.ts';
+import { faultToleranceText, printableJson } from './format.ts';
 
 test.each([
   ['unknown', []],
@@ -37,4 +37,10 @@ test.each([
   expect(faultToleranceText(cells.map(([replicas, survivesFailuresNow]) => ({ replicas, survivesFailuresNow })))).toBe(
     words,
   );
+});
+
+test('printable JSON has no character that controls a terminal, and keeps its value', () => {
+  const value = ['ä\x1b\x9b2J\u202e\u{e0001}'];
+  expect(printableJson(value)).toBe('["ä\\u001b\\u009b2J\\u202e\\udb40\\udc01"]');
+  expect(JSON.parse(printableJson(value))).toEqual(value);
 });

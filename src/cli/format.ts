@@ -46,7 +46,14 @@ export function size(bytes: number): string {
 
 /** Prints a value for programs. */
 export function printJson(value: unknown): void {
-  console.log(JSON.stringify(value, undefined, 2));
+  console.log(printableJson(value, 2));
+}
+
+/** JSON that also escapes the characters above ASCII that control a terminal or the direction of text. */
+export function printableJson(value: unknown, indent = 0): string {
+  const escaped = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  const json = String(JSON.stringify(value, undefined, indent));
+  return json.replace(/[\x7f-\x9f\p{Cf}\p{Zl}\p{Zp}]/gu, (found) => found.split('').map(escaped).join(''));
 }
 
 export function shellWord(text: string): string {

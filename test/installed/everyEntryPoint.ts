@@ -12,7 +12,7 @@ import {
   type StatusReport,
   type Transaction,
 } from 'selfman';
-import { type App, openApp } from 'selfman/app';
+import { type App, loop, openApp } from 'selfman/app';
 import { type Client, connect } from 'selfman/client';
 import { component, event, port, type Scheduler, System, state, upgrade } from 'selfman/component';
 import { exclusive } from 'selfman/component/async';
@@ -112,3 +112,24 @@ export const entryPoints = {
 
 export const client: Promise<Client> = connect('redis://127.0.0.1:6401');
 export const app: Promise<App> = client.then(({ store }) => openApp(store));
+
+type Valve = 'open' | 'closed';
+export const outputs = [
+  loop('union', {
+    everyMs: 1_000,
+    initial: 'closed' as Valve,
+    safe: 'closed',
+    measure: async () => 27,
+    decide: (moisture, valve) => (moisture < 30 ? 'open' : valve),
+    act: (valve, { tx }) => tx.put('valve', valve satisfies Valve),
+    effect: (valve) => valve satisfies Valve,
+  }),
+  loop('number', {
+    everyMs: 1_000,
+    initial: 0,
+    safe: 1,
+    measure: () => 27,
+    decide: (measured, output) => output + measured,
+    act: (output, { tx }) => tx.put('rate', output.toFixed()),
+  }),
+];

@@ -28,11 +28,17 @@ function setUp() {
       system.after(delayMs, () => whenAwake(() => isCancelled || run()));
       return () => void (isCancelled = true);
     };
+    const commits = { areRefused: false, refused: 0 };
     const call = (command, done) =>
-      after(1, () => system.ask(command, 5_000, (reply) => whenAwake(() => done(reply.answer))));
+      after(1, () => {
+        if (!commits.areRefused || command.kind !== 'transaction')
+          return system.ask(command, 5_000, (reply) => whenAwake(() => done(reply.answer)));
+        commits.refused++;
+        done(undefined);
+      });
     const instance = new AppInstance({ nowMs: () => system.nowMs, uniqueText: () => `${++ids}`, after, call }, name);
     instance.open();
-    return { instance, after, stall: (ms: number) => void (process.resumeMs = system.nowMs + ms) };
+    return { instance, after, commits, stall: (ms: number) => void (process.resumeMs = system.nowMs + ms) };
   };
   const valuesAt = (prefix: string) => answerOf(ask(system, readAll(prefix))).rows.map(({ value }) => jsonIn(value));
   const history = () => valuesAt(decisionPrefix).sort((a, b) => a.number - b.number);
@@ -120,6 +126,54 @@ test('a hold, a measurement that never ends and a failing effect each lead to th
       'sink: 1 -> -1, effect failed: refused',
     ]),
   );
+});
+
+test('a refused commit, a hold and its end do not wait for the next period', () => {
+  const { start, valuesAt, history, write, pass } = setUp();
+  const { instance, after, commits } = start('a');
+  const hold = (isHeld: boolean) => write(componentKey('daily'), { ...valuesAt(componentKey('daily'))[0], isHeld });
+  const outputs = () => history().map(({ output }) => output);
+  instance.runLoop('daily', counter(after, { rules: { ...counter(after).rules, everyMs: 86_400_000 } }));
+  pass(2_000);
+  commits.areRefused = true;
+  hold(true);
+  pass(2_000);
+  commits.areRefused = false;
+  pass(2_000);
+  expect(outputs()).toEqual([1, -1]);
+  hold(false);
+  pass(2_000);
+  expect(outputs()).toEqual([1, -1, 0]);
+});
+
+test('a takeover that is refused again and again is retried with a pause', () => {
+  const { start, pass } = setUp();
+  const { instance, after, commits } = start('a');
+  commits.areRefused = true;
+  instance.runLoop('count', counter(after));
+  pass(3_000);
+  expect(commits.refused).toBeGreaterThan(5);
+  expect(commits.refused).toBeLessThan(70);
+});
+
+test('an async decide is a failure of the loop, and its rejection is handled', () => {
+  const { start, history, pass } = setUp();
+  const { instance, after } = start('a');
+  const decide = () => Promise.reject(new Error('bug'));
+  instance.runLoop('l', counter(after, { rules: { ...counter(after).rules, decide } }));
+  pass(2_000);
+  expect(history()).toMatchObject([{ output: -1, text: expect.stringContaining('decide must not be async') }]);
+});
+
+test.each(['pump.1', '7', '203.0.113.7'])('an attribute that is set for the name %s is stored', (name) => {
+  const { start, valuesAt, write, pass } = setUp();
+  const { instance, after } = start('a');
+  const attributes = { 'step.max': attribute(wholeNumber(), 3), step: attribute(wholeNumber(), 3) };
+  instance.runLoop(name, counter(after, { rules: { ...counter(after).rules, attributes } }));
+  pass(2_000);
+  write(requestKey('1'), { path: '/*/@*', value: '7' });
+  pass(1_000);
+  expect(valuesAt(attributeKey(`${name}/@step`))).toEqual([7, 7]);
 });
 
 /** Versions of a component that adds `step` when it starts, and keeps its state. */

@@ -31,6 +31,7 @@ export class AppInstance {
   #reading: 'no' | 'once' | 'again' = 'no';
   #takeovers = 0;
   #cancelRead: () => void = () => {};
+  #endClosing: () => void = () => {};
   #state: 'open' | 'closing' | 'closed' = 'open';
 
   /** `instance`: its name for people. */
@@ -74,9 +75,15 @@ export class AppInstance {
       this.#lease.end(done);
     };
     const cancel = this.#host.after(closeMsMax, end);
+    this.#endClosing = end;
     if (unfinished.size === 0) return end();
     for (const runner of [...unfinished])
       runner.finish(() => unfinished.delete(runner) && unfinished.size === 0 && end());
+  }
+
+  /** Lets `close` finish at once, because nothing can be saved any more. */
+  abandon(): void {
+    this.#endClosing();
   }
 
   #offer(name: string, program: Program): void {
@@ -187,7 +194,9 @@ export class AppInstance {
     const ranges = [...conditions, leaseCheck(record.holder, true)];
     this.#host.call({ kind: 'transaction', checks, ranges, commands: [putJson(key, record), ...writes] }, (answer) => {
       done(answer?.kind === 'executed');
-      this.#readAfter(0);
+      // The read leads to the next attempt, so without a pause a lasting refusal would keep the peer busy.
+      if (answer?.kind === 'executed') this.#readAfter(0);
+      else this.#host.after(this.#timing.pollMs / 10, () => this.#readAfter(0));
     });
   }
 }

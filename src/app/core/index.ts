@@ -13,7 +13,7 @@ export {
   type Settings,
 } from './definition.ts';
 export type { InspectionRequest } from './inspection.ts';
-export { callTimeoutMs, componentsMax, inspectionMs, nodesShownMax } from './limits.ts';
+export { callTimeoutMs, componentsMax, inspectionMs, nodesShownMax, usualTiming } from './limits.ts';
 export { textOfThrown } from './loopPass.ts';
 export type { LoopProgram } from './loopRunner.ts';
 export {

@@ -50,10 +50,15 @@ function select(system: System, { path, value }: InspectionRequest): ReturnType<
   if (!set.ok) return set;
   // The path may select by the old value, so the nodes are read again by their own paths.
   const nodes = before.value.nodes.flatMap((node) => {
-    const again = findNodes(system, node.path.replace('@', '/@'));
+    const again = findNodes(system, queryFor(node));
     return again.ok ? again.value.nodes : [];
   });
   return { ok: true, value: { found: set.value, nodes } };
+}
+
+/** The path that selects an attribute. Names such as `pump.1` need quotes. */
+function queryFor({ path }: NodeReport): string {
+  return path.replace(/[^/@]+/g, "'$&'").replace('@', '/@');
 }
 
 /** Attributes of a named component itself are stored. Those of its children last until it moves. */

@@ -18,6 +18,9 @@ export const samplesMax = 1_000;
 /** A measurement may take its period, or this long if that is more. */
 export const measureMsMin = 10_000;
 
+/** A pass that could not commit is repeated after this time, not after its period. */
+export const retryMs = 1_000;
+
 /** Decisions that are kept for each loop, and the figures that one names. */
 export const decisionsKept = 32;
 export const figuresMax = 8;

@@ -90,6 +90,7 @@ export class LoopPasses {
         settings[name] = accepted.value;
       }
       const wanted: unknown = this.#rules.decide(measurement, pass.state.output, settings);
+      if (dropIfPromise(wanted)) return failure('decide must not be async. Use measure for work that takes time');
       if (!isOutput(wanted)) return failure(`decide returned ${shown(wanted)}, not a short string or a finite number`);
       return success({ wanted, figures: [...figuresOf(measurement), ...figuresOf(settings)] });
     } catch (thrown) {
@@ -137,11 +138,7 @@ export class LoopPasses {
     const tx = new Writes();
     try {
       const result: unknown = this.#rules.act(output, { tx, name: this.#name, token: pass.token });
-      if (shown(result) === 'a promise') {
-        // Its rejection would end the program.
-        (result as { then(a: undefined, b: () => void): void }).then(undefined, () => {});
-        return failure('act must not be async. Use effect for work that takes time');
-      }
+      if (dropIfPromise(result)) return failure('act must not be async. Use effect for work that takes time');
     } catch (thrown) {
       return failure(`act failed: ${textOfThrown(thrown)}`);
     }
@@ -156,6 +153,13 @@ export class LoopPasses {
     const decision = { name, number, atMs: pass.nowMs, state: kind, output, text };
     return { state, decision, writes };
   }
+}
+
+/** Returns whether the value is a promise. If so it ignores its rejection, which would end the program. */
+function dropIfPromise(value: unknown): boolean {
+  if (shown(value) !== 'a promise') return false;
+  (value as { then(a: undefined, b: () => void): void }).then(undefined, () => {});
+  return true;
 }
 
 /** The numbers, strings and booleans of a measurement, as `name value`. */

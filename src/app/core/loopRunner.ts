@@ -2,7 +2,7 @@ import { failure, type Result } from '../../base/index.ts';
 import { component, System } from '../../component/index.ts';
 import type { AppHost } from './appHost.ts';
 import type { LoopRules } from './definition.ts';
-import { measureMsMin } from './limits.ts';
+import { measureMsMin, retryMs } from './limits.ts';
 import { initialState, LoopPasses, type Pass } from './loopPass.ts';
 import { type ComponentRecord, decisionKey, instanceOf, type Output, putJson } from './records.ts';
 import type { RecordView } from './recordView.ts';
@@ -57,10 +57,9 @@ export class LoopRunner implements Runner {
   onRecord({ isHeld, loop }: ComponentRecord): void {
     if (this.#isStopped) return;
     if (loop?.isApplied && this.#effect?.output !== loop.output) this.#startEffect(loop.output);
-    const isNewlyHeld = isHeld && !this.#wasHeld;
+    // A hold and its end do not wait for the next period.
+    if (isHeld === this.#wasHeld || this.#isBusy) return;
     this.#wasHeld = isHeld;
-    // A hold does not wait for the next period.
-    if (!isNewlyHeld || this.#isBusy) return;
     this.#cancel();
     this.#cancel = this.#host.after(0, () => this.#tick());
   }
@@ -107,7 +106,7 @@ export class LoopRunner implements Runner {
   #tick(): void {
     const beganMs = this.#host.nowMs();
     const record = this.#owner.current()?.record;
-    if (record === undefined) return this.#wait(beganMs);
+    if (record === undefined) return this.#retry();
     if (this.#effect?.problem !== undefined && !this.#effect.isRunning) this.#startEffect(this.#effect.output);
     if (record.isHeld) return this.#finish('held', beganMs);
     const limitMs = Math.max(measureMsMin, this.#program.rules.everyMs);
@@ -130,7 +129,7 @@ export class LoopRunner implements Runner {
 
   #finish(measured: Pass['measured'], beganMs: number): void {
     const current = this.#owner.current();
-    if (current === undefined) return this.#wait(beganMs);
+    if (current === undefined) return this.#retry();
     const { view, record } = current;
     const effectProblem = this.#effect?.problem;
     const step = this.#passes.next({
@@ -145,15 +144,19 @@ export class LoopRunner implements Runner {
     const decision = { ...step.decision, by: instanceOf(record.holder) };
     const writes = [...step.writes, putJson(decisionKey(this.#name, decision.number), decision)];
     this.#isBusy = true;
-    this.#owner.commit({ ...record, decisions: decision.number, loop: step.state }, writes, () => {
+    this.#owner.commit({ ...record, decisions: decision.number, loop: step.state }, writes, (isCommitted) => {
       this.#isBusy = false;
-      this.#wait(beganMs);
+      if (isCommitted) this.#wait(beganMs);
+      else this.#retry();
     });
   }
 
-  #wait(beganMs: number): void {
+  #retry(): void {
+    this.#wait(this.#host.nowMs(), Math.min(retryMs, this.#program.rules.everyMs));
+  }
+
+  #wait(beganMs: number, everyMs = this.#program.rules.everyMs): void {
     if (this.#isStopped) return;
-    const { everyMs } = this.#program.rules;
     const leftMs = Math.min(everyMs, Math.max(0, beganMs + everyMs - this.#host.nowMs()));
     this.#cancel = this.#host.after(leftMs, () => this.#tick());
   }

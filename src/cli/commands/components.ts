@@ -1,7 +1,7 @@
 import type { InventoryEntry } from '../../component/index.ts';
 import type { AppNodesReport, NodeReport, NodesReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
-import { printJson, table } from '../format.ts';
+import { printableJson, printJson, table } from '../format.ts';
 import { fetchText, type PeerFlags } from '../httpClient.ts';
 
 export interface ComponentsFlags extends PeerFlags {
@@ -78,8 +78,8 @@ function nodesTable({ found, nodes }: NodesReport | AppNodesReport): string {
 }
 
 function valuesOf({ value, attributes = {} }: NodeReport): string {
-  if (value !== undefined) return JSON.stringify(value);
+  if (value !== undefined) return printableJson(value);
   return Object.entries(attributes)
-    .map(([name, one]) => `${name}=${JSON.stringify(one)}`)
+    .map(([name, one]) => `${name}=${printableJson(one)}`)
     .join(' ');
 }
