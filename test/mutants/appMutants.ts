@@ -14,10 +14,10 @@ export const appMutants: readonly Mutant[] = [
   },
   {
     name: 'decide although held',
-    about: 'A measurement that began before a hold is still acted on (APP-2).',
+    about: 'A held loop still decides (APP-2).',
     file: 'app/core/loopRunner.ts',
     find: "measured: record.isHeld ? 'held' :",
-    replace: "measured: measured === 'held' ? 'held' :",
+    replace: "measured: record.isHeld ? { ok: true, value: 1 } :",
     ...seeds,
   },
 ];
