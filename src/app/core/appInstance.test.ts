@@ -165,6 +165,17 @@ test('an async decide is a failure of the loop, and its rejection is handled', (
   expect(history()).toMatchObject([{ output: -1, text: expect.stringContaining('decide must not be async') }]);
 });
 
+test('a thrown error that is a plain object is shown by its message', () => {
+  const { start, history, pass } = setUp();
+  const { instance, after } = start('a');
+  const decide = () => {
+    throw { kind: 'unavailable', message: 'no leader' };
+  };
+  instance.runLoop('l', counter(after, { rules: { ...counter(after).rules, decide } }));
+  pass(2_000);
+  expect(history()).toMatchObject([{ text: 'l: 0 -> -1, decide failed: no leader' }]);
+});
+
 test.each(['pump.1', '7', '203.0.113.7'])('an attribute that is set for the name %s is stored', (name) => {
   const { start, valuesAt, write, pass } = setUp();
   const { instance, after } = start('a');

@@ -39,7 +39,9 @@ export function initialState({ initial }: Pick<LoopRules, 'initial'>): LoopState
 
 /** The text of something that the code of a loop has thrown. */
 export function textOfThrown(thrown: unknown): string {
-  return thrown instanceof Error ? String(thrown.message) : shown(thrown);
+  // The errors of the store are plain objects.
+  const { message } = (thrown ?? {}) as { readonly message?: unknown };
+  return typeof message === 'string' ? message : shown(thrown);
 }
 
 /** Turns the measurements of one loop into steps. It never throws: a failure of the loop's code is a step too. */
