@@ -14,10 +14,10 @@ export const appMutants: readonly Mutant[] = [
   },
   {
     name: 'decide although held',
-    about: 'A loop that is held goes on deciding (APP-2).',
+    about: 'A held loop still decides (APP-2).',
     file: 'app/core/loopRunner.ts',
     find: "measured: record.isHeld ? 'held' :",
-    replace: "measured: measured === 'held' ? { ok: true, value: 0 } :",
+    replace: "measured: record.isHeld ? { ok: true, value: 1 } :",
     ...seeds,
   },
 ];

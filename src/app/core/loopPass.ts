@@ -39,7 +39,9 @@ export function initialState({ initial }: Pick<LoopRules, 'initial'>): LoopState
 
 /** The text of something that the code of a loop has thrown. */
 export function textOfThrown(thrown: unknown): string {
-  return thrown instanceof Error ? String(thrown.message) : shown(thrown);
+  // The errors of the store are plain objects.
+  const { message } = (thrown ?? {}) as { readonly message?: unknown };
+  return typeof message === 'string' ? message : shown(thrown);
 }
 
 /** Turns the measurements of one loop into steps. It never throws: a failure of the loop's code is a step too. */
@@ -90,6 +92,7 @@ export class LoopPasses {
         settings[name] = accepted.value;
       }
       const wanted: unknown = this.#rules.decide(measurement, pass.state.output, settings);
+      if (dropIfPromise(wanted)) return failure('decide must not be async. Use measure for work that takes time');
       if (!isOutput(wanted)) return failure(`decide returned ${shown(wanted)}, not a short string or a finite number`);
       return success({ wanted, figures: [...figuresOf(measurement), ...figuresOf(settings)] });
     } catch (thrown) {
@@ -137,11 +140,7 @@ export class LoopPasses {
     const tx = new Writes();
     try {
       const result: unknown = this.#rules.act(output, { tx, name: this.#name, token: pass.token });
-      if (shown(result) === 'a promise') {
-        // Its rejection would end the program.
-        (result as { then(a: undefined, b: () => void): void }).then(undefined, () => {});
-        return failure('act must not be async. Use effect for work that takes time');
-      }
+      if (dropIfPromise(result)) return failure('act must not be async. Use effect for work that takes time');
     } catch (thrown) {
       return failure(`act failed: ${textOfThrown(thrown)}`);
     }
@@ -156,6 +155,13 @@ export class LoopPasses {
     const decision = { name, number, atMs: pass.nowMs, state: kind, output, text };
     return { state, decision, writes };
   }
+}
+
+/** Returns whether the value is a promise. If so it ignores its rejection, which would end the program. */
+function dropIfPromise(value: unknown): boolean {
+  if (shown(value) !== 'a promise') return false;
+  (value as { then(a: undefined, b: () => void): void }).then(undefined, () => {});
+  return true;
 }
 
 /** The numbers, strings and booleans of a measurement, as `name value`. */
