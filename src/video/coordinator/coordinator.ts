@@ -1,7 +1,8 @@
 import type { Random } from '../../base/index.ts';
-import { renditionsMax, type StreamInfo, stripeCount } from '../stream/index.ts';
+import { latencyFor, renditionsMax, type StreamInfo, stripeCount } from '../stream/index.ts';
 import {
   type Audience,
+  budgetFor,
   type CoordinatorRequest,
   copiesMax,
   type Outcome,
@@ -15,6 +16,7 @@ import {
   halfLifeRounds,
   meetEveryRounds,
   namedMax,
+  reviewEveryRounds,
   sourceSearchMax,
   warmUpRounds,
 } from './limits.ts';
@@ -95,11 +97,19 @@ export class Coordinator {
       site.round();
       if (this.#rounds % meetEveryRounds === 0) site.introduceRings();
     }
+    if (this.#rounds % reviewEveryRounds === 0) this.#review();
     if (this.#rounds % halfLifeRounds !== 0) return;
     this.#reachability.age();
+    for (const member of this.#members.values()) member.complaints /= 2;
+  }
+
+  /** Helps two kinds of viewers to leave the origin: those that were cut off, and those that joined a small audience. */
+  #review(): void {
+    const latencyMs = latencyFor(this.audience.sites);
     for (const member of this.#members.values()) {
-      member.complaints /= 2;
-      member.failures >>= 1;
+      member.failures = Math.min(member.failures, failuresMax - 1);
+      const isEarly = this.#info.share === 'all' && member.report.budgetMs < budgetFor(latencyMs);
+      if (isEarly) member.send({ kind: 'latency', latencyMs });
     }
   }
 
@@ -147,7 +157,7 @@ export class Coordinator {
     const parent = this.#members.get(id);
     if (parent !== undefined && isPaired(member, parent)) {
       const isAttempt = outcome === 'connected' || outcome === 'unreachable';
-      if (isAttempt && member.failures < failuresMax)
+      if (isAttempt && member.failures < failuresMax - 1)
         this.#reachability.record(member, parent, outcome === 'connected');
       if (isAttempt) member.failures = outcome === 'connected' ? 0 : member.failures + 1;
       if (outcome === 'late') parent.complaints++;

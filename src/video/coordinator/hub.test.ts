@@ -71,7 +71,7 @@ test('a subscriber gets the backlog and the new pieces of its stripe', () => {
   const received = viewer.messages
     .slice(1)
     .map((one) => (one.kind === 'piece' ? `${one.sequence}.${one.index}` : one.kind));
-  expect(received).toEqual(['announce', '2.2', '2.6', 'announce', '3.2', '3.6']);
+  expect(received).toEqual(['announce', '2.0', '2.4', '2.8', 'announce', '3.3', '3.7']);
 });
 
 test('a socket is closed without a hello or for too many messages, and gets a limited number of bytes', () => {

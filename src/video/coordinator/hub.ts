@@ -179,9 +179,10 @@ export class Hub {
     const { channel, pushLimit } = socket;
     if (![...socket.subscriptions.keys()].some(isWanted) || channel.queuedBytes > queuedBytesMax) return;
     const rate = (copiesMax * Math.max(...this.#host.info().renditions.map(({ bandwidth }) => bandwidth))) / 8;
+    const nowMs = this.#host.nowMs();
     channel.send({ kind: 'announce', announcement: signed });
     for (const [index, bytes] of segment.pieces.entries())
-      if (isWanted(stripeOf(index)) && pushLimit.take(this.#host.nowMs(), bytes.length, rate, rate * pushBurstSeconds))
+      if (isWanted(stripeOf(sequence, index)) && pushLimit.take(nowMs, bytes.length, rate, rate * pushBurstSeconds))
         channel.send({ kind: 'piece', rendition, epoch, sequence, index, bytes });
   }
 

@@ -25,8 +25,11 @@ export const sourceSearchMax = 256;
 export const candidatesMax = 16;
 /** Maximum number of auctions for one stripe in a round. Each adds a tier to the trees. */
 export const passesMax = 12;
-/** Maximum number of rows of one stripe that try to leave the origin in a round, and that try to move up. */
+/** Maximum number of rows of one stripe that try to leave the origin in a round. */
 export const moversMax = 128;
+/** In each round one of this number of rows tries to move up, to a parent that delivers earlier by this time. */
+export const rowsPerClimber = 64;
+export const climbMsMin = 700;
 /** When no parent is free, one of this number of waiting rows is fed by the origin. */
 export const rowsPerSeed = 16;
 /** The lowest time that a hop counts for. It keeps trees in fast networks shallow. */
@@ -45,8 +48,10 @@ export const budgetSlack = 1.25;
 
 /** Maximum number of parents that are remembered as unusable for one viewer. */
 export const avoidedMax = 64;
-/** Number of failed connections in a row after which a viewer stays at the origin. */
+/** Number of failed connections in a row after which a viewer stays at the origin, and tries only once in a review. */
 export const failuresMax = 8;
+/** Number of rounds between two reviews of the viewers that cannot connect or have too short a latency. */
+export const reviewEveryRounds = 20;
 /** Pairs of NAT classes that connect less often are not assigned. */
 export const successRateMin = 0.15;
 /** Number of rounds after which old connection attempts and complaints count half. */

@@ -3,11 +3,13 @@ import { auction, type Lot, type Offer } from './auction.ts';
 import {
   budgetSlack,
   candidatesMax,
+  climbMsMin,
   displacementPrice,
   failuresMax,
   halfValueMs,
   moversMax,
   passesMax,
+  rowsPerClimber,
   rowsPerSeed,
   successRateMin,
 } from './limits.ts';
@@ -45,6 +47,7 @@ export class StripeTree {
     const seeds = [...this.rows].filter(({ parent }) => parent === 'origin');
     for (const seed of seeds) seed.updateDelays();
     this.#detachOverdue();
+    this.#auction(this.#climbers(), false);
     let missingSeeds = originSlots - seeds.length;
     let isSpilling = false;
     for (let pass = 0, orphans = this.#orphans(); orphans.length > 0; pass++, orphans = this.#orphans()) {
@@ -77,6 +80,16 @@ export class StripeTree {
     }
   }
 
+  /** Returns bids for some strong rows deep in the trees. A viewer gets its first place before its uplink is measured. */
+  #climbers(): Bids {
+    const drawn = [...this.rows]
+      .filter(({ strength, delayMs }) => strength > 0 && delayMs > climbMsMin && Number.isFinite(delayMs))
+      .map((row) => ({ row, rank: row.strength * row.delayMs * this.#random.fraction() }))
+      .sort((a, b) => b.rank - a.rank)
+      .slice(0, Math.floor(this.rows.size / rowsPerClimber));
+    return new Map(drawn.map(({ row }) => [row, row.delayMs - climbMsMin]));
+  }
+
   /** Returns bids for the children of the origin beyond its slots. Those with the largest subtrees stay. */
   #surplusSeeds(seeds: readonly Row[], originSlots: number): Bids {
     if (seeds.length <= originSlots) return new Map();
@@ -91,12 +104,12 @@ export class StripeTree {
     const parents = [...this.rows].filter(({ delayMs, member, stripe }) => {
       return Number.isFinite(delayMs) && member.slots > 0 && (isSpilling || member.home === stripe);
     });
-    const free = parents.filter(({ member }) => member.usedSlots < member.slots).sort(byChildDelay);
+    const free = parents.sort(byChildDelay).filter(({ member }) => member.usedSlots < member.slots);
     const slots = new Map<Row, readonly Slot[]>();
     const offers = new Map<Row, Offer<Row>[]>();
     for (const [row, delayMsMax] of bids) {
       if (row.member.failures >= failuresMax) continue;
-      const mayDisplace = row.parent === undefined && row.strength > 0;
+      const mayDisplace = row.parent !== 'origin' && row.strength > 0;
       const candidates = new Set([...this.#sample(free), ...(mayDisplace ? this.#sample(parents) : [])]);
       const acceptable = [...candidates].flatMap((parent) => {
         const value = parent.childDelayMs <= delayMsMax ? this.#valueOf(row, parent) : 0;

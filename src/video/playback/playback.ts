@@ -1,5 +1,5 @@
 import type { Timeout } from '../../world/index.ts';
-import { playbackRateFor, type StreamInfo, segmentMs } from '../stream/index.ts';
+import { playbackRateFor, segmentMs } from '../stream/index.ts';
 import { type Segment, Viewer, type ViewerHost, type ViewerOptions } from '../swarm/index.ts';
 import { bufferMs, waitMs } from './limits.ts';
 
@@ -82,7 +82,7 @@ export class Playback {
   #advance(): void {
     if (this.#cancel !== undefined) return;
     const { info, rendition, onEnd } = this.#options;
-    const sequence = info.isLive ? this.#nextLive(info) : this.#next;
+    const sequence = info.isLive ? this.#nextLive(this.viewer.latency.targetMs) : this.#next;
     if (sequence === undefined) return;
     const nowMs = this.#world.nowMs();
     if ((this.#emptyMs ?? 0) - nowMs > bufferMs) return this.#advanceIn(waitMs);
@@ -95,7 +95,7 @@ export class Playback {
   }
 
   /** Starts at the target latency, also after falling out of the playlist. Undefined: nothing new is announced. */
-  #nextLive({ latencyMs }: StreamInfo): number | undefined {
+  #nextLive(latencyMs: number): number | undefined {
     const playlist = this.viewer.playlist(this.#options.rendition);
     const [first, newest] = [playlist[0]?.sequence, playlist.at(-1)?.sequence];
     if (first === undefined || newest === undefined) return undefined;
@@ -121,7 +121,7 @@ export class Playback {
     this.#longestStallMs = Math.max(this.#longestStallMs, stallMs);
     this.startupMs ??= nowMs - this.#createdMs;
     const [startMs, durationMs] = [Math.max(nowMs, this.#emptyMs ?? 0), segment.announcement.durationMs - this.#skipMs];
-    const { isLive, latencyMs } = this.#options.info;
+    const [{ isLive }, latencyMs] = [this.#options.info, this.viewer.latency.targetMs];
     const rate = isLive ? playbackRateFor(startMs - this.#endOf(segment) + durationMs, latencyMs) : 1;
     this.#emptyMs = startMs + durationMs / rate;
     this.#skipMs = 0;

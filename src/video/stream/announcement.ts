@@ -71,8 +71,9 @@ export function piecesOf(segment: Bytes): Bytes[] {
   return Array.from({ length }, (_, index) => segment.subarray(index * pieceBytes, (index + 1) * pieceBytes));
 }
 
-export function stripeOf(index: number): number {
-  return index % stripeCount;
+/** The stripes take turns with the first piece. Otherwise the low ones would always carry more than the others. */
+export function stripeOf(sequence: number, index: number): number {
+  return (sequence + index) % stripeCount;
 }
 
 export function isPieceOf(

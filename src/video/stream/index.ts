@@ -19,6 +19,7 @@ export {
   renditionsMax,
   segmentBytesMax,
   segmentMs,
+  slowRate,
   stripeCount,
   stripes,
 } from './limits.ts';

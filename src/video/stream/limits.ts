@@ -3,7 +3,7 @@ export const segmentMs = 2_000;
 export const segmentBytesMax = 16 * 1024 * 1024;
 /** Every WebRTC implementation sends a message of this size without blocking others for long. */
 export const pieceBytes = 16 * 1024;
-/** Piece `i` belongs to stripe `i % stripeCount`. Each stripe has its own tree of viewers. */
+/** The pieces are dealt out to stripes. Each stripe has its own tree of viewers. */
 export const stripeCount = 4;
 export const stripes: readonly number[] = Array.from({ length: stripeCount }, (_, stripe) => stripe);
 export const renditionsMax = 8;

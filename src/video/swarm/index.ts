@@ -5,6 +5,7 @@ export { copiesMax, queuedBytesMax, uploadBurstSeconds } from './limits.ts';
 export type { Mechanisms } from './live/liveSession.ts';
 export {
   type Audience,
+  budgetFor,
   type CoordinatorOrder,
   type CoordinatorRequest,
   coordinatorOrder,

@@ -66,6 +66,10 @@ export const copiesMax = 4;
 export const localCopiesMax = 32;
 /** The burst of both limits, in seconds at that rate. */
 export const uploadBurstSeconds = 6;
+/** Maximum number of slots. The rest of the upload limit is for new children that catch up. */
+export const slotsMax = 14;
+/** The part of the burst that requests of neighbours may use, so that they never cost the children a piece. */
+export const pullBurstShare = 0.25;
 /** The slots and the time for one hop that are assumed until they are measured. */
 export const slotsAtFirst = 3;
 export const hopMsAtFirst = 500;

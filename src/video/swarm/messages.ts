@@ -16,6 +16,8 @@ import {
 } from '../../base/index.ts';
 import { groupProtocol } from '../../overlay/multicast/index.ts';
 import { ringProtocol } from '../../overlay/ring/index.ts';
+import { segmentMs } from '../stream/index.ts';
+import { fallbackMs, fallbackSpreadMs } from './limits.ts';
 
 /** The id of a viewer is its position on the ring of its site. This name stands for the peer instead. */
 export const origin = 'origin';
@@ -30,6 +32,11 @@ export type Run = Infer<typeof run>;
 
 export function runsInclude(runs: readonly Run[], sequence: number): boolean {
   return runs.some(({ from, count }) => sequence >= from && sequence < from + count);
+}
+
+/** Returns the time that a segment may take to reach a viewer that plays at this latency. */
+export function budgetFor(latencyMs: number): number {
+  return Math.max(0, latencyMs - segmentMs - fallbackMs - fallbackSpreadMs);
 }
 
 /** The load of viewers in their last `countMs`. `latePieces` were fetched by HTTP although the viewer had a parent. */
@@ -110,6 +117,8 @@ const fromCoordinator = {
   signal: variant(33, { to: text, signal: bytes }),
   /** Many viewers of the site are joining. The contacts follow later. */
   queued: variant(34, {}),
+  /** The latency of new viewers, for one that joined a smaller audience. */
+  latency: variant(35, { latencyMs: varint }),
 } as const;
 export const coordinatorOrder = union(fromCoordinator);
 export type CoordinatorOrder = Infer<typeof coordinatorOrder>;

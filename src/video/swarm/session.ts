@@ -1,6 +1,7 @@
 import type { Source } from './counters.ts';
 import type { ViewerHost } from './host.ts';
 import type { HubSocket } from './hubSocket.ts';
+import type { Latency } from './latency.ts';
 import type { Link, Links } from './links.ts';
 import type { CoordinatorOrder, LinkMessage, MediaMessage, Piece, Report } from './messages.ts';
 import type { Download } from './transfer/downloads.ts';
@@ -12,6 +13,7 @@ export interface SessionParts {
   readonly rendition: number;
   readonly links: Links;
   readonly socket: HubSocket;
+  readonly latency: Latency;
   /** Sends a report soon. */
   report(): void;
 }

@@ -1,21 +1,14 @@
 import type { Bytes } from '../../base/index.ts';
-import { bytesOfHex, keyBytes, type StreamInfo, segmentMs, stripes } from '../stream/index.ts';
+import { bytesOfHex, keyBytes, type StreamInfo, stripes } from '../stream/index.ts';
 import type { Counters, Source } from './counters.ts';
 import { FileSession } from './fileSession.ts';
 import type { ViewerHost } from './host.ts';
 import { HubSocket } from './hubSocket.ts';
-import {
-  fallbackMs,
-  fallbackSpreadMs,
-  reportDelayMs,
-  reportEveryMs,
-  runsMax,
-  socketLingerMs,
-  sourceQueryMs,
-} from './limits.ts';
+import type { Latency } from './latency.ts';
+import { fallbackMs, reportDelayMs, reportEveryMs, runsMax, socketLingerMs, sourceQueryMs } from './limits.ts';
 import { type Link, Links } from './links.ts';
 import { LiveSession, type Mechanisms } from './live/liveSession.ts';
-import type { HubMessage, LinkMessage, MediaMessage } from './messages.ts';
+import { budgetFor, type HubMessage, type LinkMessage, type MediaMessage } from './messages.ts';
 import type { Session } from './session.ts';
 import { SignalRouter } from './signalRouter.ts';
 import { ticketFormat } from './ticket.ts';
@@ -30,6 +23,7 @@ export interface SharingHost {
   readonly mechanisms: Mechanisms;
   readonly segments: Segments;
   readonly mirrors: Mirrors;
+  readonly latency: Latency;
   readonly counters: Counters;
   readonly downloads: Downloads;
   /** The rate of the current rendition, in bytes per second. */
@@ -167,7 +161,12 @@ export class Sharing {
     const onUploaded = (bytes: number): void => {
       counters.uploaded += bytes;
     };
-    const uploads = new Uploads(this.#world, { mayUpload, streamRate, onUploaded }, links, segments);
+    const uploads = new Uploads(
+      this.#world,
+      { isLive: info.isLive, mayUpload, streamRate, onUploaded },
+      links,
+      segments,
+    );
     const isInRing = (): boolean => this.#session?.isInRing === true;
     const router = new SignalRouter({ id: ticket.id, links, socket: this.#socket, isInRing });
     return { id: ticket.id, links, uploads, router };
@@ -175,10 +174,11 @@ export class Sharing {
 
   #startSession(): void {
     if (this.#member === undefined || this.#selected === undefined) return;
-    const { info, mechanisms, mayUpload, counters, downloads, segments, mayRelay } = this.#host;
+    const { info, mechanisms, mayUpload, counters, downloads, segments, latency, mayRelay } = this.#host;
     const { rendition, position } = this.#selected;
     const { id, links } = this.#member;
-    const parts = { world: this.#world, id, rendition, links, socket: this.#socket, report: () => this.#report() };
+    const report = (): void => this.#report();
+    const parts = { world: this.#world, id, rendition, links, socket: this.#socket, latency, report };
     this.#session = !info.isLive
       ? new FileSession(parts, position)
       : new LiveSession(parts, {
@@ -253,10 +253,10 @@ export class Sharing {
       this.#isReportDue = false;
       if (this.#session === undefined || this.#member === undefined || this.#selected === undefined) return;
       if (this.#session.needsSocket) this.#socket.setWanted(true);
-      const { info, segments } = this.#host;
+      const { info, segments, latency } = this.#host;
       const { rendition } = this.#selected;
       const { slots, hopMs } = this.#member.uploads;
-      const budgetMs = Math.max(0, info.latencyMs - segmentMs - fallbackMs - fallbackSpreadMs);
+      const budgetMs = budgetFor(latency.reachedMs);
       const runs = info.isLive ? [] : segments.runs(rendition);
       const state = { rendition, slots, hopMs, budgetMs, nat: this.#world.nat, runs };
       this.#socket.send({ kind: 'report', ...state, ...this.#session.reported });

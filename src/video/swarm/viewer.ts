@@ -10,6 +10,7 @@ import {
 } from '../stream/index.ts';
 import { Counters, type Source, type SwarmStats } from './counters.ts';
 import type { ViewerHost } from './host.ts';
+import { Latency } from './latency.ts';
 import { relaysMax, tickMs } from './limits.ts';
 import type { Mechanisms } from './live/liveSession.ts';
 import type { MediaMessage, Piece } from './messages.ts';
@@ -34,6 +35,7 @@ const rateGain = 0.2;
 /** One viewer of a stream. It gives its player verified segments, from other viewers if possible and else from a peer. */
 export class Viewer {
   readonly counters = new Counters();
+  readonly latency: Latency;
   readonly #world: ViewerHost;
   readonly #options: ViewerOptions;
   readonly #segments: Segments;
@@ -52,6 +54,7 @@ export class Viewer {
     const session = () => this.#sharing?.session;
     this.#world = world;
     this.#options = options;
+    this.latency = new Latency(() => world.nowMs(), info.latencyMs);
     this.#segments = new Segments(world.cryptography, info);
     this.#mirrors = new Mirrors(world, info.mirrors.length + 1, () => this.#sharing?.onMirrorChange());
     const announcementsHost = {
@@ -122,6 +125,7 @@ export class Viewer {
       mechanisms,
       segments: this.#segments,
       mirrors: this.#mirrors,
+      latency: this.latency,
       counters: this.counters,
       downloads: this.#downloads,
       streamRate: () => this.#streamRate,
@@ -166,7 +170,7 @@ export class Viewer {
       const isNewest = this.#segments.timelines[rendition]!.newest === announcement;
       const isForSite = stripes.some((stripe) => this.#sharing?.session?.fetchesForSite(stripe));
       // The site depends on an owner even if its own player is paused or far behind.
-      const dueMs = (): number => announcedMs + info.latencyMs - segmentMs;
+      const dueMs = (): number => announcedMs + this.latency.reachedMs - segmentMs;
       if (isNewest && isForSite) this.#downloads.add({ rendition, sequence, dueMs });
     }
     onAnnouncement?.(announcement);

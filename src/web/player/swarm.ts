@@ -103,14 +103,16 @@ export class Swarm {
     let settledMs: number | undefined;
     media.addEventListener('timeupdate', () => {
       if (this.#hls !== hls || !this.info?.isLive || (media.playbackRate !== rate && media.playbackRate !== 1)) return;
-      const excessMs = hls.latency * 1_000 - this.info.latencyMs;
+      const { targetMs } = this.#stream!.viewer.latency;
+      hls.config.liveSyncDuration = targetMs / 1_000;
+      const excessMs = hls.latency * 1_000 - targetMs;
       settledMs ??= performance.now() + settleMs;
       if (performance.now() > settledMs) {
         settledMs = Number.POSITIVE_INFINITY;
         // A slow start would take a minute to make up for.
         if (excessMs > startExcessMsMax) media.currentTime += excessMs / 1_000;
       }
-      rate = playbackRateFor(hls.latency * 1_000, this.info.latencyMs);
+      rate = playbackRateFor(hls.latency * 1_000, targetMs);
       if (media.playbackRate !== rate) media.playbackRate = rate;
     });
   }

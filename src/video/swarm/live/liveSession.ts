@@ -94,6 +94,8 @@ export class LiveSession implements Session {
 
   onOrder(order: CoordinatorOrder): void {
     if (order.kind === 'queued') this.#waitsUntilMs = this.#parts.world.nowMs() + queuedMsMax;
+    // The other viewers of a ring would not follow, and the stripes of this one would reach them too late.
+    if (order.kind === 'latency' && !this.#ring.hasOthers) this.#parts.latency.raise(order.latencyMs);
     if (!('rendition' in order) || order.rendition !== this.#parts.rendition) return;
     if (order.kind === 'assign') return this.#parents.assign(order.stripe, order.parent);
     if (!this.#hasContacts || this.#mechanisms.merge !== false)
@@ -131,7 +133,7 @@ export class LiveSession implements Session {
   }
 
   onFallback({ index, sequence }: Piece): boolean {
-    const stripe = stripeOf(index);
+    const stripe = stripeOf(sequence, index);
     return this.#parents.owns(stripe) ? this.#parents.onFallback(stripe, sequence) : this.#ring.isPlaced;
   }
 

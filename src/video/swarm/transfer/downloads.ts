@@ -157,7 +157,7 @@ export class Downloads {
     if (progress.failures >= httpFailuresMax) return this.#end(download, undefined);
     const fetching = this.#fetching.get(segment);
     const missing = segment.missing().filter((index) => {
-      const isOwn = download.done !== undefined || this.#host.sharing()?.feeds(stripeOf(index));
+      const isOwn = download.done !== undefined || this.#host.sharing()?.feeds(segment.stripeOf(index));
       return isOwn && !fetching?.has(index);
     });
     if (missing.length === 0) return;
@@ -171,7 +171,9 @@ export class Downloads {
     const quietMs = progress.pulledFrom === undefined ? (this.#host.sharing()?.session?.pullAfterMs ?? 0) : pullRetryMs;
     if (holder === undefined || nowMs < progress.nextPullMs || nowMs - segment.lastPieceMs < quietMs) return;
     const isEarly = !holder.isLocal && download.dueMs() - nowMs > fallbackMs + fallbackSpreadMs + remotePullMs;
-    const pieces = missing.filter((index) => !isEarly || !this.#host.sharing()?.session?.isFed(stripeOf(index)));
+    const pieces = missing.filter(
+      (index) => !isEarly || !this.#host.sharing()?.session?.isFed(segment.stripeOf(index)),
+    );
     if (pieces.length === 0) return;
     progress.nextPullMs = nowMs + pullRetryMs;
     progress.pulledFrom = holder;
@@ -205,7 +207,7 @@ export class Downloads {
       if (sharing.session?.isCutOff(stripe) && !hasHolder) return true;
       return leftMs < fallbackMs + fallbackSpreadMs * (sharing.feeds(stripe) ? 1 : -jitter);
     });
-    return (index) => isLate[stripeOf(index)]!;
+    return (index) => isLate[stripeOf(download.sequence, index)]!;
   }
 
   /** Returns a neighbour that has the segment: one of the same site if possible, and not the one asked last. */

@@ -47,7 +47,11 @@ export class Segment {
   }
 
   lacks(stripe: number): boolean {
-    return this.missingCount > 0 && this.pieces.some((piece, i) => piece === undefined && stripeOf(i) === stripe);
+    return this.missingCount > 0 && this.pieces.some((piece, i) => piece === undefined && this.stripeOf(i) === stripe);
+  }
+
+  stripeOf(index: number): number {
+    return stripeOf(this.announcement.sequence, index);
   }
 
   /** Returns the message with a piece; undefined if the piece is missing. */

@@ -1,5 +1,5 @@
 import { pieceBytes, stripeCount } from '../../stream/index.ts';
-import { copiesMax, hopMsAtFirst, probesMax, rateSamples, slotsAtFirst, uplinkShare } from '../limits.ts';
+import { hopMsAtFirst, probesMax, rateSamples, slotsAtFirst, slotsMax, uplinkShare } from '../limits.ts';
 
 /** A ping to a child. `bytes` is the size of the burst before it; 0 if it precedes the burst. */
 interface Probe {
@@ -29,7 +29,7 @@ export class Uplink {
   /** Returns the number of stripes that fit, for a stream of `streamRate` bytes per second. */
   slots(streamRate: number): number {
     if (this.#rate === undefined) return slotsAtFirst;
-    return Math.min(copiesMax * stripeCount, Math.floor((uplinkShare * this.#rate * stripeCount) / streamRate));
+    return Math.min(slotsMax, Math.floor((uplinkShare * this.#rate * stripeCount) / streamRate));
   }
 
   /** Returns the time that one piece takes to this number of children. */

@@ -6,6 +6,8 @@ import { type Piece, runsInclude } from '../messages.ts';
 export interface Burst {
   links: readonly Link[];
   readonly piece: Piece;
+  /** The part of the upload limit's burst that it may use. */
+  readonly burstShare: number;
   /** It is dropped after this time. */
   readonly untilMs: number;
 }

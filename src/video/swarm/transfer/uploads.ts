@@ -4,6 +4,8 @@ import type { ViewerHost } from '../host.ts';
 import {
   copiesMax,
   localCopiesMax,
+  pullBurstShare,
+  pullRetryMs,
   queuedBytesMax,
   slotRetryMs,
   uplinkQueueMs,
@@ -14,11 +16,15 @@ import type { Link, Links } from '../links.ts';
 import type { LinkMessage, Piece } from '../messages.ts';
 import type { Segment, Segments } from './segments.ts';
 import { Uplink } from './uplink.ts';
-import { UploadQueue } from './uploadQueue.ts';
+import { type Burst, UploadQueue } from './uploadQueue.ts';
 
 type Message<Kind> = Extract<LinkMessage, { kind: Kind }>;
 
+/** Why a piece is sent: it has just arrived, a child or a viewer of a file lacks it, or a live neighbour asks for it. */
+type Reason = 'push' | 'backlog' | 'pull';
+
 export interface UploadsHost {
+  readonly isLive: boolean;
   /** The rate of the current rendition, in bytes per second. */
   streamRate(): number;
   /** False on mobile data, for example. */
@@ -69,14 +75,14 @@ export class Uploads {
     children.set(link, subscription);
     for (const segment of this.#segments.from(rendition, from)) {
       this.#links.send(link, { kind: 'announce', announcement: segment.announcement.signed });
-      for (let index = stripe; index < segment.pieces.length; index += stripeCount)
-        this.#enqueue([link], segment.pieceAt(index), false);
+      for (let index = 0; index < segment.pieces.length; index++)
+        if (segment.stripeOf(index) === stripe) this.#enqueue([link], segment.pieceAt(index), 'backlog');
     }
   }
 
   unsubscribe(link: Link, stripe: number): void {
     this.#children[stripe]?.delete(link);
-    this.#queue.remove((other, piece) => other === link && stripeOf(piece.index) === stripe);
+    this.#queue.remove((other, piece) => other === link && stripeOf(piece.sequence, piece.index) === stripe);
   }
 
   onClose(id: string): void {
@@ -91,7 +97,8 @@ export class Uploads {
 
   onWant(link: Link, { rendition, sequence, pieces }: Message<'want'>): void {
     const segment = this.#segments.get(rendition, sequence);
-    for (const index of new Set(pieces)) this.#enqueue([link], segment?.pieceAt(index), false);
+    for (const index of new Set(pieces))
+      this.#enqueue([link], segment?.pieceAt(index), this.#host.isLive ? 'pull' : 'backlog');
   }
 
   onAnnouncement({ announcement }: Segment): void {
@@ -103,10 +110,9 @@ export class Uploads {
 
   onPiece(piece: Piece): void {
     const links: Link[] = [];
-    for (const [link, { rendition, from }] of this.#children[stripeOf(piece.index)]!)
+    for (const [link, { rendition, from }] of this.#children[stripeOf(piece.sequence, piece.index)]!)
       if (rendition === piece.rendition && from <= piece.sequence) links.push(link);
-    const newest = this.#segments.timelines[piece.rendition]!.newest!;
-    this.#enqueue(links, piece, piece.sequence >= newest.sequence - 1);
+    this.#enqueue(links, piece, 'push');
   }
 
   tick(): void {
@@ -115,8 +121,8 @@ export class Uploads {
     else if (nowMs - this.#hadSlotsMs > slotRetryMs) this.#uplink.reset();
   }
 
-  #sendBurst(links: readonly Link[], piece: Piece): void {
-    const allowed = links.filter((link) => this.#maySend(link, piece));
+  #sendBurst({ links, piece, burstShare }: Burst): void {
+    const allowed = links.filter((link) => this.#maySend(link, piece, burstShare));
     const bytes = allowed.length * piece.bytes.length;
     if (bytes === 0) return;
     // The first piece of each stripe measures the uplink.
@@ -131,24 +137,25 @@ export class Uploads {
   }
 
   /** Takes the piece from the upload limit (TV-7). */
-  #maySend(link: Link, piece: Piece): boolean {
+  #maySend(link: Link, piece: Piece, burstShare: number): boolean {
     if (!this.#host.mayUpload || link.connection.queuedBytes > queuedBytesMax) return false;
     const rate = (link.isLocal ? localCopiesMax : copiesMax) * this.#host.streamRate();
     const limit = link.isLocal ? link.uploadLimit : this.#remoteLimit;
-    return limit.take(this.#world.nowMs(), piece.bytes.length, rate, rate * uploadBurstSeconds);
+    return limit.take(this.#world.nowMs(), piece.bytes.length, rate, rate * uploadBurstSeconds * burstShare);
   }
 
   /** Links within the site are fast. Pieces for other sites wait in a queue. */
-  #enqueue(links: readonly Link[], piece: Piece | undefined, isUrgent: boolean): void {
+  #enqueue(links: readonly Link[], piece: Piece | undefined, reason: Reason): void {
     if (piece === undefined || links.length === 0) return;
     const remote = links.filter(({ isLocal }) => !isLocal);
+    const untilMs = this.#world.nowMs() + (reason === 'pull' ? pullRetryMs : uploadWaitMsMax);
     if (remote.length < links.length)
-      this.#sendBurst(
-        links.filter(({ isLocal }) => isLocal),
-        piece,
-      );
+      this.#sendBurst({ links: links.filter(({ isLocal }) => isLocal), piece, burstShare: 1, untilMs });
     if (remote.length === 0) return;
-    this.#queue.add({ links: remote, piece, untilMs: this.#world.nowMs() + uploadWaitMsMax }, isUrgent);
+    this.#queue.add(
+      { links: remote, piece, burstShare: reason === 'pull' ? pullBurstShare : 1, untilMs },
+      reason === 'push',
+    );
     // Not only by the timer, which a hidden tab delays.
     this.#drain();
   }
@@ -159,7 +166,7 @@ export class Uploads {
     while (this.#uplink.busyMs(nowMs) < uplinkQueueMs) {
       const burst = this.#queue.take(nowMs);
       if (burst === undefined) break;
-      this.#sendBurst(burst.links, burst.piece);
+      this.#sendBurst(burst);
     }
     this.#timeout?.cancel();
     const waitMs = this.#uplink.busyMs(nowMs) - uplinkQueueMs / 2;
