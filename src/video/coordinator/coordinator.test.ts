@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { Random } from '../../base/index.ts';
 import { Coordinator } from './index.ts';
+import { failuresMax, reviewEveryRounds } from './limits.ts';
 
 const orphan = ['', '', '', ''];
 
@@ -89,4 +90,32 @@ test('viewers that start at once all join the ring of the first, a few at a time
     .filter(({ kind }) => kind === 'contacts')
     .map(({ viewer, viewers }) => `${viewer}:${viewers}`);
   expect(contacts).toEqual(['a:', 'b:a', 'c:a', 'd:a', 'e:a']);
+});
+
+test('a viewer whose connections have all failed tries a parent again later', () => {
+  const { parents, send, report, rounds } = rig();
+  for (let i = 0; i < 20; i++) report(`v${i}`, { budgetMs: 6_600 });
+  rounds();
+  report('cut', { parents: [''], slots: 0, nat: 'open', budgetMs: 6_600 });
+  for (let i = 0; i < failuresMax; i++) {
+    rounds(1);
+    send('cut', { kind: 'rate', parent: parents.get('cut')[0], outcome: 'unreachable' });
+  }
+  rounds(2);
+  expect(parents.get('cut')).toEqual(['origin']);
+  rounds(reviewEveryRounds);
+  expect(parents.get('cut')[0]).toMatch(/^v/);
+});
+
+test('a viewer that turns out to be fast moves up', () => {
+  const { parents, report, rounds } = rig();
+  const slow = { slots: 2, hopMs: 500, budgetMs: 6_600 };
+  for (let i = 0; i < 100; i++) report(`v${i}`, { ...slow, parents: [''] });
+  rounds(30);
+  const depthOf = (id) => (id === 'origin' ? 0 : 1 + depthOf(parents.get(id)[0]));
+  const [deepest] = [...parents.keys()].sort((a, b) => depthOf(b) - depthOf(a));
+  expect(depthOf(deepest)).toBeGreaterThan(5);
+  report(deepest, { ...slow, slots: 14, hopMs: 100, parents: parents.get(deepest) });
+  rounds(20);
+  expect(depthOf(deepest)).toBeLessThan(4);
 });

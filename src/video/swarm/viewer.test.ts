@@ -158,3 +158,11 @@ test('sources of a file that send nothing delay the start, but cause no stall', 
   expect(playback.startupMs).toBeLessThan(3_000);
   expect(playback.stalls).toBe(0);
 });
+
+test('viewers on slow lines that joined a small audience take on its later latency, and leave the origin', () => {
+  const { audience, universe } = audienceOf(0, false);
+  for (let i = 0; i < 40; i++) audience.join(audience.addSite({ up: i % 10 ? 88_000 : 4_000_000, down: 1_200_000 }));
+  universe.runFor(80_000);
+  expect(audience.watchers.map(({ playback }) => playback.viewer.latency.reachedMs)).toEqual(Array(40).fill(10_000));
+  expect(audience.copiesIn(10_000)).toBeLessThan(1.5);
+});
