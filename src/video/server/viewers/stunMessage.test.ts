@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { bindingResponse, isBindingRequest } from './stunMessage.ts';
+import { attributesOfRequest, bindingResponse, errorResponse } from './stunMessage.ts';
 
 /** The transaction id and the addresses of the samples in RFC 5769. */
 const header = '2112a442b7e7a701bc34d686fa87dfae';
@@ -27,15 +27,23 @@ test.each([
   expect(bindingResponse(requestWith([]), address, 32_853).toString('hex')).toBe(`0101${length}${header}${attribute}`);
 });
 
+test('a required attribute that is unknown gets the error 420, and known or optional ones are ignored', () => {
+  const [changeRequest, username, software] = [0x0003, 0x0006, 0x8022];
+  expect(errorResponse(requestWith([]), [username, software])).toBeUndefined();
+  expect(errorResponse(requestWith([]), [software, changeRequest, changeRequest])?.toString('hex')).toBe(
+    `01110010${header}0009000400000414000a000200030000`,
+  );
+});
+
 const anyAttributes = fc.array(fc.tuple(fc.integer({ min: 0x7ffe, max: 0x8030 }), fc.uint8Array({ maxLength: 9 })), {
   maxLength: 3,
 });
 
-test('a request is accepted if all its attributes are optional, and never if it is cut', () => {
+test('a request is accepted with its attributes, and never if it is cut', () => {
   const property = fc.property(anyAttributes, fc.nat(), (attributes, cut) => {
     const request = requestWith(attributes);
-    expect(isBindingRequest(request)).toBe(attributes.every(([type]) => type >= 0x8000));
-    expect(isBindingRequest(request.subarray(0, cut % request.length))).toBe(false);
+    expect(attributesOfRequest(request)).toEqual(attributes.map(([type]) => type));
+    expect(attributesOfRequest(request.subarray(0, cut % request.length))).toBeUndefined();
   });
   fc.assert(property, seeded);
 });
@@ -44,9 +52,9 @@ test('a changed byte never makes the parser throw, and a response is never answe
   const property = fc.property(anyAttributes, fc.nat(), fc.integer({ min: 1, max: 255 }), (attributes, at, mask) => {
     const request = requestWith(attributes);
     request[at % request.length]! ^= mask;
-    if (!isBindingRequest(request)) return;
+    if (attributesOfRequest(request) === undefined) return;
     expect(at % request.length).toBeGreaterThanOrEqual(8);
-    expect(isBindingRequest(bindingResponse(request, '203.0.113.7', 1))).toBe(false);
+    expect(attributesOfRequest(bindingResponse(request, '203.0.113.7', 1))).toBeUndefined();
   });
   fc.assert(property, seeded);
 });

@@ -2,7 +2,7 @@ import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import { TokenBucket } from '../../stream/index.ts';
 import { stunPerSecond, stunTotalPerSecond } from '../limits.ts';
 import { NetworkLimit, networkOf } from './addresses.ts';
-import { bindingResponse, isBindingRequest } from './stunMessage.ts';
+import { attributesOfRequest, bindingResponse, errorResponse } from './stunMessage.ts';
 
 /** Answers STUN binding requests. Senders can be forged, so the rate of responses is limited. */
 export class StunServer {
@@ -29,10 +29,12 @@ export class StunServer {
 
   #answer(socket: Socket, datagram: Buffer, { address, port }: RemoteInfo): void {
     const nowMs = performance.now();
-    if (port === 0 || !isBindingRequest(datagram) || !this.#networks.take(networkOf(address), nowMs)) return;
+    const attributes = attributesOfRequest(datagram);
+    if (port === 0 || attributes === undefined || !this.#networks.take(networkOf(address), nowMs)) return;
     if (!this.#total.take(nowMs, 1, stunTotalPerSecond, stunTotalPerSecond)) return;
+    const response = errorResponse(datagram, attributes) ?? bindingResponse(datagram, address, port);
     // The client repeats a request whose response is lost.
-    socket.send(bindingResponse(datagram, address, port), port, address, () => undefined);
+    socket.send(response, port, address, () => undefined);
   }
 
   #close(): void {
