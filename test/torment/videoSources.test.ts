@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { freePort, until } from '../e2e/processes.ts';
+import { freePort, pause, until } from '../e2e/processes.ts';
 import { makeClip, playedTracks, processIdsWith, sendRtmp } from '../e2e/video/sources.ts';
 import { announcementsOf, infoOf, VideoPeers } from '../e2e/video/videoPeers.ts';
 
@@ -62,6 +62,18 @@ test('an encoder pushes RTMP, and may come back with other tracks', async () => 
     (await announcementsOf(url)).find(({ discontinuity }) => discontinuity === 1),
   );
   expect((await announcementsOf(url))[0]!.discontinuity).toBe(0);
+});
+
+test('a jump in the timestamps of an encoder is not filled with repeated frames', async () => {
+  const address = `127.0.0.1:${await freePort()}`;
+  const url = await publish('jumping', '--listen', address);
+  // FLV counts milliseconds.
+  send(`rtmp://${address}/live`, { words: ['-bsf', 'setts=ts=TS+600000*gt(TS\\,5000)'] });
+  await peers.stream('jumping', ({ state }) => state === 'live');
+  await pause(10_000);
+  const { startMs, sequence, discontinuity } = (await announcementsOf(url)).at(-1)!;
+  expect(startMs).toBeLessThan(Date.now() + 4_000);
+  expect([sequence > 3, discontinuity]).toEqual([true, 0]);
 });
 
 test.each([

@@ -47,8 +47,10 @@ function checkedFile(path: string): string {
 function nameOfFile(path: string): string {
   const words = parse(path)
     .name.toLowerCase()
+    .normalize('NFKD')
+    .replace(/\p{Mark}/gu, '')
     .match(/[a-z0-9]+/g);
-  return (words?.join('-') ?? 'video').slice(0, 63);
+  return (words?.join('-') ?? 'video').slice(0, 63).replace(/-$/, '');
 }
 
 /** All parts of a file go to one peer. */

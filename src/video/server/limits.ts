@@ -18,6 +18,8 @@ export const mirrorsMax = 8;
 export const stunPerSecond = 200;
 export const stunTotalPerSecond = 5_000;
 
+/** Number of connections of the ingress that may wait to be accepted. The default of 511 would delay a burst. */
+export const acceptBacklog = 4_096;
 /** How often the process reports to its peer. */
 export const reportMs = 250;
 /** Timeout for opening a WebSocket to another peer, and the pause before the next attempt. */
@@ -49,6 +51,12 @@ export const reservedDiskBytes = 1024 * 1024 * 1024;
 export const heightMin = 90;
 export const heightMax = 2_160;
 export const heightsDefault: readonly number[] = [360, 720];
+/** The range of frame rates, and the rate for a source that states none. */
+export const frameRates = { least: 5, most: 60, unknown: 25 };
+/** A track of a file is extended if it ends this long before the other one. */
+export const padSecondsMin = 0.25;
+/** The tracks of a file are read separately if one has a longer gap. ffmpeg interleaves them within 10 s. */
+export const apartSecondsMin = 4;
 /** A live source has stalled after this time without a segment; the second value applies before the first segment. */
 export const stallMs = 10_000;
 export const firstSegmentMsMax = 20_000;

@@ -10,6 +10,7 @@ import type { FileSource } from '../../hosting/index.ts';
 import { hasToken, peerPathPrefix, remove, removedName } from '../../runner/index.ts';
 import { convertFile } from './encoding/conversion.ts';
 import { Ffmpeg } from './encoding/ffmpeg.ts';
+import { acceptBacklog } from './limits.ts';
 import { freeBytesIn, prepareFolders, removeLeftovers, videoFolders } from './media/folders.ts';
 import { SegmentCache } from './media/segmentCache.ts';
 import type { Conversion, VideoOrder, VideoReport, VideoSettings } from './messages.ts';
@@ -56,7 +57,7 @@ export class VideoServer {
   }
 
   async listen(): Promise<void> {
-    await once(this.#http.listen(0, '127.0.0.1'), 'listening');
+    await once(this.#http.listen(0, '127.0.0.1', acceptBacklog), 'listening');
     this.#address = `127.0.0.1:${(this.#http.address() as AddressInfo).port}`;
   }
 

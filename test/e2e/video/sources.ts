@@ -26,10 +26,10 @@ export async function makeClip(folder: string, name: string, seconds: number, tr
 /** Sends a live picture to an RTMP URL for at most two minutes. With `isServer` it waits there for one client. */
 export function sendRtmp(
   url: string,
-  { isServer = false, ...tracks }: Tracks & { isServer?: boolean } = {},
+  { isServer = false, words = [], ...tracks }: Tracks & { isServer?: boolean; words?: readonly string[] } = {},
 ): ChildProcess {
   const inputs = inputsOf(tracks).flatMap((word) => (word === '-f' ? ['-re', word] : [word]));
-  const output = ['-t', '120', '-f', 'flv', ...(isServer ? ['-listen', '1'] : []), url];
+  const output = [...words, '-t', '120', '-f', 'flv', ...(isServer ? ['-listen', '1'] : []), url];
   return spawn('ffmpeg', ['-v', 'error', '-nostdin', ...inputs, ...codecs, ...output], { stdio: 'ignore' });
 }
 

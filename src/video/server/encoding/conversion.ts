@@ -1,7 +1,8 @@
 import { closeSync, openSync } from 'node:fs';
+import { createInterface } from 'node:readline';
 import { type Bytes, encode, failure, type Result, success } from '../../../base/index.ts';
 import type { FileSource } from '../../../hosting/index.ts';
-import { bytesOfHex, type Rendition } from '../../stream/index.ts';
+import { bytesOfHex, type Rendition, segmentMs } from '../../stream/index.ts';
 import { conversionStallMs, indexBytesMax } from '../limits.ts';
 import { FileFolder } from '../media/fileFolder.ts';
 import { indexFormat } from '../media/fileIndex.ts';
@@ -9,7 +10,7 @@ import { storageProblemOf } from '../media/folders.ts';
 import { hashOf } from '../media/media.ts';
 import type { Conversion } from '../messages.ts';
 import { alignedFragments, readTracks, signedSet } from './encoder.ts';
-import { fileInput, ladderFor, outputWords, probeWords, type Rung } from './encodingPlan.ts';
+import { conversionWords, ladderFor, packetListWords, probeWords, type Rung, timingIn } from './encodingPlan.ts';
 import type { Ffmpeg, FfmpegRun } from './ffmpeg.ts';
 
 /** Encodes an uploaded file, and stores its segments and its index in `path`. The failure is a reason. */
@@ -35,8 +36,18 @@ export async function convertFile(
     run.kill();
     if (interruption !== '') throw new Error(interruption);
     const ladder = ladderFor(tracks, conversion.heights);
-    run = startOn(conversion.path, ffmpeg, [...fileInput, ...outputWords(ladder, 'file')], ladder.length);
-    return success(await store(run, ladder, bytesOfHex(conversion.secretKey), folder, () => watchdog.refresh()));
+    const onProgress = (): void => void watchdog.refresh();
+    let timing = { longestGap: 0, audioExcess: 0 };
+    if (tracks.height > 0 && tracks.hasAudio) {
+      run = startOn(conversion.path, ffmpeg, packetListWords, 1);
+      // `kill` destroys the pipe, which ends the lines only through this signal.
+      const closed = new AbortController();
+      const input = run.outputs[0]!.once('close', () => closed.abort());
+      timing = await timingIn(createInterface({ input, signal: closed.signal }), onProgress);
+      if (interruption !== '') throw new Error(interruption);
+    }
+    run = startOn(conversion.path, ffmpeg, conversionWords(ladder, timing), ladder.length);
+    return success(await store(run, ladder, bytesOfHex(conversion.secretKey), folder, onProgress));
   } catch (thrown) {
     folder.remove();
     const error = thrown as NodeJS.ErrnoException;
@@ -54,11 +65,12 @@ function unreadable(error: string): Error {
 }
 
 function startOn(file: string, ffmpeg: Ffmpeg, words: readonly string[], outputs: number): FfmpegRun {
-  const descriptor = openSync(file, 'r');
+  const descriptors: number[] = [];
   try {
-    return ffmpeg.start(words, outputs, descriptor);
+    while (descriptors.length < 2) descriptors.push(openSync(file, 'r'));
+    return ffmpeg.start(words, outputs, ...descriptors);
   } finally {
-    closeSync(descriptor);
+    for (const descriptor of descriptors) closeSync(descriptor);
   }
 }
 
@@ -81,7 +93,12 @@ async function store(
       indexBytes += announcement.length;
     }
     if (indexBytes > indexBytesMax) throw new Error('the video is too long. Split it, or use fewer renditions');
-    renditions = set.renditions;
+    // The bandwidth of a complete playlist must cover its peak (RFC 8216, 4.3.4.2). A short last segment is no peak.
+    renditions = set.renditions.map((one, i) => {
+      const { content, durationMs } = fragments[i]!;
+      const rate = Math.ceil((8_000 * content.length) / Math.max(durationMs, segmentMs / 2));
+      return { ...one, bandwidth: Math.max((renditions[i] ?? one).bandwidth, rate) };
+    });
     durationMs += fragments[0]!.durationMs;
     sequence++;
     onProgress();

@@ -1,5 +1,6 @@
+import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
-import { ladderFor, readerWords, tracksIn } from './encodingPlan.ts';
+import { ladderFor, readerWords, timingIn, tracksIn } from './encodingPlan.ts';
 import { errorIn } from './ffmpeg.ts';
 
 test.each([
@@ -31,4 +32,10 @@ test('an error of ffmpeg quotes no URL', () => {
   expect(errorIn('[rtmp @ 0x55] Cannot open rtmp://example.org/secret now.\nConversion failed!')).toBe(
     'Cannot open URL now',
   );
+});
+
+test('a packet list shows the longest gap, and by how much the audio outlasts the video', async () => {
+  const list = ['#tb 0: 1/10', '#tb 1: 1/1000', '0,  0,  0,  1,  9, 0x0', '0, -9223372036854775808, 10, 10, 9, 0x0'];
+  const lines = Readable.from([...list, '1,  6000,  6000,  500,  9, 0x0']);
+  expect(await timingIn(lines, () => undefined)).toEqual({ longestGap: 6, audioExcess: 4.5 });
 });

@@ -47,8 +47,11 @@ export class Ffmpeg {
     return `peer ${peer} cannot isolate ffmpeg: ${this.#isolating.advice}`;
   }
 
-  /** `input`: the descriptor of a file, or whether standard input is a pipe. Throws if ffmpeg cannot run. */
-  start(words: readonly string[], outputs: number, input: number | 'pipe' | 'ignore' = 'ignore'): FfmpegRun {
+  /**
+   * `inputs`: descriptors of files, or a pipe. The first is standard input, and the others follow the outputs. Throws if
+   * ffmpeg cannot run.
+   */
+  start(words: readonly string[], outputs: number, ...inputs: readonly (number | 'pipe')[]): FfmpegRun {
     if (this.problem !== '') throw new Error(this.problem);
     const program = realpathSync(findProgram('ffmpeg')!);
     const { homes } = videoFolders(this.#settings.apps);
@@ -61,7 +64,7 @@ export class Ffmpeg {
     const { uid, env, mark } = launch;
     const child = spawn(launch.words[0]!, launch.words.slice(1), {
       ...{ cwd: '/', env, detached: true, ...(uid !== undefined && { uid, gid: uid }) },
-      stdio: [input, 'pipe', 'pipe', ...Array.from({ length: outputs }, () => 'pipe' as const)],
+      stdio: [inputs[0] ?? 'ignore', 'pipe', 'pipe', ...Array<'pipe'>(outputs).fill('pipe'), ...inputs.slice(1)],
     });
     const ended = endOf(child).finally(() => void remove(home));
     const { pid } = child;
@@ -75,7 +78,7 @@ export class Ffmpeg {
       if (child.exitCode === null && child.signalCode === null) signal(-pid, 'SIGKILL');
       for (const pipe of child.stdio) if (pipe !== child.stderr) pipe?.destroy();
     };
-    return { child, outputs: child.stdio.slice(firstOutput) as Readable[], ended, kill };
+    return { child, outputs: child.stdio.slice(firstOutput, firstOutput + outputs) as Readable[], ended, kill };
   }
 
   /** Probing the machine takes a moment, so it waits for the first use. */
@@ -100,10 +103,12 @@ function endOf(child: ChildProcess): Promise<string> {
 
 /** Returns the last error in ffmpeg's output. URLs may hold passwords, so they are left out. */
 export function errorIn(output: string): string {
+  // The last line would be "Invalid argument".
+  if (/Format not on whitelist/.test(output)) return 'its format is not supported';
   const lines = output.split('\n').map((line) =>
     line
       .replace(/^\[[^\]]* @ [^\]]*\] /, '')
-      .replace(/^(file:)?\/dev\/stdin: |^\w+:\/\/\S+: /, '')
+      .replace(/^(file:)?\/dev\/(stdin|fd\/\d+): |^\w+:\/\/\S+: /, '')
       .replace(/\w+:\/\/\S+/g, 'URL')
       .replace(/[^ -~]/g, '')
       .trim(),
