@@ -1,11 +1,16 @@
+import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
+import { type ClientRequest, get } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
+import { videoRequestsMax } from '../../src/runner/limits.ts';
 import { joinsPerSecond, socketsMax, stunPerSecond } from '../../src/video/server/limits.ts';
 import { streamPaths } from '../../src/video/stream/index.ts';
 import { pause, run, until } from '../e2e/processes.ts';
 import { SocketViewer } from '../e2e/video/socketViewer.ts';
+import { processIdsWith } from '../e2e/video/sources.ts';
 import { announcementsOf, infoOf, VideoPeers } from '../e2e/video/videoPeers.ts';
 
 async function published(peerWords: readonly string[], ...words: string[]): Promise<[VideoPeers, string]> {
@@ -33,6 +38,52 @@ test('joins and sockets beyond the limits get 503, and dead viewers are closed',
     expect(new Set(await join(`203.0.113.${i + 2}`, joinsPerSecond))).toEqual(new Set([101]));
   expect(await join('203.0.113.200', 1)).toEqual([503]);
   expect((await infoOf(url)).name).toBe('test');
+});
+
+test('requests beyond the limit get 503, and the waiting ones are served afterwards', async () => {
+  const [peers, url] = await published([]);
+  const [video] = processIdsWith('video.js', `${peers.processes.folder}/a/apps`);
+  const excess = 20;
+  const responses: string[] = [];
+  const record = async (request: ClientRequest): Promise<void> => {
+    const [response] = await once(request, 'response');
+    responses.push(`${response.statusCode} ${(await text(response)).split('\n')[0]}`);
+  };
+  const requests: Promise<void>[] = [];
+  process.kill(video!, 'SIGSTOP');
+  try {
+    for (let i = 0; i < videoRequestsMax + excess; i++) {
+      const request = get(`${url}/${streamPaths.master}`, { agent: false });
+      requests.push(record(request));
+      // A burst would overflow the queue of connections in the kernel.
+      if (i % 100 === 0)
+        await once(
+          get(new URL('/', url), { agent: false }, (other) => other.resume()),
+          'close',
+        );
+    }
+    await until('the refusals', async () => responses.length >= excess || undefined);
+    expect(responses).toEqual(Array(excess).fill('503 This peer has too many requests for video.'));
+  } finally {
+    process.kill(video!, 'SIGCONT');
+    await Promise.all(requests);
+  }
+  expect(responses).toContain('200 #EXTM3U');
+  expect((await infoOf(url)).name).toBe('test');
+});
+
+test('while viewers report late pieces, the loop seeding adds an origin slot and says why', async () => {
+  const [peers, url] = await published(['--trusted-proxies', '127.0.0.1']);
+  for (const address of ['203.0.113.1', '203.0.113.2']) {
+    const viewer = new SocketViewer(url, { headers: { 'x-forwarded-for': address } });
+    onTestFinished(() => viewer.socket.terminate());
+    await viewer.join({ viewers: 1, pieces: 100, latePieces: 10 });
+  }
+  const reason = await until('the decision', async () => {
+    await pause(2_000);
+    return /.*origin slots.*/.exec((await peers.selfman('why', 'test')).out)?.[0];
+  });
+  expect(reason).toMatch(/origin slots is 2 instead of 1, because 10\.0 % of the pieces were late/);
 });
 
 test('at the egress budget requests get 503, the top rendition is dropped, and then new viewers are refused', async () => {

@@ -2,7 +2,13 @@ import { randomBytes } from 'node:crypto';
 import { type ClientOptions, WebSocket } from 'ws';
 import { encode, parse } from '../../../src/base/index.ts';
 import { streamPaths } from '../../../src/video/stream/index.ts';
-import { type HubMessage, hubMessage, type ViewerMessage, viewerMessage } from '../../../src/video/swarm/index.ts';
+import {
+  type Audience,
+  type HubMessage,
+  hubMessage,
+  type ViewerMessage,
+  viewerMessage,
+} from '../../../src/video/swarm/index.ts';
 import { until } from '../processes.ts';
 
 /** The WebSocket of a viewer, without WebRTC. */
@@ -38,9 +44,8 @@ export class SocketViewer {
   }
 
   /** Reports to the coordinator as one viewer without a ring, until it gets its contacts. */
-  async join(): Promise<void> {
+  async join(audience: Audience = { viewers: 1, pieces: 0, latePieces: 0 }): Promise<void> {
     await this.received('welcome');
-    const audience = { viewers: 1, pieces: 0, latePieces: 0 };
     const uplink = { slots: 0, hopMs: 100, budgetMs: 2_000, nat: 'unknown' } as const;
     this.send({ kind: 'report', rendition: 0, parents: [], audience, ...uplink, position: 0, runs: [] });
     await this.received('contacts');
