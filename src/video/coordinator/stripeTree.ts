@@ -101,10 +101,8 @@ export class StripeTree {
   /** Runs one auction. With `isSpilling`, viewers also offer slots outside their home stripe. False if nothing moved. */
   #auction(bids: Bids, isSpilling: boolean): boolean {
     if (bids.size === 0) return false;
-    const parents = [...this.rows].filter(({ delayMs, member, stripe }) => {
-      return Number.isFinite(delayMs) && member.slots > 0 && (isSpilling || member.home === stripe);
-    });
-    const free = parents.sort(byChildDelay).filter(({ member }) => member.usedSlots < member.slots);
+    const parents = this.#parents(isSpilling);
+    const free = parents.filter(({ member }) => member.usedSlots < member.slots);
     const slots = new Map<Row, readonly Slot[]>();
     const offers = new Map<Row, Offer<Row>[]>();
     for (const [row, delayMsMax] of bids) {
@@ -122,6 +120,17 @@ export class StripeTree {
     }
     auction(offers);
     return this.#apply([...slots.values()].flat(), bids);
+  }
+
+  /** Returns the rows that offer slots, the earliest first. */
+  #parents(isSpilling: boolean): readonly Row[] {
+    const found: { row: Row; delayMs: number }[] = [];
+    for (const row of this.rows) {
+      const { delayMs, member, stripe } = row;
+      if (Number.isFinite(delayMs) && (isSpilling || member.home === stripe) && member.slots > 0)
+        found.push({ row, delayMs: row.childDelayMs });
+    }
+    return found.sort((a, b) => a.delayMs - b.delayMs).map(({ row }) => row);
   }
 
   /** An earlier move may have made a slot late, cut it off, or put it below its winner. That winner bids again. */
@@ -161,10 +170,6 @@ export class StripeTree {
     if (chance < successRateMin || member.avoids(parent.member)) return 0;
     return (1 + strength) * qualityOf(parent) * chance;
   }
-}
-
-function byChildDelay(a: Row, b: Row): number {
-  return a.childDelayMs - b.childDelayMs;
 }
 
 /** From 1 at the origin towards 0. */
