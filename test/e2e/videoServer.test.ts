@@ -10,6 +10,7 @@ import {
   isPieceOf,
   readAnnouncement,
   streamPaths,
+  stripeOf,
 } from '../../src/video/stream/index.ts';
 import { until } from './processes.ts';
 import { SocketViewer } from './video/socketViewer.ts';
@@ -109,7 +110,8 @@ test('viewers on different peers get pieces, form one site, and are counted', as
   viewer.send({ kind: 'subscribe', rendition: 0, stripe: 1, from: 0 });
   const announcement = readAnnouncement((await viewer.received('announce')).announcement)!;
   const { index, bytes } = await viewer.received('piece');
-  expect([index, isPieceOf(nobleCryptography, announcement, index, bytes)]).toEqual([1, true]);
+  expect(stripeOf(announcement.sequence, index)).toBe(1);
+  expect(isPieceOf(nobleCryptography, announcement, index, bytes)).toBe(true);
   const invalid = [Buffer.from([255, 1, 2]), 'text', Buffer.alloc(17 * 1024)];
   for (const [i, one] of viewers.entries()) one.socket.send(invalid[i]!);
   await Promise.all(viewers.map(({ closed }) => closed));
