@@ -185,7 +185,8 @@ test('a stopped stream keeps its files, and removing the last one ends the video
   await until('the start', hasStatus(200));
   for (const name of ['my-talk', 'test']) await peers.tv('remove', name);
   const isClean = (data: string): boolean =>
-    readdirSync(join(data, 'apps/video/media')).length + processIdsWith(`${data}/apps`, 'video').length === 0;
+    readdirSync(join(data, 'apps/video/media')).length === 0 &&
+    ['video.js', `${data}/apps/video`].every((text) => processIdsWith(`${data}/apps`, text).length === 0);
   await until('the end of video', async () => peers.running.every(({ data }) => isClean(data)) || undefined);
   expect(await (await fetch(url!)).text()).toMatch(/^There is no application/);
 });
