@@ -109,17 +109,20 @@ export class StripeTree {
       if (row.member.failures >= failuresMax) continue;
       const mayDisplace = row.parent !== 'origin' && row.strength > 0;
       const candidates = new Set([...this.#sample(free), ...(mayDisplace ? this.#sample(parents) : [])]);
-      const acceptable = [...candidates].flatMap((parent) => {
+      const acceptable: Offer<Row>[] = [];
+      for (const parent of candidates) {
         const value = parent.childDelayMs <= delayMsMax ? this.#valueOf(row, parent) : 0;
-        if (value === 0 || row.contains(parent)) return [];
-        if (!slots.has(parent)) slots.set(parent, this.#slotsOf(parent));
-        const lots = slots.get(parent)!.filter(({ child }) => child === undefined || mayDisplace);
-        return [{ value, lots }];
-      });
+        if (value === 0 || row.contains(parent)) continue;
+        const all = slots.get(parent) ?? this.#slotsOf(parent);
+        slots.set(parent, all);
+        acceptable.push({ value, lots: mayDisplace ? all : all.filter(({ child }) => child === undefined) });
+      }
       offers.set(row, acceptable.sort((a, b) => b.value - a.value).slice(0, candidatesMax));
     }
     auction(offers);
-    return this.#apply([...slots.values()].flat(), bids);
+    const won: Slot[] = [];
+    for (const all of slots.values()) for (const slot of all) if (slot.winner !== undefined) won.push(slot);
+    return this.#apply(won, bids);
   }
 
   /** Returns the rows that offer slots, the earliest first. */
@@ -157,11 +160,13 @@ export class StripeTree {
   #slotsOf(parent: Row): Slot[] {
     const { slots, usedSlots } = parent.member;
     if (usedSlots > slots) return [];
-    const free = Array.from({ length: slots - usedSlots }, () => ({ price: 0, child: undefined }));
-    const taken = [...parent.children].map((child) => {
-      return { price: (1 + child.strength) * qualityOf(parent) + displacementPrice, child };
-    });
-    return [...free, ...taken].map((slot) => ({ ...slot, parent, winner: undefined }));
+    const found: Slot[] = [];
+    for (let i = usedSlots; i < slots; i++) found.push({ price: 0, child: undefined, parent, winner: undefined });
+    for (const child of parent.children) {
+      const price = (1 + child.strength) * qualityOf(parent) + displacementPrice;
+      found.push({ price, child, parent, winner: undefined });
+    }
+    return found;
   }
 
   /** A strong row gains most from an early slot, because its children gain too. 0: the pair cannot connect. */
