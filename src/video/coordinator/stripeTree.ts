@@ -3,11 +3,13 @@ import { auction, type Lot, type Offer } from './auction.ts';
 import {
   budgetSlack,
   candidatesMax,
+  climbMsMin,
   displacementPrice,
   failuresMax,
   halfValueMs,
   moversMax,
   passesMax,
+  rowsPerClimber,
   rowsPerSeed,
   successRateMin,
 } from './limits.ts';
@@ -45,6 +47,7 @@ export class StripeTree {
     const seeds = [...this.rows].filter(({ parent }) => parent === 'origin');
     for (const seed of seeds) seed.updateDelays();
     this.#detachOverdue();
+    this.#auction(this.#climbers(), false);
     let missingSeeds = originSlots - seeds.length;
     let isSpilling = false;
     for (let pass = 0, orphans = this.#orphans(); orphans.length > 0; pass++, orphans = this.#orphans()) {
@@ -77,6 +80,16 @@ export class StripeTree {
     }
   }
 
+  /** Returns bids for some strong rows deep in the trees. A viewer gets its first place before its uplink is measured. */
+  #climbers(): Bids {
+    const drawn = [...this.rows]
+      .filter(({ strength, delayMs }) => strength > 0 && delayMs > climbMsMin && Number.isFinite(delayMs))
+      .map((row) => ({ row, rank: row.strength * row.delayMs * this.#random.fraction() }))
+      .sort((a, b) => b.rank - a.rank)
+      .slice(0, Math.floor(this.rows.size / rowsPerClimber));
+    return new Map(drawn.map(({ row }) => [row, row.delayMs - climbMsMin]));
+  }
+
   /** Returns bids for the children of the origin beyond its slots. Those with the largest subtrees stay. */
   #surplusSeeds(seeds: readonly Row[], originSlots: number): Bids {
     if (seeds.length <= originSlots) return new Map();
@@ -88,27 +101,39 @@ export class StripeTree {
   /** Runs one auction. With `isSpilling`, viewers also offer slots outside their home stripe. False if nothing moved. */
   #auction(bids: Bids, isSpilling: boolean): boolean {
     if (bids.size === 0) return false;
-    const parents = [...this.rows].filter(({ delayMs, member, stripe }) => {
-      return Number.isFinite(delayMs) && member.slots > 0 && (isSpilling || member.home === stripe);
-    });
-    const free = parents.filter(({ member }) => member.usedSlots < member.slots).sort(byChildDelay);
+    const parents = this.#parents(isSpilling);
+    const free = parents.filter(({ member }) => member.usedSlots < member.slots);
     const slots = new Map<Row, readonly Slot[]>();
     const offers = new Map<Row, Offer<Row>[]>();
     for (const [row, delayMsMax] of bids) {
       if (row.member.failures >= failuresMax) continue;
-      const mayDisplace = row.parent === undefined && row.strength > 0;
+      const mayDisplace = row.parent !== 'origin' && row.strength > 0;
       const candidates = new Set([...this.#sample(free), ...(mayDisplace ? this.#sample(parents) : [])]);
-      const acceptable = [...candidates].flatMap((parent) => {
+      const acceptable: Offer<Row>[] = [];
+      for (const parent of candidates) {
         const value = parent.childDelayMs <= delayMsMax ? this.#valueOf(row, parent) : 0;
-        if (value === 0 || row.contains(parent)) return [];
-        if (!slots.has(parent)) slots.set(parent, this.#slotsOf(parent));
-        const lots = slots.get(parent)!.filter(({ child }) => child === undefined || mayDisplace);
-        return [{ value, lots }];
-      });
+        if (value === 0 || row.contains(parent)) continue;
+        const all = slots.get(parent) ?? this.#slotsOf(parent);
+        slots.set(parent, all);
+        acceptable.push({ value, lots: mayDisplace ? all : all.filter(({ child }) => child === undefined) });
+      }
       offers.set(row, acceptable.sort((a, b) => b.value - a.value).slice(0, candidatesMax));
     }
     auction(offers);
-    return this.#apply([...slots.values()].flat(), bids);
+    const won: Slot[] = [];
+    for (const all of slots.values()) for (const slot of all) if (slot.winner !== undefined) won.push(slot);
+    return this.#apply(won, bids);
+  }
+
+  /** Returns the rows that offer slots, the earliest first. */
+  #parents(isSpilling: boolean): readonly Row[] {
+    const found: { row: Row; delayMs: number }[] = [];
+    for (const row of this.rows) {
+      const { delayMs, member, stripe } = row;
+      if (Number.isFinite(delayMs) && (isSpilling || member.home === stripe) && member.slots > 0)
+        found.push({ row, delayMs: row.childDelayMs });
+    }
+    return found.sort((a, b) => a.delayMs - b.delayMs).map(({ row }) => row);
   }
 
   /** An earlier move may have made a slot late, cut it off, or put it below its winner. That winner bids again. */
@@ -135,11 +160,13 @@ export class StripeTree {
   #slotsOf(parent: Row): Slot[] {
     const { slots, usedSlots } = parent.member;
     if (usedSlots > slots) return [];
-    const free = Array.from({ length: slots - usedSlots }, () => ({ price: 0, child: undefined }));
-    const taken = [...parent.children].map((child) => {
-      return { price: (1 + child.strength) * qualityOf(parent) + displacementPrice, child };
-    });
-    return [...free, ...taken].map((slot) => ({ ...slot, parent, winner: undefined }));
+    const found: Slot[] = [];
+    for (let i = usedSlots; i < slots; i++) found.push({ price: 0, child: undefined, parent, winner: undefined });
+    for (const child of parent.children) {
+      const price = (1 + child.strength) * qualityOf(parent) + displacementPrice;
+      found.push({ price, child, parent, winner: undefined });
+    }
+    return found;
   }
 
   /** A strong row gains most from an early slot, because its children gain too. 0: the pair cannot connect. */
@@ -148,10 +175,6 @@ export class StripeTree {
     if (chance < successRateMin || member.avoids(parent.member)) return 0;
     return (1 + strength) * qualityOf(parent) * chance;
   }
-}
-
-function byChildDelay(a: Row, b: Row): number {
-  return a.childDelayMs - b.childDelayMs;
 }
 
 /** From 1 at the origin towards 0. */
