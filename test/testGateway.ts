@@ -17,6 +17,7 @@ import {
   Figures,
   Gateway,
   type GatewayInit,
+  pubsubProtocol,
   type StoreUsers,
   type UserDirectory,
 } from '../src/gateway/index.ts';
@@ -173,6 +174,7 @@ export class TestGateway {
           gateway.requires.records,
         );
         context.connect(context.create(membership).provides.membership, gateway.requires.membership);
+        context.connect(context.create(network).provides.pubsub, gateway.requires.pubsub);
       },
     });
   }
@@ -238,6 +240,7 @@ export class TestGateway {
 }
 
 const membership = component('membership', { provides: { membership: Membership }, setup: () => undefined });
+const network = component('network', { provides: { pubsub: pubsubProtocol.port }, setup: () => undefined });
 
 /** A state whose log is the order of the calls. */
 class TestCell {

@@ -4,6 +4,7 @@ import type { ConnectionId } from '../world/index.ts';
 import { defaultUser } from './access/userDirectory.ts';
 import { transactionCommandsMax } from './limits.ts';
 import type { Failure, Plan } from './plan.ts';
+import type { Topic, TopicKind } from './pubsub/topics.ts';
 
 /** The commands that a client queued between MULTI and EXEC. */
 export class Transaction {
@@ -60,12 +61,28 @@ export class Client {
   blindWatches = 0;
   /** The client sent QUIT or broke the protocol. No more requests are read from it. */
   isClosing = false;
+  #subscriptions: Record<TopicKind, Map<Key, Topic>> | undefined;
 
   constructor(id: ConnectionId, remote: string, nowMs: number) {
     this.id = id;
     this.remote = remote;
     this.openedMs = nowMs;
     this.lastRequestMs = nowMs;
+  }
+
+  /** Its topics by kind and name. Only `Subscriptions` changes them. */
+  get subscriptions(): Record<TopicKind, Map<Key, Topic>> {
+    this.#subscriptions ??= { channel: new Map(), pattern: new Map(), shard: new Map() };
+    return this.#subscriptions;
+  }
+
+  get topics(): Topic[] {
+    return Object.values(this.#subscriptions ?? {}).flatMap((topics) => [...topics.values()]);
+  }
+
+  get isSubscribed(): boolean {
+    const own = this.#subscriptions;
+    return own !== undefined && own.channel.size + own.pattern.size + own.shard.size > 0;
   }
 
   /** `space`: the key prefix, for the user of a store. */
@@ -108,9 +125,11 @@ export class Client {
     const age = Math.floor((nowMs - this.openedMs) / 1000);
     const idle = Math.floor((nowMs - this.lastRequestMs) / 1000);
     const queued = this.transaction === undefined ? -1 : this.transaction.plans.length;
+    const flags = `${this.isSubscribed ? 'P' : ''}${this.maxStalenessMs > 0 ? 'r' : ''}` || 'N';
+    const { channel, pattern, shard } = this.subscriptions;
     return (
-      `id=${this.id} addr=${this.remote} laddr= fd=-1 name=${this.name} age=${age} idle=${idle} flags=${this.maxStalenessMs > 0 ? 'r' : 'N'} db=0 sub=0 ` +
-      `psub=0 ssub=0 multi=${queued} watch=${this.watches.size} qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 omem=0 tot-mem=0 events=r redir=-1 cmd=${this.lastCommand} user=${this.user} ` +
+      `id=${this.id} addr=${this.remote} laddr= fd=-1 name=${this.name} age=${age} idle=${idle} flags=${flags} db=0 sub=${channel.size} ` +
+      `psub=${pattern.size} ssub=${shard.size} multi=${queued} watch=${this.watches.size} qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 omem=0 tot-mem=0 events=r redir=-1 cmd=${this.lastCommand} user=${this.user} ` +
       `resp=${this.protocol} lib-name=${this.libraryName} lib-ver=${this.libraryVersion}`
     );
   }

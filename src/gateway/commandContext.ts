@@ -6,6 +6,7 @@ import type { Client } from './client.ts';
 import type { CommandEntry } from './commandEntry.ts';
 import type { Cursors } from './commands/cursors.ts';
 import type { Figures } from './figures.ts';
+import type { Broker } from './pubsub/broker.ts';
 
 /** The identity of this peer, as INFO shows it. */
 export interface Identity {
@@ -15,6 +16,8 @@ export interface Identity {
   readonly address: string;
   readonly platform: string;
   readonly processId: number;
+  /** The resources of the process. Missing in the simulator. */
+  readonly usage?: () => Readonly<Record<'heapBytes' | 'residentBytes' | 'userSeconds' | 'systemSeconds', number>>;
 }
 
 /** The blocked clients of this peer, as INFO and CLIENT UNBLOCK see them. */
@@ -32,6 +35,7 @@ export interface CommandContext {
   readonly clientsMax: number;
   readonly commands: ReadonlyMap<string, CommandEntry>;
   readonly cursors: Cursors;
+  readonly broker: Broker;
   readonly cellProbes: CellProbes;
   readonly clientRegistry: ReadonlyMap<number, Client>;
   readonly blockedClients: BlockedClientList;

@@ -5,7 +5,7 @@ import { Membership, PeerVersions } from '../membership/index.ts';
 import { type Call, type Reply, StorePort } from '../router/index.ts';
 import { levelWithWaiters } from '../state/index.ts';
 import { type ConnectionId, Listener, type Timeout, type World } from '../world/index.ts';
-import { rightsOf } from './access/accessCheck.ts';
+import { mayUseTopics, rightsOf } from './access/accessCheck.ts';
 import type { StoreUsers } from './access/storeSpace.ts';
 import type { UserDirectory } from './access/userDirectory.ts';
 import { CellProbes } from './calls/cellProbes.ts';
@@ -36,6 +36,8 @@ import {
 } from './limits.ts';
 import type { ClientCall } from './plan.ts';
 import { ReplyWriter } from './protocol/replyWriter.ts';
+import { Broker } from './pubsub/broker.ts';
+import { pubsubProtocol } from './pubsub/messages.ts';
 
 const tooManyClients = bytesOfText('-ERR max number of clients reached\r\n');
 
@@ -54,14 +56,20 @@ export interface GatewayInit {
   readonly stores?: StoreUsers | undefined;
 }
 
-const required = { listener: Listener, access: StorePort, records: StorePort, membership: Membership };
+const required = {
+  listener: Listener,
+  access: StorePort,
+  records: StorePort,
+  membership: Membership,
+  pubsub: pubsubProtocol.port,
+};
 
 /** Serves Redis clients: the Redis protocol over TCP, on any peer. */
 export const Gateway = component('gateway', {
   requires: required,
   setup: (context, init: GatewayInit) => {
     const clientRegistry = new ClientRegistry(context, init);
-    const { listener, membership } = context.requires;
+    const { listener, membership, pubsub } = context.requires;
     listener.on.opened(({ connection: id, remote }) => clientRegistry.open(id, remote));
     listener.on.data(({ connection: id, bytes }) => clientRegistry.receive(id, bytes));
     listener.on.congested(({ connection: id, waitingBytes }) => clientRegistry.congested(id, waitingBytes));
@@ -69,7 +77,10 @@ export const Gateway = component('gateway', {
     listener.on.ended(({ connection: id }) => clientRegistry.end(id));
     listener.on.closed(({ connection: id }) => clientRegistry.onClosed(id));
     membership.on.hint((fact) => clientRegistry.versions.learn(fact));
-    membership.on.view(({ peers, systemId }) => {
+    pubsub.on.received(({ from, message }) => clientRegistry.broker.receive(from, message));
+    membership.on.view((view) => {
+      const { peers, systemId } = view;
+      clientRegistry.broker.onView(view);
       clientRegistry.systemId = systemId;
       clientRegistry.peersAlive = peers.filter(({ status }) => status === 'alive').length;
     });
@@ -102,6 +113,13 @@ class ClientRegistry implements ConnectionHost {
   peersAlive = 1;
   systemId = '';
   readonly versions = new PeerVersions();
+  readonly broker = new Broker({
+    nowMs: () => this.#nowMs,
+    after: (delayMs, then) => this.after(delayMs, then),
+    atTurnEnd: (run) => this.#context.atTurnEnd(run),
+    send: (to, message) => this.#context.requires.pubsub.emit.send({ to, message }),
+    push: ({ id }, bytes) => this.#connections.get(id)?.push(bytes),
+  });
   readonly #context: GatewayContext;
   readonly #figures: Figures;
   readonly #commandContext: CommandContext;
@@ -141,6 +159,7 @@ class ClientRegistry implements ConnectionHost {
       clientsMax: Math.min(clientsMax, init.clientsMax ?? clientsMax),
       cellProbes: cellProbesOf(context, init.world),
       commands: commandTable,
+      broker: this.broker,
       cursors: new Cursors(init.world.entropy),
       clientRegistry: this.#clients,
       blockedClients: this.#blockedClients,
@@ -277,6 +296,7 @@ class ClientRegistry implements ConnectionHost {
     connection.onClosed();
     this.#admissionQueue.forget(connection);
     this.#blockedClients.forget(connection);
+    this.broker.subscriptions.removeAll(connection.client);
     this.#count(connection);
     this.#connections.delete(id);
     this.#clients.delete(id);
@@ -435,14 +455,14 @@ class ClientRegistry implements ConnectionHost {
     this.#later.tell(connection);
   }
 
-  /** Disconnects the clients of users that were deleted or disabled. */
+  /** Disconnects the clients of users that were deleted or disabled, or that have lost one of their channels. */
   #dropStrangers(): void {
     const { users } = this.#commandContext;
     if (users === undefined) return;
     for (const client of [...this.#clients.values()]) {
       const isRevoked =
         rightsOf(client, users) === undefined || users.isOfRemovedPeer(client.user, client.passwordHash);
-      if (client.isLoggedIn && isRevoked) this.#disconnect(client);
+      if ((client.isLoggedIn && isRevoked) || !mayUseTopics(client.topics, client, users)) this.#disconnect(client);
     }
   }
 

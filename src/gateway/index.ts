@@ -12,3 +12,4 @@ export { UserDirectory } from './access/userDirectory.ts';
 export type { AdmissionPolicy } from './connection/admission.ts';
 export { Figures } from './figures.ts';
 export { Gateway, type GatewayInit } from './gateway.ts';
+export { pubsubProtocol } from './pubsub/messages.ts';

@@ -150,3 +150,27 @@ export const randomPairsMax = 2 ** 62;
 export const nameLengthMax = 512;
 /** Characters of an invalid command or argument that the error message repeats. */
 export const argumentTextMax = 128;
+
+// Publish and subscribe.
+/** The name of a channel or pattern. */
+export const channelBytesMax = 1_024;
+/** For all clients of a peer: subscriptions, distinct topics, the patterns among them, and the bytes of their names. */
+export const subscriptionsMax = 1_000_000;
+export const topicsMax = 100_000;
+export const patternsMax = 4_096;
+export const topicBytesMax = 8 * 1024 * 1024;
+/** Channels in one PUBSUB NUMSUB. */
+export const countedChannelsMax = 10_000;
+/** A subscriber with more unread bytes than this is disconnected, as in Redis. */
+export const unreadMessageBytesMax = 32 * 1024 * 1024;
+/** A larger message is written to each socket from the same memory, and its publisher's next command waits for it. */
+export const pipelinedPublishBytes = 16 * 1024;
+/** Messages for one peer are sent when they have this size, or at the end of the turn. */
+export const publishBatchBytes = 1024 * 1024;
+/** Changed topics in one message to another peer. */
+export const feedTopicsMax = 1_000;
+/** How long a command waits for another peer. */
+export const peerWaitMs = 1_000;
+/** Changed topics are sent again after this time, or after the second one to a peer that has been silent. */
+export const feedRetryMs = 250;
+export const silentRetryMs = 4_000;

@@ -3,14 +3,25 @@ import type { Answer, Command } from '../command/index.ts';
 import type { Call, Reply } from '../router/index.ts';
 import { patternBytesMax } from './limits.ts';
 import type { ReplyWriter } from './protocol/replyWriter.ts';
+import type { Topic } from './pubsub/topics.ts';
 
 /** Writes an answer of the store as a Redis reply. */
 export type RenderReply = (reply: ReplyWriter, answer: Answer) => void;
 
 /** How a request is executed. It copies the arguments that it needs, because it outlives the bytes of the request. */
-export type Plan =
-  /** Answered by this peer alone, after all earlier replies. */
-  { readonly kind: 'say'; readonly say: (reply: ReplyWriter) => void } | Failure | Ask;
+export type Plan = Say | Failure | Ask;
+
+/** Answered without the store, after all earlier replies. */
+export interface Say {
+  readonly kind: 'say';
+  readonly say: (reply: ReplyWriter) => void;
+  /** Work that must end before the reply. It starts when the store has executed the client's earlier commands. */
+  readonly prepare?: (done: () => void) => void;
+  /** No other command of the client runs at the same time. */
+  readonly isExclusive?: boolean;
+  /** The channels and patterns for which the user needs a permission. */
+  readonly topics?: readonly Topic[];
+}
 
 /** The request is invalid. */
 export interface Failure {
@@ -34,6 +45,8 @@ export interface Ask {
    * may have arrived. Inside a transaction it does not wait.
    */
   readonly waitMs?: number;
+  /** Work that must end between the last answer and the reply. */
+  readonly afterAnswer?: (answer: Answer, done: () => void) => void;
   /** The delay before the command is sent, for a password that may be wrong. */
   readonly delayMs?: number;
   /** The command is about the system's own records, which users reach only through commands such as ACL. */

@@ -17,7 +17,7 @@ import {
 } from '../cell/index.ts';
 import { accessProtocol } from '../command/index.ts';
 import { type Context, component, type InsideRequired, type Ref } from '../component/index.ts';
-import { Gateway, type GatewayInit } from '../gateway/index.ts';
+import { Gateway, type GatewayInit, pubsubProtocol } from '../gateway/index.ts';
 import { Apps, Hosting, type Runner } from '../hosting/index.ts';
 import {
   type Fact,
@@ -84,6 +84,7 @@ export const protocols = {
   access: accessProtocol,
   relay: relayProtocol,
   autopilot: autopilotProtocol,
+  pubsub: pubsubProtocol,
 } as const;
 
 const provides = {
@@ -217,7 +218,7 @@ class Assembly {
    */
   #serveClients(): void {
     const { connect, inner } = this.#context;
-    const { relay, listener, overlay } = this.#parts;
+    const { transport, relay, listener, overlay } = this.#parts;
     const { platform, eventual } = this.#init;
     const { world } = platform;
     const common = { world, address: platform.address, localReads: this.#localReads };
@@ -239,6 +240,7 @@ class Assembly {
     connect(router.provides.access, gateway.requires.access);
     connect(records.provides.access, gateway.requires.records);
     connect(overlay.provides.membership, gateway.requires.membership);
+    connect(transport.provides.pubsub, gateway.requires.pubsub);
   }
 
   #learn({ topic, version, bytes }: Fact): void {

@@ -1,4 +1,5 @@
 import { clientMutants } from './clientMutants.ts';
+import { pubsubMutants } from './pubsubMutants.ts';
 import { videoMutants } from './videoMutants.ts';
 import type { Mutation } from './workshop.ts';
 
@@ -13,6 +14,7 @@ export interface StoryMutant extends Mutation {
 export const storyMutants: readonly StoryMutant[] = [
   ...videoMutants,
   ...clientMutants,
+  ...pubsubMutants,
   {
     name: 'serve before caught up',
     about: 'A new leader answers reads before what it took over is applied (CELL-8).',

@@ -11,7 +11,7 @@ export interface RedisRequest {
 /** By the lowest role that may run them: arguments, and the commands that take these. `a|b` is a subcommand. */
 const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
   read: {
-    '': 'acl|whoami client|getname client|getredir client|id client|info client|trackinginfo command|count command|list dbsize discard exec hello info multi ping quit readonly readwrite reset time unwatch',
+    '': 'acl|whoami client|getname client|getredir client|id client|info client|trackinginfo command|count command|list dbsize discard exec hello info multi ping pubsub|channels pubsub|numpat pubsub|numsub pubsub|shardchannels pubsub|shardnumsub punsubscribe quit readonly readwrite reset sunsubscribe time unsubscribe unwatch',
     K: 'exists expiretime get hgetall hkeys hlen hrandfield hvals llen mget pexpiretime pttl scard sdiff sinter smembers srandmember strlen sunion touch ttl type watch zcard zrandmember',
     'K x': 'hexists hget hmget hstrlen lpos sismember smismember zmscore zrank zrevrank zscore',
     'K 0': 'hscan lindex sscan zscan',
@@ -21,7 +21,7 @@ const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
     'K Kz': 'selfman|range',
     '0': 'select selfman|stale',
     '0 COUNT 1000': 'scan',
-    x: 'client|setname echo',
+    x: 'client|setname echo psubscribe ssubscribe subscribe',
     get: 'command|docs command|info',
     'get x': 'command|getkeys',
     on: 'client|no-touch client|reply',
@@ -45,6 +45,7 @@ const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
     'K K2 LEFT LEFT': 'lmove',
     'K K2 LEFT LEFT 0.01': 'blmove',
     'K 1 K2': 'zdiffstore zinterstore zunionstore',
+    'x x': 'publish spublish',
     'K - +': 'zremrangebylex',
     'K BEFORE x x': 'linsert',
     '1 K LEFT': 'lmpop',
@@ -54,8 +55,8 @@ const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
   },
   operate: { '*': 'keys', '': 'flushall flushdb' },
   admin: {
-    '': 'acl|cat acl|genpass acl|list acl|load acl|save acl|users client|list config|resetstat',
-    other: 'acl|deluser acl|getuser acl|setuser config|get',
+    '': 'acl|cat acl|genpass acl|list acl|load acl|save acl|users client|list config|resetstat function|flush function|list latency|histogram latency|latest latency|reset slowlog|get slowlog|len slowlog|reset',
+    other: 'acl|deluser acl|getuser acl|setuser config|get function|load latency|history',
     'read get x': 'acl|dryrun',
     'ID 999999': 'client|kill',
     '999999': 'client|unblock',

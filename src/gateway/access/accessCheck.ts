@@ -3,6 +3,7 @@ import { footprintOf, rangesOf } from '../../command/index.ts';
 import type { Client } from '../client.ts';
 import type { CommandEntry } from '../commandEntry.ts';
 import { type Failure, noCommand, type Plan } from '../plan.ts';
+import type { Topic } from '../pubsub/topics.ts';
 import { ruleNameOf } from './commandCategories.ts';
 import type { Rights } from './rights.ts';
 import { storeRights } from './storeSpace.ts';
@@ -10,6 +11,7 @@ import type { UserDirectory } from './userDirectory.ts';
 
 const noLogin = noCommand('NOAUTH Authentication required.');
 export const noKey = noCommand('NOPERM No permissions to access a key');
+const noChannel = noCommand('NOPERM No permissions to access a channel');
 
 /** Returns the rights of a client; undefined before it has logged in, or if its user is deleted or disabled. */
 export function rightsOf({ user, isLoggedIn, space }: Client, users: UserDirectory | undefined): Rights | undefined {
@@ -33,13 +35,20 @@ export function refuseCommand(
 }
 
 /**
- * Returns an error if a client may not use the keys of a command. It checks the keys that the store will touch, so
- * their position in the request does not matter.
+ * Returns an error if a client may not use the keys or channels of a command. It checks the keys that the store will
+ * touch, so their position in the request does not matter.
  */
 export function refuseKeys(plan: Plan, client: Client, users: UserDirectory | undefined): Failure | undefined {
+  if (plan.kind === 'say' && plan.topics !== undefined)
+    return mayUseTopics(plan.topics, client, users) ? undefined : noChannel;
   if (plan.kind !== 'ask' || plan.isFiltered || plan.isRecord) return undefined;
   const rights = rightsOf(client, users);
   return rights?.mayUse(rangesOf(footprintOf(plan.command))) ? undefined : noKey;
+}
+
+export function mayUseTopics(topics: readonly Topic[], client: Client, users: UserDirectory | undefined): boolean {
+  const rights = rightsOf(client, users);
+  return topics.every((topic) => rights?.mayUseTopic(topic));
 }
 
 /** Returns a filter for the keys that a client may see in a listing. */

@@ -9,6 +9,7 @@ import { passwordBitsMax } from '../limits.ts';
 import { fail, notAnInteger, type Plan, replyWith, sayKeys, sayOk } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
+import { nameOf } from '../pubsub/topics.ts';
 import { categories, categoriesOf, ruleNameOf } from './commandCategories.ts';
 import { Rights } from './rights.ts';
 import { newUser, type User } from './user.ts';
@@ -150,6 +151,8 @@ function planDryRun(request: Request, table: Table, context: CommandContext): Pl
   if (!rights.mayRun(entry, part)) return replyWith(denied(`run the '${ruleNameOf(entry, part)}' command`));
   // Some commands change their client as soon as they are planned.
   const plan = entry.plan(tested, new Client(0, '', 0), context);
+  const topic = plan.kind === 'say' ? plan.topics?.find((one) => !rights.mayUseTopic(one)) : undefined;
+  if (topic !== undefined) return replyWith(denied(`access the '${nameOf(topic)}' channel`));
   const ranges = plan.kind === 'ask' && !plan.isFiltered && !plan.isRecord ? rangesOf(footprintOf(plan.command)) : [];
   const foreign = ranges.find((range) => !rights.mayUse([range]));
   return foreign === undefined ? sayOk : replyWith(denied(`access the '${foreign.from}' key`));

@@ -9,6 +9,7 @@ const ofGroup: Readonly<Record<string, string>> = {
   hash: 'hash',
   connection: 'connection',
   transactions: 'transaction',
+  pubsub: 'pubsub',
 };
 
 /** Commands whose categories in Redis do not follow from their group and flags. */
@@ -36,7 +37,7 @@ const special: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Commands with subcommands, which rules name one by one: `config|get`. */
-const families = new Set(['acl', 'client', 'command', 'config', 'selfman']);
+const families = new Set(['acl', 'client', 'command', 'config', 'function', 'latency', 'pubsub', 'selfman', 'slowlog']);
 
 /** The name of a command in rules. `part` is its second word. */
 export function ruleNameOf({ name }: CommandEntry, part: string): string {

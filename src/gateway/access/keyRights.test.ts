@@ -43,7 +43,7 @@ test.each([1, 2, 3, 4])('no command reads or changes a key that its user may not
   const app = gateway.connect();
   expect(said(app, 'AUTH app any')).toBe('+OK\r\n');
   const random = new Random(seed);
-  const names = [...commandTable.keys()].filter((name) => !skipped.has(name));
+  const names = [...commandTable.keys()].filter((name) => !skipped.has(name) && !name.endsWith('subscribe'));
   let done = 0;
   for (let i = 0; i < 5_000; i++) {
     const word = () => random.pick(random.chance(0.4) ? allowed : words);
@@ -55,4 +55,21 @@ test.each([1, 2, 3, 4])('no command reads or changes a key that its user may not
   }
   expect(done).toBeGreaterThan(300);
   expect(read.map((line) => said(admin, line))).toEqual(before);
+});
+
+test('a user may use only its channels, and is disconnected when it loses one that it listens to', () => {
+  const users = new UserDirectory(hash, { ...newUser('selfman'), ...all, passwords: [hash('root')] });
+  const gateway = new TestGateway(undefined, users);
+  const [admin, app] = [gateway.connect(), gateway.connect()];
+  said(admin, 'AUTH selfman root');
+  said(admin, 'ACL SETUSER app on nopass &news:* +@all');
+  said(app, 'AUTH app any');
+  for (const line of ['SUBSCRIBE news:1 other', 'PSUBSCRIBE *', 'PSUBSCRIBE news:1*', 'PUBLISH other x', 'SSUBSCRIBE a'])
+    expect(said(app, line)).toBe('-NOPERM No permissions to access a channel\r\n');
+  expect(said(admin, 'ACL DRYRUN app PUBLISH other x')).toContain("access the 'other' channel");
+  expect(said(app, 'PSUBSCRIBE news:*')).toContain('psubscribe');
+  said(admin, 'ACL SETUSER app &more');
+  expect(app.isClosed).toBe(false);
+  said(admin, 'ACL SETUSER app resetchannels');
+  expect(app.isClosed).toBe(true);
 });

@@ -1,6 +1,7 @@
 import { type Key, keyAfter, prefixRange, type Range } from '../../base/index.ts';
 import type { CommandEntry } from '../commandEntry.ts';
 import { Glob } from '../protocol/glob.ts';
+import { kindOf, nameOf, type Topic } from '../pubsub/topics.ts';
 import { categoriesOf, ruleNameOf } from './commandCategories.ts';
 import type { User } from './user.ts';
 
@@ -11,6 +12,7 @@ const knownMax = 1_024;
 export class Rights {
   readonly user: User;
   readonly #patterns: readonly Glob[];
+  readonly #channels: readonly Glob[];
   readonly #isForAll: boolean;
   /** Caches the decision for each command, because every request needs one. */
   readonly #known = new Map<string, boolean>();
@@ -19,6 +21,7 @@ export class Rights {
     this.user = user;
     this.#isForAll = user.keys.includes('*');
     this.#patterns = user.keys.flatMap((pattern) => Glob.of(pattern) ?? []);
+    this.#channels = user.channels.flatMap((pattern) => Glob.of(pattern) ?? []);
   }
 
   /** `part`: the second word, which matters for commands that have subcommands. */
@@ -55,6 +58,13 @@ export class Rights {
 
   mayUseKey(key: Key): boolean {
     return this.#isForAll || this.#patterns.some((pattern) => pattern.matches(key));
+  }
+
+  /** As in Redis, a pattern must be one of the user's patterns literally. */
+  mayUseTopic(topic: Topic): boolean {
+    const [{ channels }, name] = [this.user, nameOf(topic)];
+    if (channels.includes('*')) return true;
+    return kindOf(topic) === 'pattern' ? channels.includes(name) : this.#channels.some((glob) => glob.matches(name));
   }
 
   #covers({ from, to }: Range): boolean {

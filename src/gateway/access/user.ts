@@ -12,7 +12,7 @@ export interface User {
   readonly commands: readonly string[];
   /** Patterns of the keys that it may use. */
   readonly keys: readonly Key[];
-  /** Patterns of channels. They are stored, but channels are not supported. */
+  /** Patterns of the channels that it may use. */
   readonly channels: readonly string[];
   /** A Redis rule about RESTORE. It is only shown, because that command is not supported. */
   readonly payload?: string;
@@ -29,11 +29,11 @@ export type Role = (typeof roles)[number];
 
 /** The rules for all roles: a user may identify itself and monitor the system. */
 const always = ['-@dangerous', '+info', '+time', '+acl|whoami'];
-const reading = ['+@connection', '+@read', '+@transaction'];
+const reading = ['+@connection', '+@read', '+@transaction', '+@pubsub'];
 const writing = [...reading, '+@write', '+@blocking'];
 
 export const rulesOfRole: Readonly<Record<Role, readonly string[]>> = {
-  read: [...reading, ...always],
+  read: [...reading, '-publish', '-spublish', ...always],
   write: [...writing, ...always],
   operate: [...writing, '+@dangerous', '-@admin', '+info', '+time', '+acl|whoami'],
   admin: ['+@all'],

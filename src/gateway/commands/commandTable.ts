@@ -2,6 +2,7 @@ import { aclCommand } from '../access/aclCommand.ts';
 import type { CommandEntry } from '../commandEntry.ts';
 import { argumentTextMax } from '../limits.ts';
 import type { Request } from '../protocol/request.ts';
+import { pubsubCommands } from '../pubsub/pubsubCommands.ts';
 import { clientCommands } from './client/clientCommand.ts';
 import { hashCommands } from './collections/hashes.ts';
 import { listCommands } from './collections/lists.ts';
@@ -13,6 +14,7 @@ import { commandDocs } from './commandDocs.ts';
 import { connectionCommands } from './connectionCommands.ts';
 import { consistencyCommands } from './consistencyCommands.ts';
 import { counterCommands } from './counters.ts';
+import { diagnosticCommands } from './diagnostics.ts';
 import { expiryCommands } from './expiry.ts';
 import { keyCommands } from './keys.ts';
 import { keyspaceCommands } from './keyspace.ts';
@@ -44,9 +46,11 @@ function makeTable(): ReadonlyMap<string, CommandEntry> {
     connectionCommands,
     clientCommands,
     serverCommands,
+    diagnosticCommands,
     transactionCommands,
     consistencyCommands,
     selfmanCommands,
+    pubsubCommands,
     [commandDocs(table), aclCommand(table)],
   ];
   for (const entry of families.flat()) table.set(entry.name, entry);

@@ -4,7 +4,7 @@ import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import { type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
 import { nameLengthMax } from '../limits.ts';
-import { fail, type Plan, replyWith, wrongArity } from '../plan.ts';
+import { fail, type Plan, replyWith, sayKeys, wrongArity } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
 import { planSelect } from './database.ts';
@@ -31,18 +31,26 @@ export const connectionCommands: readonly CommandEntry[] = [
       reply.ok();
     }),
   ),
-  throughAlone('reset', 1, noAuth, '6.2.0', 'Resets the connection to its initial settings.', (_request, client) =>
-    replyWith((reply) => {
-      if (client.silence === 'all') reply.isSilent = false;
-      client.reset();
-      reply.protocol = client.protocol;
-      reply.simple('RESET');
-    }),
+  throughAlone(
+    'reset',
+    1,
+    noAuth,
+    '6.2.0',
+    'Resets the connection to its initial settings.',
+    (_request, client, { broker }) =>
+      replyWith((reply) => {
+        if (client.silence === 'all') reply.isSilent = false;
+        broker.subscriptions.removeAll(client);
+        client.reset();
+        reply.protocol = client.protocol;
+        reply.simple('RESET');
+      }),
   ),
 ];
 
-function planPing(request: Request): Plan {
+function planPing(request: Request, client: Client): Plan {
   if (request.count > 2) return wrongArity('ping');
+  if (client.isSubscribed && client.protocol === 2) return sayKeys(['pong', request.count === 2 ? request.key(1) : '']);
   return request.count === 2 ? sayBytes(request, 1) : replyWith((reply) => reply.simple('PONG'));
 }
 

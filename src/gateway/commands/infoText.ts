@@ -29,6 +29,7 @@ export function infoText(
 function sectionsOf(commandContext: CommandContext, keys: number | undefined): readonly (readonly [string, Facts])[] {
   const { figures, blockedClients, world } = commandContext;
   const uptimeSeconds = Math.floor(figures.uptimeMs(world.clock.monotonicMs()) / 1000);
+  const { memory, cpu } = usageFacts(commandContext);
   return [
     ['Server', serverFacts(commandContext, uptimeSeconds)],
     [
@@ -38,13 +39,7 @@ function sectionsOf(commandContext: CommandContext, keys: number | undefined): r
         ['blocked_clients', blockedClients.count],
       ],
     ],
-    [
-      'Memory',
-      [
-        ['maxmemory', 0],
-        ['maxmemory_policy', 'noeviction'],
-      ],
-    ],
+    ['Memory', [...memory, ['maxmemory', 0], ['maxmemory_policy', 'noeviction']]],
     [
       'Persistence',
       [
@@ -71,12 +66,28 @@ function sectionsOf(commandContext: CommandContext, keys: number | undefined): r
         ['connected_slaves', 0],
       ],
     ],
+    ['CPU', cpu],
     ['Cluster', [['cluster_enabled', 0]]],
     ['Selfman', ownFacts(commandContext)],
     // Keys with an expiry are not counted. But monitoring tools read the number of keys only from a line with all three
     // fields.
     ['Keyspace', keys === undefined || keys === 0 ? [] : [['db0', `keys=${keys},expires=0,avg_ttl=0`]]],
   ];
+}
+
+function usageFacts({ identity }: CommandContext): Record<'memory' | 'cpu', Facts> {
+  const usage = identity.usage?.();
+  if (usage === undefined) return { memory: [], cpu: [] };
+  return {
+    memory: [
+      ['used_memory', usage.heapBytes],
+      ['used_memory_rss', usage.residentBytes],
+    ],
+    cpu: [
+      ['used_cpu_sys', usage.systemSeconds.toFixed(6)],
+      ['used_cpu_user', usage.userSeconds.toFixed(6)],
+    ],
+  };
 }
 
 function ownFacts({ identity, figures, peersAlive, systemId }: CommandContext): Facts {

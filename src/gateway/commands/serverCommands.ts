@@ -59,6 +59,8 @@ const settingsOf = ({ clientsMax }: CommandContext): ReadonlyMap<string, string>
     ['appendfsync', 'always'],
     ['appendonly', 'yes'],
     ['databases', '1'],
+    ['latency-monitor-threshold', '0'],
+    ['latency-tracking', 'no'],
     ['maxclients', String(clientsMax)],
     ['maxmemory', '0'],
     ['maxmemory-policy', 'noeviction'],
@@ -66,6 +68,7 @@ const settingsOf = ({ clientsMax }: CommandContext): ReadonlyMap<string, string>
     ['proto-max-bulk-len', String(valueBytesMax)],
     ['requirepass', ''],
     ['save', ''],
+    ['slowlog-log-slower-than', '-1'],
     ['tcp-keepalive', '300'],
     ['timeout', '0'],
   ]);
@@ -104,6 +107,9 @@ function planConfigGet(request: Request, _client: Client, context: CommandContex
   });
 }
 
+/** Limits of the compact encodings of Redis. They change no reply, so any value is accepted. */
+const encodingLimit = /^(hash|list|set|zset)-(max-(ziplist|listpack|intset)-(entries|value|size)|compress-depth)$/;
+
 /** Setting a value that is already set succeeds, because some clients do it. */
 function planConfigSet(request: Request, _client: Client, context: CommandContext): Plan {
   const { users } = context;
@@ -112,6 +118,7 @@ function planConfigSet(request: Request, _client: Client, context: CommandContex
   if (request.count % 2 !== 0) return fail("ERR wrong number of arguments for 'config|set' command");
   for (let i = 2; i < request.count; i += 2) {
     const name = request.word(i);
+    if (encodingLimit.test(name)) continue;
     const value = settingsOf(context).get(name);
     if (value === undefined) {
       return fail(`ERR Unknown option or number of arguments for CONFIG SET - '${request.key(i).slice(0, 128)}'`);

@@ -8,7 +8,7 @@ import {
 import { type Client, Transaction } from '../client.ts';
 import { allKeys, type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
 import { outputBytesMax, transactionCommandsMax } from '../limits.ts';
-import { type Ask, fail, type Plan, type RenderReply, replyWith, sayOk } from '../plan.ts';
+import { type Ask, fail, type Plan, type RenderReply, replyWith, type Say, sayOk } from '../plan.ts';
 import type { Request } from '../protocol/request.ts';
 import { renderAnswer } from './render.ts';
 import { planWatch, unlessTouched } from './watches.ts';
@@ -102,15 +102,27 @@ function planExec(_request: Request, client: Client): Plan {
   const { plans } = transaction;
   const asks = plans.filter((plan): plan is Ask => plan.kind === 'ask');
   const renderReply = renderExecuted(plans);
+  const steps = plans.flatMap((plan) => (plan.kind === 'say' && plan.prepare) || []);
+  const prepare = (done: () => void): void => startAll(steps, done);
   if (asks.length === 0 && checks.length === 0) {
-    return replyWith((reply) => renderReply(reply, { kind: 'executed', answers: [], version: 0 }));
+    const say: Say['say'] = (reply) => renderReply(reply, { kind: 'executed', answers: [], version: 0 });
+    return steps.length === 0 ? replyWith(say) : { kind: 'say', say, prepare, isExclusive: true };
   }
   const commands = asks.map((plan) => plan.command as SimpleCommand);
   const whole: Ask = { kind: 'ask', command: { kind: 'transaction', checks, ranges: [], commands }, renderReply };
-  if (places.size > 0) return unlessTouched(places, whole);
+  if (asks.length === plans.length && places.size === 0) return whole;
   // Queued commands that this peer answers itself may change the connection (HELLO, CLIENT REPLY). So their replies are
   // rendered in order, as for the last page of a paged command.
-  return asks.length < plans.length ? { ...whole, next: () => undefined } : whole;
+  const paged = places.size > 0 ? unlessTouched(places, whole) : { ...whole, next: () => undefined };
+  // Messages are published only after the commit (PUB-4).
+  return { ...paged, afterAnswer: (answer, done) => (answer.kind === 'executed' ? prepare(done) : done()) };
+}
+
+/** Starts the steps in order, and calls `done` when all have ended. */
+function startAll(steps: readonly NonNullable<Say['prepare']>[], done: () => void): void {
+  let left = steps.length;
+  if (left === 0) done();
+  for (const step of steps) step(() => --left === 0 && done());
 }
 
 /** Renders the replies of all queued commands in order, including those that did not go to the store. */

@@ -2,11 +2,11 @@
 export const unsupportedCommands: ReadonlySet<string> = new Set(
   (
     'asking bgrewriteaof bgsave bitcount bitfield bitfield_ro bitop bitpos debug dump eval eval_ro evalsha ' +
-    'evalsha_ro failover fcall fcall_ro function geoadd geodist geohash geopos georadius georadius_ro ' +
-    'georadiusbymember georadiusbymember_ro geosearch geosearchstore getbit lastsave latency lcs lolwut memory migrate ' +
-    'module monitor move object pfadd pfcount pfdebug pfmerge pfselftest psubscribe psync publish pubsub ' +
-    'punsubscribe randomkey replconf replicaof restore restore-asking role save script setbit ' +
-    'shutdown slaveof slowlog sort sort_ro spublish ssubscribe subscribe sunsubscribe swapdb sync unsubscribe ' +
+    'evalsha_ro failover fcall fcall_ro geoadd geodist geohash geopos georadius georadius_ro ' +
+    'georadiusbymember georadiusbymember_ro geosearch geosearchstore getbit lastsave lcs lolwut memory migrate ' +
+    'module monitor move object pfadd pfcount pfdebug pfmerge pfselftest psync ' +
+    'randomkey replconf replicaof restore restore-asking role save script setbit ' +
+    'shutdown slaveof sort sort_ro swapdb sync ' +
     'wait waitaof xack xadd xautoclaim xclaim xdel xgroup xinfo xlen xpending xrange xread xreadgroup xrevrange ' +
     'xsetid xtrim'
   ).split(' '),

@@ -1,5 +1,5 @@
 import type { Bytes } from '../../base/index.ts';
-import type { Command } from '../../command/index.ts';
+import type { Answer, Command } from '../../command/index.ts';
 import type { Reply } from '../../router/index.ts';
 import type { Timeout } from '../../world/index.ts';
 import { refuseCommand, refuseKeys, rightsOf } from '../access/accessCheck.ts';
@@ -18,18 +18,21 @@ import {
   loginBytesMax,
   outputBytesMax,
   pauseBytes,
+  pipelinedPublishBytes,
   queryBytesMax,
   repliesBytesMax,
   requestsMax,
+  unreadMessageBytesMax,
   writerBytesMax,
 } from '../limits.ts';
 import { type ClientCall, type Failure, fail, noCommand, type Plan, wrongArity } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
 import { type Parsed, RequestParser } from '../protocol/requestParser.ts';
+import { refuseSubscribed } from '../pubsub/pubsubCommands.ts';
 import { Arrivals } from './arrivals.ts';
 import { errorReplyFor } from './errorReply.ts';
-import { BusyReplies, busyText, type ParsedCommand, ReplySlot } from './replySlot.ts';
+import { BusyReplies, busyText, type ParsedCommand, Pushes, ReplySlot } from './replySlot.ts';
 import { refuseSize } from './requestSize.ts';
 import { RequestWindow } from './requestWindow.ts';
 import { SlowReaderCheck } from './slowReaderCheck.ts';
@@ -74,7 +77,7 @@ export class Connection {
   readonly #arrivals = new Arrivals();
   /** Since when a command of this connection has been waiting for admission. */
   #deniedMs: number | undefined;
-  readonly #replySlots: (ReplySlot | BusyReplies)[] = [];
+  readonly #replySlots: (ReplySlot | BusyReplies | Pushes)[] = [];
   /** A parsed request that may not start yet. */
   #waiting: ParsedCommand | undefined;
   /** Average size of a request on this connection. */
@@ -159,9 +162,32 @@ export class Connection {
       replySlot.failure = errorReplyFor(reply, this.user, this.#commandContext.users?.signer);
       this.#commandContext.figures.errors++;
     }
-    replySlot.isReady = true;
     this.#window.leave(replySlot);
+    const { plan, answer } = replySlot;
+    if (plan.kind === 'ask' && plan.afterAnswer !== undefined && answer !== undefined) {
+      // An answer that is set would be rendered early.
+      replySlot.answer = undefined;
+      plan.afterAnswer(answer, () => this.#finish(replySlot, answer));
+    } else this.#finish(replySlot, answer);
+  }
+
+  #finish(replySlot: ReplySlot, answer: Answer | undefined): void {
+    replySlot.answer = answer;
+    replySlot.isReady = true;
     this.#host.flushAtTurnEnd(this);
+  }
+
+  /** Queues a message of a subscription behind the replies so far. It overtakes a command that is blocked. */
+  push(message: Bytes): void {
+    const blocked = this.#replySlots.findIndex(isBlocking);
+    const place = blocked < 0 ? this.#replySlots.length : blocked;
+    const last = this.#replySlots[place - 1];
+    const pushes = last instanceof Pushes ? last : new Pushes();
+    if (pushes !== last) this.#replySlots.splice(place, 0, pushes);
+    pushes.messages.push(message);
+    this.#heldBytes += message.length;
+    if (this.replyBytes > unreadMessageBytesMax) this.#host.close(this, true);
+    else this.#host.flushAtTurnEnd(this);
   }
 
   #beginCall(command: Command, call: ClientCall, replySlot: ReplySlot): void {
@@ -227,7 +253,22 @@ export class Connection {
     else this.proceed();
   }
 
-  #say(writer: ReplyWriter, replySlot: ReplySlot | BusyReplies): void {
+  #sayPushes(writer: ReplyWriter, { messages }: Pushes): void {
+    writer.isSilent = false;
+    for (const message of messages) {
+      this.#heldBytes -= message.length;
+      if (message.length <= pipelinedPublishBytes) {
+        writer.raw(message);
+        continue;
+      }
+      if (writer.length > 0) this.#host.write(this, writer.take());
+      writer.reset(this.client.protocol);
+      this.#host.write(this, message);
+    }
+  }
+
+  #say(writer: ReplyWriter, replySlot: ReplySlot | BusyReplies | Pushes): void {
+    if (replySlot instanceof Pushes) return this.#sayPushes(writer, replySlot);
     if (replySlot instanceof BusyReplies) {
       writer.isSilent = false;
       replySlot.say(writer, this.client.repliesToSend(replySlot.count));
@@ -261,7 +302,8 @@ export class Connection {
   #renderEarly(writer: ReplyWriter): void {
     for (const replySlot of this.#replySlots) {
       if (this.#heldBytes > repliesBytesMax) return this.#reading.begin();
-      if (replySlot instanceof BusyReplies || replySlot.answer === undefined || replySlot.reply !== undefined) continue;
+      if (!(replySlot instanceof ReplySlot) || replySlot.answer === undefined || replySlot.reply !== undefined)
+        continue;
       writer.reset(this.client.protocol);
       this.#render(writer, replySlot);
       replySlot.reply = writer.take();
@@ -287,7 +329,7 @@ export class Connection {
         this.#rejectLate(parsedCommand);
         continue;
       }
-      const isBehindOwn = parsedCommand.isExclusive && this.#replySlots.length > 0;
+      const isBehindOwn = this.#isBehindOwn(parsedCommand);
       if (isBehindOwn) this.#deniedMs = undefined;
       if (isBehindOwn || !this.#isAdmitted(parsedCommand)) {
         this.#waiting = parsedCommand;
@@ -299,6 +341,12 @@ export class Connection {
     if (this.#isAlone || this.#reading.isCongested) this.#deniedMs = undefined;
     this.#updateBackpressure(isBlocked);
     if (this.#hasEnded && !isBlocked && this.#unanswered === 0) this.#host.close(this, false);
+  }
+
+  #isBehindOwn({ isExclusive, plan }: ParsedCommand): boolean {
+    if (isExclusive) return this.#replySlots.length > 0;
+    // PUB-4
+    return plan.kind === 'say' && plan.prepare !== undefined && !this.#window.isEmpty;
   }
 
   #mayTake(): boolean {
@@ -382,6 +430,8 @@ export class Connection {
     if (plan.kind === 'ask' && plan.call !== undefined) return this.#beginCall(plan.command, plan.call, replySlot);
     this.#replySlots.push(replySlot);
     if (parsedCommand.isExclusive) this.#isAlone = true;
+    if (plan.kind === 'say' && plan.prepare !== undefined)
+      return plan.prepare(() => this.#finish(replySlot, undefined));
     const delayMs = plan.kind === 'say' ? undefined : plan.delayMs;
     if (delayMs === undefined || delayMs === 0) return this.#run(parsedCommand, replySlot);
     replySlot.isReady = false;
@@ -437,8 +487,8 @@ export class Connection {
     const isChecked = users !== undefined || client.space !== '';
     const denied = isChecked ? this.#deny(entry, request, users) : undefined;
     if (denied !== undefined) return this.#refuse(denied, size);
-    const unselected = refuseUnselected(name, client);
-    if (unselected !== undefined) return this.#refuse(unselected, size);
+    const misplaced = refuseUnselected(name, client) ?? refuseSubscribed(name, client);
+    if (misplaced !== undefined) return this.#refuse(misplaced, size);
     client.lastCommand = name;
     const planned = refuseSize(size, request) ?? entry.plan(request, client, this.#commandContext);
     const plan = (isChecked ? refuseKeys(planned, client, users) : undefined) ?? planned;
@@ -451,11 +501,11 @@ export class Connection {
     }
     if (isQueued) return { plan: queue(client.transaction!, plan, size), size, isExclusive: false, sentMs };
     // No later command of the client runs between the pages of a paged command.
-    const isPaged = plan.kind === 'ask' && plan.next !== undefined;
+    const isAlone = plan.kind === 'ask' ? plan.next !== undefined : plan.kind === 'say' && plan.isExclusive === true;
     return {
       plan: confined(plan, client),
       size,
-      isExclusive: isPaged || entry.order === 'alone' || entry.order === 'throughAlone',
+      isExclusive: isAlone || entry.order === 'alone' || entry.order === 'throughAlone',
       sentMs,
     };
   }
@@ -507,6 +557,10 @@ export class Connection {
 
 function confined(plan: Plan, client: Client): Plan {
   return client.space === '' ? plan : inSpace(plan, client.space);
+}
+
+function isBlocking(slot: ReplySlot | BusyReplies | Pushes): boolean {
+  return slot instanceof ReplySlot && !slot.isReady && slot.plan.kind === 'ask' && slot.plan.waitMs !== undefined;
 }
 
 function callOf({ plan }: Pick<ParsedCommand, 'plan'>): ClientCall | undefined {

@@ -49,8 +49,14 @@ export class ReplySlot {
     this.size = size;
     this.isAlone = isAlone;
     this.waitedMs = waitedMs;
-    this.isReady = plan.kind !== 'ask';
+    this.isReady = plan.kind === 'fail' || (plan.kind === 'say' && plan.prepare === undefined);
   }
+}
+
+/** Consecutive messages for a subscriber, which are encoded already. */
+export class Pushes {
+  readonly isReady = true;
+  readonly messages: Bytes[] = [];
 }
 
 export const busyText = 'server overloaded, command not executed, try again later';

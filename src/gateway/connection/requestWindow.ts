@@ -33,6 +33,10 @@ export class RequestWindow {
     return this.#commands < this.#commandsMax && this.#bytes < this.#bytesMax;
   }
 
+  get isEmpty(): boolean {
+    return this.#commands === 0;
+  }
+
   enter(size: number): void {
     this.#commands++;
     this.#bytes += size;

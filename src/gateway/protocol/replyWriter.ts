@@ -115,6 +115,11 @@ export class ReplyWriter {
     else this.#head(0x2a, 2 * count);
   }
 
+  /** Data that is no reply to a request. RESP2 has no pushes, so it gets an array. */
+  push(count: number): void {
+    this.#head(this.protocol === 3 ? 0x3e : 0x2a, count);
+  }
+
   set(count: number): void {
     this.#head(this.protocol === 3 ? 0x7e : 0x2a, count);
   }

@@ -115,6 +115,15 @@ function peerInit(init: RootInit): PeerComponentInit {
     address: redis,
     platform: `${process.platform} ${release()} ${process.arch}`,
     processId: process.pid,
+    usage: () => {
+      const [{ heapUsed, external, rss }, { user, system }] = [process.memoryUsage(), process.cpuUsage()];
+      return {
+        heapBytes: heapUsed + external,
+        residentBytes: rss,
+        userSeconds: user / 1e6,
+        systemSeconds: system / 1e6,
+      };
+    },
   };
   return {
     ...init,

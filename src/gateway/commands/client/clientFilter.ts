@@ -9,13 +9,13 @@ type ClientFilter = (one: Client) => boolean;
 
 const all: ClientFilter = () => true;
 const none: ClientFilter = () => false;
-/** Client types of Redis. Here all clients are normal. */
-const types: ReadonlyMap<string, ClientFilter> = new Map([
-  ['normal', all],
+/** Client types of Redis. Replicas are no clients here. */
+const types: ReadonlyMap<string, ClientFilter> = new Map<string, ClientFilter>([
+  ['normal', ({ isSubscribed }) => !isSubscribed],
   ['master', none],
   ['slave', none],
   ['replica', none],
-  ['pubsub', none],
+  ['pubsub', ({ isSubscribed }) => isSubscribed],
 ]);
 
 /** LIST, LIST TYPE type, or LIST ID id ... */

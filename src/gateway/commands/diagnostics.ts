@@ -1,0 +1,46 @@
+import { type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
+import { fail, type Plan, replyWith, sayKeys, sayOk } from '../plan.ts';
+import { planSubcommand, type Subcommand } from './subcommands.ts';
+
+const zero = replyWith((reply) => reply.integer(0));
+const empty = sayKeys([]);
+
+function family(
+  group: string,
+  name: string,
+  flags: string,
+  since: string,
+  summary: string,
+  parts: Parts,
+): CommandEntry {
+  const table = new Map<string, Subcommand>(
+    Object.entries(parts).map(([word, [arity, plan]]) => [word, { arity, plan: () => plan }]),
+  );
+  return entriesOf(group, noKeys)(name, -2, flags, since, summary, (...args) => planSubcommand(name, table, ...args));
+}
+
+/** The arity and the reply of each subcommand. */
+type Parts = Readonly<Record<string, readonly [number, Plan]>>;
+
+/**
+ * Monitoring tools and test suites stop if these are unknown. They reply as Redis does when the feature is turned off,
+ * which CONFIG GET reports.
+ */
+export const diagnosticCommands: readonly CommandEntry[] = [
+  family('server', 'slowlog', 'admin loading stale', '2.2.12', 'The log of slow commands, which is turned off.', {
+    get: [-2, empty],
+    len: [2, zero],
+    reset: [2, sayOk],
+  }),
+  family('server', 'latency', 'admin noscript loading stale', '2.8.13', 'The latency monitor, which is turned off.', {
+    latest: [2, empty],
+    history: [3, empty],
+    histogram: [-2, replyWith((reply) => reply.map(0))],
+    reset: [-2, zero],
+  }),
+  family('scripting', 'function', 'admin noscript', '7.0.0', 'Libraries of functions. None can be loaded.', {
+    flush: [-2, sayOk],
+    list: [-2, empty],
+    load: [-3, fail('ERR FUNCTION LOAD is not supported')],
+  }),
+];

@@ -1,0 +1,35 @@
+import { bool, bytes, type Infer, key, list, record, u32, union, variant, varint } from '../../base/index.ts';
+import { protocol } from '../../world/index.ts';
+
+/** Names one transfer of a peer's topics. `generation` is that of the peer, and `number` grows within it. */
+const feedId = record({ generation: u32, number: varint });
+export type FeedId = Infer<typeof feedId>;
+
+/** Messages between the gateways of two peers. Older peers ignore them. */
+export const pubsubMessage = union({
+  /** `id` grows within the sender's generation. `feed` is the one by which it filters; its number is 0 without one. */
+  publish: variant(1, {
+    generation: u32,
+    id: varint,
+    feed: feedId,
+    messages: list(record({ channel: key, payload: bytes })),
+  }),
+  /** Asks for the number of subscribers of each topic. */
+  count: variant(2, { id: varint, topics: list(key) }),
+  /** Asks for the topics that `TopicSet.select` finds. */
+  list: variant(3, { id: varint, filter: key }),
+  /** The response to the three above: `counts` for the first two, `topics` for `list`. */
+  result: variant(4, { id: varint, counts: list(varint), topics: list(key) }),
+  /** Changes of the sender's topics, numbered from 1. With `isComplete` the receiver knows all of them. */
+  changes: variant(5, { feed: feedId, sequence: varint, added: list(key), removed: list(key), isComplete: bool }),
+  /** The last changes that were applied; 0 if the feed is unknown. */
+  applied: variant(6, { feed: feedId, sequence: varint }),
+});
+export type PubsubMessage = Infer<typeof pubsubMessage>;
+export type MessageOf<K extends PubsubMessage['kind']> = PubsubMessage & { readonly kind: K };
+
+export const pubsubProtocol = protocol('pubsub', 17, pubsubMessage);
+
+export function isSameFeed(a: FeedId, b: FeedId): boolean {
+  return a.generation === b.generation && a.number === b.number;
+}
