@@ -122,6 +122,7 @@ describe.each(releases)('from commit $commit', ({ commit, format }) => {
       });
       expect(written).toEqual({ ok: true, value: undefined });
       await close();
+      expect(await run('redis-cli', ['-p', portOf(peer.redis), 'PUBLISH', 'news', 'x'])).toBe('0\n');
     }
     await until('the new feature level', async () => {
       const reports = await Promise.all(peers.map((peer) => peer.status()));
