@@ -66,7 +66,7 @@ async function bodyOf(response: Response): Promise<string> {
 
 function addUser({ name, role, isLimited }: TestUser): Promise<string[]> {
   const rules = role === undefined ? ['+ping'] : rulesOfRole[role];
-  return redis(ownLogin, ['ACL', 'SETUSER', name, 'on', '>secret', isLimited ? '~shop:*' : '~*', ...rules]);
+  return redis(ownLogin, ['ACL', 'SETUSER', name, 'on', '>secret', '&*', isLimited ? '~shop:*' : '~*', ...rules]);
 }
 
 const has = ({ role }: TestUser, needed: Role): boolean =>

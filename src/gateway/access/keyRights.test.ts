@@ -64,7 +64,13 @@ test('a user may use only its channels, and is disconnected when it loses one th
   said(admin, 'AUTH selfman root');
   said(admin, 'ACL SETUSER app on nopass &news:* +@all');
   said(app, 'AUTH app any');
-  for (const line of ['SUBSCRIBE news:1 other', 'PSUBSCRIBE *', 'PSUBSCRIBE news:1*', 'PUBLISH other x', 'SSUBSCRIBE a'])
+  for (const line of [
+    'SUBSCRIBE news:1 other',
+    'PSUBSCRIBE *',
+    'PSUBSCRIBE news:1*',
+    'PUBLISH other x',
+    'SSUBSCRIBE a',
+  ])
     expect(said(app, line)).toBe('-NOPERM No permissions to access a channel\r\n');
   expect(said(admin, 'ACL DRYRUN app PUBLISH other x')).toContain("access the 'other' channel");
   expect(said(app, 'PSUBSCRIBE news:*')).toContain('psubscribe');

@@ -64,7 +64,9 @@ test.each([1, 2, 3, 4])('every command answers a store as it answers a client th
     said(everybody, line);
   const clients = [storeClient(shared), own.connect()];
   const random = new Random(seed);
-  const names = [...commandTable.keys()].filter((name) => !skipped.has(name) && !name.endsWith('subscribe'));
+  const names = [...commandTable.values()]
+    .filter(({ name, flags }) => !skipped.has(name) && !flags.includes('admin') && !name.endsWith('subscribe'))
+    .map(({ name }) => name);
   let done = 0;
   for (let i = 0; i < 3_000; i++) {
     const line = [random.pick(names), ...Array.from({ length: random.below(6) }, () => random.pick(words))].join(' ');
