@@ -175,6 +175,8 @@ test('a peer that is stopped hands on first what it has answered', async () => {
 });
 
 test('subscribers of both libraries at two peers get the messages of a third in order, also after a peer has died', async () => {
+  for (const peer of processes.peers) if (!peer.isRunning) await peer.start();
+  await processes.untilWhole();
   const [publisher, first] = [0, 1].map((i) => new Redis({ host: '127.0.0.1', port: Number(port(i)) }));
   const second = createClient({ url: `redis://127.0.0.1:${port(2)}`, RESP: 3 }).on('error', () => {});
   const received: string[][] = [[], []];
@@ -184,7 +186,9 @@ test('subscribers of both libraries at two peers get the messages of a third in 
     await Promise.all([first!.subscribe('news'), second.pSubscribe('n*', (text) => received[1]!.push(text))]);
     const texts = Array.from({ length: 2_000 }, (_, i) => String(i).padEnd(i % 100 === 0 ? 50_000 : 1));
     expect(new Set(await Promise.all(texts.map((text) => publisher!.publish('news', text))))).toEqual(new Set([2]));
-    await expect.poll(() => received.map((all) => all.join() === texts.join()), { timeout: 10_000 }).toEqual([true, true]);
+    await expect
+      .poll(() => received.map((all) => all.join() === texts.join()), { timeout: 10_000 })
+      .toEqual([true, true]);
     expect(await publisher!.pubsub('NUMSUB', 'news')).toEqual(['news', 1]);
     await processes.peers[2]!.kill();
     expect(await publisher!.publish('news', 'last')).toBe(1);
