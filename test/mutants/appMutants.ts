@@ -17,7 +17,7 @@ export const appMutants: readonly Mutant[] = [
     about: 'A held loop still decides (APP-2).',
     file: 'app/core/loopRunner.ts',
     find: "measured: record.isHeld ? 'held' :",
-    replace: "measured: record.isHeld ? { ok: true, value: 1 } :",
+    replace: 'measured: record.isHeld ? { ok: true, value: 1 } :',
     ...seeds,
   },
 ];
