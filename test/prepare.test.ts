@@ -27,6 +27,7 @@ test.each([
     'node_modules/.package-lock.json': JSON.stringify({ packages: Object.fromEntries(installed) }),
     ...{
       'scripts/bundle.mjs': '',
+      'scripts/client-package.mjs': '',
       'scripts/strip-examples.mjs': '',
       'examples/overlay/main.mts': '',
       'src/main.ts': '',
