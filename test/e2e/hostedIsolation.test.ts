@@ -53,7 +53,9 @@ describe.each(['jail', 'user', 'none'] as const)('with isolation %s', (isolation
     await expect.poll(() => names().filter((name) => name.includes(removedName)), soon).toEqual([]);
     const open = names().flatMap((name) => {
       const stats = lstatSync(join(apps, name));
-      const forbidden = stats.gid === 0 ? 0o7077 : 0o7027;
+      // All applications may read the package that the peer provides, and none may change it.
+      const isProvided = /^node_modules($|\/selfman($|\/))/.test(name);
+      const forbidden = isProvided ? 0o7022 : stats.gid === 0 ? 0o7077 : 0o7027;
       return stats.isSymbolicLink() || (stats.mode & forbidden) === 0
         ? []
         : [`${name} ${(stats.mode & 0o7777).toString(8)}`];
