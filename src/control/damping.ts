@@ -3,7 +3,7 @@ export const adviceMs = 3_600_000;
 const reversalsMax = 3;
 const backoffMax = 4;
 
-/** Hysteresis: whether enough measurements in a row have asked for a change. */
+/** Hysteresis: whether enough consecutive measurements call for a change. */
 export function isLasting(samples: number, needed: number): boolean {
   return samples >= needed;
 }

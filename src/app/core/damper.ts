@@ -15,7 +15,7 @@ export class Damper {
     this.#rules = rules;
   }
 
-  /** Counts a measurement. Returns whether enough in a row have asked for a change in this direction. */
+  /** Counts a measurement. Returns whether enough consecutive ones call for a change in this direction. */
   count(output: Output, wanted: Output): boolean {
     const direction = wanted === output ? undefined : directionOf(output, wanted);
     this.#samples = direction === this.#direction ? this.#samples + 1 : 1;

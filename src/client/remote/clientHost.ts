@@ -2,7 +2,7 @@ import type { Bytes } from '../../base/index.ts';
 
 /** Why a connection failed or ended. */
 export interface LinkFailure {
-  /** What happened, and what to do if that is known. It does not name the address. */
+  /** The cause, and the remedy if one is known. It does not name the address. */
   readonly reason: string;
   /** `denied`: the login or a permission. `incompatible`: the server or its certificate. Neither passes by itself. */
   readonly kind: 'unreachable' | 'denied' | 'incompatible';

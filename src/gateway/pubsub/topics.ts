@@ -5,7 +5,7 @@ import { Glob } from '../protocol/glob.ts';
 export const topicKinds = ['channel', 'pattern', 'shard'] as const;
 export type TopicKind = (typeof topicKinds)[number];
 
-/** What a client can subscribe to: the first letter of its kind, the key prefix of its store, a zero byte, its name. */
+/** A subscription target: the first letter of its kind, the key prefix of its store, a zero byte, its name. */
 export type Topic = Key;
 
 export function topicOf(kind: TopicKind, space: Key, name: Key): Topic {

@@ -1,6 +1,6 @@
-import { type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
-import { fail, type Plan, replyWith, sayKeys, sayOk } from '../plan.ts';
-import { planSubcommand, type Subcommand } from './subcommands.ts';
+import { type CommandEntry, entriesOf, noKeys } from '../../commandEntry.ts';
+import { fail, type Plan, replyWith, sayKeys, sayOk } from '../../plan.ts';
+import { planSubcommand, type Subcommand } from '../subcommands.ts';
 
 const zero = replyWith((reply) => reply.integer(0));
 const empty = sayKeys([]);

@@ -1,16 +1,16 @@
-import type { Answer, Command } from '../../command/index.ts';
-import { valueBytesMax } from '../../state/index.ts';
-import { setDefaultPassword } from '../access/userChanges.ts';
-import type { Client } from '../client.ts';
-import type { CommandContext } from '../commandContext.ts';
-import { type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
-import { patternBytesMax } from '../limits.ts';
-import { fail, type Plan, replyWith, sayOk } from '../plan.ts';
-import { Glob } from '../protocol/glob.ts';
-import type { Request } from '../protocol/request.ts';
+import type { Answer, Command } from '../../../command/index.ts';
+import { valueBytesMax } from '../../../state/index.ts';
+import { setDefaultPassword } from '../../access/userChanges.ts';
+import type { Client } from '../../client.ts';
+import type { CommandContext } from '../../commandContext.ts';
+import { type CommandEntry, entriesOf, noKeys } from '../../commandEntry.ts';
+import { patternBytesMax } from '../../limits.ts';
+import { fail, type Plan, replyWith, sayOk } from '../../plan.ts';
+import { Glob } from '../../protocol/glob.ts';
+import type { Request } from '../../protocol/request.ts';
+import { renderAnswer } from '../render.ts';
+import { planSubcommand } from '../subcommands.ts';
 import { infoText, wantsKeyspace } from './infoText.ts';
-import { renderAnswer } from './render.ts';
-import { planSubcommand } from './subcommands.ts';
 
 const entry = entriesOf('server', noKeys);
 

@@ -1,5 +1,5 @@
-import type { CommandContext } from '../commandContext.ts';
-import { redisVersion } from './connectionCommands.ts';
+import type { CommandContext } from '../../commandContext.ts';
+import { redisVersion } from '../connectionCommands.ts';
 
 type Facts = readonly (readonly [string, string | number])[];
 
