@@ -66,6 +66,8 @@ interface Traits<C> {
   readonly isBrief?: Flag<C>;
   /** It removes data, or a removal cannot begin or end without it. A cell with a full disk still executes it. */
   readonly needsNoSpace?: Flag<C>;
+  /** The feature level that peers need to decode it. 0 by default. */
+  readonly level?: number | ((command: C) => number);
   /** These replace the values that follow from the fields. */
   readonly range?: (command: C) => Range | undefined;
   readonly footprint?: () => Footprint;
@@ -77,6 +79,7 @@ export interface Derived {
   readonly canSplit: boolean;
   isBrief(command: object): boolean;
   needsNoSpace(command: object): boolean;
+  level(command: object): number;
   range(command: object): Range | undefined;
   footprint(command: object): Footprint;
   isDivisible(command: object, spans: readonly Range[]): boolean;
@@ -97,7 +100,7 @@ export const mutation = rowMaker(false);
 export function protocol<const F extends Fields>(
   tag: number,
   fields: F,
-  traits: Pick<Traits<ValuesOf<F>>, 'range' | 'needsNoSpace'>,
+  traits: Pick<Traits<ValuesOf<F>>, 'range' | 'needsNoSpace' | 'level'>,
 ): Row<F> {
   const withPrefix = (): never => {
     throw new AssertionError('a client with a key prefix sent a command of the transaction protocol');
@@ -123,7 +126,7 @@ function derive(isRead: boolean, uses: Readonly<Record<string, Use>>, traits: Tr
   const named = (...wanted: Use[]): string[] => Object.keys(uses).filter((field) => wanted.includes(uses[field]!));
   const routed = named('read', 'write', 'route');
   const keysOf = keyReader(routed);
-  const { split } = traits;
+  const { split, level = 0 } = traits;
   const staysWhole = flag(split === undefined || traits.staysWhole);
   const isRange = uses['to'] === 'end';
   const hasOneKey = routed.join() === 'key';
@@ -132,6 +135,7 @@ function derive(isRead: boolean, uses: Readonly<Record<string, Use>>, traits: Tr
     canSplit: split !== undefined && split !== 'never',
     isBrief: flag(traits.isBrief),
     needsNoSpace: flag(isRead || traits.needsNoSpace),
+    level: typeof level === 'function' ? level : () => level,
     range: traits.range ?? (isRange ? ownRange : hasOneKey ? rangeOfKey : (command) => rangeOfKeys(keysOf(command))),
     footprint:
       traits.footprint ?? (isRange ? rangeFootprint(uses['from']) : keyFootprint(named('read'), named('write'))),

@@ -46,7 +46,14 @@ export function needsNoSpace(command: Command): boolean {
   return 'commands' in command ? command.commands.every(needsNoSpace) : derivedOf(command).needsNoSpace(command);
 }
 
-/** The same for all operations of an encoded group. */
+/** The feature level that a command needs, with the commands that it contains. */
+export function levelOf(command: Command): number {
+  let level = derivedOf(command).level(command);
+  if ('commands' in command) for (const one of command.commands) level = Math.max(level, levelOf(one));
+  return level;
+}
+
+/** `needsNoSpace` for all operations of an encoded group. */
 export function needsNoSpaceIn(group: Bytes): boolean {
   const parsed = parse(operationGroup, group);
   const commands = parsed.ok ? parsed.value.operations.map(({ command }) => parse(commandSchema, command)) : [];

@@ -11,3 +11,6 @@ export const commandBytesMax = 12 * 1024 * 1024;
 export const partBytesMax = 13 * 1024 * 1024;
 /** The largest group of operations that is sent as one message. */
 export const groupBytesMax = 4 * 1024 * 1024;
+
+/** The feature level of Redis streams and of the effects of scripts. No command needs a higher one. */
+export const levelWithScripts = 4;

@@ -22,11 +22,13 @@ import {
   command,
   type Get,
   isRead,
+  levelOf,
+  levelWithScripts,
   movedResult,
   type TransactionName,
 } from '../command/index.ts';
 import type { AppliedGroup, CellState, LogPosition, MergedRows, ReadResult, SplitOff } from './cellState.ts';
-import { done, doneBytes, early, forgotten, keptBytes, malformed } from './commands/cachedResults.ts';
+import { done, doneBytes, early, forgotten, keptBytes, locked, malformed } from './commands/cachedResults.ts';
 import { isWithinClockSkew, type OpenSession, refusalOf } from './commands/openSession.ts';
 import { asksForItself } from './commands/operationOutcome.ts';
 import { coversKeys } from './commands/rangeCheck.ts';
@@ -411,7 +413,8 @@ class State implements CellState {
     const opened =
       known ?? (isOwn && parsed.ok && parsed.value.kind === 'openSession' ? this.#open(id, parsed.value) : undefined);
     if (opened === undefined) return refusalOf(parsed.ok ? parsed.value : undefined, this.#data.timeMs);
-    // The client retries with the same id while it is blocked.
+    // The client retries with the same id while it is blocked, or until the cell has reached the system's level.
+    if (parsed.ok && this.#data.level < levelWithScripts && levelOf(parsed.value) > this.#data.level) return locked;
     const obstruction = parsed.ok && !isMoved ? lockConflictOf(this.#data, parsed.value) : undefined;
     if (obstruction !== undefined) return obstruction;
     const isSound = parsed.ok && !asksForItself(parsed.value, id, sequence) && this.#knows(parsed.value);
