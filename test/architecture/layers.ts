@@ -1,7 +1,7 @@
 /** The layers of packages, the lowest first. A package may import only from lower layers. */
 export const layers: readonly (readonly string[])[] = [
   ['base'],
-  ['component', 'control'],
+  ['component', 'control', 'lua'],
   ['world', 'component/testing', 'component/async', 'component/worker'],
   ['overlay/ring', 'security', 'video/stream'],
   [

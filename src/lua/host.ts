@@ -1,0 +1,21 @@
+/** A reply of the Redis protocol. Strings are byte strings: one char (0 to 255) a byte. */
+export type Resp =
+  /** The text of an error has no leading `-`. */
+  | { kind: 'simple' | 'error' | 'bulk' | 'double' | 'bigNumber'; text: string }
+  | { kind: 'verbatim'; format: string; text: string }
+  | { kind: 'integer'; value: number | bigint }
+  | { kind: 'boolean'; value: boolean }
+  | { kind: 'nil' }
+  /** The items of a map are key, value, key, value and so on. */
+  | { kind: 'array' | 'set' | 'map'; items: readonly Resp[] };
+
+/** An exception of any method passes through every `pcall` and ends the run. No method may start another run. */
+export interface ScriptHost {
+  /** Executes a command for `redis.call` and `redis.pcall`. `protocol` is the one set by `redis.setresp`. */
+  call(words: readonly string[], protocol: 2 | 3): Resp;
+  /** Answers `redis.acl_check_cmd`. A string is the error text for an unknown command. */
+  mayCall(words: readonly string[]): boolean | string;
+  log(level: number, text: string): void;
+  /** Polled every few thousand steps and after each command. True aborts the run. */
+  isLate(): boolean;
+}

@@ -1,0 +1,33 @@
+/** Size of a script. Compiling cannot be interrupted, so this bounds its time. */
+export const sourceBytesMax = 256 * 1024;
+/** Size of a chunk for `loadstring`, which is compiled within the time of a run. */
+export const chunkBytesMax = 16 * 1024;
+/** Nesting of blocks and expressions, as in Lua. */
+export const syntaxLevelsMax = 200;
+/** Nesting plus the length of chains like `a + b + c` and `a.b.c`, which nest in the generated code. */
+export const chainLinksMax = 500;
+/** Active local variables of one function, as in Lua. */
+export const localsMax = 200;
+/** Parameters, arguments or assigned values in one list of the source. Lua has as many registers. */
+export const listItemsMax = 250;
+
+/** Work of one run. A step is one node of the syntax tree, or a few nanoseconds in a library function. */
+export const stepsMax = 100_000_000;
+/** Work between two calls of `isLate`. */
+export const pollSteps = 4096;
+/** Memory that one run may allocate in total. Garbage counts, because the collector is not deterministic. */
+export const memoryBytesMax = 64 * 1024 * 1024;
+/** Length of one string. Copying or comparing it cannot be interrupted. */
+export const stringBytesMax = 32 * 1024 * 1024;
+/** Nested calls. The JavaScript stack holds more, so this limit is normally reached first, at a repeatable point. */
+export const callDepthMax = 1000;
+/** Values that one call takes or returns, as in Lua. */
+export const valuesMax = 8000;
+/** Length of a chain of `__index` or `__newindex` tables, as in Lua. */
+export const metatableLinksMax = 100;
+/** Captures of one pattern, as in Lua. */
+export const capturesMax = 32;
+/** Nesting of a pattern match, of JSON and of MessagePack. */
+export const nestingLevelsMax = 1100;
+/** Nesting of a reply. A deeper value is replaced by an error, as in Redis. */
+export const replyLevelsMax = 200;

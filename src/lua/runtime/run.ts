@@ -1,0 +1,121 @@
+import type { ScriptHost } from '../host.ts';
+import { memoryBytesMax, pollSteps, stepsMax, stringBytesMax } from '../limits.ts';
+import type { Value } from './values.ts';
+
+/** A place in the source where an operation can fail or call a function. */
+export interface Site {
+  /** The chunk name, like `@user_script`. */
+  readonly source: string;
+  readonly line: number;
+  /** The prefix of error messages, like `user_script:3: `. */
+  readonly where: string;
+  /** The names of the operands, like `local 'x'`. Empty for an operand without a name. */
+  readonly left: string;
+  readonly right: string;
+  readonly isTailCall: boolean;
+}
+
+/** The site of everything that a library function does. */
+export const nativeSite: Site = { source: '=[C]', line: -1, where: '', left: '', right: '', isTailCall: false };
+
+/** An error that `pcall` catches. It is no `Error`, because a stack trace is slow to collect. */
+export class LuaError {
+  readonly value: Value;
+  readonly site: Site;
+  constructor(value: Value, site: Site) {
+    this.value = value;
+    this.site = site;
+  }
+}
+
+/** The end of a run at a limit. No script can catch it. */
+export class Abort {
+  readonly error: string;
+  constructor(reason: string) {
+    this.error = `ERR Script aborted, its writes were discarded: ${reason}`;
+  }
+}
+
+/** The state of the current run. Runs never overlap, so all scripts share the libraries and this object. */
+export const run = {
+  host: undefined as ScriptHost | undefined,
+  /** Steps until the next poll. Generated code decrements it. */
+  fuel: 0,
+  steps: 0,
+  bytes: 0,
+  depth: 0,
+  /** The site of each active call, up to `depth`. */
+  sites: [] as Site[],
+  protocol: 2 as 2 | 3,
+  seed: 0,
+  /** State that libraries create on demand. */
+  attachments: undefined as Map<object, unknown> | undefined,
+};
+
+export function beginRun(host: ScriptHost, seed: number): void {
+  run.host = host;
+  run.fuel = pollSteps;
+  run.steps = run.bytes = run.depth = 0;
+  run.protocol = 2;
+  run.seed = seed;
+}
+
+export function endRun(): void {
+  run.host = run.attachments = undefined;
+}
+
+/** Returns the value that `create` made for this run, and creates it at first use. */
+export function perRun<T>(create: () => T): T {
+  const attachments = (run.attachments ??= new Map());
+  if (!attachments.has(create)) attachments.set(create, create());
+  return attachments.get(create) as T;
+}
+
+export function poll(): void {
+  run.steps += pollSteps - run.fuel;
+  run.fuel = pollSteps;
+  if (run.steps > stepsMax) throw new Abort(`it exceeded the limit of ${stepsMax} steps`);
+  if (run.host!.isLate()) throw new Abort('it exceeded its time limit');
+}
+
+/** Counts work. Call it before the work, so that too much of it never starts. */
+export function charge(steps: number): void {
+  if ((run.fuel -= steps) < 0) poll();
+}
+
+/** Counts memory, and the work of filling it. */
+export function allocate(bytes: number): void {
+  if (bytes > memoryBytesMax - run.bytes) throw new Abort(`it exceeded the memory limit of ${memoryBytesMax} bytes`);
+  run.bytes += bytes;
+  charge(bytes >> 3);
+}
+
+export function checkLength(length: number): void {
+  if (length > stringBytesMax) throw new Abort(`it exceeded the memory limit of ${stringBytesMax} bytes for a string`);
+}
+
+export function allocateString(length: number): void {
+  checkLength(length);
+  allocate(length + 16);
+}
+
+export function tooDeep(): Abort {
+  return new Abort('stack overflow');
+}
+
+/** Whether the JavaScript engine threw because its stack was full. Firefox has an error class of its own. */
+export function isStackOverflow(error: unknown): boolean {
+  if (!(error instanceof Error)) return false;
+  return error.name === 'InternalError' || (error instanceof RangeError && error.message.includes('call stack'));
+}
+
+/** Returns the site that called the running library function. */
+export function caller(): Site {
+  return run.sites[run.depth - 1] ?? nativeSite;
+}
+
+/** Raises an error with the position of `site`. */
+export function fail(message: string, site: Site = caller()): never {
+  allocateString(message.length);
+  throw new LuaError(site.where + message, site === nativeSite ? caller() : site);
+}
