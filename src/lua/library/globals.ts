@@ -1,3 +1,7 @@
+import { bitLibrary } from '../codecs/bit.ts';
+import { cjsonLibrary } from '../codecs/cjson.ts';
+import { cmsgpackLibrary } from '../codecs/cmsgpack.ts';
+import { structLibrary } from '../codecs/struct.ts';
 import { compileChunk } from '../compiler/compile.ts';
 import { chunkBytesMax } from '../limits.ts';
 import { call, strings } from '../runtime/operators.ts';
@@ -80,6 +84,10 @@ function createGlobals(): Table {
     math: readonlyTableOf({ ...mathLibrary, pi: Math.PI, huge: Infinity }),
     string,
     table: readonlyTableOf(tableLibrary),
+    bit: readonlyTableOf(bitLibrary),
+    cjson: readonlyTableOf(cjsonLibrary),
+    cmsgpack: readonlyTableOf(cmsgpackLibrary),
+    struct: readonlyTableOf(structLibrary),
     redis,
     server: redis,
   });
