@@ -10,7 +10,7 @@ import {
   reservedFrom,
   textOfBytes,
 } from '../src/base/index.ts';
-import { batch, command, isRead, operationGroup, operationResult } from '../src/command/index.ts';
+import { batch, command, isRead, levelWithScripts, operationGroup, operationResult } from '../src/command/index.ts';
 import { component, System } from '../src/component/index.ts';
 import {
   type AdmissionPolicy,
@@ -250,6 +250,7 @@ class TestCell {
 
   constructor(range: Range) {
     this.#state = makeState({ storage: new MemoryStorage(), cell: '1', range });
+    this.#state.raise({ epoch: 1, index: ++this.#index }, levelWithScripts);
     this.#apply(encode(command, { kind: 'openSession', openedMs: startMs }));
   }
 

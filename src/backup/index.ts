@@ -1,6 +1,12 @@
 /** The format of backups: the content of a store as a stream of pieces with checksums. */
 export { type Amount, amountIn } from './amount.ts';
-export { archiveMagic, archiveMagics, archiveMagicWithRecords, pieceBytesGoal } from './limits.ts';
+export {
+  archiveMagic,
+  archiveMagics,
+  archiveMagicWithRecords,
+  archiveMagicWithStreams,
+  pieceBytesGoal,
+} from './limits.ts';
 export { type ArchivedCell, type BackupRecord, PieceWriter } from './piece.ts';
 export { PieceReader } from './pieceReader.ts';
 export { type SystemRecord, savedRecordsIn } from './systemRecord.ts';

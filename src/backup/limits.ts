@@ -7,8 +7,15 @@
 export const archiveMagic = 'selfman backup 2\n';
 /** A backup with `records`. Older versions would take such a piece for damage. */
 export const archiveMagicWithRecords = 'selfman backup 3\n';
+/** A backup of a system whose feature level allows streams, with or without `records`. */
+export const archiveMagicWithStreams = 'selfman backup 4\n';
 /** The formats that this version reads. The first one had no collections. */
-export const archiveMagics = ['selfman backup 1\n', archiveMagic, archiveMagicWithRecords] as const;
+export const archiveMagics = [
+  'selfman backup 1\n',
+  archiveMagic,
+  archiveMagicWithRecords,
+  archiveMagicWithStreams,
+] as const;
 /** Approximate size of a piece. A single larger value gets a piece of its own. */
 export const pieceBytesGoal = 256 * 1024;
 /** Maximum length of a piece: the largest key and value with their overhead. */

@@ -45,7 +45,7 @@ export const piece = union({
   /** Some elements of a collection, after `at` earlier ones. The key is counted with the first of them. */
   elements: variant(6, {
     key,
-    of: oneOf(['set', 'hash', 'list', 'sortedSet']),
+    of: oneOf(['set', 'hash', 'list', 'sortedSet', 'stream']),
     at: varint,
     elements: list(record({ name: key, value: bytes })),
     expiresAtMs: optional(f64),

@@ -88,3 +88,5 @@ export const logPollMs = 500;
 export const ingressPortsAbove = 1_679;
 /** Where a peer serves applications unless it is told otherwise. */
 export const ingressDefault = '127.0.0.1:8080';
+/** Entries of a stream that are read from Redis at once, and items of a stream that one transaction writes. */
+export const streamPageEntries = 256;

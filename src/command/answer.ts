@@ -18,6 +18,7 @@ import { historyPlace } from './changePosition.ts';
 import { element } from './collectionCommand.ts';
 import { integer } from './integer.ts';
 import { reservationAnswers } from './reservationCommand.ts';
+import { streamAnswers } from './streams/streamAnswer.ts';
 import { transactionName } from './transactionName.ts';
 import { collectionKind, valueKind } from './valueKind.ts';
 
@@ -45,6 +46,14 @@ export const problem = oneOf([
   'notANumber',
   /** The value is not a decimal number. */
   'notADecimal',
+  /** The stream does not exist. */
+  'noStream',
+  /** The stream has no consumer group of that name. */
+  'noGroup',
+  /** The stream has a consumer group of that name already. */
+  'groupExists',
+  /** An id or counter contradicts the entries of the stream. */
+  'invalidId',
 ]);
 export type Problem = Infer<typeof problem>;
 
@@ -88,6 +97,7 @@ const simpleVariants = {
   /** The elements that were taken, and from which key. */
   popped: variant(42, { key, elements: list(element) }),
   ...reservationAnswers,
+  ...streamAnswers,
 };
 
 const simpleAnswer = union(simpleVariants);

@@ -32,9 +32,11 @@ import {
 } from './collectionCommand.ts';
 import { allKeys, mutation, protocol, query, rangeOfKeys } from './commandRow.ts';
 import { integer } from './integer.ts';
+import { levelWithScripts } from './limits.ts';
 import { scoreCombination, selection } from './sortedSetCommand.ts';
+import { streamRows } from './streams/streamCommand.ts';
 import { keyRange, transactionName } from './transactionName.ts';
-import { collectionKind } from './valueKind.ts';
+import { basicCollectionKind, collectionKind } from './valueKind.ts';
 
 /** When a key expires. Relative times count from the log time at which the command is applied. */
 export const expiry = union({
@@ -148,7 +150,7 @@ const simpleRows = {
   clear: mutation(31, {}, {}, { range: () => fullRange, footprint: () => allKeys, split: 'never', needsNoSpace: true }),
 
   /** Answers as described for the read. `error` if the key holds another type. */
-  collectionRead: query(60, { key, of: collectionKind, at: collectionRead }, { key: 'read', at: 'data' }),
+  collectionRead: query(60, { key, of: basicCollectionKind, at: collectionRead }, { key: 'read', at: 'data' }),
   /** Answers `type`: the type of the value. */
   typeOf: query(61, { key }, { key: 'read' }),
   /** Answers `contents` with the whole collection, or `missing`. */
@@ -164,7 +166,7 @@ const simpleRows = {
   /** Answers as described for the edit. `error` if the key holds another type. */
   collectionEdit: mutation(
     70,
-    { key, of: collectionKind, does: collectionEdit },
+    { key, of: basicCollectionKind, does: collectionEdit },
     { key: 'write', does: 'data' },
     { needsNoSpace: (edit) => removals.has(edit.does.kind) },
   ),
@@ -173,6 +175,7 @@ const simpleRows = {
     71,
     { key, of: collectionKind, rows: list(element), expiresAtMs: optional(f64) },
     { key: 'write', rows: 'data' },
+    { level: ({ of }) => (of === 'stream' ? levelWithScripts : 0) },
   ),
   /** Stores the combination of sets as a set. Answers `integer`: the number of members. */
   combineInto: mutation(72, { keys: list(key), how: combination, to: key }, { keys: 'read', to: 'write' }),
@@ -230,6 +233,7 @@ const simpleRows = {
     { key: 'read', holder: 'data' },
     { needsNoSpace: true },
   ),
+  ...streamRows,
 };
 
 /** A command that is allowed inside a transaction. */

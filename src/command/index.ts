@@ -67,6 +67,35 @@ export { behindScore, bytesOfScore, scoreBefore, scoreOf, spelledScore } from '.
 export { cellOfSession, sessionNameOf } from './sessionName.ts';
 export type { Aggregate, Selection, Span } from './sortedSetCommand.ts';
 export { splitMessage } from './splitMessage.ts';
+export type { ConsumerInfo, GroupInfo, PendingEntry, StreamEntry, StreamResult } from './streams/streamAnswer.ts';
+export type { StreamEdit, StreamQuery, StreamSource, StreamTrim } from './streams/streamCommand.ts';
+export {
+  highestId,
+  idAfter,
+  idBefore,
+  idOf,
+  idPartMax,
+  lowestId,
+  msOfId,
+  parseId,
+  type StreamId,
+  textOfId,
+} from './streams/streamId.ts';
+export { elementOfItem, itemOfElement, type StreamItem } from './streams/streamItem.ts';
+export {
+  type ConsumerRecord,
+  consumerRecord,
+  delimited,
+  entryFields,
+  type GroupRecord,
+  groupRecord,
+  type PendingRecord,
+  pendingRecord,
+  type StreamHeader,
+  streamHeader,
+  streamRecordOf,
+  streamRowPrefixes,
+} from './streams/streamRecords.ts';
 export { areWithin, coordinatorOf, type TransactionName, twoPhaseId, within } from './transactionName.ts';
 export {
   barOf,
@@ -79,6 +108,7 @@ export {
   type TransactionRecord,
 } from './transactionRecord.ts';
 export {
+  type BasicCollectionKind,
   bytesOfHead,
   type CollectionHead,
   type CollectionKind,

@@ -1,11 +1,14 @@
 import { type Bytes, encode, type Infer, must, oneOf, parse, record, varint } from '../base/index.ts';
 
 /** The types of values. Their position is their code on disk, so add new ones at the end only. */
-export const valueKinds = ['plain', 'set', 'hash', 'list', 'sortedSet'] as const;
+export const valueKinds = ['plain', 'set', 'hash', 'list', 'sortedSet', 'stream'] as const;
 export const valueKind = oneOf(valueKinds);
 export type ValueKind = Infer<typeof valueKind>;
 export type CollectionKind = Exclude<ValueKind, 'plain'>;
-export const collectionKind = oneOf(['set', 'hash', 'list', 'sortedSet']);
+export const collectionKind = oneOf(['set', 'hash', 'list', 'sortedSet', 'stream']);
+/** The collections that share their commands. Streams have their own. */
+export const basicCollectionKind = oneOf(['set', 'hash', 'list', 'sortedSet']);
+export type BasicCollectionKind = Infer<typeof basicCollectionKind>;
 
 /** The row of a collection's key: the number of elements, the bytes of their rows, and for a list where it begins. */
 const collectionHead = record({ count: varint, bytes: varint, first: varint });

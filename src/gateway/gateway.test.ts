@@ -190,7 +190,6 @@ describe('connections', () => {
   });
 
   test('unsupported and unknown commands get an error', () => {
-    expect(ask('XADD k * a b')).toBe("-ERR Redis command 'xadd' is not supported\r\n");
     expect(ask('SETBIT k 7 1')).toBe("-ERR Redis command 'setbit' is not supported\r\n");
     expect(ask('FOO bar "b z"')).toBe("-ERR unknown command 'FOO', with args beginning with: 'bar' 'b z' \r\n");
     expect(ask('SELECT 1', 'SELECT 0', 'SELECT x')).toBe(

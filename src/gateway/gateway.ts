@@ -89,12 +89,12 @@ export const Gateway = component('gateway', {
 
 type GatewayContext = Context<Record<never, never>, typeof required>;
 
-/** Whether the client accepts old data for this command. WATCH, change feeds and EXEC always read the latest data. */
+/** Whether the client accepts old data for this command. WATCH, change feeds, EXEC and XREAD always read the latest data. */
 function mayBeOld(command: Command, { maxStalenessMs }: Client): boolean {
   return maxStalenessMs > 0 && isRead(command) && !exact.has(command.kind);
 }
 
-const exact: ReadonlySet<Command['kind']> = new Set(['versions', 'changes', 'transaction']);
+const exact: ReadonlySet<Command['kind']> = new Set(['versions', 'changes', 'transaction', 'readStreams']);
 
 function cellProbesOf(context: GatewayContext, { clock }: World): CellProbes {
   const { emit } = context.requires.access;

@@ -174,3 +174,10 @@ export const peerWaitMs = 1_000;
 /** Changed topics are sent again after this time, or after the second one to a peer that has been silent. */
 export const feedRetryMs = 250;
 export const silentRetryMs = 4_000;
+// Streams.
+/** Higher counts and counters in commands are reduced to this, so that sums of them stay exact. */
+export const streamCounterMax = 2 ** 52;
+/** Defaults of Redis: the entries that trimming with `~` removes, that XAUTOCLAIM claims, and that XINFO lists. */
+export const trimmedEntriesUsual = 10_000;
+export const claimedEntriesUsual = 100;
+export const describedEntriesUsual = 10;

@@ -6,11 +6,20 @@ export type { TransactionFigures } from './figures.ts';
 export { History } from './history.ts';
 export { itemCodec, noExpiry } from './item.ts';
 export { levelOfBoundIds, levelWithWaiters } from './levels.ts';
-export { keyBytesMax, leaseMsMax, rangeRowsMax, reservedKeyBytesMax, valueBytesMax } from './limits.ts';
+export {
+  keyBytesMax,
+  leaseMsMax,
+  rangeRowsMax,
+  reservedKeyBytesMax,
+  streamBlockEntries,
+  streamNameBytesMax,
+  valueBytesMax,
+} from './limits.ts';
 export type { MergeStage } from './mergeStage.ts';
 export { joinResults, joinScores } from './multiCell/joinCombinations.ts';
 export type { MultiCellCommand } from './multiCell/multiCellCommand.ts';
 export { planMultiCell, problemOf } from './multiCell/multiCellPlan.ts';
+export { joinStreams } from './multiCell/streamTasks.ts';
 export { makeState } from './state.ts';
 export { timeOfVersion } from './stateData.ts';
 export { metaPrefix, stateRanges } from './stateRanges.ts';

@@ -38,6 +38,19 @@ export const windowRows = 64;
 export const drawsInVainMax = 128;
 /** Rows that one range command examines. */
 export const rangeRowsMax = 10_000;
+// Streams.
+/** Approximate trimming removes whole blocks of this many entries. */
+export const streamBlockEntries = 100;
+/** The longest name of a consumer group or a consumer. */
+export const streamNameBytesMax = 256;
+/** Rows of a stream besides its entries: one for each group and consumer, and two for each pending entry. */
+export const streamGroupRowsMax = 2 ** 22;
+/** Entries that one command delivers to a consumer, or claims without naming them. */
+export const deliveredEntriesMax = 10_000;
+/** Pending entries that XAUTOCLAIM examines for each one that it may claim. */
+export const claimAttemptsPerEntry = 10;
+/** The size that an entry, a group or a consumer adds to an answer besides its name or fields. */
+export const streamItemBytes = 48;
 // Sessions, which ensure that no operation is executed twice.
 /** From this number on idle sessions are removed. Each start of a peer opens one, so many more may be in use. */
 export const sessionsKept = 1024;

@@ -5,6 +5,7 @@ import { type CollectionScript, collectionScripts } from './collectionScripts.ts
 import { moveScripts } from './moveScripts.ts';
 import { freePort, Processes, portOf, until } from './processes.ts';
 import { sortedSetScripts } from './sortedSetScripts.ts';
+import { streamScripts } from './streamScripts.ts';
 
 let processes: Processes;
 let server: ChildProcess;
@@ -28,7 +29,7 @@ afterAll(async () => {
   await processes?.stop();
 });
 
-const scripts = [...collectionScripts, ...sortedSetScripts, ...moveScripts].map(
+const scripts = [...collectionScripts, ...sortedSetScripts, ...moveScripts, ...streamScripts].map(
   (script) => [script.name, script] as const,
 );
 

@@ -57,21 +57,21 @@ test('an import from Redis copies large collections, and names each key that doe
   await source.hset('cart', Object.fromEntries(Array.from({ length: 3_000 }, (_, i) => [`f${i}`, i])));
   await source.set(Buffer.of(0xff, 0), Buffer.of(0, 0xfe), 'EX', 1_000);
   await source.set('huge', Buffer.alloc(9 * 2 ** 20));
-  await source.xadd('events', '*', 'a', '1');
+  await source.xadd('events', '7-1', 'a', '1');
+  await source.xgroup('CREATE', 'events', 'g', '0');
+  await source.xreadgroup('GROUP', 'g', 'ann', 'STREAMS', 'events', '>');
   await source.select(2);
   await source.set('elsewhere', '1');
   source.disconnect();
   const { code, errors } = await shell(`selfman import redis://:p%40ss@127.0.0.1:${port}`);
-  for (const words of [
-    /Key "huge" was not copied/,
-    /Key "events" was not copied/,
-    /Database 2 has 1 keys/,
-    /Imported 4 keys/,
-  ])
+  for (const words of [/Key "huge" was not copied/, /Database 2 has 1 keys/, /Imported 5 keys/])
     expect(errors).toMatch(words);
   expect([code, errors.includes('p%40ss')]).toEqual([1, false]);
   expect([...(await store.lrange('pages', 0, 34)), ...(await store.lrange('pages', 35, -1))]).toEqual(pages);
   expect([await store.zmscore('ranks', 'a', 'b'), await store.hlen('cart')]).toEqual([['-inf', '1.5'], 3_000]);
+  expect(await store.xreadgroup('GROUP', 'g', 'ann', 'STREAMS', 'events', '0')).toEqual([
+    ['events', [['7-1', ['a', '1']]]],
+  ]);
   expect(await store.getBuffer(Buffer.of(0xff, 0))).toEqual(Buffer.of(0, 0xfe));
   expect(await store.ttl(Buffer.of(0xff, 0))).toBeGreaterThan(800);
 });

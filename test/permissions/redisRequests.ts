@@ -12,11 +12,13 @@ export interface RedisRequest {
 const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
   read: {
     '': 'acl|whoami client|getname client|getredir client|id client|info client|trackinginfo command|count command|list dbsize discard exec hello info multi ping pubsub|channels pubsub|numpat pubsub|numsub pubsub|shardchannels pubsub|shardnumsub punsubscribe quit readonly readwrite reset sunsubscribe time unsubscribe unwatch',
-    K: 'exists expiretime get hgetall hkeys hlen hrandfield hvals llen mget pexpiretime pttl scard sdiff sinter smembers srandmember strlen sunion touch ttl type watch zcard zrandmember',
-    'K x': 'hexists hget hmget hstrlen lpos sismember smismember zmscore zrank zrevrank zscore',
+    K: 'exists expiretime get hgetall hkeys hlen hrandfield hvals llen mget pexpiretime pttl scard sdiff sinter smembers srandmember strlen sunion touch ttl type watch xinfo|groups xinfo|stream xlen zcard zrandmember',
+    'K x':
+      'hexists hget hmget hstrlen lpos sismember smismember xinfo|consumers xpending zmscore zrank zrevrank zscore',
     'K 0': 'hscan lindex sscan zscan',
     'K 0 1': 'getrange lrange substr zcount zrange zrangebyscore zrevrange zrevrangebyscore',
-    'K - +': 'zlexcount zrangebylex zrevrangebylex',
+    'K - +': 'xrange xrevrange zlexcount zrangebylex zrevrangebylex',
+    'STREAMS K 0': 'xread',
     '1 K': 'sintercard zdiff zinter zintercard zunion',
     'K Kz': 'selfman|range',
     '0': 'select selfman|stale',
@@ -35,9 +37,9 @@ const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
   write: {
     K: 'decr del getdel getex incr lpop persist rpop spop unlink zpopmax zpopmin',
     'K 1':
-      'append decrby expire expireat getset hdel incrby incrbyfloat lpush lpushx mset msetnx pexpire pexpireat rpush rpushx sadd set setnx srem zrem',
+      'append decrby expire expireat getset hdel incrby incrbyfloat lpush lpushx mset msetnx pexpire pexpireat rpush rpushx sadd set setnx srem xdel xgroup|destroy xsetid zrem',
     'K 1 1':
-      'hincrby hincrbyfloat hmset hset hsetnx lrem lset ltrim psetex setex setrange zadd zincrby zremrangebyrank zremrangebyscore',
+      'hincrby hincrbyfloat hmset hset hsetnx lrem lset ltrim psetex setex setrange xack xgroup|create xgroup|createconsumer xgroup|delconsumer xgroup|setid zadd zincrby zremrangebyrank zremrangebyscore',
     'K 0.01': 'blpop brpop bzpopmax bzpopmin',
     'K K2': 'copy rename renamenx rpoplpush sdiffstore sinterstore sunionstore',
     'K K2 0.01': 'brpoplpush smove',
@@ -45,6 +47,10 @@ const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
     'K K2 LEFT LEFT': 'lmove',
     'K K2 LEFT LEFT 0.01': 'blmove',
     'K 1 K2': 'zdiffstore zinterstore zunionstore',
+    'K 1 1 1 1': 'xautoclaim xclaim',
+    'K * x x': 'xadd',
+    'K MAXLEN 1': 'xtrim',
+    'GROUP x x STREAMS K >': 'xreadgroup',
     'x x': 'publish spublish',
     'K - +': 'zremrangebylex',
     'K BEFORE x x': 'linsert',

@@ -1,10 +1,12 @@
 import { bytesOfText } from '../../base/index.ts';
+import { levelWithScripts } from '../../command/index.ts';
 import { version } from '../../httpApi/index.ts';
 import {
   type Amount,
   amountIn,
   archiveMagic,
   archiveMagicWithRecords,
+  archiveMagicWithStreams,
   type BackupRecord,
   PieceWriter,
   savedRecordsIn,
@@ -37,10 +39,12 @@ export async function writeBackup(
   try {
     const source = await openSource(entry);
     streams.push(...source.cells);
+    // The level is read after the cells are pinned, so no stream can be older than it.
+    const mayHaveStreams = (await entry.status()).featureLevel >= levelWithScripts;
     const writer = new PieceWriter();
     const put: Put = (piece) => sink.write(writer.write(piece));
     const begin = async (magic: string): Promise<void> => {
-      await sink.write(bytesOfText(magic));
+      await sink.write(bytesOfText(mayHaveStreams ? archiveMagicWithStreams : magic));
       await put({ kind: 'system', systemId, createdMs: Date.now(), version });
     };
     await writeRecords(isMissing ? [] : opened.pieces, begin, put);

@@ -1,11 +1,12 @@
 import type { Buffer } from 'node:buffer';
 import { type CollectionKind, scoreOf } from '../../command/index.ts';
 import { Exit } from '../exit.ts';
-import { commandBytesGoal } from '../limits.ts';
+import { commandBytesGoal, streamPageEntries } from '../limits.ts';
+import { streamCommands } from './streams/streamRow.ts';
 
 /**
  * Some elements of a collection. `name` is a member or a field, `value` is the value of a field or of a list element,
- * or an encoded score.
+ * or an encoded score. The elements of a stream are its rows.
  */
 export interface CollectionRow {
   readonly key: Buffer;
@@ -20,14 +21,21 @@ type Words = (string | Buffer)[];
 type Elements = CollectionRow['elements'];
 
 /**
- * The commands that write one row of `partsOf`. Those of a list must run in a transaction, exactly once. The others are
+ * The commands that write one row of `partsOf`. Those of a list or a stream must run in a transaction, exactly once. The others are
  * idempotent.
  */
 export function commandsOf({ key, of, at, elements, expiresAtMs }: CollectionRow): readonly Words[] {
-  const commands = of === 'list' ? listCommands(key, at, elements) : [unordered(key, of, elements)];
+  const commands = isSequence(of)
+    ? (of === 'list' ? listCommands : streamCommands)(key, at, elements)
+    : [unordered(key, of, elements)];
   // The key may already exist with another expiry.
   commands.push(expiresAtMs === undefined ? ['PERSIST', key] : ['PEXPIREAT', key, String(expiresAtMs)]);
   return commands;
+}
+
+/** Whether the rows of such a collection must be written in their order. */
+export function isSequence(of: CollectionKind): boolean {
+  return of === 'list' || of === 'stream';
 }
 
 /** Divides a row into rows that fit into one command each. */
@@ -36,7 +44,8 @@ export function partsOf(row: CollectionRow): readonly CollectionRow[] {
   let bytes = 0;
   for (const element of row.elements) {
     const size = element.name.length + element.value.length;
-    if (bytes > 0 && bytes + size > commandBytesGoal) {
+    const isFull = row.of === 'stream' && parts.at(-1)!.length === streamPageEntries;
+    if (isFull || (bytes > 0 && bytes + size > commandBytesGoal)) {
       parts.push([]);
       bytes = 0;
     }

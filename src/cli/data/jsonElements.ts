@@ -1,11 +1,23 @@
 import { isUtf8 } from 'node:buffer';
 import { failure, type Result, success } from '../../base/index.ts';
 import { bytesOfScore, type CollectionKind } from '../../command/index.ts';
-import { type CollectionRow, textOfScore } from './collectionRow.ts';
+import { type CollectionRow, isSequence, textOfScore } from './collectionRow.ts';
+import { elementOfJson, isOrdered, jsonOfStream } from './streams/streamJson.ts';
 
-const kinds = ['set', 'hash', 'list', 'sortedSet'] as const;
+const kinds = ['set', 'hash', 'list', 'sortedSet', 'stream'] as const;
 /** Fields for elements in a line of JSON. Those with `64` hold base64, for elements of which any is not valid UTF-8. */
-export const elementFields = ['set', 'set64', 'hash', 'hash64', 'list', 'list64', 'sortedSet', 'sortedSet64'] as const;
+export const elementFields = [
+  'set',
+  'set64',
+  'hash',
+  'hash64',
+  'list',
+  'list64',
+  'sortedSet',
+  'sortedSet64',
+  'stream',
+  'stream64',
+] as const;
 type Field = (typeof elementFields)[number];
 type One = CollectionRow['elements'][number];
 type Found = Pick<CollectionRow, 'of' | 'at' | 'elements'>;
@@ -14,9 +26,13 @@ const infinite = /^-?inf$/;
 
 /**
  * The JSON fields for a collection. Sets and lists are arrays of values; a list also has `at`, the index of its first
- * element here. Hashes and sorted sets are arrays of pairs; scores are strings.
+ * element here. Hashes and sorted sets are arrays of pairs; scores are strings. Streams are arrays of objects, with `at`.
  */
 export function spelledElements({ of, at, elements }: CollectionRow): object {
+  if (of === 'stream') {
+    const { isText, items } = jsonOfStream(elements);
+    return { [isText ? of : `${of}64`]: items, ...(at > 0 ? { at } : {}) };
+  }
   const isText = elements.every(({ name, value }) => isUtf8(name) && (of === 'sortedSet' || isUtf8(value)));
   const spell = (bytes: Buffer): string => bytes.toString(isText ? 'utf8' : 'base64');
   const spellOne = ({ name, value }: One): unknown => {
@@ -31,7 +47,7 @@ export function parseElements(field: Field, named: Readonly<Record<string, unkno
   if (others.length > 0) return failure(`it has both ${field} and ${others[0]}: keep one of them`);
   const of = kinds.find((kind) => field === kind || field === `${kind}64`) ?? 'set';
   const at = named['at'] ?? 0;
-  if (!Number.isSafeInteger(at) || Number(at) < 0 || (of !== 'list' && at !== 0)) {
+  if (!Number.isSafeInteger(at) || Number(at) < 0 || (!isSequence(of) && at !== 0)) {
     return failure('at must be the index of the first element of a list, a whole number');
   }
   const listed = listOf(named[field], of);
@@ -41,6 +57,10 @@ export function parseElements(field: Field, named: Readonly<Record<string, unkno
     return failure(`${field} must be a list of ${forms[of]}${encoding === 'base64' ? ' in base64' : ''}`);
   }
   if (elements.length === 0) return failure(`${field} is empty: leave out keys without elements`);
+  if (of === 'stream' && !isOrdered(elements as Found['elements']))
+    return failure(
+      `${field} is out of order: list entries by ascending id, then lastId, groups, consumers and pending entries`,
+    );
   return success({ of, at: Number(at), elements: elements as Found['elements'] });
 }
 
@@ -55,9 +75,11 @@ const forms: Readonly<Record<CollectionKind, string>> = {
   list: 'values',
   hash: 'pairs of a field and a value',
   sortedSet: 'pairs of a member and a score',
+  stream: 'entries such as {"id":"1-0","fields":["name","value"]}',
 };
 
 function elementOf(one: unknown, of: CollectionKind, encoding: 'base64' | 'utf8'): One | undefined {
+  if (of === 'stream') return elementOfJson(one, (value) => bytesOfJson(value, encoding));
   const pair: unknown[] = of === 'set' ? [one, ''] : of === 'list' ? ['', one] : Array.isArray(one) ? one : [];
   if (pair.length !== 2) return undefined;
   const [name, value] = [bytesOfJson(pair[0], encoding), bytesOfJson(pair[1], encoding)];

@@ -1,8 +1,8 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { unescape as decoded } from 'node:querystring';
 import { connect as connectTls } from 'node:tls';
-import { bytesOfScore, type CollectionKind } from '../../command/index.ts';
-import { keyBytesMax, validateNamed, valueBytesMax } from '../../state/index.ts';
+import { type BasicCollectionKind, bytesOfScore } from '../../command/index.ts';
+import { keyBytesMax, streamNameBytesMax, validateNamed, valueBytesMax } from '../../state/index.ts';
 import { Exit } from '../exit.ts';
 import { commandBytesGoal, scanElementsMax, scanKeys } from '../limits.ts';
 import { bytesOfElements, type CollectionRow } from './collectionRow.ts';
@@ -10,13 +10,15 @@ import type { Row } from './jsonLine.ts';
 import { exchange, type Words } from './redisConnection.ts';
 import { foreignReply, type RedisReply } from './redisReply.ts';
 import { opened } from './redisSocket.ts';
+import { elementOf } from './streams/streamRow.ts';
+import { streamPages } from './streams/streamSource.ts';
 
 type Elements = CollectionRow['elements'];
 /** A key with its expiry in milliseconds since 1970. */
 type Head = Pick<CollectionRow, 'key' | 'expiresAtMs'>;
 
 const none = Buffer.alloc(0);
-const kindOfType: Readonly<Record<string, CollectionKind>> = {
+const kindOfType: Readonly<Record<string, BasicCollectionKind>> = {
   hash: 'hash',
   set: 'set',
   zset: 'sortedSet',
@@ -114,6 +116,7 @@ export class RedisSource {
       if (type === 'none') continue;
       if (key.length > keyBytesMax) this.#lose(key, `was not copied: it is longer than ${keyBytesMax} bytes`);
       else if (type === 'string') strings.push(head);
+      else if (type === 'stream') yield* this.#rowsOfStream(head);
       else if (kind !== undefined) yield* this.#rowsOfCollection(head, kind);
       else this.#lose(key, `was not copied: there is no type ${type} here`);
     }
@@ -137,7 +140,7 @@ export class RedisSource {
     }
   }
 
-  async *#rowsOfCollection(head: Head, of: CollectionKind): AsyncGenerator<Row> {
+  async *#rowsOfCollection(head: Head, of: BasicCollectionKind): AsyncGenerator<Row> {
     let [at, tooLarge, expiring] = [0, 0, 0];
     for await (const page of this.#pagesOf(head.key, of)) {
       const key = head.key.toString('latin1');
@@ -155,8 +158,26 @@ export class RedisSource {
       this.#lose(head.key, `has ${expiring} fields with an expiry: they were copied, and do not expire here`);
   }
 
+  async *#rowsOfStream(head: Head): AsyncGenerator<Row> {
+    let [at, tooLarge] = [0, 0];
+    for await (const page of streamPages(head.key, async (command) => (await this.#ask([command]))[0])) {
+      const elements = page
+        .filter(
+          (item) =>
+            !('group' in item) ||
+            Math.max(item.group.length, 'consumer' in item ? item.consumer.length : 0) <= streamNameBytesMax,
+        )
+        .map(elementOf)
+        .filter(({ value }) => value.length <= valueBytesMax);
+      tooLarge += page.length - elements.length;
+      if (elements.length > 0) yield { ...head, of: 'stream', at, elements };
+      at += elements.length;
+    }
+    if (tooLarge > 0) this.#lose(head.key, `lacks ${tooLarge} of its elements: they are too large`);
+  }
+
   /** Pages grow or shrink to about 1 MiB. */
-  async *#pagesOf(key: Buffer, of: CollectionKind): AsyncGenerator<Elements> {
+  async *#pagesOf(key: Buffer, of: BasicCollectionKind): AsyncGenerator<Elements> {
     for (let [cursor, count] = ['0', 16]; ; ) {
       const request =
         of === 'list'
@@ -238,7 +259,7 @@ function listPageOf(reply: RedisReply | undefined, from: number, count: number):
   return [items.length < count ? '0' : String(from + count), items];
 }
 
-function elementsOf(of: CollectionKind, items: readonly Buffer[]): Elements {
+function elementsOf(of: BasicCollectionKind, items: readonly Buffer[]): Elements {
   if (of === 'list') return items.map((value) => ({ name: none, value }));
   if (of === 'set') return items.map((name) => ({ name, value: none }));
   const stored = (given: Buffer): Buffer =>

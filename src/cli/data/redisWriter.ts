@@ -1,10 +1,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { Exit } from '../exit.ts';
 import { batchBytesMax, batchCommandsMax, writeAgainMs, writerPatienceMs } from '../limits.ts';
-import { commandsOf, partsOf } from './collectionRow.ts';
+import { commandsOf, isSequence, partsOf } from './collectionRow.ts';
 import { bytesOfRow, isFirst, type Row } from './jsonLine.ts';
 import { RedisConnection, type Words } from './redisConnection.ts';
 import type { RedisReply } from './redisReply.ts';
+import { repeatedStreamWrite } from './streams/streamRow.ts';
 
 /** Errors of peers that are worth a retry. */
 const passing = /^(BUSY|CLUSTERDOWN|LOADING|TRYAGAIN|RESERVED|MASTERDOWN|UNKNOWN)/;
@@ -28,7 +29,7 @@ interface Batch {
 export class RedisWriter {
   readonly #peers: RedisConnection;
   #plain = emptyBatch();
-  /** Lists are separate, because writing their elements twice would add them twice. */
+  /** Lists and streams are separate, because writing their elements twice would add them twice. */
   #lists = emptyBatch();
   /** Number of keys that peers have acknowledged. */
   written = 0;
@@ -53,7 +54,7 @@ export class RedisWriter {
   /** Adds a row to a batch. Resolves when the next row can be added. */
   async put(row: Row): Promise<void> {
     for (const part of partsOfRow(row)) {
-      const batch = isList(part) ? this.#lists : this.#plain;
+      const batch = needsOrder(part) ? this.#lists : this.#plain;
       batch.commands.push(...commandsOfPart(part));
       batch.bytes += bytesOfRow(part);
       batch.rows += isFirst(part) ? 1 : 0;
@@ -118,21 +119,25 @@ export class RedisWriter {
    * does nothing.
    */
   readonly #askOnce = async (commands: readonly Words[]): Promise<readonly RedisReply[]> => {
-    const keys = new Map(commands.map(([, key = '']) => [key.toString('latin1'), key]));
+    const keys = new Map(commands.map(keyOf).map((key) => [key.toString('latin1'), key]));
     const begun = await this.#peers.ask([['WATCH', ...keys.values()], ['MULTI']]);
     const replies = begun.some(isError) ? begun : await this.#peers.ask([...commands, ['EXEC']]);
     const error = replies.find(isError);
     if (error !== undefined) return [error];
     const executed = replies.at(-1)!;
     if (executed.kind !== 'list') throw new Error('other clients are writing the same keys');
-    return executed.items;
+    // A batch whose reply was lost is sent again, and then a stream has its entries already.
+    return executed.items.map((reply) =>
+      repeatedStreamWrite.test(textOf(reply)) ? { kind: 'integer', text: '0' } : reply,
+    );
   };
 
   /**
    * Deletes a key of another type, as SET would. If the key is rejected a second time, the rows themselves have two
    * types for it.
    */
-  async #makeRoom([, key = '']: Words, trouble: string): Promise<void> {
+  async #makeRoom(command: Words, trouble: string): Promise<void> {
+    const key = keyOf(command);
     const name = key.toString('latin1');
     if (!trouble.startsWith('WRONGTYPE') || this.#replaced.has(name)) {
       throw new Exit(1, `A peer rejected the key ${JSON.stringify(key.toString())}: ${trouble}.`);
@@ -155,12 +160,16 @@ function commandsOfPart(part: Row): readonly Words[] {
   return 'of' in part ? commandsOf(part) : [setOf(part)];
 }
 
+function keyOf(command: Words): Words[number] {
+  return command[command[0] === 'XGROUP' ? 2 : 1] ?? '';
+}
+
 function emptyBatch(): Batch {
   return { commands: [], bytes: 0, rows: 0 };
 }
 
-function isList(row: Row): boolean {
-  return 'of' in row && row.of === 'list';
+function needsOrder(row: Row): boolean {
+  return 'of' in row && isSequence(row.of);
 }
 
 function setOf({ key, value, expiresAtMs }: Row & { readonly value: Buffer }): Words {

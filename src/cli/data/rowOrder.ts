@@ -1,8 +1,9 @@
 import { keysRememberedMax } from '../limits.ts';
+import { isSequence } from './collectionRow.ts';
 import type { Row } from './jsonLine.ts';
 
-/** The state of a key after the rows so far: the length of a list, or the type of another value. */
-type Known = number | string;
+/** The state of a key after the rows so far: its type, and for a list or a stream also its length. */
+type Known = string | { readonly of: string; readonly length: number };
 
 /**
  * Finds rows that contradict earlier rows. A key must have a single type. The rows of a list must be in order, because
@@ -30,16 +31,16 @@ export class RowOrder {
     if (before !== undefined && kindOf(before) !== kindOf(known)) {
       return `${JSON.stringify(row.key.toString())} is a ${kindOf(known)} here and a ${kindOf(before)} in an earlier row: keep one of them`;
     }
-    if (!('of' in row) || row.at === 0 || row.at === before) return undefined;
-    return `it continues a list after ${row.at} elements, but the previous rows do not end there: keep the order of the export`;
+    if (!('of' in row) || row.at === 0 || (typeof before === 'object' && row.at === before.length)) return undefined;
+    return `it continues a ${row.of} after ${row.at} elements, but the previous rows do not end there: keep the order of the export`;
   }
 }
 
 function knownOf(row: Row): Known {
   if (!('of' in row)) return 'value';
-  return row.of === 'list' ? row.at + row.elements.length : row.of;
+  return isSequence(row.of) ? { of: row.of, length: row.at + row.elements.length } : row.of;
 }
 
 function kindOf(known: Known): string {
-  return typeof known === 'number' ? 'list' : known === 'sortedSet' ? 'sorted set' : known;
+  return typeof known === 'object' ? known.of : known === 'sortedSet' ? 'sorted set' : known;
 }

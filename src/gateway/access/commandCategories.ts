@@ -7,6 +7,7 @@ const ofGroup: Readonly<Record<string, string>> = {
   set: 'set',
   'sorted-set': 'sortedset',
   hash: 'hash',
+  stream: 'stream',
   connection: 'connection',
   transactions: 'transaction',
   pubsub: 'pubsub',
@@ -37,7 +38,19 @@ const special: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Commands with subcommands, which rules name one by one: `config|get`. */
-const families = new Set(['acl', 'client', 'command', 'config', 'function', 'latency', 'pubsub', 'selfman', 'slowlog']);
+const families = new Set([
+  'acl',
+  'client',
+  'command',
+  'config',
+  'function',
+  'latency',
+  'pubsub',
+  'selfman',
+  'slowlog',
+  'xgroup',
+  'xinfo',
+]);
 
 /** The name of a command in rules. `part` is its second word. */
 export function ruleNameOf({ name }: CommandEntry, part: string): string {

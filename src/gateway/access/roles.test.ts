@@ -11,6 +11,8 @@ const parts: Readonly<Record<string, string>> = {
   command: 'count docs getkeys info list',
   config: 'get resetstat rewrite set',
   selfman: 'eventual outcome range stale',
+  xgroup: 'create createconsumer delconsumer destroy setid',
+  xinfo: 'consumers groups stream',
 };
 
 const rights = roles.map((role) => [role, new Rights({ ...newUser(role), commands: rulesOfRole[role] })] as const);

@@ -30,7 +30,7 @@ test.each([
 
 test('COMMAND LIST returns the names that match a filter', () => {
   expect(texts('COMMAND LIST')).toContain('get');
-  expect(texts('COMMAND LIST FILTERBY PATTERN xg*')).toEqual([]);
+  expect(texts('COMMAND LIST FILTERBY PATTERN yy*')).toEqual([]);
   expect(texts('COMMAND LIST FILTERBY PATTERN HG?T')).toEqual(['hget']);
   expect(texts('COMMAND LIST FILTERBY ACLCAT read')).not.toContain('set');
   expect(texts('COMMAND LIST FILTERBY MODULE any')).toEqual([]);

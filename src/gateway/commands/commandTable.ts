@@ -21,6 +21,11 @@ import { popCommands } from './pops.ts';
 import { selfmanCommands } from './selfmanCommand.ts';
 import { diagnosticCommands } from './server/diagnostics.ts';
 import { serverCommands } from './server/serverCommands.ts';
+import { entryCommands } from './streams/entryCommands.ts';
+import { groupCommand } from './streams/groupCommands.ts';
+import { infoCommand } from './streams/infoCommand.ts';
+import { pendingCommands } from './streams/pendingCommands.ts';
+import { readCommands } from './streams/readCommands.ts';
 import { stringCommands } from './strings.ts';
 import { transactionCommands } from './transactions.ts';
 import { unsupportedCommands } from './unsupportedCommands.ts';
@@ -40,6 +45,10 @@ function makeTable(): ReadonlyMap<string, CommandEntry> {
     sortedSetCommands,
     sortedRangeCommands,
     sortedCombinationCommands,
+    entryCommands,
+    readCommands,
+    pendingCommands,
+    [groupCommand, infoCommand],
     keyCommands,
     expiryCommands,
     keyspaceCommands,

@@ -129,16 +129,19 @@ export const popCommands: readonly CommandEntry[] = [
 function patiently(plan: Plan, request: Request, at: number): Plan {
   const text = request.text(at);
   const seconds = number.test(text) ? Number(text) : undefined;
-  if (/^\+?inf(inity)?$/i.test(text) || (seconds ?? 0) * 1000 > timeoutMsMax)
-    return fail('ERR timeout is out of range');
+  if (/^\+?inf(inity)?$/i.test(text)) return fail('ERR timeout is out of range');
   if (/^-inf(inity)?$/i.test(text)) return fail('ERR timeout is negative');
   if (seconds === undefined) return noNumber;
-  if (seconds < 0) return fail('ERR timeout is negative');
-  if (plan.kind !== 'ask') return plan;
-  return {
-    ...plan,
-    waitMs: seconds === 0 || seconds * 1000 > endlessMs ? Number.POSITIVE_INFINITY : Math.ceil(seconds * 1000),
-  };
+  const waitMs = waitMsOf(seconds * 1000);
+  if (typeof waitMs !== 'number') return waitMs;
+  return plan.kind === 'ask' ? { ...plan, waitMs } : plan;
+}
+
+/** How long a command with this timeout blocks. 0 means no timeout. */
+export function waitMsOf(timeoutMs: number): number | Failure {
+  if (timeoutMs > timeoutMsMax) return fail('ERR timeout is out of range');
+  if (timeoutMs < 0) return fail('ERR timeout is negative');
+  return timeoutMs === 0 || timeoutMs > endlessMs ? Number.POSITIVE_INFINITY : Math.ceil(timeoutMs);
 }
 
 /** Arguments: key ..., timeout. */

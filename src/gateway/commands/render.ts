@@ -1,8 +1,9 @@
-import { AssertionError, unreachable } from '../../base/index.ts';
+import { AssertionError } from '../../base/index.ts';
 import type { Answer, Element, Problem } from '../../command/index.ts';
 import type { RenderReply } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import { textOfMember, textOfScore } from './collections/scores.ts';
+import { sayStreamAnswer } from './streams/entryRender.ts';
 
 /** Redis error texts for problems of the store. Other problems bring their own text. */
 const problemTexts: ReadonlyMap<Problem, string> = new Map([
@@ -13,7 +14,7 @@ const problemTexts: ReadonlyMap<Problem, string> = new Map([
   ['valueTooLarge', 'string exceeds maximum allowed size (proto-max-bulk-len)'],
 ]);
 
-const wrongTypeText = 'WRONGTYPE Operation against a key holding the wrong kind of value';
+export const wrongTypeText = 'WRONGTYPE Operation against a key holding the wrong kind of value';
 export const typeNames = {
   none: 'none',
   plain: 'string',
@@ -21,6 +22,7 @@ export const typeNames = {
   hash: 'hash',
   list: 'list',
   sortedSet: 'zset',
+  stream: 'stream',
 } as const;
 
 /**
@@ -78,12 +80,17 @@ export const renderAnswer: RenderReply = (reply, answer) => {
     case 'declined':
       throw new AssertionError('changes and admin answers cannot be sent to Redis clients');
     case 'error':
-      if (answer.problem === 'wrongType') return reply.error(wrongTypeText);
-      return reply.error(`ERR ${problemTexts.get(answer.problem) ?? answer.text}`);
+      return reply.error(errorTextOf(answer));
     default:
-      return unreachable(answer);
+      return sayStreamAnswer(reply, answer);
   }
 };
+
+function errorTextOf({ problem, text }: Answer & { readonly kind: 'error' }): string {
+  if (problem === 'wrongType') return wrongTypeText;
+  const code = problem === 'noGroup' ? 'NOGROUP' : problem === 'groupExists' ? 'BUSYGROUP' : 'ERR';
+  return `${code} ${problemTexts.get(problem) ?? text}`;
+}
 
 function sayIntegers(reply: ReplyWriter, integers: readonly number[]): void {
   reply.array(integers.length);

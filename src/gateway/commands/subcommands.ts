@@ -21,10 +21,10 @@ export function planSubcommand(
   const word = request.word(1);
   const found = table.get(word);
   if (found === undefined && word === 'help' && request.count === 2) return help(name, table);
-  if (found === undefined) {
+  if (found === undefined && word !== 'help') {
     return noCommand(`ERR unknown subcommand '${request.key(1).slice(0, 128)}'. Try ${name.toUpperCase()} HELP.`);
   }
-  if (!isFitting(found.arity, request.count)) {
+  if (found === undefined || !isFitting(found.arity, request.count)) {
     return noCommand(`ERR wrong number of arguments for '${name}|${word}' command`);
   }
   return found.plan(request, client, commandContext);

@@ -7,7 +7,6 @@ export const unsupportedCommands: ReadonlySet<string> = new Set(
     'module monitor move object pfadd pfcount pfdebug pfmerge pfselftest psync ' +
     'randomkey replconf replicaof restore restore-asking role save script setbit ' +
     'shutdown slaveof sort sort_ro swapdb sync ' +
-    'wait waitaof xack xadd xautoclaim xclaim xdel xgroup xinfo xlen xpending xrange xread xreadgroup xrevrange ' +
-    'xsetid xtrim'
+    'wait waitaof'
   ).split(' '),
 );

@@ -4,6 +4,7 @@ import type { Reply } from '../../router/index.ts';
 import type { ConnectionId, Timeout } from '../../world/index.ts';
 import { awaitedBytesMax, awaitedKeysMax, awaitedRowsMax, recheckMs, waitersMax } from '../limits.ts';
 import type { ReplySlot, ReplyTarget } from './replySlot.ts';
+import { hasNoEntries, isStreamRead, retryOf, type StreamRead } from './streamWait.ts';
 import { type Taking, WaitRegistration } from './waitRegistration.ts';
 
 /** The services of the gateway that `BlockedClients` needs. */
@@ -33,6 +34,8 @@ interface Waiter {
   /** The key for which its command is in flight. */
   tried: AwaitedKey | undefined;
   readonly registration: WaitRegistration | undefined;
+  /** The command that a reader of streams sends after a change. */
+  readonly retry: StreamRead | undefined;
   /** Keys that changed since the last attempt. */
   readonly news: Set<AwaitedKey>;
 }
@@ -45,6 +48,8 @@ interface AwaitedKey {
   readonly name: string;
   readonly key: Key;
   readonly waiters: Set<Waiter>;
+  /** Its clients take nothing from each other, so a change wakes all of them (XREAD). */
+  readonly isShared: boolean;
   place: ChangePosition | undefined;
   isAsking: boolean;
   /** When to ask for changes again, after a pause. */
@@ -56,7 +61,7 @@ interface AwaitedKey {
  * reports a change of an awaited key as in any change feed. Then the client that has waited longest tries again, and
  * the next one after it succeeded. Taking is a command in the log, so each element goes to exactly one client,
  * whichever peers they are connected to. The clients are registered with the cell, which keeps other commands from
- * an element until they have tried.
+ * an element until they have tried. Readers of streams wait in the same way, but are not registered.
  */
 export class BlockedClients {
   readonly #host: BlockedClientsHost;
@@ -88,14 +93,21 @@ export class BlockedClients {
   /** Whether the client stays blocked after this reply to its command. */
   keepsBlocked(replySlot: ReplySlot, reply: Reply): boolean {
     const waiter = this.#waiters.get(replySlot.connection);
-    const isNothing = reply.kind === 'done' && reply.answer.kind === 'missing';
-    if (waiter === undefined) return isNothing && !replySlot.hasWaited && this.#begin(replySlot);
+    const isNothing =
+      reply.kind === 'done' && (reply.answer.kind === 'missing' || hasNoEntries(reply.answer, waiter?.retry));
+    if (waiter === undefined) return isNothing && !replySlot.hasWaited && this.#begin(replySlot, reply.answer);
     const isServed = reply.kind === 'done' && (reply.answer.kind === 'popped' || reply.answer.kind === 'value');
     const served = isServed ? waiter.tried : undefined;
     waiter.tried = undefined;
     // If the key now holds another type, there is nothing to take from it.
     const isOther = isPop(replySlot) && reply.kind === 'done' && isWrongType(reply.answer);
     const goesOn = (isNothing || isOther) && waiter.untilMs > this.#host.nowMs;
+    if (!goesOn && isNothing && waiter.retry !== undefined) {
+      // The answer may name a key of another type, which is no error for a client that has waited.
+      this.#giveUp(waiter);
+      this.#serveNext(waiter);
+      return true;
+    }
     if (!goesOn && (isNothing || isOther)) replySlot.failure = waiter.error;
     if (!goesOn) this.#leave(waiter, served);
     else if (waiter.news.size > 0) this.#try(waiter);
@@ -127,28 +139,27 @@ export class BlockedClients {
     for (const { againMs } of this.#awaitedKeys.values()) if (againMs !== undefined) this.#planReview(againMs);
   }
 
-  #begin(replySlot: ReplySlot): boolean {
+  #begin(replySlot: ReplySlot, answer: Answer): boolean {
     const { plan } = replySlot;
     // A client that has ended its side of the stream does not block.
     if (plan.kind !== 'ask' || plan.waitMs === undefined || replySlot.connection.hasEnded) return false;
-    const command = plan.command as Taking;
-    const keys = command.kind === 'popFirst' ? command.keys : [command.key];
-    const of = command.kind === 'popFirst' ? command.of : 'list';
-    const names = new Map(keys.map((key) => [`${of} ${key}`, key]));
+    const command = plan.command as Taking | StreamRead;
+    const names = queuesOf(command);
     if (this.#waiters.size >= waitersMax || this.#awaitedKeys.size + names.size > awaitedKeysMax) {
       replySlot.failure = 'ERR too many blocked clients on this peer';
       return false;
     }
-    const awaitedKeys = [...names].map(([name, key]) => this.#postOf(name, key));
+    const awaitedKeys = [...names].map(([name, key]) => this.#postOf(name, key, command.kind === 'readStreams'));
     const untilMs = this.#host.nowMs + plan.waitMs;
-    const name = this.#host.waiterName();
+    const name = isStreamRead(command) ? undefined : this.#host.waiterName();
     const waiter: Waiter = {
       replySlot,
       awaitedKeys,
       untilMs,
       error: undefined,
       tried: undefined,
-      registration: name === undefined ? undefined : new WaitRegistration(name, command, untilMs),
+      registration: name === undefined ? undefined : new WaitRegistration(name, command as Taking, untilMs),
+      retry: isStreamRead(command) ? retryOf(command, answer) : undefined,
       news: new Set(),
     };
     this.#waiters.set(replySlot.connection, waiter);
@@ -156,8 +167,7 @@ export class BlockedClients {
     this.#register(waiter);
     for (const awaitedKey of awaitedKeys) awaitedKey.waiters.add(waiter);
     // If the key is being watched already, an element may have arrived since the command was executed.
-    for (const awaitedKey of awaitedKeys)
-      if (awaitedKey.isAsking && awaitedKey.place !== undefined) this.#serve(awaitedKey);
+    for (const awaitedKey of awaitedKeys) if (awaitedKey.place !== undefined) this.#serve(awaitedKey, [waiter]);
     for (const awaitedKey of awaitedKeys)
       if (!awaitedKey.isAsking && awaitedKey.againMs === undefined) this.#watch(awaitedKey);
     this.#planReview(dueMsOf(waiter));
@@ -170,13 +180,14 @@ export class BlockedClients {
       this.#host.send(command, replySlot.connection.client.id);
   }
 
-  #postOf(name: string, key: Key): AwaitedKey {
+  #postOf(name: string, key: Key, isShared: boolean): AwaitedKey {
     const known = this.#awaitedKeys.get(name);
     if (known !== undefined) return known;
     const awaitedKey: AwaitedKey = {
       name,
       key,
       waiters: new Set(),
+      isShared,
       place: undefined,
       isAsking: false,
       againMs: undefined,
@@ -223,21 +234,32 @@ export class BlockedClients {
     if (isNews) this.#serve(awaitedKey);
   }
 
-  /** Lets the client that has waited longest try. */
-  #serve(awaitedKey: AwaitedKey): void {
+  /** Lets the client that has waited longest try. For a shared key all `readers` try. */
+  #serve(awaitedKey: AwaitedKey, readers: Iterable<Waiter> = awaitedKey.waiters): void {
     const [first] = awaitedKey.waiters;
     if (first === undefined) return;
-    first.news.add(awaitedKey);
-    if (first.tried === undefined) this.#try(first);
+    for (const waiter of awaitedKey.isShared ? [...readers] : [first]) {
+      waiter.news.add(awaitedKey);
+      if (waiter.tried === undefined) this.#try(waiter);
+    }
   }
 
-  /** Tries only the key that changed. The current contents of other keys must not interfere. */
+  /** Lets the clients try that waited behind one that has left. */
+  #serveNext({ awaitedKeys }: Waiter): void {
+    for (const awaitedKey of awaitedKeys) this.#serve(awaitedKey, []);
+  }
+
+  /** Tries only the key that changed. The current contents of other keys must not interfere. Streams are all read again. */
   #try(waiter: Waiter): void {
     const [awaitedKey] = waiter.news;
     const { plan } = waiter.replySlot;
     if (awaitedKey === undefined || plan.kind !== 'ask') return;
     waiter.news.delete(awaitedKey);
     waiter.tried = awaitedKey;
+    if (waiter.retry !== undefined) {
+      waiter.news.clear();
+      return this.#host.call(waiter.retry, waiter.replySlot);
+    }
     const { key } = awaitedKey;
     const command = plan.command as Taking;
     const taking = command.kind === 'popFirst' ? { ...command, keys: [key] } : command;
@@ -254,7 +276,7 @@ export class BlockedClients {
   /** Unblocks a client, and lets the next ones try. `served`: the key from which it took, where it is not registered any more. */
   #leave(waiter: Waiter, served?: AwaitedKey): void {
     this.#end(waiter, served);
-    for (const awaitedKey of waiter.awaitedKeys) this.#serve(awaitedKey);
+    this.#serveNext(waiter);
   }
 
   #end(waiter: Waiter, served?: AwaitedKey): void {
@@ -274,6 +296,14 @@ export class BlockedClients {
     this.#reviewMs = atMs;
     this.#review = this.#host.reviewAfter(Math.max(0, atMs - this.#host.nowMs));
   }
+}
+
+/** The keys of a command by the names of their queues. Clients of one queue wait for the same thing. */
+function queuesOf(command: Taking | StreamRead): Map<string, Key> {
+  if (command.kind === 'moveElement') return new Map([[`list ${command.key}`, command.key]]);
+  if (command.kind === 'popFirst') return new Map(command.keys.map((key) => [`${command.of} ${key}`, key]));
+  const of = command.kind === 'readGroup' ? `group ${command.group.length} ${command.group}` : 'stream';
+  return new Map(command.sources.map(({ key }) => [`${of} ${key}`, key]));
 }
 
 /** When a client times out, or its registration must be renewed. */

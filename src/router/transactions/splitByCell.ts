@@ -20,7 +20,7 @@ import {
   type Work,
   within,
 } from '../../command/index.ts';
-import { joinResults, joinScores } from '../../state/index.ts';
+import { joinResults, joinScores, joinStreams } from '../../state/index.ts';
 
 /** One command of a transaction, or a part of it, with its index. */
 export interface PlacedCommand {
@@ -111,6 +111,9 @@ export function join(command: SimpleCommand, parts: readonly PlacedAnswer[]): Si
       return joinResults(command.how, parts);
     case 'combineScores':
       return joinScores(command, parts);
+    case 'readStreams':
+    case 'readGroup':
+      return joinStreams(command, parts);
     case 'putMany':
       return parts[0]?.answer ?? { kind: 'ok', version: 0 };
     default:

@@ -13,6 +13,7 @@ import {
   type CollectionKind,
   type Element,
   spelledScore,
+  streamRowPrefixes,
   type ValueKind,
 } from '../../command/index.ts';
 import { type Item, noExpiry } from '../item.ts';
@@ -173,6 +174,7 @@ export function elementOf([row, value]: readonly [Key, Bytes]): Element {
 /** The element that a row contains. Undefined for a row that only belongs to the index. */
 export function elementIn(kind: ValueKind, row: Key, value: Bytes): Element | undefined {
   if (kind === 'list') return { name: '', value };
+  if (kind === 'stream') return row.startsWith(streamRowPrefixes.owned) ? undefined : { name: row, value };
   const prefix = prefixOf(kind);
   return row.startsWith(prefix) ? elementOf([row.slice(prefix.length), value]) : undefined;
 }

@@ -4,9 +4,11 @@ import { type CollectionRead, readCollection, wrongType } from '../collections/c
 import { type Item, noExpiry } from '../item.ts';
 import { answerBytesMax, answerOverheadBytes, countedAtOnce, rangeRowsMax } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
+import { readStreams } from '../streams/deliveries.ts';
+import { queryStream } from '../streams/streamReads.ts';
 
 type ReadKind = 'get' | 'getMany' | 'range' | 'exists' | 'length' | 'part' | 'lifetime' | 'versions' | 'count';
-type ReadCommand = CommandOf<ReadKind> | CollectionRead;
+type ReadCommand = CommandOf<ReadKind | 'streamRead' | 'readStreams'> | CollectionRead;
 
 const missing: PlainAnswer = { kind: 'missing' };
 const tooMuch: PlainAnswer = {
@@ -47,6 +49,10 @@ export function executeRead(data: StateData, command: ReadCommand): SimpleAnswer
     case 'combine':
     case 'combineScores':
       return readCollection(data, command);
+    case 'streamRead':
+      return queryStream(data, command);
+    case 'readStreams':
+      return readStreams(data, command);
     default:
       return unreachable(command);
   }

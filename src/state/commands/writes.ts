@@ -18,6 +18,8 @@ import { keepScores } from '../collections/sortedSetWrites.ts';
 import { wait } from '../collections/waiters.ts';
 import { type Item, noExpiry } from '../item.ts';
 import type { StateData } from '../stateData.ts';
+import { readGroup } from '../streams/deliveries.ts';
+import { editStream } from '../streams/streamEdits.ts';
 import { renew } from '../transactions/reservationCommands.ts';
 import { validateCombination, validateEntry, validateRows } from '../validation.ts';
 import { executeRead, valueOrMissing } from './reads.ts';
@@ -70,6 +72,10 @@ export function executeWrite(data: StateData, command: SimpleCommand): SimpleAns
     case 'combineScoresInto':
     case 'keepSelected':
       return validateCombination(data, command) ?? keepScores(data, command);
+    case 'streamEdit':
+      return editStream(data, command);
+    case 'readGroup':
+      return readGroup(data, command);
     case 'clear':
       data.clear();
       return done(data);

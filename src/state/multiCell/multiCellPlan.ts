@@ -10,6 +10,7 @@ import {
 } from './collectionTasks.ts';
 import { moveElementTask, popFirstTask } from './moveTasks.ts';
 import type { MultiCellCommand } from './multiCellCommand.ts';
+import { readGroupTask } from './streamTasks.ts';
 
 /** Undefined for a command that only a single cell can execute. */
 export function planMultiCell(request: Command): MultiCellCommand | undefined {
@@ -46,6 +47,8 @@ export function planMultiCell(request: Command): MultiCellCommand | undefined {
       return popFirstTask(request);
     case 'moveMember':
       return moveMemberTask(request);
+    case 'readGroup':
+      return readGroupTask(request);
     default:
       if (!canSplit(request)) return undefined;
       return {

@@ -1,4 +1,4 @@
-import type { CollectionKind, CollectionQuery, Edit } from '../../../command/index.ts';
+import type { BasicCollectionKind, CollectionQuery, Edit } from '../../../command/index.ts';
 import type { CommandEntry } from '../../commandEntry.ts';
 import { randomCountMax, randomPairsMax } from '../../limits.ts';
 import { ask, type Failure, fail, notAnInteger, type Plan, type RenderReply, syntaxError } from '../../plan.ts';
@@ -8,7 +8,7 @@ import { renderAnswer, rendererOf } from '../render.ts';
 import { renderName, renderNames } from './collectionRender.ts';
 
 /** Plans reads and edits of the collection that the first argument of a request names. */
-export function plansOf(of: CollectionKind) {
+export function plansOf(of: BasicCollectionKind) {
   return {
     read: (request: Request, at: CollectionQuery, renderReply: RenderReply = renderAnswer): Plan =>
       ask({ kind: 'collectionRead', key: request.key(1), of, at }, renderReply),
@@ -29,7 +29,7 @@ export function popCountOf(request: Request): number | Failure {
  * names the option that adds their values, if the command has one.
  */
 export function planRandom(
-  of: CollectionKind,
+  of: BasicCollectionKind,
   pairs?: { readonly option: string; readonly render: RenderReply },
 ): CommandEntry['plan'] {
   const { read } = plansOf(of);

@@ -65,12 +65,12 @@ async function savedRecords(peer: Peer): Promise<{ head: string; records: readon
 
 test('what people decided and what the system did moves to another system with a backup', async () => {
   const old = await start('old');
-  expect((await savedRecords(old)).head).toBe('selfman backup 2\n');
+  expect((await savedRecords(old)).records).toEqual([]);
   await ask(old, 'PUT', '/policy', 'scrub: never\n');
   const later = [recordOf('users/ada', { role: 'admin' }), recordOf('decisions', 2)];
   expect(await restored(old, [decision(1, 'old'), decision(2, 'old'), ...later])).toEqual([200, expect.anything()]);
   const { head, records } = await savedRecords(old);
-  expect(head).toBe('selfman backup 3\n');
+  expect(head).toBe('selfman backup 4\n');
   const names = ['decision/000000000001', 'decision/000000000002', 'decisions', 'policy', 'users/ada'];
   expect(records.map(({ name }) => name)).toEqual(names);
 

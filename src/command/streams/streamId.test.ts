@@ -1,0 +1,24 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { idAfter, idBefore, idOf, idPartMax, parseId, textOfId } from './streamId.ts';
+
+const part = fc.oneof(fc.bigInt(0n, idPartMax), fc.constantFrom(0n, 255n, idPartMax));
+const idAt = (n: bigint) => (n < 0n || n >> 128n > 0n ? undefined : idOf(n >> 64n, n & idPartMax));
+
+test('ids survive their text, and compare and count as numbers of 128 bits', () => {
+  const property = fc.property(part, part, part, part, (ms, sequence, otherMs, otherSequence) => {
+    const [id, n] = [idOf(ms, sequence), (ms << 64n) + sequence];
+    expect(textOfId(id)).toBe(`${ms}-${sequence}`);
+    expect(parseId(textOfId(id))).toBe(id);
+    expect([idBefore(id), idAfter(id)]).toEqual([idAt(n - 1n), idAt(n + 1n)]);
+    expect(id < idOf(otherMs, otherSequence)).toBe(n < (otherMs << 64n) + otherSequence);
+  });
+  fc.assert(property, { seed: 1 });
+});
+
+test.each(['', '-', '1-', '-1', '1-2-3', '1.5', 'a', `${idPartMax + 1n}`, `1-${idPartMax + 1n}`])(
+  '%j is no id',
+  (text) => {
+    expect(parseId(text)).toBeUndefined();
+  },
+);

@@ -1,0 +1,72 @@
+import type { Key, Schema } from '../../base/index.ts';
+
+/** The id of a stream entry: 8 bytes of time and 8 bytes of sequence number, big-endian. So ids compare as strings. */
+export type StreamId = Key;
+
+const streamIdBytes = 16;
+export const idPartMax = 2n ** 64n - 1n;
+export const lowestId: StreamId = '\0'.repeat(streamIdBytes);
+export const highestId: StreamId = '\xff'.repeat(streamIdBytes);
+
+export const streamId: Schema<StreamId> = {
+  write: (writer, id) => {
+    for (let at = 0; at < streamIdBytes; at += 4) writer.u32(wordAt(id, at));
+  },
+  read: (reader) => [reader.u32(), reader.u32(), reader.u32(), reader.u32()].map(bytesOfWord).join(''),
+};
+
+export function idOf(ms: bigint, sequence: bigint): StreamId {
+  return bytesOfPart(ms) + bytesOfPart(sequence);
+}
+
+export function msOfId(id: StreamId): bigint {
+  return partAt(id, 0);
+}
+
+/** The id as Redis writes it: `ms-sequence`. */
+export function textOfId(id: StreamId): string {
+  return `${partAt(id, 0)}-${partAt(id, 8)}`;
+}
+
+/** Parses `ms-sequence`, or `ms` with the given sequence number. Undefined for anything else. */
+export function parseId(text: string, missingSequence = 0n): StreamId | undefined {
+  const match = /^\+?(\d{1,64})(?:-\+?(\d{1,64}))?$/.exec(text);
+  if (match === null) return undefined;
+  const [ms, sequence] = [BigInt(match[1]!), match[2] === undefined ? missingSequence : BigInt(match[2])];
+  return ms > idPartMax || sequence > idPartMax ? undefined : idOf(ms, sequence);
+}
+
+/** The next higher id, if there is one. */
+export function idAfter(id: StreamId): StreamId | undefined {
+  return step(id, 1, '\xff', '\0');
+}
+
+/** The next lower id, if there is one. */
+export function idBefore(id: StreamId): StreamId | undefined {
+  return step(id, -1, '\0', '\xff');
+}
+
+function step(id: StreamId, by: 1 | -1, overflowing: string, wrapped: string): StreamId | undefined {
+  let at = streamIdBytes - 1;
+  while (id[at] === overflowing) at--;
+  if (at < 0) return undefined;
+  return (id.slice(0, at) + String.fromCharCode(id.charCodeAt(at) + by)).padEnd(streamIdBytes, wrapped);
+}
+
+function bytesOfPart(part: bigint): string {
+  return bytesOfWord(Number(part >> 32n)) + bytesOfWord(Number(part & 0xffff_ffffn));
+}
+
+function bytesOfWord(word: number): string {
+  return String.fromCharCode(word >>> 24, (word >>> 16) & 0xff, (word >>> 8) & 0xff, word & 0xff);
+}
+
+function partAt(id: StreamId, at: number): bigint {
+  return (BigInt(wordAt(id, at)) << 32n) | BigInt(wordAt(id, at + 4));
+}
+
+function wordAt(id: StreamId, at: number): number {
+  let word = 0;
+  for (let i = at; i < at + 4; i++) word = word * 0x100 + id.charCodeAt(i);
+  return word;
+}

@@ -1,0 +1,117 @@
+import { type Bytes, encode, type Key, keyAfter, prefixRange, type Range } from '../../base/index.ts';
+import {
+  highestId,
+  lowestId,
+  type StreamEntry,
+  type StreamHeader,
+  type StreamId,
+  streamHeader,
+  streamRecordOf,
+  streamRowPrefixes,
+} from '../../command/index.ts';
+import { Collection } from '../collections/collection.ts';
+import type { StateData } from '../stateData.ts';
+
+const { entry: entryPrefix, header: headerRow } = streamRowPrefixes;
+const emptyHeader: StreamHeader = {
+  length: 0,
+  lastId: lowestId,
+  maxDeletedId: lowestId,
+  entriesAdded: 0,
+  groupCount: 0,
+};
+
+/** A stream of a cell, during one command that reads or changes it. See docs/internals/streams.md. */
+export class Stream {
+  readonly key: Key;
+  readonly rows: Collection;
+  /** Whether the key existed before the command. */
+  readonly exists: boolean;
+  #header: StreamHeader;
+  #isChanged = false;
+
+  private constructor(key: Key, rows: Collection) {
+    this.key = key;
+    this.rows = rows;
+    const stored = rows.get(headerRow);
+    this.exists = stored !== undefined;
+    this.#header = stored === undefined ? emptyHeader : streamRecordOf(streamHeader, stored);
+  }
+
+  /** The stream at a key, which may not exist yet. Undefined if the key holds another type. */
+  static of(data: StateData, key: Key): Stream | undefined {
+    const rows = Collection.of(data, key, 'stream');
+    return rows && new Stream(key, rows);
+  }
+
+  get header(): StreamHeader {
+    return this.#header;
+  }
+
+  /** The number of rows of groups, consumers and pending entries. */
+  get groupRows(): number {
+    return this.rows.count - this.#header.length;
+  }
+
+  /** Changes the header. This creates a missing stream. */
+  update(change: Partial<StreamHeader>): void {
+    this.#header = { ...this.#header, ...change };
+    this.#isChanged = true;
+  }
+
+  fieldsOf(id: StreamId): Bytes | undefined {
+    return this.rows.get(entryPrefix + id);
+  }
+
+  /** The entries between two ids, both included. Change nothing during the iteration. */
+  *entries(first = lowestId, last = highestId, isDown = false): IterableIterator<StreamEntry> {
+    if (this.#header.length === 0 || first > last) return;
+    for (const [row, fields] of this.rows.rows(idRange(entryPrefix, first, last), isDown))
+      yield { id: row.slice(entryPrefix.length), fields };
+  }
+
+  /** The first or the last entry. */
+  edge(isLast: boolean): StreamEntry | undefined {
+    const [entry] = this.entries(lowestId, highestId, isLast);
+    return entry;
+  }
+
+  /** The id must be above `lastId` (STREAM-1). */
+  append(id: StreamId, fields: Bytes): void {
+    const { length, entriesAdded } = this.#header;
+    this.rows.set(entryPrefix + id, fields);
+    this.update({ length: length + 1, entriesAdded: entriesAdded + 1, lastId: id });
+  }
+
+  /** Removes an entry. Returns false if there is none. */
+  remove(id: StreamId): boolean {
+    const isRemoved = this.rows.delete(entryPrefix + id);
+    if (isRemoved) this.update({ length: this.#header.length - 1 });
+    return isRemoved;
+  }
+
+  removeRowsWith(prefix: Key): void {
+    for (const row of Array.from(this.rows.rows(prefixRange(prefix)), ([name]) => name)) this.rows.delete(row);
+  }
+
+  /** Every change must end with this call. */
+  close(): void {
+    if (this.#isChanged) this.rows.set(headerRow, encode(streamHeader, this.#header));
+    this.rows.close();
+  }
+}
+
+/** The rows that consist of a prefix and an id between two ids, both included. */
+export function idRange(prefix: Key, first: StreamId, last: StreamId): Range {
+  return { from: prefix + first, to: keyAfter(prefix + last) };
+}
+
+/** The first items. It reads no item beyond them. */
+export function* limited<T>(items: Iterable<T>, countMax: number): IterableIterator<T> {
+  let left = countMax;
+  if (left <= 0) return;
+  for (const item of items) {
+    yield item;
+    if (--left === 0) return;
+  }
+}
