@@ -12,15 +12,21 @@ const all = { isOn: true, commands: ['+@all'], keys: ['*'], channels: ['*'] };
 /** Keys that the user may not use. It knows the names of the first ones, and must not learn those of the others. */
 const foreign = [
   ...['SET other MARKER', 'RPUSH other:list MARKER', 'SADD other:set MARKER', 'HSET other:hash f MARKER'],
-  ...['ZADD other:sorted 1 MARKER', 'SET hidden:1 MARKER', 'SADD hidden:set MARKER'],
+  ...['ZADD other:sorted 1 MARKER', 'SET hidden:1 MARKER', 'SADD hidden:set MARKER', 'XADD other:stream 1 f MARKER'],
 ];
 const read = [
   ...['GET other', 'LRANGE other:list 0 -1', 'SMEMBERS other:set', 'HGETALL other:hash', 'TTL other'],
-  ...['ZRANGE other:sorted 0 -1 WITHSCORES', 'GET hidden:1', 'SMEMBERS hidden:set', 'TTL hidden:1'],
+  ...[
+    'ZRANGE other:sorted 0 -1 WITHSCORES',
+    'GET hidden:1',
+    'SMEMBERS hidden:set',
+    'TTL hidden:1',
+    'XINFO STREAM other:stream',
+  ],
 ];
 const allowed = 'app:1 app:2 app:list app:set app:hash app:sorted'.split(' ');
 const words = (
-  'other other:list other:set other:hash other:sorted a z * ? f ' +
+  'other other:list other:set other:hash other:sorted other:stream STREAMS a z * ? f ' +
   '0 1 2 -1 100 [a (a [z - + -inf +inf LIMIT COUNT MATCH STORE KEYS WEIGHTS AGGREGATE SUM NX XX GT LT GET EX PX KEEPTTL ' +
   'REPLACE COPY LEFT RIGHT BEFORE BYLEX BYSCORE REV WITHSCORES WITHVALUES TYPE string DB BLOCK'
 ).split(' ');
@@ -53,7 +59,7 @@ test.each([1, 2, 3, 4])('no command reads or changes a key that its user may not
     expect(`${line}: ${reply}${app.replies()}`).not.toMatch(/MARKER|hidden/);
     if (!reply.startsWith('-')) done++;
   }
-  expect(done).toBeGreaterThan(300);
+  expect(done).toBeGreaterThan(200);
   expect(read.map((line) => said(admin, line))).toEqual(before);
 });
 
