@@ -9,6 +9,7 @@ const needed = [
   { program: 'etcd', debian: 'etcd-server' },
   { program: 'etcdctl', debian: 'etcd-client' },
   { program: 'jq', debian: 'jq' },
+  { program: 'lua5.1', debian: 'lua5.1' },
   { program: 'curl', debian: 'curl' },
   { program: 'chromium', debian: 'chromium' },
   { program: 'ffmpeg', debian: 'ffmpeg' },

@@ -1,4 +1,5 @@
 import { chainLinksMax, listItemsMax, localsMax, syntaxLevelsMax } from '../limits.ts';
+import { untilZero } from '../runtime/values.ts';
 import { Lexer, SyntaxFailure, type Token } from './lexer.ts';
 import {
   type Assignment,
@@ -84,7 +85,8 @@ class Parser {
   }
 
   private fail(message: string): never {
-    throw new SyntaxFailure(this.token.line, `${message} near '${this.token.text}'`);
+    const { line, type, text } = this.token;
+    throw new SyntaxFailure(line, type === '\0' ? message : `${message} near '${untilZero(text)}'`);
   }
 
   private is(type: string): boolean {

@@ -1,0 +1,52 @@
+import { expect, test } from 'vitest';
+import { endless, greedy, recursive } from '../../test/lua/bombs.ts';
+import { evaluate } from '../../test/lua/evaluate.ts';
+import { sourceBytesMax } from './index.ts';
+
+const aborted = 'ERR Script aborted, its writes were discarded: ';
+const guarded = (source: string): string => `return select(2, pcall(function(...) ${source} end))`;
+
+test.each([...endless, ...greedy.slice(-6)])('the time limit ends %s', (source) => {
+  let polls = 0;
+  expect(evaluate(guarded(source), { isLate: () => ++polls > 500 })).toBe(`${aborted}it exceeded its time limit`);
+});
+
+test.each(greedy.slice(0, -6))('the memory limit ends %s', (source) => {
+  expect(evaluate(guarded(source))).toContain(`${aborted}it exceeded the memory limit`);
+});
+
+test.each(recursive)('the depth limit ends %s', (source) => {
+  expect(evaluate(guarded(source))).toBe(`${aborted}stack overflow`);
+});
+
+test('the step limit ends a loop while the clock stands still', () => {
+  expect(evaluate('while true do end')).toBe(`${aborted}it exceeded the limit of 100000000 steps`);
+});
+
+test('appending to a string is charged by its final size', () => {
+  expect(evaluate('local s = "" while #s < 1e6 do s = s .. "0123456789" end return s:len()')).toBe(1e6);
+});
+
+test('a reply that contains itself ends in an error', () => {
+  expect(JSON.stringify(evaluate('local t = {} t[1] = t return t'))).toMatch(/^\[+"ERR reached lua stack limit"\]+$/);
+});
+
+test.each([
+  [' '.repeat(sourceBytesMax + 1), 'larger than the limit'],
+  [`return ${'('.repeat(1e4)}`, 'too many syntax levels'],
+  ['do '.repeat(1e4), 'too many syntax levels'],
+  [`return 1${'+1'.repeat(1e4)}`, 'too complex'],
+  [`return _G${'._G'.repeat(1e4)}`, 'too complex'],
+  ['local a '.repeat(201), 'more than 200 local variables'],
+  ['return select(2, loadstring((" "):rep(1e5)))', 'larger than the limit'],
+])('compiling is bounded, %#', (source, message) => {
+  expect(evaluate(source)).toContain(message);
+});
+
+test('long flat scripts compile', () => {
+  expect(
+    evaluate(
+      `local a = 1 if a == 0 then ${'elseif a == 0 then '.repeat(3000)} else return #{${'1,'.repeat(20_000)}} end`,
+    ),
+  ).toBe(20_000);
+});
