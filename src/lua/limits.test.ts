@@ -6,13 +6,17 @@ import { sourceBytesMax } from './index.ts';
 const aborted = 'ERR Script aborted, its writes were discarded: ';
 const guarded = (source: string): string => `return select(2, pcall(function(...) ${source} end))`;
 
-test.each([...endless, ...greedy.slice(-6)])('the time limit ends %s', (source) => {
+test.each(endless)('the time limit ends %s', (source) => {
   let polls = 0;
-  expect(evaluate(guarded(source), { isLate: () => ++polls > 500 })).toBe(`${aborted}it exceeded its time limit`);
+  expect(evaluate(guarded(source), { isLate: () => ++polls > 100 })).toBe(`${aborted}it exceeded its time limit`);
 });
 
-test.each(greedy.slice(0, -6))('the memory limit ends %s', (source) => {
+test.each(greedy)('the memory limit ends %s', (source) => {
   expect(evaluate(guarded(source))).toContain(`${aborted}it exceeded the memory limit`);
+});
+
+test('the memory limit counts the reply', () => {
+  expect(evaluate('local s = ("a"):rep(2^24) return {s, s, s, s}')).toContain('memory limit');
 });
 
 test.each(recursive)('the depth limit ends %s', (source) => {
@@ -27,6 +31,17 @@ test('appending to a string is charged by its final size', () => {
   expect(evaluate('local s = "" while #s < 1e6 do s = s .. "0123456789" end return s:len()')).toBe(1e6);
 });
 
+test('tail calls need no stack', () => {
+  expect(
+    evaluate('local function f(n, s) if n == 0 then return s end return f(n - 1, s + n) end return f(1e4, 0)'),
+  ).toBe(50_005_000);
+});
+
+test('the time limit ends a reply that grows without end', () => {
+  let polls = 0;
+  expect(evaluate('local t = {} t[1], t[2] = t, t return t', { isLate: () => ++polls > 100 })).toContain('time limit');
+});
+
 test('a reply that contains itself ends in an error', () => {
   expect(JSON.stringify(evaluate('local t = {} t[1] = t return t'))).toMatch(/^\[+"ERR reached lua stack limit"\]+$/);
 });
@@ -37,6 +52,7 @@ test.each([
   ['do '.repeat(1e4), 'too many syntax levels'],
   [`return 1${'+1'.repeat(1e4)}`, 'too complex'],
   [`return _G${'._G'.repeat(1e4)}`, 'too complex'],
+  ['x = 1 '.repeat(20_000), 'more than 50000 tokens'],
   ['local a '.repeat(201), 'more than 200 local variables'],
   ['return select(2, loadstring((" "):rep(1e5)))', 'larger than the limit'],
 ])('compiling is bounded, %#', (source, message) => {
@@ -46,7 +62,7 @@ test.each([
 test('long flat scripts compile', () => {
   expect(
     evaluate(
-      `local a = 1 if a == 0 then ${'elseif a == 0 then '.repeat(3000)} else return #{${'1,'.repeat(20_000)}} end`,
+      `local a = 1 if a == 0 then ${'elseif a == 0 then '.repeat(3000)} else return #{${'1,'.repeat(10_000)}} end`,
     ),
-  ).toBe(20_000);
+  ).toBe(10_000);
 });

@@ -1,7 +1,8 @@
-/** Size of a script. Compiling cannot be interrupted, so this bounds its time. */
+/** Size of a script. Compiling cannot be interrupted, so this and `tokensMax` bound its time. */
 export const sourceBytesMax = 256 * 1024;
+export const tokensMax = 50_000;
 /** Size of a chunk for `loadstring`, which is compiled within the time of a run. */
-export const chunkBytesMax = 16 * 1024;
+export const chunkBytesMax = 8 * 1024;
 /** Nesting of blocks and expressions, as in Lua. */
 export const syntaxLevelsMax = 200;
 /** Nesting plus the length of chains like `a + b + c` and `a.b.c`, which nest in the generated code. */
@@ -21,6 +22,10 @@ export const memoryBytesMax = 64 * 1024 * 1024;
 export const stringBytesMax = 32 * 1024 * 1024;
 /** Nested calls. The JavaScript stack holds more, so this limit is normally reached first, at a repeatable point. */
 export const callDepthMax = 1000;
+/** From this depth on a tail call replaces its caller. Below it the caller stays, for the levels of `error`. */
+export const keptTailCallsMax = 100;
+/** Length of a string that converts to a number. */
+export const numeralBytesMax = 16 * 1024;
 /** Values that one call takes or returns, as in Lua. */
 export const valuesMax = 8000;
 /** Length of a chain of `__index` or `__newindex` tables, as in Lua. */

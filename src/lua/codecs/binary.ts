@@ -13,6 +13,7 @@ function bytesOfView(from: number, to: number): string {
 /** Encodes an integer in two's complement. Bytes beyond the eighth are zero. */
 export function integerBytes(value: number, size: number): string {
   charge(10 + size);
+  if (size === 2 && (value | 0) === value) return String.fromCharCode((value >> 8) & 255, value & 255);
   if (size <= 4 && Math.abs(value) < 2 ** 53) view.setInt32(4, value);
   else view.setBigUint64(0, toUnsigned(value));
   return bytesOfView(Math.max(8 - size, 0), 8).padStart(size, '\0');
@@ -27,7 +28,12 @@ export function floatBytes(value: number, size: number): string {
 
 /** Decodes an integer. Bytes beyond the eighth are ignored. */
 export function integerOf(bytes: string, isSigned: boolean): number {
-  charge(30);
+  charge(8 + 2 * bytes.length);
+  if (bytes.length <= 4 && !isSigned) {
+    let value = 0;
+    for (let at = 0; at < bytes.length; at++) value = value * 256 + bytes.charCodeAt(at);
+    return value;
+  }
   const fill = isSigned && bytes.charCodeAt(0) >= 128 ? 255 : 0;
   for (let at = 0, from = bytes.length - 8; at < 8; at++, from++)
     view.setUint8(at, from < 0 ? fill : bytes.charCodeAt(from));

@@ -19,8 +19,8 @@ function numberBytes(value: number): string {
     return Math.fround(value) === value ? `\xca${floatBytes(value, 4)}` : `\xcb${floatBytes(value, 8)}`;
   }
   if (value >= -32 && value < 128) return String.fromCharCode(value & 255);
-  let log = 0;
-  while (log < 3 && (value < 0 ? -2 * value > 256 ** (1 << log) : value >= 256 ** (1 << log))) log++;
+  const span = value < 0 ? -2 * value - 1 : value;
+  const log = span < 0x100 ? 0 : span < 0x1_0000 ? 1 : span < 0x1_0000_0000 ? 2 : 3;
   return tagged((value < 0 ? 0xd0 : 0xcc) + log, value, 1 << log);
 }
 

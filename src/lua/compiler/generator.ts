@@ -82,8 +82,6 @@ export class Generator {
   private temporaries = 0;
   /** The steps of the current block so far. */
   private steps = 0;
-  private readonly captured: Set<Variable>[] = [];
-  private readonly mentioned = new Set<Variable>();
 
   constructor(source: string, shortSource: string, globals: Table) {
     this.source = source;
@@ -95,9 +93,8 @@ export class Generator {
   function({ parameters, isVararg, argTable, body }: FunctionBody): string {
     const names = [...parameters.map(({ id }) => `v${id}`), ...(isVararg ? ['...rest'] : [])];
     const code = this.charged(() => this.statements(body), true);
-    const hasArg = argTable !== undefined && this.mentioned.has(argTable);
-    const arg = hasArg ? this.declare(argTable, 'argTable(rest)') : '';
-    return `((${names})=>{let t;${parameters.map((one) => this.debtFlag(one)).join('')}${arg}${code}return none})`;
+    const arg = argTable?.isUsed ? this.declare(argTable, 'argTable(rest)') : '';
+    return `((${names})=>{let t;${parameters.map((one) => this.afterDeclaration(one)).join('')}${arg}${code}return none})`;
   }
 
   private site(line: number, left = '', right = '', isTailCall = false): string {
@@ -163,12 +160,13 @@ export class Generator {
     return `${label}:{${parts.map(([test, body]) => `${test}{${body}break ${label}}`).join('')}${this.block(otherwise)}}`;
   }
 
-  private debtFlag({ id, isAppendedTo }: Variable): string {
-    return isAppendedTo ? `let u${id}=false;` : '';
+  /** A captured variable lives on the heap. */
+  private afterDeclaration({ id, isAppendedTo, isCaptured }: Variable): string {
+    return (isAppendedTo ? `let u${id}=false;` : '') + (isCaptured ? 'allocate(24);' : '');
   }
 
   private declare(variable: Variable, code: string): string {
-    return `let v${variable.id}=${code};${this.debtFlag(variable)}`;
+    return `let v${variable.id}=${code};${this.afterDeclaration(variable)}`;
   }
 
   /** Evaluates all `values` in order, and passes exactly `count` of them to `use`. */
@@ -198,7 +196,6 @@ export class Generator {
     if (appended !== undefined) {
       const { left, right, line: end } = values[0] as Binary;
       const site = this.site(end, describe(left), describe(right));
-      this.mention(appended);
       return `v${appended.id}=append(v${appended.id},${this.value(right)},${site});u${appended.id}=true;`;
     }
     if (targets.length === 1 && values.length === 1) {
@@ -219,10 +216,7 @@ export class Generator {
   }
 
   private store(target: Target, line: number, evaluate: (part: Expression) => string): (code: string) => string {
-    if (target.kind === 'local') {
-      this.mention(target.variable);
-      return (code) => `v${target.variable.id}=${code};`;
-    }
+    if (target.kind === 'local') return (code) => `v${target.variable.id}=${code};`;
     this.steps += 4;
     if (target.kind === 'global') return (code) => `setIndex(K[0],${literal(target.name)},${code},${this.site(line)});`;
     const place = `${evaluate(target.object)},${evaluate(target.key)}`;
@@ -273,16 +267,12 @@ export class Generator {
   }
 
   private call({ callee, method, args, line }: Call, isTail: boolean): string {
+    const name = isTail && this.known(callee) === undefined ? 'tailCall' : 'call';
     if (method === undefined) {
-      return `call(${[this.site(line, describe(callee), '', isTail), this.value(callee), ...this.spread(args)]})`;
+      return `${name}(${[this.site(line, describe(callee), '', isTail), this.value(callee), ...this.spread(args)]})`;
     }
     const lookup = `index(t=${this.value(callee)},${literal(method)},${this.site(line, describe(callee))})`;
-    return `call(${[this.site(line, `method '${method}'`, '', isTail), lookup, 't', ...this.spread(args)]})`;
-  }
-
-  private mention(variable: Variable): void {
-    this.mentioned.add(variable);
-    this.captured.at(-1)?.add(variable);
+    return `${name}(${[this.site(line, `method '${method}'`, '', isTail), lookup, 't', ...this.spread(args)]})`;
   }
 
   /** Returns the value of a global or a library field that is the same in all runs. */
@@ -310,7 +300,6 @@ export class Generator {
         return this.value(node.inner);
       case 'local': {
         const { id, isAppendedTo } = node.variable;
-        this.mention(node.variable);
         return isAppendedTo ? `(u${id}?(u${id}=false,settle(v${id})):v${id})` : `v${id}`;
       }
       case 'global':
@@ -321,7 +310,7 @@ export class Generator {
       case 'call':
         return `first(${this.call(node, false)})`;
       case 'function':
-        return this.closure(node);
+        return `(allocate(96),${this.function(node)})`;
       case 'table':
         return this.table(node.fields);
       case 'unary':
@@ -329,15 +318,6 @@ export class Generator {
       case 'binary':
         return this.binary(node);
     }
-  }
-
-  /** A closure keeps the variables that it mentions alive, so they count as its memory. */
-  private closure(node: FunctionBody): string {
-    this.captured.push(new Set());
-    const code = this.function(node);
-    const variables = this.captured.pop()!;
-    for (const variable of variables) this.mention(variable);
-    return `(allocate(${96 + 8 * Math.min(variables.size, 256)}),${code})`;
   }
 
   private unary(operator: string, operand: Expression, line: number): string {

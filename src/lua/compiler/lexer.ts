@@ -1,3 +1,4 @@
+import { tokensMax } from '../limits.ts';
 import { isSpace, readNumber } from '../runtime/numbers.ts';
 
 export class SyntaxFailure {
@@ -40,12 +41,14 @@ export class Lexer {
   private readonly source: string;
   private at = 0;
   private line = 1;
+  private count = 0;
 
   constructor(source: string) {
     this.source = source;
   }
 
   next(): Token {
+    if (++this.count > tokensMax) throw new SyntaxFailure(this.line, `chunk has more than ${tokensMax} tokens`);
     this.skipBlanks();
     const char = this.source[this.at];
     if (char === undefined) return this.token('<eof>');

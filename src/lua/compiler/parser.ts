@@ -137,7 +137,7 @@ class Parser {
       const owner = level === 0 ? 'main function' : `function at line ${line}`;
       throw new SyntaxFailure(this.token.line, `${owner} has more than ${localsMax} local variables`);
     }
-    const variable = { id: this.variableCount++, name, level, isAppendedTo: false };
+    const variable = { id: this.variableCount++, name, level, isAppendedTo: false, isUsed: false, isCaptured: false };
     locals.push(variable);
     if (!this.visible.has(name)) this.visible.set(name, []);
     this.visible.get(name)!.push(variable);
@@ -147,7 +147,10 @@ class Parser {
   private resolve(name: string): Target {
     const variable = this.visible.get(name)?.at(-1);
     if (variable === undefined) return { kind: 'global', name, line: this.lastLine };
-    return { kind: 'local', variable, isUpvalue: variable.level !== this.scope.level };
+    const isUpvalue = variable.level !== this.scope.level;
+    variable.isUsed = true;
+    variable.isCaptured ||= isUpvalue;
+    return { kind: 'local', variable, isUpvalue };
   }
 
   private scoped<T>(parseInner: () => T): T {

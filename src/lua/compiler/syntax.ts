@@ -6,6 +6,9 @@ export interface Variable {
   readonly level: number;
   /** Whether a statement `v = v .. x` exists. */
   isAppendedTo: boolean;
+  isUsed: boolean;
+  /** Whether an inner function uses it. */
+  isCaptured: boolean;
 }
 
 export type Constant = undefined | boolean | number | string;

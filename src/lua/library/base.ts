@@ -1,4 +1,4 @@
-import { valuesMax } from '../limits.ts';
+import { numeralBytesMax, valuesMax } from '../limits.ts';
 import { isSpace } from '../runtime/numbers.ts';
 import { call, checkWritable, index, isRawEqual, metamethod, metatableOf, rawSet } from '../runtime/operators.ts';
 import { allocate, allocateString, caller, charge, fail, LuaError, nativeSite, perRun, run } from '../runtime/run.ts';
@@ -83,8 +83,9 @@ function error(...args: Value[]): never {
 function tonumber(...args: Value[]): Value {
   const base = intAt(args, 1, 10);
   if (base === 10) return toNumber(anyAt(args, 0));
-  const text = untilZero(textAt(args, 0));
+  const text = untilZero(textAt(args, 0).slice(0, numeralBytesMax + 1));
   if (base < 2 || base > 36) failOnArgument(1, 'base out of range');
+  if (text.length > numeralBytesMax) return undefined;
   charge(100 + text.length);
   let at = 0;
   while (isSpace(text.charCodeAt(at))) at++;

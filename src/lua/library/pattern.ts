@@ -94,7 +94,7 @@ export class Matcher {
     const { pattern, subject } = this;
     let s = start;
     for (let p = from; s >= 0; ) {
-      charge(4);
+      charge(10);
       if (p >= pattern.length) return s;
       const char = pattern[p];
       if (char === '(')
@@ -135,7 +135,7 @@ export class Matcher {
 
   private isItemAt(s: number, p: number, end: number): boolean {
     if (s >= this.subject.length) return false;
-    charge(2);
+    charge(4);
     const code = this.subject.charCodeAt(s);
     const item = this.pattern[p];
     if (item === '%') return isInClass(code, this.pattern.charCodeAt(p + 1));

@@ -18,7 +18,7 @@ export function singleField(key: string, value: Value): Table {
 export function errorTable(text: string): Table {
   allocate(text.length);
   let end = text.length;
-  while (text[end - 1] === '\n' || text[end - 1] === '\r') end--;
+  for (; text[end - 1] === '\n' || text[end - 1] === '\r'; end--) charge(1);
   return singleField('err', (text.includes(' ') ? '' : 'ERR ') + text.slice(0, end));
 }
 

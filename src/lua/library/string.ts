@@ -83,9 +83,11 @@ function changeCase(text: string, letters: RegExp, change: (text: string) => str
 function findPlain(text: string, needle: string, from: number): number {
   const head = needle.slice(0, 4);
   for (let at = from; ; at++) {
-    const found = text.indexOf(head, at);
-    charge(4 + (((found < 0 ? text.length : found) - at) >> 1));
-    if (found < 0 || found + needle.length > text.length) return -1;
+    const piece = text.slice(at, at + pieceBytes + head.length);
+    const offset = piece.indexOf(head);
+    charge(8 + (offset < 0 ? piece.length : offset));
+    const found = at + (offset < 0 ? pieceBytes : offset);
+    if (found + needle.length > text.length) return -1;
     charge(needle.length >> 4);
     if (text.slice(found, found + needle.length) === needle) return found;
     at = found;
@@ -95,7 +97,7 @@ function findPlain(text: string, needle: string, from: number): number {
 function search(args: Arguments, isFind: boolean): Results {
   const [text, pattern] = [textAt(args, 0), textAt(args, 1)];
   const from = Math.min(Math.max(positionAt(args, 2, text.length, 1) - 1, 0), text.length);
-  charge(pattern.length >> 1);
+  charge(pattern.length);
   if (isFind && (isTrue(args[3]) || !specials.test(untilZero(pattern)))) {
     const found = findPlain(text, pattern, from);
     return found < 0 ? undefined : [found + 1, found + pattern.length];

@@ -12,7 +12,7 @@ export class TextBuilder {
   add(piece: string): void {
     checkLength((this.length += piece.length));
     allocate(piece.length);
-    charge(6);
+    charge(16);
     if (this.pieces.push(piece) < batchPieces) return;
     this.done += this.pieces.join('');
     this.pieces.length = 0;

@@ -1,3 +1,4 @@
+import { numeralBytesMax } from '../limits.ts';
 import { charge } from './run.ts';
 
 const decimal = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?/i;
@@ -26,6 +27,7 @@ export function isSpace(code: number): boolean {
 
 /** Converts a string to a number as Lua's arithmetic does. */
 export function parseNumber(text: string): number | undefined {
+  if (text.length > numeralBytesMax) return undefined;
   charge(4 + text.length);
   let at = 0;
   let whole = 0;

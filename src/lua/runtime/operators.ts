@@ -1,11 +1,15 @@
 /** The operators of Lua, with their metamethods and error messages. Generated code calls them. */
-import { callDepthMax, metatableLinksMax, valuesMax } from '../limits.ts';
-import { allocate, allocateString, charge, checkLength, fail, run, type Site, tooDeep } from './run.ts';
+import { callDepthMax, keptTailCallsMax, metatableLinksMax, valuesMax } from '../limits.ts';
+import { allocate, allocateString, charge, checkLength, fail, nativeSite, run, type Site, tooDeep } from './run.ts';
 import { Table } from './table.ts';
-import { first, isTrue, type Results, toNumber, toText, typeName, type Value } from './values.ts';
+import { first, isTrue, type LuaFunction, type Results, toNumber, toText, typeName, type Value } from './values.ts';
 
 /** The metatable of all strings. The string library sets it. */
 export const strings = { metatable: undefined as Table | undefined };
+
+/** The function and the arguments of a tail call, on their way from `tailCall` to `call`. */
+const deferred: Value[] = [];
+let deferredSite = nativeSite;
 
 export function metatableOf(value: Value): Table | undefined {
   if (value instanceof Table) return value.metatable;
@@ -32,9 +36,25 @@ export function call(site: Site, callee: Value, ...args: Value[]): Results {
   charge(6 + args.length);
   run.sites[depth] = site;
   run.depth = depth + 1;
-  const results = callee(...args);
+  let results = callee(...args);
+  while (results === deferred) {
+    const [next, ...rest] = deferred.splice(0) as [LuaFunction, ...Value[]];
+    charge(30 + rest.length);
+    run.sites[depth] = deferredSite;
+    results = next(...rest);
+  }
   run.depth = depth;
   return results;
+}
+
+/** Returns the results of `return f(...)`. In a deep stack it leaves the call to the `call` below. */
+export function tailCall(site: Site, callee: Value, ...args: Value[]): Results {
+  if (run.depth < keptTailCallsMax || typeof callee !== 'function' || args.length > valuesMax) {
+    return call(site, callee, ...args);
+  }
+  deferredSite = site;
+  deferred.splice(0, deferred.length, callee, ...args);
+  return deferred;
 }
 
 export function index(object: Value, key: Value, site: Site): Value {

@@ -5,6 +5,9 @@ import type { Value } from './values.ts';
 const linearKeysMax = 8;
 /** V8 hashes longer strings by their length alone, so such keys all collide. */
 const hashedBytesMax = 16383;
+/** Memory of one value in the array part and in the hash part, with the spare room of their containers. */
+const slotBytes = 16;
+const entryBytes = 128;
 /** Shared by all tables without a hash part, and never written. */
 const noEntries: Value[] = [];
 
@@ -36,7 +39,7 @@ export class Table {
   private capacity: number;
 
   constructor(array: Value[] = [], hashKeys = 0) {
-    allocate(64 + 8 * array.length);
+    allocate(128 + slotBytes * array.length);
     this.array = array;
     this.capacity = capacityFor(hashKeys);
   }
@@ -59,7 +62,7 @@ export class Table {
       this.rehash(key);
       this.set(key, value);
     } else if (value !== undefined) {
-      allocate(48);
+      allocate(entryBytes);
       this.append(key, value);
     }
   }
@@ -154,17 +157,22 @@ export class Table {
     let total = 0;
     const count = (key: Value): void => {
       total++;
-      if (isIndex(key)) countByLog[ceilLog2(key)] = (countByLog[ceilLog2(key)] ?? 0) + 1;
+      if (!isIndex(key)) return;
+      const log = ceilLog2(key);
+      while (countByLog.length <= log) countByLog.push(0);
+      countByLog[log]!++;
     };
     charge(30);
-    this.forEach(count);
+    const { array, keys, values } = this;
+    for (let at = 0; at < array.length; at++, charge(1)) if (array[at] !== undefined) count(at + 1);
+    for (let slot = 0; slot < keys.length; slot++, charge(1)) if (values[slot] !== undefined) count(keys[slot]);
     count(newKey);
     let size = 0;
     let inArray = 0;
     for (let log = 0, sum = 0; log < countByLog.length; log++) {
-      sum += countByLog[log] ?? 0;
-      if (sum <= 2 ** log / 2) continue;
-      size = 2 ** log;
+      sum += countByLog[log]!;
+      if (2 * sum <= (1 << log) >>> 0) continue;
+      size = 1 << log;
       inArray = sum;
     }
     this.capacity = capacityFor(total - inArray);
@@ -173,8 +181,8 @@ export class Table {
 
   private resize(size: number): void {
     const { array, keys, values } = this;
-    allocate(8 * Math.max(size - array.length, 0));
-    while (array.length < size) array.push(undefined);
+    allocate(slotBytes * Math.max(size - array.length, 0));
+    for (; array.length < size; charge(1)) array.push(undefined);
     const cut = array.length > size ? array.splice(size) : noEntries;
     charge(keys.length);
     const stays = (key: Value, slot: number): boolean => values[slot] !== undefined && !(isIndex(key) && key <= size);
