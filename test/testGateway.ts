@@ -10,18 +10,19 @@ import {
   reservedFrom,
   textOfBytes,
 } from '../src/base/index.ts';
-import { batch, command, isRead, levelWithScripts, operationGroup, operationResult } from '../src/command/index.ts';
+import { batch, command, isRead, operationGroup, operationResult } from '../src/command/index.ts';
 import { component, System } from '../src/component/index.ts';
 import {
   type AdmissionPolicy,
   Figures,
   Gateway,
   type GatewayInit,
+  ProgramRunner,
   pubsubProtocol,
   type StoreUsers,
   type UserDirectory,
 } from '../src/gateway/index.ts';
-import { Membership } from '../src/membership/index.ts';
+import { featureLevel, levelHint, Membership } from '../src/membership/index.ts';
 import { type Call, type Reply, StorePort } from '../src/router/index.ts';
 import { type CellState, makeState } from '../src/state/index.ts';
 import { Listener, type World } from '../src/world/index.ts';
@@ -43,6 +44,8 @@ export class TestGateway {
   isHolding = false;
   /** The calls made to the store, in order. */
   readonly calls: Call[] = [];
+  readonly #scripts = new ProgramRunner();
+  readonly #onUpgrade: (() => void)[] = [];
   readonly #held: (() => void)[] = [];
   readonly #admission: AdmissionPolicy | undefined;
   readonly #users: UserDirectory | undefined;
@@ -74,6 +77,13 @@ export class TestGateway {
     });
     this.#system.create(this.#root()).start();
     this.settle();
+  }
+
+  /** Raises the feature level from 0 to the newest. */
+  upgrade(): this {
+    for (const raise of this.#onUpgrade) raise();
+    this.settle();
+    return this;
   }
 
   connect(): TestClient {
@@ -160,11 +170,15 @@ export class TestGateway {
     const listener = this.#listener();
     const access = this.#access();
     const records = this.#access({ from: reservedFrom, to: undefined });
+    const membership = component('membership', {
+      provides: { membership: Membership },
+      setup: ({ provides }) => void this.#onUpgrade.push(() => provides.membership.emit.hint(levelHint(featureLevel))),
+    });
     return component('test', {
       setup: (context) => {
         const identity = { name: 'a', version: '0.1.0', address: '127.0.0.1:6379', platform: 'Test', processId: 1 };
         const who = { users: this.#users, stores: this.#stores };
-        const whole: GatewayInit = { world, identity, figures: this.figures, ...who };
+        const whole: GatewayInit = { world, identity, figures: this.figures, scripts: this.#scripts, ...who };
         const admission = this.#admission;
         const gateway = context.create(Gateway, admission === undefined ? whole : { ...whole, admission });
         context.connect(context.create(listener).provides.listener, gateway.requires.listener);
@@ -206,7 +220,8 @@ export class TestGateway {
     return component('access', {
       provides: { access: StorePort },
       setup: (context) => {
-        const cell = new TestCell(range);
+        const cell = new TestCell(range, this.#scripts);
+        this.#onUpgrade.push(() => cell.upgrade());
         let watching: Call[] = [];
         const tell = (call: Call, loss: Loss): void => {
           const reply = cell.take(call, loss);
@@ -239,7 +254,6 @@ export class TestGateway {
   }
 }
 
-const membership = component('membership', { provides: { membership: Membership }, setup: () => undefined });
 const network = component('network', { provides: { pubsub: pubsubProtocol.port }, setup: () => undefined });
 
 /** A state whose log is the order of the calls. */
@@ -248,10 +262,13 @@ class TestCell {
   #index = 0;
   #sequence = 0;
 
-  constructor(range: Range) {
-    this.#state = makeState({ storage: new MemoryStorage(), cell: '1', range });
-    this.#state.raise({ epoch: 1, index: ++this.#index }, levelWithScripts);
+  constructor(range: Range, scripts: ProgramRunner) {
+    this.#state = makeState({ storage: new MemoryStorage(), cell: '1', range, scripts });
     this.#apply(encode(command, { kind: 'openSession', openedMs: startMs }));
+  }
+
+  upgrade(): void {
+    this.#state.raise({ epoch: 1, index: ++this.#index }, featureLevel);
   }
 
   /** Returns undefined if the caller waits for a change that has not happened yet. */
@@ -271,7 +288,8 @@ class TestCell {
   #apply(request: Bytes): Bytes {
     const operations = [{ sequence: this.#sequence++, after: 0, command: request }];
     const group = encode(operationGroup, { session, acknowledgedBelow: 0, operations });
-    const bytes = encode(batch, { timeMs: startMs, groups: [group] });
+    const { groups } = this.#state.draftEntry({ timeMs: startMs, groups: [group], inFlight: [] });
+    const bytes = encode(batch, { timeMs: startMs, groups });
     return this.#state.apply({ epoch: 1, index: ++this.#index }, bytes)[0]!.results[0]!.result;
   }
 }

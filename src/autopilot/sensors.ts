@@ -1,4 +1,5 @@
 import { type CellDirectory, type CellHint, type CellReport, isReservedCell } from '../cell/index.ts';
+import { isDatabaseBorder } from '../command/index.ts';
 import type { PeerInfo, View } from '../membership/index.ts';
 import type { Clock, Meter } from '../world/index.ts';
 import { relieved } from './diskRelief.ts';
@@ -120,6 +121,7 @@ export class Sensors {
     const hint = this.#cells.cellBelow(upper.from);
     const lower = replicas.find(({ cell }) => cell === hint?.cell);
     if (hint === undefined || lower === undefined || !lower.isCounted) return undefined;
+    if (isDatabaseBorder(upper.from)) return undefined;
     return isAlike(upper, hint) ? { cell: lower.cell, bytes: lower.bytes } : undefined;
   }
 }

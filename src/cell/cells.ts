@@ -2,7 +2,7 @@ import { assert, encode, fullRange, parse, varint } from '../base/index.ts';
 import { accessProtocol, type RequestMessage, splitMessage } from '../command/index.ts';
 import { type Context, component, type Ref } from '../component/index.ts';
 import { type Fact, Membership, type PeerId, PeersWithoutData, reachBegin, type View } from '../membership/index.ts';
-import { layoutIn, RowSlots, type StateRanges, slotA, slotB, slotKey } from '../state/index.ts';
+import { layoutIn, RowSlots, type ScriptRunner, type StateRanges, slotA, slotB, slotKey } from '../state/index.ts';
 import { type Address, Durability, type Incoming, Links, type World } from '../world/index.ts';
 import { SnapshotLimiter } from './catchUp/snapshotLimiter.ts';
 import { type CellConfig, isMember, type Member } from './cellConfig.ts';
@@ -48,6 +48,7 @@ interface CellsInit {
    */
   readonly genesis: readonly Member[] | undefined;
   readonly makeState: MakeState;
+  readonly scripts?: ScriptRunner;
   readonly stateRanges: StateRanges;
   readonly policy: CellPolicy;
   /** Reads that the cells led by this peer answer directly. */
@@ -292,7 +293,7 @@ class CellHost {
     const replica: Replica = new Replica(
       this.#contextFor(() => replica, rowSlots),
       row,
-      this.#init.makeState(cell, { from, to }, rowSlots),
+      this.#init.makeState(cell, { from, to }, rowSlots, this.#init.scripts),
     );
     this.#replicas.set(cell, replica);
     return replica;

@@ -1,7 +1,16 @@
 import type { Key, Range } from '../base/index.ts';
 import type { RequestMessage } from '../command/index.ts';
 import type { PeerId, View } from '../membership/index.ts';
-import type { CellRow, CellState, History, RowReader, RowSlots, SlotLayout, StateRanges } from '../state/index.ts';
+import type {
+  CellRow,
+  CellState,
+  History,
+  RowReader,
+  RowSlots,
+  ScriptRunner,
+  SlotLayout,
+  StateRanges,
+} from '../state/index.ts';
 import type { Address, Batch, JournalPosition, World } from '../world/index.ts';
 import type { SnapshotLimiter } from './catchUp/snapshotLimiter.ts';
 import type { CellConfig, Member } from './cellConfig.ts';
@@ -27,7 +36,7 @@ export interface CellPolicy {
   readonly scrubEveryMs?: number | undefined;
 }
 
-export type MakeState = (cell: string, range: Range, rows: RowReader) => CellState;
+export type MakeState = (cell: string, range: Range, rows: RowReader, scripts?: ScriptRunner) => CellState;
 
 /** A cell that a split created on this peer: its initial checkpoint and its rows. */
 export interface SplitOffCell {

@@ -18,6 +18,7 @@ import { historyPlace } from './changePosition.ts';
 import { element } from './collectionCommand.ts';
 import { integer } from './integer.ts';
 import { reservationAnswers } from './reservationCommand.ts';
+import { scriptAnswers, storedAnswers } from './scriptCommand.ts';
 import { streamAnswers } from './streams/streamAnswer.ts';
 import { transactionName } from './transactionName.ts';
 import { collectionKind, valueKind } from './valueKind.ts';
@@ -98,6 +99,7 @@ const simpleVariants = {
   popped: variant(42, { key, elements: list(element) }),
   ...reservationAnswers,
   ...streamAnswers,
+  ...storedAnswers,
 };
 
 const simpleAnswer = union(simpleVariants);
@@ -119,6 +121,7 @@ export type Vote = Infer<typeof vote>;
 
 const settledVariants = {
   ...simpleVariants,
+  ...scriptAnswers,
   /** The transaction was committed. One answer for each command. */
   executed: variant(11, { answers: list(simpleAnswer), version: f64 }),
   /** A check failed, and nothing was executed. */

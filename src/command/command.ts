@@ -5,7 +5,6 @@ import {
   f64,
   fullRange,
   type Infer,
-  intersection,
   key,
   list,
   MalformedError,
@@ -31,8 +30,10 @@ import {
   scoreCombinationIn,
 } from './collectionCommand.ts';
 import { allKeys, mutation, protocol, query, rangeOfKeys } from './commandRow.ts';
+import { partOfRange } from './databases.ts';
 import { integer } from './integer.ts';
 import { levelWithScripts } from './limits.ts';
+import { scriptRows, storedKeyRows } from './scriptCommand.ts';
 import { scoreCombination, selection } from './sortedSetCommand.ts';
 import { streamRows } from './streams/streamCommand.ts';
 import { keyRange, transactionName } from './transactionName.ts';
@@ -66,7 +67,8 @@ export type ExpiryCondition = Infer<typeof expiryCondition>;
  * The rows of the commands that are allowed inside a transaction. A row gives the tag, the fields, the use of each field
  * that could hold a key, and optional traits: see `commandRow.ts`.
  */
-const simpleRows = {
+export const simpleRows = {
+  ...storedKeyRows,
   /** Answers `value` or `missing`. */
   get: query(1, { key }, { key: 'read' }),
   /** Answers `many`, each `value` or `missing`. */
@@ -237,7 +239,7 @@ const simpleRows = {
 };
 
 /** A command that is allowed inside a transaction. */
-const simpleCommand = union(simpleRows);
+export const simpleCommand = union(simpleRows);
 export type SimpleCommand = Infer<typeof simpleCommand>;
 
 /** The checks and commands of a transaction. */
@@ -278,6 +280,24 @@ const preparation: Schema<Preparation> = {
 /** The table of all commands. They are written to logs and sent over the network, so tags are never reused. */
 export const commandRows = {
   ...simpleRows,
+  ...scriptRows,
+  /**
+   * What a `script` did at the leader: the versions of the keys that it touched, its writes, and the content of its
+   * answer `ran`. If a check fails or there is no `result`, nothing is executed and the script is sent again. `place`
+   * counts the scripts of the entry. `stop`: it needs other cells too, or its effects exceed the size of a command.
+   */
+  scriptEffects: protocol(
+    133,
+    {
+      at: key,
+      place: varint,
+      checks: work.checks,
+      commands: work.commands,
+      result: optional(bytes),
+      stop: oneOf(['none', 'apart', 'tooLarge']),
+    },
+    { level: levelWithScripts },
+  ),
   /**
    * Executes all commands atomically if every check holds. Answers `executed` with their answers, otherwise `conflict`.
    * A range check holds if the range has exactly `count` keys and none is newer than `newestVersion`.
@@ -402,7 +422,7 @@ export type CommandOf<K extends Command['kind']> = Extract<Command, { readonly k
 export type Get = CommandOf<'get'>;
 
 function rangeIn<C extends Range>(command: C, span: Range): C | undefined {
-  const own = intersection(command, span);
+  const own = partOfRange(command, span);
   return own === undefined ? undefined : { ...command, ...own };
 }
 

@@ -8,7 +8,14 @@ import {
   prefixRange,
   type Range,
 } from '../base/index.ts';
-import { type Command, commandRows, command as commandSchema, type SimpleCommand } from './command.ts';
+import {
+  type Command,
+  type CommandOf,
+  commandRows,
+  command as commandSchema,
+  type SimpleCommand,
+  simpleRows,
+} from './command.ts';
 import { type Derived, type Footprint, hasKeys, rangeOfKeys } from './commandRow.ts';
 import { operationGroup } from './operation.ts';
 
@@ -34,6 +41,15 @@ function derivedOf({ kind }: Command): Derived {
 /** True for commands that change no key. They need no session. */
 export function isRead(command: Command): boolean {
   return command.kind === 'transaction' ? command.commands.every(isRead) : derivedOf(command).isRead;
+}
+
+/** Whether a command is allowed inside a transaction. */
+export function isSimple(command: Command): command is SimpleCommand {
+  return command.kind in simpleRows;
+}
+
+export function isScript(command: Command): command is CommandOf<'script' | 'readScript'> {
+  return command.kind === 'script' || command.kind === 'readScript';
 }
 
 /** Whether the answer is short, whatever the keys contain. */
@@ -65,7 +81,9 @@ export function needsNoSpaceIn(group: Bytes): boolean {
  * without keys, which is sent to the cell of its session.
  */
 export function rangeOf(command: Command): Range | undefined {
-  return command.kind === 'transaction' ? rangeOfWork(command) : derivedOf(command).range(command);
+  if (command.kind === 'transaction') return rangeOfWork(command);
+  if (command.kind !== 'scriptEffects') return derivedOf(command).range(command);
+  return rangeOfKeys([command.at, ...command.checks.map(({ key }) => key)]);
 }
 
 function rangeOfWork({ checks, ranges, commands }: Work): Range | undefined {
@@ -79,6 +97,8 @@ function rangeOfWork({ checks, ranges, commands }: Work): Range | undefined {
 
 /** The keys that locks and permissions apply to. */
 export function footprintOf(command: Command): Footprint {
+  if (command.kind === 'scriptEffects')
+    return footprintOfWork({ checks: command.checks, ranges: [], commands: command.commands });
   const hasWork = command.kind === 'transaction' || command.kind === 'prepare';
   return hasWork ? footprintOfWork(command) : derivedOf(command).footprint(command);
 }

@@ -28,6 +28,7 @@ export {
   type ExpiryCondition,
   type Get,
   type SimpleCommand,
+  simpleCommand,
 } from './command.ts';
 export type { Footprint } from './commandRow.ts';
 export {
@@ -38,6 +39,8 @@ export {
   isBrief,
   isDivisible,
   isRead,
+  isScript,
+  isSimple,
   levelOf,
   needsNoSpace,
   needsNoSpaceIn,
@@ -46,6 +49,16 @@ export {
   type Work,
   withPrefix,
 } from './commandTraits.ts';
+export {
+  databaseCount,
+  databaseOfKey,
+  databaseOfRange,
+  isDatabaseBorder,
+  partOfRange,
+  prefixOfDatabase,
+  rangeOfDatabase,
+  reachesDatabases,
+} from './databases.ts';
 export { addDecimals, digitsMax, isDecimal } from './decimal.ts';
 export { elementKeyBytes, elementPrefix, elementsOf, namesIn, rowOf, spelled, spelledRange } from './elementRow.ts';
 export { expiryEntry, timeLength, timeOf } from './expiryEntry.ts';
@@ -64,6 +77,7 @@ export {
 export { accessMessage, accessProtocol, type RequestMessage } from './requestMessages.ts';
 export { type Obstacle, type ReservationHolder, type ReservationRow, reservationRow } from './reservationCommand.ts';
 export { behindScore, bytesOfScore, scoreBefore, scoreOf, spelledScore } from './score.ts';
+export { scriptTag } from './scriptCommand.ts';
 export { cellOfSession, sessionNameOf } from './sessionName.ts';
 export type { Aggregate, Selection, Span } from './sortedSetCommand.ts';
 export { splitMessage } from './splitMessage.ts';

@@ -1,16 +1,21 @@
 import type { Key } from '../base/index.ts';
-import type { ChangePosition } from '../command/index.ts';
+import { type ChangePosition, prefixOfDatabase } from '../command/index.ts';
 import type { ConnectionId } from '../world/index.ts';
+import type { Rights } from './access/rights.ts';
 import { defaultUser } from './access/userDirectory.ts';
 import { transactionCommandsMax } from './limits.ts';
-import type { Failure, Plan } from './plan.ts';
+import type { Failure, ReadyPlan } from './plan.ts';
 import type { Topic, TopicKind } from './pubsub/topics.ts';
 
 /** The commands that a client queued between MULTI and EXEC. */
 export class Transaction {
-  readonly plans: Plan[] = [];
+  readonly plans: ReadyPlan[] = [];
+  /** The database of a queued SELECT. */
+  database: number | undefined;
   /** Checks the permissions of each queued command again at EXEC. Empty in a system without users. */
   readonly checks: (() => Failure | undefined)[] = [];
+  /** The sources of the queued scripts. They count towards `bytes` once. */
+  readonly sources = new Set<string>();
   bytes = 0;
   /** A command could not be queued, so EXEC will refuse. */
   isSpoiled = false;
@@ -38,6 +43,12 @@ export class Client {
   user = defaultUser;
   /** The key prefix of an application's store. Such a client sees no other keys. */
   space: Key = '';
+  database = 0;
+  /** It stands for a client while a script of that one runs. `scriptRights`: those of that client, if it has a user. */
+  isScript = false;
+  scriptRights: Rights | undefined;
+  /** The request that is being planned was postponed before. */
+  hasWaited = false;
   /** It has authenticated as that user. */
   isLoggedIn = false;
   /** RESET logs a client out, and connection pools keep it open after that. */
@@ -56,6 +67,7 @@ export class Client {
   /** The database of the last SELECT if that was refused: no command is executed until a SELECT or RESET succeeds. */
   refusedDatabase: string | undefined;
   transaction: Transaction | undefined;
+  /** By key, with its prefix. */
   readonly watches = new Map<Key, WatchedKey>();
   /** WATCH commands that got no versions. EXEC refuses while there are any, because it could not check those keys. */
   blindWatches = 0;
@@ -68,6 +80,20 @@ export class Client {
     this.remote = remote;
     this.openedMs = nowMs;
     this.lastRequestMs = nowMs;
+  }
+
+  /** The database of its next command. */
+  get nextDatabase(): number {
+    return this.transaction?.database ?? this.database;
+  }
+
+  /** The prefix of the keys of its next command. */
+  get prefix(): Key {
+    return this.prefixOf(this.nextDatabase);
+  }
+
+  prefixOf(database: number): Key {
+    return database === 0 ? this.space : prefixOfDatabase(database) + this.space;
   }
 
   /** Its topics by kind and name. Only `Subscriptions` changes them. */
@@ -96,6 +122,7 @@ export class Client {
   reset(): void {
     this.user = defaultUser;
     this.space = '';
+    this.database = 0;
     this.isLoggedIn = false;
     this.name = '';
     this.protocol = 2;
@@ -128,7 +155,7 @@ export class Client {
     const flags = `${this.isSubscribed ? 'P' : ''}${this.maxStalenessMs > 0 ? 'r' : ''}` || 'N';
     const { channel, pattern, shard } = this.subscriptions;
     return (
-      `id=${this.id} addr=${this.remote} laddr= fd=-1 name=${this.name} age=${age} idle=${idle} flags=${flags} db=0 sub=${channel.size} ` +
+      `id=${this.id} addr=${this.remote} laddr= fd=-1 name=${this.name} age=${age} idle=${idle} flags=${flags} db=${this.database} sub=${channel.size} ` +
       `psub=${pattern.size} ssub=${shard.size} multi=${queued} watch=${this.watches.size} qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 omem=0 tot-mem=0 events=r redir=-1 cmd=${this.lastCommand} user=${this.user} ` +
       `resp=${this.protocol} lib-name=${this.libraryName} lib-ver=${this.libraryVersion}`
     );

@@ -1,3 +1,5 @@
+import type { Command } from '../command/index.ts';
+import type { Reply } from '../router/index.ts';
 import type { ConnectionId, World } from '../world/index.ts';
 import type { StoreUsers } from './access/storeSpace.ts';
 import type { UserDirectory } from './access/userDirectory.ts';
@@ -7,6 +9,7 @@ import type { CommandEntry } from './commandEntry.ts';
 import type { Cursors } from './commands/cursors.ts';
 import type { Figures } from './figures.ts';
 import type { Broker } from './pubsub/broker.ts';
+import type { ScriptCache } from './scripts/scriptCache.ts';
 
 /** The identity of this peer, as INFO shows it. */
 export interface Identity {
@@ -36,6 +39,7 @@ export interface CommandContext {
   readonly commands: ReadonlyMap<string, CommandEntry>;
   readonly cursors: Cursors;
   readonly broker: Broker;
+  readonly scripts: ScriptCache;
   readonly cellProbes: CellProbes;
   readonly clientRegistry: ReadonlyMap<number, Client>;
   readonly blockedClients: BlockedClientList;
@@ -48,5 +52,8 @@ export interface CommandContext {
   level(): number;
   /** Number of peers that this peer believes alive. */
   peersAlive(): number;
+  askRecords(command: Command, then: (reply: Reply) => void): void;
+  /** Whether a database other than 0 is known to have a cell. */
+  hasDatabases(): boolean;
   disconnect(client: Client): void;
 }

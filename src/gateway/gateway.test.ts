@@ -190,10 +190,10 @@ describe('connections', () => {
   });
 
   test('unsupported and unknown commands get an error', () => {
-    expect(ask('SETBIT k 7 1')).toBe("-ERR Redis command 'setbit' is not supported\r\n");
+    expect(ask('MONITOR')).toBe("-ERR Redis command 'monitor' is not supported\r\n");
     expect(ask('FOO bar "b z"')).toBe("-ERR unknown command 'FOO', with args beginning with: 'bar' 'b z' \r\n");
-    expect(ask('SELECT 1', 'SELECT 0', 'SELECT x')).toBe(
-      '-ERR DB index is out of range: 1. Only database 0 exists: use SELECT 0\r\n+OK\r\n-ERR value is not an integer or out of range\r\n',
+    expect(ask('SELECT 16', 'SELECT 0', 'SELECT x')).toBe(
+      '-ERR DB index is out of range\r\n+OK\r\n-ERR value is not an integer or out of range\r\n',
     );
     expect(ask('CLIENT FOO', 'CLIENT SETINFO lib-name x', 'CLIENT ID')).toBe(
       "-ERR unknown subcommand 'FOO'. Try CLIENT HELP.\r\n+OK\r\n:1\r\n",

@@ -1,7 +1,8 @@
-import { bytesOfText, IntMap } from '../base/index.ts';
-import { type Command, isRead } from '../command/index.ts';
+import { bytesOfText, IntMap, parse } from '../base/index.ts';
+import { cellHint, cellTopicPrefix } from '../cell/index.ts';
+import { type Command, isDatabaseBorder, isRead } from '../command/index.ts';
 import { type Context, component } from '../component/index.ts';
-import { Membership, PeerVersions } from '../membership/index.ts';
+import { type Fact, isPresent, Membership, type PeerInfo, PeerVersions } from '../membership/index.ts';
 import { type Call, type Reply, StorePort } from '../router/index.ts';
 import { levelWithWaiters } from '../state/index.ts';
 import { type ConnectionId, Listener, type Timeout, type World } from '../world/index.ts';
@@ -18,6 +19,7 @@ import { Admission, type AdmissionPolicy } from './connection/admission.ts';
 import { AdmissionQueue } from './connection/admissionQueue.ts';
 import { BlockedClients } from './connection/blockedClients.ts';
 import { Connection, type ConnectionHost } from './connection/connection.ts';
+import { waitForLevel } from './connection/levelWait.ts';
 import type { ReplySlot } from './connection/replySlot.ts';
 import { replyToTaking } from './connection/waitRegistration.ts';
 import type { Figures } from './figures.ts';
@@ -38,12 +40,15 @@ import type { ClientCall } from './plan.ts';
 import { ReplyWriter } from './protocol/replyWriter.ts';
 import { Broker } from './pubsub/broker.ts';
 import { pubsubProtocol } from './pubsub/messages.ts';
+import type { ProgramRunner } from './scripts/programRunner.ts';
 
 const tooManyClients = bytesOfText('-ERR max number of clients reached\r\n');
 
 export interface GatewayInit {
   readonly world: World;
   readonly identity: Identity;
+  /** Shared with the cells and the router of the peer. */
+  readonly scripts: ProgramRunner;
   /** Counters that the gateway updates. */
   readonly figures: Figures;
   /** Limits for admission. The default suits the machines that peers usually run on. */
@@ -76,13 +81,13 @@ export const Gateway = component('gateway', {
     listener.on.drained(({ connection: id }) => clientRegistry.drained(id));
     listener.on.ended(({ connection: id }) => clientRegistry.end(id));
     listener.on.closed(({ connection: id }) => clientRegistry.onClosed(id));
-    membership.on.hint((fact) => clientRegistry.versions.learn(fact));
+    membership.on.hint((fact) => clientRegistry.onHint(fact));
     pubsub.on.received(({ from, message }) => clientRegistry.broker.receive(from, message));
     membership.on.view((view) => {
       const { peers, systemId } = view;
       clientRegistry.broker.onView(view);
       clientRegistry.systemId = systemId;
-      clientRegistry.peersAlive = peers.filter(({ status }) => status === 'alive').length;
+      clientRegistry.peers = peers;
     });
   },
 });
@@ -110,8 +115,9 @@ function cellProbesOf(context: GatewayContext, { clock }: World): CellProbes {
 
 /** The clients of this peer and what their connections share. */
 class ClientRegistry implements ConnectionHost {
-  peersAlive = 1;
+  peers: readonly PeerInfo[] = [];
   systemId = '';
+  #hasDatabases = false;
   readonly versions = new PeerVersions();
   readonly broker = new Broker({
     nowMs: () => this.#nowMs,
@@ -119,6 +125,7 @@ class ClientRegistry implements ConnectionHost {
     atTurnEnd: (run) => this.#context.atTurnEnd(run),
     send: (to, message) => this.#context.requires.pubsub.emit.send({ to, message }),
     push: ({ id }, bytes) => this.#connections.get(id)?.push(bytes),
+    onAnnouncement: ({ space }) => this.#commandContext.scripts.flush(space),
   });
   readonly #context: GatewayContext;
   readonly #figures: Figures;
@@ -165,9 +172,20 @@ class ClientRegistry implements ConnectionHost {
       blockedClients: this.#blockedClients,
       systemId: () => this.systemId,
       level: () => this.versions.level,
-      peersAlive: () => this.peersAlive,
+      hasDatabases: () => this.#hasDatabases,
+      peersAlive: () => Math.max(1, this.peers.filter(({ status }) => status === 'alive').length),
+      scripts: init.scripts.cache,
+      askRecords: (command, then) =>
+        context.requires.records.emit.call({
+          command,
+          timeoutMs,
+          reply: context.ref(then),
+          tag: 0,
+          connectionOrder: 0,
+        }),
       disconnect: (client) => this.#disconnect(client),
     };
+    init.scripts.serve(this.#commandContext);
     this.#admission = new Admission(init.admission ?? admissionPolicy, this.#figures.startedMs);
     this.#admissionQueue = new AdmissionQueue(this.#admission, init.users?.protection);
     this.#replies = context.ref<Reply>((reply) => this.#answered(reply));
@@ -179,6 +197,13 @@ class ClientRegistry implements ConnectionHost {
     this.#later = context.ref<Connection>((connection) => this.flushAtTurnEnd(connection));
     const changed = context.ref<void>(() => this.#dropStrangers());
     init.users?.follow(() => changed.tell());
+  }
+
+  onHint(fact: Fact): void {
+    this.versions.learn(fact);
+    const hint =
+      this.#hasDatabases || !fact.topic.startsWith(cellTopicPrefix) ? undefined : parse(cellHint, fact.bytes);
+    if (hint?.ok) this.#hasDatabases = isDatabaseBorder(hint.value.from);
   }
 
   open(id: ConnectionId, remote: string): void {
@@ -343,8 +368,10 @@ class ClientRegistry implements ConnectionHost {
     const maxStalenessMs = isOld ? client.maxStalenessMs : undefined;
     const isEventual = !isOld && client.isEventual;
     const leftMs = timeoutMs - replySlot.waitedMs;
+    const plan = replySlot.plan.kind === 'ask' ? replySlot.plan : undefined;
     const call: Call = {
       command,
+      encoded: plan?.command === command ? plan.encoded : undefined,
       timeoutMs: leftMs,
       reply: this.#replies,
       tag,
@@ -353,8 +380,7 @@ class ClientRegistry implements ConnectionHost {
       isEventual,
     };
     const { access, records } = this.#context.requires;
-    const isRecord = replySlot.plan.kind === 'ask' && replySlot.plan.isRecord === true;
-    (isRecord ? records : access).emit.call(call);
+    (plan?.isRecord ? records : access).emit.call(call);
   }
 
   keeps(replySlot: ReplySlot, reply: Reply): boolean {
@@ -423,6 +449,20 @@ class ClientRegistry implements ConnectionHost {
 
   after(delayMs: number, then: () => void): Timeout {
     return this.#commandContext.world.timer.after(delayMs, this.#context.ref<void>(then));
+  }
+
+  waitForLevel(level: number, done: () => void): void {
+    // A peer that has announced nothing may be a new one whose version is still on its way.
+    const hasOlderPeer = (): boolean =>
+      this.peers.some((peer) => {
+        const own = this.versions.of(peer).level;
+        return isPresent(peer.status) && own > 0 && own < level;
+      });
+    waitForLevel(
+      level,
+      { level: () => this.versions.level, hasOlderPeer, after: (ms, then) => this.after(ms, then) },
+      done,
+    );
   }
 
   write({ client }: Connection, bytes: Uint8Array): void {

@@ -13,3 +13,4 @@ export type { AdmissionPolicy } from './connection/admission.ts';
 export { Figures } from './figures.ts';
 export { Gateway, type GatewayInit } from './gateway.ts';
 export { pubsubProtocol } from './pubsub/messages.ts';
+export { ProgramRunner } from './scripts/programRunner.ts';

@@ -181,3 +181,25 @@ export const streamCounterMax = 2 ** 52;
 export const trimmedEntriesUsual = 10_000;
 export const claimedEntriesUsual = 100;
 export const describedEntriesUsual = 10;
+
+/** How often a command that needs a higher feature level looks whether the system has reached it. */
+export const levelPollMs = 20;
+/** The keys of each database that SWAPDB exchanges. */
+export const swappedKeysMax = 5_000;
+
+/** The time of one script or procedure. A member counts as silent after 550 ms. */
+export const scriptMsMax = 250;
+/**
+ * The time of scripts adds up, and every other millisecond makes up for `scriptRecovery` of them. Above the first limit a
+ * leader closes its entry. Above the second no script starts.
+ */
+export const scriptYieldAtMs = 10;
+export const scriptPauseAtMs = 40;
+export const scriptRecovery = 4;
+/** The compiled scripts of a peer, and the size of their sources. */
+export const cachedScriptsMax = 2_000;
+export const cachedScriptBytesMax = 16 * 1024 * 1024;
+/** The scripts of SCRIPT LOAD in the system's records, for each store. A small one counts as `loadedScriptBytesMin`. */
+export const loadedScriptBytesMax = 8 * 1024 * 1024;
+export const loadedScriptBytesMin = 8 * 1024;
+export const loadedScriptsMax = loadedScriptBytesMax / loadedScriptBytesMin;

@@ -1,15 +1,61 @@
-import type { Key } from '../base/index.ts';
-import type { Answer, Command } from '../command/index.ts';
+import type { Bytes, Key } from '../base/index.ts';
+import type { Answer, Command, SimpleAnswer, SimpleCommand } from '../command/index.ts';
 import type { Call, Reply } from '../router/index.ts';
 import { patternBytesMax } from './limits.ts';
 import type { ReplyWriter } from './protocol/replyWriter.ts';
 import type { Topic } from './pubsub/topics.ts';
+import type { Step } from './scripts/program.ts';
 
 /** Writes an answer of the store as a Redis reply. */
 export type RenderReply = (reply: ReplyWriter, answer: Answer) => void;
 
 /** How a request is executed. It copies the arguments that it needs, because it outlives the bytes of the request. */
-export type Plan = Say | Failure | Ask;
+export type Plan = ReadyPlan | Procedure | Postponed;
+export type ReadyPlan = Say | Failure | Ask;
+
+/**
+ * A command that is made of several commands of the store. It runs atomically as a script does: the leader of its cell
+ * plans the request again and calls `run`, perhaps more than once. So the log needs no command for it.
+ */
+export interface Procedure {
+  readonly kind: 'procedure';
+  /** The keys that the request names. They decide the cell, and the user needs a permission for them. */
+  readonly keys: readonly Key[];
+  readonly needsAllKeys?: boolean;
+  /** It executes only reads, so it needs no entry in the log. */
+  readonly isRead: boolean;
+  readonly run: (store: ProcedureStore, reply: ReplyWriter) => void;
+}
+
+/** Its methods throw to end a run. A procedure must not catch that. */
+export interface ProcedureStore {
+  /** Log time, in milliseconds since 1970. */
+  readonly nowMs: number;
+  /** Executes a command in the database and the store of the client. */
+  execute(command: SimpleCommand): SimpleAnswer;
+  /** The same for a command whose keys have their prefix. */
+  executeRaw(command: SimpleCommand): SimpleAnswer;
+  /** Whether the user may use a key that the request does not name. */
+  readonly mayUse: (key: Key) => boolean;
+  /** Ends the run if it has taken too long. A long computation calls it now and then. */
+  checkTime(): void;
+  /** Ends the run with an error reply, and reverts its writes and those of its script or transaction. */
+  abort(error: string): never;
+}
+
+/** The request is planned again, once, after `wait` has ended or the system has reached the feature `level`. */
+export type Postponed =
+  | { readonly kind: 'postponed'; readonly wait: (done: () => void) => void }
+  | { readonly kind: 'postponed'; readonly level: number };
+
+/** A script, a procedure, or a command that shares a transaction with one. */
+export interface ProgramPart {
+  readonly step: Step;
+  /** With their prefix. They decide the cell. */
+  readonly keys: readonly Key[];
+  readonly isRead: boolean;
+  readonly source?: string;
+}
 
 /** Answered without the store, after all earlier replies. */
 export interface Say {
@@ -38,6 +84,13 @@ export interface Ask {
   readonly kind: 'ask';
   readonly command: Command;
   readonly renderReply: RenderReply;
+  /** What is sent first in place of the command: a script without its sources. */
+  readonly encoded?: Bytes | undefined;
+  /** Set if the keys of the command have their prefix already: the keys for which the user needs a permission. */
+  readonly ownKeys?: readonly Key[];
+  readonly needsAllKeys?: boolean;
+  /** Set for a script or a procedure. */
+  readonly part?: ProgramPart | undefined;
   /** For paged commands: returns the command for the next page, or undefined after the last answer. */
   readonly next?: (answer: Answer) => Command | undefined;
   /**
@@ -64,7 +117,7 @@ export type CallClass = 'read' | 'write' | 'poll';
 export interface ClientCall extends Pick<Call, 'encoded' | 'timeoutMs' | 'maxStalenessMs' | 'isEventual' | 'commit'> {
   readonly callClass: CallClass;
   /** Returns the plan of the reply if the store gave no answer. */
-  planFailure(failure: Exclude<Reply, { readonly kind: 'done' }>): Plan;
+  planFailure(failure: Exclude<Reply, { readonly kind: 'done' }>): ReadyPlan;
 }
 
 export function fail(error: string): Failure {
@@ -73,15 +126,29 @@ export function fail(error: string): Failure {
 
 export const longPattern = fail(`ERR pattern is longer than ${patternBytesMax} bytes`);
 
-export function replyWith(what: (reply: ReplyWriter) => void): Plan {
+export function replyWith(what: (reply: ReplyWriter) => void): Say {
   return { kind: 'say', say: what };
 }
 
-export function ask(command: Command, renderReply: RenderReply): Plan {
+export function ask(command: Command, renderReply: RenderReply): Ask {
   return { kind: 'ask', command, renderReply };
 }
 
-export const sayOk: Plan = replyWith((reply) => reply.ok());
+/** A plan whose reply is written from the result of `start`. */
+export function deferred<T>(
+  start: (done: (result: T) => void) => void,
+  say: (reply: ReplyWriter, result: T) => void,
+): Say {
+  let result: T;
+  const prepare = (done: () => void): void =>
+    start((value) => {
+      result = value;
+      done();
+    });
+  return { kind: 'say', prepare, say: (reply) => say(reply, result) };
+}
+
+export const sayOk: Say = replyWith((reply) => reply.ok());
 
 export const syntaxError = fail('ERR syntax error');
 export const tooLongValue = fail('ERR string exceeds maximum allowed size (proto-max-bulk-len)');

@@ -17,7 +17,7 @@ import {
 } from '../cell/index.ts';
 import { accessProtocol } from '../command/index.ts';
 import { type Context, component, type InsideRequired, type Ref } from '../component/index.ts';
-import { Gateway, type GatewayInit, pubsubProtocol } from '../gateway/index.ts';
+import { Gateway, type GatewayInit, ProgramRunner, pubsubProtocol } from '../gateway/index.ts';
 import { Apps, Hosting, type Runner } from '../hosting/index.ts';
 import {
   type Fact,
@@ -70,7 +70,7 @@ export interface PeerComponentInit {
   /** Settings of the loops from the command line of this peer. */
   readonly loopOptions?: Partial<Settings>;
   readonly makeState: MakeState;
-  readonly gateway: Omit<GatewayInit, 'world'>;
+  readonly gateway: Omit<GatewayInit, 'world' | 'scripts'>;
   /** Runs the instances of applications. Missing: this peer runs none. */
   readonly runner?: Runner | undefined;
   /** Counters of eventual writes, updated by this peer. */
@@ -115,6 +115,7 @@ class Assembly {
   readonly #absences = new Absences();
   readonly #withoutData = new PeersWithoutData();
   readonly #localReads = new LocalReads();
+  readonly #scripts = new ProgramRunner();
   #view: View | undefined;
   #replicaTarget: number | undefined;
   #status: InsideRequired<typeof CellStatus> | undefined;
@@ -187,6 +188,7 @@ class Assembly {
       holds: this.#holds,
       genesis,
       makeState,
+      scripts: this.#scripts,
       stateRanges,
       policy,
       localReads: this.#localReads,
@@ -221,9 +223,9 @@ class Assembly {
     const { transport, relay, listener, overlay } = this.#parts;
     const { platform, eventual } = this.#init;
     const { world } = platform;
-    const common = { world, address: platform.address, localReads: this.#localReads };
+    const common = { world, address: platform.address, localReads: this.#localReads, scripts: this.#scripts };
     const router = this.#context.create(Router, { ...common, eventual });
-    const gateway = this.#context.create(Gateway, { ...this.#init.gateway, world });
+    const gateway = this.#context.create(Gateway, { ...this.#init.gateway, world, scripts: this.#scripts });
     connect(relay.provides.access, router.requires.network);
     connect(overlay.provides.membership, router.requires.membership);
     connect(router.provides.access, inner.provides.access);

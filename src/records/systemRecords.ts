@@ -20,6 +20,7 @@ export interface RecordValues {
   challenges: string;
   maintenanceManager: ManagerRecord;
   auditCount: number;
+  scripts: Bytes;
 }
 
 /** One row for each record. A name that ends in `/` is the prefix of a family. `isSaved`: backups have it. */
@@ -62,6 +63,9 @@ const rows = {
   backups: { name: 'backups', type: 'json', isSaved: false },
   /** The peer that orders certificates and writes regular backups. */
   maintenanceManager: { name: 'hosting/maintenance', type: 'json', isSaved: false },
+
+  /** The sources of SCRIPT LOAD, by store and hash. Like Redis, a backup omits them. */
+  scripts: { name: 'hosting/script/', type: 'bytes', isSaved: false },
 
   users: { name: 'user/', type: 'json', isSaved: true },
   /** The peers of a system with TLS, by the hashes of their keys. */

@@ -12,7 +12,14 @@ import {
   record,
   varint,
 } from '../base/index.ts';
-import { type Answer, type ChangePosition, type ChangeRow, type Command, historyPlace } from '../command/index.ts';
+import {
+  type Answer,
+  type ChangePosition,
+  type ChangeRow,
+  type Command,
+  databaseOfRange,
+  historyPlace,
+} from '../command/index.ts';
 import { changesBytesMax, changesRowsMax } from './limits.ts';
 
 /**
@@ -57,9 +64,12 @@ export function changesCommand({ from, to }: Range, since: ChangePosition | unde
  */
 export class ChangeFeed {
   readonly #pieces: Set<Piece>;
+  /** The cells of other databases are followed too, but their changes are left out (DB-2). */
+  readonly #database: number;
 
   constructor(known: Iterable<Piece>) {
     this.#pieces = new Set(known);
+    this.#database = Math.min(...[...this.#pieces].map(databaseOfRange));
   }
 
   /** Continues where another feed stopped; undefined if the bytes are not a valid token. */
@@ -95,6 +105,7 @@ export class ChangeFeed {
       known = { ...range, since };
       this.#pieces.add(known);
     };
+    if (databaseOfRange(range) !== this.#database) return moveTo(next);
     moveTo(missed ? next : command.since);
     if (missed) yield { change: undefined, range };
     for (const change of changes) {

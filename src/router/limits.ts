@@ -86,3 +86,12 @@ export const refusalMs = 1_000;
  * `sessionIdleMsMin`.
  */
 export const sessionRenewMs = 1_800_000;
+
+/** Scripts over several cells that a peer runs at the same time. */
+export const scriptsRunningMax = 16;
+/** After this many conflicts such a script reserves its keys: up to this many, for this long. */
+export const scriptConflictsMax = 2;
+export const scriptKeysReservedMax = 256;
+export const scriptLeaseMs = 2_000;
+/** How long the split at the border of a database may take. The next call that needs it asks again. */
+export const borderPatienceMs = 10_000;

@@ -13,7 +13,7 @@ export const timedOut =
 /** A call that waits for its cell. If `sends` is above 1, an earlier copy may still be executed. */
 export interface Pending {
   readonly call: Call;
-  readonly command: Bytes;
+  command: Bytes;
   readonly isRead: boolean;
   readonly deadlineMs: number;
   /** Where the call was sent, and its index among the calls in flight of its order. */

@@ -7,16 +7,18 @@ import {
   cellOfSession,
   command,
   isRead,
+  isScript,
   type OperationResult,
   type RequestMessage,
   rangeOf,
 } from '../command/index.ts';
 import { type Context, component } from '../component/index.ts';
 import { Membership, PeerVersions } from '../membership/index.ts';
+import type { ScriptRunner } from '../state/index.ts';
 import type { Address, World } from '../world/index.ts';
 import { refuseCommand, refusePart } from './commandSize.ts';
 import type { EventualFigures } from './eventualFigures.ts';
-import { callsBytesMax, callsMax, routerTickMs } from './limits.ts';
+import { borderPatienceMs, callsBytesMax, callsMax, routerTickMs } from './limits.ts';
 import { EventualWrites } from './ordering/eventualWrites.ts';
 import { decodeResult, hasMoved, type Pending, pendingOf, refuse, replyFor, tellUnknown, timedOut } from './pending.ts';
 import { CallTimeouts } from './routing/callTimeouts.ts';
@@ -30,6 +32,7 @@ import { RequestBatch } from './routing/requestBatch.ts';
 import type { Route } from './routing/route.ts';
 import { Routes } from './routing/routes.ts';
 import { SessionOpener } from './routing/sessionOpener.ts';
+import { SpanningScripts } from './scripts/spanningScripts.ts';
 import { type Call, type Reply, type ReplyBody, replyTo, StorePort } from './storePort.ts';
 import type { TransactionsHost } from './transactions/fanOut.ts';
 import { Transactions } from './transactions/transactions.ts';
@@ -48,6 +51,8 @@ interface RouterInit {
   readonly eventual: EventualFigures;
   /** Reads from the cells that this peer leads. */
   readonly localReads: LocalReads;
+  /** Runs scripts whose keys lie in several cells. */
+  readonly scripts: ScriptRunner;
   /** Default: the keys of users. */
   readonly keySpace?: KeySpace;
 }
@@ -88,7 +93,7 @@ class RouterImpl {
   #waitingBytes = 0;
   #isTicking = false;
 
-  constructor(context: Ports, { world, address, eventual, localReads, keySpace = userKeys }: RouterInit) {
+  constructor(context: Ports, { world, address, eventual, localReads, scripts, keySpace = userKeys }: RouterInit) {
     this.#keySpace = keySpace;
     this.#figures = eventual;
     this.#routes = new Routes(keySpace.whole);
@@ -120,16 +125,14 @@ class RouterImpl {
     });
     const ask: TransactionsHost['ask'] = (command, deadlineMs, then) =>
       this.#ask(command, deadlineMs, then, { isPart: true });
-    this.#transactions = new Transactions(
-      transactionsHostOf(world, this.#routes, versions, { address, after, atTurnEnd, ask }),
+    const hostWith = (ask: TransactionsHost['ask']): TransactionsHost =>
+      transactionsHostOf(world, this.#routes, versions, { address, after, atTurnEnd, ask });
+    const spanning = new SpanningScripts(
+      hostWith((command, deadlineMs, then) => this.#ask(command, deadlineMs, then)),
+      scripts,
     );
-    this.#dispatcher = new Dispatcher(this.#routes, {
-      send: (route, pending) => this.#enqueue(route, pending),
-      refuse: (pending, reason) => this.#refuse(pending, reason),
-      done: (pending, reply) => this.#reply(pending, reply),
-      askPart: (whole, part, then) => this.#ask(part, whole.deadlineMs, then, whole.call),
-      transact: (pending) => this.#transactions.begin(pending, (reply) => this.#reply(pending, reply)),
-    });
+    this.#transactions = new Transactions(hostWith(ask), spanning);
+    this.#dispatcher = this.#makeDispatcher(after);
     this.#eventualWrites = new EventualWrites(eventual, {
       replies: context.ref<Reply>((reply) => this.#eventualWrites.onDone(reply)),
       isFull: (command) => this.#routes.isFull(rangeOf(command)),
@@ -143,6 +146,18 @@ class RouterImpl {
       if (topic.startsWith(cellTopicPrefix)) this.#learn(version, bytes);
     });
     context.requires.network.on.received(({ from, message }) => this.#receive(from, message));
+  }
+
+  #makeDispatcher(after: TransactionsHost['after']): Dispatcher {
+    return new Dispatcher(this.#routes, {
+      send: (route, pending) => this.#enqueue(route, pending),
+      refuse: (pending, reason) => this.#refuse(pending, reason),
+      done: (pending, reply) => this.#reply(pending, reply),
+      askPart: (whole, part, then) => this.#ask(part, whole.deadlineMs, then, whole.call),
+      requestBorder: (at, done) =>
+        after(0, () => this.#ask({ kind: 'border', at }, this.#world.clock.monotonicMs() + borderPatienceMs, done)),
+      transact: (pending) => this.#transactions.begin(pending, (reply) => this.#reply(pending, reply)),
+    });
   }
 
   #onCall(call: Call): void {
@@ -304,10 +319,19 @@ class RouterImpl {
     if (hasMoved(result)) this.#retryInOtherCell(route, id, pending);
     else if (result.kind === 'locked' || result.kind === 'reserved') {
       pending.obstacle = result;
+      this.#addSources(pending);
       if (pending.call.command.kind === 'prepare') this.#transactions.isKept(pending.call.command);
       this.#lockRetries.add(route, id, pending);
     } else return false;
     return true;
+  }
+
+  /** A script is first sent without its sources. A leader that lacks one answers as for a lock. */
+  #addSources(pending: Pending): void {
+    if (!isScript(pending.call.command) || pending.lockRetries > 0) return;
+    const whole = encode(command, pending.call.command);
+    this.#waitingBytes += whole.length - pending.command.length;
+    pending.command = whole;
   }
 
   /**

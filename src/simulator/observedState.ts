@@ -196,8 +196,12 @@ export function observed(state: CellState, cell: string, peer: string, log: Appl
 
 function storingOf(
   state: CellState,
-): Pick<CellState, 'walk' | 'isLocked' | 'whenSettled' | 'nextExpiryMs' | 'freeze' | 'committed' | 'load'> {
+): Pick<
+  CellState,
+  'walk' | 'draftEntry' | 'isLocked' | 'whenSettled' | 'nextExpiryMs' | 'freeze' | 'committed' | 'load'
+> {
   return {
+    draftEntry: (entry) => state.draftEntry(entry),
     walk: (from, keysMax) => state.walk(from, keysMax),
     isLocked: (command) => state.isLocked(command),
     whenSettled: (run) => state.whenSettled(run),

@@ -9,7 +9,7 @@ import { featureLevel, nameOfPeer } from '../membership/index.ts';
 import { PeerComponent, type PeerState } from '../peer/index.ts';
 import { putOf, systemRecords } from '../records/index.ts';
 import { EventualFigures, type Reply } from '../router/index.ts';
-import { makeState, type RowReader } from '../state/index.ts';
+import { makeState, type RowReader, type ScriptRunner } from '../state/index.ts';
 import type { Platform } from '../world/index.ts';
 import { type PeerRun, type SimulatedHost, Universe } from '../world/simulated/index.ts';
 import { viewDisagreements } from './checks/viewAgreement.ts';
@@ -426,8 +426,8 @@ export class SimulatedSystem implements Subject, FaultTarget {
       holds: resident.holds,
       policy: { replicas: 3, memberDeadMs: deadMs, checkpointBytes, reads, scrubEveryMs },
       loopOptions: { memberDeadMs: deadMs, scrubEveryMs: scrubEveryMs ?? Number.POSITIVE_INFINITY, ...loops },
-      makeState: (cell: string, range: Range, storage: RowReader) =>
-        charged(observed(makeState({ storage, cell, range }), cell, name, this.log), charge),
+      makeState: (cell: string, range: Range, storage: RowReader, scripts?: ScriptRunner) =>
+        charged(observed(makeState({ storage, cell, range, scripts }), cell, name, this.log), charge),
       eventual: resident.eventual,
       runner: this.#options.machines?.begin(resident.host),
       gateway: {

@@ -4,6 +4,7 @@ import type { TransactionFigures } from './figures.ts';
 import type { History } from './history.ts';
 import type { LoadSampler } from './loadSampler.ts';
 import type { MergeStage } from './mergeStage.ts';
+import type { DraftedEntry, NextEntry } from './scripts/entryDraft.ts';
 import type { CellRow } from './storage/cellRow.ts';
 
 /** A position in the log of a cell: the epoch of its configuration, and the index, which continues across epochs. */
@@ -66,6 +67,8 @@ export interface CellState {
 
   /** Applies an encoded batch (see operation.ts). Malformed bytes are a bug of the leader and fail an assertion. */
   apply(position: LogPosition, batch: Bytes): readonly AppliedGroup[];
+  /** On the leader: runs the scripts of the next entry, and changes nothing. */
+  draftEntry(entry: NextEntry): DraftedEntry;
   /** Skips an entry that changes no row: a stop-sign. `now` is the merge stage after it. */
   skip(position: LogPosition, now?: MergeStage): void;
   /** Skips an entry that raises the feature level. */

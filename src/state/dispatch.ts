@@ -30,11 +30,14 @@ export function dispatch(data: StateData, sessions: Sessions, command: Command):
       return reserve(data, command);
     case 'release':
       return release(data, command);
+    case 'scriptEffects':
+    case 'script':
+    case 'readScript':
     case 'border':
     case 'merge':
     case 'arrange':
     case 'changes':
-      return { kind: 'error', problem: 'malformed', text: 'it is asked for like a read' };
+      return { kind: 'error', problem: 'malformed', text: 'it is not executed in the log' };
     default:
       return executeWrite(data, command);
   }

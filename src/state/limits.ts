@@ -100,6 +100,14 @@ export const keyWaitersMax = 64;
 export const waiterNameMax = 64;
 /** How long other commands wait for a blocked client to take its element. After that its peer counts as gone. */
 export const claimMs = 500;
+// Scripts.
+/** Effects that close an entry. Larger ones of a single script get an entry of their own. */
+export const effectsBytesMax = 256 * 1024;
+/** A script over several cells: the reads of one round, the size of all answers, and the pages of a collection. */
+export const fetchesMax = 512;
+export const fetchedBytesMax = 64 * 1024 * 1024;
+export const storedFirstPageRows = 32;
+export const storedPageBytesMax = 1024 * 1024;
 // Memory of a cell's state.
 /**
  * Expired keys that one batch removes. The number is higher if the batch adds more expiries, so that keys never expire

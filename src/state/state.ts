@@ -40,6 +40,10 @@ import { History } from './history.ts';
 import { noExpiry } from './item.ts';
 import { LoadSampler } from './loadSampler.ts';
 import type { MergeStage } from './mergeStage.ts';
+import { readByScript } from './scripts/cellStore.ts';
+import { type DraftedEntry, EntryDraft, type NextEntry } from './scripts/entryDraft.ts';
+import { EffectsApplier } from './scripts/scriptEffects.ts';
+import type { ScriptRunner } from './scripts/scriptRunner.ts';
 import { type Session, Sessions } from './sessions.ts';
 import { StateData } from './stateData.ts';
 import { metaPrefix, reservationPrefix, sessionPrefix, transactionPrefix, waiterPrefix } from './stateRanges.ts';
@@ -68,6 +72,8 @@ interface StateOptions {
   readonly storage: RowReader;
   readonly cell: string;
   readonly range: Range;
+  /** Without it scripts are sent again until their timeout. */
+  readonly scripts?: ScriptRunner | undefined;
 }
 
 export function makeState(options: StateOptions): CellState {
@@ -82,6 +88,8 @@ class State implements CellState {
   #served: Range;
   readonly #data: StateData;
   readonly #sessions = new Sessions();
+  readonly #scripts: ScriptRunner | undefined;
+  readonly #effects = new EffectsApplier();
   readonly loadSampler = new LoadSampler();
   #onSettled: (() => void) | undefined;
   #applied: LogPosition = { epoch: 0, index: 0 };
@@ -91,7 +99,8 @@ class State implements CellState {
   /** The engine may contain the row of the merge stage. */
   #hasStage = false;
 
-  constructor({ storage, cell, range }: StateOptions) {
+  constructor({ storage, cell, range, scripts }: StateOptions) {
+    this.#scripts = scripts;
     this.#storage = storage;
     this.#cell = cell;
     this.#range = range;
@@ -173,11 +182,16 @@ class State implements CellState {
     this.#data.timeMs = Math.max(this.#data.timeMs, parsed.value.timeMs);
     endLeases(this.#data);
     this.#data.waiters.endClaims(this.#data.timeMs);
+    this.#effects.beginEntry();
     const groups: AppliedGroup[] = [];
     for (const group of parsed.value.groups) groups.push(this.#applyGroup(group));
     this.#data.purge();
     // Answers that depend on a damaged row are invalid and must not be sent.
     return this.isDamaged ? [] : groups;
+  }
+
+  draftEntry(entry: NextEntry): DraftedEntry {
+    return new EntryDraft(this.#data, this.#sessions, this.#served, this.#scripts, entry).draft();
   }
 
   skip(position: LogPosition, now?: MergeStage): void {
@@ -244,10 +258,12 @@ class State implements CellState {
     const obstruction = lockConflictOf(this.#data, parsed.value);
     if (obstruction !== undefined) return obstruction;
     this.#data.beginRead(nowMs);
-    const answer = dispatch(this.#data, this.#sessions, parsed.value);
+    const encoded =
+      parsed.value.kind === 'readScript'
+        ? readByScript(this.#data, this.#served, parsed.value, this.#scripts)
+        : doneBytes(dispatch(this.#data, this.#sessions, parsed.value));
     if (this.isDamaged) return 'damaged';
     if (this.#data.needsTime) return 'needs time';
-    const encoded = doneBytes(answer);
     this.loadSampler.note(parsed.value, encoded.length);
     return encoded;
   }
@@ -417,11 +433,16 @@ class State implements CellState {
     if (parsed.ok && this.#data.level < levelWithScripts && levelOf(parsed.value) > this.#data.level) return locked;
     const obstruction = parsed.ok && !isMoved ? lockConflictOf(this.#data, parsed.value) : undefined;
     if (obstruction !== undefined) return obstruction;
+    if (!isMoved && parsed.ok && this.#isOutdated(parsed.value)) return locked;
     const isSound = parsed.ok && !asksForItself(parsed.value, id, sequence) && this.#knows(parsed.value);
     const result = isMoved ? movedResult : isSound ? this.#execute(parsed.value, end - at) : malformed;
     // If the operation cancelled another one, the result of that may have taken the last free place.
     if (sequence >= opened.floor) this.#sessions.keep(opened, sequence, result);
     return result;
+  }
+
+  #isOutdated(command: Command): boolean {
+    return command.kind === 'scriptEffects' && !this.#effects.isValid(this.#data, command);
   }
 
   /** Whether the feature level of the cell supports the command. */
@@ -436,7 +457,11 @@ class State implements CellState {
     this.loadSampler.note(command, bytes, true);
     this.#data.beginOperation();
     const { claims } = this.#data.waiters;
-    const answer = keptBytes(dispatch(this.#data, this.#sessions, command));
+    const answer = keptBytes(
+      command.kind === 'scriptEffects'
+        ? this.#effects.apply(this.#data, command)
+        : dispatch(this.#data, this.#sessions, command),
+    );
     if (command.kind === 'settle' || this.#data.waiters.claims < claims) this.#onSettled?.();
     return answer;
   }

@@ -297,7 +297,8 @@ export class StateData {
   purge(): void {
     // If the key is locked, the transaction finds out when it is decided. A locked collection is kept until then,
     // because the vote covers only its changes, and they need its elements.
-    const keysMax = Math.max(purgedPerBatchMin, 2 * this.#expiries.takeAdded());
+    const keysMax = Math.max(purgedPerBatchMin, 2 * this.#expiries.added);
+    this.#expiries.added = 0;
     let due = this.#expiries.due(this.timeMs, keysMax);
     // A replaced value does not expire any more, and must not count towards the limit, so that every replica removes
     // the same keys.
@@ -317,6 +318,17 @@ export class StateData {
     this.deferredLookups.resolveAll();
     this.#trial = new Map();
     this.elements.beginTrial(this.level >= levelWithBulkRemoval);
+  }
+
+  /** Runs a trial at a later log time that other replicas do not run, so nothing of it may remain (SCRIPT-2). */
+  speculate<T>(atMs: number, run: () => T): T {
+    const [{ timeMs, version }, { added }] = [this, this.#expiries];
+    this.timeMs = Math.max(timeMs, atMs);
+    this.beginTrial();
+    const result = run();
+    this.endTrial();
+    [this.timeMs, this.version, this.#expiries.added] = [timeMs, version, added];
+    return result;
   }
 
   /**

@@ -23,6 +23,8 @@ const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
     'K Kz': 'selfman|range',
     '0': 'select selfman|stale',
     '0 COUNT 1000': 'scan',
+    'return 1 K': 'eval_ro',
+    '63143b6f8007b98c53ca2149822777b3566f9241 1 K': 'evalsha_ro',
     x: 'client|setname echo psubscribe ssubscribe subscribe',
     get: 'command|docs command|info',
     'get x': 'command|getkeys',
@@ -37,7 +39,7 @@ const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
   write: {
     K: 'decr del getdel getex incr lpop persist rpop spop unlink zpopmax zpopmin',
     'K 1':
-      'append decrby expire expireat getset hdel incrby incrbyfloat lpush lpushx mset msetnx pexpire pexpireat rpush rpushx sadd set setnx srem xdel xgroup|destroy xsetid zrem',
+      'append decrby expire expireat getset hdel incrby incrbyfloat lpush lpushx move mset msetnx pexpire pexpireat rpush rpushx sadd set setnx srem xdel xgroup|destroy xsetid zrem',
     'K 1 1':
       'hincrby hincrbyfloat hmset hset hsetnx lrem lset ltrim psetex setex setrange xack xgroup|create xgroup|createconsumer xgroup|delconsumer xgroup|setid zadd zincrby zremrangebyrank zremrangebyscore',
     'K 0.01': 'blpop brpop bzpopmax bzpopmin',
@@ -52,6 +54,11 @@ const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
     'K MAXLEN 1': 'xtrim',
     'GROUP x x STREAMS K >': 'xreadgroup',
     'x x': 'publish spublish',
+    'return 1 K': 'eval',
+    '63143b6f8007b98c53ca2149822777b3566f9241 1 K': 'evalsha',
+    return: 'script|load script|exists',
+    '': 'script|flush script|kill',
+    no: 'script|debug',
     'K - +': 'zremrangebylex',
     'K BEFORE x x': 'linsert',
     '1 K LEFT': 'lmpop',
@@ -59,7 +66,7 @@ const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
     '0.01 1 K LEFT': 'blmpop',
     '0.01 1 K MIN': 'bzmpop',
   },
-  operate: { '*': 'keys', '': 'flushall flushdb' },
+  operate: { '*': 'keys', '': 'flushall flushdb', '1 1': 'swapdb' },
   admin: {
     '': 'acl|cat acl|genpass acl|list acl|load acl|save acl|users client|list config|resetstat function|flush function|list latency|histogram latency|latest latency|reset slowlog|get slowlog|len slowlog|reset',
     other: 'acl|deluser acl|getuser acl|setuser config|get function|load latency|history',

@@ -1,5 +1,12 @@
 import { type Bytes, encode, type Key, parse, unreachable, userEnd } from '../../base/index.ts';
-import { type AdminRequest, type Answer, batch, command, operationResult } from '../../command/index.ts';
+import {
+  type AdminRequest,
+  type Answer,
+  batch,
+  command,
+  isDatabaseBorder,
+  operationResult,
+} from '../../command/index.ts';
 import { isPresent, processOf } from '../../membership/index.ts';
 import type { Applier } from '../applier.ts';
 import { type Member, rangeOfConfig } from '../cellConfig.ts';
@@ -74,6 +81,7 @@ export class AdminRequests {
 
   #merge(leadership: Leadership): AdminResult {
     const { from, degrees } = this.#acceptor.config;
+    if (isDatabaseBorder(from)) return declined('a Redis database begins or ends there, and keeps its own cells');
     const lower = this.#context.cellBelow(from);
     if (lower !== undefined && !sameDegrees(lower.degrees, degrees)) {
       return declined(

@@ -1,12 +1,13 @@
 import { type Bytes, copyBytes, encodeLasting, IntMap, must } from '../../base/index.ts';
 import { batch } from '../../command/index.ts';
-import { type AppliedGroup, lockedResult } from '../../state/index.ts';
+import { type AppliedGroup, type CellState, hasScript, lockedResult } from '../../state/index.ts';
 import type { Address } from '../../world/index.ts';
 import type { Acceptor } from '../consensus/acceptor.ts';
 import type { Leadership } from '../consensus/leadership.ts';
 import { entriesInFlightBytesMax, entriesInFlightMax, entryBytesMax, waitingBytesMax } from '../limits.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
 import { notLeaderReply } from './redirect.ts';
+import { ScriptProposals } from './scriptProposals.ts';
 
 /**
  * Keeps the answer to an operation that met a lock: the place of its group in the entry, its session and number, and
@@ -21,6 +22,7 @@ interface Waiting {
   /** The caller has given up by then. */
   readonly untilMs: number;
   isKept: boolean;
+  readonly hasScript: boolean;
 }
 
 /**
@@ -30,6 +32,7 @@ interface Waiting {
 export class ProposalQueue {
   readonly #context: ReplicaContext;
   readonly #cell: string;
+  readonly #scripts: ScriptProposals;
   #waiting: Waiting[] = [];
   #waitingBytes = 0;
   /** The senders of the groups in each entry in flight. */
@@ -37,7 +40,8 @@ export class ProposalQueue {
   entries = 0;
   groups = 0;
 
-  constructor(context: ReplicaContext, cell: string) {
+  constructor(context: ReplicaContext, cell: string, state: CellState) {
+    this.#scripts = new ScriptProposals(state);
     this.#context = context;
     this.#cell = cell;
   }
@@ -46,7 +50,14 @@ export class ProposalQueue {
   enqueue(group: Bytes, from: Address, timeoutMs: number): boolean {
     if (this.#waitingBytes + group.length > waitingBytesMax) return false;
     const sinceMs = this.#context.world.clock.monotonicMs();
-    this.#waiting.push({ group, from, sinceMs, untilMs: sinceMs + timeoutMs, isKept: false });
+    this.#waiting.push({
+      group,
+      from,
+      sinceMs,
+      untilMs: sinceMs + timeoutMs,
+      isKept: false,
+      hasScript: hasScript(group),
+    });
     this.#waitingBytes += group.length;
     return true;
   }
@@ -57,7 +68,9 @@ export class ProposalQueue {
       while (this.#waiting.length > 0 && leadership.stopSign === undefined && this.#hasRoom(acceptor)) {
         this.#dropExpired();
         if (this.#waiting.length === 0) break;
-        this.#propose(leadership, this.#nextBatch());
+        const next = this.#nextBatch();
+        if (!next.some((one) => one.hasScript)) this.#propose(leadership, next);
+        else if (!this.#proposeScripts(leadership, acceptor, next)) break;
       }
     }
     for (const waiting of this.#waiting) {
@@ -156,8 +169,25 @@ export class ProposalQueue {
     return all;
   }
 
-  #propose(leadership: Leadership, waiting: readonly Waiting[]): number {
-    const bytes = encodeLasting(batch, { timeMs: leadership.clock.nowMs, groups: waiting.map(({ group }) => group) });
+  /** Returns false if operations are left for a later entry. They keep their place, so no script waits for ever. */
+  #proposeScripts(leadership: Leadership, acceptor: Acceptor, next: readonly Waiting[]): boolean {
+    const timeMs = leadership.clock.nowMs;
+    const { groups, rest } = this.#scripts.draft(
+      next.map(({ group }) => group),
+      timeMs,
+      acceptor,
+    );
+    const left = next.slice(groups.length);
+    if (rest !== undefined) left.unshift({ ...next[groups.length - 1]!, group: rest });
+    for (const { group } of left) this.#waitingBytes += group.length;
+    if (left.length > 0) this.#waiting = [...left, ...this.#waiting];
+    const drafted = groups.map((group, i) => ({ ...next[i]!, group }));
+    if (drafted.length > 0) this.#propose(leadership, drafted, timeMs);
+    return left.length === 0;
+  }
+
+  #propose(leadership: Leadership, waiting: readonly Waiting[], timeMs = leadership.clock.nowMs): number {
+    const bytes = encodeLasting(batch, { timeMs, groups: waiting.map(({ group }) => group) });
     const index = leadership.propose({ kind: 'batch', batch: bytes });
     this.#origins.set(
       index,

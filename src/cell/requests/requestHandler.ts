@@ -67,7 +67,7 @@ export class RequestHandler {
     this.#acceptor = acceptor;
     this.#state = state;
     this.#host = host;
-    this.proposalQueue = new ProposalQueue(context, cell);
+    this.proposalQueue = new ProposalQueue(context, cell, state);
     this.#lockWaits = new LockWaits(context, cell, state);
     this.#overdue = new Overdue(context, cell);
     state.whenSettled(() => this.#lockWaits.settled(this.#logNowMs, () => this.#mayReadNow(this.#host.leadership)));

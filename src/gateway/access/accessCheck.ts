@@ -1,4 +1,4 @@
-import type { Key } from '../../base/index.ts';
+import { fullRange, type Key } from '../../base/index.ts';
 import { footprintOf, rangesOf } from '../../command/index.ts';
 import type { Client } from '../client.ts';
 import type { CommandEntry } from '../commandEntry.ts';
@@ -14,8 +14,10 @@ export const noKey = noCommand('NOPERM No permissions to access a key');
 const noChannel = noCommand('NOPERM No permissions to access a channel');
 
 /** Returns the rights of a client; undefined before it has logged in, or if its user is deleted or disabled. */
-export function rightsOf({ user, isLoggedIn, space }: Client, users: UserDirectory | undefined): Rights | undefined {
+export function rightsOf(client: Client, users: UserDirectory | undefined): Rights | undefined {
+  const { user, isLoggedIn, space, scriptRights } = client;
   if (space !== '') return storeRights;
+  if (scriptRights !== undefined) return scriptRights;
   const rights = users?.rightsOf(user);
   return rights?.user.isOn && (isLoggedIn || rights.user.isOpen) ? rights : undefined;
 }
@@ -41,6 +43,12 @@ export function refuseCommand(
 export function refuseKeys(plan: Plan, client: Client, users: UserDirectory | undefined): Failure | undefined {
   if (plan.kind === 'say' && plan.topics !== undefined)
     return mayUseTopics(plan.topics, client, users) ? undefined : noChannel;
+  if (plan.kind === 'procedure' || (plan.kind === 'ask' && plan.ownKeys !== undefined)) {
+    const rights = rightsOf(client, users);
+    const keys = plan.kind === 'procedure' ? plan.keys : plan.ownKeys!;
+    const mayUse = plan.needsAllKeys ? rights?.mayUse([fullRange]) : keys.every((key) => rights?.mayUseKey(key));
+    return mayUse ? undefined : noKey;
+  }
   if (plan.kind !== 'ask' || plan.isFiltered || plan.isRecord) return undefined;
   const rights = rightsOf(client, users);
   return rights?.mayUse(rangesOf(footprintOf(plan.command))) ? undefined : noKey;

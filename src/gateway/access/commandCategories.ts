@@ -11,6 +11,7 @@ const ofGroup: Readonly<Record<string, string>> = {
   connection: 'connection',
   transactions: 'transaction',
   pubsub: 'pubsub',
+  scripting: 'scripting',
 };
 
 /** Commands whose categories in Redis do not follow from their group and flags. */
@@ -19,6 +20,9 @@ const special: Readonly<Record<string, readonly string[]>> = {
   dbsize: ['keyspace', 'read', 'fast'],
   flushall: ['keyspace', 'write', 'slow', 'dangerous'],
   flushdb: ['keyspace', 'write', 'slow', 'dangerous'],
+  swapdb: ['keyspace', 'write', 'fast', 'dangerous'],
+  eval_ro: ['slow', 'scripting'],
+  evalsha_ro: ['slow', 'scripting'],
   info: ['slow', 'dangerous'],
   command: ['slow', 'connection'],
   readonly: ['fast', 'connection'],
@@ -46,6 +50,7 @@ const families = new Set([
   'function',
   'latency',
   'pubsub',
+  'script',
   'selfman',
   'slowlog',
   'xgroup',

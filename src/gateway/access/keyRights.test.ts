@@ -40,7 +40,7 @@ function said(client: TestClient, line: string): string {
 
 test.each([1, 2, 3, 4])('no command reads or changes a key that its user may not use (seed %i)', (seed) => {
   const users = new UserDirectory(hash, { ...newUser('selfman'), ...all, passwords: [hash('root')] });
-  const gateway = new TestGateway(undefined, users);
+  const gateway = new TestGateway(undefined, users).upgrade();
   const admin = gateway.connect();
   said(admin, 'AUTH selfman root');
   for (const line of foreign) expect(said(admin, line)).not.toMatch(/^-/);
@@ -65,7 +65,7 @@ test.each([1, 2, 3, 4])('no command reads or changes a key that its user may not
 
 test('a user may use only its channels, and is disconnected when it loses one that it listens to', () => {
   const users = new UserDirectory(hash, { ...newUser('selfman'), ...all, passwords: [hash('root')] });
-  const gateway = new TestGateway(undefined, users);
+  const gateway = new TestGateway(undefined, users).upgrade();
   const [admin, app] = [gateway.connect(), gateway.connect()];
   said(admin, 'AUTH selfman root');
   said(admin, 'ACL SETUSER app on nopass &news:* +@all');

@@ -58,7 +58,7 @@ const skipped = new Set(
 );
 
 test.each([1, 2, 3, 4])('every command answers a store as it answers a client that has all keys (seed %i)', (seed) => {
-  const [shared, own] = [new TestGateway(undefined, undefined, stores), new TestGateway()];
+  const [shared, own] = [new TestGateway(undefined, undefined, stores).upgrade(), new TestGateway().upgrade()];
   const everybody = shared.connect();
   for (const line of ['SET a other', 'RPUSH list other', 'SADD set other', 'HSET hash f other', 'ZADD sorted 9 other'])
     said(everybody, line);

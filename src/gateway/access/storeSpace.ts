@@ -1,5 +1,6 @@
 import type { Key } from '../../base/index.ts';
 import { type Answer, type SimpleAnswer, withPrefix } from '../../command/index.ts';
+import type { Client } from '../client.ts';
 import type { Ask, Plan } from '../plan.ts';
 import type { IdSigner } from './operationId.ts';
 import { Rights } from './rights.ts';
@@ -18,12 +19,17 @@ export interface StoreUsers extends IdSigner {
 export const storeRights = new Rights({
   ...newUser('store'),
   ...{ isOn: true, keys: ['*'], channels: ['*'] },
-  commands: ['+@all', '-@admin', '-@dangerous', '-selfman', '+keys', '+flushdb', '+flushall', '+info'],
+  commands: ['+@all', '-@admin', '-@dangerous', '-selfman', '+keys', '+flushdb', '+flushall', '+swapdb', '+info'],
 });
 
-/** Adapts a plan to a client with a key prefix: adds the prefix to commands, and removes it from answers. */
-export function inSpace(plan: Plan, prefix: Key): Plan {
-  if (plan.kind !== 'ask' || plan.isRecord) return plan;
+/** Adapts a plan to the store and the database of a client. */
+export function confined<P extends Plan>(plan: P, { prefix }: Client): P | Ask {
+  const isMapped = prefix !== '' && plan.kind === 'ask' && !plan.isRecord && plan.ownKeys === undefined;
+  return isMapped ? inSpace(plan, prefix) : plan;
+}
+
+/** Adds a prefix to the keys of commands, and removes it from answers. */
+function inSpace(plan: Ask, prefix: Key): Ask {
   const { command, renderReply, next } = plan;
   const mapped: Ask = {
     ...plan,
@@ -40,7 +46,7 @@ export function inSpace(plan: Plan, prefix: Key): Plan {
   };
 }
 
-function withoutPrefix<A extends Answer | SimpleAnswer>(answer: A, prefix: Key): A {
+export function withoutPrefix<A extends Answer | SimpleAnswer>(answer: A, prefix: Key): A {
   const take = (key: Key): Key => (key.startsWith(prefix) ? key.slice(prefix.length) : '');
   switch (answer.kind) {
     case 'rows':

@@ -29,8 +29,8 @@ export type Role = (typeof roles)[number];
 
 /** The rules for all roles: a user may identify itself and monitor the system. */
 const always = ['-@dangerous', '+info', '+time', '+acl|whoami'];
-const reading = ['+@connection', '+@read', '+@transaction', '+@pubsub'];
-const writing = [...reading, '+@write', '+@blocking'];
+const reading = ['+@connection', '+@read', '+@transaction', '+@pubsub', '+eval_ro', '+evalsha_ro'];
+const writing = [...reading, '+@write', '+@blocking', '+@scripting'];
 
 export const rulesOfRole: Readonly<Record<Role, readonly string[]>> = {
   read: [...reading, '-publish', '-spublish', ...always],

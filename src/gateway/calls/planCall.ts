@@ -15,7 +15,7 @@ import { type IdSigner, signedOperation, unsigned, verifiedOperation } from '../
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import { callTimeoutMsMax, timeoutMs } from '../limits.ts';
-import { type CallClass, fail, type Plan, replyWith } from '../plan.ts';
+import { type CallClass, fail, type Plan, replyWith, type Say } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
 import { keysOf, type RuleName, rulesFor, tooLongIn } from './callRules.ts';
@@ -61,7 +61,7 @@ function planCommand(request: CallRequest, client: Client, context: CommandConte
   const reason = missing();
   if (reason !== undefined) return answerWith(denial(tag, reason));
   const { user, space } = client;
-  const tooLong = tooLongIn(parsed.value, space);
+  const tooLong = tooLongIn(parsed.value, client.prefix);
   if (tooLong !== undefined) return answerWith({ kind: 'done', tag, answer: tooLong });
   const signer = (space === '' ? context.users?.signer : context.stores) ?? unsigned;
   const command = withVerifiedOperation(parsed.value, user, signer);
@@ -78,7 +78,7 @@ function planCommand(request: CallRequest, client: Client, context: CommandConte
     },
     call: {
       callClass,
-      encoded: command === parsed.value && space === '' ? request.command : undefined,
+      encoded: command === parsed.value && client.prefix === '' ? request.command : undefined,
       timeoutMs: Math.min(Math.max(request.timeoutMs, timeoutMs), callTimeoutMsMax),
       maxStalenessMs: mayBeOld ? maxStalenessMs : undefined,
       isEventual: request.isEventual,
@@ -133,7 +133,7 @@ function unsupported(tag: number, { identity: { name, version } }: CommandContex
   return { kind: 'done', tag, answer: { kind: 'error', problem: 'malformed', text } };
 }
 
-function answerWith(message: ClientReply): Plan {
+function answerWith(message: ClientReply): Say {
   return replyWith((reply) => write(reply, message));
 }
 

@@ -3,6 +3,7 @@ import type { CommandEntry } from '../commandEntry.ts';
 import { argumentTextMax } from '../limits.ts';
 import type { Request } from '../protocol/request.ts';
 import { pubsubCommands } from '../pubsub/pubsubCommands.ts';
+import { scriptCommands } from '../scripts/scriptCommands.ts';
 import { clientCommands } from './client/clientCommand.ts';
 import { hashCommands } from './collections/hashes.ts';
 import { listCommands } from './collections/lists.ts';
@@ -14,6 +15,7 @@ import { commandDocs } from './commandDocs.ts';
 import { connectionCommands } from './connectionCommands.ts';
 import { consistencyCommands } from './consistencyCommands.ts';
 import { counterCommands } from './counters.ts';
+import { databaseCommands } from './database.ts';
 import { expiryCommands } from './expiry.ts';
 import { keyCommands } from './keys.ts';
 import { keyspaceCommands } from './keyspace.ts';
@@ -53,6 +55,8 @@ function makeTable(): ReadonlyMap<string, CommandEntry> {
     expiryCommands,
     keyspaceCommands,
     connectionCommands,
+    databaseCommands,
+    scriptCommands,
     clientCommands,
     serverCommands,
     diagnosticCommands,

@@ -7,7 +7,6 @@ import { nameLengthMax } from '../limits.ts';
 import { fail, type Plan, replyWith, sayKeys, wrongArity } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
-import { planSelect } from './database.ts';
 import { numberAt } from './numbers.ts';
 
 const entry = entriesOf('connection', noKeys);
@@ -24,7 +23,6 @@ export const connectionCommands: readonly CommandEntry[] = [
   entry('echo', 2, 'fast', '1.0.0', 'Returns the given string.', (request) => sayBytes(request, 1)),
   alone('hello', -1, noAuth, '6.0.0', 'Sets the protocol version of the connection.', planHello),
   alone('auth', -2, noAuth, '1.0.0', 'Authenticates the client.', planAuth),
-  entry('select', 2, 'loading stale fast', '1.0.0', 'Selects the database. Only database 0 exists.', planSelect),
   throughAlone('quit', -1, noAuth, '1.0.0', 'Closes the connection.', (_request, client) =>
     replyWith((reply) => {
       client.isClosing = true;

@@ -1,8 +1,10 @@
 import type { Answer, Command } from '../../command/index.ts';
+import type { Client } from '../client.ts';
+import type { CommandContext } from '../commandContext.ts';
 import { allKeys, type CommandEntry, entriesOf, twoKeys } from '../commandEntry.ts';
-import { ask, fail, notAnInteger, type Plan, type RenderReply, syntaxError } from '../plan.ts';
+import { ask, type Plan, type Procedure, type RenderReply, syntaxError } from '../plan.ts';
 import type { Request } from '../protocol/request.ts';
-import { numberAt } from './numbers.ts';
+import { databaseAt, sameObjects } from './database.ts';
 import { renderAnswer, renderFlag } from './render.ts';
 
 const entry = entriesOf('generic');
@@ -62,22 +64,25 @@ function planExists(request: Request): Plan {
   return ask({ kind: 'exists', keys: request.keys(1) }, renderAnswer);
 }
 
-/** COPY source destination [DB 0] [REPLACE]. */
-function planCopy(request: Request): Plan {
-  let replaces = false;
+/** COPY source destination [DB database] [REPLACE]. */
+function planCopy(request: Request, client: Client, context: CommandContext): Plan {
+  let [replaces, database] = [false, client.nextDatabase];
   for (let i = 3; i < request.count; i++) {
     const option = request.word(i);
     if (option === 'replace') replaces = true;
     else if (option !== 'db' || i + 1 >= request.count) return syntaxError;
     else {
-      const database = numberAt(request, ++i);
-      if (database === undefined) return notAnInteger;
-      if (database !== 0) return fail(`ERR DB index is out of range: ${database}. Only database 0 exists`);
+      const named = databaseAt(request, ++i, context);
+      if (typeof named !== 'number') return named;
+      database = named;
     }
   }
   const [key, to] = [request.key(1), request.key(2)];
-  if (key === to) return fail('ERR source and destination objects are the same');
-  return ask({ kind: 'copy', key, to, replaces }, renderAnswer);
+  if (database === client.nextDatabase)
+    return key === to ? sameObjects : ask({ kind: 'copy', key, to, replaces }, renderAnswer);
+  const command = { kind: 'copy', key: client.prefix + key, to: client.prefixOf(database) + to, replaces } as const;
+  const run: Procedure['run'] = (store, reply) => renderAnswer(reply, store.executeRaw(command));
+  return { kind: 'procedure', keys: [key, to], isRead: false, run };
 }
 
 function planRename(request: Request, whenAbsent: boolean, renderReply: RenderReply): Plan {

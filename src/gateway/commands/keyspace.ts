@@ -6,13 +6,13 @@ import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import { type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
 import { keysBytesMax, scanRowsMax } from '../limits.ts';
-import { ask, fail, longPattern, noCommand, type Plan, type RenderReply, syntaxError } from '../plan.ts';
+import { fail, longPattern, noCommand, type Plan, type RenderReply, syntaxError } from '../plan.ts';
 import { Glob } from '../protocol/glob.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
 import { renderAnswer, rendererOf, typeNames } from './render.ts';
 import { parseScanOptions } from './scanOptions.ts';
-import { countAll, deleteAll, keysOf } from './wholeSpace.ts';
+import { keysOf, planClear, planCount } from './wholeSpace.ts';
 
 const generic = entriesOf('generic', noKeys);
 const server = entriesOf('server', noKeys);
@@ -22,18 +22,19 @@ const tooManyKeys = 'ERR too many keys for one reply, use SCAN';
 export const keyspaceCommands: readonly CommandEntry[] = [
   generic('keys', 2, 'readonly', '1.0.0', 'Returns all keys that match a pattern.', planKeys),
   generic('scan', -2, 'readonly', '2.8.0', 'Iterates over the keys.', planScan),
-  server('dbsize', 1, 'readonly fast', '1.0.0', 'Returns the number of keys.', (_request, { space, transaction }) =>
-    space === '' ? ask({ kind: 'count' }, renderAnswer) : countAll(transaction !== undefined),
+  server('dbsize', 1, 'readonly fast', '1.0.0', 'Returns the number of keys.', (_request, client, context) =>
+    planCount('selected', client, context, (reply, counts) => reply.integer([...counts.values()][0]!)),
   ),
-  server('flushdb', -1, 'write', '1.0.0', 'Deletes all keys.', planFlush),
-  server('flushall', -1, 'write', '1.0.0', 'Deletes all keys.', planFlush),
+  server('flushdb', -1, 'write', '1.0.0', 'Deletes all keys of the database.', flushOf('selected')),
+  server('flushall', -1, 'write', '1.0.0', 'Deletes all keys of all databases.', flushOf('all')),
 ];
 
-function planFlush(request: Request, { space, transaction }: Client): Plan {
-  if (request.count > 2) return syntaxError;
-  if (request.count === 2 && request.word(1) !== 'async' && request.word(1) !== 'sync') return syntaxError;
-  if (space === '') return ask({ kind: 'clear' }, renderAnswer);
-  return deleteAll(transaction !== undefined);
+function flushOf(which: 'selected' | 'all'): CommandEntry['plan'] {
+  return (request, client, context) => {
+    if (request.count > 2) return syntaxError;
+    if (request.count === 2 && request.word(1) !== 'async' && request.word(1) !== 'sync') return syntaxError;
+    return planClear(which, client, context);
+  };
 }
 
 /** The keys found so far that are to be shown. */

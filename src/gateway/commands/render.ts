@@ -1,7 +1,8 @@
-import { AssertionError } from '../../base/index.ts';
+import { AssertionError, type Bytes } from '../../base/index.ts';
 import type { Answer, Element, Problem } from '../../command/index.ts';
 import type { RenderReply } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
+import { programResultOf, type StepResult } from '../scripts/program.ts';
 import { textOfMember, textOfScore } from './collections/scores.ts';
 import { sayStreamAnswer } from './streams/entryRender.ts';
 
@@ -33,6 +34,7 @@ export const renderAnswer: RenderReply = (reply, answer) => {
   switch (answer.kind) {
     case 'ok':
       return reply.ok();
+    case 'stored':
     case 'notDone':
     case 'missing':
       return reply.nil();
@@ -75,6 +77,8 @@ export const renderAnswer: RenderReply = (reply, answer) => {
       return reply.nilArray();
     case 'outcome':
       return renderOutcome(reply, answer);
+    case 'ran':
+      return renderRan(reply, answer.result);
     case 'changes':
     case 'arranged':
     case 'declined':
@@ -90,6 +94,19 @@ function errorTextOf({ problem, text }: Answer & { readonly kind: 'error' }): st
   if (problem === 'wrongType') return wrongTypeText;
   const code = problem === 'noGroup' ? 'NOGROUP' : problem === 'groupExists' ? 'BUSYGROUP' : 'ERR';
   return `${code} ${problemTexts.get(problem) ?? text}`;
+}
+
+/** The stored outcome of a script: its reply, in the protocol of the client that ran it. */
+function renderRan(reply: ReplyWriter, bytes: Bytes): void {
+  const result = programResultOf(bytes);
+  if (result.kind !== 'done') return result.kind === 'conflict' ? reply.nilArray() : reply.error(result.error);
+  if (result.steps.length !== 1) reply.array(result.steps.length);
+  for (const step of result.steps) renderStep(reply, step);
+}
+
+export function renderStep(reply: ReplyWriter, step: StepResult, render = renderAnswer): void {
+  if (step.kind === 'reply') reply.raw(step.bytes);
+  else render(reply, step.answer);
 }
 
 function sayIntegers(reply: ReplyWriter, integers: readonly number[]): void {

@@ -1,16 +1,14 @@
-import {
-  type Answer,
-  type Command,
-  commandBytesMax,
-  type SimpleAnswer,
-  type SimpleCommand,
-} from '../../command/index.ts';
+import { commandBytesMax, isSimple, type SimpleCommand } from '../../command/index.ts';
 import { type Client, Transaction } from '../client.ts';
+import type { CommandContext } from '../commandContext.ts';
 import { allKeys, type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
 import { outputBytesMax, transactionCommandsMax } from '../limits.ts';
-import { type Ask, fail, type Plan, type RenderReply, replyWith, type Say, sayOk } from '../plan.ts';
+import { type Ask, fail, type Plan, type ReadyPlan, replyWith, type Say, sayOk } from '../plan.ts';
+import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
-import { renderAnswer } from './render.ts';
+import type { Program, StepResult } from '../scripts/program.ts';
+import { partOfCommand, planProgram } from '../scripts/programPlan.ts';
+import { renderAnswer, renderStep } from './render.ts';
 import { planWatch, unlessTouched } from './watches.ts';
 
 const through = entriesOf('transactions', noKeys, 'through');
@@ -63,8 +61,13 @@ export const transactionCommands: readonly CommandEntry[] = [
 ];
 
 /** Queues a command for EXEC and replies QUEUED. */
-export function queue(transaction: Transaction, plan: Plan, size: number): Plan {
+export function queue(transaction: Transaction, plan: ReadyPlan, size: number): ReadyPlan {
   transaction.bytes += size;
+  const source = plan.kind === 'ask' ? plan.part?.source : undefined;
+  if (source !== undefined && !transaction.sources.has(source)) {
+    transaction.sources.add(source);
+    transaction.bytes += source.length;
+  }
   const problem = queueProblem(transaction, plan);
   if (problem === undefined) {
     transaction.plans.push(plan);
@@ -76,19 +79,16 @@ export function queue(transaction: Transaction, plan: Plan, size: number): Plan 
 
 const queued = replyWith((reply) => reply.simple('QUEUED'));
 
-function queueProblem(transaction: Transaction, plan: Plan): string | undefined {
+function queueProblem(transaction: Transaction, plan: ReadyPlan): string | undefined {
   if (transaction.isFull || transaction.bytes > commandBytesMax) {
     return `ERR transaction too large, split it. The limits are ${transactionCommandsMax} commands and ${commandBytesMax} bytes`;
   }
-  if (plan.kind === 'ask' && !isSimple(plan.command)) return 'ERR Command not allowed inside a transaction';
+  if (plan.kind === 'ask' && plan.part === undefined && !isSimple(plan.command))
+    return 'ERR Command not allowed inside a transaction';
   return undefined;
 }
 
-function isSimple(command: Command): command is SimpleCommand {
-  return command.kind !== 'transaction' && command.kind !== 'openSession' && command.kind !== 'resolve';
-}
-
-function planExec(_request: Request, client: Client): Plan {
+function planExec(_request: Request, client: Client, context: CommandContext): Plan {
   const { transaction } = client;
   if (transaction === undefined) return fail('ERR EXEC without MULTI');
   const watches = [...client.watches];
@@ -101,21 +101,53 @@ function planExec(_request: Request, client: Client): Plan {
   if (transaction.isSpoiled) return fail('EXECABORT Transaction discarded because of previous errors.');
   const { plans } = transaction;
   const asks = plans.filter((plan): plan is Ask => plan.kind === 'ask');
-  const renderReply = renderExecuted(plans);
   const steps = plans.flatMap((plan) => (plan.kind === 'say' && plan.prepare) || []);
   const prepare = (done: () => void): void => startAll(steps, done);
   if (asks.length === 0 && checks.length === 0) {
-    const say: Say['say'] = (reply) => renderReply(reply, { kind: 'executed', answers: [], version: 0 });
-    return steps.length === 0 ? replyWith(say) : { kind: 'say', say, prepare, isExclusive: true };
+    const say: Say['say'] = (reply) => renderAll(reply, plans, () => undefined);
+    const isPlain = steps.length === 0 && transaction.database === undefined;
+    return isPlain ? replyWith(say) : { kind: 'say', say, prepare, isExclusive: true };
   }
-  const commands = asks.map((plan) => plan.command as SimpleCommand);
-  const whole: Ask = { kind: 'ask', command: { kind: 'transaction', checks, ranges: [], commands }, renderReply };
-  if (asks.length === plans.length && places.size === 0) return whole;
+  const hasScript = asks.some(({ part }) => part !== undefined);
+  const whole = hasScript ? asProgram(plans, checks, prepare, client, context) : asTransaction(plans, checks, prepare);
+  if (places.size > 0) return unlessTouched(places, whole);
   // Queued commands that this peer answers itself may change the connection (HELLO, CLIENT REPLY). So their replies are
   // rendered in order, as for the last page of a paged command.
-  const paged = places.size > 0 ? unlessTouched(places, whole) : { ...whole, next: () => undefined };
-  // Messages are published only after the commit (PUB-4).
-  return { ...paged, afterAnswer: (answer, done) => (answer.kind === 'executed' ? prepare(done) : done()) };
+  return asks.length === plans.length ? whole : { ...whole, next: () => undefined };
+}
+
+type Checks = Program['checks'];
+type AfterCommit = (done: () => void) => void;
+
+/** Messages are published only after the commit (PUB-4). */
+function asTransaction(plans: readonly ReadyPlan[], checks: Checks, afterCommit: AfterCommit): Ask {
+  const commands = plans.flatMap((plan) => (plan.kind === 'ask' ? [plan.command as SimpleCommand] : []));
+  return {
+    kind: 'ask',
+    command: { kind: 'transaction', checks, ranges: [], commands },
+    ownKeys: [],
+    afterAnswer: (answer, done) => (answer.kind === 'executed' ? afterCommit(done) : done()),
+    renderReply: (reply, answer) => {
+      if (answer.kind !== 'executed') return renderAnswer(reply, answer);
+      renderAll(reply, plans, (plan, place) => plan.renderReply(reply, answer.answers[place]!));
+    },
+  };
+}
+
+/** A transaction with a script or a procedure runs as one script. */
+function asProgram(
+  plans: readonly ReadyPlan[],
+  checks: Checks,
+  afterCommit: AfterCommit,
+  client: Client,
+  context: CommandContext,
+): Ask {
+  const parts = plans.flatMap((plan) =>
+    plan.kind === 'ask' ? [plan.part ?? partOfCommand(plan.command as SimpleCommand)] : [],
+  );
+  const render = (reply: ReplyWriter, results: readonly StepResult[]): void =>
+    renderAll(reply, plans, (plan, place) => renderStep(reply, results[place]!, plan.renderReply));
+  return planProgram({ parts, checks, ownKeys: [], render, afterCommit }, client, context);
 }
 
 /** Starts the steps in order, and calls `done` when all have ended. */
@@ -125,18 +157,15 @@ function startAll(steps: readonly NonNullable<Say['prepare']>[], done: () => voi
   for (const step of steps) step(() => --left === 0 && done());
 }
 
-/** Renders the replies of all queued commands in order, including those that did not go to the store. */
-function renderExecuted(plans: readonly Plan[]): RenderReply {
-  return (reply, answer) => {
-    if (answer.kind !== 'executed') return renderAnswer(reply, answer);
-    const answers: Iterator<SimpleAnswer> = answer.answers[Symbol.iterator]();
-    reply.array(plans.length);
-    for (const plan of plans) {
-      // The client is disconnected for a reply of this size, so rendering the rest would only take memory.
-      if (reply.renderedBytes > outputBytesMax) return;
-      if (plan.kind === 'say') plan.say(reply);
-      else if (plan.kind === 'fail') reply.error(plan.error);
-      else plan.renderReply(reply, answers.next().value as Answer);
-    }
-  };
+/** Renders the replies of all queued commands in order. `place` counts those that went to the store. */
+function renderAll(reply: ReplyWriter, plans: readonly ReadyPlan[], render: (plan: Ask, place: number) => void): void {
+  let place = 0;
+  reply.array(plans.length);
+  for (const plan of plans) {
+    // The client is disconnected for a reply of this size, so rendering the rest would only take memory.
+    if (reply.renderedBytes > outputBytesMax) return;
+    if (plan.kind === 'say') plan.say(reply);
+    else if (plan.kind === 'fail') reply.error(plan.error);
+    else render(plan, place++);
+  }
 }

@@ -18,6 +18,7 @@ export function planWatch(request: Request, client: Client, { users }: CommandCo
   if (keys.some((key) => key.length > keyBytesMax)) return fail(`ERR the key is longer than ${keyBytesMax} bytes`);
   if (client.watches.size + keys.length > watchesMax) return fail('ERR too many watched keys');
   if (!keys.every(usableKeys(client, users))) return noKey;
+  const { prefix } = client;
   client.blindWatches++;
   const places = new Map<Key, ChangePosition>();
   return askAll(readPositions(keys, places), (reply, answer) => {
@@ -27,7 +28,7 @@ export function planWatch(request: Request, client: Client, { users }: CommandCo
       const version = answer.versions[i]!;
       const place = version === 0 ? places.get(key) : undefined;
       // A key that is watched already keeps its older version, so that a change since then counts.
-      if (!client.watches.has(key)) client.watches.set(key, { version, place });
+      if (!client.watches.has(prefix + key)) client.watches.set(prefix + key, { version, place });
     }
     reply.ok();
   });
@@ -39,11 +40,12 @@ export function planWatch(request: Request, client: Client, { users }: CommandCo
  * is written and deleted after these reads changes while EXEC is in flight. By then the client has read everything that
  * its decision depends on.
  */
-export function unlessTouched(places: ReadonlyMap<Key, ChangePosition>, { command, renderReply }: Ask): Ask {
-  return askAll(compare(places, command), (reply, answer) => {
+export function unlessTouched(places: ReadonlyMap<Key, ChangePosition>, plan: Ask): Ask {
+  const paged = askAll(compare(places, plan.command), (reply, answer) => {
     if (answer.kind === 'changes') reply.nilArray();
-    else renderReply(reply, answer);
+    else plan.renderReply(reply, answer);
   });
+  return { ...plan, ...paged, encoded: undefined };
 }
 
 /**

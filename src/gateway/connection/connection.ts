@@ -2,18 +2,12 @@ import type { Bytes } from '../../base/index.ts';
 import type { Answer, Command } from '../../command/index.ts';
 import type { Reply } from '../../router/index.ts';
 import type { Timeout } from '../../world/index.ts';
-import { refuseCommand, refuseKeys, rightsOf } from '../access/accessCheck.ts';
-import { auditActionOf, hostOf } from '../access/auditEvent.ts';
-import { inSpace } from '../access/storeSpace.ts';
-import type { UserDirectory } from '../access/userDirectory.ts';
+import { rightsOf } from '../access/accessCheck.ts';
 import { CallsInFlight } from '../calls/callsInFlight.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import type { CommandEntry } from '../commandEntry.ts';
-import { isFitting } from '../commandEntry.ts';
-import { commandTable, unknownCommand } from '../commands/commandTable.ts';
-import { refuseUnselected } from '../commands/database.ts';
-import { queue } from '../commands/transactions.ts';
+import { commandTable } from '../commands/commandTable.ts';
 import {
   loginBytesMax,
   outputBytesMax,
@@ -25,15 +19,14 @@ import {
   unreadMessageBytesMax,
   writerBytesMax,
 } from '../limits.ts';
-import { type ClientCall, type Failure, fail, noCommand, type Plan, wrongArity } from '../plan.ts';
+import { type ClientCall, fail } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
-import type { Request } from '../protocol/request.ts';
+import { Request } from '../protocol/request.ts';
 import { type Parsed, RequestParser } from '../protocol/requestParser.ts';
-import { refuseSubscribed } from '../pubsub/pubsubCommands.ts';
 import { Arrivals } from './arrivals.ts';
 import { errorReplyFor } from './errorReply.ts';
 import { BusyReplies, busyText, type ParsedCommand, Pushes, ReplySlot } from './replySlot.ts';
-import { refuseSize } from './requestSize.ts';
+import { planRequest } from './requestPlanner.ts';
 import { RequestWindow } from './requestWindow.ts';
 import { SlowReaderCheck } from './slowReaderCheck.ts';
 
@@ -59,6 +52,7 @@ export interface ConnectionHost {
   close(connection: Connection, isCut: boolean): void;
   /** Calls `then` after the delay, unless the gateway ends before. */
   after(delayMs: number, then: () => void): Timeout;
+  waitForLevel(level: number, done: () => void): void;
   /** Flushes at the end of this turn, or in a later one. */
   flushAtTurnEnd(connection: Connection): void;
   flushLater(connection: Connection): void;
@@ -87,6 +81,8 @@ export class Connection {
   readonly #window = new RequestWindow();
   readonly #calls = new CallsInFlight();
   #isAlone = false;
+  /** A request waits to be planned again. No later one is read meanwhile. */
+  #isPostponed = false;
   #isPaused = false;
   /** The client broke the protocol. It gets the replies to its earlier requests, then the connection is closed. */
   #isEnding = false;
@@ -318,9 +314,9 @@ export class Connection {
     this.#keptBytes = this.#deniedMs === undefined ? Number.POSITIVE_INFINITY : this.#host.share * this.#meanBytes;
     while (this.#mayTake()) {
       if (this.#waiting === undefined && this.#isFlooded) this.#rejectExcess();
-      const parsedCommand = this.#waiting ?? this.#take();
+      const parsedCommand = this.#waiting ?? (this.#isPostponed ? undefined : this.#take());
       if (parsedCommand === undefined) {
-        isBlocked = false;
+        isBlocked = this.#isPostponed;
         this.#deniedMs = undefined;
         break;
       }
@@ -351,7 +347,7 @@ export class Connection {
 
   #mayTake(): boolean {
     if (this.#waiting === undefined && this.#isEnding) return false;
-    if (this.#isAlone || this.#reading.isCongested || this.client.isClosing) return false;
+    if (this.#isAlone || this.#isPostponed || this.#reading.isCongested || this.client.isClosing) return false;
     if (this.#unanswered > 0 && this.#host.isSparing) return false;
     return this.#replySlots.length < requestsMax && this.#window.hasRoom && this.#calls.hasRoom;
   }
@@ -466,70 +462,27 @@ export class Connection {
       this.#isEnding = true;
       return { plan: fail(`ERR ${parsed.error}`), size: 0, isExclusive: false, sentMs: 0 };
     }
+    this.#commandContext.figures.commands++;
     return this.#planRequest(parsed, this.#arrivals.take(this.#parser.waitingBytes));
   }
 
   #planRequest(request: Request, sentMs: number): ParsedCommand | undefined {
-    const { client } = this;
-    const name = request.word(0);
-    this.#commandContext.figures.commands++;
-    const entry = commandTable.get(name);
-    if (entry === undefined && (name === 'post' || name === 'host:')) return this.#refuseBrowser();
-    const size = request.size;
-    if (entry === undefined) return this.#refuse(noCommand(unknownCommand(request)), size);
-    if (!isFitting(entry.arity, request.count)) return this.#refuse(noCommand(wrongArity(name).error), size);
-    if (name === 'selfman' && request.count === 3 && request.word(1) === 'call') {
-      client.lastCommand = 'selfman|call';
-      const plan = entry.plan(request, client, this.#commandContext);
-      return { plan: confined(plan, client), size, isExclusive: false, sentMs };
-    }
-    const { users } = this.#commandContext;
-    const isChecked = users !== undefined || client.space !== '';
-    const denied = isChecked ? this.#deny(entry, request, users) : undefined;
-    if (denied !== undefined) return this.#refuse(denied, size);
-    const misplaced = refuseUnselected(name, client) ?? refuseSubscribed(name, client);
-    if (misplaced !== undefined) return this.#refuse(misplaced, size);
-    client.lastCommand = name;
-    const planned = refuseSize(size, request) ?? entry.plan(request, client, this.#commandContext);
-    const plan = (isChecked ? refuseKeys(planned, client, users) : undefined) ?? planned;
-    if (plan.kind === 'fail' && plan.abortsTransaction) return this.#refuse(plan, size);
-    const isQueued = client.transaction !== undefined && (entry.order === 'free' || entry.order === 'alone');
-    if (isQueued && users !== undefined) {
-      const part = request.count > 1 ? request.word(1) : '';
-      const check = () => refuseCommand(entry, part, client, users) ?? refuseKeys(planned, client, users);
-      client.transaction!.checks.push(check);
-    }
-    if (isQueued) return { plan: queue(client.transaction!, plan, size), size, isExclusive: false, sentMs };
-    // No later command of the client runs between the pages of a paged command.
-    const isAlone = plan.kind === 'ask' ? plan.next !== undefined : plan.kind === 'say' && plan.isExclusive === true;
-    return {
-      plan: confined(plan, client),
-      size,
-      isExclusive: isAlone || entry.order === 'alone' || entry.order === 'throughAlone',
-      sentMs,
+    const planned = planRequest(request, sentMs, this.client, this.#commandContext);
+    if ('plan' in planned)
+      return planned.plan.kind === 'fail' && isOfBrowser(request) ? this.#refuseBrowser() : planned;
+    const copy = Request.of(request.keys(0));
+    const resume = (): void => {
+      if (this.isClosed) return;
+      this.client.hasWaited = true;
+      this.#waiting = this.#planRequest(copy, sentMs);
+      this.client.hasWaited = false;
+      this.#isPostponed = false;
+      this.proceed();
     };
-  }
-
-  /** Returns an error if the user may not run this command. The rights may have changed since commands were queued. */
-  #deny(entry: CommandEntry, request: Request, users: UserDirectory | undefined): Failure | undefined {
-    const { client } = this;
-    const denied = refuseCommand(entry, request.count > 1 ? request.word(1) : '', client, users);
-    if (denied !== undefined) return denied;
-    const what = auditActionOf(entry, request);
-    if (what !== undefined) users?.report({ user: client.user, host: hostOf(client.remote), what });
-    if (entry.name !== 'exec' || client.transaction === undefined) return undefined;
-    const lost = client.transaction.checks.map((check) => check()).find((one) => one !== undefined);
-    if (lost !== undefined) {
-      client.transaction = undefined;
-      client.unwatch();
-    }
-    return lost;
-  }
-
-  /** An invalid command aborts the transaction that it was sent in. */
-  #refuse(plan: Failure, size: number): ParsedCommand {
-    if (this.client.transaction !== undefined) this.client.transaction.isSpoiled = true;
-    return { plan, size, isExclusive: false, sentMs: 0 };
+    this.#isPostponed = true;
+    if ('wait' in planned) planned.wait(resume);
+    else this.#host.waitForLevel(planned.level, resume);
+    return undefined;
   }
 
   /**
@@ -555,8 +508,9 @@ export class Connection {
   }
 }
 
-function confined(plan: Plan, client: Client): Plan {
-  return client.space === '' ? plan : inSpace(plan, client.space);
+function isOfBrowser(request: Request): boolean {
+  const name = request.word(0);
+  return name === 'post' || name === 'host:';
 }
 
 function isBlocking(slot: ReplySlot | BusyReplies | Pushes): boolean {

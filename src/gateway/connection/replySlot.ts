@@ -3,12 +3,12 @@ import type { Answer } from '../../command/index.ts';
 import type { Reply } from '../../router/index.ts';
 import type { Client } from '../client.ts';
 import { refusalsMax } from '../limits.ts';
-import type { Plan } from '../plan.ts';
+import type { ReadyPlan } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 
 /** A parsed request and how to execute it. */
 export interface ParsedCommand {
-  readonly plan: Plan;
+  readonly plan: ReadyPlan;
   readonly size: number;
   readonly isExclusive: boolean;
   /** When the client sent it. */
@@ -26,7 +26,7 @@ export interface ReplyTarget {
 /** A request and its place in the order of replies. */
 export class ReplySlot {
   readonly connection: ReplyTarget;
-  readonly plan: Plan;
+  readonly plan: ReadyPlan;
   readonly size: number;
   readonly isAlone: boolean;
   isReady: boolean;

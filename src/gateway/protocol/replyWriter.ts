@@ -52,6 +52,11 @@ export class ReplyWriter {
     return this.#heard.take();
   }
 
+  /** The same without a copy. It is valid until the next write. */
+  peek(): Bytes {
+    return this.#heard.peek();
+  }
+
   raw(bytes: Bytes): void {
     this.#writer.raw(bytes);
   }

@@ -10,6 +10,21 @@ export class Request {
   /** Start and end of each argument. */
   #spans: readonly number[] = [];
 
+  /** A request of byte strings. */
+  static of(words: readonly Key[]): Request {
+    let length = 0;
+    for (const word of words) length += word.length;
+    const [bytes, spans] = [allocate(length), [] as number[]];
+    let at = 0;
+    for (const word of words) {
+      spans.push(at, at + word.length);
+      for (let i = 0; i < word.length; i++) bytes[at++] = word.charCodeAt(i);
+    }
+    const request = new Request();
+    request.fill(bytes, spans);
+    return request;
+  }
+
   /** @internal */
   fill(bytes: Bytes, spans: readonly number[]): void {
     this.#bytes = bytes;

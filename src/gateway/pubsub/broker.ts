@@ -3,7 +3,7 @@ import type { PeerInfo, View } from '../../membership/index.ts';
 import type { Address } from '../../world/index.ts';
 import type { Client } from '../client.ts';
 import { feedRetryMs, peerWaitMs, publishBatchBytes, silentRetryMs, topicsMax } from '../limits.ts';
-import { isSameFeed, type MessageOf, type PubsubMessage } from './messages.ts';
+import { type Announcement, isSameFeed, type MessageOf, type PubsubMessage } from './messages.ts';
 import { Subscriptions } from './subscriptions.ts';
 import { RemoteTopics, TopicFeed } from './topicFeed.ts';
 import type { Topic } from './topics.ts';
@@ -14,6 +14,7 @@ export interface BrokerHost {
   atTurnEnd(run: () => void): void;
   send(to: Address, message: PubsubMessage): void;
   push(client: Client, bytes: Bytes): void;
+  onAnnouncement(announcement: Announcement): void;
 }
 
 type Result = Omit<MessageOf<'result'>, 'kind' | 'id'>;
@@ -107,6 +108,22 @@ export class Broker {
     this.#flushLater();
   }
 
+  /** The receivers that a message would have: those here, and one for each other peer that has some. */
+  estimate(channel: Topic): number {
+    const others = this.#running.filter(({ topics }) => topics.has(channel)).length;
+    const { subscriptions } = this;
+    return subscriptions.topics.receiversOf(channel).reduce((sum, topic) => sum + subscriptions.countOf(topic), others);
+  }
+
+  /** Tells all peers, this one too. A peer that does not respond in time may miss it. */
+  announce(announcement: Announcement, done: () => void): void {
+    this.#host.onAnnouncement(announcement);
+    this.#askAll(
+      (id) => ({ kind: 'announce', id, announcement }),
+      () => done(),
+    );
+  }
+
   /** The subscribers of each topic, at all peers. */
   count(topics: readonly Topic[], done: (counts: readonly number[]) => void): void {
     const own = topics.map((topic) => this.subscriptions.countOf(topic));
@@ -135,6 +152,9 @@ export class Broker {
         return this.#respond(from, message, { counts: message.topics.map((one) => this.subscriptions.countOf(one)) });
       case 'list':
         return this.#respond(from, message, { topics: this.subscriptions.topics.select(message.filter) });
+      case 'announce':
+        this.#host.onAnnouncement(message.announcement);
+        return this.#respond(from, message, {});
       case 'result':
         return this.#finish(message.id, message);
       case 'changes':

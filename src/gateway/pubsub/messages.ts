@@ -5,6 +5,10 @@ import { protocol } from '../../world/index.ts';
 const feedId = record({ generation: u32, number: varint });
 export type FeedId = Infer<typeof feedId>;
 
+/** News for the gateways of all peers. */
+const announcement = union({ scriptsFlushed: variant(1, { space: key }) });
+export type Announcement = Infer<typeof announcement>;
+
 /** Messages between the gateways of two peers. Older peers ignore them. */
 export const pubsubMessage = union({
   /** `id` grows within the sender's generation. `feed` is the one by which it filters; its number is 0 without one. */
@@ -24,6 +28,8 @@ export const pubsubMessage = union({
   changes: variant(5, { feed: feedId, sequence: varint, added: list(key), removed: list(key), isComplete: bool }),
   /** The last changes that were applied; 0 if the feed is unknown. */
   applied: variant(6, { feed: feedId, sequence: varint }),
+  /** Answered by an empty `result`. */
+  announce: variant(7, { id: varint, announcement }),
 });
 export type PubsubMessage = Infer<typeof pubsubMessage>;
 export type MessageOf<K extends PubsubMessage['kind']> = PubsubMessage & { readonly kind: K };

@@ -4,7 +4,7 @@ import type { CommandContext } from '../commandContext.ts';
 import { type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
 import { planSubcommand, type Subcommand } from '../commands/subcommands.ts';
 import { channelBytesMax, countedChannelsMax, pipelinedPublishBytes } from '../limits.ts';
-import { type Failure, fail, noCommand, type Plan, type Say } from '../plan.ts';
+import { deferred, type Failure, fail, noCommand, type Plan } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
 import { nameOf, type TopicKind, topicOf } from './topics.ts';
@@ -45,17 +45,6 @@ export function refuseSubscribed(name: string, client: Client): Failure | undefi
   return noCommand(
     `ERR Can't execute '${name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
   );
-}
-
-/** A plan whose reply is written from the result of `start`. */
-function deferred<T>(start: (done: (result: T) => void) => void, say: (reply: ReplyWriter, result: T) => void): Say {
-  let result: T;
-  const prepare = (done: () => void): void =>
-    start((value) => {
-      result = value;
-      done();
-    });
-  return { kind: 'say', prepare, say: (reply) => say(reply, result) };
 }
 
 function isTooLong(names: readonly Key[]): boolean {

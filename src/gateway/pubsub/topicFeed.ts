@@ -65,7 +65,12 @@ export class RemoteTopics {
 
   /** Without a complete copy from the peer's current generation, it gets every message (PUB-2). */
   wants(channel: Topic, generation: number): boolean {
-    return !this.#isComplete || this.feed.generation !== generation || this.#topics.receiversOf(channel).length > 0;
+    return !this.#isComplete || this.feed.generation !== generation || this.has(channel);
+  }
+
+  /** Whether the peer is known to have a receiver. */
+  has(channel: Topic): boolean {
+    return this.#topics.receiversOf(channel).length > 0;
   }
 
   /** Returns the number of the last changes of that feed which were applied. */

@@ -7,7 +7,7 @@ import type { Figures, StoreUsers, UserDirectory } from '../../gateway/index.ts'
 import type { Apps } from '../../hosting/index.ts';
 import { version } from '../../httpApi/index.ts';
 import { featureLevel } from '../../membership/index.ts';
-import { levelOfBoundIds, makeState, type RowReader } from '../../state/index.ts';
+import { levelOfBoundIds, makeState, type RowReader, type ScriptRunner } from '../../state/index.ts';
 import type { RealPlatform } from '../../world/real/index.ts';
 import { type Lifecycle, PeerComponent, type PeerComponentInit, type PeerState } from '../index.ts';
 import { reportMsMax } from './limits.ts';
@@ -129,7 +129,8 @@ function peerInit(init: RootInit): PeerComponentInit {
     ...init,
     redis,
     version: { program: version, level: featureLevel },
-    makeState: (cell: string, range: Range, storage: RowReader) => makeState({ storage, cell, range }),
+    makeState: (cell: string, range: Range, storage: RowReader, scripts?: ScriptRunner) =>
+      makeState({ storage, cell, range, scripts }),
     gateway: { users, stores, figures, clientsMax, identity },
   };
 }

@@ -1,5 +1,12 @@
 import type { Range } from '../../base/index.ts';
-import { type Answer, addIntegers, type Command, type Integer, type RowAnswer } from '../../command/index.ts';
+import {
+  type Answer,
+  addIntegers,
+  type Command,
+  databaseOfRange,
+  type Integer,
+  type RowAnswer,
+} from '../../command/index.ts';
 import type { Call, Reply } from '../storePort.ts';
 
 /** A command that can be sent to one cell after the other. */
@@ -28,6 +35,8 @@ export class CellByCell {
   readonly #command: TourCommand;
   readonly #host: CellByCellHost;
   readonly #done: (reply: Reply) => void;
+  /** The cells of other databases are skipped (DB-2). */
+  readonly #database: number;
   #rest: Range | undefined;
   #rows: RowAnswer[] = [];
   #bytes = 0;
@@ -38,6 +47,7 @@ export class CellByCell {
     this.#call = call;
     this.#command = command;
     this.#rest = whole;
+    this.#database = databaseOfRange(whole);
     this.#host = host;
     this.#done = done;
   }
@@ -49,6 +59,7 @@ export class CellByCell {
     const isDown = this.#command.kind === 'range' && this.#command.isDown;
     const part = this.#host.firstPart(rest, isDown);
     this.#rest = restOf(rest, part, isDown);
+    if (databaseOfRange(part) !== this.#database) return this.next();
     this.#host.ask(this.#partOf(part), (reply) => this.#take(reply));
   }
 

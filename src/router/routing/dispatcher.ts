@@ -1,10 +1,19 @@
-import { must, type Range } from '../../base/index.ts';
-import { type Command, cellOfSession, movedAnswer, needsNoSpace, rangeOf } from '../../command/index.ts';
+import { type Key, must, type Range } from '../../base/index.ts';
+import {
+  type Command,
+  cellOfSession,
+  isScript,
+  movedAnswer,
+  needsNoSpace,
+  rangeOf,
+  reachesDatabases,
+} from '../../command/index.ts';
 import { OrderedCallQueues } from '../ordering/orderedCalls.ts';
 import type { Destination, Pending, Shunned } from '../pending.ts';
 import type { Reply, ReplyBody } from '../storePort.ts';
 import { fullDisk } from './cancelWrite.ts';
 import { CellByCell, runsCellByCell, type TourCommand } from './cellByCell.ts';
+import { DatabaseBorders } from './databaseBorders.ts';
 import { OutcomeSearch } from './outcomeSearch.ts';
 import type { Route } from './route.ts';
 import type { Routes } from './routes.ts';
@@ -18,6 +27,8 @@ interface DispatcherHost {
   done(pending: Pending, reply: ReplyBody): void;
   /** Makes a call of the dispatcher itself, which is a part of another one. */
   askPart(whole: Pending, part: Command, then: (reply: Reply) => void): void;
+  /** Asks for a cell that begins at the key, in a later turn. `done` is called on failure too. */
+  readonly requestBorder: (at: Key, done: () => void) => void;
   /** Executes the call as a transaction over several cells. */
   transact(pending: Pending): void;
 }
@@ -29,6 +40,7 @@ const lateBefore = 'earlier commands took too long. The command was not executed
 export class Dispatcher {
   readonly #routes: Routes;
   readonly #host: DispatcherHost;
+  readonly #borders: DatabaseBorders;
   /** Calls that may be sent, but whose cell is not known yet. */
   #homeless: Pending[] = [];
   readonly #orderedCallQueues = new OrderedCallQueues();
@@ -39,6 +51,7 @@ export class Dispatcher {
   constructor(routes: Routes, host: DispatcherHost) {
     this.#routes = routes;
     this.#host = host;
+    this.#borders = new DatabaseBorders(routes, host.requestBorder);
   }
 
   dispatch(pending: Pending): void {
@@ -93,10 +106,13 @@ export class Dispatcher {
       if (own !== undefined) return isTurnedAway(shunned, own) ? 'none yet' : own.hint;
       return this.#routes.spans(this.#routes.whole) === undefined ? 'none yet' : 'many cells';
     }
-    const route = this.#routes.locate(rangeOf(command));
+    const range = rangeOf(command);
+    if (range !== undefined && reachesDatabases(range) && !this.#borders.admits(command)) return 'none yet';
+    const route = this.#routes.locate(range);
     if (route === 'many cells' && runsCellByCell(command)) return this.#isDivided(command) ? route : 'none yet';
     if (typeof route === 'string') return route;
     if (!isTurnedAway(shunned, route)) return route.hint;
+    if (isScript(command)) return 'many cells';
     // The cell may hold other parts of the transaction by now, so the coordinator divides it again.
     return isPart && command.kind === 'prepare' ? 'many cells' : 'none yet';
   }

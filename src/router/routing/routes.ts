@@ -123,6 +123,11 @@ export class Routes {
     return typeof route === 'string' ? '' : route.hint.cell;
   }
 
+  /** Whether a cell begins at the key. */
+  hasBorder(at: Key): boolean {
+    return this.#routes[this.#indexAt(at)]?.hint.from === at;
+  }
+
   /** The cell that holds a key; empty if unknown. */
   cellAt(key: Key): string {
     return this.cellOf({ from: key, to: keyAfter(key) });

@@ -14,6 +14,7 @@ import {
   footprintOfWork,
   type Integer,
   isDivisible,
+  partOfRange,
   rangesOf,
   type SimpleAnswer,
   type SimpleCommand,
@@ -190,7 +191,7 @@ function isCountable(range: RangeCheck, checks: Work['checks'], spans: readonly 
 }
 
 function rangeIn(range: RangeCheck, checks: Work['checks'], span: Range): RangeCheck | undefined {
-  const own = intersection(range, span);
+  const own = partOfRange(range, span);
   if (own === undefined) return undefined;
   const isWhole = own.from === range.from && own.to === range.to;
   if (isWhole || range.count === 0) return { ...range, ...own };

@@ -3,10 +3,12 @@ import {
   type Command,
   coordinatorOf,
   footprintOfWork,
+  isScript,
   type TransactionName,
 } from '../../command/index.ts';
 import type { Recipient } from '../../component/index.ts';
 import type { Pending } from '../pending.ts';
+import type { SpanningScripts } from '../scripts/spanningScripts.ts';
 import type { Reply, ReplyBody } from '../storePort.ts';
 import { Coordinator } from './coordinator.ts';
 import type { TransactionsHost } from './fanOut.ts';
@@ -20,8 +22,10 @@ export class Transactions {
   readonly #outcomes: Outcomes;
   readonly #groupCommit: GroupCommit;
   readonly #twoPhase: TwoPhase;
+  readonly #scripts: SpanningScripts;
 
-  constructor(host: TransactionsHost) {
+  constructor(host: TransactionsHost, scripts: SpanningScripts) {
+    this.#scripts = scripts;
     this.#host = host;
     this.#outcomes = new Outcomes(host);
     this.#groupCommit = new GroupCommit(host, this.#outcomes);
@@ -30,6 +34,7 @@ export class Transactions {
 
   /** Executes a call over several cells. */
   begin({ call, command, deadlineMs }: Pending, done: (reply: ReplyBody) => void): void {
+    if (isScript(call.command)) return this.#scripts.add(call.command, deadlineMs, done);
     const twoPhase = call.commit === 'twoPhase' ? this.#twoPhase : undefined;
     const options = { deadlineMs, bytes: command.length, twoPhase };
     new Coordinator(this.#host, this.#outcomes, this.#groupCommit, options, done).begin(call.command);

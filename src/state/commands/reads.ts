@@ -3,12 +3,13 @@ import type { CommandOf, PlainAnswer, RowAnswer, SimpleAnswer } from '../../comm
 import { type CollectionRead, readCollection, wrongType } from '../collections/collectionReads.ts';
 import { type Item, noExpiry } from '../item.ts';
 import { answerBytesMax, answerOverheadBytes, countedAtOnce, rangeRowsMax } from '../limits.ts';
+import { readStored } from '../scripts/storedKeys.ts';
 import type { StateData } from '../stateData.ts';
 import { readStreams } from '../streams/deliveries.ts';
 import { queryStream } from '../streams/streamReads.ts';
 
 type ReadKind = 'get' | 'getMany' | 'range' | 'exists' | 'length' | 'part' | 'lifetime' | 'versions' | 'count';
-type ReadCommand = CommandOf<ReadKind | 'streamRead' | 'readStreams'> | CollectionRead;
+type ReadCommand = CommandOf<ReadKind | 'readStored' | 'streamRead' | 'readStreams'> | CollectionRead;
 
 const missing: PlainAnswer = { kind: 'missing' };
 const tooMuch: PlainAnswer = {
@@ -43,6 +44,8 @@ export function executeRead(data: StateData, command: ReadCommand): SimpleAnswer
       // After a split or merge some keys may not be counted yet, and the members may differ in how many.
       while (data.figures().uncountedFrom !== undefined) data.countSome(countedAtOnce);
       return { kind: 'integer', value: data.keys };
+    case 'readStored':
+      return readStored(data, command);
     case 'collectionRead':
     case 'typeOf':
     case 'contents':

@@ -17,6 +17,7 @@ import { moveElement, popFirst } from '../collections/moves.ts';
 import { keepScores } from '../collections/sortedSetWrites.ts';
 import { wait } from '../collections/waiters.ts';
 import { type Item, noExpiry } from '../item.ts';
+import { writeStored } from '../scripts/storedKeys.ts';
 import type { StateData } from '../stateData.ts';
 import { readGroup } from '../streams/deliveries.ts';
 import { editStream } from '../streams/streamEdits.ts';
@@ -81,6 +82,8 @@ export function executeWrite(data: StateData, command: SimpleCommand): SimpleAns
       return done(data);
     case 'wait':
       return wait(data, command);
+    case 'writeStored':
+      return writeStored(data, command);
     case 'renew':
       return renew(data, command);
     default:

@@ -12,7 +12,8 @@ export class Expiries {
   readonly #entries: Table<true>;
   /** The earliest expiry: undefined if there is none, 'unknown' until it is needed. */
   #earliest: number | undefined | 'unknown' = 'unknown';
-  #added = 0;
+  /** Number of entries added since the last purge. */
+  added = 0;
 
   constructor(storage: RowReader, prefix: Key, onDamage: () => void) {
     this.#entries = new Table({ storage, prefix, range: fullRange, codec: presenceCodec, onDamage });
@@ -43,15 +44,8 @@ export class Expiries {
     return due;
   }
 
-  /** Number of entries added since the last call. */
-  takeAdded(): number {
-    const added = this.#added;
-    this.#added = 0;
-    return added;
-  }
-
   add(timeMs: number, key: Key): void {
-    this.#added++;
+    this.added++;
     this.#entries.set(expiryEntry(timeMs, key), true);
     if (this.#earliest === undefined || (this.#earliest !== 'unknown' && timeMs < this.#earliest)) {
       this.#earliest = timeMs;
@@ -98,6 +92,6 @@ export class Expiries {
   load(): void {
     this.#entries.forget(fullRange);
     this.#earliest = 'unknown';
-    this.#added = 0;
+    this.added = 0;
   }
 }

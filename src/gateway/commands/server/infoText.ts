@@ -1,3 +1,4 @@
+import type { Client } from '../../client.ts';
 import type { CommandContext } from '../../commandContext.ts';
 import { redisVersion } from '../connectionCommands.ts';
 
@@ -14,11 +15,12 @@ export function wantsKeyspace(sections: readonly string[]): boolean {
 export function infoText(
   commandContext: CommandContext,
   sections: readonly string[],
-  keys: number | undefined,
+  keys: ReadonlyMap<number, number>,
+  client: Client,
 ): string {
   const isWhole = sections.length === 0 || sections.some((name) => everySection.has(name) || name === 'default');
   const parts: string[] = [];
-  for (const [title, facts] of sectionsOf(commandContext, keys)) {
+  for (const [title, facts] of sectionsOf(commandContext, keys, client)) {
     if (!isWhole && !sections.includes(title.toLowerCase())) continue;
     const lines = facts.map(([name, value]) => `${name}:${value}\r\n`);
     parts.push(`# ${title}\r\n${lines.join('')}`);
@@ -26,7 +28,11 @@ export function infoText(
   return parts.join('\r\n');
 }
 
-function sectionsOf(commandContext: CommandContext, keys: number | undefined): readonly (readonly [string, Facts])[] {
+function sectionsOf(
+  commandContext: CommandContext,
+  keys: ReadonlyMap<number, number>,
+  { space }: Client,
+): readonly (readonly [string, Facts])[] {
   const { figures, blockedClients, world } = commandContext;
   const uptimeSeconds = Math.floor(figures.uptimeMs(world.clock.monotonicMs()) / 1000);
   const { memory, cpu } = usageFacts(commandContext);
@@ -39,7 +45,15 @@ function sectionsOf(commandContext: CommandContext, keys: number | undefined): r
         ['blocked_clients', blockedClients.count],
       ],
     ],
-    ['Memory', [...memory, ['maxmemory', 0], ['maxmemory_policy', 'noeviction']]],
+    [
+      'Memory',
+      [
+        ...memory,
+        ['number_of_cached_scripts', commandContext.scripts.scriptsOf(space).length],
+        ['maxmemory', 0],
+        ['maxmemory_policy', 'noeviction'],
+      ],
+    ],
     [
       'Persistence',
       [
@@ -48,17 +62,7 @@ function sectionsOf(commandContext: CommandContext, keys: number | undefined): r
         ['rdb_changes_since_last_save', 0],
       ],
     ],
-    [
-      'Stats',
-      [
-        ['total_connections_received', figures.sinceReset('clientsEver')],
-        ['total_commands_processed', figures.sinceReset('commands')],
-        ['total_net_input_bytes', figures.sinceReset('bytesIn')],
-        ['total_net_output_bytes', figures.sinceReset('bytesOut')],
-        ['rejected_connections', figures.sinceReset('clientsRefused')],
-        ['total_error_replies', figures.sinceReset('errors')],
-      ],
-    ],
+    ['Stats', statisticFacts(figures)],
     [
       'Replication',
       [
@@ -71,7 +75,23 @@ function sectionsOf(commandContext: CommandContext, keys: number | undefined): r
     ['Selfman', ownFacts(commandContext)],
     // Keys with an expiry are not counted. But monitoring tools read the number of keys only from a line with all three
     // fields.
-    ['Keyspace', keys === undefined || keys === 0 ? [] : [['db0', `keys=${keys},expires=0,avg_ttl=0`]]],
+    [
+      'Keyspace',
+      [...keys].flatMap(([database, count]) =>
+        count === 0 ? [] : [[`db${database}`, `keys=${count},expires=0,avg_ttl=0`] as const],
+      ),
+    ],
+  ];
+}
+
+function statisticFacts(figures: CommandContext['figures']): Facts {
+  return [
+    ['total_connections_received', figures.sinceReset('clientsEver')],
+    ['total_commands_processed', figures.sinceReset('commands')],
+    ['total_net_input_bytes', figures.sinceReset('bytesIn')],
+    ['total_net_output_bytes', figures.sinceReset('bytesOut')],
+    ['rejected_connections', figures.sinceReset('clientsRefused')],
+    ['total_error_replies', figures.sinceReset('errors')],
   ];
 }
 
@@ -82,6 +102,8 @@ function usageFacts({ identity }: CommandContext): Record<'memory' | 'cpu', Fact
     memory: [
       ['used_memory', usage.heapBytes],
       ['used_memory_rss', usage.residentBytes],
+      // A script keeps no memory between its runs.
+      ['used_memory_lua', 0],
     ],
     cpu: [
       ['used_cpu_sys', usage.systemSeconds.toFixed(6)],

@@ -9,7 +9,7 @@ function configGet(...patterns: string[]): string {
 
 test('CONFIG GET returns each setting once, in a fixed order, however many patterns match it', () => {
   expect(configGet('SAVE', 'data*', '[r-s]ave', 'nothing')).toBe(
-    '*4\r\n$9\r\ndatabases\r\n$1\r\n1\r\n$4\r\nsave\r\n$0\r\n\r\n',
+    '*4\r\n$9\r\ndatabases\r\n$2\r\n16\r\n$4\r\nsave\r\n$0\r\n\r\n',
   );
 });
 

@@ -1,4 +1,4 @@
-import type { Answer, Command } from '../../../command/index.ts';
+import { databaseCount } from '../../../command/index.ts';
 import { valueBytesMax } from '../../../state/index.ts';
 import { setDefaultPassword } from '../../access/userChanges.ts';
 import type { Client } from '../../client.ts';
@@ -7,9 +7,10 @@ import { type CommandEntry, entriesOf, noKeys } from '../../commandEntry.ts';
 import { patternBytesMax } from '../../limits.ts';
 import { fail, type Plan, replyWith, sayOk } from '../../plan.ts';
 import { Glob } from '../../protocol/glob.ts';
+import type { ReplyWriter } from '../../protocol/replyWriter.ts';
 import type { Request } from '../../protocol/request.ts';
-import { renderAnswer } from '../render.ts';
 import { planSubcommand } from '../subcommands.ts';
+import { planCount } from '../wholeSpace.ts';
 import { infoText, wantsKeyspace } from './infoText.ts';
 
 const entry = entriesOf('server', noKeys);
@@ -28,29 +29,21 @@ export const serverCommands: readonly CommandEntry[] = [
   ),
 ];
 
-function planInfo(request: Request, _client: Client, commandContext: CommandContext): Plan {
+function planInfo(request: Request, client: Client, commandContext: CommandContext): Plan {
   const sections = request.keys(1).map((section) => section.toLowerCase());
-  if (!wantsKeyspace(sections)) {
-    return replyWith((reply) => reply.verbatim(infoText(commandContext, sections, undefined)));
-  }
-  const command: Command = { kind: 'count' };
-  return {
-    kind: 'ask',
-    command,
-    renderReply: (reply, answer: Answer) => {
-      if (answer.kind !== 'integer') renderAnswer(reply, answer);
-      else reply.verbatim(infoText(commandContext, sections, Number(answer.value)));
-    },
-  };
+  const say = (reply: ReplyWriter, keys: ReadonlyMap<number, number> = new Map()): void =>
+    reply.verbatim(infoText(commandContext, sections, keys, client));
+  return wantsKeyspace(sections) ? planCount('all', client, commandContext, say) : replyWith(say);
 }
 
-function planTime(_request: Request, _client: Client, commandContext: CommandContext): Plan {
-  return replyWith((reply) => {
-    const nowMs = commandContext.world.clock.wallMs();
-    reply.array(2);
-    reply.bulkKey(String(Math.floor(nowMs / 1000)));
-    reply.bulkKey(String(Math.floor((nowMs % 1000) * 1000)));
-  });
+function planTime(_request: Request, _client: Client, { world }: CommandContext): Plan {
+  return replyWith((reply) => renderTime(reply, world.clock.wallMs()));
+}
+
+export function renderTime(reply: ReplyWriter, nowMs: number): void {
+  reply.array(2);
+  reply.bulkKey(String(Math.floor(nowMs / 1000)));
+  reply.bulkKey(String(Math.floor((nowMs % 1000) * 1000)));
 }
 
 /** Settings that clients check before they use a server. None of them can be changed. */
@@ -58,7 +51,7 @@ const settingsOf = ({ clientsMax }: CommandContext): ReadonlyMap<string, string>
   new Map([
     ['appendfsync', 'always'],
     ['appendonly', 'yes'],
-    ['databases', '1'],
+    ['databases', String(databaseCount)],
     ['latency-monitor-threshold', '0'],
     ['latency-tracking', 'no'],
     ['maxclients', String(clientsMax)],

@@ -4,6 +4,7 @@ import { recheckMs } from '../../limits.ts';
 
 /** A gateway whose `run` returns the replies of a client without their framing, once all blocked clients are served. */
 function start(gateway = new TestGateway()) {
+  gateway.upgrade();
   const heard = (client: TestClient) =>
     client
       .replies()

@@ -1,0 +1,33 @@
+import type { Bytes } from '../../base/index.ts';
+import { type CellState, type DraftedEntry, WrittenKeys } from '../../state/index.ts';
+import type { Acceptor } from '../consensus/acceptor.ts';
+import type { Entry } from '../consensus/entry.ts';
+
+/** Has the state run the scripts of the next entry, and tells it what the entries in flight write. */
+export class ScriptProposals {
+  readonly #state: CellState;
+  readonly #writes = new WeakMap<Entry, WrittenKeys>();
+  /** The applied index at which the first waiting script could not run. Only the next entry can change that. */
+  #stuckAt = -1;
+
+  constructor(state: CellState) {
+    this.#state = state;
+  }
+
+  draft(groups: readonly Bytes[], timeMs: number, { log }: Acceptor): DraftedEntry {
+    const { index } = this.#state.applied;
+    if (this.#stuckAt === index && log.end > index) return { groups: [], rest: undefined };
+    const inFlight: WrittenKeys[] = [];
+    for (let i = index + 1; i <= log.end; i++) {
+      const entry = log.get(i);
+      if (entry.kind !== 'batch') continue;
+      const written = this.#writes.get(entry) ?? WrittenKeys.of(entry.batch);
+      this.#writes.set(entry, written);
+      inFlight.push(written);
+    }
+    const drafted = this.#state.draftEntry({ timeMs, groups, inFlight });
+    const isWhole = drafted.groups.length === groups.length && drafted.rest === undefined;
+    this.#stuckAt = isWhole ? -1 : index;
+    return drafted;
+  }
+}

@@ -1,0 +1,96 @@
+import { levelOf, levelWithScripts } from '../../command/index.ts';
+import { refuseCommand, refuseKeys } from '../access/accessCheck.ts';
+import { auditActionOf, hostOf } from '../access/auditEvent.ts';
+import { confined } from '../access/storeSpace.ts';
+import type { Client } from '../client.ts';
+import type { CommandContext } from '../commandContext.ts';
+import { type CommandEntry, isFitting } from '../commandEntry.ts';
+import { unknownCommand } from '../commands/commandTable.ts';
+import { refuseUnselected } from '../commands/database.ts';
+import { queue } from '../commands/transactions.ts';
+import { type Failure, noCommand, type Plan, type Postponed, type ReadyPlan, wrongArity } from '../plan.ts';
+import type { Request } from '../protocol/request.ts';
+import { refuseSubscribed } from '../pubsub/pubsubCommands.ts';
+import { planPart } from '../scripts/programPlan.ts';
+import type { ParsedCommand } from './replySlot.ts';
+import { refuseSize } from './requestSize.ts';
+
+const tooOld = noCommand(
+  'ERR this command is available when all peers run version 0.4.0 or newer. Upgrade the others: selfman status shows their versions',
+);
+
+/** Checks a request of a client and decides how it is executed. Inside MULTI it queues the request. */
+export function planRequest(
+  request: Request,
+  sentMs: number,
+  client: Client,
+  context: CommandContext,
+): ParsedCommand | Postponed {
+  const [name, { size }] = [request.word(0), request];
+  const entry = context.commands.get(name);
+  if (entry === undefined) return refuse(noCommand(unknownCommand(request)), size, client);
+  if (!isFitting(entry.arity, request.count)) return refuse(noCommand(wrongArity(name).error), size, client);
+  if (name === 'selfman' && request.count === 3 && request.word(1) === 'call') {
+    client.lastCommand = 'selfman|call';
+    const plan = entry.plan(request, client, context) as ReadyPlan;
+    return { plan: confined(plan, client), size, isExclusive: false, sentMs };
+  }
+  const { users } = context;
+  const isChecked = users !== undefined || client.space !== '';
+  const refusal =
+    (isChecked ? deny(entry, request, client, context) : undefined) ??
+    refuseUnselected(name, client) ??
+    refuseSubscribed(name, client);
+  if (refusal !== undefined) return refuse(refusal, size, client);
+  client.lastCommand = name;
+  const planned = prepared(refuseSize(size, request) ?? entry.plan(request, client, context), request, client, context);
+  if (planned.kind === 'postponed') return planned;
+  const plan = confined((isChecked ? refuseKeys(planned, client, users) : undefined) ?? planned, client);
+  if (plan.kind === 'fail' && plan.abortsTransaction) return refuse(plan, size, client);
+  const { transaction } = client;
+  if (transaction !== undefined && (entry.order === 'free' || entry.order === 'alone')) {
+    const part = request.count > 1 ? request.word(1) : '';
+    if (users !== undefined)
+      transaction.checks.push(() => refuseCommand(entry, part, client, users) ?? refuseKeys(planned, client, users));
+    return { plan: queue(transaction, plan, size), size, isExclusive: false, sentMs };
+  }
+  // No later command of the client runs between the pages of a paged command.
+  const isAlone = plan.kind === 'ask' ? plan.next !== undefined : plan.kind === 'say' && plan.isExclusive === true;
+  return { plan, size, isExclusive: isAlone || entry.order === 'alone' || entry.order === 'throughAlone', sentMs };
+}
+
+/** Turns a procedure into a script, and postpones a command that needs a higher feature level. */
+function prepared(plan: Plan, request: Request, client: Client, context: CommandContext): ReadyPlan | Postponed {
+  if (plan.kind === 'procedure') {
+    const step = { kind: 'request', database: client.nextDatabase, words: request.keys(0) } as const;
+    const keys = plan.keys.map((key) => client.prefix + key);
+    const script = planPart({ step, keys, isRead: plan.isRead }, plan.keys, client, context);
+    return prepared({ ...script, needsAllKeys: plan.needsAllKeys === true }, request, client, context);
+  }
+  if (plan.kind === 'postponed') return 'level' in plan && client.hasWaited ? tooOld : plan;
+  if (plan.kind !== 'ask' || context.level() >= levelWithScripts) return plan;
+  const level = levelOf(plan.command);
+  if (level <= context.level()) return plan;
+  return client.hasWaited ? tooOld : { kind: 'postponed', level };
+}
+
+/** Returns an error if the user may not run this command. The rights may have changed since commands were queued. */
+function deny(entry: CommandEntry, request: Request, client: Client, { users }: CommandContext): Failure | undefined {
+  const denied = refuseCommand(entry, request.count > 1 ? request.word(1) : '', client, users);
+  if (denied !== undefined) return denied;
+  const what = client.hasWaited ? undefined : auditActionOf(entry, request);
+  if (what !== undefined) users?.report({ user: client.user, host: hostOf(client.remote), what });
+  if (entry.name !== 'exec' || client.transaction === undefined) return undefined;
+  const lost = client.transaction.checks.map((check) => check()).find((one) => one !== undefined);
+  if (lost !== undefined) {
+    client.transaction = undefined;
+    client.unwatch();
+  }
+  return lost;
+}
+
+/** An invalid command aborts the transaction that it was sent in. */
+function refuse(plan: Failure, size: number, client: Client): ParsedCommand {
+  if (client.transaction !== undefined) client.transaction.isSpoiled = true;
+  return { plan, size, isExclusive: false, sentMs: 0 };
+}

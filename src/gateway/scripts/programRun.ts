@@ -1,0 +1,233 @@
+import { type Bytes, fullRange } from '../../base/index.ts';
+import {
+  type Answer,
+  type Command,
+  commandBytesMax,
+  isSimple,
+  type SimpleAnswer,
+  type SimpleCommand,
+  withPrefix,
+} from '../../command/index.ts';
+import { runScript, type Script, type ScriptHost } from '../../lua/index.ts';
+import type { ScriptStore } from '../../state/index.ts';
+import { refuseCommand, refuseKeys, usableKeys } from '../access/accessCheck.ts';
+import { confined, withoutPrefix } from '../access/storeSpace.ts';
+import type { Client } from '../client.ts';
+import type { CommandContext } from '../commandContext.ts';
+import { type CommandEntry, isFitting } from '../commandEntry.ts';
+import { renderTime } from '../commands/server/serverCommands.ts';
+import { pageByPage } from '../commands/wholeSpace.ts';
+import { refuseSize } from '../connection/requestSize.ts';
+import { scriptMsMax, writerBytesMax } from '../limits.ts';
+import { type Ask, fail, type Plan, type Procedure, type ProcedureStore, replyWith } from '../plan.ts';
+import { ReplyWriter } from '../protocol/replyWriter.ts';
+import { Request } from '../protocol/request.ts';
+import type { Message, Program, ProgramResult, Step, StepResult } from './program.ts';
+import { respOf, writeResp } from './resp.ts';
+
+const notAllowed = fail('ERR This Redis command is not allowed from script');
+const unknownCommand = 'ERR Unknown Redis command called from script';
+const wrongArity = 'ERR Wrong number of args calling Redis command from script';
+const readOnly = fail('ERR Write commands are not allowed from read-only scripts.');
+const logLevels = ['debug', 'debug', 'info', 'warn'] as const;
+
+/** Ends a run at a limit. It passes through Lua's `pcall`. */
+class Abort {
+  readonly error: string;
+
+  constructor(error: string) {
+    this.error = error;
+  }
+}
+
+/** Runs never overlap, so they share one. */
+let writer = new ReplyWriter();
+
+/** One run of a program: plans its Redis commands as a connection would, and executes them at once. */
+export class ProgramRun {
+  readonly #client: Client;
+  readonly #context: CommandContext;
+  readonly #store: ScriptStore;
+  readonly #untilMs: number;
+  readonly #messages: Message[] = [];
+  #writtenBytes = 0;
+
+  constructor(client: Client, context: CommandContext, store: ScriptStore, untilMs: number) {
+    this.#client = client;
+    this.#context = context;
+    this.#store = store;
+    this.#untilMs = untilMs;
+  }
+
+  run(program: Program, scripts: ReadonlyMap<string, Script>): ProgramResult {
+    if (!this.#checksHold(program)) return { kind: 'conflict' };
+    try {
+      const steps = program.steps.map((step, i) => this.#runStep(step, program, scripts, program.seed + i));
+      return { kind: 'done', steps, messages: this.#messages };
+    } catch (thrown) {
+      if (thrown instanceof Abort) return { kind: 'aborted', error: thrown.error };
+      throw thrown;
+    } finally {
+      if (writer.peakBytes > writerBytesMax) writer = new ReplyWriter();
+    }
+  }
+
+  #checksHold({ checks }: Program): boolean {
+    if (checks.length === 0) return true;
+    const answer = this.#store.execute({ kind: 'versions', keys: checks.map(({ key }) => key) });
+    return answer.kind === 'versions' && checks.every(({ version }, i) => answer.versions[i] === version);
+  }
+
+  #runStep(step: Step, program: Program, scripts: ReadonlyMap<string, Script>, seed: number): StepResult {
+    if (step.kind === 'command') return { kind: 'answer', answer: this.#execute(step.command) };
+    const protocol = program.protocol === 3 ? 3 : 2;
+    this.#client.database = step.database;
+    if (step.kind === 'request') {
+      this.#client.protocol = protocol;
+      const request = Request.of(step.words);
+      const plan = this.#context.commands.get(request.word(0))?.plan(request, this.#client, this.#context);
+      this.#reply(plan ?? fail(unknownCommand));
+    } else {
+      const { keys, args } = step;
+      const outcome = runScript(scripts.get(step.sha)!, { keys, args, seed, protocol }, this.#hostFor(step.isReadOnly));
+      if (outcome.kind === 'aborted') throw new Abort(outcome.error);
+      writer.reset(protocol);
+      writeResp(writer, outcome.reply);
+    }
+    this.#count(writer.length);
+    return { kind: 'reply', bytes: writer.take() };
+  }
+
+  #hostFor(isReadOnly: boolean): ScriptHost {
+    return {
+      call: (words, protocol) => {
+        this.#client.protocol = protocol;
+        this.#reply(this.#plan(Request.of(words), isReadOnly));
+        return respOf(writer.peek());
+      },
+      mayCall: (words) => {
+        const request = Request.of(words);
+        const entry = this.#entryOf(request);
+        if (typeof entry === 'string')
+          return entry === wrongArity
+            ? 'ERR Wrong number of args for redis.acl_check_cmd()'
+            : 'ERR Invalid command passed to redis.acl_check_cmd()';
+        const [first, last, stride] = entry.keys;
+        const keys = words.filter(
+          (_, i) =>
+            first > 0 && i >= first && i <= (last < 0 ? words.length + last : last) && (i - first) % stride === 0,
+        );
+        return this.#denial(entry, request) === undefined && keys.every(usableKeys(this.#client, this.#context.users));
+      },
+      log: (level, text) =>
+        this.#context.world.log.note(logLevels[level] ?? 'debug', 'script', () => JSON.stringify(text.slice(0, 1024))),
+      isLate: () => this.#isLate(),
+    };
+  }
+
+  #entryOf(request: Request): CommandEntry | string {
+    const entry = this.#context.commands.get(request.word(0));
+    if (entry === undefined) return unknownCommand;
+    return isFitting(entry.arity, request.count) ? entry : wrongArity;
+  }
+
+  get #isChecked(): boolean {
+    return this.#client.scriptRights !== undefined || this.#client.space !== '';
+  }
+
+  #denial(entry: CommandEntry, request: Request): string | undefined {
+    const part = request.count > 1 ? request.word(1) : '';
+    return this.#isChecked ? refuseCommand(entry, part, this.#client, undefined)?.error : undefined;
+  }
+
+  /** The plan of a `redis.call`. */
+  #plan(request: Request, isReadOnly: boolean): Plan {
+    if (request.word(0) === 'cluster') return notAllowed;
+    const entry = this.#entryOf(request);
+    if (typeof entry === 'string') return fail(entry);
+    if (entry.flags.includes('noscript') || entry.name === 'selfman') return notAllowed;
+    const denial = this.#denial(entry, request);
+    if (denial !== undefined) return aclFailure(denial);
+    const isWrite = entry.flags.includes('write') || entry.name.endsWith('publish');
+    if (isWrite && isReadOnly) return readOnly;
+    const { size } = request;
+    if (isWrite) this.#count(size);
+    if (entry.name === 'time') return replyWith((reply) => renderTime(reply, this.#store.nowMs));
+    const plan = refuseSize(size, request) ?? entry.plan(request, this.#client, this.#context);
+    const refused = this.#isChecked ? refuseKeys(plan, this.#client, undefined) : undefined;
+    if (refused !== undefined) return aclFailure(refused.error);
+    if (plan.kind !== 'say' || plan.prepare === undefined) return plan;
+    return entry.name.endsWith('publish') ? this.#publish(plan.topics![0]!, request.copy(2)) : notAllowed;
+  }
+
+  #publish(topic: string, payload: Bytes): Plan {
+    this.#messages.push({ topic, payload });
+    return replyWith((reply) => reply.integer(this.#context.broker.estimate(topic)));
+  }
+
+  /** Executes a plan, and leaves its reply in the writer. */
+  #reply(planned: Plan): void {
+    const plan = confined(planned, this.#client);
+    writer.reset(this.#client.protocol);
+    if (plan.kind === 'fail') writer.error(plan.error);
+    else if (plan.kind === 'say') plan.say(writer);
+    else if (plan.kind === 'procedure') this.#runProcedure(plan);
+    else if (plan.kind === 'ask' && plan.isRecord !== true) this.#ask(plan);
+    else writer.error(notAllowed.error);
+  }
+
+  #ask({ command, next, renderReply }: Ask): void {
+    let answer: Answer | undefined;
+    for (let one: Command | undefined = command; one !== undefined; one = next?.(answer)) {
+      if (isSimple(one)) answer = this.#execute(one);
+      else if (one.kind !== 'transaction') return writer.error(notAllowed.error);
+      else answer = { kind: 'executed', answers: one.commands.map((part) => this.#execute(part)), version: 0 };
+    }
+    renderReply(writer, answer!);
+  }
+
+  #runProcedure({ run }: Procedure): void {
+    const client = this.#client;
+    const { prefix } = client;
+    const store: ProcedureStore = {
+      nowMs: this.#store.nowMs,
+      execute: (command) =>
+        prefix === '' ? this.#execute(command) : withoutPrefix(this.#execute(withPrefix(command, prefix)), prefix),
+      executeRaw: (command) => this.#execute(command),
+      mayUse: usableKeys(client, this.#context.users),
+      checkTime: () => this.#checkTime(),
+      abort: (error) => {
+        throw new Abort(error);
+      },
+    };
+    run(store, writer);
+  }
+
+  #execute(command: SimpleCommand): SimpleAnswer {
+    this.#checkTime();
+    if (command.kind !== 'count' && command.kind !== 'clear') return this.#store.execute(command);
+    const pages = pageByPage(command.kind, fullRange);
+    let page = pages.next();
+    while (!page.done) page = pages.next(this.#execute(page.value));
+    return page.value;
+  }
+
+  #isLate(): boolean {
+    return this.#context.world.clock.monotonicMs() > this.#untilMs;
+  }
+
+  #checkTime(): void {
+    if (this.#isLate()) throw new Abort(`ERR the command ran for more than ${scriptMsMax} ms. Nothing was changed`);
+  }
+
+  /** Ends the run early if its writes and replies cannot fit an entry of the log. */
+  #count(bytes: number): void {
+    this.#writtenBytes += bytes;
+    if (this.#writtenBytes > commandBytesMax)
+      throw new Abort(`ERR the writes and the reply take more than ${commandBytesMax} bytes. Nothing was changed`);
+  }
+}
+
+function aclFailure(error: string): Plan {
+  return fail(`ERR ACL failure in script: ${error.replace('NOPERM ', '')}`);
+}

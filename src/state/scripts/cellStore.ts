@@ -1,0 +1,49 @@
+import { assert, type Bytes, type Key, type Range } from '../../base/index.ts';
+import {
+  databaseOfKey,
+  databaseOfRange,
+  footprintOf,
+  isRead,
+  movedResult,
+  reachesDatabases,
+  type SimpleAnswer,
+  type SimpleCommand,
+} from '../../command/index.ts';
+import { doneBytes, locked } from '../commands/cachedResults.ts';
+import { coversKeys } from '../commands/rangeCheck.ts';
+import { executeWrite } from '../commands/writes.ts';
+import { answerBytesMax } from '../limits.ts';
+import type { StateData } from '../stateData.ts';
+import { lockConflictOf } from '../transactions/lockConflicts.ts';
+import { runUntilStop, type ScriptRequest, type ScriptRunner, ScriptStop } from './scriptRunner.ts';
+
+/** Like `locked`, but the leader does not keep the read waiting for a lock to end. */
+const sendAgain = locked.slice();
+
+/** The result of a command that a script cannot execute in this cell now; undefined if it can. */
+export function obstacleOf(data: StateData, range: Range, command: SimpleCommand): Bytes | undefined {
+  if (!coversKeys(command, range)) return movedResult;
+  // The router gives a database its cells before the first write (DB-1).
+  const isForeign = (key: Key): boolean => databaseOfKey(key) > 0 && databaseOfRange(range) === 0;
+  if (reachesDatabases(range) && footprintOf(command).writes.some(isForeign)) return movedResult;
+  return lockConflictOf(data, command);
+}
+
+/** Each command of a script may have an answer of the full size. */
+export function executeInScript(data: StateData, command: SimpleCommand): SimpleAnswer {
+  data.answerBytesLeft = answerBytesMax;
+  return executeWrite(data, command);
+}
+
+/** Runs a script that only reads, on the applied state. Returns an encoded `OperationResult`. */
+export function readByScript(data: StateData, range: Range, request: ScriptRequest, runner?: ScriptRunner): Bytes {
+  const execute = (command: SimpleCommand): SimpleAnswer => {
+    assert(isRead(command), 'SCRIPT-2: a script writes outside a trial');
+    const obstacle = obstacleOf(data, range, command);
+    if (obstacle !== undefined) throw new ScriptStop(obstacle);
+    return executeInScript(data, command);
+  };
+  const end = runner && runUntilStop<Bytes>(runner, request, { nowMs: data.nowMs, execute });
+  if (end instanceof ScriptStop) return end.reason;
+  return end === undefined ? sendAgain : doneBytes({ kind: 'ran', result: end.result });
+}

@@ -1,0 +1,181 @@
+import {
+  type Bytes,
+  contains,
+  emptyBytes,
+  encode,
+  fullRange,
+  type Key,
+  keyAfter,
+  keyOfBytes,
+  type Range,
+} from '../../base/index.ts';
+import {
+  type Answer,
+  type CommandOf,
+  command,
+  elementPrefix,
+  footprintOf,
+  type Intended,
+  type IntendedElement,
+  levelWithScripts,
+  namesIn,
+  type RowAnswer,
+  type SimpleAnswer,
+  type SimpleCommand,
+  type Work,
+} from '../../command/index.ts';
+import type { Scan } from '../../world/index.ts';
+import { fetchedBytesMax, fetchesMax } from '../limits.ts';
+import { StateData } from '../stateData.ts';
+import type { RowReader } from '../storage/rowSlots.ts';
+import { itemPrefix } from '../storage/slotLayout.ts';
+import { executeInScript } from './cellStore.ts';
+import { FetchedKey, firstPageOf, type ReadStored, versionIn } from './fetchedKey.ts';
+import { runUntilStop, type ScriptRequest, type ScriptRunner, ScriptStop } from './scriptRunner.ts';
+
+type Listing = CommandOf<'range'>;
+export type Fetch = ReadStored | Listing;
+
+/** `fetch`: run again with these answers. `commit`: the run is complete. `later`: the runner pauses. */
+export type RunEnd =
+  | { readonly kind: 'fetch'; readonly reads: readonly Fetch[] }
+  | { readonly kind: 'commit'; readonly work: Work; readonly result: Bytes }
+  | { readonly kind: 'later' };
+
+const noRows: Scan = { rows: [], more: false };
+
+/**
+ * Runs a script whose keys lie in several cells, on copies of their rows. A run that lacks rows names them and is
+ * repeated. The last run becomes a transaction that checks the versions of all its keys (SCRIPT-3).
+ */
+export class RemoteRun {
+  readonly #request: ScriptRequest;
+  readonly #keys = new Map<Key, FetchedKey>();
+  readonly #listings = new Map<Key, SimpleAnswer & { readonly kind: 'rows' }>();
+  #bytes = 0;
+  /** The earliest time of any answer, so that no key expires here which is live in its cell. */
+  #nowMs = Number.POSITIVE_INFINITY;
+  #newestVersion = 0;
+  #touched = new Set<Key>();
+  #missing = new Map<Key, Fetch>();
+
+  constructor(request: ScriptRequest) {
+    this.#request = request;
+  }
+
+  /** The reads before the first run: the keys that the script names, and `others` that it is likely to need. */
+  firstReads(others: readonly Key[]): readonly Fetch[] {
+    return [...new Set([...this.#request.keys, ...others])].slice(0, fetchesMax).map(firstPageOf);
+  }
+
+  get keys(): readonly Key[] {
+    return [...this.#keys.keys()];
+  }
+
+  get isTooLarge(): boolean {
+    return this.#bytes > fetchedBytesMax;
+  }
+
+  /** Takes the answer to a read. False if the key has changed since its first page. */
+  learn(read: Fetch, answer: Answer): boolean {
+    if (read.kind === 'range' && answer.kind === 'rows') {
+      this.#listings.set(nameOf(read), answer);
+      for (const { key } of answer.rows) this.#bytes += key.length;
+      return true;
+    }
+    if (read.kind === 'range' || answer.kind !== 'stored') return false;
+    const fetched = this.#keys.get(read.key) ?? new FetchedKey(read.key, answer);
+    if (fetched.version !== versionIn(answer)) return false;
+    this.#keys.set(read.key, fetched);
+    fetched.add(read, answer);
+    this.#nowMs = Math.min(this.#nowMs, answer.nowMs);
+    this.#newestVersion = Math.max(this.#newestVersion, fetched.version);
+    this.#bytes += read.key.length + (answer.item?.length ?? 0);
+    for (const { name, value } of answer.rows) this.#bytes += name.length + value.length;
+    return true;
+  }
+
+  run(runner: ScriptRunner): RunEnd {
+    [this.#touched, this.#missing] = [new Set(), new Map()];
+    const data = new StateData(this.#reader(), '', fullRange);
+    Object.assign(data, { timeMs: this.#nowMs, version: this.#newestVersion, level: levelWithScripts });
+    data.beginOperation();
+    data.beginTrial();
+    let guesses = 0;
+    const execute = (one: SimpleCommand): SimpleAnswer => {
+      // A key that is not fetched yet counts as missing for a while, so that one run finds many of them.
+      if (this.#missing.size > 0 && (this.#missing.size >= fetchesMax || ++guesses > 4 * fetchesMax)) this.#stop();
+      if (one.kind === 'range') return this.#list(data, one);
+      const { reads, writes } = footprintOf(one);
+      for (const key of [...reads, ...writes]) this.#touch(key);
+      return executeInScript(data, one);
+    };
+    const end = runUntilStop(runner, this.#request, { nowMs: this.#nowMs, execute });
+    if (end === undefined) return { kind: 'later' };
+    if (end instanceof ScriptStop || this.#missing.size > 0)
+      return { kind: 'fetch', reads: [...this.#missing.values()].slice(0, fetchesMax) };
+    const checks = Array.from(this.#touched, (key) => ({ key, version: this.#keys.get(key)!.version }));
+    const commands = end.isAborted ? [] : commandsOf(data.endTrial());
+    return { kind: 'commit', work: { checks, ranges: [], commands }, result: end.result };
+  }
+
+  #touch(key: Key): void {
+    this.#touched.add(key);
+    if (!this.#keys.has(key)) this.#missing.set(`k${key}`, firstPageOf(key));
+  }
+
+  #stop(read?: Fetch): never {
+    if (read !== undefined) this.#missing = new Map([['', read], ...this.#missing]);
+    throw new ScriptStop(undefined);
+  }
+
+  /** The keys as the cells listed them, corrected by those that the script has touched. */
+  #list(data: StateData, read: Listing): SimpleAnswer {
+    const { rows, more } = this.#listings.get(nameOf(read)) ?? this.#stop(read);
+    const page = { from: read.from, to: more ? keyAfter(rows.at(-1)!.key) : read.to };
+    const own = [...this.#touched].filter((key) => contains(page, key) && data.live(key) !== undefined);
+    const keys = [...rows.map(({ key }) => key).filter((key) => !this.#touched.has(key)), ...own].sort();
+    // The next page begins after the last key, so that one must stay.
+    if (more && keys.length === 0) return this.#list(data, { ...read, from: page.to! });
+    return { kind: 'rows', rows: keys.map(rowOfKey), more };
+  }
+
+  #reader(): RowReader {
+    return {
+      get: (row) => {
+        if (row.startsWith(itemPrefix)) return this.#keys.get(row.slice(itemPrefix.length))?.item;
+        return this.#scan({ from: row, to: keyAfter(row) }, false, 1).rows[0]?.value;
+      },
+      scan: (range, { rowsMax }) => this.#scan(range, false, rowsMax),
+      scanDown: (range, { rowsMax }) => this.#scan(range, true, rowsMax),
+    };
+  }
+
+  /** A range of element rows lies within one collection. */
+  #scan({ from, to }: Range, isDown: boolean, rowsMax: number): Scan {
+    if (!from.startsWith(elementPrefix)) return noRows;
+    const { owner, name } = namesIn(from.slice(elementPrefix.length));
+    const prefix = from.slice(0, from.length - name.length);
+    const names = { from: name, to: to?.startsWith(prefix) ? to.slice(prefix.length) : undefined };
+    const page = this.#keys.get(owner)?.scan(names, isDown, rowsMax);
+    if (page === undefined) return noRows;
+    if ('kind' in page) return this.#stop(page);
+    return { rows: page.rows.map(([key, value]) => ({ key: prefix + key, value })), more: page.more };
+  }
+}
+
+function nameOf(read: Listing): Key {
+  return keyOfBytes(encode(command, read));
+}
+
+function rowOfKey(key: Key): RowAnswer {
+  return { key, value: emptyBytes, version: 0, expiresAtMs: undefined };
+}
+
+function commandsOf({ writes, elements }: Intended): SimpleCommand[] {
+  const rows = new Map(writes.map(({ key }) => [key, [] as IntendedElement[]]));
+  for (const element of elements) rows.get(element.owner)!.push(element);
+  return writes.map(({ key, value, kind, expiresAtMs }) => {
+    return { kind: 'writeStored', key, value, of: kind, expiresAtMs, rows: kind === 'plain' ? [] : rows.get(key)! };
+  });
+}

@@ -1,0 +1,50 @@
+import type { Bytes } from '../../base/index.ts';
+import type { CommandOf, SimpleAnswer, SimpleCommand } from '../../command/index.ts';
+
+export type ScriptRequest = CommandOf<'script' | 'readScript'>;
+
+/** The store as a running script sees it. */
+export interface ScriptStore {
+  /** Log time. It stands still during the run. */
+  readonly nowMs: number;
+  /** Throws if the run cannot go on here. The runner must let that exception pass. */
+  execute(command: SimpleCommand): SimpleAnswer;
+}
+
+export interface ScriptResult {
+  /** The content of the answer `ran`. */
+  readonly result: Bytes;
+  /** The script exceeded a limit, and its writes must be discarded. */
+  readonly isAborted: boolean;
+}
+
+/** Runs the programs of `script` commands. A peer has one, which its gateway implements. */
+export interface ScriptRunner {
+  /** Scripts have run for a while: the peer should handle its messages before the next one. */
+  readonly shouldYield: boolean;
+  /** Undefined if the script must be sent again: this peer lacks a source, or pauses after a long script. */
+  run(request: ScriptRequest, store: ScriptStore): ScriptResult | undefined;
+}
+
+/** Ends a run. It is no `Error`, because a stack trace would cost more than most scripts. */
+export class ScriptStop<Reason> {
+  readonly reason: Reason;
+
+  constructor(reason: Reason) {
+    this.reason = reason;
+  }
+}
+
+/** Runs a script, and returns the stop if its store throws one. */
+export function runUntilStop<Reason>(
+  runner: ScriptRunner,
+  request: ScriptRequest,
+  store: ScriptStore,
+): ScriptResult | ScriptStop<Reason> | undefined {
+  try {
+    return runner.run(request, store);
+  } catch (thrown) {
+    if (thrown instanceof ScriptStop) return thrown;
+    throw thrown;
+  }
+}

@@ -1,0 +1,39 @@
+import { type Bytes, contains, type Key, parse } from '../../base/index.ts';
+import { appliedBatch, appliedGroup, type Command, command, type Footprint, footprintOf } from '../../command/index.ts';
+
+/** The keys that some operations may write. */
+export class WrittenKeys {
+  readonly #keys = new Set<Key>();
+  #clears = false;
+
+  /** The keys of an encoded batch. */
+  static of(batch: Bytes): WrittenKeys {
+    const written = new WrittenKeys();
+    const parsed = parse(appliedBatch, batch);
+    for (const { bytes, at, end } of parsed.ok ? parsed.value.groups : []) {
+      const group = parse(appliedGroup, bytes, at, end);
+      for (const { command: slice } of group.ok ? group.value.operations : []) {
+        const one = parse(command, slice.bytes, slice.at, slice.end);
+        if (one.ok) written.add(one.value);
+      }
+    }
+    return written;
+  }
+
+  add(one: Command): void {
+    const { writes, clears } = footprintOf(one);
+    for (const key of writes) this.#keys.add(key);
+    this.#clears ||= clears;
+  }
+
+  has(key: Key): boolean {
+    return this.#clears || this.#keys.has(key);
+  }
+
+  meets({ reads, writes, ranges }: Footprint): boolean {
+    if (this.#clears) return true;
+    for (const key of reads) if (this.#keys.has(key)) return true;
+    for (const key of writes) if (this.#keys.has(key)) return true;
+    return ranges.some((range) => [...this.#keys].some((key) => contains(range, key)));
+  }
+}

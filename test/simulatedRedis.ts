@@ -1,0 +1,42 @@
+import { expect } from 'vitest';
+import { bytesOfText } from '../src/base/index.ts';
+import type { SimulatedSystem } from '../src/simulator/simulatedSystem.ts';
+import { RespReader, type RespReply } from '../src/simulator/workloads/respReader.ts';
+
+/** A line is split at spaces, an array is taken as it is. */
+type Request = string | readonly (string | number)[];
+
+function plain(reply: RespReply): unknown {
+  if (reply.kind === 'list') return reply.items.map(plain);
+  if (reply.kind === 'nil') return null;
+  return reply.kind === 'integer' ? reply.value : reply.kind === 'error' ? `-${reply.text}` : reply.text;
+}
+
+/** A Redis client of a simulated peer. Replies are plain values, and errors begin with a minus. */
+export function simulatedRedis(system: SimulatedSystem, peer = 0) {
+  const [reader, replies] = [new RespReader(), [] as unknown[]];
+  const connection = system.universe.connect(system.hosts[peer]!, {
+    data: (bytes) => {
+      reader.add(bytes);
+      for (let reply = reader.take(); reply !== undefined; reply = reader.take()) replies.push(plain(reply));
+    },
+    closed: () => {},
+  });
+  const send = (...requests: Request[]): void => {
+    const encoded = requests.map((request) => {
+      const words = typeof request === 'string' ? request.split(' ') : request.map(String);
+      return `*${words.length}\r\n${words.map((word) => `$${bytesOfText(word).length}\r\n${word}\r\n`).join('')}`;
+    });
+    connection.send(bytesOfText(encoded.join('')));
+  };
+  const take = (count: number): unknown[] => {
+    system.universe.runFor(30_000, () => replies.length >= count);
+    expect(replies.length).toBeGreaterThanOrEqual(count);
+    return replies.splice(0, count);
+  };
+  const pipeline = (...requests: Request[]): unknown[] => {
+    send(...requests);
+    return take(requests.length);
+  };
+  return { send, take, pipeline, call: (request: Request): unknown => pipeline(request)[0] };
+}
