@@ -15,7 +15,7 @@ import { failure, type Result, success } from '../../../base/index.ts';
 import { type Database, EngineView, openDatabase } from '../engine.ts';
 import { lockCheckMs, lockSpaceBytes } from '../limits.ts';
 import { notedProcess, removeNote, writeNote } from './holderNote.ts';
-import { lockedInodes, locksChanged } from './kernelLocks.ts';
+import { KernelLock } from './kernelLock.ts';
 import { syncNames } from './names.ts';
 
 export const lockName = 'holder';
@@ -46,13 +46,15 @@ interface Reader {
  */
 export class FolderLock {
   readonly #path: string;
+  readonly #kernelLock: KernelLock;
   readonly #isListed: boolean;
   #reader: Reader | undefined;
 
   private constructor(path: string, reader: Reader) {
     this.#path = path;
     this.#reader = reader;
-    this.#isListed = isLockListed(path);
+    this.#kernelLock = new KernelLock(join(path, 'lock.mdb'));
+    this.#isListed = this.#kernelLock.isHeld();
   }
 
   static take(folder: string): Result<FolderLock, string> {
@@ -87,7 +89,7 @@ export class FolderLock {
   restore(): number | 'removed' | undefined {
     if (this.#reader === undefined) return undefined;
     if (!existsSync(join(this.#path, 'lock.mdb'))) return 'removed';
-    if (!this.#isListed || isLockListed(this.#path)) return undefined;
+    if (!this.#isListed || this.#kernelLock.isHeld()) return undefined;
     close(this.#reader);
     this.#reader = undefined;
     const reader = read(this.#path);
@@ -106,7 +108,7 @@ export class FolderLock {
 
 /**
  * Resolves when the result of `FolderLock.holder` is reliable: if a process in another container lost its locks because
- * it copied the folder, it takes them again within 1.5 `lockCheckMs`. This waits only if a process was killed and its
+ * it copied the folder, it takes them again within `lockCheckMs`. This waits only if a process was killed and its
  * container or machine was started again.
  */
 export async function lockSettled(folder: string): Promise<void> {
@@ -120,7 +122,6 @@ export async function lockSettled(folder: string): Promise<void> {
 function read(path: string): Reader | number {
   const database = openDatabase(path);
   const view = database.transactionSync(() => readerOf(database) ?? EngineView.latest(database));
-  locksChanged();
   if (view instanceof EngineView) return { database, view };
   void database.close();
   return view;
@@ -138,11 +139,6 @@ function close({ database, view }: Reader): void {
 function otherNoted(path: string): number | undefined {
   const noted = notedProcess(path);
   return noted?.state === 'runs' && noted.processId !== process.pid ? noted.processId : undefined;
-}
-
-/** Whether the kernel lists a lock of this process on the engine's lock file. Never true on platforms without /proc. */
-function isLockListed(path: string): boolean {
-  return lockedInodes()?.has(statSync(join(path, 'lock.mdb')).ino) ?? false;
 }
 
 function refusal(folder: string, processId: number): Result<never, string> {
