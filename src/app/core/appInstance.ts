@@ -6,7 +6,8 @@ import { Lease, leaseCheck } from './lease.ts';
 import { closeMsMax, type Timing, usualTiming } from './limits.ts';
 import { initialState } from './loopPass.ts';
 import { type LoopProgram, LoopRunner } from './loopRunner.ts';
-import { type ComponentRecord, componentKey, putJson, readAll, recordPrefix, stateKey } from './records.ts';
+import { RecordReader } from './recordReader.ts';
+import { type ComponentRecord, componentKey, putJson, stateKey } from './records.ts';
 import { RecordView } from './recordView.ts';
 import type { Runner, RunnerHost } from './runner.ts';
 import { type ComponentProgram, dryRun } from './savedState.ts';
@@ -21,6 +22,7 @@ export class AppInstance {
   readonly #host: AppHost;
   readonly #timing: Timing;
   readonly #lease: Lease;
+  readonly #reader: RecordReader;
   readonly #programs = new Map<string, Program>();
   readonly #runners = new Map<string, Runner>();
   /** The queries that this instance has answered. */
@@ -38,6 +40,7 @@ export class AppInstance {
   constructor(host: AppHost, instance: string, timing = usualTiming) {
     this.#host = host;
     this.#timing = timing;
+    this.#reader = new RecordReader(host);
     this.#lease = new Lease(host, instance, timing.leaseMs);
   }
 
@@ -100,13 +103,13 @@ export class AppInstance {
   #read(): void {
     if (this.#reading !== 'no') return void (this.#reading = 'again');
     this.#reading = 'once';
-    this.#host.call(readAll(recordPrefix), (answer) => {
+    this.#reader.read(this.#view, (view) => {
       if (this.#state === 'closed') return;
       this.#readAfter(this.#reading === 'again' ? 0 : this.#timing.pollMs);
       this.#reading = 'no';
-      if (answer?.kind === 'rows') this.#view = new RecordView(answer.rows, this.#view);
+      this.#view = view ?? this.#view;
       for (const name of this.#programs.keys()) this.#follow(name);
-      if (answer?.kind !== 'rows' || !this.#lease.isValid || this.#state !== 'open') return;
+      if (view === undefined || !this.#lease.isValid || this.#state !== 'open') return;
       this.#answerQueries();
       if (this.#takeovers === 0) this.#takeShare();
     });

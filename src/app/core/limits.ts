@@ -47,3 +47,5 @@ export const inspectionMs = 10_000;
 export const responseBytesMax = 512 * 1024;
 /** Maximum number of nodes of the component graph in one response. */
 export const nodesShownMax = 1_000;
+/** The changes that one poll looks at. After more of them the next poll continues. */
+export const polledChanges = { rowsMax: 1_024, bytesMax: 256 * 1024 };
