@@ -1,6 +1,7 @@
 // The end-to-end tests drive real programs: makes sure that they are installed, and never skips.
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 
 const needed = [
   { program: 'redis-cli', debian: 'redis-tools' },
@@ -47,4 +48,18 @@ if (missing.length > 0) {
     console.error(`Installing failed. Run this yourself, mend what it says, and try again:\n  ${command}`);
     process.exit(1);
   }
+}
+
+// These libraries have a package of their own, so that `npm test` does not install them.
+const libraries = join(import.meta.dirname, '../test/redisLibraries');
+const lock = readFileSync(join(libraries, 'package-lock.json'), 'utf8');
+const installedLock = join(libraries, 'node_modules/.installed-lock');
+if (!existsSync(installedLock) || readFileSync(installedLock, 'utf8') !== lock) {
+  console.log('Installing the Redis libraries ...');
+  const words = ['ci', '--ignore-scripts', '--no-audit', '--no-fund'];
+  if (spawnSync('npm', words, { cwd: libraries, stdio: ['ignore', 'ignore', 'inherit'] }).status !== 0) {
+    console.error(`Installing failed. Run this in ${libraries}, and try again:\n  npm ${words.join(' ')}`);
+    process.exit(1);
+  }
+  writeFileSync(installedLock, lock);
 }
