@@ -182,6 +182,27 @@ export const trimmedEntriesUsual = 10_000;
 export const claimedEntriesUsual = 100;
 export const describedEntriesUsual = 10;
 
+// Bitmaps, HyperLogLog, places and sorting.
+/** The highest position of a bit in a request, as in Redis. A write must also fit the longest value. */
+export const bitOffsetMax = 2 ** 32 - 1;
+/** Changed bytes of a string that are at most this far apart are logged as one command. */
+export const patchGapBytesMax = 256;
+/** A HyperLogLog with more changed bytes is logged whole. */
+export const patchedBytesMax = 64;
+/** The longest sparse HyperLogLog: the default of `hll-sparse-max-bytes` in Redis. */
+export const sparseBytesMax = 3_000;
+/** The members that a search for places reads at once. Each page is twice as long as the one before. */
+export const geoFirstPageRows = 64;
+export const geoPageRowsMax = 4_096;
+/** The values that SORT reads for BY, and those for GET. Each counts with the overhead. */
+export const sortedBytesMax = 12 * 1024 * 1024;
+export const sortedValueOverheadBytes = 16;
+/** The product of the lengths of the two strings of LCS, each plus one. */
+export const lcsPairsMax = 2 ** 24;
+/** RANDOMKEY narrows its range until fewer keys than this are left, in a limited number of steps. */
+export const randomKeyPageRows = 128;
+export const randomKeyStepsMax = 16;
+
 /** How often a command that needs a higher feature level looks whether the system has reached it. */
 export const levelPollMs = 20;
 /** The keys of each database that SWAPDB exchanges. */

@@ -74,6 +74,8 @@ export type CommitWay = 'votes' | 'twoPhase';
 /** The keys of a cell, and whether it is known to have a full disk. */
 export interface CellSpan extends Range {
   readonly isFull: boolean;
+  /** The members that vote, as far as this peer knows. */
+  readonly memberCount: number;
 }
 
 /** The port through which all higher layers use the store. Calls of one turn are sent together. */

@@ -19,7 +19,19 @@ export interface StoreUsers extends IdSigner {
 export const storeRights = new Rights({
   ...newUser('store'),
   ...{ isOn: true, keys: ['*'], channels: ['*'] },
-  commands: ['+@all', '-@admin', '-@dangerous', '-selfman', '+keys', '+flushdb', '+flushall', '+swapdb', '+info'],
+  commands: [
+    '+@all',
+    '-@admin',
+    '-@dangerous',
+    '-selfman',
+    '+keys',
+    '+flushdb',
+    '+flushall',
+    '+swapdb',
+    '+info',
+    '+sort',
+    '+sort_ro',
+  ],
 });
 
 /** Adapts a plan to the store and the database of a client. */

@@ -46,6 +46,14 @@ export class CellProbes {
     return failing.flatMap(({ cell }) => ranges.flatMap((range) => intersection(cell, range) ?? []));
   }
 
+  /** Reports how many members of any cell have each committed write. 0 while some cell is unknown. */
+  smallestMajority(done: (members: number) => void): void {
+    this.#host.cells((cells) => {
+      const fewest = cells.reduce((least, { memberCount }) => Math.min(least, memberCount), Infinity);
+      done(cells.length === 0 ? 0 : Math.floor(fewest / 2) + 1);
+    });
+  }
+
   #cellsIn(ranges: readonly Range[]): readonly CellSpan[] {
     return this.#cells.filter((cell) => ranges.some((range) => intersection(cell, range) !== undefined));
   }

@@ -6,6 +6,7 @@ import { Glob } from '../protocol/glob.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
 import { numberAt } from './numbers.ts';
+import { destinationKeysOf } from './procedures/destinationKeys.ts';
 import { streamKeysOf } from './streams/readCommands.ts';
 import { planSubcommand } from './subcommands.ts';
 
@@ -70,6 +71,7 @@ function fixedKeys({ keys: [first, last, step] }: CommandEntry, request: Request
 /** The number of keys comes after the fixed keys, or after the timeout of a blocking command. */
 function movableKeys({ keys, flags, group }: CommandEntry, request: Request): Key[] | undefined {
   if (group === 'stream') return streamKeysOf(request.from(2));
+  if (group === 'generic' || group === 'geo') return destinationKeysOf(request.from(2));
   const numbered = 2 + keys[1] + (flags.includes('blocking') ? 2 : 1);
   const count = numberAt(request, numbered) ?? 0;
   const found = request.keys(numbered + 1).slice(0, Math.max(0, count));

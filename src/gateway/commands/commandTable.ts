@@ -4,6 +4,7 @@ import { argumentTextMax } from '../limits.ts';
 import type { Request } from '../protocol/request.ts';
 import { pubsubCommands } from '../pubsub/pubsubCommands.ts';
 import { scriptCommands } from '../scripts/scriptCommands.ts';
+import { bitmapCommands } from './bitmaps/bitmapCommands.ts';
 import { clientCommands } from './client/clientCommand.ts';
 import { hashCommands } from './collections/hashes.ts';
 import { listCommands } from './collections/lists.ts';
@@ -17,6 +18,9 @@ import { consistencyCommands } from './consistencyCommands.ts';
 import { counterCommands } from './counters.ts';
 import { databaseCommands } from './database.ts';
 import { expiryCommands } from './expiry.ts';
+import { genericCommands } from './generic/genericCommands.ts';
+import { geoCommands } from './geo/geoCommands.ts';
+import { hyperloglogCommands } from './hyperloglog/hyperloglogCommands.ts';
 import { keyCommands } from './keys.ts';
 import { keyspaceCommands } from './keyspace.ts';
 import { popCommands } from './pops.ts';
@@ -51,6 +55,10 @@ function makeTable(): ReadonlyMap<string, CommandEntry> {
     readCommands,
     pendingCommands,
     [groupCommand, infoCommand],
+    bitmapCommands,
+    hyperloglogCommands,
+    geoCommands,
+    genericCommands,
     keyCommands,
     expiryCommands,
     keyspaceCommands,

@@ -90,7 +90,7 @@ export const renderAnswer: RenderReply = (reply, answer) => {
   }
 };
 
-function errorTextOf({ problem, text }: Answer & { readonly kind: 'error' }): string {
+export function errorTextOf({ problem, text }: Answer & { readonly kind: 'error' }): string {
   if (problem === 'wrongType') return wrongTypeText;
   const code = problem === 'noGroup' ? 'NOGROUP' : problem === 'groupExists' ? 'BUSYGROUP' : 'ERR';
   return `${code} ${problemTexts.get(problem) ?? text}`;

@@ -1,5 +1,5 @@
 import type { Bytes, Key } from '../../base/index.ts';
-import type { Command, Condition, Expiry } from '../../command/index.ts';
+import type { Condition, Expiry, SimpleCommand } from '../../command/index.ts';
 import { type Failure, invalidExpiry, notAnInteger } from '../plan.ts';
 import type { Request } from '../protocol/request.ts';
 import { type TimeUnit, timeAt } from './numbers.ts';
@@ -22,7 +22,7 @@ interface StringOptions {
   expiry: number | undefined;
 }
 
-export function put(key: Key, value: Bytes, when: Condition, expiry: Expiry, returnPrevious: boolean): Command {
+export function put(key: Key, value: Bytes, when: Condition, expiry: Expiry, returnPrevious: boolean): SimpleCommand {
   return { kind: 'put', key, value, when, expiry, returnPrevious };
 }
 

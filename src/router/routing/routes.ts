@@ -30,7 +30,11 @@ export class Routes {
 
   /** All cells in order; none while the cell of some key is unknown. */
   get cells(): readonly CellSpan[] {
-    return (this.spans(this.whole) ?? []).map((span) => ({ ...span, isFull: this.isFull(span) }));
+    return (this.spans(this.whole) ?? []).map((span) => {
+      const route = this.locate(span);
+      const memberCount = typeof route === 'string' ? 0 : route.hint.members.length;
+      return { ...span, isFull: this.isFull(span), memberCount };
+    });
   }
 
   get(cell: string): Route | undefined {

@@ -43,7 +43,7 @@ export function textOfMember(value: Uint8Array): string {
   return textOfScore(scoreOf(value) ?? 0);
 }
 
-function parseScore(text: string): number | undefined {
+export function parseScore(text: string): number | undefined {
   const infinite = infinity.exec(text);
   if (infinite !== null) return infinite[1] === '-' ? -Infinity : Infinity;
   if (!number.test(text)) return undefined;

@@ -64,7 +64,7 @@ export const sortedSetCommands: readonly CommandEntry[] = [
   entry('zrandmember', -2, 'readonly', '6.2.0', 'Returns random members of a sorted set.', planRandomMembers),
 ];
 
-const plainly = { kind: 'score', when: 'always', than: 'any', increments: false, countsChanged: false } as const;
+export const plainly = { kind: 'score', when: 'always', than: 'any', increments: false, countsChanged: false } as const;
 
 /** ZADD key [NX | XX] [GT | LT] [CH] [INCR] score member ... */
 function planAdd(request: Request): Plan {
