@@ -24,7 +24,7 @@ export function tileOf({ longitude, latitude }: Point, depth: number, pole = lat
 }
 
 export function edgesOf({ column, row, depth }: Tile): Record<'west' | 'east' | 'south' | 'north', number> {
-  const edge = (index: number, max: number): number => -max + (index / 2 ** depth) * (2 * max);
+  const edge = (index: number, max: number): number => -max + (index / (1 << depth)) * (2 * max);
   return {
     west: edge(column, longitudeMax),
     east: edge(column + 1, longitudeMax),
@@ -63,14 +63,16 @@ export function geohashOf(point: Point): string {
 
 /** Moves the lowest 16 bits to the even positions. */
 function spread(bits: number): number {
-  let result = 0;
-  for (let i = 0; i < 16; i++) result |= ((bits >>> i) & 1) << (2 * i);
-  return result;
+  bits = ((bits & 0xff00) << 8) | (bits & 0xff);
+  bits = (bits | (bits << 4)) & 0x0f0f0f0f;
+  bits = (bits | (bits << 2)) & 0x33333333;
+  return (bits | (bits << 1)) & 0x55555555;
 }
 
 /** The inverse of `spread`. */
 function gather(bits: number): number {
-  let result = 0;
-  for (let i = 0; i < 16; i++) result |= ((bits >>> (2 * i)) & 1) << i;
-  return result;
+  bits = (bits & 0x11111111) | ((bits >>> 1) & 0x22222222);
+  bits = (bits | (bits >>> 2)) & 0x0f0f0f0f;
+  bits = (bits | (bits >>> 4)) & 0x00ff00ff;
+  return (bits | (bits >>> 8)) & 0xffff;
 }

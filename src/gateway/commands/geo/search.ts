@@ -9,7 +9,7 @@ import { executeOrAbort, executeOrRefuse, procedure, Refusal } from '../procedur
 import { type Point, pointOfScore, scoresOf, type Tile } from './geohash.ts';
 import { sayDistance, sayPoint } from './geoRender.ts';
 import { detailFlags, parseSearch, type Search } from './searchOptions.ts';
-import { coveringTiles, distanceWithin } from './shape.ts';
+import { coveringTiles, distanceWithin, partsInReach } from './shape.ts';
 
 interface Member {
   readonly name: Key;
@@ -47,7 +47,7 @@ function find(store: ProcedureStore, search: Search): Match[] {
   const read: Read = (at) => executeOrRefuse(store, { kind: 'collectionRead', key, of: 'sortedSet', at });
   const size = read({ kind: 'size' });
   if (size.kind !== 'integer' || size.value === 0) return [];
-  const matches = collect(read, search, flags.has('any') ? count : Infinity);
+  const matches = collect(read, search, Number(size.value), flags.has('any') ? count : Infinity);
   const order = search.order ?? (count < Infinity && !flags.has('any') ? 'asc' : undefined);
   if (order !== undefined)
     matches.sort((a, b) => (order === 'asc' ? a.distance - b.distance : b.distance - a.distance));
@@ -55,10 +55,12 @@ function find(store: ProcedureStore, search: Search): Match[] {
   return matches.slice(0, count);
 }
 
-function collect(read: Read, search: Search, countMax: number): Match[] {
+function collect(read: Read, search: Search, size: number, countMax: number): Match[] {
   const [center, { shape, unitMeters }] = [centerOf(read, search), search.area];
   const matches: Match[] = [];
-  for (const tile of coveringTiles(shape, center)) {
+  // Smaller tiles cost more reads, and save members.
+  const times = size > geoPageRowsMax ? 2 : 0;
+  for (const tile of coveringTiles(shape, center).flatMap((one) => partsInReach(shape, center, one, times))) {
     for (const { name, score } of membersIn(read, tile)) {
       const meters = distanceWithin(shape, center, pointOfScore(score));
       if (meters !== undefined && matches.push({ name, score, distance: meters / unitMeters }) >= countMax)

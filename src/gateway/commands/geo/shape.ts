@@ -65,6 +65,21 @@ export function coveringTiles(shape: Shape, center: Point): Tile[] {
   return [...tiles.values()];
 }
 
+/** Quarters a tile `times` times. Returns the parts that the shape may reach, in the order of their scores. */
+export function partsInReach(shape: Shape, center: Point, tile: Tile, times: number): Tile[] {
+  const { west, east, south, north } = edgesOf(tile);
+  const middle = { longitude: (west + east) / 2, latitude: (south + north) / 2 };
+  // The way along a parallel and then along a meridian is never shorter than the distance.
+  const degrees = (north - south + (east - west) * Math.abs(Math.cos(middle.latitude * radiansPerDegree))) / 2;
+  const reach = shape.kind === 'circle' ? shape.radius : (shape.width + shape.height) / 2;
+  if (distanceBetween(center, middle) > reach + degrees * radiansPerDegree * earthRadius) return [];
+  if (times === 0 || tile.depth === fullDepth) return [tile];
+  const { column, row, depth } = tile;
+  return [0, 1, 2, 3].flatMap((i) =>
+    partsInReach(shape, center, { column: 2 * column + (i >> 1), row: 2 * row + (i & 1), depth: depth + 1 }, times - 1),
+  );
+}
+
 /** The map wraps around at its edges. */
 function moved({ column, row, depth }: Tile, east: number, north: number): Tile {
   const step = (index: number, by: number): number => (by === 0 ? index : (index + by) & (2 ** depth - 1));
