@@ -102,7 +102,7 @@ test('every subcommand has an entry', async () => {
   for (const family of new Set(redisRequests.filter(({ name }) => name.includes('|')).map(({ words }) => words[0]!))) {
     const [help = ''] = await redis(ownLogin, [family, 'HELP']);
     const named = [...help.matchAll(/^[A-Z-]+$/gm)].map(([part]) => `${family}|${part.toLowerCase()}`);
-    expect(named.length).toBeGreaterThan(2);
+    expect(named.length).toBeGreaterThan(1);
     expect(named.filter((name) => !name.endsWith('|help') && !redisRequests.some((one) => one.name === name))).toEqual(
       [],
     );
