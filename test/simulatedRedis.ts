@@ -1,7 +1,6 @@
 import { expect } from 'vitest';
-import { bytesOfText } from '../src/base/index.ts';
 import type { SimulatedSystem } from '../src/simulator/simulatedSystem.ts';
-import { RespReader, type RespReply } from '../src/simulator/workloads/respReader.ts';
+import { encodeRequests, RespReader, type RespReply } from '../src/simulator/workloads/respReader.ts';
 
 /** A line is split at spaces, an array is taken as it is. */
 type Request = string | readonly (string | number)[];
@@ -23,11 +22,9 @@ export function simulatedRedis(system: SimulatedSystem, peer = 0) {
     closed: () => {},
   });
   const send = (...requests: Request[]): void => {
-    const encoded = requests.map((request) => {
-      const words = typeof request === 'string' ? request.split(' ') : request.map(String);
-      return `*${words.length}\r\n${words.map((word) => `$${bytesOfText(word).length}\r\n${word}\r\n`).join('')}`;
-    });
-    connection.send(bytesOfText(encoded.join('')));
+    connection.send(
+      encodeRequests(requests.map((one) => (typeof one === 'string' ? one.split(' ') : one.map(String)))),
+    );
   };
   const take = (count: number): unknown[] => {
     system.universe.runFor(30_000, () => replies.length >= count);

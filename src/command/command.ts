@@ -277,6 +277,21 @@ const preparation: Schema<Preparation> = {
   },
 };
 
+const feed = {
+  from: key,
+  to: optional(key),
+  since: optional(historyPlace),
+  rowsMax: varint,
+  bytesMax: varint,
+  waits: bool,
+  locks: bool,
+};
+const feedUses = { from: 'route', to: 'end' } as const;
+
+function cellOfFeed({ from }: Range): Range | undefined {
+  return rangeOfKeys([from]);
+}
+
 /** The table of all commands. They are written to logs and sent over the network, so tags are never reused. */
 export const commandRows = {
   ...simpleRows,
@@ -356,20 +371,9 @@ export const commandRows = {
    * there are changes, or after a timeout. With `locks` it includes reservations for writing. It waits for no lock,
    * because a change is not reported before it is committed.
    */
-  changes: query(
-    50,
-    {
-      from: key,
-      to: optional(key),
-      since: optional(historyPlace),
-      rowsMax: varint,
-      bytesMax: varint,
-      waits: bool,
-      locks: bool,
-    },
-    { from: 'route', to: 'end' },
-    { range: ({ from }) => rangeOfKeys([from]) },
-  ),
+  changes: query(50, feed, feedUses, { range: cellOfFeed }),
+  /** Like `changes`, but the value of each change is its names in keyspace notifications (see `Cause`). */
+  events: query(134, feed, feedUses, { range: cellOfFeed, level: levelWithScripts }),
   /** Makes sure that no cell begins at the key, by merging the one that does with the cell below. Answers `ok`. */
   merge: query(51, { at: key }, { at: 'route' }),
   /**

@@ -48,6 +48,10 @@ export function isSimple(command: Command): command is SimpleCommand {
   return command.kind in simpleRows;
 }
 
+export function isFeed(command: Command): command is CommandOf<'changes' | 'events'> {
+  return command.kind === 'changes' || command.kind === 'events';
+}
+
 export function isScript(command: Command): command is CommandOf<'script' | 'readScript'> {
   return command.kind === 'script' || command.kind === 'readScript';
 }

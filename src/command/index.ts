@@ -38,6 +38,7 @@ export {
   footprintOfWork,
   isBrief,
   isDivisible,
+  isFeed,
   isRead,
   isScript,
   isSimple,

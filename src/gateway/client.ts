@@ -3,6 +3,7 @@ import { type ChangePosition, prefixOfDatabase } from '../command/index.ts';
 import type { ConnectionId } from '../world/index.ts';
 import type { Rights } from './access/rights.ts';
 import { defaultUser } from './access/userDirectory.ts';
+import type { CommandEntry } from './commandEntry.ts';
 import { transactionCommandsMax } from './limits.ts';
 import type { Failure, ReadyPlan } from './plan.ts';
 import type { Topic, TopicKind } from './pubsub/topics.ts';
@@ -19,6 +20,10 @@ export class Transaction {
   bytes = 0;
   /** A command could not be queued, so EXEC will refuse. */
   isSpoiled = false;
+
+  queues({ order }: CommandEntry): boolean {
+    return order === 'free' || order === 'alone';
+  }
 
   get isFull(): boolean {
     return this.plans.length >= transactionCommandsMax;
@@ -148,14 +153,14 @@ export class Client {
   }
 
   /** The line of this client in CLIENT LIST. */
-  describe(nowMs: number): string {
+  describe(nowMs: number, localAddress: string): string {
     const age = Math.floor((nowMs - this.openedMs) / 1000);
     const idle = Math.floor((nowMs - this.lastRequestMs) / 1000);
     const queued = this.transaction === undefined ? -1 : this.transaction.plans.length;
     const flags = `${this.isSubscribed ? 'P' : ''}${this.maxStalenessMs > 0 ? 'r' : ''}` || 'N';
     const { channel, pattern, shard } = this.subscriptions;
     return (
-      `id=${this.id} addr=${this.remote} laddr= fd=-1 name=${this.name} age=${age} idle=${idle} flags=${flags} db=${this.database} sub=${channel.size} ` +
+      `id=${this.id} addr=${this.remote} laddr=${localAddress} fd=-1 name=${this.name} age=${age} idle=${idle} flags=${flags} db=${this.database} sub=${channel.size} ` +
       `psub=${pattern.size} ssub=${shard.size} multi=${queued} watch=${this.watches.size} qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 omem=0 tot-mem=0 events=r redir=-1 cmd=${this.lastCommand} user=${this.user} ` +
       `resp=${this.protocol} lib-name=${this.libraryName} lib-ver=${this.libraryVersion}`
     );

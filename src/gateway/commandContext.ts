@@ -6,9 +6,11 @@ import type { UserDirectory } from './access/userDirectory.ts';
 import type { CellProbes } from './calls/cellProbes.ts';
 import type { Client } from './client.ts';
 import type { CommandEntry } from './commandEntry.ts';
+import type { ClientPause } from './commands/client/clientPause.ts';
 import type { Cursors } from './commands/cursors.ts';
 import type { Figures } from './figures.ts';
 import type { Broker } from './pubsub/broker.ts';
+import type { KeyspaceEvents } from './pubsub/keyspaceEvents.ts';
 import type { ScriptCache } from './scripts/scriptCache.ts';
 
 /** The identity of this peer, as INFO shows it. */
@@ -39,6 +41,8 @@ export interface CommandContext {
   readonly commands: ReadonlyMap<string, CommandEntry>;
   readonly cursors: Cursors;
   readonly broker: Broker;
+  readonly keyspaceEvents: KeyspaceEvents;
+  readonly pause: ClientPause;
   readonly scripts: ScriptCache;
   readonly cellProbes: CellProbes;
   readonly clientRegistry: ReadonlyMap<number, Client>;

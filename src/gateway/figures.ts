@@ -1,13 +1,6 @@
-const statistics = [
-  'clientsEver',
-  'clientsRefused',
-  'commands',
-  'errors',
-  'busy',
-  'unknown',
-  'bytesIn',
-  'bytesOut',
-] as const;
+import { CommandStatistics } from './commands/server/commandStatistics.ts';
+
+const statistics = ['clientsEver', 'clientsRefused', 'commands', 'busy', 'unknown', 'bytesIn', 'bytesOut'] as const;
 type Statistic = (typeof statistics)[number];
 
 /** Counters of a gateway, for `status` and INFO. Only the gateway writes them. They can be read at any time. */
@@ -32,7 +25,11 @@ export class Figures {
   /** The counters at the last CONFIG RESETSTAT. Only INFO subtracts them: counters of metrics must never go down. */
   #atReset: Partial<Record<Statistic, number>> = {};
 
+  /** For INFO alone. */
+  commandStatistics = new CommandStatistics();
+
   resetStatistics(): void {
+    this.commandStatistics = new CommandStatistics();
     this.#atReset = Object.fromEntries(statistics.map((name) => [name, this[name]]));
   }
 

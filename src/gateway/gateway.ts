@@ -1,18 +1,19 @@
-import { bytesOfText, IntMap, parse } from '../base/index.ts';
+import { bytesOfText, IntMap, type Key, parse } from '../base/index.ts';
 import { cellHint, cellTopicPrefix } from '../cell/index.ts';
-import { type Command, isDatabaseBorder, isRead } from '../command/index.ts';
+import { type Command, isDatabaseBorder } from '../command/index.ts';
 import { type Context, component } from '../component/index.ts';
-import { type Fact, isPresent, Membership, type PeerInfo, PeerVersions } from '../membership/index.ts';
+import { type Fact, Membership, type PeerInfo, PeerVersions } from '../membership/index.ts';
 import { type Call, type Reply, StorePort } from '../router/index.ts';
 import { levelWithWaiters } from '../state/index.ts';
 import { type ConnectionId, Listener, type Timeout, type World } from '../world/index.ts';
-import { mayUseTopics, rightsOf } from './access/accessCheck.ts';
+import { mayUseTopics, rightsOf, usableKeys } from './access/accessCheck.ts';
 import type { StoreUsers } from './access/storeSpace.ts';
 import type { UserDirectory } from './access/userDirectory.ts';
 import { CellProbes } from './calls/cellProbes.ts';
 import { SharedPolls } from './calls/sharedPolls.ts';
 import { Client } from './client.ts';
 import type { CommandContext, Identity } from './commandContext.ts';
+import { ClientPause } from './commands/client/clientPause.ts';
 import { commandTable } from './commands/commandTable.ts';
 import { Cursors } from './commands/cursors.ts';
 import { Admission, type AdmissionPolicy } from './connection/admission.ts';
@@ -21,6 +22,7 @@ import { BlockedClients } from './connection/blockedClients.ts';
 import { Connection, type ConnectionHost } from './connection/connection.ts';
 import { waitForLevel } from './connection/levelWait.ts';
 import type { ReplySlot } from './connection/replySlot.ts';
+import { mayBeOld } from './connection/staleReads.ts';
 import { replyToTaking } from './connection/waitRegistration.ts';
 import type { Figures } from './figures.ts';
 import {
@@ -38,7 +40,9 @@ import {
 } from './limits.ts';
 import type { ClientCall } from './plan.ts';
 import { ReplyWriter } from './protocol/replyWriter.ts';
+import { onAnnouncement } from './pubsub/announcements.ts';
 import { Broker } from './pubsub/broker.ts';
+import { KeyspaceEvents } from './pubsub/keyspaceEvents.ts';
 import { pubsubProtocol } from './pubsub/messages.ts';
 import type { ProgramRunner } from './scripts/programRunner.ts';
 
@@ -94,13 +98,6 @@ export const Gateway = component('gateway', {
 
 type GatewayContext = Context<Record<never, never>, typeof required>;
 
-/** Whether the client accepts old data for this command. WATCH, change feeds, EXEC and XREAD always read the latest data. */
-function mayBeOld(command: Command, { maxStalenessMs }: Client): boolean {
-  return maxStalenessMs > 0 && isRead(command) && !exact.has(command.kind);
-}
-
-const exact: ReadonlySet<Command['kind']> = new Set(['versions', 'changes', 'transaction', 'readStreams']);
-
 function cellProbesOf(context: GatewayContext, { clock }: World): CellProbes {
   const { emit } = context.requires.access;
   return new CellProbes({
@@ -125,7 +122,8 @@ class ClientRegistry implements ConnectionHost {
     atTurnEnd: (run) => this.#context.atTurnEnd(run),
     send: (to, message) => this.#context.requires.pubsub.emit.send({ to, message }),
     push: ({ id }, bytes) => this.#connections.get(id)?.push(bytes),
-    onAnnouncement: ({ space }) => this.#commandContext.scripts.flush(space),
+    onAnnouncement: (announcement, done) => onAnnouncement(announcement, this.#commandContext, done),
+    onChange: (topic) => this.#commandContext.keyspaceEvents.onChange(topic),
   });
   readonly #context: GatewayContext;
   readonly #figures: Figures;
@@ -161,30 +159,7 @@ class ClientRegistry implements ConnectionHost {
     this.#figures = init.figures;
     this.#figures.startedMs = init.world.clock.monotonicMs();
     this.#blockedClients = this.#makeWaiters();
-    this.#commandContext = {
-      ...init,
-      clientsMax: Math.min(clientsMax, init.clientsMax ?? clientsMax),
-      cellProbes: cellProbesOf(context, init.world),
-      commands: commandTable,
-      broker: this.broker,
-      cursors: new Cursors(init.world.entropy),
-      clientRegistry: this.#clients,
-      blockedClients: this.#blockedClients,
-      systemId: () => this.systemId,
-      level: () => this.versions.level,
-      hasDatabases: () => this.#hasDatabases,
-      peersAlive: () => Math.max(1, this.peers.filter(({ status }) => status === 'alive').length),
-      scripts: init.scripts.cache,
-      askRecords: (command, then) =>
-        context.requires.records.emit.call({
-          command,
-          timeoutMs,
-          reply: context.ref(then),
-          tag: 0,
-          connectionOrder: 0,
-        }),
-      disconnect: (client) => this.#disconnect(client),
-    };
+    this.#commandContext = this.#makeContext(init);
     init.scripts.serve(this.#commandContext);
     this.#admission = new Admission(init.admission ?? admissionPolicy, this.#figures.startedMs);
     this.#admissionQueue = new AdmissionQueue(this.#admission, init.users?.protection);
@@ -197,6 +172,37 @@ class ClientRegistry implements ConnectionHost {
     this.#later = context.ref<Connection>((connection) => this.flushAtTurnEnd(connection));
     const changed = context.ref<void>(() => this.#dropStrangers());
     init.users?.follow(() => changed.tell());
+  }
+
+  #makeContext(init: GatewayInit): CommandContext {
+    const { access, records } = this.#context.requires;
+    const askOf = (port: typeof access) => (command: Command, then: (reply: Reply) => void) =>
+      port.emit.call({ command, timeoutMs, reply: this.#context.ref(then), tag: 0, connectionOrder: 0 });
+    const shared = {
+      level: () => this.versions.level,
+      after: (delayMs: number, then: () => void) => this.after(delayMs, then),
+      askRecords: askOf(records),
+    };
+    const mayUseKey = (client: Client, key: Key): boolean => usableKeys(client, init.users)(key);
+    const { subscriptions } = this.broker;
+    return {
+      ...init,
+      ...shared,
+      clientsMax: Math.min(clientsMax, init.clientsMax ?? clientsMax),
+      cellProbes: cellProbesOf(this.#context, init.world),
+      commands: commandTable,
+      broker: this.broker,
+      keyspaceEvents: new KeyspaceEvents({ ...shared, subscriptions, ask: askOf(access), mayUseKey }),
+      pause: new ClientPause({ nowMs: () => this.#nowMs, after: shared.after }),
+      scripts: init.scripts.cache,
+      cursors: new Cursors(init.world.entropy),
+      clientRegistry: this.#clients,
+      blockedClients: this.#blockedClients,
+      systemId: () => this.systemId,
+      hasDatabases: () => this.#hasDatabases,
+      peersAlive: () => Math.max(1, this.peers.filter(({ status }) => status === 'alive').length),
+      disconnect: (client) => this.#disconnect(client),
+    };
   }
 
   onHint(fact: Fact): void {
@@ -452,17 +458,7 @@ class ClientRegistry implements ConnectionHost {
   }
 
   waitForLevel(level: number, done: () => void): void {
-    // A peer that has announced nothing may be a new one whose version is still on its way.
-    const hasOlderPeer = (): boolean =>
-      this.peers.some((peer) => {
-        const own = this.versions.of(peer).level;
-        return isPresent(peer.status) && own > 0 && own < level;
-      });
-    waitForLevel(
-      level,
-      { level: () => this.versions.level, hasOlderPeer, after: (ms, then) => this.after(ms, then) },
-      done,
-    );
+    waitForLevel(level, this, done);
   }
 
   write({ client }: Connection, bytes: Uint8Array): void {

@@ -224,3 +224,12 @@ export const cachedScriptBytesMax = 16 * 1024 * 1024;
 export const loadedScriptBytesMax = 8 * 1024 * 1024;
 export const loadedScriptBytesMin = 8 * 1024;
 export const loadedScriptsMax = loadedScriptBytesMax / loadedScriptBytesMin;
+
+/** The longest CLIENT PAUSE. */
+export const pauseMsMax = 86_400_000;
+/** Keyspace notifications: one answer of a cell, and how often a peer with subscribers reads the setting again. */
+export const eventRowsMax = 4_096;
+export const eventBytesMax = 4 * 1024 * 1024;
+export const eventSettingCheckMs = 10_000;
+/** The codes that INFO counts errors for. A script can invent any. */
+export const errorCodesMax = 128;

@@ -43,9 +43,9 @@ export interface ProcedureStore {
   abort(error: string): never;
 }
 
-/** The request is planned again, once, after `wait` has ended or the system has reached the feature `level`. */
+/** The request is planned again after `wait` has ended or the system has reached the feature `level`. */
 export type Postponed =
-  | { readonly kind: 'postponed'; readonly wait: (done: () => void) => void }
+  | { readonly kind: 'postponed'; readonly wait: (done: () => void) => void; readonly isPause?: true }
   | { readonly kind: 'postponed'; readonly level: number };
 
 /** A script, a procedure, or a command that shares a transaction with one. */
@@ -150,6 +150,7 @@ export function deferred<T>(
 
 export const sayOk: Say = replyWith((reply) => reply.ok());
 
+export const noRecords = 'CLUSTERDOWN the records of the system are unavailable. Try again';
 export const syntaxError = fail('ERR syntax error');
 export const tooLongValue = fail('ERR string exceeds maximum allowed size (proto-max-bulk-len)');
 export const notAnInteger = fail('ERR value is not an integer or out of range');

@@ -21,6 +21,7 @@ export interface RecordValues {
   maintenanceManager: ManagerRecord;
   auditCount: number;
   scripts: Bytes;
+  keyspaceEvents: string;
 }
 
 /** One row for each record. A name that ends in `/` is the prefix of a family. `isSaved`: backups have it. */
@@ -67,6 +68,8 @@ const rows = {
   /** The sources of SCRIPT LOAD, by store and hash. Like Redis, a backup omits them. */
   scripts: { name: 'hosting/script/', type: 'bytes', isSaved: false },
 
+  /** The setting `notify-keyspace-events`. */
+  keyspaceEvents: { name: 'keyspace-events', type: 'text', isSaved: true },
   users: { name: 'user/', type: 'json', isSaved: true },
   /** The peers of a system with TLS, by the hashes of their keys. */
   peers: { name: 'peer/', type: 'json', isSaved: false },

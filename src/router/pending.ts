@@ -1,6 +1,6 @@
 import { AssertionError, type Bytes, type Key, must, parse, unreachable } from '../base/index.ts';
 import { changesHoldMs } from '../cell/index.ts';
-import { type Command, type OperationResult, operationResult } from '../command/index.ts';
+import { type Command, isFeed, type OperationResult, operationResult } from '../command/index.ts';
 import type { Address } from '../world/index.ts';
 import { carriedBytesPerMs, leaderSilenceMs, silenceDoublingsMax } from './limits.ts';
 import type { BlockedResult } from './routing/cancelWrite.ts';
@@ -138,7 +138,7 @@ export function isAcknowledged({ kind }: Command): boolean {
  * large commands.
  */
 export function silenceMs({ sends, command: { length }, call }: Pending): number {
-  const heldMs = call.command.kind === 'changes' && call.command.waits ? changesHoldMs : 0;
+  const heldMs = isFeed(call.command) && call.command.waits ? changesHoldMs : 0;
   return heldMs + leaderSilenceMs * 2 ** Math.min(sends - 1, silenceDoublingsMax) + length / carriedBytesPerMs;
 }
 

@@ -19,7 +19,8 @@ export type Seen =
   | 'branch'
   | 'key with two holders'
   | 'write with a lost connection'
-  | 'loop taken over';
+  | 'loop taken over'
+  | 'script committed';
 
 /** All these events. Reports tell for each one what share of a scenario's seeds included it. */
 export const coverageNames: readonly Seen[] = [
@@ -40,6 +41,7 @@ export const coverageNames: readonly Seen[] = [
   'key with two holders',
   'write with a lost connection',
   'loop taken over',
+  'script committed',
 ];
 
 /** Finds out from the reports of peers which events happened in a run. */

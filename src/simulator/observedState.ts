@@ -1,5 +1,13 @@
 import { type Bytes, bytesOfKey, bytesOfText, checksum, emptyBytes, fullRange } from '../base/index.ts';
-import type { AppliedGroup, CellRow, CellState, LogPosition, MergeStage, SplitOff } from '../state/index.ts';
+import {
+  type AppliedGroup,
+  type CellRow,
+  type CellState,
+  isLaidOutByKey,
+  type LogPosition,
+  type MergeStage,
+  type SplitOff,
+} from '../state/index.ts';
 import type { ChangeRecord } from './workloads/watchClients.ts';
 
 /** The effect of a log entry on the state of its cell. Configurations are left out. */
@@ -53,13 +61,13 @@ function markOf(batch: Bytes, groups: readonly AppliedGroup[]): number {
 }
 
 /**
- * Checksum of everything that a new cell begins with, except its items: of those each replica returns only the ones
+ * Checksum of everything that a new cell begins with, except its items and elements: of those each replica returns only the ones
  * that its engine may lack. The rows of a set have a different order on each replica, so their checksums are added up.
  */
 function markOfSplit(cell: string, rows: readonly CellRow[]): number {
   let mark = checksum(bytesOfText(cell));
   for (const { key, value } of rows) {
-    if (!key.startsWith('d')) mark = (mark + (checksum(bytesOfKey(key)) ^ checksum(value ?? emptyBytes))) >>> 0;
+    if (!isLaidOutByKey(key)) mark = (mark + (checksum(bytesOfKey(key)) ^ checksum(value ?? emptyBytes))) >>> 0;
   }
   return mark;
 }

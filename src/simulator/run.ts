@@ -23,6 +23,7 @@ import { Merges } from './workloads/merges.ts';
 import { MultiCellTransactions } from './workloads/multiCellTransactions.ts';
 import { RedisClients } from './workloads/redisClients.ts';
 import { RemoteClients } from './workloads/remoteClients.ts';
+import { ScriptClients } from './workloads/scriptClients.ts';
 import { dividesCells, Splits } from './workloads/splits.ts';
 import { StaleReaders } from './workloads/staleReaders.ts';
 import { ChangeRecord, isWatched, WatchClients } from './workloads/watchClients.ts';
@@ -140,6 +141,7 @@ class Run {
   readonly #eventualWriters: EventualWriters | undefined;
   readonly #lockingClients: LockingClients | undefined;
   readonly #loopInstances: LoopInstances | undefined;
+  readonly #scriptClients: ScriptClients | undefined;
   readonly #beginnings: Beginnings | undefined;
   /** Set in scenarios with applications. */
   readonly #apps: AppOperators | undefined;
@@ -171,7 +173,12 @@ class Run {
     const subject = this.#remoteClients ?? this.#subject;
     const home = { subject, history: this.#history, record };
     const calls = { timeoutMs: 2_000, pauseMs: 150 };
-    this.#workload = new Workload(home, random.fork(), { ...calls, clients: 5, keys: 12, expiringKeys: 3 });
+    this.#workload = new Workload(home, random.fork(), {
+      ...calls,
+      clients: scenario.clients ?? 5,
+      keys: 12,
+      expiringKeys: 3,
+    });
     const isDivided = dividesCells(seed, scenario.divides ?? 0);
     const bank = { ...calls, accounts: 5, balance: 100, tellers: scenario.tellers, isDivided };
     this.#bank = new Bank(home, random.fork(), bank);
@@ -179,6 +186,7 @@ class Run {
     const changes = () => (this.#subject.log.changes ??= new ChangeRecord());
     if (isWatched(seed, scenario.watches ?? 0)) this.#watchClients = new WatchClients(subject, seed, changes());
     if (scenario.hasAppLoops) this.#loopInstances = new LoopInstances(subject, seed, changes());
+    if (scenario.hasScripts) this.#scriptClients = new ScriptClients(this.#subject, seed);
     const staleReaders = scenario.hasStaleReaders ? new StaleReaders(this.#subject, seed) : undefined;
     if (scenario.hasEventualWriters) this.#eventualWriters = new EventualWriters(this.#subject, seed);
     if (scenario.hasEditors) this.#lockingClients = new LockingClients(subject, seed);
@@ -189,7 +197,7 @@ class Run {
     this.#adminOperations = new AdminOperations(this.#subject, record, seed);
     if (scenario.hasRedisClients) this.#redis = new RedisClients(this.#subject, random.fork(), this.#history);
     const clients = [this.#watchClients, staleReaders, this.#eventualWriters, this.#lockingClients, this.#apps];
-    this.#clients = [...clients, this.#loopInstances].filter((one) => one !== undefined);
+    this.#clients = [...clients, this.#loopInstances, this.#scriptClients].filter((one) => one !== undefined);
   }
 
   /** The recorded steps, in order of time. */
@@ -252,6 +260,7 @@ class Run {
     if (this.#workload.resolved > 0) coverage.seen.add('unknown outcome resolved');
     if (this.#remoteClients?.lostWrites) coverage.seen.add('write with a lost connection');
     if (this.#loopInstances?.takeovers) coverage.seen.add('loop taken over');
+    if (this.#scriptClients?.commits) coverage.seen.add('script committed');
     for (const host of universe.hosts.values()) {
       if (host.disk.tornWrites > 0) coverage.seen.add('torn-write recovery');
     }

@@ -15,6 +15,8 @@ export interface Scenario {
   readonly hasRedisClients: boolean;
   /** Number of transfers between the accounts of the bank that start at the same moment. */
   readonly tellers: number;
+  /** Number of clients that work on single keys. Default: 5. */
+  readonly clients?: number;
   /** Probability that a run splits cells. Default: 0. */
   readonly splits?: number;
   /** Probability that a run merges cells. Default: 0. */
@@ -45,6 +47,8 @@ export interface Scenario {
   readonly hasRemoteClients?: boolean;
   /** Whether instances of an application run feedback loops. */
   readonly hasAppLoops?: boolean;
+  /** Whether Redis clients run scripts over streams and other types, in several databases. */
+  readonly hasScripts?: boolean;
   /** Whether some clients read slightly old data from the nearest member. */
   readonly hasStaleReaders?: boolean;
   /** Whether some clients send eventual writes, which are answered before they are done. */
@@ -382,6 +386,19 @@ export const scenarios: readonly Scenario[] = [
     watches: 1,
     hasEditors: true,
     hasRemoteClients: true,
+  },
+  {
+    name: 'scripts',
+    about: 'Lua scripts use streams and several databases, while cells split and merge, and peers and links fail.',
+    peers: { least: 3, most: 3 },
+    nemesis: { ...overCells.nemesis, pauseMs: 1_500 },
+    targets: ['leader change', 'transaction over cells', 'script committed'],
+    hasRedisClients: false,
+    tellers: 0,
+    clients: 1,
+    chaosMs: 5_000,
+    afterMs: 500,
+    hasScripts: true,
   },
   {
     name: 'app-loops',

@@ -97,7 +97,7 @@ export interface CellState {
     upper: SplitOff,
   ): { readonly clear: readonly Range[]; readonly rows: readonly CellRow[]; readonly past: History };
   /** Answers `changes` at once, as an encoded `OperationResult`. */
-  changes(command: Command & { readonly kind: 'changes' }): Bytes;
+  changes(command: Command & { readonly kind: 'changes' | 'events' }): Bytes;
   /**
    * Answers an encoded read command, as an encoded `OperationResult`, or returns what has to happen first.
    *

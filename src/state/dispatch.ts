@@ -37,6 +37,7 @@ export function dispatch(data: StateData, sessions: Sessions, command: Command):
     case 'merge':
     case 'arrange':
     case 'changes':
+    case 'events':
       return { kind: 'error', problem: 'malformed', text: 'it is not executed in the log' };
     default:
       return executeWrite(data, command);

@@ -1,5 +1,6 @@
-import { contains, intersection, type Key, type Range, SlabAllocator } from '../base/index.ts';
+import { bytesOfKey, contains, intersection, type Key, type Range, SlabAllocator } from '../base/index.ts';
 import { type ChangePosition, type ChangeRow, isBefore } from '../command/index.ts';
+import type { Cause } from './commands/causes.ts';
 import { type Item, noExpiry } from './item.ts';
 import { historyBytesMax, historyChangesMax, historyPastsMax, rowOverheadBytes } from './limits.ts';
 
@@ -16,6 +17,9 @@ interface Change extends ChangePosition {
    * dropped.
    */
   readonly size: number;
+  readonly cause: Cause;
+  /** The key did not exist before. */
+  readonly isNew: boolean;
 }
 
 /** A read of the history. Without `since` only the current position is returned. */
@@ -24,6 +28,8 @@ interface HistoryQuery extends Range {
   readonly waits: boolean;
   /** Whether to include reservations for writing. */
   readonly locks: boolean;
+  /** Whether to return the names of the changes in place of their values. */
+  readonly isNamed?: boolean;
   readonly rowsMax: number;
   readonly bytesMax: number;
 }
@@ -98,10 +104,10 @@ export class History {
   }
 
   /** A key has changed, or all keys with 'clear'. */
-  add(kind: ChangeKind, key: Key, version: number, item: Item | undefined): void {
+  add(kind: ChangeKind, key: Key, version: number, item: Item | undefined, cause = '', isNew = false): void {
     const size = key.length + (item?.rowLength ?? 0) + rowOverheadBytes;
     const kept = item?.keptIn(this.#slabs);
-    this.#push({ index: this.#index, offset: this.#offset++, kind, key, version, item: kept, size });
+    this.#push({ index: this.#index, offset: this.#offset++, kind, key, version, item: kept, size, cause, isNew });
     while (this.#bytes > historyBytesMax || this.#changes.length - this.#gone > historyChangesMax) {
       if (this.#changes.length - this.#gone <= 1) break;
       this.#forgetFirst();
@@ -192,7 +198,7 @@ export class History {
       bytes += change.size;
       const isFull = changes.length >= rowsMax || (bytes > bytesMax && changes.length > 0);
       if (isFull) return { from, to, changes, next: { index: change.index, offset: change.offset }, missed: false };
-      changes.push(rowOf(change));
+      changes.push(wanted.isNamed ? { ...rowOf(change), value: bytesOfKey(namesOf(change)) } : rowOf(change));
     }
     return { from, to, changes, next: end, missed: false };
   }
@@ -257,4 +263,11 @@ function rowOf({ index, offset, kind, key, version, item }: Change): ChangeRow {
   const expiresAtMs = item === undefined || item.expiresAtMs === noExpiry ? undefined : item.expiresAtMs;
   const value = kind === 'put' || kind === 'lock' ? item?.value : undefined;
   return { index, offset, kind, key, version, value, expiresAtMs };
+}
+
+function namesOf({ kind, cause, isNew }: Change): Cause {
+  if (kind === 'expire') return 'xexpired';
+  if (kind !== 'delete') return isNew ? `nnew ${cause}` : cause;
+  // A pop that empties a list is reported before the deletion. An expiry in the past is a deletion alone.
+  return cause === 'grename_from' ? cause : /^[lshz](?!.*store)/.test(cause) ? `${cause} gdel` : 'gdel';
 }

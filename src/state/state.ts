@@ -21,6 +21,7 @@ import {
   cellOfSession,
   command,
   type Get,
+  isFeed,
   isRead,
   levelOf,
   levelWithScripts,
@@ -253,8 +254,7 @@ class State implements CellState {
     // The lowest cell has no cell below it to merge with.
     if (parsed.value.kind === 'merge') return begins && this.#range.from !== lowestKey ? 'needs leader' : done;
     if (parsed.value.kind === 'arrange') return 'needs leader';
-    if (parsed.value.kind === 'changes')
-      return this.history.isAwaited(parsed.value) ? 'needs change' : this.changes(parsed.value);
+    if (isFeed(parsed.value)) return this.history.isAwaited(parsed.value) ? 'needs change' : this.changes(parsed.value);
     const obstruction = lockConflictOf(this.#data, parsed.value);
     if (obstruction !== undefined) return obstruction;
     this.#data.beginRead(nowMs);
@@ -286,10 +286,13 @@ class State implements CellState {
     return parsed.ok && lockConflictOf(this.#data, parsed.value) !== undefined;
   }
 
-  changes(command: Command & { readonly kind: 'changes' }): Bytes {
+  changes(command: Command & { readonly kind: 'changes' | 'events' }): Bytes {
     const held = intersection(command, this.#served);
     if (held === undefined) return movedResult;
-    return doneBytes({ kind: 'changes', ...this.history.read({ ...command, ...held }) });
+    return doneBytes({
+      kind: 'changes',
+      ...this.history.read({ ...command, ...held, isNamed: command.kind === 'events' }),
+    });
   }
 
   countSome(keysMax: number): void {

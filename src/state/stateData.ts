@@ -16,11 +16,13 @@ import {
   type CollectionKind,
   type Intended,
   type IntendedWrite,
+  type SimpleCommand,
   type ValueKind,
 } from '../command/index.ts';
 import type { SplitOff } from './cellState.ts';
 import { Elements } from './collections/elements.ts';
 import { Waiters } from './collections/waiters.ts';
+import { causeOf, causeOfRows } from './commands/causes.ts';
 import type { StateFigures } from './figures.ts';
 import { type ChangeKind, History } from './history.ts';
 import { type Item, itemCodec, makeItem, noExpiry } from './item.ts';
@@ -75,6 +77,8 @@ export class StateData {
    * voted on.
    */
   holders: readonly string[] | undefined = nobody;
+  /** The command that is being executed, which names its changes. Undefined while write intents are executed. */
+  command: SimpleCommand | undefined;
   /** The recent changes. */
   history = new History();
   /** The previous values of the keys that were written during a trial. Undefined if there is no trial. */
@@ -225,7 +229,7 @@ export class StateData {
       if (expiresAtMs !== noExpiry) this.#expiries.add(expiresAtMs, key);
     }
     this.#items.set(key, item);
-    this.#note(kind === 'plain' ? 'put' : 'edit', key, item);
+    this.#note(kind === 'plain' ? 'put' : 'edit', key, item, old === undefined);
   }
 
   /**
@@ -255,9 +259,10 @@ export class StateData {
   }
 
   /** Writes of a trial are not reported, because they are reverted. */
-  #note(kind: ChangeKind, key: Key, item?: Item): void {
+  #note(kind: ChangeKind, key: Key, item?: Item, isNew = false): void {
     if (this.#trial !== undefined) return;
-    this.history.add(kind, key, this.version, item);
+    const cause = this.command === undefined ? causeOfRows(kind === 'put') : causeOf(this.command, key);
+    this.history.add(kind, key, this.version, item, kind === 'clear' ? '' : cause, isNew);
     if (kind === 'clear') this.waiters.onClear(this.timeMs);
     else this.waiters.onChange(key, item?.kind, this.timeMs);
   }
@@ -295,6 +300,7 @@ export class StateData {
 
   /** Removes a limited number of items that have expired by log time, the earliest first. */
   purge(): void {
+    this.command = undefined;
     // If the key is locked, the transaction finds out when it is decided. A locked collection is kept until then,
     // because the vote covers only its changes, and they need its elements.
     const keysMax = Math.max(purgedPerBatchMin, 2 * this.#expiries.added);
@@ -365,6 +371,7 @@ export class StateData {
   fulfil({ writes, elements }: Intended, version: number): void {
     this.deferredLookups.resolveAll();
     let highest = Math.max(this.version, version);
+    this.command = undefined;
     this.holders = undefined;
     this.version = version;
     for (const element of elements) this.elements.fulfil(element);

@@ -85,9 +85,10 @@ const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
   },
   operate: { '*': 'keys', '': 'flushall flushdb', '1 1': 'swapdb', 'K STORE K2': 'sort', K: 'sort_ro' },
   admin: {
-    '': 'acl|cat acl|genpass acl|list acl|load acl|save acl|users client|list config|resetstat function|flush function|list latency|histogram latency|latest latency|reset pfselftest slowlog|get slowlog|len slowlog|reset',
+    '': 'acl|cat acl|genpass acl|list acl|load acl|save acl|users client|list client|unpause config|resetstat function|flush function|list latency|histogram latency|latest latency|reset pfselftest slowlog|get slowlog|len slowlog|reset',
     other: 'acl|deluser acl|getuser acl|setuser config|get function|load latency|history',
     'ENCODING K': 'pfdebug',
+    '0': 'client|pause',
     'read get x': 'acl|dryrun',
     'ID 999999': 'client|kill',
     '999999': 'client|unblock',

@@ -5,6 +5,7 @@ import {
   appliedGroup,
   command,
   type Get,
+  isFeed,
   movedResult,
   needsNoSpaceIn,
   type RequestMessage,
@@ -218,7 +219,7 @@ export class RequestHandler {
 
   #watch(id: number, bytes: Bytes, from: ReadOrigin): void {
     const request = parse(command, bytes);
-    assert(request.ok && request.value.kind === 'changes', 'a watcher did not ask for changes');
+    assert(request.ok && isFeed(request.value), 'a watcher did not ask for changes');
     const held = { state: this.#state, range: rangeOfConfig(this.#acceptor.config) };
     this.#watchers.add(request.value, from, id, held, this.#context.world.clock.monotonicMs());
   }

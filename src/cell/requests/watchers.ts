@@ -4,7 +4,7 @@ import type { CellState } from '../../state/index.ts';
 import { changesHoldMs, watchersMax } from '../limits.ts';
 import type { ReadOrigin } from './quorumReads.ts';
 
-type ChangesCommand = Command & { readonly kind: 'changes' };
+type ChangesCommand = Command & { readonly kind: 'changes' | 'events' };
 
 interface Watcher {
   readonly id: number;

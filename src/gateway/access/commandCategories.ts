@@ -37,6 +37,8 @@ const special: Readonly<Record<string, readonly string[]>> = {
   'client|kill': ['admin', 'slow', 'dangerous', 'connection'],
   'client|list': ['admin', 'slow', 'dangerous', 'connection'],
   'client|unblock': ['admin', 'slow', 'dangerous', 'connection'],
+  'client|pause': ['admin', 'slow', 'dangerous', 'connection'],
+  'client|unpause': ['admin', 'slow', 'dangerous', 'connection'],
   'client|no-evict': ['admin', 'slow', 'dangerous', 'connection'],
   'acl|cat': ['slow'],
   'acl|genpass': ['slow'],

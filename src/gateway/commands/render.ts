@@ -1,4 +1,4 @@
-import { AssertionError, type Bytes } from '../../base/index.ts';
+import { AssertionError, type Bytes, keyIn } from '../../base/index.ts';
 import type { Answer, Element, Problem } from '../../command/index.ts';
 import type { RenderReply } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
@@ -105,8 +105,9 @@ function renderRan(reply: ReplyWriter, bytes: Bytes): void {
 }
 
 export function renderStep(reply: ReplyWriter, step: StepResult, render = renderAnswer): void {
-  if (step.kind === 'reply') reply.raw(step.bytes);
-  else render(reply, step.answer);
+  if (step.kind === 'answer') render(reply, step.answer);
+  else if (step.bytes[0] === 0x2d) reply.error(keyIn(step.bytes, 1, step.bytes.length - 2));
+  else reply.raw(step.bytes);
 }
 
 function sayIntegers(reply: ReplyWriter, integers: readonly number[]): void {

@@ -283,11 +283,15 @@ export class Connection {
     if (replySlot.plan.kind === 'ask') this.#window.onReply(writer.renderedBytes - before);
   }
 
-  #render(writer: ReplyWriter, { plan, answer, failure }: ReplySlot): void {
+  #render(writer: ReplyWriter, { plan, answer, failure, name, tookMs }: ReplySlot): void {
+    writer.lastError = undefined;
     if (failure !== undefined) writer.error(failure);
     else if (plan.kind === 'say') plan.say(writer);
     else if (plan.kind === 'fail') writer.error(plan.error);
     else if (answer !== undefined) plan.renderReply(writer, answer);
+    const { commandStatistics } = this.#commandContext.figures;
+    commandStatistics.onReply(name, tookMs, writer.lastError, plan.kind === 'fail' && plan.abortsTransaction === true);
+    if (answer !== undefined && (name === 'get' || name === 'mget')) commandStatistics.onLookup(answer);
   }
 
   /**
@@ -473,10 +477,10 @@ export class Connection {
     const copy = Request.of(request.keys(0));
     const resume = (): void => {
       if (this.isClosed) return;
-      this.client.hasWaited = true;
-      this.#waiting = this.#planRequest(copy, sentMs);
-      this.client.hasWaited = false;
+      this.client.hasWaited = !('isPause' in planned);
       this.#isPostponed = false;
+      this.#waiting = this.#planRequest(copy, this.#commandContext.world.clock.monotonicMs());
+      this.client.hasWaited = false;
       this.proceed();
     };
     this.#isPostponed = true;

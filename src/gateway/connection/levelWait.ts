@@ -1,10 +1,9 @@
+import { isPresent, type PeerInfo, type PeerVersions } from '../../membership/index.ts';
 import { levelPollMs, timeoutMs } from '../limits.ts';
 
 interface LevelWaitHost {
-  /** The feature level of the system. */
-  level(): number;
-  /** Whether a peer is known to run a program below that level. */
-  hasOlderPeer(level: number): boolean;
+  readonly versions: Pick<PeerVersions, 'level' | 'of'>;
+  readonly peers: readonly PeerInfo[];
   after(delayMs: number, then: () => void): void;
 }
 
@@ -14,7 +13,14 @@ interface LevelWaitHost {
  */
 export function waitForLevel(level: number, host: LevelWaitHost, done: () => void, leftMs = timeoutMs): void {
   host.after(levelPollMs, () => {
-    if (host.level() >= level || leftMs <= levelPollMs || host.hasOlderPeer(level)) done();
+    if (host.versions.level >= level || leftMs <= levelPollMs || hasOlderPeer(level, host)) done();
     else waitForLevel(level, host, done, leftMs - levelPollMs);
   });
+}
+
+/** A peer that has announced no version may be a new one whose announcement is still on its way. */
+function hasOlderPeer(needed: number, { versions, peers }: LevelWaitHost): boolean {
+  return peers.some(
+    (peer) => isPresent(peer.status) && versions.of(peer).level > 0 && versions.of(peer).level < needed,
+  );
 }

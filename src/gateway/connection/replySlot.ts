@@ -13,6 +13,8 @@ export interface ParsedCommand {
   readonly isExclusive: boolean;
   /** When the client sent it. */
   readonly sentMs: number;
+  /** The name of the command, if it is known. */
+  readonly name?: string | undefined;
 }
 
 /** The connection that a request came from, as the code that replies to it sees it. */
@@ -29,6 +31,7 @@ export class ReplySlot {
   readonly plan: ReadyPlan;
   readonly size: number;
   readonly isAlone: boolean;
+  readonly name: string | undefined;
   isReady: boolean;
   /** The command is a blocking one, and its client has waited for an element. */
   hasWaited = false;
@@ -43,10 +46,11 @@ export class ReplySlot {
   /** The rendered reply, if it has to wait for an earlier one. */
   reply: Bytes | undefined;
 
-  constructor(connection: ReplyTarget, { plan, size, isExclusive: isAlone }: ParsedCommand, waitedMs: number) {
+  constructor(connection: ReplyTarget, { plan, size, isExclusive: isAlone, name }: ParsedCommand, waitedMs: number) {
     this.connection = connection;
     this.plan = plan;
     this.size = size;
+    this.name = name;
     this.isAlone = isAlone;
     this.waitedMs = waitedMs;
     this.isReady = plan.kind === 'fail' || (plan.kind === 'say' && plan.prepare === undefined);

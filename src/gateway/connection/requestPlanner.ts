@@ -29,11 +29,14 @@ export function planRequest(
   const [name, { size }] = [request.word(0), request];
   const entry = context.commands.get(name);
   if (entry === undefined) return refuse(noCommand(unknownCommand(request)), size, client);
-  if (!isFitting(entry.arity, request.count)) return refuse(noCommand(wrongArity(name).error), size, client);
+  if (!isFitting(entry.arity, request.count))
+    return refuse(noCommand(wrongArity(name).error), size, client, entry.name);
+  if (context.pause.holds(entry) && client.transaction?.queues(entry) !== true)
+    return { kind: 'postponed', wait: (done) => context.pause.wait(done), isPause: true };
   if (name === 'selfman' && request.count === 3 && request.word(1) === 'call') {
     client.lastCommand = 'selfman|call';
     const plan = entry.plan(request, client, context) as ReadyPlan;
-    return { plan: confined(plan, client), size, isExclusive: false, sentMs };
+    return { plan: confined(plan, client), size, isExclusive: false, sentMs, name: entry.name };
   }
   const { users } = context;
   const isChecked = users !== undefined || client.space !== '';
@@ -41,22 +44,23 @@ export function planRequest(
     (isChecked ? deny(entry, request, client, context) : undefined) ??
     refuseUnselected(name, client) ??
     refuseSubscribed(name, client);
-  if (refusal !== undefined) return refuse(refusal, size, client);
+  if (refusal !== undefined) return refuse(refusal, size, client, entry.name);
   client.lastCommand = name;
   const planned = prepared(refuseSize(size, request) ?? entry.plan(request, client, context), request, client, context);
   if (planned.kind === 'postponed') return planned;
   const plan = confined((isChecked ? refuseKeys(planned, client, users) : undefined) ?? planned, client);
-  if (plan.kind === 'fail' && plan.abortsTransaction) return refuse(plan, size, client);
+  if (plan.kind === 'fail' && plan.abortsTransaction) return refuse(plan, size, client, entry.name);
   const { transaction } = client;
-  if (transaction !== undefined && (entry.order === 'free' || entry.order === 'alone')) {
+  if (transaction?.queues(entry)) {
     const part = request.count > 1 ? request.word(1) : '';
     if (users !== undefined)
       transaction.checks.push(() => refuseCommand(entry, part, client, users) ?? refuseKeys(planned, client, users));
-    return { plan: queue(transaction, plan, size), size, isExclusive: false, sentMs };
+    return { plan: queue(transaction, plan, size), size, isExclusive: false, sentMs, name: entry.name };
   }
   // No later command of the client runs between the pages of a paged command.
   const isAlone = plan.kind === 'ask' ? plan.next !== undefined : plan.kind === 'say' && plan.isExclusive === true;
-  return { plan, size, isExclusive: isAlone || entry.order === 'alone' || entry.order === 'throughAlone', sentMs };
+  const isExclusive = isAlone || entry.order === 'alone' || entry.order === 'throughAlone';
+  return { plan, size, isExclusive, sentMs, name: entry.name };
 }
 
 /** Turns a procedure into a script, and postpones a command that needs a higher feature level. */
@@ -90,7 +94,7 @@ function deny(entry: CommandEntry, request: Request, client: Client, { users }: 
 }
 
 /** An invalid command aborts the transaction that it was sent in. */
-function refuse(plan: Failure, size: number, client: Client): ParsedCommand {
+function refuse(plan: Failure, size: number, client: Client, name?: string): ParsedCommand {
   if (client.transaction !== undefined) client.transaction.isSpoiled = true;
-  return { plan, size, isExclusive: false, sentMs: 0 };
+  return { plan, size, isExclusive: false, sentMs: 0, name };
 }

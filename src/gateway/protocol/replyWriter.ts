@@ -16,6 +16,8 @@ export class ReplyWriter {
   #writer = this.#heard;
   #peakBytes = 0;
   protocol: 2 | 3 = 2;
+  /** The text of the last error. The reader clears it. */
+  lastError: string | undefined;
 
   get length(): number {
     return this.#heard.length;
@@ -71,6 +73,7 @@ export class ReplyWriter {
 
   /** The first word is the code of the error: `ERR` for most. */
   error(text: string): void {
+    this.lastError = text;
     this.#line(0x2d, text);
   }
 

@@ -14,7 +14,10 @@ export interface BrokerHost {
   atTurnEnd(run: () => void): void;
   send(to: Address, message: PubsubMessage): void;
   push(client: Client, bytes: Bytes): void;
-  onAnnouncement(announcement: Announcement): void;
+  /** `done` is called when the news has taken effect. */
+  onAnnouncement(announcement: Announcement, done: () => void): void;
+  /** A topic got its first subscriber, or lost its last one. */
+  onChange?(topic: Topic): void;
 }
 
 type Result = Omit<MessageOf<'result'>, 'kind' | 'id'>;
@@ -117,11 +120,8 @@ export class Broker {
 
   /** Tells all peers, this one too. A peer that does not respond in time may miss it. */
   announce(announcement: Announcement, done: () => void): void {
-    this.#host.onAnnouncement(announcement);
-    this.#askAll(
-      (id) => ({ kind: 'announce', id, announcement }),
-      () => done(),
-    );
+    const messageOf = (id: number): PubsubMessage => ({ kind: 'announce', id, announcement });
+    this.#host.onAnnouncement(announcement, () => this.#askAll(messageOf, () => done()));
   }
 
   /** The subscribers of each topic, at all peers. */
@@ -153,8 +153,7 @@ export class Broker {
       case 'list':
         return this.#respond(from, message, { topics: this.subscriptions.topics.select(message.filter) });
       case 'announce':
-        this.#host.onAnnouncement(message.announcement);
-        return this.#respond(from, message, {});
+        return this.#host.onAnnouncement(message.announcement, () => this.#respond(from, message, {}));
       case 'result':
         return this.#finish(message.id, message);
       case 'changes':
@@ -176,6 +175,7 @@ export class Broker {
 
   #onChange(topic: Topic): void {
     this.#version++;
+    this.#host.onChange?.(topic);
     for (const remote of this.#remotes.values()) {
       remote.feed?.onChange(topic);
       // The peer does not keep up. A new feed has only the topics that exist.

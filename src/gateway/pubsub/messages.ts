@@ -6,7 +6,12 @@ const feedId = record({ generation: u32, number: varint });
 export type FeedId = Infer<typeof feedId>;
 
 /** News for the gateways of all peers. */
-const announcement = union({ scriptsFlushed: variant(1, { space: key }) });
+const announcement = union({
+  scriptsFlushed: variant(1, { space: key }),
+  keyspaceEvents: variant(2, { flags: key }),
+  pause: variant(3, { forMs: varint, isAll: bool }),
+  unpause: variant(4, {}),
+});
 export type Announcement = Infer<typeof announcement>;
 
 /** Messages between the gateways of two peers. Older peers ignore them. */

@@ -75,7 +75,7 @@ function confirm(reply: ReplyWriter, type: string, confirmations: readonly Confi
 }
 
 function subscribeTo(kind: TopicKind): CommandEntry['plan'] {
-  return (request, client, { broker, clientRegistry }) => {
+  return (request, client, { broker, clientRegistry, keyspaceEvents }) => {
     const [type, names] = [request.word(0), request.keys(1)];
     if (isTooLong(names)) return longName;
     const topics = names.map((name) => topicOf(kind, client.space, name));
@@ -88,7 +88,7 @@ function subscribeTo(kind: TopicKind): CommandEntry['plan'] {
         broker.subscriptions.add(client, topic);
         return confirmationOf(client, kind, nameOf(topic));
       });
-      broker.whenKnown(() => done(confirmations));
+      broker.whenKnown(() => keyspaceEvents.whenFollowing(() => done(confirmations)));
     };
     const plan = deferred(start, (reply, result) =>
       typeof result === 'string' ? reply.error(result) : confirm(reply, type, result),

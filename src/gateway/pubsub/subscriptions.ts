@@ -65,11 +65,12 @@ export class Subscriptions {
   }
 
   /** Returns the number of receivers. A message is encoded once for each topic and protocol version. */
-  deliver(channel: Topic, payload: Bytes): number {
+  deliver(channel: Topic, payload: Bytes, isAllowed?: (client: Client) => boolean): number {
     let receivers = 0;
     for (const topic of this.topics.receiversOf(channel)) {
       const encoded: Partial<Record<2 | 3, Bytes>> = {};
       for (const client of this.#subscribers.get(topic) ?? []) {
+        if (isAllowed?.(client) === false) continue;
         const bytes = encoded[client.protocol] ?? encodeMessage(client.protocol, topic, channel, payload);
         encoded[client.protocol] = bytes;
         this.#host.push(client, bytes);

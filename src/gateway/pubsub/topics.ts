@@ -20,7 +20,7 @@ export function nameOf(topic: Topic): Key {
   return topic.slice(topic.indexOf('\0') + 1);
 }
 
-function spaceOf(topic: Topic): Key {
+export function spaceOf(topic: Topic): Key {
   return topic.slice(1, topic.indexOf('\0'));
 }
 

@@ -5,7 +5,7 @@ import { type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
 import { numberAt } from '../commands/numbers.ts';
 import { planSubcommand, type Subcommand } from '../commands/subcommands.ts';
 import { loadedScriptsMax } from '../limits.ts';
-import { deferred, fail, notAnInteger, type Plan, sayOk } from '../plan.ts';
+import { deferred, fail, noRecords, notAnInteger, type Plan, sayOk } from '../plan.ts';
 import type { Request } from '../protocol/request.ts';
 import { deleteScripts, fetchScripts, storeScript } from './loadedScripts.ts';
 import { planPart } from './programPlan.ts';
@@ -15,7 +15,6 @@ const entry = entriesOf('scripting', noKeys);
 const flags = 'noscript stale skip_monitor no_mandatory_keys movablekeys';
 /** Libraries look for these words. */
 const noScript = fail('NOSCRIPT No matching script. Please use EVAL.');
-const noRecords = 'CLUSTERDOWN the records of the system are unavailable. Try again';
 
 export const scriptCommands: readonly CommandEntry[] = [
   entry('eval', -3, flags, '2.6.0', 'Executes a Lua script atomically.', evalOf(false)),

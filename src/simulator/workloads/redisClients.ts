@@ -1,8 +1,8 @@
-import { bytesOfText, type Random } from '../../base/index.ts';
+import type { Random } from '../../base/index.ts';
 import type { SimulatedClient, SimulatedHost, Universe } from '../../world/simulated/index.ts';
 import type { Act, History, Operation, Seen } from '../checks/history.ts';
 import { AppendOrder, type Ledger, type LedgerCommand } from './appendOrder.ts';
-import { RespReader, type RespReply } from './respReader.ts';
+import { encodeRequests, RespReader, type RespReply } from './respReader.ts';
 
 const clients = 4;
 const keys = 6;
@@ -116,7 +116,7 @@ export class RedisClients {
   #sendInParts(connection: SimulatedClient, commands: readonly (readonly string[])[]): void {
     if (!connection.isOpen) return;
     const part = this.#random.between(1, commands.length);
-    connection.send(encodeAll(commands.slice(0, part)));
+    connection.send(encodeRequests(commands.slice(0, part)));
     if (part === commands.length) return;
     const pause = this.#random.fraction() * partsPauseMs;
     this.#home.universe.after(pause, () => this.#sendInParts(connection, commands.slice(part)));
@@ -147,7 +147,7 @@ export class RedisClients {
       }
       then();
     });
-    connection.send(encodeAll([['MULTI'], ['INCR', 'n0'], ['INCR', 'n1'], ['EXEC']]));
+    connection.send(encodeRequests([['MULTI'], ['INCR', 'n0'], ['INCR', 'n1'], ['EXEC']]));
   }
 
   /** An increment by a read and a conditional write: the classic use of WATCH. */
@@ -174,10 +174,10 @@ export class RedisClients {
         else this.#history.forget(operation);
         then();
       });
-      connection.send(encodeAll([['MULTI'], ['SET', key, String(next)], ['EXEC']]));
+      connection.send(encodeRequests([['MULTI'], ['SET', key, String(next)], ['EXEC']]));
     });
     connection.send(
-      encodeAll([
+      encodeRequests([
         ['WATCH', key],
         ['GET', key],
       ]),
@@ -235,11 +235,4 @@ function wordsFor(key: string, act: Act): string[] {
     case 'increment':
       return ['INCRBY', key, String(act.by)];
   }
-}
-
-function encodeAll(commands: readonly (readonly string[])[]): Uint8Array {
-  const text = commands.map(
-    (words) => `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`,
-  );
-  return bytesOfText(text.join(''));
 }

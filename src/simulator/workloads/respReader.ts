@@ -1,4 +1,4 @@
-import { textOfBytes } from '../../base/index.ts';
+import { bytesOfText, textOfBytes } from '../../base/index.ts';
 
 /** A reply of the Redis protocol. Only the types that simulated clients need. */
 export type RespReply =
@@ -55,4 +55,12 @@ export class RespReader {
     }
     return { kind: 'list', items };
   }
+}
+
+/** The words are ASCII. */
+export function encodeRequests(commands: readonly (readonly string[])[]): Uint8Array {
+  const text = commands.map(
+    (words) => `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`,
+  );
+  return bytesOfText(text.join(''));
 }

@@ -31,6 +31,7 @@ const noBytes = new Uint8Array(0);
 
 /** Executes one command at its position in the log. */
 export function executeWrite(data: StateData, command: SimpleCommand): SimpleAnswer {
+  data.command = command;
   switch (command.kind) {
     case 'put':
       return put(data, command);
@@ -57,7 +58,7 @@ export function executeWrite(data: StateData, command: SimpleCommand): SimpleAns
     case 'getAndExpire':
       return getAndExpire(data, command);
     case 'persist':
-      return setExpiry(data, { kind: 'setExpiry', key: command.key, expiry: { kind: 'never' }, when: 'present' });
+      return setExpiry(data, { key: command.key, expiry: { kind: 'never' }, when: 'present' });
     case 'rename':
       return rename(data, command);
     case 'collectionEdit':
@@ -78,8 +79,7 @@ export function executeWrite(data: StateData, command: SimpleCommand): SimpleAns
     case 'readGroup':
       return readGroup(data, command);
     case 'clear':
-      data.clear();
-      return done(data);
+      return clear(data);
     case 'wait':
       return wait(data, command);
     case 'writeStored':
@@ -89,6 +89,11 @@ export function executeWrite(data: StateData, command: SimpleCommand): SimpleAns
     default:
       return executeRead(data, command);
   }
+}
+
+function clear(data: StateData): SimpleAnswer {
+  data.clear();
+  return done(data);
 }
 
 function put(data: StateData, command: CommandOf<'put'>): SimpleAnswer {
@@ -194,7 +199,7 @@ function writeAt(data: StateData, key: Key, offset: number, value: Bytes): Simpl
   return { kind: 'integer', value: length };
 }
 
-function setExpiry(data: StateData, command: CommandOf<'setExpiry'>): SimpleAnswer {
+function setExpiry(data: StateData, command: Omit<CommandOf<'setExpiry'>, 'kind'>): SimpleAnswer {
   const item = data.live(command.key);
   const expiresAtMs = resolveExpiry(data, command.expiry, item);
   if (item === undefined || !expiryHolds(command.when, item.expiresAtMs, expiresAtMs))

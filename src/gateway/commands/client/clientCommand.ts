@@ -6,6 +6,7 @@ import type { Request } from '../../protocol/request.ts';
 import { badName, clientName } from '../connectionCommands.ts';
 import { planSubcommand, type Subcommand } from '../subcommands.ts';
 import { listOf, planKill, planList, planUnblock } from './clientFilter.ts';
+import { planAnnouncement, planPause } from './clientPause.ts';
 
 const entry = entriesOf('connection', noKeys);
 
@@ -30,6 +31,8 @@ const subcommands: ReadonlyMap<string, Subcommand> = new Map<string, Subcommand>
   ['list', { arity: -2, plan: planList }],
   ['kill', { arity: -3, plan: planKill }],
   ['unblock', { arity: -3, plan: planUnblock }],
+  ['pause', { arity: -3, plan: planPause }],
+  ['unpause', { arity: 2, plan: (_request, _client, context) => planAnnouncement({ kind: 'unpause' }, context) }],
   ['reply', { arity: 3, plan: planReply }],
   ['tracking', { arity: -3, plan: planTracking }],
   ['trackinginfo', { arity: 2, plan: () => replyWith(sayTracking) }],

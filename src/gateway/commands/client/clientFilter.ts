@@ -37,7 +37,7 @@ export function listOf(clientFilter: ClientFilter, commandContext: CommandContex
     const nowMs = commandContext.world.clock.monotonicMs();
     const lines = [...commandContext.clientRegistry.values()]
       .filter(clientFilter)
-      .map((one) => `${one.describe(nowMs)}\n`);
+      .map((one) => `${one.describe(nowMs, commandContext.identity.address)}\n`);
     reply.verbatim(lines.join(''));
   });
 }

@@ -21,7 +21,8 @@ export function infoText(
   const isWhole = sections.length === 0 || sections.some((name) => everySection.has(name) || name === 'default');
   const parts: string[] = [];
   for (const [title, facts] of sectionsOf(commandContext, keys, client)) {
-    if (!isWhole && !sections.includes(title.toLowerCase())) continue;
+    const isUsual = title !== 'Commandstats' || sections.some((name) => everySection.has(name));
+    if (!(isWhole && isUsual) && !sections.includes(title.toLowerCase())) continue;
     const lines = facts.map(([name, value]) => `${name}:${value}\r\n`);
     parts.push(`# ${title}\r\n${lines.join('')}`);
   }
@@ -71,6 +72,11 @@ function sectionsOf(
       ],
     ],
     ['CPU', cpu],
+    ['Commandstats', commandFacts(figures)],
+    [
+      'Errorstats',
+      [...figures.commandStatistics.errors].map(([code, count]) => [`errorstat_${code}`, `count=${count}`]),
+    ],
     ['Cluster', [['cluster_enabled', 0]]],
     ['Selfman', ownFacts(commandContext)],
     // Keys with an expiry are not counted. But monitoring tools read the number of keys only from a line with all three
@@ -85,14 +91,25 @@ function sectionsOf(
 }
 
 function statisticFacts(figures: CommandContext['figures']): Facts {
+  const { errors, hits, misses } = figures.commandStatistics;
   return [
     ['total_connections_received', figures.sinceReset('clientsEver')],
     ['total_commands_processed', figures.sinceReset('commands')],
     ['total_net_input_bytes', figures.sinceReset('bytesIn')],
     ['total_net_output_bytes', figures.sinceReset('bytesOut')],
     ['rejected_connections', figures.sinceReset('clientsRefused')],
-    ['total_error_replies', figures.sinceReset('errors')],
+    ['total_error_replies', [...errors.values()].reduce((sum, count) => sum + count, 0)],
+    ['keyspace_hits', hits],
+    ['keyspace_misses', misses],
   ];
+}
+
+function commandFacts({ commandStatistics }: CommandContext['figures']): Facts {
+  return [...commandStatistics.commands].map(([name, { calls, rejected, failed, totalMs }]) => {
+    const usec = Math.round(1000 * totalMs);
+    const times = `usec=${usec},usec_per_call=${(usec / Math.max(1, calls)).toFixed(2)}`;
+    return [`cmdstat_${name}`, `calls=${calls},${times},rejected_calls=${rejected},failed_calls=${failed}`];
+  });
 }
 
 function usageFacts({ identity }: CommandContext): Record<'memory' | 'cpu', Facts> {

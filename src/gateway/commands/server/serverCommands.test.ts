@@ -28,3 +28,30 @@ test('CONFIG RESETSTAT resets the statistics of INFO, and leaves the counters of
   expect(client.replies()).toMatch(/connections_received:0\r\ntotal_commands_processed:1\r\n[\s\S]*error_replies:0/);
   expect(gateway.figures.commands).toBe(4);
 });
+
+test('INFO counts the calls and errors of each command, and the hits of GET', () => {
+  const client = new TestGateway().connect();
+  client.send('SET a 1\r\nMGET a b\r\nGET b\r\nGET\r\nLPOP a\r\nINFO commandstats errorstats stats\r\n');
+  const info = client.replies();
+  expect(info).toMatch(
+    /cmdstat_get:calls=1,.*rejected_calls=1,failed_calls=0\r\ncmdstat_lpop:calls=1,.*failed_calls=1/,
+  );
+  expect(info).toContain('total_error_replies:2\r\nkeyspace_hits:1\r\nkeyspace_misses:2');
+  expect(info).toContain('errorstat_ERR:count=1\r\nerrorstat_WRONGTYPE:count=1');
+});
+
+test('CLIENT PAUSE holds writes until its time has passed or it is ended, and keeps the order of a client', () => {
+  const gateway = new TestGateway();
+  const [admin, client] = [gateway.connect(), gateway.connect()];
+  admin.send('CLIENT PAUSE 500 WRITE\r\n');
+  client.send('GET a\r\nSET a 1\r\nGET a\r\n');
+  gateway.pass(400);
+  expect(client.replies()).toBe('$-1\r\n');
+  gateway.pass(200);
+  expect(client.replies()).toBe('+OK\r\n$1\r\n1\r\n');
+  admin.send('CLIENT PAUSE 60000\r\n');
+  client.send('PING\r\n');
+  expect(client.replies()).toBe('');
+  admin.send('CLIENT UNPAUSE\r\n');
+  expect(client.replies()).toBe('+PONG\r\n');
+});

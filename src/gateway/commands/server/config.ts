@@ -1,0 +1,120 @@
+import { bytesOfText } from '../../../base/index.ts';
+import { databaseCount, levelWithScripts } from '../../../command/index.ts';
+import { systemRecords } from '../../../records/index.ts';
+import { valueBytesMax } from '../../../state/index.ts';
+import { setDefaultPassword } from '../../access/userChanges.ts';
+import type { Client } from '../../client.ts';
+import type { CommandContext } from '../../commandContext.ts';
+import { patternBytesMax } from '../../limits.ts';
+import { deferred, fail, noRecords, type Plan, replyWith, sayOk } from '../../plan.ts';
+import { Glob } from '../../protocol/glob.ts';
+import type { ReplyWriter } from '../../protocol/replyWriter.ts';
+import type { Request } from '../../protocol/request.ts';
+import { normalizedFlags } from '../../pubsub/keyspaceEvents.ts';
+
+const eventsSetting = 'notify-keyspace-events';
+
+/** Settings that clients check before they use a server. */
+const settingsOf = ({ clientsMax, keyspaceEvents }: CommandContext): ReadonlyMap<string, string> =>
+  new Map([
+    ['appendfsync', 'always'],
+    ['appendonly', 'yes'],
+    ['databases', String(databaseCount)],
+    ['latency-monitor-threshold', '0'],
+    ['latency-tracking', 'no'],
+    ['maxclients', String(clientsMax)],
+    ['maxmemory', '0'],
+    ['maxmemory-policy', 'noeviction'],
+    [eventsSetting, keyspaceEvents.flags],
+    ['proto-max-bulk-len', String(valueBytesMax)],
+    ['requirepass', ''],
+    ['save', ''],
+    ['slowlog-log-slower-than', '-1'],
+    ['tcp-keepalive', '300'],
+    ['timeout', '0'],
+  ]);
+
+export const configSubcommands = new Map([
+  ['get', { arity: -3, plan: planConfigGet }],
+  ['set', { arity: -4, plan: planConfigSet }],
+  ['resetstat', { arity: 2, plan: planResetStatistics }],
+]);
+
+function planResetStatistics(_request: Request, _client: Client, { figures }: CommandContext): Plan {
+  return replyWith((reply) => {
+    figures.resetStatistics();
+    reply.ok();
+  });
+}
+
+const longPatterns = fail(`ERR patterns are longer than ${patternBytesMax} bytes in total`);
+
+function planConfigGet(request: Request, _client: Client, context: CommandContext): Plan {
+  const settings = settingsOf(context);
+  const patterns = request.keys(2);
+  if (patterns.reduce((sum, { length }) => sum + length, 0) > patternBytesMax) return longPatterns;
+  const named = new Set<string>();
+  for (const pattern of patterns) {
+    const glob = new Glob(pattern.toLowerCase());
+    for (const name of settings.keys()) if (glob.matches(name)) named.add(name);
+  }
+  const say = (reply: ReplyWriter): void => {
+    reply.map(named.size);
+    for (const [name, value] of settingsOf(context)) {
+      if (!named.has(name)) continue;
+      reply.bulkKey(name);
+      reply.bulkKey(value);
+    }
+  };
+  return named.has(eventsSetting)
+    ? deferred<void>((done) => context.keyspaceEvents.refresh(done), say)
+    : replyWith(say);
+}
+
+/** Limits of the compact encodings of Redis. They change no reply, so any value is accepted. */
+const encodingLimit =
+  /^((hash|list|set|zset)-(max-(ziplist|listpack|intset)-(entries|value|size)|compress-depth)|stream-node-max-(entries|bytes))$/;
+
+/** Setting a value that is already set succeeds, because some clients do it. */
+function planConfigSet(request: Request, _client: Client, context: CommandContext): Plan {
+  const { users } = context;
+  if (users !== undefined && request.count === 4 && request.word(2) === 'requirepass')
+    return setDefaultPassword(request.key(3), users);
+  if (request.count % 2 !== 0) return fail("ERR wrong number of arguments for 'config|set' command");
+  let flags: string | undefined;
+  for (let i = 2; i < request.count; i += 2) {
+    const name = request.word(i);
+    if (name === eventsSetting) {
+      flags = normalizedFlags(request.key(i + 1));
+      if (flags === undefined) return setFailure(name, "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
+      continue;
+    }
+    if (encodingLimit.test(name)) continue;
+    const value = settingsOf(context).get(name);
+    if (value === undefined) {
+      return fail(`ERR Unknown option or number of arguments for CONFIG SET - '${request.key(i).slice(0, 128)}'`);
+    }
+    if (value !== request.key(i + 1)) return setFailure(name, "can't set immutable config");
+  }
+  return flags === undefined ? sayOk : planEventsSetting(flags, context);
+}
+
+function setFailure(name: string, reason: string): Plan {
+  return fail(`ERR CONFIG SET failed (possibly related to argument '${name}') - ${reason}`);
+}
+
+/** The setting belongs to the system: it is stored with its records, and announced to all peers. */
+function planEventsSetting(flags: string, { level, askRecords, broker }: CommandContext): Plan {
+  if (level() < levelWithScripts) return flags === '' ? sayOk : { kind: 'postponed', level: levelWithScripts };
+  const { key } = systemRecords.keyspaceEvents;
+  const [when, expiry] = [{ kind: 'always' }, { kind: 'never' }] as const;
+  const plan = deferred<boolean>(
+    (done) =>
+      askRecords({ kind: 'put', key, value: bytesOfText(flags), when, expiry, returnPrevious: false }, (reply) => {
+        if (reply.kind === 'done') broker.announce({ kind: 'keyspaceEvents', flags }, () => done(true));
+        else done(false);
+      }),
+    (reply, isDone) => (isDone ? reply.ok() : reply.error(noRecords)),
+  );
+  return { ...plan, isExclusive: true };
+}

@@ -1,0 +1,23 @@
+import { unreachable } from '../../base/index.ts';
+import type { CommandContext } from '../commandContext.ts';
+import type { Announcement } from './messages.ts';
+
+/** Applies a command that concerns the gateways of all peers to this one. */
+export function onAnnouncement(announcement: Announcement, context: CommandContext, done: () => void): void {
+  switch (announcement.kind) {
+    case 'scriptsFlushed':
+      context.scripts.flush(announcement.space);
+      return done();
+    case 'keyspaceEvents':
+      context.keyspaceEvents.onSetting(announcement.flags);
+      return context.keyspaceEvents.whenFollowing(done);
+    case 'pause':
+      context.pause.begin(announcement.forMs, announcement.isAll);
+      return done();
+    case 'unpause':
+      context.pause.end();
+      return done();
+    default:
+      unreachable(announcement);
+  }
+}

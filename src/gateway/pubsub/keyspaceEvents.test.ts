@@ -1,0 +1,47 @@
+import { createHash } from 'node:crypto';
+import { expect, test } from 'vitest';
+import { ask, problems, put, servingSystem } from '../../../test/servingSystem.ts';
+import { simulatedRedis } from '../../../test/simulatedRedis.ts';
+import { TestGateway } from '../../../test/testGateway.ts';
+import { newUser } from '../access/user.ts';
+import { UserDirectory } from '../access/userDirectory.ts';
+
+test('a subscriber hears of writes through any peer, in any cell and database, by their names in Redis', () => {
+  const system = servingSystem(1);
+  const [writer, subscriber] = [simulatedRedis(system, 1), simulatedRedis(system, 2)];
+  subscriber.call('PSUBSCRIBE __keyevent@*');
+  expect(writer.pipeline('CONFIG SET notify-keyspace-events EA', 'CONFIG GET notify*')[1][1]).toBe('AE');
+  const heard = (count) => subscriber.take(count).map(([, , channel, key]) => `${channel.slice(11)} ${key}`);
+  writer.pipeline('RPUSH l a', 'LPOP l', ['EVAL', "redis.call('hset', 'h', 1, 2) redis.call('rename', 'h', 'i')", 0]);
+  expect(heard(6)).toEqual([
+    '0__:rpush l',
+    '0__:lpop l',
+    '0__:del l',
+    '0__:hset h',
+    '0__:rename_to i',
+    '0__:rename_from h',
+  ]);
+  writer.pipeline('SELECT 2', 'SET k v PX 50');
+  expect(heard(3)).toEqual(['2__:set k', '2__:expire k', '2__:expired k']);
+  writer.pipeline('CONFIG SET notify-keyspace-events E$', 'SADD s 1');
+  ask(system, put('typed', 'v'));
+  expect(heard(1)).toEqual(['0__:set typed']);
+  expect(problems(system)).toEqual([]);
+});
+
+test('a user hears only of its own keys, and a store of those in it', () => {
+  const hash = (text) => createHash('sha256').update(text).digest('hex');
+  const all = { isOn: true, commands: ['+@all'], keys: ['*'], channels: ['*'], passwords: [hash('root')] };
+  const users = new UserDirectory(hash, { ...newUser('selfman'), ...all });
+  const gateway = new TestGateway(undefined, users, { accepts: (user) => user === 'shop.data' }).upgrade();
+  const [admin, app, store] = [gateway.connect(), gateway.connect(), gateway.connect()];
+  admin.send(
+    'AUTH selfman root\r\nACL SETUSER app on nopass ~app:* &* +@all\r\nCONFIG SET notify-keyspace-events E$\r\n',
+  );
+  app.send('AUTH app x\r\nSUBSCRIBE __keyevent@0__:set\r\n');
+  store.send('AUTH shop.data x\r\nSUBSCRIBE __keyevent@0__:set\r\n');
+  admin.send('MSET other 1 app:a 1 selfman:store:shop.data:own 1 selfman:store:blog.data:theirs 1\r\n');
+  const keysOf = (client) =>
+    [...client.replies().matchAll(/message\r\n\S+\r\n\S+\r\n\S+\r\n(\S+)/g)].map(([, key]) => key);
+  expect([keysOf(app), keysOf(store)]).toEqual([['app:a'], ['own']]);
+});
