@@ -289,10 +289,8 @@ class State implements CellState {
   changes(command: Command & { readonly kind: 'changes' | 'events' }): Bytes {
     const held = intersection(command, this.#served);
     if (held === undefined) return movedResult;
-    return doneBytes({
-      kind: 'changes',
-      ...this.history.read({ ...command, ...held, isNamed: command.kind === 'events' }),
-    });
+    const part = this.history.read({ ...command, ...held, isNamed: command.kind === 'events' });
+    return doneBytes({ kind: 'changes', ...part });
   }
 
   countSome(keysMax: number): void {

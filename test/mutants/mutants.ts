@@ -343,9 +343,8 @@ export const mutants: readonly Mutant[] = [
     name: 'speak for all that was asked',
     about: 'A cell that holds a part of a range says that it told of all of it (WATCH-1).',
     file: 'state/state.ts',
-    find: "return doneBytes({ kind: 'changes', ...this.history.read({ ...command, ...held }) });",
-    replace:
-      "return doneBytes({ kind: 'changes', ...this.history.read({ ...command, ...held }), from: command.from, to: command.to });",
+    find: "{ kind: 'changes', ...part }",
+    replace: "{ kind: 'changes', ...part, from: command.from, to: command.to }",
     scenario: 'cells',
     firstSeed: 1,
     seeds: 10,

@@ -4,6 +4,7 @@ import { mergeMutants } from './mergeMutants.ts';
 import { mutants } from './mutants.ts';
 import { placementMutants } from './placementMutants.ts';
 import { ringMutants } from './ringMutants.ts';
+import { scriptMutants } from './scriptMutants.ts';
 import { systemMutants } from './systemMutants.ts';
 import { transactionMutants } from './transactionMutants.ts';
 
@@ -17,4 +18,5 @@ export const seedMutants = [
   ...ringMutants,
   ...clientSeedMutants,
   ...appMutants,
+  ...scriptMutants,
 ];

@@ -222,10 +222,18 @@ export const storyMutants: readonly StoryMutant[] = [
   {
     name: 'the store of an application sees all keys',
     about: 'An application reads and deletes what belongs to others.',
-    file: 'gateway/connection/connection.ts',
-    find: "client.space === '' ? plan : inSpace(plan, client.space)",
+    file: 'gateway/access/storeSpace.ts',
+    find: 'isMapped ? inSpace(plan, prefix) : plan',
     replace: 'plan',
     story: 'gateway/access/storeSpace.test.ts',
+  },
+  {
+    name: 'FLUSHDB of database 0 clears the others',
+    about: 'A command for all keys of database 0 goes to the cells of other databases too (DB-2).',
+    file: 'router/routing/cellByCell.ts',
+    find: 'if (databaseOfRange(part) !== this.#database) return this.next();',
+    replace: '',
+    story: 'gateway/commands/database.test.ts',
   },
   {
     name: 'the audit trail has passwords',

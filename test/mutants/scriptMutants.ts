@@ -1,0 +1,38 @@
+import type { Mutant } from './mutants.ts';
+
+const seeds = { scenario: 'scripts', firstSeed: 1, seeds: 20 };
+
+export const scriptMutants: readonly Mutant[] = [
+  {
+    name: 'effects of a script without checks',
+    about: 'Replicas apply effects that were computed from writes which did not happen (SCRIPT-1).',
+    file: 'state/scripts/scriptEffects.ts',
+    find: 'this.#holds(key, version, versionOf(data, key)))',
+    replace: 'this.#holds(key, version, versionOf(data, key)) || true)',
+    ...seeds,
+  },
+  {
+    name: 'the trial of a leader leaves a trace',
+    about: 'The leader gives other versions to later writes than its followers do (SCRIPT-2).',
+    file: 'state/stateData.ts',
+    find: '= [timeMs, version, added];',
+    replace: '= [timeMs, Math.max(version, this.version), added];',
+    ...seeds,
+  },
+  {
+    name: 'a script over several cells without checks',
+    about: 'It commits although a key has changed since it was fetched (SCRIPT-3).',
+    file: 'state/scripts/remoteRun.ts',
+    find: 'work: { checks, ranges: [], commands }',
+    replace: 'work: { checks: checks.slice(0, 1), ranges: [], commands }',
+    ...seeds,
+  },
+  {
+    name: 'an aborted script keeps its writes',
+    about: 'A script that is answered with the error of a limit has changed keys (SCRIPT-5).',
+    file: 'state/scripts/entryDraft.ts',
+    find: 'if (hasEnded && !end.isAborted) {',
+    replace: 'if (hasEnded) {',
+    ...seeds,
+  },
+];
