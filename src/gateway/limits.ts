@@ -197,6 +197,8 @@ export const geoPageRowsMax = 4_096;
 /** The values that SORT reads for BY, and those for GET. Each counts with the overhead. */
 export const sortedBytesMax = 12 * 1024 * 1024;
 export const sortedValueOverheadBytes = 16;
+/** The keys that SORT reads at once. */
+export const sortedBatchKeys = 256;
 /** The product of the lengths of the two strings of LCS, each plus one. */
 export const lcsPairsMax = 2 ** 24;
 /** RANDOMKEY narrows its range until fewer keys than this are left, in a limited number of steps. */

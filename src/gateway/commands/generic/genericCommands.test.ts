@@ -38,7 +38,7 @@ test('the patterns of SORT reach only keys that the user may use', () => {
 test('SORT and LCS refuse work beyond their limits', () => {
   const say = talkTo(new TestGateway().upgrade());
   say('SETRANGE v1 100000 x', `RPUSH l${' 1'.repeat(200)}`);
-  expect(say('SORT l GET v*')).toMatch(/^-ERR the values of the GET option/);
+  expect(say('SORT l LIMIT 0 100 GET v* GET v*')).toMatch(/^-ERR the values of the GET option/);
   expect(say('LCS v1 v1')).toMatch(/^-ERR Insufficient memory/);
   expect(say('MSET a selfman b salesman', 'LCS a b', 'LCS a none LEN')).toMatch(/^\+OK \$5 slman :0$/);
 });

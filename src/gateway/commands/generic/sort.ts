@@ -46,8 +46,8 @@ function resultOf(store: ProcedureStore, key: Key, options: SortOptions): (Key |
   const elements = select(store, key, options);
   if (options.gets.length === 0) return elements;
   const patterns = new SortPatterns(store, 'GET');
-  const lookups = options.gets.map((pattern) => patterns.lookupOf(pattern));
-  return elements.flatMap((element) => lookups.map((lookup) => lookup(element)));
+  const columns = options.gets.map((pattern) => patterns.valuesOf(pattern, elements));
+  return elements.flatMap((_, i) => columns.map((column) => column[i]));
 }
 
 /** The elements within LIMIT, in order. */
@@ -96,10 +96,10 @@ function inOwnOrder(store: ProcedureStore, key: Key, of: Sortable, { isDown, ski
 }
 
 function rowsOf(store: ProcedureStore, elements: readonly Key[], { by, isAlpha }: SortOptions): Row[] {
-  const weightOf = by === undefined ? (element: Key) => element : new SortPatterns(store, 'BY').lookupOf(by);
+  const weights = by === undefined ? elements : new SortPatterns(store, 'BY').valuesOf(by, elements);
   return elements.map((element, i) => {
     if (i % 8192 === 0) store.checkTime();
-    const weight = weightOf(element);
+    const weight = weights[i];
     return isAlpha ? { element, score: 0, text: weight } : { element, score: scoreOfWeight(weight), text: element };
   });
 }

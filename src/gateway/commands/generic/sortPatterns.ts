@@ -1,11 +1,9 @@
 import { type Key, keyOfBytes } from '../../../base/index.ts';
+import type { SimpleAnswer } from '../../../command/index.ts';
 import { keyBytesMax } from '../../../state/index.ts';
-import { sortedBytesMax, sortedValueOverheadBytes } from '../../limits.ts';
+import { sortedBatchKeys, sortedBytesMax, sortedValueOverheadBytes } from '../../limits.ts';
 import type { ProcedureStore } from '../../plan.ts';
-import { Refusal } from '../procedures/procedure.ts';
-
-/** Returns the value that a pattern names for an element, as a byte string. */
-export type Lookup = (element: Key) => Key | undefined;
+import { executeOrRefuse, Refusal } from '../procedures/procedure.ts';
 
 /** Reads the values that the patterns of BY or of GET name in one SORT, and limits their total size. */
 export class SortPatterns {
@@ -18,28 +16,36 @@ export class SortPatterns {
     this.#option = option;
   }
 
-  /** `#` is the element itself. Otherwise it replaces the first `*`, and `->field` after that names a field of a hash. */
-  lookupOf(pattern: Key): Lookup {
+  /**
+   * Returns the value that a pattern names for each element. `#` is the element itself. Otherwise the element replaces
+   * the first `*`, and `->field` after that names a field of a hash. A key of another type counts as missing.
+   */
+  valuesOf(pattern: Key, elements: readonly Key[]): (Key | undefined)[] {
     const star = pattern.indexOf('*');
-    if (star < 0) return (element) => this.#counted(pattern === '#' ? element : undefined);
+    if (star < 0) return elements.map((element) => this.#counted(pattern === '#' ? element : undefined));
     const arrow = pattern.indexOf('->', star);
     const field = arrow < 0 ? '' : pattern.slice(arrow + 2);
     const [before, after] = [pattern.slice(0, star), pattern.slice(star + 1, field === '' ? undefined : arrow)];
-    return (element) => this.#counted(this.#read(before + element + after, field));
+    const values: (Key | undefined)[] = [];
+    for (let at = 0; at < elements.length; at += sortedBatchKeys) {
+      const keys = elements.slice(at, at + sortedBatchKeys).map((element) => before + element + after);
+      const answers = this.#read(keys.filter(isUserKey), field);
+      let next = 0;
+      for (const key of keys) {
+        const found = isUserKey(key) ? answers[next++] : undefined;
+        values.push(this.#counted(found?.kind === 'value' ? keyOfBytes(found.value) : undefined));
+      }
+    }
+    return values;
   }
 
-  /** A key of another type counts as missing. Longer keys than those of users are reserved for the system. */
-  #read(key: Key, field: Key): Key | undefined {
-    if (key.length > keyBytesMax) return undefined;
-    if (!this.#store.mayUse(key))
+  #read(keys: readonly Key[], field: Key): readonly SimpleAnswer[] {
+    if (!keys.every(this.#store.mayUse))
       throw new Refusal(`ERR ${this.#option} option of SORT denied due to insufficient ACL permissions.`);
-    const answer = this.#store.execute(
-      field === ''
-        ? { kind: 'get', key }
-        : { kind: 'collectionRead', key, of: 'hash', at: { kind: 'values', names: [field] } },
-    );
-    const found = answer.kind === 'many' ? answer.answers[0] : answer;
-    return found?.kind === 'value' ? keyOfBytes(found.value) : undefined;
+    if (keys.length === 0) return [];
+    if (field === '') return partsOf(executeOrRefuse(this.#store, { kind: 'getMany', keys }));
+    const at = { kind: 'values', names: [field] } as const;
+    return keys.map((key) => partsOf(this.#store.execute({ kind: 'collectionRead', key, of: 'hash', at }))[0]!);
   }
 
   #counted(value: Key | undefined): Key | undefined {
@@ -47,4 +53,13 @@ export class SortPatterns {
     if (this.#bytes <= sortedBytesMax) return value;
     throw new Refusal(`ERR the values of the ${this.#option} option of SORT take more than ${sortedBytesMax} bytes`);
   }
+}
+
+/** Longer keys are reserved for the system. */
+function isUserKey(key: Key): boolean {
+  return key.length <= keyBytesMax;
+}
+
+function partsOf(answer: SimpleAnswer): readonly SimpleAnswer[] {
+  return answer.kind === 'many' ? answer.answers : [answer];
 }
