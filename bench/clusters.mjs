@@ -101,6 +101,25 @@ export async function startRedis(folder, basePort = 7710) {
   return new Cluster('redis', [0, 1, 2].map(at), processes);
 }
 
+/** One server without a replica, which syncs every write before it answers. */
+export async function startOneRedis(folder, port = 7720) {
+  const words = [
+    '--port',
+    String(port),
+    '--dir',
+    folder,
+    '--save',
+    '',
+    '--appendonly',
+    'yes',
+    '--appendfsync',
+    'always',
+  ];
+  const server = spawnBound('redis-server', [...words, '--bind', '127.0.0.1', '--loglevel', 'warning']);
+  await untilReachable(`127.0.0.1:${port}`);
+  return new Cluster('one redis', [`127.0.0.1:${port}`], [server]);
+}
+
 /** Every write is forced to the log before it is acknowledged: ZooKeeper's default. */
 export async function startZookeeper(folder, basePort = 7840) {
   const at = (offset) => `127.0.0.1:${basePort + offset}`;

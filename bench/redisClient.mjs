@@ -3,6 +3,11 @@ import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 
+/** Encodes a request of ASCII words. */
+export function requestOf(...words) {
+  return `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
+}
+
 export class RedisClient {
   #socket;
   #waiting = [];

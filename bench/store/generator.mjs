@@ -18,6 +18,7 @@ const clients = {
   selfman: RedisClient,
   etcd: EtcdClient,
   redis: ClusterLine,
+  'one redis': RedisClient,
   zookeeper: ZookeeperClient,
   galera: GaleraClient,
 };

@@ -2,13 +2,22 @@ import { execFileSync, fork } from 'node:child_process';
 import { closeSync, fdatasyncSync, mkdirSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { cpus, release, totalmem } from 'node:os';
 import { join } from 'node:path';
-import { startEtcd, startGalera, startPeers, startRedis, startSecuredPeers, startZookeeper } from '../clusters.mjs';
+import {
+  startEtcd,
+  startGalera,
+  startOneRedis,
+  startPeers,
+  startRedis,
+  startSecuredPeers,
+  startZookeeper,
+} from '../clusters.mjs';
 
 const starters = {
   selfman: startPeers,
   'with TLS': startSecuredPeers,
   etcd: startEtcd,
   redis: startRedis,
+  'one redis': startOneRedis,
   zookeeper: startZookeeper,
   galera: startGalera,
 };
@@ -73,8 +82,8 @@ export class Lab {
       mkdirSync(folder);
       const cluster = await this.#starters[name](folder);
       this.#running.set(name, cluster);
-      for (const work of ['put', 'get', 'pair'].filter((one) => name !== 'redis' || one !== 'pair'))
-        await this.warmUp(cluster, work);
+      const works = { redis: ['put', 'get'], 'one redis': ['put'] }[name] ?? ['put', 'get', 'pair'];
+      for (const work of works) await this.warmUp(cluster, work);
     }
     return this.#running.get(name);
   }

@@ -1,3 +1,5 @@
+import { createHash } from 'node:crypto';
+import { requestOf } from '../redisClient.mjs';
 import { zipfOver } from './zipf.mjs';
 
 const keysUsual = 10_000;
@@ -7,11 +9,26 @@ const valueBytesUsual = 128;
 export const keyOf = (i) => `key${String(i).padStart(9, '0')}`;
 const spread = (caller, n, keys) => (Math.imul(n + caller * 8_929, 2_654_435_761) >>> 0) % keys;
 
+const limiter = `redis.call('set', KEYS[1], 0, 'EX', ARGV[2], 'NX')
+return {redis.call('incrby', KEYS[1], ARGV[1]), redis.call('pttl', KEYS[1])}`;
+
 /**
  * One operation of a caller: a function of its connection, its index, and its number of earlier operations. Returns
  * true on success.
  */
 export const works = {
+  /** Each caller keeps to one key. Its first call sends the text of the script. */
+  limit: ({ keys = 64 }) => {
+    const sha = createHash('sha1').update(limiter).digest('hex');
+    const requestsOf = (...script) =>
+      Array.from({ length: keys }, (_, i) => requestOf(...script, '1', `limit${i}`, '1', '60'));
+    const [first, later] = [requestsOf('EVAL', limiter), requestsOf('EVALSHA', sha)];
+    return (line, caller, n) => line.ask((n === 0 ? first : later)[caller % keys]);
+  },
+  count:
+    ({ keys }) =>
+    (line, caller) =>
+      line.increment(`count${caller % keys}`),
   put: ({ keys = keysUsual, valueBytes = valueBytesUsual, prefix = '' }) => {
     const value = Buffer.alloc(valueBytes, 'v');
     return (line, caller, n) => line.put(prefix + keyOf(spread(caller, n, keys)), value);

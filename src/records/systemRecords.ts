@@ -69,7 +69,7 @@ const rows = {
   scripts: { name: 'hosting/script/', type: 'bytes', isSaved: false },
 
   /** The setting `notify-keyspace-events`. */
-  keyspaceEvents: { name: 'keyspace-events', type: 'text', isSaved: true },
+  keyspaceEvents: { name: 'hosting/keyspace-events', type: 'text', isSaved: false },
   users: { name: 'user/', type: 'json', isSaved: true },
   /** The peers of a system with TLS, by the hashes of their keys. */
   peers: { name: 'peer/', type: 'json', isSaved: false },

@@ -111,6 +111,14 @@ describe.each(releases)('from commit $commit', ({ commit, format }) => {
     const adders = Array.from({ length: clients }, (_, i) => new Adder(`client${i}`, addresses));
     await until('the released format', async () => peers.every((peer) => formatOf(peer) === format) || undefined);
     await expect(connect(addresses.join())).rejects.toThrow('the peer is too old for connect(). Upgrade it');
+    const newCommands = ({ redis }) =>
+      Promise.all(
+        [
+          ['EVAL', "return redis.call('incr', 'lua')", '0'],
+          ['XADD', 'stream', '1-1', 'f', 'v'],
+          ['SELECT', '1'],
+        ].map((words) => run('redis-cli', ['-p', portOf(redis), ...words])),
+      );
     for (const adder of adders) adder.start();
     for (const peer of peers) {
       expect(peers.map(formatOf)).toEqual([format, format, format]);
@@ -123,11 +131,13 @@ describe.each(releases)('from commit $commit', ({ commit, format }) => {
       expect(written).toEqual({ ok: true, value: undefined });
       await close();
       expect(await run('redis-cli', ['-p', portOf(peer.redis), 'PUBLISH', 'news', 'x'])).toBe('0\n');
+      if (peer === peers[1]) for (const reply of await newCommands(peer)) expect(reply).toContain('when all peers run');
     }
     await until('the new feature level', async () => {
       const reports = await Promise.all(peers.map((peer) => peer.status()));
       return reports.every((report) => report?.featureLevel === featureLevel) || undefined;
     });
+    expect(await newCommands(peers[0])).toEqual(['1\n', '1-1\n', 'OK\n']);
     await pause(1_000);
     for (const adder of adders) await adder.stop();
 

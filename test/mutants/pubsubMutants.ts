@@ -34,4 +34,12 @@ export const pubsubMutants: readonly StoryMutant[] = [
     replace: 'plan.prepare !== undefined && !this.#window.hasRoom;',
     story: 'gateway/pubsub/pubsubCommands.test.ts',
   },
+  {
+    name: 'notifications about foreign keys',
+    about: 'A user learns the names of keys that it may not use (PUB-5).',
+    file: 'gateway/pubsub/keyspaceEvents.ts',
+    find: 'this.#host.mayUseKey(client, key)',
+    replace: 'client !== undefined',
+    story: 'gateway/pubsub/keyspaceEvents.test.ts',
+  },
 ];

@@ -73,7 +73,7 @@ function planConfigGet(request: Request, _client: Client, context: CommandContex
 
 /** Limits of the compact encodings of Redis. They change no reply, so any value is accepted. */
 const encodingLimit =
-  /^((hash|list|set|zset)-(max-(ziplist|listpack|intset)-(entries|value|size)|compress-depth)|stream-node-max-(entries|bytes))$/;
+  /^((hash|list|set|zset)-(max-(ziplist|listpack|intset)-(entries|value|size)|compress-depth)|stream-node-max-(entries|bytes)|hll-sparse-max-bytes)$/;
 
 /** Setting a value that is already set succeeds, because some clients do it. */
 function planConfigSet(request: Request, _client: Client, context: CommandContext): Plan {
