@@ -94,6 +94,7 @@ export {
   msOfId,
   parseId,
   type StreamId,
+  sequenceOfId,
   textOfId,
 } from './streams/streamId.ts';
 export { elementOfItem, itemOfElement, type StreamItem } from './streams/streamItem.ts';
@@ -107,6 +108,7 @@ export {
   type PendingRecord,
   pendingRecord,
   type StreamHeader,
+  splitDelimited,
   streamHeader,
   streamRecordOf,
   streamRowPrefixes,

@@ -1,6 +1,7 @@
 /** The state of a cell, and the effect of each command on it. It knows nothing about replication. */
 export type { AppliedGroup, CellState, LogPosition, SplitOff, StateRanges } from './cellState.ts';
-export { elementIn } from './collections/collection.ts';
+export { elementIn, nameOfRow } from './collections/collection.ts';
+export { contentRowsOf } from './collections/contentRows.ts';
 export { locked as lockedResult } from './commands/cachedResults.ts';
 export type { TransactionFigures } from './figures.ts';
 export { History } from './history.ts';

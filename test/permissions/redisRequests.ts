@@ -12,7 +12,7 @@ export interface RedisRequest {
 const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
   read: {
     '': 'acl|whoami client|getname client|getredir client|id client|info client|trackinginfo command|count command|list dbsize discard exec hello info multi ping pubsub|channels pubsub|numpat pubsub|numsub pubsub|shardchannels pubsub|shardnumsub punsubscribe quit randomkey readonly readwrite reset sunsubscribe time unsubscribe unwatch',
-    K: 'exists expiretime get hgetall hkeys hlen hrandfield hvals llen memory|usage mget object|encoding object|freq object|idletime object|refcount pexpiretime pttl scard sdiff sinter smembers srandmember strlen sunion touch ttl type watch xinfo|groups xinfo|stream xlen zcard zrandmember',
+    K: 'dump exists expiretime get hgetall hkeys hlen hrandfield hvals llen memory|usage mget object|encoding object|freq object|idletime object|refcount pexpiretime pttl scard sdiff sinter smembers srandmember strlen sunion touch ttl type watch xinfo|groups xinfo|stream xlen zcard zrandmember',
     'K x':
       'hexists hget hmget hstrlen lpos sismember smismember xinfo|consumers xpending zmscore zrank zrevrank zscore',
     'K 0': 'bitpos getbit hscan lindex sscan zscan',
@@ -83,7 +83,14 @@ const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
     '0.01 1 K LEFT': 'blmpop',
     '0.01 1 K MIN': 'bzmpop',
   },
-  operate: { '*': 'keys', '': 'flushall flushdb', '1 1': 'swapdb', 'K STORE K2': 'sort', K: 'sort_ro' },
+  operate: {
+    '*': 'keys',
+    '': 'flushall flushdb',
+    '1 1': 'swapdb',
+    'K 0 x': 'restore',
+    'K STORE K2': 'sort',
+    K: 'sort_ro',
+  },
   admin: {
     '': 'acl|cat acl|genpass acl|list acl|load acl|save acl|users client|list client|unpause config|resetstat function|flush function|list latency|histogram latency|latest latency|reset pfselftest slowlog|get slowlog|len slowlog|reset',
     other: 'acl|deluser acl|getuser acl|setuser config|get function|load latency|history',

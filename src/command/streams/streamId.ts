@@ -23,6 +23,10 @@ export function msOfId(id: StreamId): bigint {
   return partAt(id, 0);
 }
 
+export function sequenceOfId(id: StreamId): bigint {
+  return partAt(id, 8);
+}
+
 /** The id as Redis writes it: `ms-sequence`. */
 export function textOfId(id: StreamId): string {
   return `${partAt(id, 0)}-${partAt(id, 8)}`;

@@ -28,6 +28,7 @@ const special: Readonly<Record<string, readonly string[]>> = {
   sort_ro: ['read', 'set', 'sortedset', 'list', 'slow', 'dangerous'],
   wait: ['slow', 'connection'],
   waitaof: ['slow', 'connection'],
+  restore: ['keyspace', 'write', 'slow', 'dangerous'],
   eval_ro: ['slow', 'scripting'],
   evalsha_ro: ['slow', 'scripting'],
   info: ['slow', 'dangerous'],

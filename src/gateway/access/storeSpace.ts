@@ -28,6 +28,7 @@ export const storeRights = new Rights({
     '+flushdb',
     '+flushall',
     '+swapdb',
+    '+restore',
     '+info',
     '+sort',
     '+sort_ro',

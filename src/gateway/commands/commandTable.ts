@@ -17,6 +17,7 @@ import { connectionCommands } from './connectionCommands.ts';
 import { consistencyCommands } from './consistencyCommands.ts';
 import { counterCommands } from './counters.ts';
 import { databaseCommands } from './database.ts';
+import { dumpCommands } from './dump/dumpCommands.ts';
 import { expiryCommands } from './expiry.ts';
 import { genericCommands } from './generic/genericCommands.ts';
 import { geoCommands } from './geo/geoCommands.ts';
@@ -60,6 +61,7 @@ function makeTable(): ReadonlyMap<string, CommandEntry> {
     geoCommands,
     genericCommands,
     keyCommands,
+    dumpCommands,
     expiryCommands,
     keyspaceCommands,
     connectionCommands,

@@ -18,7 +18,7 @@ type ListEdit = Edit & { readonly kind: EditKind };
 type Only<K extends EditKind> = Edit & { readonly kind: K };
 
 /** Where the first element of a list is stored. There is the same room for growth on both sides. */
-const middle = 2 ** 51;
+export const middle = 2 ** 51;
 
 /** Changes a list. The row keys of its elements are consecutive numbers. */
 export function editList(data: StateData, list: Collection, does: ListEdit): SimpleAnswer {

@@ -1,0 +1,144 @@
+import { type Bytes, emptyBytes, failure, keyOfBytes, type Result, success } from '../../../base/index.ts';
+import { type BasicCollectionKind, bytesOfScore, type CollectionKind, type Element } from '../../../command/index.ts';
+import { contentRowsOf } from '../../../state/index.ts';
+import { textBytesMax } from '../../limits.ts';
+import { number } from '../collections/scores.ts';
+import { crc64 } from './crc64.ts';
+import { bytesOfPacked, type Packed, readIntset, readListpack, readZiplist } from './packedLists.ts';
+import { check, RdbReader, Refusal } from './rdbReader.ts';
+import { readStream } from './streamReader.ts';
+import { rowsOfStream } from './streamValue.ts';
+
+/** The value of a key, with rows as in `contents` and `replace`. */
+export type Value =
+  | { readonly of: 'plain'; readonly value: Bytes }
+  | { readonly of: CollectionKind; readonly rows: readonly Element[] };
+
+/** Valkey numbers its versions from 80 on. Its types are those of Redis up to 21. */
+const valkeyVersions = { first: 80, last: 99, sharedTypeMax: 21 };
+const footerBytes = 10;
+
+/** By the first byte of a payload. */
+const readers: Readonly<Record<number, (reader: RdbReader) => Value>> = {
+  0: (reader) => ({ of: 'plain', value: reader.string() }),
+  1: (reader) => list(strings(reader, 1)),
+  2: (reader) => set(strings(reader, 1)),
+  3: (reader) => sorted(reader.repeat(() => [reader.string(), readTextScore(reader)])),
+  4: (reader) => hash(strings(reader, 2)),
+  5: (reader) => sorted(reader.repeat(() => [reader.string(), reader.double()])),
+  10: (reader) => list(readZiplist(reader)),
+  11: (reader) => set(readIntset(reader)),
+  12: (reader) => packedSorted(readZiplist(reader)),
+  13: (reader) => hash(readZiplist(reader)),
+  14: (reader) => list(reader.repeat(() => readZiplist(reader)).flat()),
+  15: stream(1),
+  16: (reader) => hash(readListpack(reader)),
+  17: (reader) => packedSorted(readListpack(reader)),
+  18: (reader) => list(reader.repeat(() => readListNode(reader)).flat()),
+  19: stream(2),
+  20: (reader) => set(readListpack(reader)),
+  21: stream(3),
+  26: stream(4),
+  27: stream(5),
+};
+
+/** Decodes the payload of a RESTORE. The failure is the error reply. */
+export function valueOfPayload(payload: Bytes): Result<Value, string> {
+  const end = payload.length - footerBytes;
+  const footer = new RdbReader(payload.subarray(end));
+  const version = end < 0 ? Infinity : footer.unsigned(2);
+  if (version > valkeyVersions.last || footer.signed(8) !== crc64(payload.subarray(0, end + 2)))
+    return failure('ERR DUMP payload version or checksum are wrong');
+  try {
+    const reader = new RdbReader(payload.subarray(0, end));
+    const [type, isValkey] = [reader.byte(), version >= valkeyVersions.first];
+    const read = isValkey && type > valkeyVersions.sharedTypeMax ? undefined : readers[type];
+    return read === undefined ? failure(unsupported(type, isValkey)) : success(read(reader));
+  } catch (thrown) {
+    if (thrown instanceof Refusal) return failure(thrown.reply);
+    throw thrown;
+  }
+}
+
+function unsupported(type: number, isValkey: boolean): string {
+  if (type === 6 || type === 7) return 'ERR Bad data format: values of modules are not supported';
+  if (type >= 22 && type <= (isValkey ? 22 : 25))
+    return 'ERR Bad data format: hash fields with an expiry are not supported. Remove the expiries with HPERSIST';
+  return `ERR Bad data format: RDB type ${type} is not supported`;
+}
+
+function strings(reader: RdbReader, perElement: 1 | 2): Bytes[] {
+  return perElement === 1
+    ? reader.repeat(() => reader.string())
+    : reader.repeat(() => [reader.string(), reader.string()]).flat();
+}
+
+/** A node of a list is one large element, or a listpack. */
+function readListNode(reader: RdbReader): Packed[] {
+  const container = reader.length();
+  check(container === 1 || container === 2);
+  return container === 1 ? [reader.string()] : readListpack(reader);
+}
+
+function stream(revision: number): (reader: RdbReader) => Value {
+  return (reader) => ({ of: 'stream', rows: rowsOfStream(readStream(reader, revision)) });
+}
+
+function list(items: readonly Packed[]): Value {
+  return collection(
+    'list',
+    items.map((item) => ({ name: '', value: bytesOfPacked(item) })),
+  );
+}
+
+function set(items: readonly Packed[]): Value {
+  return collection(
+    'set',
+    items.map((item) => elementOf(item, emptyBytes)),
+  );
+}
+
+function hash(items: readonly Packed[]): Value {
+  return collection(
+    'hash',
+    pairsOf(items).map(([name, value]) => elementOf(name, bytesOfPacked(value))),
+  );
+}
+
+function packedSorted(items: readonly Packed[]): Value {
+  return sorted(pairsOf(items).map(([name, score]) => [name, scoreOfPacked(score)]));
+}
+
+function sorted(members: readonly (readonly [Packed, number])[]): Value {
+  check(!members.some(([, score]) => Number.isNaN(score)));
+  return collection(
+    'sortedSet',
+    members.map(([name, score]) => elementOf(name, bytesOfScore(score))),
+  );
+}
+
+function collection(of: BasicCollectionKind, elements: readonly Element[]): Value {
+  check(elements.length > 0);
+  check(of === 'list' || new Set(elements.map(({ name }) => name)).size === elements.length);
+  return { of, rows: contentRowsOf(of, elements) };
+}
+
+function elementOf(name: Packed, value: Bytes): Element {
+  return { name: typeof name === 'object' ? keyOfBytes(name) : String(name), value };
+}
+
+function pairsOf(items: readonly Packed[]): (readonly [Packed, Packed])[] {
+  check(items.length % 2 === 0);
+  return Array.from({ length: items.length / 2 }, (_, i) => [items[2 * i]!, items[2 * i + 1]!]);
+}
+
+function readTextScore(reader: RdbReader): number {
+  const length = reader.byte();
+  return [NaN, Infinity, -Infinity][length - 253] ?? scoreOfPacked(reader.take(length));
+}
+
+function scoreOfPacked(item: Packed): number {
+  if (typeof item !== 'object') return Number(item);
+  const text = item.length > textBytesMax ? '' : keyOfBytes(item);
+  return text === 'inf' ? Infinity : text === '-inf' ? -Infinity : number.test(text) ? Number(text) : NaN;
+}
