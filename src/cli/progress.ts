@@ -8,11 +8,14 @@ import { showEveryMs } from './limits.ts';
 export class Progress {
   readonly #verb: string;
   readonly #beganMs = performance.now();
+  readonly #expectedKeys: number;
   #shownMs = 0;
   keys = 0;
   bytes = 0;
 
-  constructor(verb: string) {
+  /** `expectedKeys` is 0 if the total is not known. */
+  constructor(verb: string, expectedKeys = 0) {
+    this.#expectedKeys = expectedKeys;
     this.#verb = verb;
   }
 
@@ -22,7 +25,9 @@ export class Progress {
     const now = performance.now();
     if (!process.stderr.isTTY || now - this.#shownMs < showEveryMs) return;
     this.#shownMs = now;
-    process.stderr.write(`\r\x1b[K${this.#verb} ${this.amount}, ${size(this.#perSecond())}/s`);
+    const share =
+      this.#expectedKeys > 0 ? ` (${Math.min(100, Math.floor((100 * this.keys) / this.#expectedKeys))} %)` : '';
+    process.stderr.write(`\r\x1b[K${this.#verb} ${this.amount}${share}, ${size(this.#perSecond())}/s`);
   }
 
   /** Clears the line. */

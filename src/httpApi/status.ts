@@ -124,6 +124,8 @@ export interface CopyReport {
 export interface CellReport {
   readonly cell: string;
   readonly epoch: number;
+  /** The range in words, such as `database 3`, if a bound belongs to a Redis database from 1 on. */
+  readonly databaseRange?: string | undefined;
   /** The range of its keys as readable text. `to` is undefined for the end of the key space. */
   readonly from: string;
   readonly to: string | undefined;

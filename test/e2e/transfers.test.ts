@@ -64,7 +64,7 @@ test('an import from Redis copies large collections, and names each key that doe
   await source.set('elsewhere', '1');
   source.disconnect();
   const { code, errors } = await shell(`selfman import redis://:p%40ss@127.0.0.1:${port}`);
-  for (const words of [/Key "huge" was not copied/, /Database 2 has 1 keys/, /Imported 5 keys/])
+  for (const words of [/Key "huge" was not copied/, /1 key of database 2/, /Imported 6 keys/])
     expect(errors).toMatch(words);
   expect([code, errors.includes('p%40ss')]).toEqual([1, false]);
   expect([...(await store.lrange('pages', 0, 34)), ...(await store.lrange('pages', 35, -1))]).toEqual(pages);

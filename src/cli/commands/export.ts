@@ -14,7 +14,7 @@ interface ExportFlags extends PeerFlags {
 
 /** Writes all keys and values for other programs: as lines of JSON, or as commands in the Redis protocol. */
 export function exportLines(path: string, flags: ExportFlags): Promise<void> {
-  const spell = flags.commands === true ? spellCommands : spellLine;
+  const spell = flags.commands === true ? commandSpeller() : spellLine;
   return save(path, flags, 'Exported', async (entry, sink, progress) => {
     const source = await openSource(entry);
     let before: Promise<void> = Promise.resolve();
@@ -34,6 +34,13 @@ function spellLine(row: Row): Buffer {
   return Buffer.from(`${jsonLineOf(row)}\n`);
 }
 
-function spellCommands(row: Row): Buffer {
-  return Buffer.concat(commandsOfRow(row).map(encodeCommand));
+/** Returns a function for the rows in the order of the file. It selects the database where that changes. */
+function commandSpeller(): (row: Row) => Buffer {
+  let selected = 0;
+  return (row) => {
+    const { database = 0 } = row;
+    const selection = database === selected ? [] : [['SELECT', String(database)]];
+    selected = database;
+    return Buffer.concat([...selection, ...commandsOfRow(row)].map(encodeCommand));
+  };
 }

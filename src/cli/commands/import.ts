@@ -61,7 +61,10 @@ async function importRedis(address: string, flags: ImportFlags): Promise<void> {
   });
   try {
     const again = words.again.replace('this file', 'this server');
-    console.error(`Imported ${filledWords(await bulkWrite(marked(source.rows()), flags, { ...words, again }))}`);
+    const { summary, expectedKeys } = source;
+    if (summary !== undefined) console.error(summary);
+    const result = await bulkWrite(marked(source.rows()), flags, { ...words, again, expectedKeys });
+    console.error(`Imported ${filledWords(result)}`);
   } finally {
     source.close();
   }

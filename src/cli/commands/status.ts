@@ -110,7 +110,7 @@ function cellsTable(report: StatusReport): string {
     cell.cell,
     cell === report.reservedCell
       ? 'records of the system'
-      : `${cell.from === '' ? 'lowest' : cell.from} .. ${cell.to ?? 'highest'}`,
+      : (cell.databaseRange ?? `${cell.from === '' ? 'lowest' : cell.from} .. ${cell.to ?? 'highest'}`),
     String(cell.epoch),
     cell.leader === '' ? 'none' : cell.leader,
     `${cell.members.length} of ${cell.replicas}`,

@@ -27,10 +27,10 @@ export interface BulkWriteResult {
 export async function bulkWrite(
   rows: AsyncIterable<Row>,
   flags: FillingFlags,
-  { verb, again }: { readonly verb: string; readonly again: string },
+  { verb, again, expectedKeys }: { readonly verb: string; readonly again: string; readonly expectedKeys?: number },
 ): Promise<BulkWriteResult> {
   const writer = new RedisWriter(await redisAddresses(await fetchJson<StatusReport>('/status', flags), flags));
-  const progress = new Progress(verb);
+  const progress = new Progress(verb, expectedKeys);
   let expired = 0;
   try {
     if (flags.intoFilled !== true) await refuseFilled(writer, again);

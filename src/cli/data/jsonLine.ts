@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { failure, type Result, success } from '../../base/index.ts';
+import { databaseCount, prefixOfDatabase } from '../../command/index.ts';
 import { keyBytesMax, validateNamed, valueBytesMax } from '../../state/index.ts';
 import { jsonDepthMax } from '../limits.ts';
 import { bytesOfElements, type CollectionRow } from './collectionRow.ts';
@@ -10,6 +11,8 @@ import { elementFields, isBase64, isWhole, parseElements, spelledElements, textO
  * one.
  */
 export type Row = (PlainRow | CollectionRow) & {
+  /** Undefined for database 0. */
+  readonly database?: number | undefined;
   /** An earlier row of the file has the same key. */
   readonly isRepeated?: boolean;
 };
@@ -20,6 +23,7 @@ export interface PlainRow {
   readonly expiresAtMs: number | undefined;
 }
 
+/** The fields that make an object a row. `db` does not: it may be a key in an object of keys and values. */
 export const rowFields: readonly string[] = [
   ...['key', 'key64', 'value', 'value64'],
   ...elementFields,
@@ -31,6 +35,11 @@ const earliestExpiryMs = 1e11;
 export const toUtf8 = 'iconv -f ENCODING -t UTF-8';
 export const encodingAdvice =
   'ENCODING is the one that it was saved in, such as CP1252 (western), CP1251 (Cyrillic) or CP932 (Japanese)';
+
+/** The key as the store has it, with the prefix of its database. The limits of sizes apply to this. */
+export function storedKeyOf({ key, database = 0 }: Pick<Row, 'key' | 'database'>): string {
+  return prefixOfDatabase(database) + key.toString('latin1');
+}
 
 /** Whether this is the first row of its key. */
 export function isFirst(row: Row): boolean {
@@ -48,7 +57,7 @@ export function bytesOfRow(row: Row): number {
 export function jsonLineOf(row: Row): string {
   const { expiresAtMs } = row;
   const content = 'of' in row ? spelledElements(row) : spelled('value', row.value);
-  return JSON.stringify({ ...spelled('key', row.key), ...content, expiresAtMs });
+  return JSON.stringify({ db: row.database || undefined, ...spelled('key', row.key), ...content, expiresAtMs });
 }
 
 /** Parses a line. The failure says why it is invalid. */
@@ -72,18 +81,22 @@ export function notJson(error: unknown): string {
 export function parseRow(parsed: unknown): Result<Row, string> {
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) return failure('it is not a JSON object');
   const named = parsed as Readonly<Record<string, unknown>>;
-  const unknown = Object.keys(named).find((name) => !rowFields.includes(name));
-  if (unknown !== undefined) return failure(`there is no field ${unknown}: use ${rowFields.join(', ')}`);
+  const unknown = Object.keys(named).find((name) => name !== 'db' && !rowFields.includes(name));
+  if (unknown !== undefined) return failure(`there is no field ${unknown}: use ${rowFields.join(', ')}, db`);
   const lost = lossIn(parsed);
   if (lost !== undefined) return failure(lost);
-  const key = bytesOf(named, 'key', keyBytesMax);
+  const database = named['db'] ?? 0;
+  if (typeof database !== 'number' || !Number.isInteger(database) || database < 0 || database >= databaseCount)
+    return failure(`db must be a whole number from 0 to ${databaseCount - 1}`);
+  const key = bytesOf(named, 'key', keyBytesMax - prefixOfDatabase(database).length);
   if (!key.ok) return key;
   const content = contentOf(named);
   if (!content.ok) return content;
-  const refused = refusal(key.value, content.value);
+  const place = { key: key.value, ...(database > 0 && { database }) };
+  const refused = refusal(storedKeyOf(place), content.value);
   if (refused !== undefined) return failure(refused);
   const expiry = expiryOf(named);
-  return expiry.ok ? success({ key: key.value, ...content.value, expiresAtMs: expiry.value }) : expiry;
+  return expiry.ok ? success({ ...place, ...content.value, expiresAtMs: expiry.value }) : expiry;
 }
 
 /** Why a value would be changed by the import; undefined if it would not. */
@@ -113,10 +126,10 @@ function expiryOf({ expiresAtMs }: Readonly<Record<string, unknown>>): Result<nu
 }
 
 /** Why the store would reject an element; undefined if it accepts all. */
-function refusal(key: Buffer, content: Content): string | undefined {
+function refusal(key: string, content: Content): string | undefined {
   if (!('of' in content)) return undefined;
   for (const { name, value } of content.elements) {
-    const refused = validateNamed(key.toString('latin1'), content.of, name.toString('latin1'), value.length);
+    const refused = validateNamed(key, content.of, name.toString('latin1'), value.length);
     if (refused?.kind === 'error') return refused.text;
   }
   return undefined;

@@ -1,17 +1,23 @@
 import type { BackupRecord } from '../../backup/index.ts';
+import { databaseOfKey, prefixOfDatabase } from '../../command/index.ts';
 import type { Row } from './jsonLine.ts';
 
 export function rowsIn(piece: BackupRecord): readonly Row[] {
   if (piece.kind === 'elements') {
     const elements = piece.elements.map(({ name, value }) => ({ name: bytesOf(name), value: Buffer.from(value) }));
-    return [{ key: bytesOf(piece.key), of: piece.of, at: piece.at, elements, expiresAtMs: piece.expiresAtMs }];
+    return [{ ...placeOf(piece.key), of: piece.of, at: piece.at, elements, expiresAtMs: piece.expiresAtMs }];
   }
   if (piece.kind !== 'rows') return [];
   return piece.rows.map(({ key, value, expiresAtMs }) => ({
-    key: bytesOf(key),
+    ...placeOf(key),
     value: Buffer.from(value),
     expiresAtMs,
   }));
+}
+
+function placeOf(stored: string): Pick<Row, 'key' | 'database'> {
+  const database = databaseOfKey(stored);
+  return { key: bytesOf(stored.slice(prefixOfDatabase(database).length)), ...(database > 0 && { database }) };
 }
 
 function bytesOf(key: string): Buffer {

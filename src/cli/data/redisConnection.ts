@@ -15,6 +15,8 @@ export class RedisConnection {
   readonly #addresses: readonly string[];
   #at = 0;
   #socket: Socket | undefined;
+  /** The database that the socket has selected. */
+  #database = 0;
   /** Whether any peer has been reached. */
   hasConnected = false;
 
@@ -34,13 +36,22 @@ export class RedisConnection {
   }
 
   /** The replies to all commands in order. Rejects if the connection fails or a reply takes too long. */
-  async ask(commands: readonly Words[]): Promise<readonly RedisReply[]> {
-    return exchange(await this.#connected(), commands);
+  async ask(commands: readonly Words[], database = 0): Promise<readonly RedisReply[]> {
+    const socket = await this.#connected();
+    if (database !== this.#database) {
+      // The commands wait for the reply: after a refusal an old peer would execute them in database 0.
+      const [reply] = await exchange(socket, [['SELECT', String(database)]]);
+      if (reply?.kind === 'error')
+        throw new Exit(1, `A peer refused database ${database}: ${reply.text.replace(/\.$/, '')}.`);
+      this.#database = database;
+    }
+    return exchange(socket, commands);
   }
 
   async #connected(): Promise<Socket> {
     if (this.#socket !== undefined && !this.#socket.destroyed) return this.#socket;
     this.#socket = await openPeer(this.#addresses[this.#at % this.#addresses.length]!);
+    this.#database = 0;
     this.hasConnected = true;
     return this.#socket;
   }

@@ -127,3 +127,9 @@ function quote(bytes: Buffer): string {
   }
   return `${text}"`;
 }
+
+/** The number of keys by database in a reply of INFO. Empty databases are missing. */
+export function keyCountsIn(info: RedisReply | undefined): ReadonlyMap<number, number> {
+  const lines = (info?.kind === 'bulk' ? info.bytes.toString() : '').matchAll(/^db(\d+):keys=(\d+)/gm);
+  return new Map(Array.from(lines, ([, database, keys]) => [Number(database), Number(keys)]));
+}

@@ -1,21 +1,21 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { unescape as decoded } from 'node:querystring';
 import { connect as connectTls } from 'node:tls';
-import { type BasicCollectionKind, bytesOfScore } from '../../command/index.ts';
+import { type BasicCollectionKind, bytesOfScore, databaseCount, prefixOfDatabase } from '../../command/index.ts';
 import { keyBytesMax, streamNameBytesMax, validateNamed, valueBytesMax } from '../../state/index.ts';
 import { Exit } from '../exit.ts';
 import { commandBytesGoal, scanElementsMax, scanKeys } from '../limits.ts';
 import { bytesOfElements, type CollectionRow } from './collectionRow.ts';
-import type { Row } from './jsonLine.ts';
+import { type Row, storedKeyOf } from './jsonLine.ts';
 import { exchange, type Words } from './redisConnection.ts';
-import { foreignReply, type RedisReply } from './redisReply.ts';
+import { foreignReply, keyCountsIn, type RedisReply } from './redisReply.ts';
 import { opened } from './redisSocket.ts';
 import { elementOf } from './streams/streamRow.ts';
 import { streamPages } from './streams/streamSource.ts';
 
 type Elements = CollectionRow['elements'];
 /** A key with its expiry in milliseconds since 1970. */
-type Head = Pick<CollectionRow, 'key' | 'expiresAtMs'>;
+type Head = Pick<Row, 'key' | 'database' | 'expiresAtMs'>;
 
 const none = Buffer.alloc(0);
 const kindOfType: Readonly<Record<string, BasicCollectionKind>> = {
@@ -26,7 +26,7 @@ const kindOfType: Readonly<Record<string, BasicCollectionKind>> = {
 };
 const scanOfKind = { hash: 'HSCAN', set: 'SSCAN', sortedSet: 'ZSCAN' } as const;
 
-/** Reads all keys of one database of a running Redis or Valkey. It changes nothing there. */
+/** Reads all keys of a running Redis or Valkey. It changes nothing there. */
 export class RedisSource {
   /** Its address without the password. */
   readonly name: string;
@@ -35,6 +35,12 @@ export class RedisSource {
   readonly #onLoss: (sentence: string) => void;
   /** Redis has them from 7.4 on, Valkey from 9. */
   #hasFieldExpiries = true;
+  /** The database in the address. It alone is read, and its rows belong to database 0. */
+  #only: number | undefined;
+  /** The number of keys in each database that is read. Undefined if the server does not tell. */
+  #counts: ReadonlyMap<number, number> | undefined;
+  /** The database of the rows that are being read. */
+  #database = 0;
 
   private constructor(name: string, socket: Socket, onLoss: (sentence: string) => void) {
     this.name = name;
@@ -45,8 +51,8 @@ export class RedisSource {
   /** Connects to `redis://[user:password@]host:port[/database]`, or with TLS to `rediss://`. Valkey's schemes work too. */
   static async open(address: string, onLoss: (sentence: string) => void): Promise<RedisSource> {
     const url = URL.canParse(address) ? new URL(address) : undefined;
-    const database = url?.pathname.slice(1) || url?.searchParams.get('db') || '0';
-    if (url === undefined || url.hostname === '' || !/^\d+$/.test(database))
+    const database = url?.pathname.slice(1) || url?.searchParams.get('db') || undefined;
+    if (url === undefined || url.hostname === '' || !/^\d+$/.test(database ?? '0'))
       throw new Exit(
         2,
         'Invalid address. Use redis://[user:password@]host:port[/database]. In a password write # as %23, / as %2F and ? as %3F.',
@@ -65,8 +71,9 @@ export class RedisSource {
     const login = loginIn(address, url);
     try {
       if (login.length > 0) await source.#ask([['AUTH', ...login]]);
-      if (database !== '0') await source.#ask([['SELECT', database]]);
-      await source.#nameOthers(database);
+      source.#only = database === undefined ? undefined : Number(database);
+      if (source.#only) await source.#ask([['SELECT', String(source.#only)]]);
+      await source.#survey();
       return source;
     } catch (error) {
       source.close();
@@ -74,7 +81,38 @@ export class RedisSource {
     }
   }
 
+  /** 0 if it is not known. */
+  get expectedKeys(): number {
+    return [...(this.#counts?.values() ?? [])].reduce((sum, keys) => sum + keys, 0);
+  }
+
+  /** A sentence on the databases, unless database 0 alone is read. */
+  get summary(): string | undefined {
+    if (this.#only)
+      return `Copying database ${this.#only} into database 0. An address without a number copies all, and keeps their numbers.`;
+    const counts = [...(this.#counts ?? [])];
+    if (!counts.some(([database]) => database > 0)) return undefined;
+    const parts = counts.map(([database, keys]) => `${keys} ${keys === 1 ? 'key' : 'keys'} of database ${database}`);
+    return `Copying ${parts.join(', ')}.`;
+  }
+
   async *rows(): AsyncGenerator<Row> {
+    yield* this.#scan();
+    for (let database = 1; database < databaseCount && this.#only === undefined; database++) {
+      if (this.#counts?.has(database) === false) continue;
+      const [reply] = await this.#send([['SELECT', String(database)]]);
+      if (reply?.kind === 'error') {
+        // Without INFO, an ERR shows that the server has no more databases.
+        if (this.#counts !== undefined || !reply.text.startsWith('ERR'))
+          this.#onLoss(`Databases from ${database} on were not copied: ${reply.text.replace(/\.$/, '')}.`);
+        return;
+      }
+      this.#database = database;
+      yield* this.#scan();
+    }
+  }
+
+  async *#scan(): AsyncGenerator<Row> {
     let cursor = '0';
     do {
       const [next, keys] = pageOf((await this.#ask([['SCAN', cursor, 'COUNT', String(scanKeys)]]))[0]);
@@ -87,14 +125,17 @@ export class RedisSource {
     this.#socket.destroy();
   }
 
-  /** Names the keys that a scan of this database does not find. */
-  async #nameOthers(database: string): Promise<void> {
+  /** Finds the databases that have keys, and names those that cannot be copied. */
+  async #survey(): Promise<void> {
     const [reply] = await this.#send([['INFO']]);
-    const info = reply?.kind === 'bulk' ? reply.bytes.toString() : '';
-    for (const [, other, keys] of info.matchAll(/^db(\d+):keys=(\d+)/gm))
-      if (other !== database)
+    const [info, counts] = [textOf(reply), [...keyCountsIn(reply)]];
+    const isRead = (database: number): boolean =>
+      this.#only === undefined ? database < databaseCount : database === this.#only;
+    if (/^# Keyspace/m.test(info)) this.#counts = new Map(counts.filter(([database]) => isRead(database)));
+    for (const [database, keys] of counts)
+      if (this.#only === undefined && !isRead(database))
         this.#onLoss(
-          `Database ${other} has ${keys} keys. To copy them too, import ${this.name}/${other} with --into-filled.`,
+          `Database ${database} has ${keys} keys, and the last database here is ${databaseCount - 1}. To copy them into database 0, import ${this.name}/${database} with --into-filled.`,
         );
     if (/^cluster_enabled:1/m.test(info))
       this.#onLoss('The server is one node of a cluster. Import each other primary too, with --into-filled.');
@@ -109,12 +150,13 @@ export class RedisSource {
     );
     const nowMs = Date.now();
     const strings: Head[] = [];
+    const bytesMax = keyBytesMax - prefixOfDatabase(this.#database).length;
     for (const [i, key] of keys.entries()) {
       const [type, leftMs] = [textOf(facts[2 * i]), Number(textOf(facts[2 * i + 1]))];
-      const head = { key, expiresAtMs: leftMs >= 0 ? nowMs + leftMs : undefined };
+      const head = { key, database: this.#database, expiresAtMs: leftMs >= 0 ? nowMs + leftMs : undefined };
       const kind = kindOfType[type];
       if (type === 'none') continue;
-      if (key.length > keyBytesMax) this.#lose(key, `was not copied: it is longer than ${keyBytesMax} bytes`);
+      if (key.length > bytesMax) this.#lose(key, `was not copied: it is longer than ${bytesMax} bytes`);
       else if (type === 'string') strings.push(head);
       else if (type === 'stream') yield* this.#rowsOfStream(head);
       else if (kind !== undefined) yield* this.#rowsOfCollection(head, kind);
@@ -143,7 +185,7 @@ export class RedisSource {
   async *#rowsOfCollection(head: Head, of: BasicCollectionKind): AsyncGenerator<Row> {
     let [at, tooLarge, expiring] = [0, 0, 0];
     for await (const page of this.#pagesOf(head.key, of)) {
-      const key = head.key.toString('latin1');
+      const key = storedKeyOf(head);
       const elements = page.filter(
         ({ name, value }) => validateNamed(key, of, name.toString('latin1'), value.length)?.kind !== 'error',
       );
@@ -206,7 +248,8 @@ export class RedisSource {
   }
 
   #lose(key: Buffer, what: string): void {
-    this.#onLoss(`Key ${JSON.stringify(key.toString('utf8', 0, keyBytesMax))} ${what}.`);
+    const place = this.#database === 0 ? '' : ` of database ${this.#database}`;
+    this.#onLoss(`Key ${JSON.stringify(key.toString('utf8', 0, keyBytesMax))}${place} ${what}.`);
   }
 
   /** Throws an `Exit` if the server refuses a command. */

@@ -4,7 +4,7 @@ import { batchBytesMax, batchCommandsMax, writeAgainMs, writerPatienceMs } from 
 import { commandsOf, isSequence, partsOf } from './collectionRow.ts';
 import { bytesOfRow, isFirst, type Row } from './jsonLine.ts';
 import { RedisConnection, type Words } from './redisConnection.ts';
-import type { RedisReply } from './redisReply.ts';
+import { keyCountsIn, type RedisReply } from './redisReply.ts';
 import { repeatedStreamWrite } from './streams/streamRow.ts';
 
 /** Errors of peers that are worth a retry. */
@@ -28,9 +28,10 @@ interface Batch {
  */
 export class RedisWriter {
   readonly #peers: RedisConnection;
-  #plain = emptyBatch();
-  /** Lists and streams are separate, because writing their elements twice would add them twice. */
-  #lists = emptyBatch();
+  /** By database. Lists and streams are separate, because writing their elements twice would add them twice. */
+  readonly #batches = new Map<number, Readonly<Record<'plain' | 'lists', Batch>>>();
+  /** The database of the batches that are being sent. */
+  #database = 0;
   /** Number of keys that peers have acknowledged. */
   written = 0;
   #hasFlushed = false;
@@ -46,27 +47,37 @@ export class RedisWriter {
     return this.#hasFlushed && this.#peers.hasConnected;
   }
 
+  /** The keys of all databases, or of database 0 if the user may not run INFO. Call it before the first row. */
   async countKeys(): Promise<number> {
-    const [reply] = await this.#untilDone([['DBSIZE']]);
-    return reply?.kind === 'integer' ? Number(reply.text) : 0;
+    const [size, info] = await this.#untilDone([['DBSIZE'], ['INFO', 'keyspace']], async (commands) =>
+      (await this.#ask(commands)).filter((reply, i) => i === 0 || !textOf(reply).startsWith('NOPERM')),
+    );
+    const others = [...keyCountsIn(info)].reduce((sum, [database, keys]) => sum + (database > 0 ? keys : 0), 0);
+    return others + (size?.kind === 'integer' ? Number(size.text) : 0);
   }
 
   /** Adds a row to a batch. Resolves when the next row can be added. */
   async put(row: Row): Promise<void> {
+    const { database = 0 } = row;
     for (const part of partsOfRow(row)) {
-      const batch = needsOrder(part) ? this.#lists : this.#plain;
+      if (!this.#batches.has(database)) this.#batches.set(database, { plain: emptyBatch(), lists: emptyBatch() });
+      const batch = this.#batches.get(database)![needsOrder(part) ? 'lists' : 'plain'];
       batch.commands.push(...commandsOfPart(part));
       batch.bytes += bytesOfRow(part);
       batch.rows += isFirst(part) ? 1 : 0;
-      if (batch.commands.length >= batchCommandsMax || batch.bytes >= batchBytesMax) await this.flush();
+      if (batch.commands.length >= batchCommandsMax || batch.bytes >= batchBytesMax) await this.#send(database);
     }
   }
 
   /** Sends all batches. Resolves after all rows were acknowledged. */
   async flush(): Promise<void> {
-    const [plain, lists] = [this.#plain, this.#lists];
-    this.#plain = emptyBatch();
-    this.#lists = emptyBatch();
+    for (const database of [...this.#batches.keys()]) await this.#send(database);
+  }
+
+  async #send(database: number): Promise<void> {
+    const { plain, lists } = this.#batches.get(database)!;
+    this.#batches.delete(database);
+    this.#database = database;
     this.#hasFlushed ||= plain.commands.length + lists.commands.length > 0;
     if (plain.commands.length > 0) await this.#untilDone(plain.commands);
     this.written += plain.rows;
@@ -111,7 +122,7 @@ export class RedisWriter {
     throw new Exit(1, `Permission denied: ${reason}. Log in as a user with the role write and access to these keys.`);
   }
 
-  readonly #ask = (commands: readonly Words[]) => this.#peers.ask(commands);
+  readonly #ask = (commands: readonly Words[]) => this.#peers.ask(commands, this.#database);
 
   /**
    * Sends commands that must not be executed twice, in a transaction that watches their keys. A peer that hung may
@@ -120,8 +131,8 @@ export class RedisWriter {
    */
   readonly #askOnce = async (commands: readonly Words[]): Promise<readonly RedisReply[]> => {
     const keys = new Map(commands.map(keyOf).map((key) => [key.toString('latin1'), key]));
-    const begun = await this.#peers.ask([['WATCH', ...keys.values()], ['MULTI']]);
-    const replies = begun.some(isError) ? begun : await this.#peers.ask([...commands, ['EXEC']]);
+    const begun = await this.#ask([['WATCH', ...keys.values()], ['MULTI']]);
+    const replies = begun.some(isError) ? begun : await this.#ask([...commands, ['EXEC']]);
     const error = replies.find(isError);
     if (error !== undefined) return [error];
     const executed = replies.at(-1)!;
@@ -138,7 +149,7 @@ export class RedisWriter {
    */
   async #makeRoom(command: Words, trouble: string): Promise<void> {
     const key = keyOf(command);
-    const name = key.toString('latin1');
+    const name = `${this.#database} ${key.toString('latin1')}`;
     if (!trouble.startsWith('WRONGTYPE') || this.#replaced.has(name)) {
       throw new Exit(1, `A peer rejected the key ${JSON.stringify(key.toString())}: ${trouble}.`);
     }

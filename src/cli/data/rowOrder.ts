@@ -1,6 +1,6 @@
 import { keysRememberedMax } from '../limits.ts';
 import { isSequence } from './collectionRow.ts';
-import type { Row } from './jsonLine.ts';
+import { type Row, storedKeyOf } from './jsonLine.ts';
 
 /** The state of a key after the rows so far: its type, and for a list or a stream also its length. */
 type Known = string | { readonly of: string; readonly length: number };
@@ -15,12 +15,12 @@ export class RowOrder {
 
   /** Whether `problemOf` has seen the key of this row. */
   has(row: Row): boolean {
-    const key = row.key.toString('latin1');
+    const key = storedKeyOf(row);
     return this.#known.has(key) || this.#earlier.has(key);
   }
 
   problemOf(row: Row): string | undefined {
-    const key = row.key.toString('latin1');
+    const key = storedKeyOf(row);
     const before = this.#known.get(key) ?? this.#earlier.get(key);
     const known = knownOf(row);
     if (this.#known.size >= keysRememberedMax) {

@@ -20,7 +20,7 @@ test.each([
   [undefined, 'no address was given'],
   ['http://example.org', 'invalid scheme http://'],
   ['redis://a:1,redis://b:1', 'the scheme is given twice'],
-  ['redis://u:secret@a:1/3', 'only database 0 exists'],
+  ['redis://u:secret@a:1/3', 'this client uses database 0 only'],
   ['redis://u:secret@a:1,', 'address 2 is invalid'],
   ['redis://u:secret@a:70000', 'address 1 is invalid'],
   ['redis://u:secret@::1', 'address 1 is invalid'],

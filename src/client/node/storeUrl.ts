@@ -25,7 +25,9 @@ export function parseStoreUrl(url: unknown): Result<StoreUrl, string> {
   if (rest.includes('://')) return failure(`the scheme is given twice. ${form}`);
   const at = rest.lastIndexOf('@');
   const [hosts = '', ...path] = rest.slice(at + 1).split('/');
-  if (!['', '0'].includes(path.join('/'))) return failure(`only database 0 exists, and no options follow. ${form}`);
+  if (/^[1-9]\d?$/.test(path.join('/')))
+    return failure('this client uses database 0 only. Remove the number from the address, or use a Redis client');
+  if (!['', '0'].includes(path.join('/'))) return failure(`no path and no options follow the port. ${form}`);
   const addresses = hosts.split(',').map((host) => addressOf(host.trim()));
   const invalid = addresses.indexOf(undefined);
   if (invalid >= 0) return failure(`address ${invalid + 1} is invalid. ${form}`);

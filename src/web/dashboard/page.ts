@@ -116,7 +116,12 @@ function cellRow(report: CellReport): Field[] {
     },
     { text: report.leader === '' ? 'none' : report.leader, tone: report.leader === '' ? 'bad' : '' },
     { text: members },
-    { text: `${report.from === '' ? 'the lowest key' : report.from} … ${report.to ?? 'the highest'}`, tone: 'range' },
+    {
+      text:
+        report.databaseRange ??
+        `${report.from === '' ? 'the lowest key' : report.from} … ${report.to ?? 'the highest'}`,
+      tone: 'range',
+    },
     { text: report.keys === undefined ? 'no copy here' : report.keys.toLocaleString('en') },
     { text: report.bytes === undefined ? 'no copy here' : size(report.bytes) },
     { text: String(report.epoch) },

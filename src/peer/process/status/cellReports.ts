@@ -4,6 +4,7 @@ import type { CellReport, CopyReport, StatusReport } from '../../../httpApi/inde
 import { nameOfPeer, type PeerId } from '../../../membership/index.ts';
 import type { PeerState } from '../../index.ts';
 import { textOfKey } from '../http/keyText.ts';
+import { databaseRangeText } from './databaseRange.ts';
 import { PeerLookup } from './peerLookup.ts';
 
 type Replica = PeerState['replicas'][number];
@@ -65,6 +66,7 @@ function cellReport(
   return {
     cell: hint.cell,
     epoch: replica?.epoch ?? hint.epoch,
+    databaseRange: databaseRangeText(from, to),
     from: isReservedCell({ from }) ? '' : textOfKey(from),
     to: to === undefined ? undefined : textOfKey(to),
     replicas: replicasFor(hint.degrees, target),

@@ -1,6 +1,7 @@
 import type { Key } from '../../../base/index.ts';
 import type { StatusReport } from '../../../httpApi/index.ts';
-import { keyOfText } from '../http/keyText.ts';
+import { keyOfText, textOfKey } from '../http/keyText.ts';
+import { databaseRangeText } from './databaseRange.ts';
 
 /** Stands for a bound of a cell that the user may not see. */
 const hidden = '(hidden)';
@@ -8,6 +9,11 @@ const hidden = '(hidden)';
 /** The report without the names of keys that the user may not use: a cell begins at a key of some user. */
 export function withUsableKeys(report: StatusReport, isUsable: (key: Key) => boolean): StatusReport {
   const shown = (bound: string): string => (bound === '' || isUsable(keyOfText(bound)) ? bound : hidden);
-  const cells = report.cells.map((cell) => ({ ...cell, from: shown(cell.from), to: cell.to && shown(cell.to) }));
+  const cells = report.cells.map(({ from, to, ...cell }) => ({
+    ...cell,
+    databaseRange: databaseRangeText(keyOfText(from), to && keyOfText(to), (key) => shown(textOfKey(key))),
+    from: shown(from),
+    to: to && shown(to),
+  }));
   return { ...report, cells };
 }
