@@ -217,6 +217,8 @@ export const restoredNumberMax = 2 ** 52;
 
 /** The time of one script or procedure. A member counts as silent after 550 ms. */
 export const scriptMsMax = 250;
+/** A run that had used less than this before a stall gets the same time after it. */
+export const scriptGraceMs = 50;
 /**
  * The time of scripts adds up, and every other millisecond makes up for `scriptRecovery` of them. Above the first limit a
  * leader closes its entry. Above the second no script starts.

@@ -24,6 +24,7 @@ import { ReplyWriter } from '../protocol/replyWriter.ts';
 import { Request } from '../protocol/request.ts';
 import type { Message, Program, ProgramResult, Step, StepResult } from './program.ts';
 import { respOf, writeResp } from './resp.ts';
+import { TimeLimit } from './timeLimit.ts';
 
 const notAllowed = fail('ERR This Redis command is not allowed from script');
 const unknownCommand = 'ERR Unknown Redis command called from script';
@@ -48,15 +49,15 @@ export class ProgramRun {
   readonly #client: Client;
   readonly #context: CommandContext;
   readonly #store: ScriptStore;
-  readonly #untilMs: number;
+  readonly #limit: TimeLimit;
   readonly #messages: Message[] = [];
   #writtenBytes = 0;
 
-  constructor(client: Client, context: CommandContext, store: ScriptStore, untilMs: number) {
+  constructor(client: Client, context: CommandContext, store: ScriptStore) {
     this.#client = client;
     this.#context = context;
     this.#store = store;
-    this.#untilMs = untilMs;
+    this.#limit = new TimeLimit(() => context.world.clock.monotonicMs());
   }
 
   run(program: Program, scripts: ReadonlyMap<string, Script>): ProgramResult {
@@ -121,7 +122,7 @@ export class ProgramRun {
       },
       log: (level, text) =>
         this.#context.world.log.note(logLevels[level] ?? 'debug', 'script', () => JSON.stringify(text.slice(0, 1024))),
-      isLate: () => this.#isLate(),
+      isLate: () => this.#limit.isLate(),
     };
   }
 
@@ -212,12 +213,9 @@ export class ProgramRun {
     return page.value;
   }
 
-  #isLate(): boolean {
-    return this.#context.world.clock.monotonicMs() > this.#untilMs;
-  }
-
   #checkTime(): void {
-    if (this.#isLate()) throw new Abort(`ERR the command ran for more than ${scriptMsMax} ms. Nothing was changed`);
+    if (this.#limit.isLate())
+      throw new Abort(`ERR the command ran for more than ${scriptMsMax} ms. Nothing was changed`);
   }
 
   /** Ends the run early if its writes and replies cannot fit an entry of the log. */

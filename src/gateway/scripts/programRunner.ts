@@ -5,7 +5,7 @@ import { Rights } from '../access/rights.ts';
 import { newUser } from '../access/user.ts';
 import { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
-import { scriptMsMax, scriptPauseAtMs, scriptRecovery, scriptYieldAtMs, usersMax } from '../limits.ts';
+import { scriptPauseAtMs, scriptRecovery, scriptYieldAtMs, usersMax } from '../limits.ts';
 import { type Program, type ProgramResult, programResult, program as programSchema } from './program.ts';
 import { ProgramRun } from './programRun.ts';
 import { ScriptCache } from './scriptCache.ts';
@@ -38,7 +38,7 @@ export class ProgramRunner implements ScriptRunner {
     const debtMs = Math.max(0, this.#debtMs - (beganMs - this.#endedMs) * scriptRecovery);
     if (debtMs > scriptPauseAtMs) return undefined;
     try {
-      const result = this.#run(request, store, this.#context, beganMs + scriptMsMax);
+      const result = this.#run(request, store, this.#context);
       return result && { result: encode(programResult, result), isAborted: result.kind === 'aborted' };
     } finally {
       this.#endedMs = clock.monotonicMs();
@@ -46,12 +46,7 @@ export class ProgramRunner implements ScriptRunner {
     }
   }
 
-  #run(
-    request: ScriptRequest,
-    store: ScriptStore,
-    context: CommandContext,
-    untilMs: number,
-  ): ProgramResult | undefined {
+  #run(request: ScriptRequest, store: ScriptStore, context: CommandContext): ProgramResult | undefined {
     const parsed = parse(programSchema, request.program);
     if (!parsed.ok) return { kind: 'aborted', error: `ERR the script cannot be read: ${parsed.error}` };
     const program = parsed.value;
@@ -64,7 +59,7 @@ export class ProgramRunner implements ScriptRunner {
       if (cached === undefined) return undefined;
       scripts.set(step.sha, cached.script);
     }
-    return new ProgramRun(this.#clientOf(program), context, store, untilMs).run(program, scripts);
+    return new ProgramRun(this.#clientOf(program), context, store).run(program, scripts);
   }
 
   #clientOf({ user, rules, space, protocol }: Program): Client {
