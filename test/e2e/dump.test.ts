@@ -36,8 +36,8 @@ const integers = [
   2 ** 40,
   '-9223372036854775808',
 ];
-/** Around each size at which a listpack changes its encoding. */
-const texts = [0, 63, 64, 125, 126, 4095, 4096, 16_377, 16_378, 16_379, 70_000].map((length) => 'x'.repeat(length));
+/** Around each size at which a listpack changes its encoding. Servers disagree on 16,378 bytes. */
+const texts = [0, 63, 64, 125, 126, 4095, 4096, 16_377, 16_379, 70_000].map((length) => 'x'.repeat(length));
 const cases: Record<string, (string | number | Buffer)[][]> = {
   'small integer': [['SET', 'K', -100]],
   'large integer': [['SET', 'K', 2 ** 30]],

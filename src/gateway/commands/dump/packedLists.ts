@@ -84,7 +84,7 @@ export function listpackOf(items: readonly Packed[]): Bytes {
     const start = writer.length;
     writeItem(writer, item);
     const size = writer.length - start;
-    // Redis takes one more byte for 2^14 - 1 and 2^21 - 1 than these need.
+    // Redis 7 takes one more byte for 2^14 - 1 and 2^21 - 1 than these need. Later servers do not, and no form suits both.
     const groups = size < 0x80 ? 1 : size < 0x3fff ? 2 : size < 0x1f_ffff ? 3 : 4;
     for (let i = groups - 1; i >= 0; i--) writer.u8(((size >> (7 * i)) & 0x7f) | (i === groups - 1 ? 0 : 0x80));
   }

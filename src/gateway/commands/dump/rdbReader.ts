@@ -75,6 +75,7 @@ export class RdbReader {
   }
 
   double(): number {
+    this.budget.spend(1, 0);
     const bytes = this.take(8);
     return new DataView(bytes.buffer, bytes.byteOffset, 8).getFloat64(0, true);
   }
