@@ -34,6 +34,9 @@ export const pipeMemoryBytesMax = 64 * 1024 * 1024;
 /** Keys in one step of a scan of a Redis server, and the most elements in one page of a collection. */
 export const scanKeys = 256;
 export const scanElementsMax = 1_000;
+/** Collections of a Redis server that are read at the same time, and the bytes of each after which it waits for its turn. */
+export const collectionsAheadMax = 64;
+export const aheadBytesMax = 16 * 1024;
 /** Bytes of one read from a file. */
 export const chunkBytes = 1024 * 1024;
 /** Maximum size of one command, unless a single element is larger. Peers limit the size of commands. */

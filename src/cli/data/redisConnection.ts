@@ -95,7 +95,9 @@ export function exchange(socket: Socket, commands: readonly Words[]): Promise<re
       for (let reply = reader.take(); reply !== undefined; reply = reader.take()) replies.push(reply);
       if (replies.length >= commands.length) settle(() => resolve(replies));
     });
+    socket.cork();
     for (const words of commands) socket.write(encodeCommand(words));
+    socket.uncork();
   });
 }
 

@@ -4,12 +4,13 @@ import { connect as connectTls } from 'node:tls';
 import { type BasicCollectionKind, bytesOfScore, databaseCount, prefixOfDatabase } from '../../command/index.ts';
 import { keyBytesMax, streamNameBytesMax, validateNamed, valueBytesMax } from '../../state/index.ts';
 import { Exit } from '../exit.ts';
-import { commandBytesGoal, scanElementsMax, scanKeys } from '../limits.ts';
+import { aheadBytesMax, collectionsAheadMax, commandBytesGoal, scanElementsMax, scanKeys } from '../limits.ts';
 import { bytesOfElements, type CollectionRow } from './collectionRow.ts';
-import { type Row, storedKeyOf } from './jsonLine.ts';
-import { exchange, type Words } from './redisConnection.ts';
+import { bytesOfRow, type Row, storedKeyOf } from './jsonLine.ts';
+import type { Words } from './redisConnection.ts';
 import { foreignReply, keyCountsIn, type RedisReply } from './redisReply.ts';
 import { opened } from './redisSocket.ts';
+import { SharedExchange } from './sharedExchange.ts';
 import { elementOf } from './streams/streamRow.ts';
 import { streamPages } from './streams/streamSource.ts';
 
@@ -31,6 +32,7 @@ export class RedisSource {
   /** Its address without the password. */
   readonly name: string;
   readonly #socket: Socket;
+  readonly #exchange: SharedExchange;
   /** Called with a sentence for each thing that does not arrive as it is. */
   readonly #onLoss: (sentence: string) => void;
   /** Redis has them from 7.4 on, Valkey from 9. */
@@ -45,6 +47,7 @@ export class RedisSource {
   private constructor(name: string, socket: Socket, onLoss: (sentence: string) => void) {
     this.name = name;
     this.#socket = socket;
+    this.#exchange = new SharedExchange(socket);
     this.#onLoss = onLoss;
   }
 
@@ -150,6 +153,7 @@ export class RedisSource {
     );
     const nowMs = Date.now();
     const strings: Head[] = [];
+    const collections: AsyncGenerator<Row>[] = [];
     const bytesMax = keyBytesMax - prefixOfDatabase(this.#database).length;
     for (const [i, key] of keys.entries()) {
       const [type, leftMs] = [textOf(facts[2 * i]), Number(textOf(facts[2 * i + 1]))];
@@ -158,10 +162,11 @@ export class RedisSource {
       if (type === 'none') continue;
       if (key.length > bytesMax) this.#lose(key, `was not copied: it is longer than ${bytesMax} bytes`);
       else if (type === 'string') strings.push(head);
-      else if (type === 'stream') yield* this.#rowsOfStream(head);
-      else if (kind !== undefined) yield* this.#rowsOfCollection(head, kind);
+      else if (type === 'stream') collections.push(this.#rowsOfStream(head));
+      else if (kind !== undefined) collections.push(this.#rowsOfCollection(head, kind));
       else this.#lose(key, `was not copied: there is no type ${type} here`);
     }
+    yield* oneAfterAnother(collections);
     yield* this.#rowsOfStrings(strings);
   }
 
@@ -241,8 +246,9 @@ export class RedisSource {
       ['HPTTL', key, 'FIELDS', String(elements.length), ...elements.map(({ name }) => name)],
     ]);
     if (reply?.kind === 'list') return reply.items.filter((item) => Number(textOf(item)) >= 0).length;
+    const isFirst = this.#hasFieldExpiries;
     this.#hasFieldExpiries = false;
-    if (!textOf(reply).startsWith('ERR unknown command'))
+    if (isFirst && !textOf(reply).startsWith('ERR unknown command'))
       this.#onLoss(`Expiries of hash fields cannot be read, and are not copied: ${textOf(reply)}.`);
     return 0;
   }
@@ -266,13 +272,34 @@ export class RedisSource {
 
   async #send(commands: readonly Words[]): Promise<readonly RedisReply[]> {
     if (commands.length === 0) return [];
-    const replies = await exchange(this.#socket, commands).catch((error: Error) => {
+    const replies = await this.#exchange.ask(commands).catch((error: Error) => {
       throw new Exit(3, `${this.name} does not answer: ${error.message}.`);
     });
     if (replies[0]?.kind === 'error' && replies[0].text.startsWith(foreignReply))
       throw new Exit(3, `${this.name} does not speak the Redis protocol. Check the port.`);
     return replies;
   }
+}
+
+/** The rows of collections in their order. Several begin together, so that small ones share their round trips. */
+async function* oneAfterAnother(collections: readonly AsyncGenerator<Row>[]): AsyncGenerator<Row> {
+  for (let at = 0; at < collections.length; at += collectionsAheadMax) {
+    const group = collections.slice(at, at + collectionsAheadMax);
+    for (const [i, rows] of (await Promise.all(group.map(firstRowsOf))).entries()) {
+      yield* rows;
+      yield* group[i]!;
+    }
+  }
+}
+
+async function firstRowsOf(collection: AsyncGenerator<Row>): Promise<Row[]> {
+  const rows: Row[] = [];
+  for (let bytes = 0; bytes < aheadBytesMax; bytes += bytesOfRow(rows.at(-1)!)) {
+    const next = await collection.next();
+    if (next.done) break;
+    rows.push(next.value);
+  }
+  return rows;
 }
 
 /** The arguments of `AUTH`. As in redis-cli, `word@` is a password, and `word:@` a user with an empty password. */
