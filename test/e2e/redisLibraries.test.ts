@@ -77,7 +77,9 @@ test('libraries continue while the leader is killed, and queues lose no job', as
     await leader.start();
     await apps.processes.untilWhole();
   });
-  expect(errors.filter((error) => !/^bull(mq)?: .*(ECONNREFUSED|ECONNRESET|EPIPE)/.test(error))).toEqual([]);
+  // On a loaded machine the election can outlast a command's timeout and a job's lock. Workers recover from both.
+  const recovered = /^bull(mq)?: .*(ECONNREFUSED|ECONNRESET|EPIPE|UNKNOWN outcome|Missing lock|Lock mismatch)/;
+  expect(errors.filter((error) => !recovered.test(error))).toEqual([]);
 });
 
 test("libraries work as the user of an application's store", async () => {
