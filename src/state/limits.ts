@@ -103,6 +103,8 @@ export const claimMs = 500;
 // Scripts.
 /** Effects that close an entry. Larger ones of a single script get an entry of their own. */
 export const effectsBytesMax = 256 * 1024;
+/** New rows of elements whose sorting a script may have to wait for. */
+export const unsortedMax = 2_048;
 /** A script over several cells: the reads of one round, the size of all answers, and the pages of a collection. */
 export const fetchesMax = 512;
 export const fetchedBytesMax = 64 * 1024 * 1024;

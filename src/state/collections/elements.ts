@@ -42,6 +42,11 @@ export class Elements {
     return this.#rows.pendingBytes;
   }
 
+  /** Called before a script, whose time must not depend on the writes before it. */
+  presort(): void {
+    this.#rows.presort();
+  }
+
   get(owner: Key, name: Key): Bytes | undefined {
     return this.#rows.get(rowOf(owner, name));
   }

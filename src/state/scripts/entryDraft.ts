@@ -74,6 +74,7 @@ export class EntryDraft {
   }
 
   draft(): DraftedEntry {
+    this.#data.elements.presort();
     return this.#data.speculate(this.#entry.timeMs, () => {
       const groups: Bytes[] = [];
       for (const bytes of this.#entry.groups) {

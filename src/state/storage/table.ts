@@ -18,6 +18,7 @@ import {
   tableFirstPageRows,
   tablePageBytesMax,
   tablePageRowsMax,
+  unsortedMax,
 } from '../limits.ts';
 import type { CellRow } from './cellRow.ts';
 import { DeletedRanges } from './deletedRanges.ts';
@@ -72,6 +73,11 @@ export class Table<V> {
   /** Bytes of memory used by changes that are not in the engine yet. */
   get pendingBytes(): number {
     return this.#changes.bytes + (this.#frozen?.bytes ?? 0);
+  }
+
+  /** Sorts the changes now if they are many, so that the next ordered read does not take that time. */
+  presort(): void {
+    for (const layer of [this.#changes, this.#frozen]) if (layer !== undefined && layer.unsorted > unsortedMax) layer.sort();
   }
 
   get(key: Key): V | undefined {
