@@ -18,6 +18,7 @@ export class Transaction {
   /** The sources of the queued scripts. They count towards `bytes` once. */
   readonly sources = new Set<string>();
   bytes = 0;
+  addsData = false;
   /** A command could not be queued, so EXEC will refuse. */
   isSpoiled = false;
 

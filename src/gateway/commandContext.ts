@@ -8,6 +8,7 @@ import type { Client } from './client.ts';
 import type { CommandEntry } from './commandEntry.ts';
 import type { ClientPause } from './commands/client/clientPause.ts';
 import type { Cursors } from './commands/cursors.ts';
+import type { MemoryLimit } from './commands/server/memoryLimit.ts';
 import type { Figures } from './figures.ts';
 import type { Broker } from './pubsub/broker.ts';
 import type { KeyspaceEvents } from './pubsub/keyspaceEvents.ts';
@@ -42,6 +43,7 @@ export interface CommandContext {
   readonly cursors: Cursors;
   readonly broker: Broker;
   readonly keyspaceEvents: KeyspaceEvents;
+  readonly memoryLimit: MemoryLimit;
   readonly pause: ClientPause;
   readonly scripts: ScriptCache;
   readonly cellProbes: CellProbes;

@@ -16,6 +16,7 @@ import type { CommandContext, Identity } from './commandContext.ts';
 import { ClientPause } from './commands/client/clientPause.ts';
 import { commandTable } from './commands/commandTable.ts';
 import { Cursors } from './commands/cursors.ts';
+import { MemoryLimit } from './commands/server/memoryLimit.ts';
 import { Admission, type AdmissionPolicy } from './connection/admission.ts';
 import { AdmissionQueue } from './connection/admissionQueue.ts';
 import { BlockedClients } from './connection/blockedClients.ts';
@@ -193,6 +194,7 @@ class ClientRegistry implements ConnectionHost {
       commands: commandTable,
       broker: this.broker,
       keyspaceEvents: new KeyspaceEvents({ ...shared, subscriptions, ask: askOf(access), mayUseKey }),
+      memoryLimit: new MemoryLimit(init.identity.usage, () => this.#nowMs),
       pause: new ClientPause({ nowMs: () => this.#nowMs, after: shared.after }),
       scripts: init.scripts.cache,
       cursors: new Cursors(init.world.entropy),

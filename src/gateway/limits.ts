@@ -242,3 +242,5 @@ export const eventBytesMax = 4 * 1024 * 1024;
 export const eventSettingCheckMs = 10_000;
 /** The codes that INFO counts errors for. A script can invent any. */
 export const errorCodesMax = 128;
+/** How often a peer with `maxmemory` measures its heap. */
+export const memoryCheckMs = 100;

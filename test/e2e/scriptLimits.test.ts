@@ -40,3 +40,13 @@ test('scripts that never end are aborted, change nothing, and cause no election 
   expect(await other.get('n')).toBeNull();
   expect(await elections()).toEqual(before);
 });
+
+test('above maxmemory all peers refuse commands that add data, also in scripts', async () => {
+  const [a, b] = clients;
+  await a.config('SET', 'maxmemory', '1kb');
+  await expect(b.set('k', 1)).rejects.toThrow(/^OOM/);
+  await expect(b.eval("redis.call('set', 'k', 1)", 0)).rejects.toThrow(/^OOM/);
+  expect(await b.del('other')).toBe(1);
+  await a.config('SET', 'maxmemory', '0');
+  expect(await b.set('k', 1)).toBe('OK');
+});

@@ -1,4 +1,5 @@
 import { aclCommand } from '../access/aclCommand.ts';
+import type { Client } from '../client.ts';
 import type { CommandEntry } from '../commandEntry.ts';
 import { argumentTextMax } from '../limits.ts';
 import type { Request } from '../protocol/request.ts';
@@ -81,8 +82,10 @@ function makeTable(): ReadonlyMap<string, CommandEntry> {
 }
 
 /** The error message for a command that is not in the table. */
-export function unknownCommand(request: Request): string {
+export function unknownCommand(request: Request, { transaction }: Client): string {
   const name = request.word(0);
+  if (transaction !== undefined && (name === 'save' || name === 'shutdown'))
+    return 'ERR Command not allowed inside a transaction';
   if (name === 'cluster') return 'ERR This instance has cluster support disabled';
   if (unsupportedCommands.has(name)) return `ERR Redis command '${name}' is not supported`;
   let given = '';

@@ -9,6 +9,7 @@ import type { Request } from '../protocol/request.ts';
 import type { Program, StepResult } from '../scripts/program.ts';
 import { partOfCommand, planProgram } from '../scripts/programPlan.ts';
 import { renderAnswer, renderStep } from './render.ts';
+import { outOfMemory } from './server/memoryLimit.ts';
 import { planWatch, unlessTouched } from './watches.ts';
 
 const through = entriesOf('transactions', noKeys, 'through');
@@ -99,6 +100,8 @@ function planExec(_request: Request, client: Client, context: CommandContext): P
   client.unwatch();
   if (isBlind) return fail('EXECABORT Transaction discarded because a WATCH before it was refused.');
   if (transaction.isSpoiled) return fail('EXECABORT Transaction discarded because of previous errors.');
+  if (transaction.addsData && context.memoryLimit.isExceeded)
+    return fail(`EXECABORT Transaction discarded because of: ${outOfMemory.error}`);
   const { plans } = transaction;
   const asks = plans.filter((plan): plan is Ask => plan.kind === 'ask');
   const steps = plans.flatMap((plan) => (plan.kind === 'say' && plan.prepare) || []);

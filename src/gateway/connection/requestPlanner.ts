@@ -7,6 +7,7 @@ import type { CommandContext } from '../commandContext.ts';
 import { type CommandEntry, isFitting } from '../commandEntry.ts';
 import { unknownCommand } from '../commands/commandTable.ts';
 import { refuseUnselected } from '../commands/database.ts';
+import { outOfMemory } from '../commands/server/memoryLimit.ts';
 import { queue } from '../commands/transactions.ts';
 import { type Failure, noCommand, type Plan, type Postponed, type ReadyPlan, wrongArity } from '../plan.ts';
 import type { Request } from '../protocol/request.ts';
@@ -28,7 +29,7 @@ export function planRequest(
 ): ParsedCommand | Postponed {
   const [name, { size }] = [request.word(0), request];
   const entry = context.commands.get(name);
-  if (entry === undefined) return refuse(noCommand(unknownCommand(request)), size, client);
+  if (entry === undefined) return refuse(noCommand(unknownCommand(request, client)), size, client);
   if (!isFitting(entry.arity, request.count))
     return refuse(noCommand(wrongArity(name).error), size, client, entry.name);
   if (context.pause.holds(entry) && client.transaction?.queues(entry) !== true)
@@ -43,7 +44,8 @@ export function planRequest(
   const refusal =
     (isChecked ? deny(entry, request, client, context) : undefined) ??
     refuseUnselected(name, client) ??
-    refuseSubscribed(name, client);
+    refuseSubscribed(name, client) ??
+    (context.memoryLimit.isExceeded && entry.flags.includes('denyoom') ? outOfMemory : undefined);
   if (refusal !== undefined) return refuse(refusal, size, client, entry.name);
   client.lastCommand = name;
   const planned = prepared(refuseSize(size, request) ?? entry.plan(request, client, context), request, client, context);
@@ -52,6 +54,7 @@ export function planRequest(
   if (plan.kind === 'fail' && plan.abortsTransaction) return refuse(plan, size, client, entry.name);
   const { transaction } = client;
   if (transaction?.queues(entry)) {
+    transaction.addsData ||= entry.flags.includes('denyoom');
     const part = request.count > 1 ? request.word(1) : '';
     if (users !== undefined)
       transaction.checks.push(() => refuseCommand(entry, part, client, users) ?? refuseKeys(planned, client, users));

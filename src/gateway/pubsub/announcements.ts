@@ -1,5 +1,6 @@
 import { unreachable } from '../../base/index.ts';
 import type { CommandContext } from '../commandContext.ts';
+import { deferred, type Plan } from '../plan.ts';
 import type { Announcement } from './messages.ts';
 
 /** Applies a command that concerns the gateways of all peers to this one. */
@@ -14,10 +15,22 @@ export function onAnnouncement(announcement: Announcement, context: CommandConte
     case 'pause':
       context.pause.begin(announcement.forMs, announcement.isAll);
       return done();
+    case 'memoryLimit':
+      context.memoryLimit.bytesMax = announcement.bytesMax;
+      return done();
     case 'unpause':
       context.pause.end();
       return done();
     default:
       unreachable(announcement);
   }
+}
+
+/** Replies OK when all peers that respond have applied it. */
+export function planAnnouncement(announcement: Announcement, { broker }: CommandContext): Plan {
+  const plan = deferred<void>(
+    (done) => broker.announce(announcement, done),
+    (reply) => reply.ok(),
+  );
+  return { ...plan, isExclusive: true };
 }

@@ -1,4 +1,4 @@
-import { bool, bytes, type Infer, key, list, record, u32, union, variant, varint } from '../../base/index.ts';
+import { bool, bytes, f64, type Infer, key, list, record, u32, union, variant, varint } from '../../base/index.ts';
 import { protocol } from '../../world/index.ts';
 
 /** Names one transfer of a peer's topics. `generation` is that of the peer, and `number` grows within it. */
@@ -11,6 +11,7 @@ const announcement = union({
   keyspaceEvents: variant(2, { flags: key }),
   pause: variant(3, { forMs: varint, isAll: bool }),
   unpause: variant(4, {}),
+  memoryLimit: variant(5, { bytesMax: f64 }),
 });
 export type Announcement = Infer<typeof announcement>;
 

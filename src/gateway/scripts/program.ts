@@ -25,7 +25,7 @@ const step = union({
   command: variant(1, { command: simpleCommand }),
   /** A Redis command that is a procedure. */
   request: variant(2, { database: u8, words: list(key) }),
-  lua: variant(3, { database: u8, sha: text, isReadOnly: bool, keys: list(key), args: list(key) }),
+  lua: variant(3, { database: u8, sha: text, isReadOnly: bool, isOutOfMemory: bool, keys: list(key), args: list(key) }),
 });
 export type Step = Infer<typeof step>;
 

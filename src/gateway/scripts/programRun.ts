@@ -15,6 +15,7 @@ import { confined, withoutPrefix } from '../access/storeSpace.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import { type CommandEntry, isFitting } from '../commandEntry.ts';
+import { outOfMemory } from '../commands/server/memoryLimit.ts';
 import { renderTime } from '../commands/server/serverCommands.ts';
 import { pageByPage } from '../commands/wholeSpace.ts';
 import { refuseSize } from '../connection/requestSize.ts';
@@ -31,6 +32,8 @@ const unknownCommand = 'ERR Unknown Redis command called from script';
 const wrongArity = 'ERR Wrong number of args calling Redis command from script';
 const readOnly = fail('ERR Write commands are not allowed from read-only scripts.');
 const logLevels = ['debug', 'debug', 'info', 'warn'] as const;
+
+type LuaStep = Step & { readonly kind: 'lua' };
 
 /** Ends a run at a limit. It passes through Lua's `pcall`. */
 class Abort {
@@ -90,7 +93,7 @@ export class ProgramRun {
       this.#reply(plan ?? fail(unknownCommand));
     } else {
       const { keys, args } = step;
-      const outcome = runScript(scripts.get(step.sha)!, { keys, args, seed, protocol }, this.#hostFor(step.isReadOnly));
+      const outcome = runScript(scripts.get(step.sha)!, { keys, args, seed, protocol }, this.#hostFor(step));
       if (outcome.kind === 'aborted') throw new Abort(outcome.error);
       writer.reset(protocol);
       writeResp(writer, outcome.reply);
@@ -99,11 +102,11 @@ export class ProgramRun {
     return { kind: 'reply', bytes: writer.take() };
   }
 
-  #hostFor(isReadOnly: boolean): ScriptHost {
+  #hostFor(step: LuaStep): ScriptHost {
     return {
       call: (words, protocol) => {
         this.#client.protocol = protocol;
-        this.#reply(this.#plan(Request.of(words), isReadOnly));
+        this.#reply(this.#plan(Request.of(words), step));
         return respOf(writer.peek());
       },
       mayCall: (words) => {
@@ -142,7 +145,7 @@ export class ProgramRun {
   }
 
   /** The plan of a `redis.call`. */
-  #plan(request: Request, isReadOnly: boolean): Plan {
+  #plan(request: Request, { isReadOnly, isOutOfMemory }: LuaStep): Plan {
     if (request.word(0) === 'cluster') return notAllowed;
     const entry = this.#entryOf(request);
     if (typeof entry === 'string') return fail(entry);
@@ -151,12 +154,16 @@ export class ProgramRun {
     if (denial !== undefined) return aclFailure(denial);
     const isWrite = entry.flags.includes('write') || entry.name.endsWith('publish');
     if (isWrite && isReadOnly) return readOnly;
+    // As in Redis, a script that has written may go on.
+    if (isOutOfMemory && this.#writtenBytes === 0 && entry.flags.includes('denyoom')) return outOfMemory;
     const { size } = request;
     if (isWrite) this.#count(size);
     if (entry.name === 'time') return replyWith((reply) => renderTime(reply, this.#store.nowMs));
     const plan = refuseSize(size, request) ?? entry.plan(request, this.#client, this.#context);
     const refused = this.#isChecked ? refuseKeys(plan, this.#client, undefined) : undefined;
     if (refused !== undefined) return aclFailure(refused.error);
+    if (entry.group === 'stream' && plan.kind === 'ask' && plan.waitMs !== undefined)
+      return fail(`ERR ${request.key(0)} command is not allowed with BLOCK option from scripts`);
     if (plan.kind !== 'say' || plan.prepare === undefined) return plan;
     return entry.name.endsWith('publish') ? this.#publish(plan.topics![0]!, request.copy(2)) : notAllowed;
   }

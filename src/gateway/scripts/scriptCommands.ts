@@ -3,6 +3,7 @@ import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import { type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
 import { numberAt } from '../commands/numbers.ts';
+import { outOfMemory } from '../commands/server/memoryLimit.ts';
 import { planSubcommand, type Subcommand } from '../commands/subcommands.ts';
 import { loadedScriptsMax } from '../limits.ts';
 import { deferred, fail, noRecords, notAnInteger, type Plan, sayOk } from '../plan.ts';
@@ -88,9 +89,19 @@ function planRun(
   if (isReadOnlyCommand && hasNoWrites === false)
     return fail('ERR Can not execute a script with write flag using *_ro command.');
   const isReadOnly = isReadOnlyCommand || hasNoWrites === true;
+  const isOutOfMemory = context.memoryLimit.isExceeded && script.flags?.has('allow-oom') !== true;
+  if (isOutOfMemory && hasNoWrites === false) return outOfMemory;
   const args = request.keys(3);
   const keys = args.splice(0, numberAt(request, 2));
-  const step = { kind: 'lua', database: client.nextDatabase, sha: script.sha, isReadOnly, keys, args } as const;
+  const step = {
+    kind: 'lua',
+    database: client.nextDatabase,
+    sha: script.sha,
+    isReadOnly,
+    isOutOfMemory,
+    keys,
+    args,
+  } as const;
   const { prefix } = client;
   const stored = prefix === '' ? keys : keys.map((key) => prefix + key);
   return planPart({ step, keys: stored, isRead: isReadOnly, source }, keys, client, context);

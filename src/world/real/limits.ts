@@ -72,6 +72,8 @@ export const lockCheckMs = 250;
  */
 export const lingerIdleMs = 5_000;
 export const lingerMsMax = 60_000;
+/** The same, from the moment when the kernel has taken the last reply. */
+export const lingerSentMs = 20_000;
 /** How often the free space of the disk is read, at most. */
 export const diskPollMs = 5_000;
 /** Minimum time between two syncs that are timed, and the number of such samples that are kept. */

@@ -12,7 +12,7 @@ import {
   type StreamReport,
 } from '../index.ts';
 import { listenOn } from './address.ts';
-import { clientInboundBytesMax, lingerIdleMs, lingerMsMax, refusedClientsMax } from './limits.ts';
+import { clientInboundBytesMax, lingerIdleMs, lingerMsMax, lingerSentMs, refusedClientsMax } from './limits.ts';
 import { ReadBackpressure } from './readBackpressure.ts';
 
 const plainRefusal = '-ERR this port needs TLS: connect with rediss://\r\n';
@@ -95,6 +95,8 @@ export class TcpStreams implements ClientStreams {
     // A client that neither reads nor closes would keep its side open forever.
     const last = setTimeout(() => socket.destroy(), lingerMsMax);
     socket.setTimeout(lingerIdleMs, () => socket.destroy());
+    // When all replies have left, a client that only keeps sending does not count as active.
+    socket.once('finish', () => setTimeout(() => socket.destroy(), lingerSentMs).unref());
     socket.once('close', () => clearTimeout(last));
   }
 

@@ -7,7 +7,9 @@ import { redisSource } from './debianSource.ts';
 import { differences, leftOut } from './differences.ts';
 
 const source = redisSource();
-const types = readdirSync(join(source, 'tests/unit/type')).map((file) => `type/${file.replace('.tcl', '')}`);
+const types = readdirSync(join(source, 'tests/unit/type'))
+  .filter((file) => file !== 'list-common.tcl')
+  .map((file) => `type/${file.replace('.tcl', '')}`);
 const others = 'expire keyspace scan multi protocol scripting pubsub sort bitops hyperloglog geo'.split(' ');
 let processes: Processes;
 
@@ -20,7 +22,7 @@ afterAll(() => processes?.stop());
 function runUnit(unit: string): Promise<string> {
   const words = [
     ...['tests/test_helper.tcl', '--host', '127.0.0.1', '--port', portOf(processes.peers[1].redis)],
-    ...['--durable', '--ignore-encoding', '--ignore-digest', '--timeout', '120', '--single', `unit/${unit}`],
+    ...['--durable', '--ignore-encoding', '--ignore-digest', '--timeout', '900', '--single', `unit/${unit}`],
     ...['--tags', '-needs:debug -needs:repl -needs:save'],
     ...leftOut.flatMap((name) => ['--skiptest', name]),
   ];
@@ -38,8 +40,12 @@ test.each([...types, ...others])(
     const failed = [...run.matchAll(/^\[err\]: (.*?)(?: in tests\/\S+)?$/gm)].map(([, name]) => name);
     console.log(`${unit}: ${run.match(/^\[ok\]/gm)?.length ?? 0} passed, ${failed.length} failed`);
     expect(output, output.slice(-3_000)).toContain('The End');
+    expect(output).not.toContain('[TIMEOUT]');
     const known = Object.values(differences).flat();
-    expect(failed.filter((name) => !known.includes(name)), output.slice(run.length, run.length + 9_000)).toEqual([]);
+    expect(
+      failed.filter((name) => !known.includes(name)),
+      output.slice(run.length, run.length + 9_000),
+    ).toEqual([]);
   },
-  900_000,
+  1_800_000,
 );

@@ -3,10 +3,11 @@ import { type CommandEntry, entriesOf, noKeys } from '../../commandEntry.ts';
 import { fail, type Plan, replyWith, sayOk, syntaxError } from '../../plan.ts';
 import type { ReplyWriter } from '../../protocol/replyWriter.ts';
 import type { Request } from '../../protocol/request.ts';
+import { planAnnouncement } from '../../pubsub/announcements.ts';
 import { badName, clientName } from '../connectionCommands.ts';
 import { planSubcommand, type Subcommand } from '../subcommands.ts';
 import { listOf, planKill, planList, planUnblock } from './clientFilter.ts';
-import { planAnnouncement, planPause } from './clientPause.ts';
+import { planPause } from './clientPause.ts';
 
 const entry = entriesOf('connection', noKeys);
 

@@ -2,9 +2,9 @@ import type { Client } from '../../client.ts';
 import type { CommandContext } from '../../commandContext.ts';
 import type { CommandEntry } from '../../commandEntry.ts';
 import { pauseMsMax } from '../../limits.ts';
-import { deferred, fail, type Plan, syntaxError } from '../../plan.ts';
+import { fail, type Plan, syntaxError } from '../../plan.ts';
 import type { Request } from '../../protocol/request.ts';
-import type { Announcement } from '../../pubsub/messages.ts';
+import { planAnnouncement } from '../../pubsub/announcements.ts';
 import { numberAt } from '../numbers.ts';
 
 interface ClientPauseHost {
@@ -57,12 +57,4 @@ export function planPause(request: Request, _client: Client, context: CommandCon
   if (forMs === undefined || forMs > pauseMsMax) return fail('ERR timeout is not an integer or out of range');
   if (forMs < 0) return fail('ERR timeout is negative');
   return planAnnouncement({ kind: 'pause', forMs, isAll: mode === 'all' }, context);
-}
-
-export function planAnnouncement(announcement: Announcement, { broker }: CommandContext): Plan {
-  const plan = deferred<void>(
-    (done) => broker.announce(announcement, done),
-    (reply) => reply.ok(),
-  );
-  return { ...plan, isExclusive: true };
 }

@@ -10,12 +10,14 @@ import { deferred, fail, noRecords, type Plan, replyWith, sayOk } from '../../pl
 import { Glob } from '../../protocol/glob.ts';
 import type { ReplyWriter } from '../../protocol/replyWriter.ts';
 import type { Request } from '../../protocol/request.ts';
+import { planAnnouncement } from '../../pubsub/announcements.ts';
 import { normalizedFlags } from '../../pubsub/keyspaceEvents.ts';
+import { parseMemory } from './memoryLimit.ts';
 
 const eventsSetting = 'notify-keyspace-events';
 
 /** Settings that clients check before they use a server. */
-const settingsOf = ({ clientsMax, keyspaceEvents }: CommandContext): ReadonlyMap<string, string> =>
+const settingsOf = ({ clientsMax, keyspaceEvents, memoryLimit }: CommandContext): ReadonlyMap<string, string> =>
   new Map([
     ['appendfsync', 'always'],
     ['appendonly', 'yes'],
@@ -23,7 +25,7 @@ const settingsOf = ({ clientsMax, keyspaceEvents }: CommandContext): ReadonlyMap
     ['latency-monitor-threshold', '0'],
     ['latency-tracking', 'no'],
     ['maxclients', String(clientsMax)],
-    ['maxmemory', '0'],
+    ['maxmemory', String(memoryLimit.bytesMax)],
     ['maxmemory-policy', 'noeviction'],
     [eventsSetting, keyspaceEvents.flags],
     ['proto-max-bulk-len', String(valueBytesMax)],
@@ -82,11 +84,17 @@ function planConfigSet(request: Request, _client: Client, context: CommandContex
     return setDefaultPassword(request.key(3), users);
   if (request.count % 2 !== 0) return fail("ERR wrong number of arguments for 'config|set' command");
   let flags: string | undefined;
+  let bytesMax: number | undefined;
   for (let i = 2; i < request.count; i += 2) {
     const name = request.word(i);
     if (name === eventsSetting) {
       flags = normalizedFlags(request.key(i + 1));
       if (flags === undefined) return setFailure(name, "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
+      continue;
+    }
+    if (name === 'maxmemory') {
+      bytesMax = parseMemory(request.text(i + 1));
+      if (bytesMax === undefined) return setFailure(name, 'argument must be a memory value');
       continue;
     }
     if (encodingLimit.test(name)) continue;
@@ -96,6 +104,8 @@ function planConfigSet(request: Request, _client: Client, context: CommandContex
     }
     if (value !== request.key(i + 1)) return setFailure(name, "can't set immutable config");
   }
+  if (flags !== undefined && bytesMax !== undefined) return setFailure('maxmemory', 'set it with a command of its own');
+  if (bytesMax !== undefined) return planAnnouncement({ kind: 'memoryLimit', bytesMax }, context);
   return flags === undefined ? sayOk : planEventsSetting(flags, context);
 }
 

@@ -51,7 +51,7 @@ function sectionsOf(
       [
         ...memory,
         ['number_of_cached_scripts', commandContext.scripts.scriptsOf(space).length],
-        ['maxmemory', 0],
+        ['maxmemory', commandContext.memoryLimit.bytesMax],
         ['maxmemory_policy', 'noeviction'],
       ],
     ],
