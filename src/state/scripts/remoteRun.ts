@@ -13,6 +13,8 @@ import {
   type Answer,
   type CommandOf,
   command,
+  databaseOfKey,
+  databaseOfRange,
   elementPrefix,
   footprintOf,
   type Intended,
@@ -129,11 +131,12 @@ export class RemoteRun {
     throw new ScriptStop(undefined);
   }
 
-  /** The keys as the cells listed them, corrected by those that the script has touched. */
+  /** The keys as the cells listed them, corrected by those of that database that the script has touched (DB-2). */
   #list(data: StateData, read: Listing): SimpleAnswer {
     const { rows, more } = this.#listings.get(nameOf(read)) ?? this.#stop(read);
     const page = { from: read.from, to: more ? keyAfter(rows.at(-1)!.key) : read.to };
-    const own = [...this.#touched].filter((key) => contains(page, key) && data.live(key) !== undefined);
+    const isListed = (key: Key): boolean => contains(page, key) && databaseOfKey(key) === databaseOfRange(read);
+    const own = [...this.#touched].filter((key) => isListed(key) && data.live(key) !== undefined);
     const keys = [...rows.map(({ key }) => key).filter((key) => !this.#touched.has(key)), ...own].sort();
     // The next page begins after the last key, so that one must stay.
     if (more && keys.length === 0) return this.#list(data, { ...read, from: page.to! });

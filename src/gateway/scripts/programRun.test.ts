@@ -1,0 +1,85 @@
+import { expect, test } from 'vitest';
+import { ask, problems, servingSystem } from '../../../test/servingSystem.ts';
+import { simulatedRedis } from '../../../test/simulatedRedis.ts';
+import { Random } from '../../base/index.ts';
+
+// `@` is the key prefix. `K` is any key, `N` a number, `I` an index and `C` a count.
+const templates = `
+  SET K N, SET K N PXAT 1, APPEND K xN, INCR K, GETDEL K, MGET K K, SETRANGE K C x, SETBIT K N 1, BITOP OR K K K,
+  DEL K, EXISTS K K, TYPE K, RENAME K K, RENAMENX K K, COPY K K REPLACE, COPY K K REPLACE, PEXPIREAT K 1,
+  PEXPIREAT K 9000000000000, PERSIST K, PEXPIRETIME K, PFADD K N N, PFMERGE K K, PFCOUNT K, KEYS @*,
+  RPUSH @l N N, LPUSH K N, LPOP @l C, RPOP @l C, LRANGE @l I I, LINDEX @l I, LSET @l I N, LTRIM @l C -C, LREM @l 0 N,
+  LINSERT @l BEFORE N N, LPOS @l N RANK -1, LMOVE @l K LEFT RIGHT, LMPOP 2 K @l RIGHT COUNT C, SORT @l DESC STORE K,
+  SADD @s N N, SREM @s N N, SMISMEMBER @s N N, SMOVE @s K N, SINTERCARD 2 @s K, SUNIONSTORE K @s K, SDIFFSTORE K @s K,
+  SSCAN @s 0 COUNT C, SORT @s LIMIT C 5 GET @*, HSET @h N N, HDEL @h N N, HINCRBY @h N C, HMGET @h N N, HKEYS @h,
+  ZADD @z N N N N, ZINCRBY @z C N, ZREM @z N N, ZRANK @z N, ZREVRANK @z N, ZRANGE @z I I WITHSCORES, ZCOUNT @z N N,
+  ZREVRANGEBYSCORE @z N -inf LIMIT C C, ZPOPMIN @z C, ZPOPMAX @z C, ZREMRANGEBYSCORE @z N N, ZREMRANGEBYRANK @z I I,
+  ZUNIONSTORE K 2 @z @s, ZINTERSTORE @z 2 @z K, ZRANGESTORE K @z I I, ZREMRANGEBYRANK @z 0 -1,
+  XADD @x 9000-* f N, XADD @x MAXLEN N 9000-* f N, XDEL @x N N, XTRIM @x MINID N, XTRIM @x MAXLEN ~ N, XTRIM @x MAXLEN 0,
+  XRANGE @x N + COUNT C, XREVRANGE @x N - COUNT C, XREAD COUNT C STREAMS @x K N N, XGROUP CREATE @x g N MKSTREAM,
+  XREADGROUP GROUP g a COUNT N STREAMS @x >, XREADGROUP GROUP g b COUNT C STREAMS @x 0, XACK @x g N N, XPENDING @x g,
+  XAUTOCLAIM @x g b 0 N COUNT C, XCLAIM @x g b 0 N N, XGROUP DELCONSUMER @x g a, XGROUP DESTROY @x g, XINFO GROUPS @x`
+  .trim()
+  .split(/,\s+/);
+const keys = [...'lshzxab'].map((name) => `@${name}`);
+/** Collections of this size need several pages, and are removed in bulk. */
+const size = 300;
+const numbers = Array.from({ length: size }, (_, i) => i + 1);
+const fill = [
+  `DEL ${keys.join(' ')}`,
+  `RPUSH @l ${numbers.join(' ')}`,
+  `SADD @s ${numbers.join(' ')}`,
+  `HSET @h ${numbers.map((n) => `${n} ${n}`).join(' ')}`,
+  `ZADD @z ${numbers.map((n) => `${n} ${n}`).join(' ')}`,
+  ...numbers.map((n) => `XADD @x ${n} f v`),
+  'XGROUP CREATE @x g 0',
+  `XREADGROUP GROUP g a COUNT ${size / 2} STREAMS @x >`,
+];
+const reads =
+  'GET K, PEXPIRETIME K, LRANGE K 0 -1, SMEMBERS K, HGETALL K, ZRANGE K 0 -1 WITHSCORES, XRANGE K - +, XLEN K, XPENDING K g, XINFO GROUPS K, MEMORY USAGE K';
+const contents = keys.flatMap((key) => reads.replaceAll(' K', ` ${key}`).split(', '));
+const script = `local replies = {}
+  for i, line in ipairs(ARGV) do replies[i] = redis.pcall(unpack(cjson.decode(line))) end
+  return replies`;
+
+function randomLine(random: Random): string {
+  return random.pick(templates).replace(/(?<=[ x-])[KNIC](?= |$)/g, (letter) => {
+    if (letter === 'K') return random.pick(keys);
+    if (letter === 'C') return String(1 + random.below(size / 4));
+    return String(letter === 'N' ? 1 + random.below(size) : random.below(2 * size) - size);
+  });
+}
+
+function twoCells(seed: number) {
+  const system = servingSystem(seed);
+  ask(system, { kind: 'border', at: 'm' });
+  return { system, client: simulatedRedis(system, 1) };
+}
+
+test('random commands have the same effects in a script, in one cell or several, as directly', () => {
+  const [{ system, client }, random] = [twoCells(1), new Random(1)];
+  const run = (prefix: string, lines: readonly string[], named?: readonly string[]): unknown[] => {
+    const own = lines.map((line) => line.replaceAll('@', prefix));
+    const calls = own.map((line) => JSON.stringify(line.split(' ')));
+    const replies = named ? client.call(['EVAL', script, named.length, ...named, ...calls]) : client.pipeline(...own);
+    return JSON.parse(JSON.stringify(replies).replaceAll(prefix, '@'));
+  };
+  const ways = [['d:'], ['e:', ['e']], ['f:', ['f', 'z']]] as const;
+  for (const [prefix] of ways) run(prefix, fill, []);
+  for (let batch = 0; batch < 8; batch++) {
+    const lines = Array.from({ length: 15 }, () => randomLine(random));
+    const [direct, ...scripted] = ways.map(([prefix, named]) => run(prefix, lines, named));
+    for (const replies of scripted) expect(replies, lines.join(', ')).toEqual(direct);
+  }
+  const [direct, ...scripted] = ways.map(([prefix]) => run(prefix, contents));
+  for (const replies of scripted) expect(replies).toEqual(direct);
+  expect(problems(system)).toEqual([]);
+});
+
+test('a script that has used other databases neither lists nor flushes their keys in database 0', () => {
+  const { client } = twoCells(2);
+  const lines = ['SET a 0', 'SELECT 1', 'SET b 1', 'SELECT 0', 'KEYS *', 'DBSIZE', 'FLUSHDB'];
+  const calls = lines.map((line) => JSON.stringify(line.split(' ')));
+  expect(client.call(['EVAL', script, 0, ...calls])).toEqual(['OK', 'OK', 'OK', 'OK', ['a'], 1, 'OK']);
+  expect(client.pipeline('SELECT 1', 'GET b')).toEqual(['OK', '1']);
+});
