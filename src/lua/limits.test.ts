@@ -66,3 +66,17 @@ test('long flat scripts compile', () => {
     ),
   ).toBe(10_000);
 });
+
+test('the stack never overflows inside a command', () => {
+  const locals = Array.from({ length: 190 }, (_, i) => `a${i}`);
+  const source = `local function f() local ${locals} = redis.call('set') local x = f() return x, ${locals} end f()`;
+  const descend = (levels: number): number => (levels === 0 ? 0 : 1 + descend(levels - 1));
+  let unfinished = 0;
+  const call = () => {
+    unfinished++;
+    descend(200);
+    unfinished--;
+    return { kind: 'nil' } as const;
+  };
+  expect([evaluate(source, { call }), unfinished]).toEqual([`${aborted}stack overflow`, 0]);
+});

@@ -22,6 +22,9 @@ export const memoryBytesMax = 64 * 1024 * 1024;
 export const stringBytesMax = 32 * 1024 * 1024;
 /** Nested calls. The JavaScript stack holds more, so this limit is normally reached first, at a repeatable point. */
 export const callDepthMax = 1000;
+/** The free stack that a command needs, in words, and the number of nested calls that always leave that much. */
+export const commandStackWords = 12 * 1024;
+export const shallowCallsMax = 4;
 /** From this depth on a tail call replaces its caller. Below it the caller stays, for the levels of `error`. */
 export const keptTailCallsMax = 100;
 /** Length of a string that converts to a number. */

@@ -1,5 +1,5 @@
 import { formatLossless } from '../runtime/numbers.ts';
-import { allocate, caller, charge, LuaError, poll, run } from '../runtime/run.ts';
+import { allocate, caller, charge, LuaError, poll, reserveStack, run } from '../runtime/run.ts';
 import type { Table } from '../runtime/table.ts';
 import { none, type Results, toNumber, toText, untilZero, type Value } from '../runtime/values.ts';
 import { digest } from '../sha1.ts';
@@ -37,6 +37,7 @@ function wordsOf(args: Arguments): string[] | Table {
 function execute(args: Arguments, mustRaise: boolean): Value {
   const words = wordsOf(args);
   if (!Array.isArray(words)) return mustRaise ? raise(words) : words;
+  reserveStack();
   const reply = run.host!.call(words, run.protocol);
   poll();
   return mustRaise && reply.kind === 'error' ? raise(errorTable(reply.text)) : valueOfReply(reply);

@@ -1,5 +1,5 @@
 import type { ScriptHost } from '../host.ts';
-import { memoryBytesMax, pollSteps, stepsMax, stringBytesMax } from '../limits.ts';
+import { commandStackWords, memoryBytesMax, pollSteps, shallowCallsMax, stepsMax, stringBytesMax } from '../limits.ts';
 import type { Value } from './values.ts';
 
 /** A place in the source where an operation can fail or call a function. */
@@ -101,6 +101,13 @@ export function allocateString(length: number): void {
 
 export function tooDeep(): Abort {
   return new Abort('stack overflow');
+}
+
+const stackFiller: undefined[] = Array(commandStackWords).fill(undefined);
+
+/** Overflows the stack now if little of it is left. An overflow inside a command would leave half a write in the store. */
+export function reserveStack(): void {
+  if (run.depth > shallowCallsMax) Reflect.apply(() => {}, undefined, stackFiller);
 }
 
 /** Whether the JavaScript engine threw because its stack was full. Firefox has an error class of its own. */
