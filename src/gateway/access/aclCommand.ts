@@ -1,4 +1,4 @@
-import { bytesOfText } from '../../base/index.ts';
+import { bytesOfText, fullRange, keyAfter, type Range } from '../../base/index.ts';
 import { footprintOf, rangesOf } from '../../command/index.ts';
 import { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
@@ -150,10 +150,19 @@ function planDryRun(request: Request, table: Table, context: CommandContext): Pl
     reply.bulk(bytesOfText(`User ${user.name} has no permissions to ${what}`));
   if (!rights.mayRun(entry, part)) return replyWith(denied(`run the '${ruleNameOf(entry, part)}' command`));
   // Some commands change their client as soon as they are planned.
-  const plan = entry.plan(tested, new Client(0, '', 0), context);
+  const client = new Client(0, '', 0);
+  client.scriptRights = rights;
+  const plan = entry.plan(tested, client, context);
   const topic = plan.kind === 'say' ? plan.topics?.find((one) => !rights.mayUseTopic(one)) : undefined;
   if (topic !== undefined) return replyWith(denied(`access the '${nameOf(topic)}' channel`));
-  const ranges = plan.kind === 'ask' && !plan.isFiltered && !plan.isRecord ? rangesOf(footprintOf(plan.command)) : [];
-  const foreign = ranges.find((range) => !rights.mayUse([range]));
+  const foreign = rangesUsedBy(plan).find((range) => !rights.mayUse([range]));
   return foreign === undefined ? sayOk : replyWith(denied(`access the '${foreign.from}' key`));
+}
+
+function rangesUsedBy(plan: Plan): readonly Range[] {
+  if (plan.kind !== 'ask' && plan.kind !== 'procedure') return [];
+  if (plan.needsAllKeys) return [fullRange];
+  const named = plan.kind === 'procedure' ? plan.keys : plan.ownKeys;
+  if (named !== undefined) return named.map((key) => ({ from: key, to: keyAfter(key) }));
+  return plan.kind === 'ask' && !plan.isFiltered && !plan.isRecord ? rangesOf(footprintOf(plan.command)) : [];
 }

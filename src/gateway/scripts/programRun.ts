@@ -121,7 +121,8 @@ export class ProgramRun {
           (_, i) =>
             first > 0 && i >= first && i <= (last < 0 ? words.length + last : last) && (i - first) % stride === 0,
         );
-        return this.#denial(entry, request) === undefined && keys.every(usableKeys(this.#client, this.#context.users));
+        const mayUse = usableKeys(this.#client, this.#context.users);
+        return this.#denial(entry, request) === undefined && keys.every(mayUse) && this.#mayUseOthers(entry, request);
       },
       log: (level, text) =>
         this.#context.world.log.note(logLevels[level] ?? 'debug', 'script', () => JSON.stringify(text.slice(0, 1024))),
@@ -142,6 +143,13 @@ export class ProgramRun {
   #denial(entry: CommandEntry, request: Request): string | undefined {
     const part = request.count > 1 ? request.word(1) : '';
     return this.#isChecked ? refuseCommand(entry, part, this.#client, undefined)?.error : undefined;
+  }
+
+  /** Channels, and keys without a fixed position. Planning these commands has no effect. */
+  #mayUseOthers(entry: CommandEntry, request: Request): boolean {
+    const hasOthers = entry.flags.includes('movablekeys') || entry.name.endsWith('publish');
+    if (!this.#isChecked || !hasOthers || entry.flags.includes('noscript')) return true;
+    return refuseKeys(entry.plan(request, this.#client, this.#context), this.#client, undefined) === undefined;
   }
 
   /** The plan of a `redis.call`. */

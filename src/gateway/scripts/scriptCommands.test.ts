@@ -109,6 +109,11 @@ test('a script has the permissions of its user', () => {
       `EVAL "return {redis.acl_check_cmd('get', 'app:a') and 1 or 0, redis.acl_check_cmd('get', 'b') and 1 or 0}" 0`,
     ),
   ).toBe('*2 :1 :0');
+  for (const words of ['PUBLISH other x', 'SORT app:a STORE other', 'XREAD STREAMS other 0'])
+    expect(said(app, `EVAL "return redis.acl_check_cmd(unpack(ARGV))" 0 ${words}`), words).toBe('$-1');
+  expect(said(admin, 'ACL DRYRUN app EVAL return 1 app:a')).toBe('+OK');
+  for (const words of ['EVAL return 1 other', 'BITOP NOT app:a other', 'MOVE other 1'])
+    expect(said(admin, `ACL DRYRUN app ${words}`), words).toContain("no permissions to access the 'other' key");
 });
 
 test('the scripts of a store, and the keys that they reach, are private to it', () => {
