@@ -20,6 +20,8 @@ test.each([
   ['BZMPOP 0 1 a MIN', ['a']],
   ['ZUNION 2 a b WITHSCORES', ['a', 'b']],
   ['ZUNIONSTORE to 2 a b WEIGHTS 1 2', ['to', 'a', 'b']],
+  ['EVAL script 2 a b c', ['a', 'b']],
+  ['EVALSHA hash 0 a', []],
   ['PING', ['-ERR The command has no key arguments']],
   ['FOO a', ['-ERR Invalid command specified']],
   ['SET a', ['-ERR Invalid number of arguments specified for command']],

@@ -68,13 +68,14 @@ function fixedKeys({ keys: [first, last, step] }: CommandEntry, request: Request
   return keys;
 }
 
-/** The number of keys comes after the fixed keys, or after the timeout of a blocking command. */
+/** The number of keys comes after the fixed keys, a script, or the timeout of a blocking command. */
 function movableKeys({ keys, flags, group }: CommandEntry, request: Request): Key[] | undefined {
   if (group === 'stream') return streamKeysOf(request.from(2));
   if (group === 'generic' || group === 'geo') return destinationKeysOf(request.from(2));
-  const numbered = 2 + keys[1] + (flags.includes('blocking') ? 2 : 1);
+  const numbered = 2 + keys[1] + (flags.includes('blocking') || group === 'scripting' ? 2 : 1);
   const count = numberAt(request, numbered) ?? 0;
   const found = request.keys(numbered + 1).slice(0, Math.max(0, count));
+  if (flags.includes('no_mandatory_keys')) return found.length === count ? found : [];
   return count > 0 && found.length === count ? found : undefined;
 }
 
