@@ -229,6 +229,8 @@ export const scriptRecovery = 4;
 /** The compiled scripts of a peer, and the size of their sources. */
 export const cachedScriptsMax = 2_000;
 export const cachedScriptBytesMax = 16 * 1024 * 1024;
+/** Different scripts in one MULTI. All must fit the cache of the leader at once. */
+export const transactionScriptsMax = 1_000;
 /** The scripts of SCRIPT LOAD in the system's records, for each store. A small one counts as `loadedScriptBytesMin`. */
 export const loadedScriptBytesMax = 8 * 1024 * 1024;
 export const loadedScriptBytesMin = 8 * 1024;

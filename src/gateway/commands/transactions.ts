@@ -2,7 +2,7 @@ import { commandBytesMax, isSimple, type SimpleCommand } from '../../command/ind
 import { type Client, Transaction } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import { allKeys, type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
-import { outputBytesMax, transactionCommandsMax } from '../limits.ts';
+import { outputBytesMax, transactionCommandsMax, transactionScriptsMax } from '../limits.ts';
 import { type Ask, fail, type Plan, type ReadyPlan, replyWith, type Say, sayOk } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
@@ -84,6 +84,8 @@ function queueProblem(transaction: Transaction, plan: ReadyPlan): string | undef
   if (transaction.isFull || transaction.bytes > commandBytesMax) {
     return `ERR transaction too large, split it. The limits are ${transactionCommandsMax} commands and ${commandBytesMax} bytes`;
   }
+  if (transaction.sources.size > transactionScriptsMax)
+    return `ERR transaction too large, split it. The limit is ${transactionScriptsMax} different scripts`;
   if (plan.kind === 'ask' && plan.part === undefined && !isSimple(plan.command))
     return 'ERR Command not allowed inside a transaction';
   return undefined;

@@ -51,10 +51,15 @@ export class ProgramRunner implements ScriptRunner {
     if (!parsed.ok) return { kind: 'aborted', error: `ERR the script cannot be read: ${parsed.error}` };
     const program = parsed.value;
     const scripts = new Map<string, Script>();
+    const untilMs = context.world.clock.monotonicMs() + scriptPauseAtMs;
     for (const step of program.steps) {
-      if (step.kind !== 'lua') continue;
-      if (this.cache.get(program.space, step.sha) === undefined)
-        for (const source of request.sources) this.cache.add(program.space, source);
+      if (step.kind !== 'lua' || scripts.has(step.sha)) continue;
+      // The sources are in the order of their first use. Those that there is no time for wait for the next attempt.
+      const source = request.sources[scripts.size];
+      if (source !== undefined && this.cache.get(program.space, step.sha) === undefined) {
+        if (scripts.size > 0 && context.world.clock.monotonicMs() > untilMs) return undefined;
+        this.cache.add(program.space, source);
+      }
       const cached = this.cache.get(program.space, step.sha);
       if (cached === undefined) return undefined;
       scripts.set(step.sha, cached.script);

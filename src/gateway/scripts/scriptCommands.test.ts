@@ -5,6 +5,7 @@ import { simulatedRedis } from '../../../test/simulatedRedis.ts';
 import { TestGateway } from '../../../test/testGateway.ts';
 import { newUser } from '../access/user.ts';
 import { UserDirectory } from '../access/userDirectory.ts';
+import { transactionScriptsMax } from '../limits.ts';
 
 const hash = (text) => createHash('sha256').update(text).digest('hex');
 const increment = "local n = tonumber(redis.call('get', KEYS[1]) or 0) + 1 redis.call('set', KEYS[1], n) return n";
@@ -141,4 +142,18 @@ test('the outcome of a script whose reply was lost is that reply', () => {
   gateway.loseNext = 'reply';
   const [, id] = /outcome of (\S+);/.exec(said(client, `EVAL "${increment}" 1 n`));
   expect(said(client, `SELFMAN OUTCOME ${id}`)).toBe('*2 $8 executed :1');
+});
+
+test('a transaction takes a limited number of different scripts, and a leader learns all of them', () => {
+  const system = servingSystem(5);
+  const evals = (numbers) => numbers.map((n) => ['EVAL', `return ${n}`, 0]);
+  for (const peer of [0, 1]) {
+    const numbers = [1, 2, 1, 3].map((n) => n + 10 * peer);
+    const replies = simulatedRedis(system, peer).pipeline('MULTI', ...evals(numbers), 'EXEC');
+    expect(replies.at(-1)).toEqual(numbers);
+  }
+  const lines = Array.from({ length: transactionScriptsMax + 1 }, (_, n) => `EVAL "return ${n}" 0`);
+  expect(said(new TestGateway().upgrade().connect(), ['MULTI', ...lines, 'EXEC'].join('\r\n'))).toMatch(
+    /QUEUED -ERR transaction too large.* different scripts -EXECABORT/,
+  );
 });
