@@ -1,4 +1,4 @@
-import type { Key } from '../base/index.ts';
+import type { Key, Random } from '../base/index.ts';
 import { type ChangePosition, prefixOfDatabase } from '../command/index.ts';
 import type { ConnectionId } from '../world/index.ts';
 import type { Rights } from './access/rights.ts';
@@ -53,6 +53,8 @@ export class Client {
   /** It stands for a client while a script of that one runs. `scriptRights`: those of that client, if it has a user. */
   isScript = false;
   scriptRights: Rights | undefined;
+  /** Set in a script. One over several cells runs many times, and must make the same random choices each time. */
+  random: Random | undefined;
   /** The request that is being planned was postponed before. */
   hasWaited = false;
   /** It has authenticated as that user. */

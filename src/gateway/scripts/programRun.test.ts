@@ -1,7 +1,8 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { ask, problems, servingSystem } from '../../../test/servingSystem.ts';
 import { simulatedRedis } from '../../../test/simulatedRedis.ts';
 import { Random } from '../../base/index.ts';
+import { RemoteRun } from '../../state/index.ts';
 
 // `@` is the key prefix. `K` is any key, `N` a number, `I` an index and `C` a count.
 const templates = `
@@ -82,4 +83,15 @@ test('a script that has used other databases neither lists nor flushes their key
   const calls = lines.map((line) => JSON.stringify(line.split(' ')));
   expect(client.call(['EVAL', script, 0, ...calls])).toEqual(['OK', 'OK', 'OK', 'OK', ['a'], 1, 'OK']);
   expect(client.pipeline('SELECT 1', 'GET b')).toEqual(['OK', '1']);
+});
+
+test('a script over several cells draws the same members in each run, so it needs few runs', () => {
+  const { client } = twoCells(3);
+  const runs = vi.spyOn(RemoteRun.prototype, 'run');
+  client.call(['SADD', 'a', ...Array.from({ length: 2000 }, (_, i) => i)]);
+  const code =
+    "for i = 1, 20 do redis.call('incr', 'z' .. redis.call('spop', 'a')) end return redis.call('scard', 'a')";
+  expect(client.call(['EVAL', code, 2, 'a', 'z'])).toBe(1980);
+  expect(runs.mock.calls.length).toBeLessThan(30);
+  runs.mockRestore();
 });

@@ -1,4 +1,4 @@
-import { encode, parse } from '../../base/index.ts';
+import { encode, parse, Random } from '../../base/index.ts';
 import type { Script } from '../../lua/index.ts';
 import type { ScriptRequest, ScriptResult, ScriptRunner, ScriptStore } from '../../state/index.ts';
 import { Rights } from '../access/rights.ts';
@@ -67,11 +67,12 @@ export class ProgramRunner implements ScriptRunner {
     return new ProgramRun(this.#clientOf(program), context, store).run(program, scripts);
   }
 
-  #clientOf({ user, rules, space, protocol }: Program): Client {
+  #clientOf({ user, rules, space, protocol, seed }: Program): Client {
     const client = new Client(0, '', 0);
     client.logIn(user, space);
     client.protocol = protocol === 3 ? 3 : 2;
     client.isScript = true;
+    client.random = new Random(seed);
     if (rules === undefined) return client;
     if (this.#rights.size > usersMax) this.#rights.clear();
     client.scriptRights = this.#rights.get(rules) ?? new Rights({ ...newUser(user), ...JSON.parse(rules) });

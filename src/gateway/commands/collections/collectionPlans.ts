@@ -33,9 +33,9 @@ export function planRandom(
   pairs?: { readonly option: string; readonly render: RenderReply },
 ): CommandEntry['plan'] {
   const { read } = plansOf(of);
-  return (request, _client, { world }) => {
+  return (request, client, { world }) => {
     if (pairs === undefined && request.count > 3) return syntaxError;
-    const seed = world.entropy.u32();
+    const seed = (client.random ?? world.entropy).u32();
     if (request.count === 2) return read(request, { kind: 'random', count: 1, repeats: false, seed }, renderName);
     const given = numberAt(request, 2);
     if (given === undefined) return notAnInteger;

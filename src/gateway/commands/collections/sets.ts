@@ -83,9 +83,9 @@ function planMove(request: Request): Plan {
   return ask({ kind: 'moveMember', key, to, member }, renderAnswer);
 }
 
-function planPop(request: Request, _client: Client, { world }: CommandContext): Plan {
+function planPop(request: Request, client: Client, { world }: CommandContext): Plan {
   if (request.count > 3) return syntaxError;
-  const seed = world.entropy.u32();
+  const seed = (client.random ?? world.entropy).u32();
   if (request.count === 2) return edit(request, { kind: 'takeRandom', count: 1, seed }, renderName);
   const count = popCountOf(request);
   return typeof count === 'number' ? edit(request, { kind: 'takeRandom', count, seed }, renderMembers) : count;

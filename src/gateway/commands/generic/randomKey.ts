@@ -16,12 +16,12 @@ import { keysOf } from '../wholeSpace.ts';
 type Reads<T> = Generator<Command, T, Answer>;
 
 export function planRandomKey(_request: Request, client: Client, { users, world }: CommandContext): Plan {
-  const [random, mayUse] = [new Random(world.entropy.u32()), usableKeys(client, users)];
+  const [random, mayUse] = [client.random ?? new Random(world.entropy.u32()), usableKeys(client, users)];
   const patterns = users === undefined ? ['*'] : (rightsOf(client, users)?.user.keys ?? []);
   const prefixes = random.shuffle([...new Set(patterns.map((pattern) => Glob.of(pattern)?.prefix ?? ''))]);
   const say = (reply: ReplyWriter, keys: readonly Key[]): void =>
     keys.length === 0 ? reply.nil() : reply.bulkKey(random.pick(keys));
-  // EXEC has one command for it. A script over several cells runs again after each new read, with other random numbers.
+  // EXEC has one command for it, and a script over several cells runs again after each new read.
   if (client.transaction !== undefined || client.isScript || prefixes.length === 0) {
     const command = keysOf(prefixRange(prefixes.length === 1 ? prefixes[0]! : ''), rangeRowsMax);
     const renderReply = rendererOf('rows', (reply, page) => say(reply, keysIn(page).filter(mayUse)));
