@@ -10,6 +10,7 @@ import {
   streamRowPrefixes,
 } from '../../command/index.ts';
 import { Collection } from '../collections/collection.ts';
+import { bulkRemovalRowsMin } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
 
 const { entry: entryPrefix, header: headerRow } = streamRowPrefixes;
@@ -88,6 +89,16 @@ export class Stream {
     const isRemoved = this.rows.delete(entryPrefix + id);
     if (isRemoved) this.update({ length: this.#header.length - 1 });
     return isRemoved;
+  }
+
+  /** Removes all entries in bulk, and writes the rows of the groups again. Returns false if that would not be faster. */
+  tryRemoveAll(): boolean {
+    if (this.#header.length < Math.max(bulkRemovalRowsMin, this.groupRows)) return false;
+    const kept = [...this.rows.rows({ from: headerRow, to: undefined })];
+    if (!this.rows.tryRemoveAll()) return false;
+    for (const [row, value] of kept) this.rows.set(row, value);
+    this.update({ length: 0 });
+    return true;
   }
 
   removeRowsWith(prefix: Key): void {

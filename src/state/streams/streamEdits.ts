@@ -88,6 +88,8 @@ function trim(stream: Stream, { lengthMax = 0, idMin, blockLimit }: StreamTrim):
       ? count
       : Math.max(0, count - ((entriesAdded - length + count) % streamBlockEntries));
   const countMax = rounded(Math.max(0, Math.min(length - lengthMax, blockLimit ?? length)));
+  const isAll = countMax === length && (stream.edge(true)?.id ?? lowestId) <= last;
+  if (isAll && stream.tryRemoveAll()) return length;
   const ids = Array.from(limited(stream.entries(lowestId, last), countMax), ({ id }) => id);
   ids.length = rounded(ids.length);
   for (const id of ids) stream.remove(id);

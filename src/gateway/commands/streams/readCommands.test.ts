@@ -81,3 +81,14 @@ test('the user of a store waits for its own stream', () => {
   run('AUTH shop.data secret; XADD s 2 f own');
   expect(heard(reader)).toBe('+OK s 2-0 f own');
 });
+
+test('trimming all entries of a large stream keeps its ids, groups and pending entries', () => {
+  const { run } = start();
+  const fill = (from: number) => run(Array.from({ length: 200 }, (_, i) => `XADD s ${from + i} f v`).join('; '));
+  fill(1);
+  run('XGROUP CREATE s g 0; XREADGROUP GROUP g c COUNT 2 STREAMS s >');
+  expect(run('XTRIM s MAXLEN 0; XLEN s; XRANGE s - +; XPENDING s g')).toBe(':200 :0 :2 1-0 2-0 c 2');
+  expect(run('XADD s 200 f v')).toMatch(/^-ERR The ID/);
+  fill(201);
+  expect(run('XTRIM s MINID 400; XREADGROUP GROUP g c STREAMS s >')).toBe(':199 s 400-0 f v');
+});
