@@ -246,3 +246,5 @@ export const eventSettingCheckMs = 10_000;
 export const errorCodesMax = 128;
 /** How often a peer with `maxmemory` measures its heap. */
 export const memoryCheckMs = 100;
+/** The failed commands of one script that INFO counts. */
+export const scriptFailuresMax = 16;

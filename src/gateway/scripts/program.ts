@@ -49,9 +49,13 @@ export type StepResult = Infer<typeof stepResult>;
 const message = record({ topic: key, payload: bytes });
 export type Message = Infer<typeof message>;
 
+/** A command inside a script that got an error, for the statistics of INFO. */
+const failure = record({ name: text, code: key, isRejected: bool });
+export type CallFailure = Infer<typeof failure>;
+
 export const programResult = union({
   /** `messages` are published by the peer of the client, after the commit. */
-  done: variant(1, { steps: list(stepResult), messages: list(message) }),
+  done: variant(1, { steps: list(stepResult), messages: list(message), failures: list(failure) }),
   /** A watched key has changed. */
   conflict: variant(2, {}),
   aborted: variant(3, { error: key }),

@@ -7,7 +7,14 @@ import type { CommandContext } from '../commandContext.ts';
 import { renderAnswer, renderStep } from '../commands/render.ts';
 import type { Ask, ProgramPart } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
-import { type Program, type ProgramResult, program, programResultOf, type StepResult } from './program.ts';
+import {
+  type CallFailure,
+  type Program,
+  type ProgramResult,
+  program,
+  programResultOf,
+  type StepResult,
+} from './program.ts';
 
 export function partOfCommand(command: SimpleCommand): ProgramPart {
   const from = rangeOf(command)?.from;
@@ -60,11 +67,22 @@ export function planProgram(options: ProgramOptions, client: Client, context: Co
     },
     renderReply: (reply, answer) => {
       if (result === undefined) renderAnswer(reply, answer);
-      else if (result.kind === 'done') render(reply, result.steps);
       else if (result.kind === 'conflict') reply.nilArray();
-      else reply.error(result.error);
+      else if (result.kind === 'aborted') reply.error(result.error);
+      else {
+        render(reply, result.steps);
+        countFailures(result.failures, reply.lastError !== undefined, context);
+      }
     },
   };
+}
+
+/** An error that ended the script is its reply too, and counts once. */
+function countFailures(failures: readonly CallFailure[], hasFailed: boolean, { figures }: CommandContext): void {
+  for (const [i, { name, code, isRejected }] of failures.entries()) {
+    figures.commandStatistics.onCall(name, 0, true, isRejected);
+    if (!hasFailed || i < failures.length - 1) figures.commandStatistics.onError(code);
+  }
 }
 
 const rulesByRights = new WeakMap<Rights, string>();

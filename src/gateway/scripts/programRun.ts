@@ -15,22 +15,23 @@ import { confined, withoutPrefix } from '../access/storeSpace.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import { type CommandEntry, isFitting } from '../commandEntry.ts';
+import { codeOf } from '../commands/server/commandStatistics.ts';
 import { outOfMemory } from '../commands/server/memoryLimit.ts';
 import { renderTime } from '../commands/server/serverCommands.ts';
 import { pageByPage } from '../commands/wholeSpace.ts';
 import { refuseSize } from '../connection/requestSize.ts';
-import { scriptMsMax, writerBytesMax } from '../limits.ts';
-import { type Ask, fail, type Plan, type Procedure, type ProcedureStore, replyWith } from '../plan.ts';
+import { scriptFailuresMax, scriptMsMax, writerBytesMax } from '../limits.ts';
+import { type Ask, fail, noCommand, type Plan, type Procedure, type ProcedureStore, replyWith } from '../plan.ts';
 import { ReplyWriter } from '../protocol/replyWriter.ts';
 import { Request } from '../protocol/request.ts';
-import type { Message, Program, ProgramResult, Step, StepResult } from './program.ts';
+import type { CallFailure, Message, Program, ProgramResult, Step, StepResult } from './program.ts';
 import { respOf, writeResp } from './resp.ts';
 import { TimeLimit } from './timeLimit.ts';
 
 const notAllowed = fail('ERR This Redis command is not allowed from script');
 const unknownCommand = 'ERR Unknown Redis command called from script';
 const wrongArity = 'ERR Wrong number of args calling Redis command from script';
-const readOnly = fail('ERR Write commands are not allowed from read-only scripts.');
+const readOnly = noCommand('ERR Write commands are not allowed from read-only scripts.');
 const logLevels = ['debug', 'debug', 'info', 'warn'] as const;
 
 type LuaStep = Step & { readonly kind: 'lua' };
@@ -54,6 +55,7 @@ export class ProgramRun {
   readonly #store: ScriptStore;
   readonly #limit: TimeLimit;
   readonly #messages: Message[] = [];
+  readonly #failures: CallFailure[] = [];
   #writtenBytes = 0;
 
   constructor(client: Client, context: CommandContext, store: ScriptStore) {
@@ -67,7 +69,7 @@ export class ProgramRun {
     if (!this.#checksHold(program)) return { kind: 'conflict' };
     try {
       const steps = program.steps.map((step, i) => this.#runStep(step, program, scripts, program.seed + i));
-      return { kind: 'done', steps, messages: this.#messages };
+      return { kind: 'done', steps, messages: this.#messages, failures: this.#failures };
     } catch (thrown) {
       if (thrown instanceof Abort) return { kind: 'aborted', error: thrown.error };
       throw thrown;
@@ -106,8 +108,12 @@ export class ProgramRun {
     return {
       call: (words, protocol) => {
         this.#client.protocol = protocol;
-        this.#reply(this.#plan(Request.of(words), step));
-        return respOf(writer.peek());
+        const request = Request.of(words);
+        const plan = this.#plan(request, step);
+        this.#reply(plan);
+        const reply = respOf(writer.peek());
+        if (reply.kind === 'error') this.#noteFailure(request.word(0), reply.text, plan);
+        return reply;
       },
       mayCall: (words) => {
         const request = Request.of(words);
@@ -128,6 +134,15 @@ export class ProgramRun {
         this.#context.world.log.note(logLevels[level] ?? 'debug', 'script', () => JSON.stringify(text.slice(0, 1024))),
       isLate: () => this.#limit.isLate(),
     };
+  }
+
+  #noteFailure(name: string, error: string, plan: Plan): void {
+    if (this.#failures.length >= scriptFailuresMax || !this.#context.commands.has(name)) return;
+    this.#failures.push({
+      name,
+      code: codeOf(error),
+      isRejected: plan.kind === 'fail' && plan.abortsTransaction === true,
+    });
   }
 
   #entryOf(request: Request): CommandEntry | string {

@@ -9,6 +9,10 @@ interface CommandCounts {
   totalMs: number;
 }
 
+export function codeOf(error: string): string {
+  return /^[A-Z_]{1,32}(?= )/.exec(error)?.[0] ?? 'ERR';
+}
+
 /** The replies of this peer since its start or the last CONFIG RESETSTAT. */
 export class CommandStatistics {
   readonly commands = new Map<string, CommandCounts>();
@@ -19,8 +23,11 @@ export class CommandStatistics {
 
   /** `name` is undefined for an unknown command. */
   onReply(name: string | undefined, tookMs: number, error: string | undefined, isRejected: boolean): void {
-    if (error !== undefined) this.#onError(error);
-    if (name === undefined) return;
+    if (error !== undefined) this.onError(codeOf(error));
+    if (name !== undefined) this.onCall(name, tookMs, error !== undefined, isRejected);
+  }
+
+  onCall(name: string, tookMs: number, hasFailed: boolean, isRejected: boolean): void {
     let counts = this.commands.get(name);
     if (counts === undefined) {
       counts = { calls: 0, rejected: 0, failed: 0, totalMs: 0 };
@@ -29,7 +36,7 @@ export class CommandStatistics {
     counts.totalMs += tookMs;
     if (isRejected) counts.rejected++;
     else counts.calls++;
-    if (error !== undefined && !isRejected) counts.failed++;
+    if (hasFailed && !isRejected) counts.failed++;
   }
 
   /** Takes the answer to `get` or `getMany`. */
@@ -39,8 +46,7 @@ export class CommandStatistics {
     else if (answer.kind === 'many') for (const one of answer.answers) this.onLookup(one);
   }
 
-  #onError(error: string): void {
-    const code = /^[A-Z_]{1,32}(?= )/.exec(error)?.[0] ?? 'ERR';
+  onError(code: string): void {
     if (this.errors.has(code) || this.errors.size < errorCodesMax)
       this.errors.set(code, (this.errors.get(code) ?? 0) + 1);
   }
