@@ -172,22 +172,26 @@ export class ProposalQueue {
   /** Returns false if operations are left for a later entry. They keep their place, so no script waits for ever. */
   #proposeScripts(leadership: Leadership, acceptor: Acceptor, next: readonly Waiting[]): boolean {
     const timeMs = leadership.clock.nowMs;
-    const { groups, rest } = this.#scripts.draft(
-      next.map(({ group }) => group),
-      timeMs,
-      acceptor,
-    );
+    const drafted = this.#scripts.draft(groupsOf(next), timeMs, acceptor);
+    const { groups = [], rest } = drafted ?? {};
     const left = next.slice(groups.length);
     if (rest !== undefined) left.unshift({ ...next[groups.length - 1]!, group: rest });
     for (const { group } of left) this.#waitingBytes += group.length;
     if (left.length > 0) this.#waiting = [...left, ...this.#waiting];
-    const drafted = groups.map((group, i) => ({ ...next[i]!, group }));
-    if (drafted.length > 0) this.#propose(leadership, drafted, timeMs);
+    if (drafted !== undefined && groups.length > 0) {
+      const index = this.#propose(leadership, next.slice(0, groups.length), groups, timeMs);
+      if (index > acceptor.chosen) this.#scripts.onProposed(acceptor.log.get(index), drafted);
+    }
     return left.length === 0;
   }
 
-  #propose(leadership: Leadership, waiting: readonly Waiting[], timeMs = leadership.clock.nowMs): number {
-    const bytes = encodeLasting(batch, { timeMs, groups: waiting.map(({ group }) => group) });
+  #propose(
+    leadership: Leadership,
+    waiting: readonly Waiting[],
+    groups = groupsOf(waiting),
+    timeMs = leadership.clock.nowMs,
+  ): number {
+    const bytes = encodeLasting(batch, { timeMs, groups });
     const index = leadership.propose({ kind: 'batch', batch: bytes });
     this.#origins.set(
       index,
@@ -197,4 +201,8 @@ export class ProposalQueue {
     this.groups += waiting.length;
     return index;
   }
+}
+
+function groupsOf(waiting: readonly Waiting[]): readonly Bytes[] {
+  return waiting.map(({ group }) => group);
 }

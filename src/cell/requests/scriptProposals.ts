@@ -14,9 +14,10 @@ export class ScriptProposals {
     this.#state = state;
   }
 
-  draft(groups: readonly Bytes[], timeMs: number, { log }: Acceptor): DraftedEntry {
+  /** Undefined if nothing can be proposed before the next entry is applied. */
+  draft(groups: readonly Bytes[], timeMs: number, { log }: Acceptor): DraftedEntry | undefined {
     const { index } = this.#state.applied;
-    if (this.#stuckAt === index && log.end > index) return { groups: [], rest: undefined };
+    if (this.#stuckAt === index && log.end > index) return undefined;
     const inFlight: WrittenKeys[] = [];
     for (let i = index + 1; i <= log.end; i++) {
       const entry = log.get(i);
@@ -29,5 +30,9 @@ export class ScriptProposals {
     const isWhole = drafted.groups.length === groups.length && drafted.rest === undefined;
     this.#stuckAt = isWhole ? -1 : index;
     return drafted;
+  }
+
+  onProposed(entry: Entry, { written }: DraftedEntry): void {
+    this.#writes.set(entry, written);
   }
 }

@@ -233,7 +233,7 @@ export class Connection {
 
   /** Sends the replies that are ready, in order, then continues with the requests that arrived meanwhile. */
   flush(writer: ReplyWriter): void {
-    if (this.isClosed) return;
+    if (this.isClosed || this.#sendLonePush()) return;
     writer.reset(this.client.protocol);
     while (!this.#reading.isCongested && !this.client.isClosing && this.#replySlots[0]?.isReady) {
       if (writer.length > writerBytesMax) {
@@ -247,6 +247,18 @@ export class Connection {
     const isDone = this.#isEnding && this.#unanswered === 0 && this.#waiting === undefined;
     if (isDone || this.client.isClosing) this.#host.close(this, !this.client.isClosing);
     else this.proceed();
+  }
+
+  /** The usual case of a subscriber: one message and nothing else. Its bytes are shared with the other subscribers. */
+  #sendLonePush(): boolean {
+    const [slot] = this.#replySlots;
+    if (!(slot instanceof Pushes) || this.#replySlots.length > 1 || slot.messages.length > 1) return false;
+    const isIdle = this.#waiting === undefined && this.#parser.waitingBytes === 0 && !this.#isEnding && !this.#hasEnded;
+    if (!isIdle || this.#reading.isCongested || this.client.isClosing) return false;
+    this.#replySlots.pop();
+    this.#heldBytes -= slot.messages[0]!.length;
+    this.#host.write(this, slot.messages[0]!);
+    return true;
   }
 
   #sayPushes(writer: ReplyWriter, { messages }: Pushes): void {

@@ -34,6 +34,8 @@ export interface DraftedEntry {
   readonly groups: readonly Bytes[];
   /** The operations that are left of the last of these groups. */
   readonly rest: Bytes | undefined;
+  /** The keys that the entry writes. */
+  readonly written: WrittenKeys;
 }
 
 /** Whether an encoded group has a script. */
@@ -42,6 +44,9 @@ export function hasScript(group: Bytes): boolean {
   const parsed = parse(operationGroup, group);
   return parsed.ok && parsed.value.operations.some((operation) => operation.command[0] === scriptTag);
 }
+
+type Checks = ScriptEffects['checks'];
+type Commands = ScriptEffects['commands'];
 
 /** `wait`: an earlier operation that is not applied yet writes one of its keys. */
 type Stop = 'wait' | 'apart' | SimpleCommand;
@@ -75,7 +80,7 @@ export class EntryDraft {
 
   draft(): DraftedEntry {
     this.#data.elements.presort();
-    return this.#data.speculate(this.#entry.timeMs, () => {
+    const { groups, rest } = this.#data.speculate(this.#entry.timeMs, () => {
       const groups: Bytes[] = [];
       for (const bytes of this.#entry.groups) {
         const parsed = parse(operationGroup, bytes);
@@ -87,11 +92,14 @@ export class EntryDraft {
         const operations = this.#take(group.session, group.operations);
         const left = group.operations.slice(operations.length);
         if (operations.length === 0 && left.length > 0) break;
-        groups.push(encode(operationGroup, { ...group, operations }));
+        const { session, acknowledgedBelow } = group;
+        groups.push(encode(operationGroup, { session, acknowledgedBelow, operations }));
         if (left.length > 0) return { groups, rest: encode(operationGroup, { ...group, operations: left }) };
       }
       return { groups, rest: undefined };
     });
+    this.#unapplied.addKeys(this.#writers.keys());
+    return { groups, rest, written: this.#unapplied };
   }
 
   /** Returns the first operations, as many as fit this entry. */
@@ -115,7 +123,7 @@ export class EntryDraft {
     }
     // The replicas repeat the result of an operation that they have executed.
     const isRepeated = this.#sessions.get(session)?.results.has(sequence) === true;
-    const effects = isRepeated ? this.#without(parsed.value) : this.#run(parsed.value);
+    const effects = isRepeated ? this.#effectsOf(parsed.value) : this.#run(parsed.value);
     const logged = effects && this.#encoded(effects);
     this.#isClosed ||= logged === undefined || this.#runner?.shouldYield === true;
     this.#place++;
@@ -127,20 +135,22 @@ export class EntryDraft {
     const bytes = encode(command, effects);
     this.#bytes += bytes.length;
     this.#isClosed ||= this.#bytes > effectsBytesMax;
-    if (bytes.length > commandBytesMax) return encode(command, { ...effects, ...nothing, stop: 'tooLarge' });
+    if (bytes.length > commandBytesMax)
+      return encode(command, { ...effects, checks: [], commands: [], result: undefined, stop: 'tooLarge' });
     const isAlone = this.#operations === 0 && this.#entry.inFlight.length === 0;
     return bytes.length <= effectsBytesMax || isAlone ? bytes : undefined;
   }
 
-  #without(request: ScriptRequest): ScriptEffects {
-    return { kind: 'scriptEffects', at: request.keys[0] ?? '', place: this.#place, ...nothing };
+  /** Every field is named, because this runs for each script and spreading costs ten times as much. */
+  #effectsOf(request: ScriptRequest, checks: Checks = [], commands: Commands = [], result?: Bytes): ScriptEffects {
+    const at = request.keys[0] ?? '';
+    return { kind: 'scriptEffects', at, place: this.#place, checks, commands, result, stop: 'none' };
   }
 
   /** Undefined if the script must wait for a later entry. */
   #run(request: ScriptRequest): ScriptEffects | undefined {
-    const none = this.#without(request);
-    if (this.#runner === undefined) return none;
-    if (!coversKeys(request, this.#range)) return { ...none, stop: 'apart' };
+    if (this.#runner === undefined) return this.#effectsOf(request);
+    if (!coversKeys(request, this.#range)) return { ...this.#effectsOf(request), stop: 'apart' };
     if (request.keys.some((key) => this.#isAwaited((keys) => keys.has(key)))) return undefined;
     const [checks, commands] = [new Map<Key, number>(), [] as SimpleCommand[]];
     const execute = (one: SimpleCommand): SimpleAnswer => this.#execute(one, checks, commands);
@@ -149,9 +159,11 @@ export class EntryDraft {
     const hasEnded = end !== undefined && !(end instanceof ScriptStop) && !this.#data.isDamaged;
     if (hasEnded && !end.isAborted) {
       for (const one of commands) for (const key of footprintOf(one).writes) this.#writers.set(key, this.#place);
-      const checked = Array.from(checks, ([key, version]) => ({ key, version }));
-      return { ...none, checks: checked, commands, result: end.result };
+      const checked: Checks[number][] = [];
+      for (const [key, version] of checks) checked.push({ key, version });
+      return this.#effectsOf(request, checked, commands, end.result);
     }
+    const none = this.#effectsOf(request);
     // The trial contains writes that will not be applied.
     this.#isClosed ||= commands.length > 0;
     if (!(end instanceof ScriptStop)) return hasEnded ? { ...none, result: end.result } : none;
@@ -180,5 +192,3 @@ export class EntryDraft {
     return isAffected(this.#unapplied) || this.#entry.inFlight.some(isAffected);
   }
 }
-
-const nothing = { checks: [], commands: [], result: undefined, stop: 'none' } as const;

@@ -22,8 +22,12 @@ export class WrittenKeys {
 
   add(one: Command): void {
     const { writes, clears } = footprintOf(one);
-    for (const key of writes) this.#keys.add(key);
+    this.addKeys(writes);
     this.#clears ||= clears;
+  }
+
+  addKeys(keys: Iterable<Key>): void {
+    for (const key of keys) this.#keys.add(key);
   }
 
   has(key: Key): boolean {

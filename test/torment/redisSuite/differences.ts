@@ -1,5 +1,11 @@
-/** Tests of SCRIPT KILL and the reply BUSY: here a script ends by itself. */
+/** Tests that have no tag by which the suite could skip them. */
 export const leftOut = [
+  // Encodings: the size of the nodes of a stream.
+  'XADD with LIMIT consecutive calls',
+  'XTRIM with LIMIT delete entries no more than limit',
+  // Replication.
+  'not enough good replicas',
+  // SCRIPT KILL and the reply BUSY: here a script ends by itself.
   'Timedout read-only scripts can be killed by SCRIPT KILL',
   'Timedout read-only scripts can be killed by SCRIPT KILL even when use pcall',
   'Timedout script does not cause a false dead client',
@@ -14,4 +20,25 @@ export const leftOut = [
 ];
 
 /** The tests of Redis 7.0 that fail, by the reason. */
-export const differences: Readonly<Record<string, readonly string[]>> = {};
+export const differences: Readonly<Record<string, readonly string[]>> = {
+  'As in Redis 7.2, a blocking command in a script is allowed and does not wait': [
+    ...['blpop', 'brpop', 'brpoplpush', 'blmove', 'bzpopmin', 'bzpopmax'].map(
+      (name) => `EVAL - Scripts can't run ${name} command`,
+    ),
+  ],
+  'As in Redis 7.2, the reader gets NOGROUP or WRONGTYPE, not UNBLOCKED': [
+    'Blocking XREADGROUP: key deleted',
+    'Blocking XREADGROUP: key type changed with SET',
+    'Blocking XREADGROUP: key type changed with transaction',
+    'Blocking XREADGROUP: flushed DB',
+  ],
+  'RESTORE does not estimate the counter entries-read for a payload of Redis 6': [
+    'Loading from legacy (Redis <= v6.2.x, rdb_ver < 10) persistence',
+  ],
+  'The script needs more than 250 ms': ['EVAL - cmsgpack pack/unpack smoke test'],
+  'Only a system with TLS has users': ['Script ACL check'],
+  'A consumer that a read creates is not reported': ['Keyspace notifications: stream events test'],
+  'Nothing is evicted': ['Keyspace notifications: evicted events'],
+  'INFO does not count changes since a save': ['SETBIT/BITFIELD only increase dirty when the value changed'],
+  'PFCOUNT is a read, and does not cache its result in the value': ['PFADD / PFCOUNT cache invalidation works'],
+};
