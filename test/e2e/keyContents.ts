@@ -11,7 +11,9 @@ export async function contentsOf(client: Redis, key: string | Buffer): Promise<u
   if (type === 'hash') return { hash: pairsOf(await read('HGETALL')).sort(([a], [b]) => (a < b ? -1 : 1)) };
   if (type === 'zset') {
     const members = pairsOf((await read('ZRANGE', 0, -1, 'WITHSCORES')).flat());
-    return { zset: members.map(([member, score]) => [member, String(Number(String(score).replace('inf', 'Infinity')))]) };
+    return {
+      zset: members.map(([member, score]) => [member, String(Number(String(score).replace('inf', 'Infinity')))]),
+    };
   }
   return type === 'stream' ? streamOf(client, key) : type;
 }

@@ -77,7 +77,8 @@ export class Table<V> {
 
   /** Sorts the changes now if they are many, so that the next ordered read does not take that time. */
   presort(): void {
-    for (const layer of [this.#changes, this.#frozen]) if (layer !== undefined && layer.unsorted > unsortedMax) layer.sort();
+    for (const layer of [this.#changes, this.#frozen])
+      if (layer !== undefined && layer.unsorted > unsortedMax) layer.sort();
   }
 
   get(key: Key): V | undefined {

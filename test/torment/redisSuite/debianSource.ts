@@ -9,7 +9,8 @@ export function redisSource(): string {
   if (existsSync(tree)) return tree;
   rmSync(folder, { recursive: true, force: true });
   for (const name of ['lists/partial', 'cache', 'unpacked']) mkdirSync(join(folder, name), { recursive: true });
-  const source = 'deb-src [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian bookworm main';
+  const source =
+    'deb-src [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian bookworm main';
   writeFileSync(join(folder, 'sources.list'), `${source}\n`);
   const options = [
     `Dir::Etc::sourcelist=${folder}/sources.list`,
@@ -20,7 +21,14 @@ export function redisSource(): string {
   const run = (program: string, ...words: string[]) => execFileSync(program, words, { cwd: folder, stdio: 'pipe' });
   run('apt-get', ...options, 'update');
   run('apt-get', ...options, 'source', '--download-only', 'redis');
-  run('tar', 'xf', readdirSync(folder).find((name) => name.includes('.orig.tar'))!, '-C', 'unpacked', '--strip-components=1');
+  run(
+    'tar',
+    'xf',
+    readdirSync(folder).find((name) => name.includes('.orig.tar'))!,
+    '-C',
+    'unpacked',
+    '--strip-components=1',
+  );
   // The file runs its tests twice under the same names: with EVAL, and with FUNCTION and FCALL.
   const scripting = join(folder, 'unpacked/tests/unit/scripting.tcl');
   writeFileSync(scripting, readFileSync(scripting, 'latin1').replace('is_eval {0 1}', 'is_eval {1}'), 'latin1');

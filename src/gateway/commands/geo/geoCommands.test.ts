@@ -7,7 +7,10 @@ import { coveringTiles, distanceBetween, distanceWithin, partsInReach } from './
 
 test('a search finds the same members as a look at each, also across the date line', () => {
   const [say, random] = [talkTo(new TestGateway().upgrade()), new Random(1)];
-  const point = () => ({ longitude: ((355 + 10 * random.fraction()) % 360) - 180, latitude: 60 + 9 * random.fraction() });
+  const point = () => ({
+    longitude: ((355 + 10 * random.fraction()) % 360) - 180,
+    latitude: 60 + 9 * random.fraction(),
+  });
   // Half of the members have one score, so that pages end among them.
   const crowded = point();
   const points = Array.from({ length: 400 }, (_, i) => (i % 2 === 0 ? crowded : point()));
@@ -27,7 +30,8 @@ test('the parts of tiles that a shape cannot reach hold none of its points', () 
   const point = () => ({ longitude: 360 * random.fraction() - 180, latitude: 170 * random.fraction() - 85 });
   for (let i = 0; i < 200; i++) {
     const [center, width, height] = [point(), random.below(9e6), random.below(9e6)];
-    const shape = i % 2 === 0 ? ({ kind: 'box', width, height } as const) : ({ kind: 'circle', radius: width } as const);
+    const shape =
+      i % 2 === 0 ? ({ kind: 'box', width, height } as const) : ({ kind: 'circle', radius: width } as const);
     const tiles = coveringTiles(shape, center);
     const parts = tiles.flatMap((tile) => partsInReach(shape, center, tile, 2));
     const scores = Array.from({ length: 200 }, () => scoreOfPoint(point()));
@@ -43,7 +47,9 @@ test('the parts of tiles that a shape cannot reach hold none of its points', () 
 test('scores, hashes and distances are those of Redis', () => {
   const say = talkTo(new TestGateway().upgrade());
   say('GEOADD k 13.361389 38.115556 a 15.087269 37.502669 b');
-  expect(say('ZSCORE k a', 'GEOHASH k a', 'GEODIST k a b km')).toBe('$16 3479099956230698 *1 $11 sqc8b49rny0 $8 166.2742');
+  expect(say('ZSCORE k a', 'GEOHASH k a', 'GEODIST k a b km')).toBe(
+    '$16 3479099956230698 *1 $11 sqc8b49rny0 $8 166.2742',
+  );
   expect(say('GEORADIUSBYMEMBER k a 200 km COUNT 1 STOREDIST to', 'ZSCORE to a')).toBe(':1 $1 0');
   expect(say('COMMAND GETKEYS GEORADIUS k 0 0 1 m STORE to')).toBe('*2 $1 k $2 to');
 });

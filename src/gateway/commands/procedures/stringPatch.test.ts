@@ -5,7 +5,13 @@ import { StringPatch } from './stringPatch.ts';
 
 test('only changed bytes are written, near ones together and the last ones first', () => {
   const patch = new StringPatch(new Uint8Array(1_000_000).fill(7));
-  for (const [at, byte] of [[10, 1], [12, 2], [5_000, 7], [1_000_003, 0]] as const) patch.set(at, byte);
+  for (const [at, byte] of [
+    [10, 1],
+    [12, 2],
+    [5_000, 7],
+    [1_000_003, 0],
+  ] as const)
+    patch.set(at, byte);
   const written: SimpleCommand[] = [];
   const execute: ProcedureStore['execute'] = (command) => ({ kind: 'integer', value: written.push(command) });
   patch.write({ execute } as ProcedureStore, 'k');
