@@ -10,6 +10,7 @@ export const scriptMutants: readonly Mutant[] = [
     find: 'this.#holds(key, version, versionOf(data, key)))',
     replace: 'this.#holds(key, version, versionOf(data, key)) || true)',
     ...seeds,
+    firstSeed: 15,
   },
   {
     name: 'the trial of a leader leaves a trace',

@@ -63,8 +63,8 @@ export const transactionMutants: readonly Mutant[] = [
     find: 'if (upper !== undefined) rows.push({ key: prefix + id, value: bytesOfRecord(upper) });',
     replace: 'void upper;',
     scenario: 'cells',
-    firstSeed: 176,
-    seeds: 5,
+    firstSeed: 9,
+    seeds: 10,
   },
   {
     name: 'read each cell once',
