@@ -28,13 +28,21 @@ async function usageWithLoops(peers) {
   return usage;
 }
 
+const costOf = ([, before, withLoops, after]) => withLoops - (before + after) / 2;
+
 async function measure(peers, machine) {
   const rows = [];
-  for (let round = 1; round <= rounds; round++) rows.push([round, await usageWithLoops(peers), await usageOf(peers)]);
-  const figure = Number(median(rows.map(([, withLoops, without]) => withLoops - without)).toFixed(1));
+  let before = await usageOf(peers);
+  for (let round = 1; round <= rounds; round++) {
+    const withLoops = await usageWithLoops(peers);
+    const after = await usageOf(peers);
+    rows.push([round, before, withLoops, after]);
+    before = after;
+  }
+  const figure = Number(median(rows.map(costOf)).toFixed(1));
   return {
-    method: `${machine}\n\n${instances} instances run ${count} loops whose output does not change, and whose measurement does not use the store. CPU time of the three peers together, over ${windowMs / 1_000} s with the loops and without.`,
-    columns: ['round', '% of a core with loops', 'without'],
+    method: `${machine}\n\n${instances} instances run ${count} loops whose output does not change, and whose measurement does not use the store. CPU time of the three peers together, over ${windowMs / 1_000} s with the loops, less the mean of the windows without them before and after. Idle peers use less CPU with every minute after their start, so one window alone would be a biased baseline. The windows also vary by a few points, so a figure near zero, or below it, says only that the cost is smaller than that noise. What the loops cost is each instance's request for changes twice a second, and the renewal of its lease.`,
+    columns: ['round', '% of a core before', 'with loops', 'after'],
     rows,
     goals: [{ what: `median cost of ${count} idle loops, % of a core`, figure, goal: 'below 2', isMet: figure < 2 }],
   };
