@@ -22,7 +22,7 @@ import {
 import type { SplitOff } from './cellState.ts';
 import { Elements } from './collections/elements.ts';
 import { Waiters } from './collections/waiters.ts';
-import { causeOf, causeOfRows } from './commands/causes.ts';
+import { type Cause, causeOf, causeOfRows } from './commands/causes.ts';
 import type { StateFigures } from './figures.ts';
 import { type ChangeKind, History } from './history.ts';
 import { type Item, itemCodec, makeItem, noExpiry } from './item.ts';
@@ -79,6 +79,8 @@ export class StateData {
   holders: readonly string[] | undefined = nobody;
   /** The command that is being executed, which names its changes. Undefined while write intents are executed. */
   command: SimpleCommand | undefined;
+  /** Names the next changes instead of `command`, where the name depends on what the command did. */
+  cause: Cause | undefined;
   /** The recent changes. */
   history = new History();
   /** The previous values of the keys that were written during a trial. Undefined if there is no trial. */
@@ -261,7 +263,7 @@ export class StateData {
   /** Writes of a trial are not reported, because they are reverted. */
   #note(kind: ChangeKind, key: Key, item?: Item, isNew = false): void {
     if (this.#trial !== undefined) return;
-    const cause = this.command === undefined ? causeOfRows(kind === 'put') : causeOf(this.command, key);
+    const cause = this.cause ?? (this.command === undefined ? causeOfRows(kind === 'put') : causeOf(this.command, key));
     this.history.add(kind, key, this.version, item, kind === 'clear' ? '' : cause, isNew);
     if (kind === 'clear') this.waiters.onClear(this.timeMs);
     else this.waiters.onChange(key, item?.kind, this.timeMs);

@@ -29,6 +29,18 @@ test('a subscriber hears of writes through any peer, in any cell and database, b
   expect(problems(system)).toEqual([]);
 });
 
+test('a new consumer is reported once, whichever command creates it', () => {
+  const system = servingSystem(1);
+  const [writer, subscriber] = [simulatedRedis(system, 1), simulatedRedis(system, 2)];
+  subscriber.call('SUBSCRIBE __keyspace@0__:s');
+  writer.pipeline('CONFIG SET notify-keyspace-events Kt', 'XGROUP CREATE s g 0 MKSTREAM', 'XADD s 1 f v');
+  for (const command of ['XGROUP CREATECONSUMER s g a', 'XREADGROUP GROUP g b STREAMS s >', 'XCLAIM s g c 0 1'])
+    writer.pipeline(command, command);
+  writer.call('XDEL s 1');
+  const created = Array(3).fill('xgroup-createconsumer');
+  expect(subscriber.take(6).map(([, , name]) => name)).toEqual(['xgroup-create', 'xadd', ...created, 'xdel']);
+});
+
 test('a user hears only of its own keys, and a store of those in it', () => {
   const hash = (text) => createHash('sha256').update(text).digest('hex');
   const all = { isOn: true, commands: ['+@all'], keys: ['*'], channels: ['*'], passwords: [hash('root')] };

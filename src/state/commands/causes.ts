@@ -30,9 +30,11 @@ const streamEdits: Readonly<Record<string, Cause>> = {
   createGroup: 'txgroup-create',
   moveGroup: 'txgroup-setid',
   removeGroup: 'txgroup-destroy',
-  createConsumer: 'txgroup-createconsumer',
   removeConsumer: 'txgroup-delconsumer',
 };
+
+/** Reads and claims create consumers too. */
+export const newConsumerCause: Cause = 'txgroup-createconsumer';
 
 /** Empty if Redis reports nothing but the deletion of the key, if there is one. */
 export function causeOf(command: SimpleCommand, key: Key): Cause {

@@ -81,7 +81,10 @@ export class Group {
   /** Records an attempt of a consumer, and creates it if it is new. `isActive`: it got a pending entry. */
   touch(name: Key, nowMs: number, isActive: boolean): void {
     const old = this.consumer(name);
-    if (old === undefined) this.update({ consumerCount: this.#record.consumerCount + 1 });
+    if (old === undefined) {
+      this.update({ consumerCount: this.#record.consumerCount + 1 });
+      this.#stream.hasNewConsumer = true;
+    }
     const activeMs = isActive ? nowMs : old?.activeMs;
     this.#changedConsumers.set(name, { seenMs: nowMs, activeMs, pendingCount: old?.pendingCount ?? 0 });
   }

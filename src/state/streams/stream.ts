@@ -10,6 +10,7 @@ import {
   streamRowPrefixes,
 } from '../../command/index.ts';
 import { Collection } from '../collections/collection.ts';
+import { newConsumerCause } from '../commands/causes.ts';
 import { bulkRemovalRowsMin } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
 
@@ -28,10 +29,14 @@ export class Stream {
   readonly rows: Collection;
   /** Whether the key existed before the command. */
   readonly exists: boolean;
+  /** Set by a group when the command has created a consumer. */
+  hasNewConsumer = false;
+  readonly #data: StateData;
   #header: StreamHeader;
   #isChanged = false;
 
-  private constructor(key: Key, rows: Collection) {
+  private constructor(data: StateData, key: Key, rows: Collection) {
+    this.#data = data;
     this.key = key;
     this.rows = rows;
     const stored = rows.get(headerRow);
@@ -42,7 +47,7 @@ export class Stream {
   /** The stream at a key, which may not exist yet. Undefined if the key holds another type. */
   static of(data: StateData, key: Key): Stream | undefined {
     const rows = Collection.of(data, key, 'stream');
-    return rows && new Stream(key, rows);
+    return rows && new Stream(data, key, rows);
   }
 
   get header(): StreamHeader {
@@ -108,7 +113,9 @@ export class Stream {
   /** Every change must end with this call. */
   close(): void {
     if (this.#isChanged) this.rows.set(headerRow, encode(streamHeader, this.#header));
+    if (this.hasNewConsumer) this.#data.cause = newConsumerCause;
     this.rows.close();
+    this.#data.cause = undefined;
   }
 }
 

@@ -37,7 +37,10 @@ export const differences: Readonly<Record<string, readonly string[]>> = {
   ],
   'The script needs more than 250 ms': ['EVAL - cmsgpack pack/unpack smoke test'],
   'Only a system with TLS has users': ['Script ACL check'],
-  'A consumer that a read creates is not reported': ['Keyspace notifications: stream events test'],
+  'As in Redis 7.2, a score has the fewest digits that identify it, not 17': ['ZSCORE', 'ZMSCORE'].flatMap((name) => [
+    `${name} - listpack`,
+    `${name} - skiplist`,
+  ]),
   'Nothing is evicted': ['Keyspace notifications: evicted events'],
   'INFO does not count changes since a save': ['SETBIT/BITFIELD only increase dirty when the value changed'],
   'PFCOUNT is a read, and does not cache its result in the value': ['PFADD / PFCOUNT cache invalidation works'],
