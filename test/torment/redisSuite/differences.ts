@@ -3,6 +3,9 @@ export const leftOut = [
   // Encodings: the size of the nodes of a stream.
   'XADD with LIMIT consecutive calls',
   'XTRIM with LIMIT delete entries no more than limit',
+  // Encodings: the order of the fields of a ziplist.
+  'Hash ziplist of various encodings',
+  'Hash ziplist of various encodings - sanitize dump',
   // Replication.
   'not enough good replicas',
   // SCRIPT KILL and the reply BUSY: here a script ends by itself.
