@@ -15,7 +15,7 @@ import {
   varint,
 } from '../base/index.ts';
 import { historyPlace } from './changePosition.ts';
-import { element } from './collectionCommand.ts';
+import { element } from './collections/collectionCommand.ts';
 import { integer } from './integer.ts';
 import { reservationAnswers } from './reservationCommand.ts';
 import { scriptAnswers, storedAnswers } from './scriptCommand.ts';

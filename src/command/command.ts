@@ -28,13 +28,13 @@ import {
   element,
   removals,
   scoreCombinationIn,
-} from './collectionCommand.ts';
+} from './collections/collectionCommand.ts';
+import { scoreCombination, selection } from './collections/sortedSetCommand.ts';
 import { allKeys, mutation, protocol, query, rangeOfKeys } from './commandRow.ts';
 import { partOfRange } from './databases.ts';
 import { integer } from './integer.ts';
 import { levelWithScripts } from './limits.ts';
 import { scriptRows, storedKeyRows } from './scriptCommand.ts';
-import { scoreCombination, selection } from './sortedSetCommand.ts';
 import { streamRows } from './streams/streamCommand.ts';
 import { keyRange, transactionName } from './transactionName.ts';
 import { basicCollectionKind, collectionKind } from './valueKind.ts';

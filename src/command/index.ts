@@ -18,7 +18,8 @@ export {
 } from './answer.ts';
 export { type ChangePosition, historyPlace, isBefore } from './changePosition.ts';
 export { type ClientReply, type ClientRequest, clientReply, clientRequest } from './clientProtocol.ts';
-export type { CollectionQuery, Combination, Edit, Element } from './collectionCommand.ts';
+export type { CollectionQuery, Combination, Edit, Element } from './collections/collectionCommand.ts';
+export type { Aggregate, Selection, Span } from './collections/sortedSetCommand.ts';
 export {
   type Command,
   type CommandOf,
@@ -80,7 +81,6 @@ export { type Obstacle, type ReservationHolder, type ReservationRow, reservation
 export { behindScore, bytesOfScore, scoreBefore, scoreOf, spelledScore } from './score.ts';
 export { scriptTag } from './scriptCommand.ts';
 export { cellOfSession, sessionNameOf } from './sessionName.ts';
-export type { Aggregate, Selection, Span } from './sortedSetCommand.ts';
 export { splitMessage } from './splitMessage.ts';
 export type { ConsumerInfo, GroupInfo, PendingEntry, StreamEntry, StreamResult } from './streams/streamAnswer.ts';
 export type { StreamEdit, StreamQuery, StreamSource, StreamTrim } from './streams/streamCommand.ts';

@@ -1,5 +1,5 @@
 import { bool, bytes, f64, key, list, optional, record, variant, varint } from '../base/index.ts';
-import { element } from './collectionCommand.ts';
+import { element } from './collections/collectionCommand.ts';
 import { mutation, query } from './commandRow.ts';
 import { levelWithScripts as level } from './limits.ts';
 import { valueKind } from './valueKind.ts';

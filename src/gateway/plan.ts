@@ -84,7 +84,7 @@ export interface Ask {
   readonly kind: 'ask';
   readonly command: Command;
   readonly renderReply: RenderReply;
-  /** What is sent first in place of the command: a script without its sources. */
+  /** The command for the first attempt: a script without its sources. */
   readonly encoded?: Bytes | undefined;
   /** Set if the keys of the command have their prefix already: the keys for which the user needs a permission. */
   readonly ownKeys?: readonly Key[];

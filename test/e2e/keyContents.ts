@@ -21,11 +21,14 @@ export async function contentsOf(client: Redis, key: string | Buffer): Promise<u
 async function streamOf(client: Redis, key: string | Buffer): Promise<unknown> {
   const info = pick(plain(await client.callBuffer('XINFO', 'STREAM', key, 'FULL', 'COUNT', 0)));
   const groups = (info.groups as unknown[]).map(pick).map((group) => ({
-    ...only(group, 'name', 'last-delivered-id', 'entries-read'),
+    ...selectFields(group, 'name', 'last-delivered-id', 'entries-read'),
     pending: (group.pending as unknown[][]).map(([id, consumer, , deliveries]) => [id, consumer, deliveries]),
-    consumers: (group.consumers as unknown[]).map((consumer) => only(pick(consumer), 'name', 'pel-count')),
+    consumers: (group.consumers as unknown[]).map((consumer) => selectFields(pick(consumer), 'name', 'pel-count')),
   }));
-  return { ...only(info, 'length', 'last-generated-id', 'max-deleted-entry-id', 'entries-added', 'entries'), groups };
+  return {
+    ...selectFields(info, 'length', 'last-generated-id', 'max-deleted-entry-id', 'entries-added', 'entries'),
+    groups,
+  };
 }
 
 function plain(reply: unknown): unknown {
@@ -41,6 +44,6 @@ function pick(items: unknown): Record<string, unknown> {
   return Object.fromEntries(pairsOf(items as unknown[]));
 }
 
-function only(fields: Record<string, unknown>, ...names: string[]): Record<string, unknown> {
+function selectFields(fields: Record<string, unknown>, ...names: string[]): Record<string, unknown> {
   return Object.fromEntries(names.map((name) => [name, fields[name]]));
 }

@@ -1,5 +1,5 @@
 import { type Bytes, encode, type Key } from '../../base/index.ts';
-import type { Element } from '../collectionCommand.ts';
+import type { Element } from '../collections/collectionCommand.ts';
 import type { StreamId } from './streamId.ts';
 import {
   consumerRecord,

@@ -1,4 +1,4 @@
-import { bool, f64, type Infer, key, list, oneOf, optional, record, union, variant, varint } from '../base/index.ts';
+import { bool, f64, type Infer, key, list, oneOf, optional, record, union, variant, varint } from '../../base/index.ts';
 
 /** A part of a sorted set. Members are ordered by score, and by name if the scores are equal. */
 export const span = union({

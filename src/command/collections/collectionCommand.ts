@@ -15,8 +15,8 @@ import {
   union,
   variant,
   varint,
-} from '../base/index.ts';
-import { integer } from './integer.ts';
+} from '../../base/index.ts';
+import { integer } from '../integer.ts';
 import { sortedSetEdits, sortedSetQueries } from './sortedSetCommand.ts';
 
 /**
