@@ -209,17 +209,6 @@ test('collections are saved and exported with all that is in them, in as many pa
   client.disconnect();
 });
 
-test('a restore goes on with another peer where one hangs', async () => {
-  await redis.flushall();
-  const restoring = selfman('restore', inFolder('one.backup'));
-  await until('some keys', async () => (await redis.dbsize()) > 0 || undefined);
-  processes.peers[0]!.pause();
-  const { said } = await restoring;
-  processes.peers[0]!.resume();
-  expect(said).toMatch(/Restored 42 keys in .*\n$/);
-  await processes.untilWhole();
-});
-
 test('a restore into a filled store gives back what was saved, whatever has its name by then', async () => {
   const client = new Redis({ port: Number(portOf(processes.peers[1]!.redis)) });
   await client.flushall();
@@ -269,4 +258,16 @@ test('a policy begins regular backups, and keys and policy come back from one of
   const policy = await fetch(`http://${processes.peers[0]!.http}/policy?text`);
   expect(await policy.text()).toBe(first);
   client.disconnect();
+});
+
+// This comes last: after its pause the peer may repeat a write that it had read.
+test('a restore goes on with another peer where one hangs', async () => {
+  await redis.flushall();
+  const restoring = selfman('restore', inFolder('one.backup'));
+  await until('some keys', async () => (await redis.dbsize()) > 0 || undefined);
+  processes.peers[0]!.pause();
+  const { said } = await restoring;
+  processes.peers[0]!.resume();
+  expect(said).toMatch(/Restored 42 keys in .*\n$/);
+  await processes.untilWhole();
 });

@@ -24,8 +24,10 @@ export class RedisConnection {
     this.#addresses = addresses;
   }
 
-  /** Switches to the next peer. The previous one may still execute commands that it received. */
+  /** Switches to the next peer. The previous one may still execute commands that it has read. */
   nextPeer(): void {
+    // A reset discards the commands that a peer which hangs has not read yet. Sockets with TLS cannot send one.
+    if (!(this.#socket instanceof TLSSocket) && this.#socket?.destroyed === false) this.#socket.resetAndDestroy();
     this.close();
     this.#at++;
   }
