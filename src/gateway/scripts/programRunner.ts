@@ -1,4 +1,5 @@
 import { encode, parse, Random } from '../../base/index.ts';
+import { levelWithScripts } from '../../command/index.ts';
 import type { Script } from '../../lua/index.ts';
 import type { ScriptRequest, ScriptResult, ScriptRunner, ScriptStore } from '../../state/index.ts';
 import { Rights } from '../access/rights.ts';
@@ -24,7 +25,8 @@ export class ProgramRunner implements ScriptRunner {
 
   /** Called by the gateway when it starts. */
   serve(context: CommandContext): void {
-    this.#context = context;
+    // A peer that has just started may not know the level yet, but a cell runs scripts only from that level on.
+    this.#context = { ...context, level: () => Math.max(context.level(), levelWithScripts) };
   }
 
   get shouldYield(): boolean {
