@@ -57,6 +57,15 @@ export type Action =
       readonly resource: 'instances' | 'memory';
       readonly allowed: number;
     }
+  /** A peer gets a role for a database or a kept folder. */
+  | {
+      readonly kind: 'data';
+      readonly app: string;
+      readonly service: string;
+      readonly change: DataChange;
+      readonly peer: string;
+      readonly reason: string;
+    }
   /** Another peer takes over a role for a video stream. */
   | {
       readonly kind: 'reassign';
@@ -78,6 +87,7 @@ export type Action =
   /** A peer gives load away only when it exceeds the mean by more. */
   | { readonly kind: 'damp'; readonly peer: PeerId; readonly band: number };
 
+export type DataChange = 'lead' | 'standby' | 'alone' | 'wait' | 'hold' | 'copy';
 export type ActionKind = Action['kind'];
 export type ActionOf<K extends ActionKind> = Extract<Action, { readonly kind: K }>;
 

@@ -3,6 +3,7 @@
  * real and on simulated peers.
  */
 
+export type { DataChange } from './action.ts';
 export { Autopilot } from './autopilot.ts';
 export { size } from './figures.ts';
 export { Governor, ordersIn, type Rules } from './governor.ts';
@@ -17,7 +18,15 @@ export {
 } from './policy/effectiveSettings.ts';
 export { flatten, type GivenSettings, type SettingPath, type SettingValue, unflatten } from './policy/flatSettings.ts';
 export type { PolicyRecord } from './policy/policyRecord.ts';
-export { type Authority, type Axis, authorities, axes, defaultSettings, type Settings } from './policy/settings.ts';
+export {
+  type Authority,
+  type Axis,
+  authorities,
+  axes,
+  type BackupSettings,
+  defaultSettings,
+  type Settings,
+} from './policy/settings.ts';
 export { type LoopReport, Loops, type Question } from './port.ts';
 export { type PortSnapshot, Protection } from './protection.ts';
 export { asOf, concerns, type Decision, textOfDecision, textOfProposal } from './records/decision.ts';

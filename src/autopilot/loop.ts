@@ -17,6 +17,7 @@ export const loopNames = [
   'supervisor',
   'instances',
   'scale',
+  'data',
   'streams',
   'seeding',
   'admission',

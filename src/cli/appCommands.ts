@@ -42,15 +42,27 @@ type Add = (parent: Command, line: string, about: string) => Command;
 
 function addAppsCommand(program: Command, add: Add): void {
   const apps = add(program, 'apps', 'Show the applications, or change one.')
+    .argument('[name]', 'show only this application')
     .option('--long', 'show each instance')
     .option('--json', 'print them as JSON')
-    .action(async (options) => (await import('./apps/apps.ts')).listApps(options));
+    .action(async (name, options) => (await import('./apps/apps.ts')).listApps(name, options));
   for (const what of ['start', 'stop', 'restart'] as const)
     add(apps, `${what} <name>`, `${what} an application`).action(async (name, options) =>
       (await import('./apps/apps.ts')).changeApp(what, name, options),
     );
-  add(apps, 'remove <name>', 'stop an application and forget it').action(async (name, options) =>
+  add(apps, 'remove <name>', 'stop an application and remove it. Its data stays').action(async (name, options) =>
     (await import('./apps/apps.ts')).removeApp(name, options),
+  );
+  add(apps, 'data', 'show the databases and kept folders, also those of removed applications')
+    .option('--json', 'print them as JSON')
+    .action(async (options) => (await import('./apps/appData.ts')).listData(options));
+  add(apps, 'lead <name> <service> <peer>', 'make a peer the primary of a database')
+    .option('--lose-commits', 'if the primary is lost: go on with the copy of this peer, also of a folder')
+    .action(async (name, service, peer, options) =>
+      (await import('./apps/appData.ts')).lead(name, service, peer, options),
+    );
+  add(apps, 'delete-data <name> <service>', 'delete a database or a folder that is unused, on all peers').action(
+    async (name, service, options) => (await import('./apps/appData.ts')).deleteData(name, service, options),
   );
 }
 

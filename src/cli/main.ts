@@ -270,7 +270,9 @@ program
 program
   .command('restore')
   .description('Load a backup into a running system. Nothing is written if the file is damaged or incomplete.')
-  .argument('<file>', fileIn)
+  .argument('[file]', fileIn)
+  .option('--database <app.service>', 'restore this PostgreSQL database from the backup folder, instead of a file')
+  .option('--at <time>', 'with --database: the time in UTC, such as 2026-12-22T13:00Z, or 10m for ten minutes ago')
   .option(...intoFilled)
   .option('--with-system', 'also restore the records of the system: its policy, held loops, decisions')
   .addOption(anyHttp)

@@ -7,8 +7,12 @@ export interface Count {
 /** A part of an application. */
 export interface Service {
   readonly name: string;
-  /** `store`: the system's own store, for the others. It has no instances. */
+  /** `store`: keys or a database for the other services. It has no instances. */
   readonly kind: 'program' | 'files' | 'store';
+  /** The database of a store; missing: keys in the system's own store. */
+  readonly engine?: 'postgres' | undefined;
+  /** The path in the release of a folder that outlives the one instance of a program. */
+  readonly keep?: string | undefined;
   /** Run by a shell in the folder of the release. */
   readonly command: string;
   /** The folder whose files are served. */
@@ -181,6 +185,11 @@ export function wantedOf(app: App, service: Service): number {
   if (app.isStopped || service.kind === 'store') return 0;
   const { min, max } = countOf(app, service);
   return Math.min(max, Math.max(min, entryOf(app.chosen, service.name) ?? min));
+}
+
+/** Whether a service stands for keys in the system's own store. */
+export function isKeyStore({ kind, engine }: Service): boolean {
+  return kind === 'store' && engine === undefined;
 }
 
 /** Whether a service is a worker, which no requests reach. */

@@ -100,6 +100,11 @@ class HostingPeer {
       this.#leaving = { reply, untilMs: this.#nowMs + leaveMsMax };
       this.#reconcile();
     });
+    context.provides.apps.on.members(({ reply }) =>
+      reply.tell(
+        this.#view?.peers.filter(isAlive).map(({ name, zone, host }) => ({ peer: name, zone, machine: host })) ?? [],
+      ),
+    );
     context.provides.apps.on.figures(({ reply }) => reply.tell(this.#figures()));
     context.provides.apps.on.jobs(({ reply }) =>
       reply.tell(this.#placedApps.flatMap(({ app, placed }) => jobStatusesOf(app, placed))),
@@ -228,7 +233,16 @@ class HostingPeer {
 
   /** Reports after each change of state. Counters, such as the number of requests, are reported from time to time. */
   #report(): void {
-    const { ingress, relay, freeBytes, hasRoom, instances, traffic, installed = [] } = this.#init.runner.report;
+    const {
+      ingress,
+      relay,
+      freeBytes,
+      hasRoom,
+      instances,
+      traffic,
+      installed = [],
+      folders,
+    } = this.#init.runner.report;
     if (relay === '' && ingress === '') return;
     const isLeaving = this.#leaving !== undefined;
     const state = {
@@ -240,6 +254,7 @@ class HostingPeer {
       hasRoom,
       instances,
       ...(installed.length > 0 && { installed }),
+      ...(folders && { folders }),
     };
     const failures = traffic.reduce((sum, one) => sum + one.failures, 0);
     const text = JSON.stringify(this.#hasCanary ? { ...state, failures } : state);

@@ -11,6 +11,7 @@ export {
   type Count,
   countOf,
   entryOf,
+  isKeyStore,
   isRollingOut,
   type Job,
   memoryOf,
@@ -24,6 +25,35 @@ export {
   wantedOf,
 } from './app.ts';
 export { freeBytesOn, roomFor } from './capacity.ts';
+export {
+  type DatabaseOrder,
+  type DataOrder,
+  type DataSpec,
+  dataKindOf,
+  dataNameOf,
+  dataSpecsOf,
+  type FolderOrder,
+  partsOfDataName,
+} from './data/dataOrder.ts';
+export { DataPeer, textWithoutFigures } from './data/dataPeer.ts';
+export {
+  type Database,
+  type DatabaseState,
+  type DataPeerReport,
+  type DataRecord,
+  type Folder,
+  type FolderState,
+  hasOpened,
+  idOfRecord,
+  isOnlyCopy,
+  type MachineData,
+  namesOf,
+  type Restore,
+  type RestoreOutcome,
+  withPrimary,
+} from './data/dataRecords.ts';
+export { withHolder } from './data/folderRules.ts';
+export { dataLevel, dataPeersKnownMs, deletedKeptMs, drainSessionsMs, roomBytesMin, surveyMs } from './data/limits.ts';
 export { Hosting } from './hosting.ts';
 export {
   type AppPlacements,

@@ -104,6 +104,8 @@ export interface HostReport {
   readonly traffic: readonly Traffic[];
   /** The files of the releases that it has installed in advance. */
   readonly installed?: readonly string[];
+  /** Its copies of kept folders, by their names. */
+  readonly folders?: Readonly<Record<string, 'primary' | 'current'>>;
 }
 
 declare module '../records/index.ts' {

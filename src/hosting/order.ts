@@ -9,9 +9,11 @@ import {
   releaseOf,
   type Service,
 } from './app.ts';
-import type { AppPlacements, Host, InstanceReport, Run, Traffic } from './instance.ts';
+import { type DataSpec, dataSpecsOf } from './data/dataOrder.ts';
+import type { AppPlacements, Host, HostReport, InstanceReport, Run, Traffic } from './instance.ts';
 import { canaryShare, standbyPeersMax } from './limits.ts';
 import { isOnceIn } from './placement.ts';
+import { asUsed, type UsedService } from './variables.ts';
 
 /** An instance or a run that the runner of a peer is to run. */
 export interface Assignment {
@@ -33,8 +35,8 @@ export interface Assignment {
   readonly environment: Readonly<Record<string, string>>;
   /** Sealed values. */
   readonly secrets: Readonly<Record<string, string>>;
-  /** Services whose addresses it gets, and whether they are stores. */
-  readonly uses: readonly { readonly service: string; readonly isStore: boolean }[];
+  readonly uses: readonly UsedService[];
+  readonly keep?: Service['keep'];
   readonly memoryBytes: number;
   readonly stopMs: number;
   readonly startMs?: Service['startMs'];
@@ -69,6 +71,8 @@ export interface RunnerOrder {
   /** Instances that this peer may have to take over: their releases are installed in advance. */
   readonly standby?: readonly Assignment[];
   readonly routes: readonly Route[];
+  /** The databases and folders of all applications. */
+  readonly data?: readonly DataSpec[];
 }
 
 /** The actual state that a runner sends to its peer after each change. */
@@ -84,6 +88,7 @@ export interface RunnerReport {
   /** The files of the releases that are being installed, and of those that are installed in advance. */
   readonly installing?: readonly string[];
   readonly installed?: readonly string[];
+  readonly folders?: HostReport['folders'];
 }
 
 /** Runs the instances of a peer: processes on a real machine, and models of them in the simulator. */
@@ -121,7 +126,8 @@ export function orderFor(
     }),
   ]);
   const standby = apps.flatMap((one) => standbyOf(one, peer, hosts));
-  return { assignments, standby, routes: apps.flatMap(({ app }) => routesOf(app, peer, hosts)) };
+  const data = apps.flatMap(({ app }) => dataSpecsOf(app));
+  return { assignments, standby, data, routes: apps.flatMap(({ app }) => routesOf(app, peer, hosts)) };
 }
 
 /** Each application has other standby peers: the first ones without an instance, from its own place in the list. */
@@ -145,6 +151,7 @@ function assignmentOf(app: App, release: Release, service: Service, id: string):
     check: isWorker(release, service) ? '' : check,
     ...surroundings(release, service),
     isOnce: isOnceIn(release, service),
+    keep: service.keep,
   };
 }
 
@@ -153,18 +160,17 @@ function surroundings(release: Release, { environment, secrets, uses }: Pick<Job
     shell: release.shell,
     environment,
     secrets: Object.fromEntries(secrets.map((name) => [name, entryOf(release.secrets, name) ?? ''])),
-    uses: uses.map((service) => ({
-      service,
-      isStore: release.services.some(({ name, kind }) => name === service && kind === 'store'),
-    })),
+    uses: uses.flatMap((used) => release.services.filter(({ name }) => name === used).map(asUsed)),
   };
 }
 
-/** A run has the environment of its job; other commands have that of the first program. */
+/** A run has the environment of its job; other commands have that of the first program, and all databases. */
 export function runOf(app: App, release: Release, { id, command }: Pick<Run, 'id' | 'command'>): Assignment {
   const job = release.jobs.find(({ name }) => id.startsWith(`${name}@`));
   const first = release.services.find(({ kind }) => kind === 'program');
-  const like = job ?? first ?? { environment: {}, secrets: [], uses: [], memoryBytes: 0 };
+  const base = first ?? { environment: {}, secrets: [], uses: [], memoryBytes: 0 };
+  const databases = release.services.filter(({ engine }) => engine !== undefined).map(({ name }) => name);
+  const like = job ?? { ...base, uses: [...new Set([...base.uses, ...databases])] };
   return {
     ...{ app: app.name, id, service: '', release: release.number, files: release.files, kind: 'run', command },
     ...{ folder: '', fallback: '', path: '', check: '', memoryBytes: memoryOf(app, like), stopMs: first?.stopMs ?? 0 },

@@ -1,5 +1,6 @@
 import { type App, baseOf, isWorker, memoryOf, releaseOf, type Service, wantedOf } from './app.ts';
 import { hasRoomFor } from './capacity.ts';
+import { dataNameOf } from './data/dataOrder.ts';
 import type { AppPlacements, Host, InstanceState, Placement } from './instance.ts';
 import { onceStartMs } from './limits.ts';
 
@@ -24,9 +25,9 @@ interface Part {
   readonly memoryBytes: number;
   readonly release: number;
   readonly wanted: number;
-  /** It must not run twice: a worker with one instance. */
+  /** It must not run twice: a worker with one instance, or a service with a kept folder. */
   readonly isOnce: boolean;
-  /** How long it may take to end. */
+  /** How long an instance on a lost peer may take to end, if its successor must wait for that. */
   readonly stopMs: number;
 }
 
@@ -71,7 +72,8 @@ function partOf(app: App, number: number, name: string): Part {
   return {
     ...common,
     memoryBytes,
-    stopMs: service.stopMs,
+    // No requests reach it there, and it writes only to its own copy of the folder.
+    stopMs: service.keep !== undefined && !isWorker(release, service) ? 0 : service.stopMs,
     wanted: wantedOf(app, service),
     isOnce: isOnceIn(release, service),
   };
@@ -79,6 +81,7 @@ function partOf(app: App, number: number, name: string): Part {
 
 /** Whether a service must not run twice at the same time. */
 export function isOnceIn(release: { readonly services: readonly Service[] }, service: Service): boolean {
+  if (service.keep !== undefined) return true;
   return service.instances.max === 1 && isWorker({ ...release, jobs: [], prepare: '' }, service);
 }
 
@@ -120,7 +123,7 @@ class PlacementPlan {
     return added;
   }
 
-  /** Spreads over zones, then machines, then peers. A peer where the release has failed comes last. */
+  /** Spreads over zones, then machines, then peers. A peer where the release has failed comes last, one with its folder first. */
   bestFor({ name, release, memoryBytes }: Part, beside: readonly Placement[]): Host | undefined {
     const { app, hosts, hasFailed } = this.snapshot;
     const files = releaseOf(app, release)?.files ?? '';
@@ -130,6 +133,7 @@ class PlacementPlan {
     const addedOn = (host: Host) => this.#added.filter(({ peer }) => peer === host.peer);
     const ranks = (host: Host): readonly number[] => [
       Number(hasFailed(name, release, host.peer)),
+      { primary: 0, current: 1, none: 2 }[host.folders?.[dataNameOf(app.name, name)] ?? 'none'],
       sharing(host, ({ zone }) => zone !== '' && zone === host.zone),
       sharing(host, ({ machine }) => machine !== '' && machine === host.machine),
       beside.filter(({ peer }) => peer === host.peer).length,

@@ -1,5 +1,6 @@
 import type { LoopReport } from '../autopilot/index.ts';
 import { event, port, type Ref } from '../component/index.ts';
+import type { DataMember } from './data/dataPeer.ts';
 import type { JobStatus } from './jobs/jobStatus.ts';
 
 /** The current traffic of a service, over all peers. */
@@ -19,6 +20,8 @@ export const Apps = port('apps', {
     reconcile: event<void>(),
     /** The peer is about to stop. Replies when its instances run elsewhere, or cannot. */
     leave: event<{ readonly reply: Ref<void> }>(),
+    /** The peers that are alive. */
+    members: event<{ readonly reply: Ref<readonly DataMember[]> }>(),
     figures: event<{ readonly reply: Ref<readonly ServiceFigures[]> }>(),
     /** The jobs of all applications, as this peer last read them. */
     jobs: event<{ readonly reply: Ref<readonly JobStatus[]> }>(),

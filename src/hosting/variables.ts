@@ -1,4 +1,4 @@
-import type { AppPlan } from './app.ts';
+import { type AppPlan, isKeyStore, type Service } from './app.ts';
 
 /** The variables that tell an instance where it listens and what it is. */
 const ownVariables = ['PORT', 'HOST', 'APP_NAME', 'APP_SERVICE', 'APP_INSTANCE', 'APP_RELEASE', 'APP_START_ID'];
@@ -6,14 +6,26 @@ const ownVariables = ['PORT', 'HOST', 'APP_NAME', 'APP_SERVICE', 'APP_INSTANCE',
 export const variablePattern = /^[A-Za-z_][A-Za-z0-9_]*$/;
 
 /** Returns the variables that have the address of a service. */
-export function urlVariablesOf(service: string, isStore: boolean): readonly string[] {
-  return [`${service.toUpperCase().replaceAll('-', '_')}_URL`, ...(isStore ? ['REDIS_URL'] : [])];
+export function urlVariablesOf({ service, isStore, isDatabase }: UsedService): readonly string[] {
+  const common = isStore ? ['REDIS_URL'] : isDatabase ? ['DATABASE_URL'] : [];
+  return [`${service.toUpperCase().replaceAll('-', '_')}_URL`, ...common];
+}
+
+/** A service whose address an instance gets. `isStore`: keys in the system's own store. */
+export interface UsedService {
+  readonly service: string;
+  readonly isStore: boolean;
+  readonly isDatabase?: true;
+}
+
+export function asUsed(service: Service): UsedService {
+  return { service: service.name, isStore: isKeyStore(service), ...(service.engine && { isDatabase: true }) };
 }
 
 /** Whether a secret reaches instances although no file lists it: it must not replace a variable that they get anyway. */
 export function isPassable(name: string, { services }: Pick<AppPlan, 'services'>): boolean {
   const used = services.filter((service) => services.some(({ uses }) => uses.includes(service.name)));
-  const urls = used.flatMap((service) => urlVariablesOf(service.name, service.kind === 'store'));
+  const urls = used.map(asUsed).flatMap(urlVariablesOf);
   return variablePattern.test(name) && !ownVariables.includes(name) && !urls.includes(name);
 }
 

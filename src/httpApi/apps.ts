@@ -1,3 +1,4 @@
+import type { DataReport } from './appData.ts';
 import type { StreamReport } from './streams.ts';
 
 /** An application, as `/apps` shows it. */
@@ -20,6 +21,10 @@ export interface AppReport {
   readonly services: readonly {
     readonly name: string;
     readonly kind: 'program' | 'files' | 'store';
+    /** The database of a store; missing: keys in the system's own store. */
+    readonly engine?: 'postgres';
+    /** Its database or kept folder; missing without one, and until that exists. */
+    readonly data?: DataReport;
     /** The path at which clients reach it; empty if they do not. */
     readonly path: string;
     readonly domains: readonly string[];

@@ -1,5 +1,6 @@
 /** The types of the HTTP API, shared by servers and clients. */
 
+export type { DataReport } from './appData.ts';
 export type { AppReport, CertificateReport, DeployLine, LogReport } from './apps.ts';
 export type { AuditReport, RotationReport } from './audit.ts';
 export { allCells, unavailableCells } from './cells.ts';

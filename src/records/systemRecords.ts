@@ -49,6 +49,9 @@ const rows = {
   /** Authorises deployments in a system without passwords. The passwords of applications' stores derive from it. */
   deployKey: { name: 'hosting/key', type: 'json', isSaved: false },
 
+  /** Databases, kept folders, and the peers' reports about their copies. */
+  data: { name: 'hosting/data/', type: 'json', isSaved: false },
+
   /** Backups have no video, so they omit the streams too. */
   streams: { name: 'tv/', type: 'json', isSaved: false },
   streamPlacements: { name: 'hosting/tv/placed/', type: 'json', isSaved: false },

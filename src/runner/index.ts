@@ -7,11 +7,12 @@ export { signal } from './instance/processTable.ts';
 export { remove, removedName } from './instance/removal.ts';
 export { closeInheritedFiles } from './isolation/inheritedFiles.ts';
 export { findProgram, Launcher } from './isolation/launcher.ts';
-export { makePassage, makePrivate, privateFileMode, restrictAppsFolder } from './isolation/permissions.ts';
+export { makePassage, makePrivate, privateFileMode, restrictAppsFolder, storesName } from './isolation/permissions.ts';
 export type {
   ClientEvent,
   CommandOrder,
   CommandReport,
+  DataMessage,
   HostCertificate,
   Output,
   RunnerMessage,

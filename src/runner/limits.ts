@@ -105,3 +105,57 @@ export const buildNiceness = 5;
 /** Timeout of an installation, and how much of its output an error quotes. */
 export const installMsMax = 1_800_000;
 export const installErrorLengthMax = 500;
+
+/** The oldest supported version of PostgreSQL, and how often the machine is searched for new ones. */
+export const postgresMajorMin = 13;
+export const installationsMs = 5_000;
+/** Connections of PostgreSQL. A standby needs at least as many as its primary, so the number is fixed. */
+export const connectionsMax = 200;
+/** The log that a primary keeps for absent standbys, at most, and its share of the disk. */
+export const keptLogBytesMax = 1024 * 1024 * 1024;
+export const keptLogShareMax = 0.1;
+/** With less free space a primary accepts only reads. With half as much a standby stops. */
+export const diskReserveBytes = 256 * 1024 * 1024;
+/** The interval at which a server is polled: during a change, and otherwise. */
+export const busyServerPollMs = 25;
+export const serverPollMs = 250;
+/** A server that has not answered for this long counts as down. A query is given up after the second time. */
+export const serverSilentMs = 2_000;
+export const queryMsMax = 5_000;
+/** A standby that has not replied for this long does not count. It replies each second. */
+export const standbyReplyMsMax = 2_500;
+/** A primary refuses clients after the first time without the records, if its standby is silent too. */
+export const orderAgeMsMax = 10_000;
+/** The interval at which the size of a database is measured. */
+export const databaseSizeMs = 10_000;
+/** The time for a clean shutdown of PostgreSQL. */
+export const shutdownMsMax = 20_000;
+/** A standby that exits this often in a row is copied again. */
+export const standbyExitsMax = 3;
+/** The first and the longest pause after a failure of a copy or a backup. */
+export const dataRetryMs = 500;
+export const dataRetryMsMax = 15_000;
+/** The files from before a restore or a forced failover stay for this long. */
+export const oldLineageMs = 86_400_000;
+/** The interval at which an archiver checks whether a base backup is due. */
+export const baseBackupPollMs = 1_000;
+
+/** How long an instance waits for a new database. */
+export const newDatabaseMsMax = 60_000;
+/** How long a session waits at the gate for a primary, and during a planned move. */
+export const gateWaitMs = 10_000;
+export const heldSessionMsMax = 30_000;
+/** Sessions at one gate, the time for a login, and the size of its messages. */
+export const gateSessionsMax = 1_000;
+export const loginMsMax = 10_000;
+export const loginBytesMax = 10_000;
+/** The gate reads this much of a message. It passes on the rest unread. */
+export const inspectedBytesMax = 64 * 1024;
+/** A session with more bytes of prepared statements and settings is closed instead of moved. */
+export const sessionStateBytesMax = 16 * 1024 * 1024;
+/** A link between peers: how long the other side waits until it can accept it, and the pause before the next attempt. */
+export const linkWaitMs = 1_000;
+export const linkPollMs = 20;
+export const linkRetryMs = 100;
+/** The time for the last update of the copies of folders after the peer has exited. */
+export const lastUpdateMsMax = 3_000;

@@ -1,6 +1,8 @@
 import { createServer } from 'node:net';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { idOfAuthority, PeerCredential, readKeys, SecureAcceptor, welcomePeer } from '../security/index.ts';
+import { DataTier } from './data/dataTier.ts';
 import { Ingress } from './ingress/ingress.ts';
 import { listen } from './ingress/listeners.ts';
 import { PeerLinks } from './ingress/peerLinks.ts';
@@ -9,6 +11,7 @@ import { RequestLog } from './ingress/requestLog.ts';
 import { TrustedProxies } from './ingress/trustedProxies.ts';
 import { Machine } from './instance/machine.ts';
 import { closeInheritedFiles } from './isolation/inheritedFiles.ts';
+import { storesName } from './isolation/permissions.ts';
 import { orphanMsMax } from './limits.ts';
 import type { PeerMessage, RunnerMessage, RunnerSettings, Task, TaskOrder } from './messages.ts';
 import { TaskList } from './taskList.ts';
@@ -65,24 +68,29 @@ const machine = new Machine(
   { data: join(settings.folder, '..'), folder, isSecured: credential !== undefined },
   scheduleReport,
   async ({ app, uses }) => {
-    const names = uses.filter(({ isStore }) => !isStore).map(({ service }) => service);
-    return new Map(await Promise.all(names.map(async (name) => [name, await addressOf(app, name)] as const)));
+    const urls = uses
+      .filter(({ isStore }) => !isStore)
+      .map(async ({ service, isDatabase }) => {
+        const url = await (isDatabase ? data.urlOf(app, service) : addressOf(app, service));
+        return [service, url] as const;
+      });
+    return new Map(await Promise.all(urls));
   },
 );
-const tasks = new TaskList(folder, machine);
+const links = new PeerLinks(credential);
+const data: DataTier = new DataTier({
+  ...{ machine, links, logs: folder, folder: join(settings.folder, '..', storesName) },
+  onReport: (report) => relayAddress !== '' && send({ kind: 'data', data: { ...report, relay: relayAddress } }),
+});
+const tasks = new TaskList(folder, machine, (task) => data.claim(task));
 /** The log of an application is removed after a day without requests. */
 const requests = new RequestLog((app, lines) => machine.logIn(join(folder, `${app}.requests`)).add(Buffer.from(lines)));
-const ingress = new Ingress(
-  () => tasks.backends,
-  new PeerLinks(credential),
-  requests,
-  new TrustedProxies(settings.trustedProxies),
-);
+const ingress = new Ingress(() => tasks.backends, links, requests, new TrustedProxies(settings.trustedProxies));
 const { listeners } = ingress;
 
 /** Accepts requests from other peers. In a system with TLS they must authenticate. */
 async function openRelay(): Promise<string> {
-  const relay = ingress.openRelay();
+  const relay = ingress.openRelay((handlers) => data.forPeers(handlers));
   if (credential === undefined) return listeners.open(relay, settings.relayHost, 0);
   const acceptor = new SecureAcceptor(
     credential,
@@ -139,6 +147,7 @@ function follow(order: PeerMessage): void {
     followed = order.tasks;
     return tasks.follow(followed, order.standby);
   }
+  if (order.kind === 'data') return data.follow(order);
   if (order.kind === 'input')
     return void tasks.read(order).then(() => send({ kind: 'command', id: order.id, hasRead: true }));
   if (order.kind !== 'command') return tasks.onClientEvent(order);
@@ -154,11 +163,14 @@ function follow(order: PeerMessage): void {
  */
 function shutDownGracefully(): void {
   tasks.follow(followed.filter(({ check }) => check !== ''));
+  const databases = data.stopDatabases();
   void listeners
     .close()
-    .then(() => {
+    .then(async () => {
       tasks.follow([]);
-      return machine.endAll(orphanMsMax);
+      await Promise.all([machine.endInstances(orphanMsMax), Promise.race([databases, pause(orphanMsMax)])]);
+      await data.stopFolders();
+      await machine.endAll();
     })
     .finally(() => process.exit());
 }

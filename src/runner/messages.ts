@@ -1,4 +1,4 @@
-import type { Assignment, Route, RunnerReport } from '../hosting/index.ts';
+import type { Assignment, DataOrder, MachineData, Route, RunnerReport } from '../hosting/index.ts';
 import type { Admission } from '../security/index.ts';
 
 /** An assignment with data that only the peer has: the path of the archive, and the values of its secrets. */
@@ -66,8 +66,20 @@ export interface CommandInput {
   readonly bytes: string;
 }
 
+/** The desired state of databases and kept folders. The runner replies with its `DataReport`. */
+export interface DataMessage extends DataOrder {
+  readonly kind: 'data';
+  /** The secret from which all peers derive the passwords of databases and the tokens of links. */
+  readonly key: string;
+}
+
+export interface DataReport {
+  readonly kind: 'data';
+  readonly data: MachineData;
+}
+
 /** All messages from a peer to its runner. */
-export type PeerMessage = TaskOrder | CommandOrder | ClientEvent | CommandInput;
+export type PeerMessage = TaskOrder | CommandOrder | ClientEvent | CommandInput | DataMessage;
 
 /** A piece of the output of a command. */
 export interface Output {
@@ -94,7 +106,7 @@ export interface StateReport extends RunnerReport {
   readonly tunnel?: string;
 }
 
-export type RunnerMessage = ({ readonly kind: 'report' } & StateReport) | CommandReport;
+export type RunnerMessage = ({ readonly kind: 'report' } & StateReport) | CommandReport | DataReport;
 
 /** The settings of a runner. They do not change while it runs. */
 export interface RunnerSettings {

@@ -2,6 +2,7 @@ import { readdirSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import type { RunnerReport, Traffic } from '../hosting/index.ts';
+import type { FolderClaim } from './data/folders/folderClaims.ts';
 import { Command } from './instance/command.ts';
 import { Files } from './instance/files.ts';
 import type { Instance } from './instance/instance.ts';
@@ -37,7 +38,11 @@ export class TaskList {
   readonly #standby: Standby;
   #failures = 0;
 
-  constructor(folder: string, machine: Machine) {
+  readonly #claim: (task: Task) => FolderClaim | undefined;
+
+  /** `claim` returns the claim on the folder that a task keeps. */
+  constructor(folder: string, machine: Machine, claim: (task: Task) => FolderClaim | undefined = () => undefined) {
+    this.#claim = claim;
     this.#folder = folder;
     this.#machine = machine;
     this.#standby = new Standby((task) => machine.releases.folderOf(task), machine.changed);
@@ -124,7 +129,7 @@ export class TaskList {
   #begin(name: string, task: Task): Instance {
     const folder = join(this.#folder, name);
     if (task.kind === 'files') return new Files(task, this.#machine);
-    if (task.kind === 'program') return new Program(task, folder, this.#machine);
+    if (task.kind === 'program') return new Program(task, folder, this.#machine, this.#claim(task));
     const log = this.#machine.logIn(folder);
     const command = new Command(task, folder, this.#machine, (chunk) => log.write(chunk));
     void command.code.then((code) => code !== 0 && log.note(`The run ended: ${command.report.problem}`));

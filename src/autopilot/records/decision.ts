@@ -5,6 +5,7 @@ import { outcomeMsMax } from '../limits.ts';
 import type { LoopName } from '../loop.ts';
 import type { Axis } from '../policy/settings.ts';
 import type { Figures } from '../reasons.ts';
+import { textOfDataAction } from './dataDecision.ts';
 import { causeOfStreamAction, textOfStreamAction } from './streamDecision.ts';
 
 /**
@@ -82,6 +83,8 @@ export function textOfAction(action: Action): string {
       return action.resource === 'instances'
         ? `application ${action.app}: ${action.service} gets at most ${action.allowed} instances`
         : `application ${action.app}: an instance of ${action.service} gets at most ${size(action.allowed)} of memory`;
+    case 'data':
+      return textOfDataAction(action);
     case 'reassign':
     case 'seed':
     case 'admit':
@@ -137,6 +140,8 @@ function causeOf({ action, loop, evidence }: Pick<Decision, 'action' | 'loop' | 
       return action.resource === 'instances'
         ? `the policy allows no more (guardrails.instances), and up to ${of('asked')} are asked for`
         : `the policy allows no more (guardrails.instance-memory), and ${size(of('asked'))} are asked for`;
+    case 'data':
+      return action.reason;
     case 'reassign':
     case 'seed':
     case 'admit':
@@ -228,6 +233,7 @@ export function concerns({ action, by }: Decision, subject: string): boolean {
     case 'limit':
       return action.app === subject;
     case 'replace':
+    case 'data':
       return action.app === subject || isNamed(action.peer);
     case 'reassign':
       return action.stream === subject || isNamed(action.from) || isNamed(action.to);

@@ -25,7 +25,7 @@ export interface LogWindow {
 const unitMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
 /** Returns the time that `--since` names: one ago such as `10m` or `1h30m`, or one in UTC as the logs show it. */
-export function sinceMsOf(text: string, nowMs: number): number {
+export function sinceMsOf(text: string, nowMs: number, option = '--since'): number {
   const parts = /^(\d+[smhd])+$/.test(text) ? [...text.matchAll(/(\d+)(\w)/g)] : [];
   if (parts.length > 0) return parts.reduce((ms, [, count, unit]) => ms - Number(count) * unitMs[unit!]!, nowMs);
   const [, day, time = '00:00', zone = 'Z'] =
@@ -34,7 +34,7 @@ export function sinceMsOf(text: string, nowMs: number): number {
   if (Number.isNaN(atMs))
     throw new Exit(
       2,
-      `Invalid option --since: ${text}. Use a duration such as 10m or 2h, or a time in UTC such as 2026-12-21T03:00.`,
+      `Invalid option ${option}: ${text}. Use a duration such as 10m or 2h, or a time in UTC such as 2026-12-21T03:00.`,
     );
   return atMs;
 }

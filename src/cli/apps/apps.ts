@@ -8,18 +8,19 @@ import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
 import { logLinesDefault, logPollMs } from '../limits.ts';
 import { fetchPeer } from '../peerLogin.ts';
 import { addressesOf } from './appAddress.ts';
+import { dataStateText } from './appData.ts';
 import { AppLogs, sinceMsOf } from './appLogs.ts';
 import { deployKeyIn } from './deployKey.ts';
 import { followLines } from './deployLines.ts';
 import { followRollout } from './rollout.ts';
 
 /** Shows all applications: each service, or with `long` each instance. */
-export async function listApps({
-  long,
-  json,
-  ...flags
-}: PeerFlags & { readonly long?: boolean; readonly json?: boolean }): Promise<void> {
-  const apps = await fetchJson<readonly AppReport[]>('/apps', flags);
+export async function listApps(
+  name: string | undefined,
+  { long, json, ...flags }: PeerFlags & { readonly long?: boolean; readonly json?: boolean },
+): Promise<void> {
+  const apps =
+    name === undefined ? await fetchJson<readonly AppReport[]>('/apps', flags) : [await appNamed(name, flags)];
   if (json) return console.log(JSON.stringify(apps, null, 2));
   if (apps.length === 0) return console.log('There are no applications. selfman deploy runs what is in a folder.');
   if (long) return console.log(table(longTitles, apps.flatMap(instanceRows)));
@@ -30,16 +31,18 @@ const titles = ['APP', 'RELEASE', 'SERVICE', 'INSTANCES', 'REQ/S', 'P99', 'GOAL'
 const longTitles = ['INSTANCE', 'PEER', 'RELEASE', 'STATE', 'RESTARTS', 'ISOLATION', 'PROBLEM'];
 
 function serviceRows(app: AppReport): string[][] {
-  const services = app.services.map((service) => {
-    const { name, kind, wanted, min, max, requestsPerSecond, latencyMs, goalMs } = service;
+  const services = app.services.flatMap((service) => {
+    const { name, kind, engine, data, wanted, min, max, requestsPerSecond, latencyMs, goalMs } = service;
     const own = app.instances.filter((one) => one.service === name);
     const ready = own.filter(({ state }) => state === 'ready').length;
     const count = `${ready === wanted ? wanted : `${ready} of ${wanted}`}${min === max ? '' : ` (${min}-${max})`}`;
-    return [
+    const storeState = engine === undefined ? 'ok' : data === undefined ? 'starting' : dataStateText(data);
+    const row = [
       ...[app.name, app.release === 0 ? '-' : `v${app.release}`, name, kind === 'store' ? '-' : count],
       ...[requestsPerSecond === 0 ? '' : requestsPerSecond.toPrecision(2).replace(/\.0+$/, ''), msText(latencyMs)],
-      ...[msText(goalMs), kind === 'store' ? 'ok' : stateOf(app, own, wanted)],
+      ...[msText(goalMs), kind === 'store' ? storeState : stateOf(app, own, wanted)],
     ];
+    return data?.kind === 'folder' ? [row, [...row.slice(0, 3), 'folder', '', '', '', dataStateText(data)]] : [row];
   });
   const rows = [...services, ...troubledJobRows(app)];
   return rows.length > 0 ? rows : [[app.name, '-', '', '', '', '', '', 'not deployed yet']];
@@ -111,8 +114,12 @@ export async function changeApp(what: keyof typeof done, name: string, flags: Pe
 }
 
 export async function removeApp(name: string, flags: PeerFlags): Promise<void> {
+  const app = (await fetchJson<readonly AppReport[]>('/apps', flags)).find((one) => one.name === name);
   await change(`/apps/${name}`, flags, undefined, 'DELETE');
   console.log(`${name} is removed. Its instances stop.`);
+  for (const { name: service, data } of app?.services ?? [])
+    if (data)
+      console.log(`The ${data.kind} of ${service} stays. To delete it: selfman apps delete-data ${name} ${service}`);
 }
 
 /** Back to an earlier release. */

@@ -1,8 +1,10 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import type { AppFile } from '../../hosting/document/index.ts';
-import { backlogLevel } from '../../hosting/index.ts';
+import { backlogLevel, dataKindOf, dataLevel } from '../../hosting/index.ts';
 import type { StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
+import { deployPollMs, featureLevelMsMax } from '../limits.ts';
 import { appFileIn, appIn } from './appFolder.ts';
 import { type Form, followLines } from './deployLines.ts';
 import { writeAppFile } from './initialFile.ts';
@@ -20,7 +22,9 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   const found = appIn(folder, flags.name);
   if (flags.init) return writeAppFile(folder, found, flags);
   const { name } = found;
-  if (found.file.services.some(({ backlog }) => backlog !== undefined)) await checkBacklogLevel(flags);
+  if (found.file.services.some(({ backlog }) => backlog !== undefined))
+    await checkLevel('backlog', backlogLevel, flags);
+  if (found.file.services.some(dataKindOf)) await checkLevel('postgres or keep', dataLevel, flags);
   const hasFile = appFileIn(folder).isThere;
   const files = await packed(folder, found.files);
   console.log(`${name}: ${found.source}, ${filesText(found.files.length)}, ${megabytes(files.length)}`);
@@ -38,11 +42,12 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   await followRollout(name, done.release, flags);
 }
 
-/** An older peer would drop the backlog from the plan, or ignore it as the manager. */
-async function checkBacklogLevel(flags: PeerFlags): Promise<void> {
-  const { featureLevel = 0 } = await fetchJson<StatusReport>('/status', flags);
-  if (featureLevel < backlogLevel)
-    throw new Exit(1, 'Nothing was deployed: backlog needs version 0.4.0 on all peers. Upgrade them, or remove it.');
+/** An older peer would drop the field from the plan, or ignore it as the manager. */
+async function checkLevel(field: string, level: number, flags: PeerFlags): Promise<void> {
+  // A new system reaches the level a moment after its start.
+  for (const endMs = performance.now() + featureLevelMsMax; performance.now() < endMs; await pause(deployPollMs))
+    if (((await fetchJson<StatusReport>('/status', flags)).featureLevel ?? 0) >= level) return;
+  throw new Exit(1, `Nothing was deployed: ${field} needs version 0.4.0 on all peers. Upgrade them, or remove it.`);
 }
 
 function filesText(count: number): string {

@@ -6,10 +6,14 @@ import { refuseForeign } from '../data/foreignFile.ts';
 import type { Row } from '../data/jsonLine.ts';
 import { rowsIn } from '../data/pieceRows.ts';
 import { sendRecords } from '../data/systemRecords.ts';
+import { Exit } from '../exit.ts';
 
 interface RestoreFlags extends FillingFlags {
   /** Restore the system's own records too. */
   readonly withSystem?: boolean;
+  /** Restore a PostgreSQL database to a time instead. */
+  readonly database?: string;
+  readonly at?: string;
 }
 
 /** The counts and the deferred records that a restore collects while it writes the keys. */
@@ -21,11 +25,19 @@ interface Rest {
 const again =
   'If an earlier restore of this backup was interrupted, run it again with --into-filled. It starts from the beginning.';
 
+export async function restore(path: string | undefined, flags: RestoreFlags): Promise<void> {
+  const { database, at, intoFilled, withSystem } = flags;
+  if (path !== undefined && (database ?? at) === undefined) return restoreFile(path, flags);
+  if (database === undefined || (path ?? intoFilled ?? withSystem) !== undefined)
+    throw new Exit(2, 'Name either a file with a backup of the store, or --database APP.SERVICE --at TIME.');
+  return (await import('../apps/appData.ts')).restoreDatabase(database, at, flags);
+}
+
 /**
  * Writes the rows of a backup into the store. A file is checked as a whole first. A pipe that is too long for memory is
  * checked record by record while it is written, so that it needs no copy on the disk.
  */
-export async function restore(path: string, flags: RestoreFlags): Promise<void> {
+async function restoreFile(path: string, flags: RestoreFlags): Promise<void> {
   const source = await FileSource.open(path);
   try {
     await refuseForeign(source, 'restore');

@@ -15,6 +15,7 @@ import {
 } from '../index.ts';
 import { AppDocument, type Field, type ReadValue, type Value } from './appDocument.ts';
 import { backlogProblem, readBacklog } from './backlogField.ts';
+import { isKeepable, keepProblem } from './keepField.ts';
 import {
   commandLengthMax,
   goalMsMax,
@@ -45,7 +46,7 @@ const hints: Readonly<Record<string, string>> = {
   image: 'Containers are not run. Use command.',
   ports: 'An instance gets its port in the variable PORT. Remove the line.',
   port: 'An instance gets its port in the variable PORT. Remove the line.',
-  volumes: 'Instances keep no files. Use a service with store: redis.',
+  volumes: 'Write keep: data for a folder that stays, or add a service with store: postgres.',
   deploy: 'Write instances and memory without deploy.',
   restart: 'Instances are always restarted. Remove the line.',
   env_file: 'Use environment, and selfman secrets set for what is secret.',
@@ -207,7 +208,8 @@ function readService(reading: Reading, name: string, group: Value): void {
       read: be('program', (text) => void (service.command = text)),
     },
     static: { alsoCalled: ['files', 'folder', 'public'], read: be('files', (text) => readFolder(text, service)) },
-    store: { alsoCalled: ['database'], read: be('store', (text) => (text === 'redis' ? undefined : 'Use redis.')) },
+    store: { alsoCalled: ['database'], read: be('store', (text) => readEngine(text, service)) },
+    keep: { alsoCalled: ['volume', 'persist', 'mount', 'disk'], read: take((text) => readKeep(text, service)) },
     domains: { alsoCalled: ['domain', 'host', 'hosts', 'url'], read: (value) => readDomains(value, service) },
     path: {
       alsoCalled: ['route', 'prefix'],
@@ -240,11 +242,34 @@ function readService(reading: Reading, name: string, group: Value): void {
   if (service.kind === 'files' && group.entries?.every(([one]) => one !== 'path')) service.path = '/';
   if (kinds !== 1 && !document.isMisread)
     group.report(`Service ${name} needs one of command, static and store${kinds === 0 ? '' : `, and has ${kinds}`}.`);
-  const others = [...reading.services];
-  reading.services.push(service);
+  addService(reading, service, group);
+}
+
+/** Adds a service, and checks it against the earlier ones. */
+function addService({ services }: Reading, service: Open<Service>, group: Value): void {
+  const others = [...services];
+  const { name } = service;
+  services.push(service);
+  // The default path of web is for requests, which a database cannot answer.
+  if (service.engine !== undefined) service.path = '';
+  if (service.keep !== undefined && group.entries?.every(([one]) => one !== 'instances'))
+    service.instances = { min: 1, max: 1 };
+  const problem = keepProblem(service, others);
+  if (problem !== undefined) group.report(problem);
   const other = others.find((one) => routesOf(one).some((route) => routesOf(service).includes(route)));
   if (other !== undefined)
     group.report(`The services ${other.name} and ${name} serve the same path. Give one of them another path.`);
+}
+
+function readEngine(text: string, service: Open<Service>): string | undefined {
+  if (/^postgres(ql)?$/i.test(text)) service.engine = 'postgres';
+  else if (text !== 'redis') return 'Use redis or postgres.';
+  return undefined;
+}
+
+function readKeep(text: string, service: Open<Service>): string | undefined {
+  const path = text.replace(/^\.\//, '').replace(/\/$/, '');
+  return isKeepable(path) ? void (service.keep = path) : 'Use a folder inside the application, such as data.';
 }
 
 function addBacklog({ document, services, later }: Reading, service: Open<Service>, value: Value): undefined {

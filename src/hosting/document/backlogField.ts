@@ -1,4 +1,4 @@
-import type { Service } from '../index.ts';
+import { isKeyStore, type Service } from '../index.ts';
 import type { AppDocument, Field, Value } from './appDocument.ts';
 import { backlogKeyLengthMax, backlogKeysMax, perInstanceMax } from './limits.ts';
 
@@ -43,6 +43,6 @@ export function backlogProblem(
 ): string | undefined {
   if (goalMs > 0) return `Service ${name} has a goal and a backlog. Remove one of them.`;
   if (instances.min === instances.max) return `The backlog of ${name} needs a range, such as instances: 1-10.`;
-  const hasStore = all.some((one) => one.kind === 'store' && uses.includes(one.name));
+  const hasStore = all.some((one) => isKeyStore(one) && uses.includes(one.name));
   return hasStore ? undefined : `The backlog of ${name} is read from a store. Name one in depends_on.`;
 }

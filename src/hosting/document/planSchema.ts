@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { instancesMax, partsMax, startMsMost } from '../index.ts';
 import { appNamePattern, isWithin } from './appFile.ts';
+import { isKeepable } from './keepField.ts';
 import {
   backlogKeyLengthMax,
   backlogKeysMax,
@@ -29,6 +30,8 @@ export const planSchema = z.object({
       z.object({
         name,
         kind: z.enum(['program', 'files', 'store']),
+        engine: z.literal('postgres').optional(),
+        keep: path.refine(isKeepable).optional(),
         command,
         ...{ folder: path.refine(isWithin), path, check: path, fallback: path.refine(isWithin) },
         domains: z.array(path).max(partsMax),

@@ -37,7 +37,8 @@ export function advance(snapshot: AppSnapshot, traffic: TrafficHistory, slow: Sl
         !release.services.every((one) => isOnceIn(release, one) || readyOf(snapshot, release, one.name) >= needed(one))
       )
         return app;
-      return to('judging');
+      // Services that must not run twice have no canary.
+      return to(release.services.some((one) => needed(one) > 0 && !isOnceIn(release, one)) ? 'judging' : 'replacing');
     case 'judging': {
       const bad = analyseCanary(snapshot, traffic, slow);
       if (bad === undefined) return app;

@@ -2,7 +2,7 @@ import { bytesOfText, keyOfBytes, textOfBytes } from '../../base/index.ts';
 import type { Answer, Command, SimpleAnswer, SimpleCommand } from '../../command/index.ts';
 import { RecentPeak } from '../../control/index.ts';
 import { storePrefixOf } from '../../records/index.ts';
-import { type App, type Count, releaseOf } from '../app.ts';
+import { type App, type Count, isKeyStore, releaseOf } from '../app.ts';
 import { backlogCalmMs, backlogEveryMs, backlogValidMs } from '../limits.ts';
 
 const collections = ['list', 'sortedSet', 'set'] as const;
@@ -13,7 +13,7 @@ const numberBytesMax = 32;
 function backlogReads(app: App): readonly (readonly [name: string, command: Command])[] {
   const services = app.isStopped ? [] : (releaseOf(app, app.live)?.services ?? []);
   return services.flatMap(({ name, backlog, uses }) => {
-    const store = uses.find((used) => services.some((one) => one.name === used && one.kind === 'store'));
+    const store = uses.find((used) => services.some((one) => one.name === used && isKeyStore(one)));
     if (backlog === undefined || store === undefined) return [];
     const prefix = storePrefixOf(`${app.name}.${store}`);
     const commands = backlog.keys.flatMap((key) => readsOf(prefix + keyOfBytes(bytesOfText(key))));

@@ -1,7 +1,7 @@
 import { processOf, type View } from '../../membership/index.ts';
 
-/** Outcome of a request to leave. `alone`: there is no other peer to take over the data, so nothing was started. */
-export type LeaveOutcome = 'left' | 'not yet' | 'alone';
+/** Outcome of a request to leave. `alone`: there is no other peer to take over the data, so nothing was started. `only copy`: the same for a database or a kept folder. */
+export type LeaveOutcome = 'left' | 'not yet' | 'alone' | 'only copy';
 
 /**
  * Whether no other peer can take over from `self`. When the first peer of a process leaves, the other peers of that

@@ -156,9 +156,14 @@ export const publishBytesMax = 16 * 1024;
 export const uploadBytesMax = 64 * 1024 ** 3;
 export const uploadsMax = 4;
 export const uploadIdleMs = 60_000;
-/** Publishing polls at this interval. It waits this long for the feature level, and for a live stream to begin. */
-export const publishPollMs = 100;
+/** The interval at which an operation checks a condition that it waits for. */
+export const conditionPollMs = 100;
+/** How long an operation waits for the feature level, and for a live stream to begin. */
 export const levelMsMax = 8_000;
 export const publishMsMax = 60_000;
 /** The lowest rate at which publishing expects peers to copy a file. */
 export const copyBytesPerSecondMin = 512 * 1024;
+/** How long a peer that stops waits until other peers have taken over its databases and folders. */
+export const handOverDataMsMax = 30_000;
+/** The state of a runner's copies does not count after it has not replied for this long. */
+export const runnerSilentMsMax = 3_000;

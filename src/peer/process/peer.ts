@@ -6,6 +6,7 @@ import { readNote, removeNote, writeNote } from '../folder/index.ts';
 import { backupHost } from './backups/backupHost.ts';
 import { BackupSchedule } from './backups/backupSchedule.ts';
 import { BackupStatus } from './backups/backupStatus.ts';
+import { HostedData } from './data/hostedData.ts';
 import { HostedApps } from './hosting/hostedApps.ts';
 import { isLastPeer, type LeaveOutcome } from './leaveOutcome.ts';
 import {
@@ -55,6 +56,7 @@ export class Peer {
   readonly #backups: BackupSchedule;
   readonly #backupStatus: BackupStatus;
   readonly #apps: HostedApps;
+  readonly #data: HostedData;
   readonly #streams: HostedStreams;
   readonly #startedMs = performance.now();
   /** Resolves when the peer stops, so that nothing waits for work that is no longer done. */
@@ -81,7 +83,8 @@ export class Peer {
       onExpelled: () => parts.startupStatus.tell(expelledText(this.data), true),
     });
     runtime.redis = localAddress(options, options.redis, this.redis).replace(/^(0\.0\.0\.0|\[::\]):/, '127.0.0.1:');
-    this.#apps = new HostedApps(runtime, root, manager, log);
+    this.#data = new HostedData({ name: this.name, root, runtime, policy: this.#policy }, parts.startupStatus.joined);
+    this.#apps = new HostedApps(runtime, root, manager, log, this.#data);
     this.#streams = new HostedStreams({ name: this.name, options, runtime, root, log }, parts.startupStatus.joined);
     this.#stopping = new Promise((resolve) => {
       this.#announceStop = () => resolve(undefined);
@@ -133,6 +136,7 @@ export class Peer {
       ...{ root, system, security, store: peer.store, policy: peer.#policy, apps: peer.#apps, streams: peer.#streams },
       status: new CachedReport(() => peer.status()),
       loops: new LoopAdmin(root.records),
+      data: peer.#data,
       appStores,
       appLoops: new AppLoops(appStores),
       systemId: () => systemId,
@@ -199,12 +203,14 @@ export class Peer {
 
   /**
    * Moves the data of this peer to others, leaves the system for good and stops. Its folder can be deleted then. If
-   * there is no other peer to take over, nothing changes and the result is `alone`.
+   * there is no other peer to take over, nothing changes and the result is `alone`. It is `only copy` if no
+   * other peer could continue a database or a kept folder.
    */
   async leave(): Promise<LeaveOutcome> {
     const { root, seats, startupStatus } = this.#parts;
     const state = await withTimeLimit(root.state(), reportMsMax);
     if (state?.view !== undefined && isLastPeer(state.withoutData.leaveOut(state.view))) return 'alone';
+    if ((await this.#data.admin.onlyOn(this.name)).length > 0) return 'only copy';
     // The other peer threads leave first: after this peer has left, the process cannot be started again, and their data
     // would be unreachable.
     if ((await seats.leave()) === 'not yet') return 'not yet';

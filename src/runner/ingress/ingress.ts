@@ -88,8 +88,8 @@ export class Ingress {
     return openPlainPort(this.#handlers(() => this.#table.of(app, service), 'service'));
   }
 
-  /** Serves the ingresses of other peers, which name the service in a header. Their requests are not relayed again. */
-  openRelay(): Server {
+  /** Serves the ingresses of other peers, which name the service in a header. Their requests are not relayed again. `extend` adds handlers for other purposes. */
+  openRelay(extend = (handlers: Handlers) => handlers): Server {
     const handlers = this.#handlers(({ headers }) => this.#routeNamed(headers[releaseHeader]), 'ingress');
     const onRequest: Handlers['request'] = (request, response) => {
       const name = request.headers[sessionHeader];
@@ -100,7 +100,7 @@ export class Ingress {
       if (owner === undefined || isRemote(owner)) response.writeHead(404).end();
       else response.end(String(owner.release));
     };
-    return openPlainPort(this.video.forPeers({ ...handlers, request: onRequest }));
+    return openPlainPort(extend(this.video.forPeers({ ...handlers, request: onRequest })));
   }
 
   /** `header` begins with the application and the service. */

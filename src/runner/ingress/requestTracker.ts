@@ -41,11 +41,11 @@ export class RequestTracker {
     return () => this.#streams.delete(close);
   }
 
-  /** Waits until all requests are complete. Long-lived connections are closed at random times. */
-  async drain(): Promise<void> {
+  /** Waits until all requests are complete. Long-lived connections are closed at random times within `spreadMs`. */
+  async drain(spreadMs = streamsMs): Promise<void> {
     // Requests may still arrive until all ingresses know that the instance is stopping.
     const beganMs = performance.now();
-    for (const close of this.#streams) setTimeout(close, lingerMs + Math.random() * streamsMs).unref();
+    for (const close of this.#streams) setTimeout(close, lingerMs + Math.random() * spreadMs).unref();
     while (performance.now() - beganMs < (this.#streams.size > 0 ? streamsMs + drainMsMax : drainMsMax)) {
       const isQuiet = this.inFlight === 0 && performance.now() - Math.max(this.#lastMs, beganMs) > lingerMs;
       if (isQuiet && this.#streams.size === 0) return;

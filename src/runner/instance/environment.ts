@@ -23,10 +23,11 @@ export function baseEnvironment(release: string, home: string): Record<string, s
 
 /** Returns the environment of an instance. It inherits no variable from its peer. */
 export function environmentOf(task: Task, { port, release, home, services }: Surroundings): Record<string, string> {
-  const urls = task.uses.flatMap(({ service, isStore }) => {
-    const url = (isStore ? task.stores[service] : services.get(service)) ?? '';
-    return urlVariablesOf(service, isStore).map((name) => [name, url] as const);
+  const urls = task.uses.flatMap((used) => {
+    const url = (used.isStore ? task.stores[used.service] : services.get(used.service)) ?? '';
+    return urlVariablesOf(used).map((name) => [name, url] as const);
   });
+  const database = services.get(task.uses.find(({ isDatabase }) => isDatabase)?.service ?? '');
   const heapMb = Math.floor((0.75 * task.memoryBytes) / 1_048_576);
   return {
     ...{ ...baseEnvironment(release, home), LANG: 'C.UTF-8', TZ: 'UTC' },
@@ -37,7 +38,14 @@ export function environmentOf(task: Task, { port, release, home, services }: Sur
     ...{ APP_NAME: task.app, APP_INSTANCE: task.id, APP_RELEASE: String(task.release) },
     ...(task.service !== '' && { APP_SERVICE: task.service }),
     ...Object.fromEntries(urls),
+    ...(database && { DATABASE_URL: database, ...(task.kind === 'run' && libpqVariables(new URL(database))) }),
+    ...(task.keep !== undefined && { DATA_DIR: join(release, task.keep) }),
     ...task.environment,
     ...task.secrets,
   };
+}
+
+/** With these, `psql` and `pg_dump` need no arguments. */
+function libpqVariables({ hostname, port, username, password, pathname }: URL): Record<string, string> {
+  return { PGHOST: hostname, PGPORT: port, PGUSER: username, PGPASSWORD: password, PGDATABASE: pathname.slice(1) };
 }

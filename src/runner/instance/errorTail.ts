@@ -8,7 +8,7 @@ const advice: readonly (readonly [RegExp, string])[] = [
   [
     // Node's recursive mkdir fails with ENOENT in a read-only folder.
     /EROFS|[Rr]ead-only file system|EACCES: permission denied|ENOENT.*mkdir|Errno 13|SQLITE_(CANTOPEN|READONLY)|readonly database|unable to open database/,
-    'The files of a release are read-only: write to the folder in TMPDIR, or to a store',
+    'The files of a release are read-only: write to the folder in TMPDIR, to a store, or to a folder that keep names',
   ],
 ];
 

@@ -2,6 +2,7 @@ import { existsSync, lchownSync, mkdirSync, readFileSync, writeFileSync } from '
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Isolation } from '../../hosting/index.ts';
+import type { Places } from '../isolation/jail.ts';
 import { Launcher } from '../isolation/launcher.ts';
 import { type MemoryGroup, MemoryGroups } from '../isolation/memoryGroups.ts';
 import {
@@ -23,13 +24,19 @@ import { InstanceLog } from './instanceLog.ts';
 import { logName } from './keptLogs.ts';
 import { type Print, ProcessGroup, type StartOptions } from './processGroup.ts';
 
-interface StartRequest extends Pick<StartOptions, 'env' | 'input'> {
+/** The owner of a process or a folder: an application or a database, with the isolation that it permits. */
+export type Owner = Pick<Task, 'app' | 'isolation'>;
+
+export interface StartRequest extends Pick<StartOptions, 'env' | 'input'>, Pick<Places, 'readOnly' | 'kept'> {
   readonly release: string;
   /** From `makeHome`. */
   readonly home: string;
   /** It may change the release, gets the cache and the settings of npm, and runs at low priority. */
   readonly isBuilding?: boolean;
   readonly memoryGroup?: MemoryGroup | undefined;
+  readonly isNobody?: boolean;
+  /** It serves a database or a folder, and ends after the instances. */
+  readonly isForData?: boolean;
 }
 
 /**
@@ -53,10 +60,12 @@ export class Machine implements ReleaseFoldersHost {
   readonly memoryGroups = MemoryGroups.open();
   readonly #launcher: Launcher;
   readonly #guard: Guard;
-  readonly #groups = new Set<ProcessGroup>();
+  /** The value is true for the processes of databases and folders. */
+  readonly #groups = new Map<ProcessGroup, boolean>();
   readonly #isSecured: boolean;
   readonly #apps: string;
-  readonly #provided: string;
+  /** The packages that all applications can read. */
+  readonly provided: string;
 
   /** `data` is the peer's folder. `folder` is the one for instances, inside the folder for applications. */
   constructor(
@@ -66,7 +75,7 @@ export class Machine implements ReleaseFoldersHost {
   ) {
     this.#apps = dirname(folder);
     restrictAppsFolder(this.#apps);
-    this.#provided = installClientPackage(this.#apps);
+    this.provided = installClientPackage(this.#apps);
     this.#launcher = new Launcher(data, this.#apps);
     this.#guard = new Guard(folder);
     this.changed = changed;
@@ -83,12 +92,17 @@ export class Machine implements ReleaseFoldersHost {
     return new InstanceLog(join(folder, logName));
   }
 
+  /** Tells the operator how to enable jails on this machine. */
+  get advice(): string {
+    return this.#launcher.advice;
+  }
+
   /** Returns the isolation of a task, for reports. */
   shownIsolation({ isolation }: Pick<Task, 'isolation'>): Isolation {
     return isolation === 'none' ? 'none' : this.#launcher.isolation;
   }
 
-  uidOf(task: Task): number | undefined {
+  uidOf(task: Owner): number | undefined {
     return this.#launcher.uidOf(task.app, this.shownIsolation(task));
   }
 
@@ -140,7 +154,8 @@ export class Machine implements ReleaseFoldersHost {
   }
 
   /** Throws if a system with TLS cannot isolate the task, unless its application file allows that. */
-  start(task: Task, { release, home, env, input, isBuilding, memoryGroup }: StartRequest, print: Print): ProcessGroup {
+  start(task: Owner & Pick<Task, 'command' | 'shell'>, request: StartRequest, print: Print): ProcessGroup {
+    const { release, home, env, input, isBuilding, memoryGroup, isNobody, readOnly = [], kept } = request;
     const { app, command, shell } = task;
     const isolation = this.shownIsolation(task);
     if (isolation === 'none' && task.isolation !== 'none' && this.#isSecured)
@@ -150,8 +165,8 @@ export class Machine implements ReleaseFoldersHost {
     const packages = isBuilding ? this.#cacheOf(task) : undefined;
     const authorities = join(home, authoritiesName);
     const { env: launchEnv, ...launch } = this.#launcher.launch({
-      ...{ app, isolation, command, shell, memoryGroup },
-      places: { release, own: home, provided: this.#provided, ...(packages && { packages }) },
+      ...{ app, isolation, command, shell, memoryGroup, isNobody },
+      places: { release, own: home, provided: this.provided, readOnly, kept, ...(packages && { packages }) },
       env: {
         ...(isolation === 'user' && { USER: app }),
         ...env,
@@ -161,18 +176,23 @@ export class Machine implements ReleaseFoldersHost {
     });
     const group = new ProcessGroup(launch, { cwd: release, env: launchEnv, input }, this.#guard, print);
     if (isBuilding) group.lowerPriority();
-    this.#groups.add(group);
+    this.#groups.set(group, request.isForData ?? false);
     void group.isGone.then(() => this.#groups.delete(group));
     return group;
   }
 
-  /** Stops all processes. Each has `graceMs` after SIGTERM. */
-  async endAll(graceMs: number): Promise<void> {
-    await Promise.all([...this.#groups].map((group) => group.end(graceMs)));
+  /** Stops the processes of instances and commands. Each has `graceMs` after SIGTERM. */
+  async endInstances(graceMs: number): Promise<void> {
+    await Promise.all([...this.#groups].map(([group, isForData]) => isForData || group.end(graceMs)));
+  }
+
+  /** Kills all processes that are left. */
+  async endAll(): Promise<void> {
+    await Promise.all([...this.#groups.keys()].map((group) => group.kill()));
   }
 
   /** Returns the folder for downloaded packages. Users cannot share one. */
-  #cacheOf(task: Task): string {
+  #cacheOf(task: Owner): string {
     const uid = this.uidOf(task);
     if (uid === undefined) return join(this.#apps, 'npm');
     const cache = join(this.#apps, `npm-${uid}`);

@@ -118,6 +118,12 @@ export class ProcessGroup {
     writeFile(`/proc/${this.id}/autogroup`, String(buildNiceness)).catch(() => undefined);
   }
 
+  /** Stops all processes with SIGKILL alone. */
+  kill(): Promise<void> {
+    this.#isTerminating = true;
+    return this.end(0);
+  }
+
   /** Stops all processes with SIGTERM, and after `graceMs` with SIGKILL. */
   async end(graceMs: number): Promise<void> {
     const endMs = performance.now() + graceMs;

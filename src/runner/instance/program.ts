@@ -4,10 +4,12 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Pool } from 'undici';
 import { type InstanceReport, type InstanceState, startMsDefault } from '../../hosting/index.ts';
+import type { FolderClaim } from '../data/folders/folderClaims.ts';
 import type { Backend, Outcome } from '../ingress/backend.ts';
 import { forward, newPool, type ResponseObserver } from '../ingress/forward.ts';
 import { RequestTracker } from '../ingress/requestTracker.ts';
 import { affinityKeyOf } from '../ingress/sessionAffinity.ts';
+import type { Places } from '../isolation/jail.ts';
 import type { MemoryGroup } from '../isolation/memoryGroups.ts';
 import {
   hardMemoryFactor,
@@ -52,9 +54,12 @@ export class Program extends Instance implements Backend {
   /** The reason why the runner stopped its processes; empty if it did not. */
   #endedFor = '';
 
-  /** `folder`: for its log and its temporary files. */
-  constructor(task: Task, folder: string, machine: Machine) {
+  readonly #claim: FolderClaim | undefined;
+
+  /** `folder`: for its log and its temporary files. `claim`: on the folder that it keeps. */
+  constructor(task: Task, folder: string, machine: Machine, claim?: FolderClaim) {
     super(task, machine);
+    this.#claim = claim;
     this.affinityKey = affinityKeyOf(task.app, task.id);
     this.#folder = folder;
     this.#log = machine.logIn(folder);
@@ -112,10 +117,16 @@ export class Program extends Instance implements Backend {
 
   /** Graceful shutdown: accepts no new clients, drains open requests, then stops the processes. */
   async stop(): Promise<void> {
+    await this.#stop();
+    this.#claim?.release();
+  }
+
+  async #stop(): Promise<void> {
     this.isStopping = true;
     const hasServed = this.isReady;
     this.#update('stopping');
-    if (hasServed) await this.tracker.drain();
+    // The successor of an instance with a folder waits for its end.
+    if (hasServed) await this.tracker.drain(this.#claim && 0);
     // Open responses may continue until the program exits.
     void this.#pool?.close().catch(() => undefined);
     const group = this.#group;
@@ -154,11 +165,12 @@ export class Program extends Instance implements Backend {
   async #run(): Promise<string> {
     const release = await this.machine.releases.folderOf(this.task);
     const services = await this.machine.servicesFor(this.task);
+    const kept = await this.#claim?.open(release, (problem) => this.isStopping || this.#update('preparing', problem));
     this.#port = await freePort();
     if (this.task.isOnce) await this.machine.isAlone;
     // A process that starts after `stop` would never be stopped.
     if (this.isStopping) return '';
-    const group = this.#start(release, services);
+    const group = this.#start(release, services, kept);
     this.#group = group;
     this.#update('starting', '');
     const failure = await this.#failureOf(group);
@@ -173,7 +185,7 @@ export class Program extends Instance implements Backend {
     return problem;
   }
 
-  #start(release: string, services: ReadonlyMap<string, string>): ProcessGroup {
+  #start(release: string, services: ReadonlyMap<string, string>, kept: Places['kept']): ProcessGroup {
     this.#endedFor = '';
     const home = this.machine.makeHome(this.task, this.#folder);
     this.#reachAt('127.0.0.1');
@@ -181,7 +193,7 @@ export class Program extends Instance implements Backend {
     this.#memoryGroup?.remove();
     const memoryGroup = this.machine.memoryGroups?.create(this.#hardLimitBytes);
     this.#memoryGroup = memoryGroup;
-    const group = this.machine.start(this.task, { release, home, env, memoryGroup }, (chunk) => {
+    const group = this.machine.start(this.task, { release, home, env, memoryGroup, kept }, (chunk) => {
       this.#errorTail.append(chunk);
       this.#log.write(chunk);
     });

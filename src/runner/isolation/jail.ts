@@ -13,6 +13,10 @@ export interface Places {
   readonly provided?: string;
   /** For a build or an installation: the folder with downloaded packages. */
   readonly packages?: string;
+  /** Further folders that it reads. */
+  readonly readOnly?: readonly string[];
+  /** A folder that outlives it, and its place in the release. */
+  readonly kept?: { readonly source: string; readonly target: string } | undefined;
 }
 
 /** The parts of `/etc` that programs need to find hosts, users, libraries, fonts and trusted certificates. */
@@ -29,32 +33,25 @@ const caches = ['_cacache', '_npx', 'pnpm', 'yarn'];
  * Returns the arguments of `bwrap`. In the jail a program sees the system read-only, its release and its own folder, and
  * no other process. `etc`: the settings of the machine.
  */
-export function jailArguments({ release, own, provided, packages }: Places, etc = '/etc'): readonly string[] {
+export function jailArguments(places: Places, etc = '/etc', uid = 1000): readonly string[] {
+  const { release, own, provided, packages, readOnly = [], kept } = places;
   const prefix = dirname(dirname(process.execPath));
   const node = prefix.startsWith('/usr') ? [] : ['bin', 'lib', 'include', 'ssl'].map((name) => join(prefix, name));
   // They may contain the token of a registry.
   const npmSettings = [join(etc, 'npmrc'), join(prefix, 'etc/npmrc')];
   return [
-    ...['--unshare-user', '--uid', '1000', '--gid', '1000', '--unshare-pid', '--unshare-ipc', '--unshare-uts'],
+    ...['--unshare-user', '--uid', `${uid}`, '--gid', `${uid}`, '--unshare-pid', '--unshare-ipc', '--unshare-uts'],
     ...['--die-with-parent', '--proc', '/proc', '--dev', '/dev', '--tmpfs', '/tmp', '--ro-bind', '/usr', '/usr'],
     ...['bin', 'sbin', 'lib', 'lib64'].flatMap((name) => ['--symlink', `usr/${name}`, `/${name}`]),
     ...settings.flatMap((name) => bindPublic(join(etc, name))),
-    ...[process.execPath, ...node].filter((path) => !path.startsWith('/usr')).flatMap(bindReadOnly),
+    ...[process.execPath, ...node, ...readOnly].filter((path) => !path.startsWith('/usr')).flatMap(bindReadOnly),
     ...(provided === undefined ? [] : bindReadOnly(provided)),
     ...(packages === undefined
       ? npmSettings.filter((path) => path.startsWith('/usr') && statsOf(path)?.isFile()).flatMap(hideFile)
       : [...npmSettings.filter((path) => !path.startsWith('/usr')).flatMap(bindReadOnly), ...bindCaches(packages)]),
-    ...[
-      packages === undefined ? '--ro-bind' : '--bind',
-      release,
-      release,
-      '--bind',
-      own,
-      own,
-      '--chdir',
-      release,
-      '--',
-    ],
+    ...[packages === undefined ? '--ro-bind' : '--bind', release, release, '--bind', own, own],
+    ...(kept === undefined ? [] : ['--bind', kept.source, kept.target]),
+    ...['--chdir', release, '--'],
   ];
 }
 

@@ -8,7 +8,7 @@ import { buildNiceness, probeMsMax } from '../limits.ts';
 import { AppUsers } from './appUsers.ts';
 import { jailAdvice, jailArguments, type Places } from './jail.ts';
 import type { MemoryGroup } from './memoryGroups.ts';
-import { closeToOthers } from './permissions.ts';
+import { closeToOthers, storesName } from './permissions.ts';
 
 /** The command line and user with which a command is started. */
 export interface Launch {
@@ -29,7 +29,11 @@ interface LaunchRequest {
   readonly env: Readonly<Record<string, string>>;
   readonly places: Places;
   readonly memoryGroup?: MemoryGroup | undefined;
+  /** It runs as `nobody` instead of a user of its own, because it needs an entry in `/etc/passwd`. */
+  readonly isNobody?: boolean | undefined;
 }
+
+export const nobodyUid = 65_534;
 
 const systemFolders = ['/usr/bin', '/bin'];
 const hiddenPrefix = 'SELFMAN_ENV_';
@@ -53,7 +57,7 @@ export class Launcher {
     this.#users = new AppUsers(join(apps, 'users'));
     const others = readdirSync(data)
       .map((name) => join(data, name))
-      .filter((path) => path !== apps);
+      .filter((path) => path !== apps && path !== join(data, storesName));
     const jailError = this.#bwrap === undefined ? undefined : this.#probe('jail', apps, others);
     this.advice = jailAdvice(jailError);
     if (jailError === '') this.isolation = 'jail';
@@ -95,10 +99,12 @@ export class Launcher {
     return { ...launch, words, env };
   }
 
-  #isolate({ app, isolation, places }: LaunchRequest): Launch {
-    if (isolation === 'jail')
-      return { words: [this.#bwrap!, ...jailArguments(places)], uid: undefined, isJailed: true };
-    const uid = this.uidOf(app, isolation);
+  #isolate({ app, isolation, places, isNobody }: LaunchRequest): Launch {
+    if (isolation === 'jail') {
+      const words = [this.#bwrap!, ...jailArguments(places, undefined, isNobody ? nobodyUid : undefined)];
+      return { words, uid: undefined, isJailed: true };
+    }
+    const uid = isNobody && isolation === 'user' ? nobodyUid : this.uidOf(app, isolation);
     const mark: Mark = { kind: 'variable', id: randomInt(10 ** 13, 10 ** 14) };
     if (uid === undefined || this.#setpriv === undefined) return { words: [], uid, mark };
     const setpriv = [this.#setpriv, '--no-new-privs'];

@@ -9,6 +9,9 @@ export const privateFileMode = 0o600;
 export const privateDirectoryMode = 0o700;
 const passageMode = 0o711;
 
+/** The folder for databases and kept folders, in that of the peer. */
+export const storesName = 'stores';
+
 const ownUid = process.getuid?.() ?? 0;
 const ownGid = process.getgid?.() ?? 0;
 

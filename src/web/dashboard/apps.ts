@@ -1,5 +1,6 @@
-import type { AppReport } from '../../httpApi/index.ts';
+import type { AppReport, DataReport } from '../../httpApi/index.ts';
 import { element } from './element.ts';
+import { size } from './figures.ts';
 import { linkAbout } from './loops.ts';
 import { type Field, fill } from './table.ts';
 
@@ -23,6 +24,29 @@ async function show(): Promise<void> {
   element('apps-section').hidden = apps.length === 0;
   const titles = ['Application', 'Release', 'Service', 'Instances', 'Requests per second', 'p99', 'Goal', 'State'];
   fill(element('apps'), titles, apps.flatMap(rowsOf));
+  const data = apps.flatMap(({ services }) => services.flatMap((service) => service.data ?? []));
+  element('app-data-part').hidden = data.length === 0;
+  fill(
+    element('app-data'),
+    ['Data', 'Kind', 'Primary', 'Other copies', 'Size', 'Last backup', 'State'],
+    data.map(dataRowOf),
+  );
+}
+
+function dataRowOf(report: DataReport): Field[] {
+  const { app, service, kind, major, primary, standby, bytes, backupAtMs, state, problem } = report;
+  const lagText = (lag: number): string => (kind === 'database' ? size(lag) : `${(lag / 1_000).toFixed(1)} s`);
+  const copies = report.copies.map(({ peer, state, lag = 0 }) => {
+    const notes = [peer === standby ? 'named' : '', state === 'following' ? `lag ${lagText(lag)}` : state];
+    return `${peer} (${notes.filter(Boolean).join(', ')})`;
+  });
+  return [
+    { text: `${app}.${service}`, href: linkAbout(app) },
+    { text: kind === 'folder' ? kind : `PostgreSQL ${major}` },
+    ...[primary, copies.join(', '), size(bytes)].map((text) => ({ text })),
+    { text: backupAtMs === undefined ? (kind === 'folder' ? '' : 'none') : new Date(backupAtMs).toLocaleString() },
+    { text: problem || state, tone: state === 'unavailable' ? 'bad' : problem === '' ? 'good' : 'warn' },
+  ];
 }
 
 function rowsOf(app: AppReport): Field[][] {
@@ -39,7 +63,7 @@ function rowsOf(app: AppReport): Field[][] {
       { text: requestsPerSecond === 0 ? '' : requestsPerSecond.toFixed(1) },
       { text: msText(latencyMs) },
       { text: msText(goalMs) },
-      stateOf(app, own, kind === 'store' || ready >= wanted),
+      stateOf(app, own, kind === 'store' ? service.data?.state !== 'unavailable' : ready >= wanted),
     ];
   });
 }

@@ -146,6 +146,7 @@ export class AppAdmin {
       const found = services.find((one) => one.name === service && one.kind !== 'store');
       if (found === undefined)
         throw new Error(`${name} has no service ${service}. There are ${services.map((one) => one.name).join(', ')}`);
+      if (found.keep !== undefined) throw new Error(`${service} keeps a folder, so it has one instance`);
       const next = { ...app, overrides: { ...app.overrides, [service]: { count, instead: found.instances } } };
       const problem = problemWith(next, found, hosts);
       if (problem !== undefined) throw new Error(problem);

@@ -3,6 +3,7 @@ import {
   type AppPlacements,
   baseOf,
   countOf,
+  dataKindOf,
   type HostReport,
   jobStatusesOf,
   noPlacements,
@@ -10,7 +11,7 @@ import {
   type ServiceFigures,
   wantedOf,
 } from '../../../hosting/index.ts';
-import type { AppReport } from '../../../httpApi/index.ts';
+import type { AppReport, DataReport } from '../../../httpApi/index.ts';
 
 /** The records and figures from which the reports are made. */
 export interface Known {
@@ -18,9 +19,10 @@ export interface Known {
   readonly placements: ReadonlyMap<string, AppPlacements>;
   readonly hosts: readonly HostReport[];
   readonly figures: readonly ServiceFigures[];
+  readonly data?: readonly DataReport[];
 }
 
-export function appReports({ apps, placements, hosts, figures }: Known): readonly AppReport[] {
+export function appReports({ apps, placements, hosts, figures, data = [] }: Known): readonly AppReport[] {
   return apps.map((app) => {
     const { name, isStopped, live, rollout, releases, secrets } = app;
     const release = releaseOf(app, baseOf(app)) ?? releases.at(-1);
@@ -32,7 +34,12 @@ export function appReports({ apps, placements, hosts, figures }: Known): readonl
         rollout: { to: rollout.to, phase: rollout.phase, tookMs: tookMs(rollout), reason: rollout.reason },
       }),
       releases: releases.map(({ number, atMs, wasLive }) => ({ number, atMs, wasLive })),
-      services: (release?.services ?? []).map((service) => serviceReport(app, service, figures)),
+      services: (release?.services ?? []).map((service) => {
+        const own = data.find(
+          (one) => one.app === name && one.service === service.name && one.kind === dataKindOf(service),
+        );
+        return { ...serviceReport(app, service, figures), ...(own && { data: own }) };
+      }),
       jobs: (release?.jobs ?? []).map((job) => {
         const { succeededAtMs, stuck } = statuses.find((one) => one.name === job.name) ?? {};
         return {
@@ -67,5 +74,16 @@ function serviceReport(app: App, service: Service, figures: readonly ServiceFigu
     failuresPerSecond: now?.failuresPerSecond ?? 0,
     latencyMs: now?.latencyMs ?? 0,
   };
-  return { name, kind, path, domains, wanted: wantedOf(app, service), min, max, goalMs, ...rates };
+  return {
+    name,
+    kind,
+    ...(service.engine && { engine: service.engine }),
+    path,
+    domains,
+    wanted: wantedOf(app, service),
+    min,
+    max,
+    goalMs,
+    ...rates,
+  };
 }

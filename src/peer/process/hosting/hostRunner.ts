@@ -8,16 +8,19 @@ import {
   type RunnerOrder,
 } from '../../../hosting/index.ts';
 import {
+  type DataMessage,
   type RunnerSettings,
   remove,
   removedName,
   restrictAppsFolder,
   type StateReport,
+  storesName,
   type Task,
   type TaskOrder,
   type VideoRoute,
 } from '../../../runner/index.ts';
 import type { Log } from '../../../world/index.ts';
+import { RunnerData } from '../data/runnerData.ts';
 import { filesAgainMs } from '../limits.ts';
 import type { AppStore } from './appStore.ts';
 import { InstanceLogs } from './instanceLogs.ts';
@@ -48,6 +51,7 @@ export class HostRunner implements Runner {
   readonly #init: HostRunnerInit;
   readonly #archives: ReleaseArchives;
   readonly logs: InstanceLogs;
+  readonly data = new RunnerData();
   readonly #fetching = new Map<string, Promise<void>>();
   #store: AppStore | undefined;
   #log: Log | undefined;
@@ -87,18 +91,28 @@ export class HostRunner implements Runner {
     for (const place of [folder, join(folder, 'releases')])
       for (const name of readdirSync(place))
         if (name.startsWith(buildName) || name.startsWith(removedName)) void remove(join(place, name));
-    // The runner removes old logs, also those of applications that are gone.
-    if (readdirSync(join(folder, 'run')).length > 0) this.#running();
+    // The runner removes old logs, also those of applications that are gone, and deleted data.
+    const stores = join(folder, '..', storesName);
+    const hasCopies = existsSync(stores) && readdirSync(stores).length > 0;
+    if (hasCopies || readdirSync(join(folder, 'run')).length > 0) this.#running();
   }
 
   get report(): StateReport {
     const { relay, instances, ...report } = this.#process?.report ?? idle;
+    const { folders } = this.data;
+    return { ...report, relay: this.#advertised(relay), instances: [...instances, ...this.#withheld], folders };
+  }
+
+  #advertised(relay: string): string {
     const { advertisedHost } = this.#init;
-    return {
-      ...report,
-      relay: advertisedHost === undefined ? relay : relay.replace(/^.*:/, `${advertisedHost}:`),
-      instances: [...instances, ...this.#withheld],
-    };
+    return advertisedHost === undefined ? relay : relay.replace(/^.*:/, `${advertisedHost}:`);
+  }
+
+  /** `isNeeded`: the runner starts if it does not run. */
+  followData(order: DataMessage, isNeeded: boolean): void {
+    if (this.#isOver || (!isNeeded && this.#process === undefined)) return;
+    this.data.onOrder(order);
+    this.#running().followData(order);
   }
 
   watch(changed: () => void): void {
@@ -109,6 +123,7 @@ export class HostRunner implements Runner {
     if (this.#isOver) return;
     const { assignments, standby = [], routes } = order;
     this.#followed = order;
+    this.data.specs = order.data ?? [];
     const tasks = { tasks: this.#tasksOf(assignments), standby: this.#tasksOf(standby) };
     this.#tasks = new Map(tasks.tasks.map((task) => [nameOf(task), task]));
     this.#withhold(assignments.filter((one) => !this.#tasks.has(nameOf(one)) && !this.#canOpen(one)));
@@ -211,7 +226,10 @@ export class HostRunner implements Runner {
   #running(): RunnerProcess {
     const warn = (problem: string): void =>
       this.#log?.note('warn', 'applications', () => `this peer does not serve applications: ${problem}`);
-    this.#process ??= new RunnerProcess(this.#init.settings, () => this.#changed(), warn);
+    if (this.#process !== undefined) return this.#process;
+    this.#process = new RunnerProcess(this.#init.settings, () => this.#changed(), warn);
+    this.#process.onData = (report) =>
+      this.data.onReport(report && { ...report, relay: this.#advertised(report.relay) });
     return this.#process;
   }
 

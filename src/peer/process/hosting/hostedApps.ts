@@ -7,6 +7,7 @@ import { type JobStatus, type RunnerReport, unusedText } from '../../../hosting/
 import type { AppReport } from '../../../httpApi/index.ts';
 import type { Log } from '../../../world/index.ts';
 import { deployKeyFile } from '../../folder/index.ts';
+import type { HostedData } from '../data/hostedData.ts';
 import { deployKeyRetryMs } from '../limits.ts';
 import type { MaintenanceTerm } from '../records/maintenanceTerm.ts';
 import { unreachable } from '../records/recordStore.ts';
@@ -31,9 +32,11 @@ export class HostedApps {
   readonly #root: Root;
   readonly #store: AppStore;
   readonly #certificateController: CertificateController | undefined;
+  readonly #data: HostedData;
   #isOver = false;
 
-  constructor(runtime: AppRuntime, root: Root, manager: MaintenanceTerm, log: Log) {
+  constructor(runtime: AppRuntime, root: Root, manager: MaintenanceTerm, log: Log, data: HostedData) {
+    this.#data = data;
     const { runner, seal } = runtime;
     this.runner = runner;
     this.#runtime = runtime;
@@ -66,12 +69,12 @@ export class HostedApps {
 
   /** Returns all applications with their instances. */
   async list(): Promise<Result<readonly AppReport[], string>> {
-    const [apps, placements, hosts, figures] = await Promise.all([
-      ...([this.#store.apps(), this.#store.placements(), this.#store.hosts()] as const),
+    const [apps, placements, hosts, data, figures] = await Promise.all([
+      ...([this.#store.apps(), this.#store.placements(), this.#store.hosts(), this.#data.admin.list()] as const),
       this.runner === undefined ? [] : this.#root.request(this.#root.apps.figures, {}),
     ]);
-    if (apps === undefined || placements === undefined || hosts === undefined) return failure(unreachable);
-    return success(appReports({ apps, placements, hosts, figures }));
+    if (apps === undefined || placements === undefined || hosts === undefined || !data.ok) return failure(unreachable);
+    return success(appReports({ apps, placements, hosts, figures, data: data.value }));
   }
 
   /** Builds the files, if `build` says how, and deploys them. Returns the number of the release. */
@@ -82,10 +85,10 @@ export class HostedApps {
   ): Promise<Result<number, string>> {
     const unused = await this.admin.checkSecrets(name, deployment.plan);
     if (!unused.ok) return unused;
-    if (unused.value.length > 0) {
-      const line = `${unusedText(unused.value)}\n`;
-      await client.print({ bytes: Buffer.from(line).toString('base64'), isError: false });
-    }
+    const warning = await this.#data.admin.check(name, deployment.plan);
+    if (!warning.ok) return warning;
+    for (const line of [unused.value.length > 0 ? unusedText(unused.value) : '', warning.value].filter(Boolean))
+      await client.print({ bytes: Buffer.from(`${line}\n`).toString('base64'), isError: false });
     if (build === '') return this.admin.deploy(name, deployment);
     if (this.runner === undefined) return failure('this peer runs no applications: deploy through another one');
     try {
@@ -124,12 +127,12 @@ export class HostedApps {
     return key === known ? undefined : { text: `Nothing was changed: ${advice}.`, status: 403 };
   }
 
-  /** The instances of this peer run elsewhere first, if others can take them. */
+  /** The instances and the primaries of this peer run elsewhere first, if others can take them. */
   async leave(): Promise<void> {
     this.#isOver = true;
     this.#certificateController?.stop();
     if (this.runner === undefined) return;
-    await this.#root.request(this.#root.apps.leave, {});
+    await this.#data.leave(this.#root.request(this.#root.apps.leave, {}));
     this.runner.stop();
   }
 

@@ -1,9 +1,10 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { InstanceReport } from '../../../hosting/index.ts';
+import type { InstanceReport, MachineData } from '../../../hosting/index.ts';
 import type {
   ClientEvent,
   CommandReport,
+  DataMessage,
   Output,
   RunnerMessage,
   RunnerSettings,
@@ -42,6 +43,8 @@ export class RunnerProcess {
   #report = nothing;
   #isOver = false;
   #hasFailed = false;
+  /** Gets each report about databases and folders, and undefined when the process ends. */
+  onData: (report: MachineData | undefined) => void = () => undefined;
 
   /** `warn` gets a sentence when applications cannot be served at this peer. */
   constructor(settings: RunnerSettings, changed: () => void, warn: (problem: string) => void) {
@@ -63,6 +66,11 @@ export class RunnerProcess {
     if (JSON.stringify(next) === JSON.stringify(this.#order)) return;
     this.#order = next;
     if (this.#process.connected) this.#process.send(next);
+  }
+
+  /** A new process gets no earlier order: it may start servers only after a new read of the records (PG-1). */
+  followData(order: DataMessage): void {
+    if (this.#process.connected) this.#process.send(order, () => undefined);
   }
 
   /** Runs a command until it ends or its client leaves, and returns its exit code. */
@@ -111,6 +119,7 @@ export class RunnerProcess {
     const child = fork(program, words, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'], execArgv: [] });
     child.on('message', (message: RunnerMessage) => {
       if (message.kind === 'command') return this.#commands.get(message.id)?.(message);
+      if (message.kind === 'data') return this.onData(message.data);
       if (message.problem !== this.#report.problem && message.problem !== '') this.#warn(message.problem);
       this.#report = message;
       this.#changed();
@@ -138,6 +147,7 @@ export class RunnerProcess {
     const isLost = ({ app, id }: Task): boolean => this.#lostRuns.has(`${app} ${id}`);
     this.#order = { ...this.#order, tasks: this.#order.tasks.filter((task) => !isLost(task)) };
     this.#report = nothing;
+    this.onData(undefined);
     this.#changed();
     setTimeout(() => {
       if (!this.#isOver) this.#process = this.#start();

@@ -2,7 +2,7 @@ import { RecordView, readAll, recordPrefix } from '../../../app/core/index.ts';
 import { failure, type Key, type Result, success } from '../../../base/index.ts';
 import { ask, bridgeOf, type Store } from '../../../client/index.ts';
 import type { RowAnswer } from '../../../command/index.ts';
-import type { App } from '../../../hosting/index.ts';
+import { type App, isKeyStore } from '../../../hosting/index.ts';
 import { storePrefixOf, systemRecords } from '../../../records/index.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 
@@ -48,6 +48,6 @@ export class AppStores {
 }
 
 function prefixesOf({ name: app, releases }: App): readonly Key[] {
-  const stores = releases.flatMap(({ services }) => services.filter(({ kind }) => kind === 'store'));
+  const stores = releases.flatMap(({ services }) => services.filter(isKeyStore));
   return [...new Set(stores.map(({ name }) => storePrefixOf(`${app}.${name}`)))];
 }

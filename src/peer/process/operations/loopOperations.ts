@@ -49,10 +49,15 @@ export const loopOperations: readonly Operation[] = [
     route: 'GET /loops',
     role: 'read',
     summary: 'JSON: the loops of this peer, and the names of the loops that are held',
-    async run({ root, loops, apps, streams }) {
+    async run({ root, loops, apps, data, streams }) {
       const held = await loops.held();
       return Response.json({
-        loops: [...(await root.request(root.loops.report, {})), ...(await apps.loops()), ...streams.loops],
+        loops: [
+          ...(await root.request(root.loops.report, {})),
+          ...(await apps.loops()),
+          ...data.loops,
+          ...streams.loops,
+        ],
         held,
       });
     },

@@ -3,6 +3,7 @@ import type { Result } from '../../../base/index.ts';
 import type { Store } from '../../../client/index.ts';
 import type { System } from '../../../component/index.ts';
 import type { Permission } from '../../../gateway/index.ts';
+import type { HostedData } from '../data/hostedData.ts';
 import type { HostedApps } from '../hosting/hostedApps.ts';
 import type { LeaveOutcome } from '../leaveOutcome.ts';
 import type { AppLoops } from '../loops/appLoops.ts';
@@ -26,6 +27,7 @@ export interface PeerServices {
   readonly appStores: AppStores;
   readonly appLoops: AppLoops;
   readonly apps: HostedApps;
+  readonly data: HostedData;
   readonly streams: HostedStreams;
   /** Missing in a system without TLS and passwords. */
   readonly security: PeerSecurity | undefined;

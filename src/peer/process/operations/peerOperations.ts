@@ -20,6 +20,10 @@ const leaveReplies: Readonly<Record<LeaveOutcome, [text: string, status: number]
     503,
   ],
   alone: ['There is no other peer to take over the data. Start another peer first, or stop this one instead.', 409],
+  'only copy': [
+    'This peer has the only current copy of a database or a folder. Wait until selfman apps data shows another one, or delete that data.',
+    409,
+  ],
 };
 
 export const peerOperations: readonly Operation[] = [
@@ -61,11 +65,12 @@ export const peerOperations: readonly Operation[] = [
     route: 'GET /metrics',
     role: 'read',
     summary: 'The same for Prometheus',
-    async run({ status, apps, streams }) {
+    async run({ status, apps, streams, data }) {
       const { type, text } = await metricsOf(
         withoutHidden(await status.get()),
         await apps.metrics(),
         await streams.counters(),
+        await data.reports(),
       );
       return new Response(text, { headers: { 'content-type': type } });
     },

@@ -1,3 +1,4 @@
+import { appDataOperations } from './appDataOperations.ts';
 import { appOperations } from './appOperations.ts';
 import { cellOperations } from './cellOperations.ts';
 import { certificateOperations } from './certificateOperations.ts';
@@ -18,6 +19,7 @@ export const operationGroups: Readonly<Record<string, readonly Operation[]>> = {
   Loops: loopOperations,
   Security: securityOperations,
   Applications: appOperations,
+  'Databases and folders': appDataOperations,
   Certificates: certificateOperations,
   Video: streamOperations,
 };

@@ -1,6 +1,7 @@
 import { Counter, Gauge, Registry } from 'prom-client';
 import { type JobStatus, quantile, type RunnerReport, type StreamCounters } from '../../../hosting/index.ts';
-import { type CopyReport, type StatusReport, unavailableCells } from '../../../httpApi/index.ts';
+import { type CopyReport, type DataReport, type StatusReport, unavailableCells } from '../../../httpApi/index.ts';
+import { addDataMetrics } from './dataMetrics.ts';
 import { addJobMetrics } from './jobMetrics.ts';
 import { addStreamMetrics } from './streamMetrics.ts';
 
@@ -39,11 +40,13 @@ export async function metricsOf(
     traffic: [],
   },
   streams: ReadonlyMap<string, StreamCounters> = new Map(),
+  data: readonly DataReport[] = [],
 ): Promise<{ readonly type: string; readonly text: string }> {
   const registry = new Registry();
   addApps(registry, apps);
   addJobMetrics(registry, apps.jobs ?? []);
   addStreamMetrics(registry, streams);
+  addDataMetrics(registry, data);
   addFigures(registry, report);
   addCells(registry, report);
   addBackups(registry, report);

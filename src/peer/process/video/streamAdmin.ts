@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { setTimeout as pause } from 'node:timers/promises';
 import { failure, type Result, success } from '../../../base/index.ts';
 import { type Stream, type StreamPeer, streamLevel, streamsMax, videoPeersKnownMs } from '../../../hosting/index.ts';
 import type { PublishRequest, StreamReport } from '../../../httpApi/index.ts';
@@ -7,9 +6,10 @@ import { systemRecords } from '../../../records/index.ts';
 import { missingFfmpegOn, nodeCryptography } from '../../../video/server/index.ts';
 import { hexOf, keyBytes } from '../../../video/stream/index.ts';
 import type { SecretSeal } from '../hosting/secretSeal.ts';
-import { copyBytesPerSecondMin, levelMsMax, publishMsMax, publishPollMs } from '../limits.ts';
+import { copyBytesPerSecondMin, levelMsMax, publishMsMax } from '../limits.ts';
 import { unreachable } from '../records/recordStore.ts';
 import type { Root } from '../root.ts';
+import { poll } from '../timeLimit.ts';
 import type { LocalVideo } from './localVideo.ts';
 import { publishOutcome } from './publishOutcome.ts';
 import { streamReport } from './streamReports.ts';
@@ -162,14 +162,4 @@ function conflictOf(name: string, all: ReadonlyMap<string, Stream>): string {
     return all.size < streamsMax ? '' : `a system has at most ${streamsMax} streams. Remove one first`;
   if (known.isStopped && known.source.kind !== 'file') return '';
   return `the stream ${name} exists. Choose another name with --name, or run: selfman tv remove ${name}`;
-}
-
-/** Returns the first result of `check`; undefined if there is none within the limit. */
-async function poll<T>(check: () => T | undefined | Promise<T | undefined>, limitMs: number): Promise<T | undefined> {
-  const endMs = performance.now() + limitMs;
-  for (;;) {
-    const found = await check();
-    if (found !== undefined || performance.now() > endMs) return found;
-    await pause(publishPollMs, undefined, { ref: false });
-  }
 }

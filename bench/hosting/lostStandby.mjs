@@ -1,0 +1,3 @@
+import { experimentFor } from './lostPrimary.mjs';
+
+export const experiment = experimentFor('standby', 10, 5);

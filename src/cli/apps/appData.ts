@@ -1,0 +1,102 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { DataReport } from '../../httpApi/index.ts';
+import { Exit } from '../exit.ts';
+import { printJson, size, table } from '../format.ts';
+import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
+import { deployPollMs, leadMsMax } from '../limits.ts';
+import { sinceMsOf } from './appLogs.ts';
+import { deployKeyIn } from './deployKey.ts';
+
+/** Returns the state of a database or a folder, and its copies. */
+export function dataStateText(report: DataReport): string {
+  const { state, problem } = report;
+  if (state === 'unused')
+    return `unused, kept on ${[report.primary, ...report.copies.map(({ peer }) => peer)].join(', ')}`;
+  return `${state}${problem && ` (${problem})`}: ${summaryOf(report)}`;
+}
+
+/** Returns the copies, the size and the last backup in one line. */
+function summaryOf(report: DataReport): string {
+  const { kind, primary, standby, copies, bytes, backupAtMs } = report;
+  const lagText = (lag: number): string => (kind === 'database' ? size(lag) : `${(lag / 1_000).toFixed(1)} s`);
+  const others = copies.map(({ peer, state, lag }) => {
+    const notes = [peer === standby ? 'named' : '', state === 'following' ? `lag ${lagText(lag ?? 0)}` : state];
+    return `${peer} (${notes.filter(Boolean).join(', ')})`;
+  });
+  const backup =
+    backupAtMs === undefined ? 'no backup' : `last backup ${new Date(backupAtMs).toISOString().slice(0, 16)}Z`;
+  const parts = [`primary ${primary}`, `${kind === 'database' ? 'standbys' : 'copies'} ${others.join(' ') || 'none'}`];
+  return [...parts, ...(bytes > 0 ? [size(bytes)] : []), ...(kind === 'database' ? [backup] : [])].join(', ');
+}
+
+/** Shows all databases and kept folders, also those of removed applications. */
+export async function listData({ json, ...flags }: PeerFlags & { readonly json?: boolean }): Promise<void> {
+  const all = await fetchJson<readonly DataReport[]>('/app-data', flags);
+  if (json) return printJson(all);
+  if (all.length === 0) return console.log('There are no databases and no kept folders.');
+  const kindOf = ({ kind, major }: DataReport): string => (kind === 'folder' ? kind : `postgres ${major}`);
+  const rows = all.map((one) => [one.app, one.service, kindOf(one), dataStateText(one)]);
+  console.log(table(['APP', 'SERVICE', 'KIND', 'STATE'], rows));
+}
+
+export async function deleteData(app: string, service: string, flags: PeerFlags): Promise<void> {
+  const { kind } = await change(app, service, '', flags, 'DELETE');
+  console.log(`The ${kind} ${app}.${service} is deleted.${kind === 'database' ? ' Its backups stay.' : ''}`);
+}
+
+/** Makes a peer the primary, and waits until it is. */
+export async function lead(
+  app: string,
+  service: string,
+  peer: string,
+  { loseCommits, ...flags }: PeerFlags & { readonly loseCommits?: boolean },
+): Promise<void> {
+  const query = new URLSearchParams({ peer, ...(loseCommits && { 'lose-commits': '' }) });
+  const { kind } = await change(app, service, `/lead?${query}`, flags);
+  for (const endMs = performance.now() + leadMsMax; performance.now() < endMs; await pause(deployPollMs)) {
+    const { primary, state } = await reportOf(app, service, kind, flags);
+    if (primary === peer && state !== 'unavailable') return console.log(`${peer} is the primary of ${app}.${service}.`);
+  }
+  throw new Exit(1, `${peer} does not serve as the primary after ${leadMsMax / 1_000} s. selfman apps shows why.`);
+}
+
+/** Restores a database to a time, and waits until it serves. `name`: `APP.SERVICE`. */
+export async function restoreDatabase(name: string, at: string | undefined, flags: PeerFlags): Promise<void> {
+  const [, app, service = ''] = /^([^.]+)\.([^.]+)$/.exec(name) ?? [];
+  if (app === undefined) throw new Exit(2, `Invalid option --database: ${name}. Use APP.SERVICE, such as shop.db.`);
+  if (at === undefined) throw new Exit(2, 'Name the time with --at, such as --at 2026-12-22T13:00Z or --at 10m.');
+  const target = new Date(sinceMsOf(at, Date.now(), '--at')).toISOString();
+  const { restore: id } = await change(app, service, `/restore?${new URLSearchParams({ at: target })}`, flags);
+  console.log(`Restoring ${name} to ${target}. It serves until the restored copy is ready.`);
+  for (; ; await pause(deployPollMs)) {
+    const { restore, state, problem, copies } = await reportOf(app, service, 'database', flags);
+    if (restore === undefined || restore.id !== id) throw new Exit(1, 'Another restore has replaced this one.');
+    if (restore.state === 'failed') throw new Exit(1, `Nothing was restored: ${restore.problem}.`);
+    if (restore.state === 'running' && copies.some((one) => one.peer === restore.peer && one.state === 'absent'))
+      throw new Exit(1, `Peer ${restore.peer} stopped. It continues the restore when it is back.`);
+    if (state === 'unused' || problem.startsWith('it fails'))
+      throw new Exit(1, `${name} does not run. See selfman apps data.`);
+    if (restore.state === 'running' || state === 'unavailable') continue;
+    const end = restore.endMs === undefined ? undefined : new Date(restore.endMs).toISOString();
+    return console.log(`${name} is restored${end ? `. Its backup has no commit between ${end} and that time` : ''}.`);
+  }
+}
+
+async function change(
+  app: string,
+  service: string,
+  rest: string,
+  flags: PeerFlags,
+  method: 'POST' | 'DELETE' = 'POST',
+) {
+  const path = `/app-data/${encodeURIComponent(app)}/${encodeURIComponent(service)}${rest}`;
+  const response = await fetchText(path, flags, method, undefined, deployKeyIn(flags.data));
+  return (await response.json()) as { readonly kind: DataReport['kind']; readonly restore?: string };
+}
+
+async function reportOf(app: string, service: string, kind: DataReport['kind'], flags: PeerFlags): Promise<DataReport> {
+  const all = await fetchJson<readonly DataReport[]>('/app-data', flags);
+  const found = all.find((one) => one.app === app && one.service === service && one.kind === kind);
+  if (found === undefined) throw new Exit(1, `${app}.${service} was deleted meanwhile.`);
+  return found;
+}

@@ -1,0 +1,70 @@
+import type { DataSet } from './dataRecords.ts';
+import { copiesWanted, replaceCopyMs, roomBytesMin } from './limits.ts';
+import { type DataHost, isStaying, type Situation, type Step } from './situation.ts';
+
+/** The copies of a database or a folder, as its primary sees them. */
+export interface CopyHealth {
+  readonly bytes: number;
+  /** The copies that keep up, including the primary. */
+  readonly healthy: readonly string[];
+  /** The copies that must stay. */
+  readonly pinned: readonly string[];
+  isFailing(host: DataHost): boolean;
+  canHold(host: DataHost): boolean;
+}
+
+/** Adds a missing copy, or removes a surplus one when enough others keep up. */
+export function placeCopies<T extends DataSet>(set: T, health: CopyHealth, situation: Situation): Step<T> | undefined {
+  const { hosts, mayHeal, hasLasted } = situation;
+  const usable = set.copies.filter((peer) => isStaying(peer, situation) && !health.isFailing(hosts.get(peer)!));
+  const lost = set.copies.filter((peer) => hasLasted(`lost ${peer}`, !usable.includes(peer), replaceCopyMs));
+  if (!mayHeal) return undefined;
+  if (usable.length < 2 || set.copies.length - lost.length < copiesWanted) {
+    const able = [...hosts.values()].filter((host) => hasRoomFor(host, health.bytes) && health.canHold(host));
+    const peer = bestHost(able, set.copies, situation);
+    const reason = `only ${usable.length} of ${copiesWanted} copies were available`;
+    if (peer === undefined) return undefined;
+    return { record: { ...set, copies: [...set.copies, peer] }, note: { change: 'copy', peer, reason } };
+  }
+  const removable = set.copies.filter((peer) => !health.pinned.includes(peer));
+  const surplus = removable.find((peer) => !health.healthy.includes(peer)) ?? removable[0];
+  if (surplus === undefined || health.healthy.filter((peer) => peer !== surplus).length < copiesWanted)
+    return undefined;
+  return { record: { ...set, copies: set.copies.filter((peer) => peer !== surplus) } };
+}
+
+export function hasRoomFor({ isLeaving, freeBytes }: DataHost, bytes: number): boolean {
+  return !isLeaving && freeBytes > bytes + roomBytesMin;
+}
+
+/** Returns the first peer with further copies, spread as far as possible. */
+export function firstCopies(first: string, able: readonly DataHost[], situation: Situation): readonly string[] {
+  const copies = [first];
+  while (copies.length < copiesWanted) {
+    const peer = bestHost(able, copies, situation);
+    if (peer === undefined) break;
+    copies.push(peer);
+  }
+  return copies;
+}
+
+/** Spreads over zones, then machines. Then it prefers the peer with the fewest copies and primaries. */
+export function bestHost(
+  able: readonly DataHost[],
+  copies: readonly string[],
+  { hosts }: Situation,
+): string | undefined {
+  const sharing = (host: DataHost, domain: 'zone' | 'machine'): number =>
+    copies.filter((peer) => host[domain] !== '' && hosts.get(peer)?.[domain] === host[domain]).length;
+  const loadOf = ({ databases, folders }: DataHost): number =>
+    Object.values(databases).reduce((sum, { role }) => sum + (role === 'primary' ? 2 : 1), Object.keys(folders).length);
+  return able
+    .filter(({ peer }) => !copies.includes(peer))
+    .sort(
+      (a, b) =>
+        sharing(a, 'zone') - sharing(b, 'zone') ||
+        sharing(a, 'machine') - sharing(b, 'machine') ||
+        loadOf(a) - loadOf(b) ||
+        (a.peer < b.peer ? -1 : 1),
+    )[0]?.peer;
+}

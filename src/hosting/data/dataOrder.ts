@@ -1,0 +1,61 @@
+import type { BackupSettings } from '../../autopilot/index.ts';
+import { type App, memoryOf, releaseOf, type Service } from '../app.ts';
+import type { Database, Folder } from './dataRecords.ts';
+
+/** A database or a folder that an application wants. */
+export interface DataSpec extends Pick<Service, 'memoryBytes' | 'isolation'> {
+  readonly kind: 'database' | 'folder';
+  readonly name: string;
+}
+
+export interface DatabaseOrder {
+  readonly record: Database;
+  readonly version: number;
+  /** Missing if no application has it any more. Then its servers stop. */
+  readonly spec?: DataSpec | undefined;
+  /** The size, and whether the disk of the primary is nearly full. */
+  readonly bytes: number;
+  readonly isFull: boolean;
+}
+
+export interface FolderOrder {
+  readonly record: Folder;
+  readonly spec?: DataSpec | undefined;
+}
+
+/** The desired state that a peer sends to its runner after each read of the records. */
+export interface DataOrder {
+  readonly self: string;
+  readonly databases: readonly DatabaseOrder[];
+  readonly folders: readonly FolderOrder[];
+  /** The ids of deleted data. */
+  readonly deleted: readonly string[];
+  /** The last known relays of the peers, by their names. */
+  readonly relays: Readonly<Record<string, string>>;
+  readonly backup?: BackupSettings | undefined;
+}
+
+export function dataNameOf(app: string, service: string): string {
+  return `${app}.${service}`;
+}
+
+export function partsOfDataName(name: string): { readonly app: string; readonly service: string } {
+  const [app = '', service = ''] = name.split('.');
+  return { app, service };
+}
+
+export function dataKindOf({ engine, keep }: Service): DataSpec['kind'] | undefined {
+  return engine === 'postgres' ? 'database' : keep === undefined ? undefined : 'folder';
+}
+
+/** Returns the data of the release that serves, and of one that is rolled out. A stopped application keeps its data. */
+export function dataSpecsOf(app: App): readonly DataSpec[] {
+  const coming = app.rollout === null || app.rollout.phase === 'back' ? 0 : app.rollout.to;
+  const specs = new Map<string, DataSpec>();
+  for (const service of [app.live, coming].flatMap((number) => releaseOf(app, number)?.services ?? [])) {
+    const [kind, name] = [dataKindOf(service), dataNameOf(app.name, service.name)];
+    if (kind !== undefined)
+      specs.set(`${kind} ${name}`, { kind, name, memoryBytes: memoryOf(app, service), isolation: service.isolation });
+  }
+  return [...specs.values()];
+}

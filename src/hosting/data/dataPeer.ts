@@ -1,0 +1,262 @@
+import { DecisionLog, Governor, type LoopReport } from '../../autopilot/index.ts';
+import { putOf, type RecordClient, systemRecords, type Versioned } from '../../records/index.ts';
+import type { Host } from '../instance.ts';
+import { policyMs, reportKeptMs } from '../limits.ts';
+import { type DataOrder, type DataSpec, partsOfDataName } from './dataOrder.ts';
+import {
+  type Database,
+  type DataPeerReport,
+  type DataRecord,
+  type Folder,
+  idOfRecord,
+  type MachineData,
+} from './dataRecords.ts';
+import { decideAsStandby, finishRestore, newDatabase } from './failoverRules.ts';
+import { decideFolder, newFolder } from './folderRules.ts';
+import {
+  blindMsMax,
+  busyDataTickMs,
+  dataPeersKnownMs,
+  dataReportMs,
+  dataTickMs,
+  dataTickMsPerPeer,
+  idleDataTickMs,
+  staleReportMs,
+} from './limits.ts';
+import { decideAsPrimary } from './primaryRules.ts';
+import { type DataHost, Durations, isStaying, type Situation, type Step } from './situation.ts';
+
+/** A peer that is alive. */
+export type DataMember = Pick<Host, 'peer' | 'zone' | 'machine'>;
+
+export interface DataPeerHost {
+  readonly name: string;
+  readonly records: RecordClient;
+  /** A monotonic clock, and the time since 1970. */
+  nowMs(): number;
+  wallMs(): number;
+  newId(): string;
+  readMembers(done: (members: readonly DataMember[]) => void): void;
+  specs(): readonly DataSpec[];
+  /** Passes the desired state to the runner. `isNeeded`: the runner must start if it does not run. */
+  follow(order: DataOrder, isNeeded: boolean): void;
+  /** Returns undefined while the runner does not respond. */
+  report(): MachineData | undefined;
+}
+
+type Stored = readonly Versioned<DataRecord>[];
+type Write = Step<Database | Folder> & { readonly version: number };
+
+const loop = {
+  name: 'data',
+  axis: 'heal',
+  senses: 'the copies of databases and kept folders',
+  goal: 'each has a primary and three copies',
+} as const;
+
+/** Follows the records of databases and folders, reports this peer's copies, and takes its decisions. */
+export class DataPeer {
+  readonly #host: DataPeerHost;
+  readonly #governor: Governor;
+  readonly #log: DecisionLog;
+  readonly #durations = new Durations();
+  readonly #relays = new Map<string, string>();
+  #readMs = Number.NEGATIVE_INFINITY;
+  #governedMs = Number.NEGATIVE_INFINITY;
+  #reported = { text: '', atMs: 0 };
+  #hosts: ReadonlyMap<string, DataHost> = new Map();
+  #passes = 0;
+  #actions = 0;
+  /** The records of the last pass. */
+  records: readonly DataRecord[] = [];
+  /** The peer is about to stop, and hands over its roles. */
+  isLeaving = false;
+
+  constructor(host: DataPeerHost) {
+    this.#host = host;
+    this.#governor = new Governor(host.records, {});
+    this.#log = new DecisionLog(host.records, host.name, host.wallMs);
+  }
+
+  get sets(): readonly (Database | Folder)[] {
+    return this.records.filter(isSet);
+  }
+
+  get loop(): LoopReport {
+    return { ...loop, restraint: this.#restraint, looks: this.#passes, actions: this.#actions, held: {} };
+  }
+
+  /** The pause before the next pass. */
+  get pauseMs(): number {
+    const specs = this.#host.specs();
+    if (specs.length === 0 && !this.records.some(({ kind }) => kind === 'survey')) return idleDataTickMs;
+    const isChanging = (set: Database | Folder): boolean =>
+      set.kind === 'folder'
+        ? set.openFor === '' && [...this.#hosts.values()].some(({ claims }) => set.name in claims)
+        : set.isMoving || set.next !== '' || (set.sync === '' && !set.isAlone && !set.isWaiting);
+    const isBusy = this.sets.some((set) => specOf(set, specs) !== undefined && isChanging(set));
+    return Math.min(dataReportMs, Math.max(isBusy ? busyDataTickMs : dataTickMs, dataTickMsPerPeer * this.#hosts.size));
+  }
+
+  /** Whether this peer has a role that a staying peer could take over. */
+  get canHandOver(): boolean {
+    const { name } = this.#host;
+    const hasHeir = ({ copies }: Database | Folder): boolean =>
+      copies.some((peer) => peer !== name && isStaying(peer, { hosts: this.#hosts }));
+    const hasRole = (set: Database | Folder): boolean =>
+      set.kind === 'folder'
+        ? set.primary === name
+        : [set.primary, set.sync].includes(name) && specOf(set, this.#host.specs()) !== undefined;
+    return this.#host.nowMs() - this.#readMs < blindMsMax && this.sets.some((set) => hasRole(set) && hasHeir(set));
+  }
+
+  /** Runs one pass. `done` gets true if it has changed a record. Without the store the runner keeps its last order. */
+  reconcile(done: (hasChanged: boolean) => void): void {
+    this.#host.records.list(systemRecords.data, (found) => {
+      if (found === undefined) return done(false);
+      const [stored, specs] = [[...found.values()], this.#host.specs()];
+      this.records = stored.map(({ value }) => value);
+      const isNeeded = specs.length > 0 || this.records.some((one) => isSet(one) || one.kind === 'survey');
+      this.#host.follow(this.#orderOf(stored, specs), isNeeded);
+      if (!isNeeded) return done(false);
+      this.#followPolicy();
+      this.#host.readMembers((members) => this.#commit(this.#decide(stored, specs, members), done));
+    });
+  }
+
+  #orderOf(stored: Stored, specs: readonly DataSpec[]): DataOrder {
+    const reports = this.records.filter((one) => one.kind === 'peer');
+    for (const { peer, relay } of reports) this.#relays.set(peer, relay);
+    const databases = stored.flatMap(({ value: record, version }) => {
+      if (record.kind !== 'database') return [];
+      const state = reports.find(({ peer }) => peer === record.primary)?.databases[record.id];
+      const spec = specOf(record, specs);
+      return [{ record, version, spec, bytes: state?.figures.bytes ?? 0, isFull: state?.isFull ?? false }];
+    });
+    return {
+      ...{ self: this.#host.name, databases, backup: this.#governor.rules.settings.backup },
+      folders: this.sets.flatMap((record) => (record.kind === 'folder' ? { record, spec: specOf(record, specs) } : [])),
+      deleted: this.records.flatMap((one) => (one.kind === 'deleted' ? one.id : [])),
+      relays: Object.fromEntries(this.#relays),
+    };
+  }
+
+  #decide(stored: Stored, specs: readonly DataSpec[], members: readonly DataMember[]): readonly Write[] {
+    const nowMs = this.#host.nowMs();
+    this.#durations.beginPass(nowMs, nowMs - this.#readMs < blindMsMax);
+    this.#readMs = nowMs;
+    this.#hosts = this.#hostsIn(stored, members);
+    const [hosts, self] = [this.#hosts, this.#hosts.get(this.#host.name)];
+    if (self === undefined) return [];
+    this.#passes++;
+    const situationFor = (scope: string): Situation => ({
+      ...{ self, hosts, mayHeal: this.#restraint === '', newId: () => this.#host.newId() },
+      hasLasted: (key, holds, ms) => this.#durations.hasLasted(`${scope} ${key}`, holds, ms),
+    });
+    const changes = stored.flatMap(({ value: set, version }) => {
+      if (!isSet(set)) return [];
+      const step = decide(set, version, specOf(set, specs) !== undefined, situationFor(`${set.id} ${set.term}`));
+      return step === undefined ? [] : [{ ...step, version }];
+    });
+    const missing = specs.filter((spec) => this.sets.every((set) => specOf(set, [spec]) === undefined));
+    const created = missing.flatMap(({ kind, name }) => {
+      const situation = situationFor(`${kind} ${name}`);
+      // After a deletion this peer may not know yet that the application is gone.
+      const wasDeleted = this.records.some((one) => one.kind === 'deleted' && one.name === name);
+      const waitMs = hosts.size < members.length ? dataPeersKnownMs : wasDeleted ? idleDataTickMs : 0;
+      if (!situation.hasLasted('missing', true, waitMs)) return [];
+      const record = kind === 'database' ? newDatabase(name, situation) : newFolder(name, situation);
+      return record === undefined ? [] : [{ record, version: 0 }];
+    });
+    return [...changes, ...created];
+  }
+
+  /** Returns the members with recent reports. That of this peer is the newest. */
+  #hostsIn(stored: Stored, members: readonly DataMember[]): ReadonlyMap<string, DataHost> {
+    const others = stored.flatMap(({ value, version }) => {
+      if (value.kind !== 'peer' || value.peer === this.#host.name) return [];
+      return this.#durations.hasLasted(`report ${value.peer} ${version}`, true, staleReportMs) ? [] : [value];
+    });
+    const own = this.#report();
+    return new Map(
+      (own === undefined ? others : [own, ...others]).flatMap((report) => {
+        const member = members.find(({ peer }) => peer === report.peer);
+        return member === undefined ? [] : [[report.peer, { ...report, ...member }] as const];
+      }),
+    );
+  }
+
+  /** Reports each change of state at once, and the figures from time to time. */
+  #report(): DataPeerReport | undefined {
+    const [data, atMs] = [this.#host.report(), this.#host.nowMs()];
+    if (data === undefined) return undefined;
+    const report: DataPeerReport = { ...data, kind: 'peer', peer: this.#host.name, isLeaving: this.isLeaving };
+    const text = textWithoutFigures(report);
+    if (text === this.#reported.text && atMs - this.#reported.atMs < dataReportMs) return report;
+    this.#reported = { text, atMs };
+    const put = putOf(systemRecords.data.at(idOfRecord(report)), report);
+    this.#host.records.call({ ...put, expiry: { kind: 'after', afterMs: reportKeptMs } }, () => undefined);
+    return report;
+  }
+
+  /** Each write checks the version that was read, so a decision from outdated records has no effect. */
+  #commit(writes: readonly Write[], done: (hasChanged: boolean) => void): void {
+    let [open, hasChanged] = [writes.length, false];
+    if (open === 0) return done(false);
+    for (const { record: set, version, note } of writes) {
+      const record = systemRecords.data.at(idOfRecord(set));
+      this.#host.records.commit([{ record, version }], [putOf(record, set)], (outcome) => {
+        hasChanged ||= outcome === 'done';
+        if (outcome === 'done' && note !== undefined) {
+          this.#actions++;
+          const action = { kind: 'data', ...partsOfDataName(set.name), ...note } as const;
+          this.#log.begin(loop, { action, evidence: { term: set.term }, expected: {} }, 'done', () => undefined);
+        }
+        if (--open === 0) done(hasChanged);
+      });
+    }
+  }
+
+  get #restraint(): LoopReport['restraint'] {
+    const { settings, held } = this.#governor.rules;
+    const may = settings.authority[loop.axis];
+    // The defaults may allow more than the policy does.
+    if (may === 'off' || !this.#governor.isInformed) return 'off';
+    return held.has(loop.name) ? 'held' : may === 'advise' ? 'advises' : '';
+  }
+
+  #followPolicy(): void {
+    const nowMs = this.#host.nowMs();
+    if (this.#governor.isInformed && nowMs - this.#governedMs <= policyMs) return;
+    this.#governedMs = nowMs;
+    this.#governor.read(() => undefined);
+  }
+}
+
+/** The text of a report without the numbers that change all the time. */
+export function textWithoutFigures(report: MachineData): string {
+  return JSON.stringify(report, (key, value) => (key === 'figures' || key === 'freeBytes' ? 0 : value));
+}
+
+function isSet(record: DataRecord): record is Database | Folder {
+  return record.kind === 'database' || record.kind === 'folder';
+}
+
+function specOf(set: Database | Folder, specs: readonly DataSpec[]): DataSpec | undefined {
+  return specs.find(({ kind, name }) => kind === set.kind && name === set.name);
+}
+
+function decide(
+  set: Database | Folder,
+  version: number,
+  isWanted: boolean,
+  situation: Situation,
+): Step<Database | Folder> | undefined {
+  if (set.kind === 'folder') return decideFolder(set, situation);
+  const { peer } = situation.self;
+  if (!isWanted || !set.copies.includes(peer)) return undefined;
+  return (
+    finishRestore(set, situation) ??
+    (set.primary === peer ? decideAsPrimary(set, version, situation) : decideAsStandby(set, situation))
+  );
+}

@@ -1,0 +1,176 @@
+/** The fields that databases and folders share. */
+export interface DataSet {
+  /** `APP.SERVICE`. */
+  readonly name: string;
+  /** Random. It tells the data apart from deleted data of the same name. */
+  readonly id: string;
+  /** Grows with each new primary. */
+  readonly term: number;
+  /** The peer that accepts writes. */
+  readonly primary: string;
+  /** The peers that have or get a copy, including the primary. */
+  readonly copies: readonly string[];
+}
+
+/** A PostgreSQL database. Each change checks the version of the record. */
+export interface Database extends DataSet {
+  readonly kind: 'database';
+  readonly major: number;
+  readonly architecture: string;
+  /** The named standby, which has all acknowledged commits. Empty: only the primary has them. */
+  readonly sync: string;
+  /** The standby that is about to be named (PG-3); empty: none. */
+  readonly next: string;
+  /** Commits wait for no standby (PG-5). */
+  readonly isAlone: boolean;
+  /** Names one history. A restore or a forced failover begins a new one, and the other copies are made again. */
+  readonly lineage: string;
+  /** Until the primary has the lineage: `new`, or the lineage that it continues. Otherwise empty. */
+  readonly origin: string;
+  /** A planned move is in progress: the gates hold their sessions. */
+  readonly isMoving: boolean;
+  /** The peer that an operator has chosen as the next primary; empty: none. */
+  readonly preferred: string;
+  /** The primary is down, and no standby may take over. */
+  readonly isWaiting: boolean;
+  /** The peer that writes the backups; empty: none. */
+  readonly archiver: string;
+  readonly restore?: Restore;
+}
+
+/** The last restore of a database. */
+export interface Restore {
+  readonly lineage: string;
+  readonly peer: string;
+  /** The target, in milliseconds since 1970. */
+  readonly atMs: number;
+  readonly outcome?: RestoreOutcome;
+}
+
+/** `endMs`: the time of the last commit, if the backup ends before the target. `problem` is empty after a success. */
+export interface RestoreOutcome {
+  readonly problem: string;
+  readonly endMs?: number;
+}
+
+/** A folder that outlives the instances of a service. */
+export interface Folder extends DataSet {
+  readonly kind: 'folder';
+  /** The primary may create the folder. */
+  readonly isNew: boolean;
+  /** The claim of the instance that may write (KEEP-1); empty: none. */
+  readonly openFor: string;
+  /** The other copies that keep up. Only these may take over after a crash (KEEP-3). */
+  readonly current: readonly string[];
+}
+
+/** The state of a copy of a database. */
+export interface DatabaseState {
+  /** The lineage of the record if the peer has its files; otherwise empty. */
+  readonly lineage: string;
+  /** The term of the record that the peer follows. */
+  readonly term: number;
+  /** `starting` includes a server that does not respond. */
+  readonly role: 'stopped' | 'copying' | 'starting' | 'standby' | 'primary' | 'failed';
+  /** The timeline that a primary writes, or that a standby receives now; 0: none. */
+  readonly timeline: number;
+  /** The standbys that respond to a primary. That is no proof that they follow it (PG-4). */
+  readonly standbys: readonly string[];
+  /** The version of the record under which the first of `namesOf` has confirmed all commits (PG-3). */
+  readonly confirmed: number;
+  /** A primary accepts clients (PG-6). */
+  readonly isOpen: boolean;
+  /** The disk is nearly full, and the primary accepts only reads. */
+  readonly isFull: boolean;
+  readonly problem: string;
+  readonly restored?: RestoreOutcome & { readonly lineage: string };
+  /** When the last base backup ended (0: never), and why backups fail now. */
+  readonly backup?: { readonly atMs: number; readonly problem: string };
+  /** On a primary: the size, and the bytes of log that each standby lacks. */
+  readonly figures: { readonly bytes: number; readonly lag: Readonly<Record<string, number>> };
+}
+
+/** The state of a copy of a folder. */
+export interface FolderState {
+  readonly term: number;
+  readonly hasData: boolean;
+  /** On the primary: the copies that are connected and were complete once. */
+  readonly linked: readonly string[];
+  /** On the primary: the copies that have everything, since no instance writes any more (KEEP-2). */
+  readonly settled: readonly string[];
+  readonly problem: string;
+  /** `version` grows with each update of a copy. `lag`: the age of each copy in milliseconds. */
+  readonly figures: {
+    readonly bytes: number;
+    readonly version: number;
+    readonly lag: Readonly<Record<string, number>>;
+  };
+}
+
+/** The data on one machine, as its runner reports it. */
+export interface MachineData {
+  readonly relay: string;
+  readonly freeBytes: number;
+  /** The installed versions of PostgreSQL. */
+  readonly majors: readonly number[];
+  readonly architecture: string;
+  /** Whether the backup folder of the policy exists. */
+  readonly hasBackupFolder: boolean;
+  /** By id. */
+  readonly databases: Readonly<Record<string, DatabaseState>>;
+  readonly folders: Readonly<Record<string, FolderState>>;
+  /** By the name of a folder: a random value for the instance that uses it or waits for it. */
+  readonly claims: Readonly<Record<string, string>>;
+}
+
+export interface DataPeerReport extends MachineData {
+  readonly kind: 'peer';
+  readonly peer: string;
+  readonly isLeaving: boolean;
+}
+
+/** `deleted`: peers remove their copies with this id. `survey`: peers report although there is no data yet. */
+export type DataRecord =
+  | Database
+  | Folder
+  | DataPeerReport
+  | { readonly kind: 'deleted'; readonly id: string; readonly name: string }
+  | { readonly kind: 'survey' };
+
+/** Returns the id of a record within its family. */
+export function idOfRecord(record: DataRecord): string {
+  if (record.kind === 'survey') return record.kind;
+  return `${record.kind}/${record.kind === 'peer' ? record.peer : record.kind === 'deleted' ? record.id : record.name}`;
+}
+
+/**
+ * Returns the standbys for which each commit waits (PG-3). An empty text stands for a standby that does not exist
+ * (PG-5). The next standby comes first, so that the change moves the priority of both.
+ */
+export function namesOf({ sync, next, isAlone }: Database): readonly string[] {
+  const names = [next, sync].filter((name) => name !== '');
+  return names.length > 0 || isAlone ? names : [''];
+}
+
+/** Whether a database has accepted clients at some time. */
+export function hasOpened({ term, sync, isAlone }: Database): boolean {
+  return term > 1 || sync !== '' || isAlone;
+}
+
+/** Returns the record for the next primary. Its commits wait until it has a standby or goes on alone. */
+export function withPrimary(database: Database, primary: string): Database {
+  const reset = { sync: '', next: '', isAlone: false, isMoving: false, isWaiting: false, preferred: '' };
+  return { ...database, ...reset, term: database.term + 1, primary };
+}
+
+/** Whether a peer has the only copy that may continue a database or a folder. `isAlive` judges other peers. */
+export function isOnlyCopy(set: Database | Folder, peer: string, isAlive: (peer: string) => boolean): boolean {
+  const whole = [set.primary, ...(set.kind === 'database' ? [set.sync] : set.current)];
+  return whole.includes(peer) && !whole.some((other) => other !== peer && isAlive(other));
+}
+
+declare module '../../records/index.ts' {
+  interface RecordValues {
+    data: DataRecord;
+  }
+}

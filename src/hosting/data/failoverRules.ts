@@ -1,0 +1,63 @@
+import { bestHost, firstCopies, hasRoomFor } from './copyPlacement.ts';
+import { type Database, withPrimary } from './dataRecords.ts';
+import { moveMsMax, primaryAbsentMs, primaryDownMs } from './limits.ts';
+import type { Situation, Step } from './situation.ts';
+
+/** Returns the record of a new database, with the highest version of PostgreSQL that most peers have. */
+export function newDatabase(name: string, situation: Situation): Database | undefined {
+  const hosts = [...situation.hosts.values()].filter((host) => hasRoomFor(host, 0));
+  const builds = hosts.flatMap(({ majors, architecture }) =>
+    majors.map((major) => ({
+      ...{ major, architecture },
+      able: hosts.filter((host) => host.architecture === architecture && host.majors.includes(major)),
+    })),
+  );
+  const [build] = builds.sort((a, b) => b.able.length - a.able.length || b.major - a.major);
+  if (build === undefined) return undefined;
+  const { major, architecture, able } = build;
+  const primary = bestHost(able, [], situation)!;
+  return {
+    ...{ kind: 'database', name, id: situation.newId(), major, architecture, term: 1, primary },
+    ...{ copies: firstCopies(primary, able, situation), lineage: situation.newId(), origin: 'new' },
+    ...{ sync: '', next: '', isAlone: false, isMoving: false, isWaiting: false, preferred: '', archiver: '' },
+  };
+}
+
+/** The decision of a copy that is not the primary: only the named standby takes over (PG-2). */
+export function decideAsStandby(database: Database, situation: Situation): Step<Database> | undefined {
+  const { id, primary, sync, lineage } = database;
+  const { self, mayHeal } = situation;
+  const reason = failureOf(database, situation);
+  if (reason === undefined || !mayHeal || self.isLeaving) return undefined;
+  const own = self.databases[id];
+  const note = { change: 'lead', peer: self.peer, reason } as const;
+  // There is no data yet that could be lost.
+  if (database.origin === 'new' && !situation.hosts.has(primary))
+    return { record: { ...withPrimary(database, self.peer), lineage: situation.newId() }, note };
+  if (sync === self.peer && own?.lineage === lineage && own.role === 'standby')
+    return { record: withPrimary(database, self.peer), note };
+  if (sync !== '' || database.isWaiting || situation.hosts.has(primary)) return undefined;
+  return { record: { ...database, isWaiting: true }, note: { change: 'wait', peer: primary, reason } };
+}
+
+/** Returns why the primary counts as failed; undefined if it does not. */
+function failureOf({ id, primary, isMoving }: Database, { hosts, hasLasted }: Situation): string | undefined {
+  const state = hosts.get(primary)?.databases[id];
+  const isDown = hasLasted('primary down', state?.role !== 'primary', isMoving ? moveMsMax : primaryDownMs);
+  if (hasLasted('primary absent', !hosts.has(primary), primaryAbsentMs)) return `${primary} does not answer any more`;
+  if (!isDown) return undefined;
+  return `PostgreSQL on ${primary} ${state?.problem ? `failed: ${state.problem}` : 'does not answer'}`;
+}
+
+/** The decision of the peer that restores a backup. The database changes only after the restore has succeeded. */
+export function finishRestore(database: Database, { self }: Situation): Step<Database> | undefined {
+  const { restore } = database;
+  const restored = self.databases[database.id]?.restored;
+  if (restore?.peer !== self.peer || restore.outcome !== undefined || restored?.lineage !== restore.lineage)
+    return undefined;
+  const { lineage, ...outcome } = restored;
+  const ended = { ...database, restore: { ...restore, outcome } };
+  if (outcome.problem !== '') return { record: ended };
+  const note = { change: 'lead', peer: self.peer, reason: 'a backup was restored there' } as const;
+  return { record: { ...withPrimary(ended, self.peer), lineage, origin: '' }, note };
+}

@@ -1,0 +1,92 @@
+import { firstCopies, hasRoomFor, placeCopies } from './copyPlacement.ts';
+import type { Folder, FolderState } from './dataRecords.ts';
+import { holderAbsentMs, outdatedCopyMs, replaceCopyMs } from './limits.ts';
+import { isStaying, type Situation, type Step } from './situation.ts';
+
+/** Returns the record of a new folder, on the peer whose instance waits for it. */
+export function newFolder(name: string, situation: Situation): Folder | undefined {
+  const { self, hosts } = situation;
+  if (self.claims[name] === undefined) return undefined;
+  const able = [...hosts.values()].filter((host) => hasRoomFor(host, 0));
+  return {
+    ...{ kind: 'folder', name, id: situation.newId(), term: 1, primary: self.peer },
+    ...{ copies: firstCopies(self.peer, able, situation), isNew: true, openFor: '', current: [] },
+  };
+}
+
+/** Returns the record for the next primary, whose copies must catch up with it first. */
+export function withHolder(folder: Folder, primary: string): Folder {
+  const copies = folder.copies.includes(primary) ? folder.copies : [...folder.copies, primary];
+  return { ...folder, term: folder.term + 1, primary, copies, openFor: '', current: [] };
+}
+
+/** The decision of one peer about a folder. The folder follows the instance that claims it. */
+export function decideFolder(folder: Folder, situation: Situation): Step<Folder> | undefined {
+  const { self } = situation;
+  if (folder.primary !== self.peer) return takeOver(folder, situation);
+  const own = self.folders[folder.id];
+  if (own?.term !== folder.term || !own.hasData) return undefined;
+  const openFor = self.claims[folder.name] ?? '';
+  if (folder.isNew || folder.openFor !== openFor) return { record: { ...folder, isNew: false, openFor } };
+  const health: Parameters<typeof placeCopies>[1] = {
+    bytes: own.figures.bytes,
+    healthy: [self.peer, ...own.linked, ...own.settled].filter((peer, i, all) => all.indexOf(peer) === i),
+    pinned: [self.peer, claimantOf(folder, situation) ?? ''],
+    isFailing: ({ folders }) => Boolean(folders[folder.id]?.problem),
+    canHold: () => true,
+  };
+  const handed = openFor === '' ? handOver(folder, own, situation) : undefined;
+  return handed ?? updateCurrent(folder, own, situation) ?? placeCopies(folder, health, situation);
+}
+
+/** Returns another peer whose instance waits for the folder. */
+function claimantOf({ name, primary }: Folder, { hosts }: Situation): string | undefined {
+  return [...hosts.values()].find(({ peer, claims }) => peer !== primary && claims[name] !== undefined)?.peer;
+}
+
+/** KEEP-2: a planned move goes only to a copy that has everything. */
+function handOver(folder: Folder, { settled }: FolderState, situation: Situation): Step<Folder> | undefined {
+  const { self } = situation;
+  const claimant = claimantOf(folder, situation);
+  if (claimant !== undefined && !folder.copies.includes(claimant))
+    return { record: { ...folder, copies: [...folder.copies, claimant] } };
+  const heir = self.isLeaving ? settled.find((peer) => isStaying(peer, situation)) : undefined;
+  const peer = claimant !== undefined && settled.includes(claimant) ? claimant : heir;
+  if (peer === undefined) return undefined;
+  const current = [self.peer, ...settled].filter((other) => other !== peer && folder.copies.includes(other));
+  const reason = self.isLeaving ? `${self.peer} stops` : 'the instance runs there';
+  return { record: { ...withHolder(folder, peer), current }, note: { change: 'hold', peer, reason } };
+}
+
+/** A copy stays current while no instance writes. */
+function updateCurrent(folder: Folder, { linked }: FolderState, { hasLasted }: Situation): Step<Folder> | undefined {
+  const isOutdated = (peer: string): boolean => hasLasted(`unlinked ${peer}`, folder.openFor !== '', outdatedCopyMs);
+  const current = folder.copies.filter(
+    (peer) => linked.includes(peer) || (folder.current.includes(peer) && !isOutdated(peer)),
+  );
+  const isSame = current.length === folder.current.length && current.every((peer) => folder.current.includes(peer));
+  return isSame ? undefined : { record: { ...folder, current } };
+}
+
+/** KEEP-3: after a crash the newest of the current copies continues. */
+function takeOver(folder: Folder, situation: Situation): Step<Folder> | undefined {
+  const { id, primary, term } = folder;
+  const { self, hosts, hasLasted, mayHeal } = situation;
+  const state = hosts.get(primary)?.folders[id];
+  const isWiped = !folder.isNew && state?.term === term && !state.hasData;
+  const isClaimed = claimantOf(folder, situation) !== undefined;
+  const isLost = hasLasted('absent', !hosts.has(primary), isClaimed ? holderAbsentMs : replaceCopyMs);
+  const reason = isWiped ? `${primary} has lost its copy` : `${primary} does not answer any more`;
+  const note = { change: 'hold', peer: self.peer, reason } as const;
+  const isMine = self.claims[folder.name] !== undefined;
+  // There is no data yet that could be lost.
+  if (folder.isNew)
+    return isMine && hosts.get(primary)?.claims[folder.name] === undefined
+      ? { record: withHolder(folder, self.peer) }
+      : undefined;
+  if (!(isLost || isWiped) || !mayHeal) return undefined;
+  const versionOf = (peer: string): number => hosts.get(peer)!.folders[id]!.figures.version;
+  const able = folder.current.filter((peer) => isStaying(peer, situation) && hosts.get(peer)!.folders[id]?.hasData);
+  const [newest, ...current] = able.sort((a, b) => versionOf(b) - versionOf(a));
+  return newest === self.peer ? { record: { ...withHolder(folder, self.peer), current }, note } : undefined;
+}

@@ -1,0 +1,42 @@
+/** The feature level from which all peers run databases and keep folders. */
+export const dataLevel = 4;
+/** The number of copies, if there are enough peers. */
+export const copiesWanted = 3;
+
+/** The pause between two passes: during a change, otherwise, and while no application has data. */
+export const busyDataTickMs = 80;
+export const dataTickMs = 300;
+export const idleDataTickMs = 3_000;
+/** Each pass reads all reports, so the pause grows with their number. */
+export const dataTickMsPerPeer = 10;
+/** How often a peer repeats its report, and the age from which a report does not count. */
+export const dataReportMs = 2_000;
+export const staleReportMs = 8_000;
+/** After a longer time without the store, a peer starts to measure all durations again. */
+export const blindMsMax = 4_000;
+/** How long the first placement waits for peers that have not reported. */
+export const dataPeersKnownMs = 5_000;
+/** How long peers answer a survey, and how long they remember that data was deleted. */
+export const surveyMs = 15_000;
+export const deletedKeptMs = 90 * 86_400_000;
+
+/** The named standby takes over after the peer of the primary was absent, or its PostgreSQL was down, for this long. */
+export const primaryAbsentMs = 1_000;
+export const primaryDownMs = 5_000;
+/** A planned move waits this long for open transactions, and is given up after the second time. */
+export const drainSessionsMs = 10_000;
+export const moveMsMax = 30_000;
+/** Another standby is named after the named one was silent for this long. */
+export const standbySilentMs = 1_000;
+/** How long a primary waits for a standby before it continues alone: usually, and in a new database. */
+export const aloneAfterMs = 5_000;
+export const firstStandbyMsMax = 30_000;
+/** A copy whose peer is absent, or that fails, is replaced after this time. */
+export const replaceCopyMs = 60_000;
+/** A peer gets a copy only if this much space remains. Below it a primary moves to a standby with twice as much. */
+export const roomBytesMin = 1024 * 1024 * 1024;
+
+/** The folder of an absent peer continues from a copy after this time, if an instance waits for it. */
+export const holderAbsentMs = 10_000;
+/** A copy of a folder in use is outdated after it was disconnected for this long. */
+export const outdatedCopyMs = 5_000;

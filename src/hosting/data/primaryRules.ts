@@ -1,0 +1,122 @@
+import { placeCopies } from './copyPlacement.ts';
+import { type Database, type DatabaseState, hasOpened, withPrimary } from './dataRecords.ts';
+import { aloneAfterMs, firstStandbyMsMax, moveMsMax, roomBytesMin, standbySilentMs } from './limits.ts';
+import { isStaying, type Situation, type Step } from './situation.ts';
+
+/** A database, as its running primary sees it. */
+interface Primary {
+  readonly database: Database;
+  readonly own: DatabaseState;
+  /** The standbys that could be named now. */
+  readonly followers: readonly string[];
+  readonly situation: Situation;
+}
+
+/** The decision of the primary. `version`: that of the record. */
+export function decideAsPrimary(database: Database, version: number, situation: Situation): Step<Database> | undefined {
+  const own = situation.self.databases[database.id];
+  if (own?.term !== database.term || own.lineage !== database.lineage) return undefined;
+  if (database.origin !== '' || database.isWaiting) return { record: { ...database, origin: '', isWaiting: false } };
+  if (database.isMoving) return finishMove(database, own, situation);
+  if (own.role !== 'primary') return undefined;
+  const followers = database.copies.filter((peer) => isFollowing(peer, database, own, situation));
+  const primary = { database, own, followers, situation };
+  const naming = database.next === '' ? replaceStandby(primary) : confirmStandby(primary, version);
+  return naming ?? beginMove(primary) ?? placeStandbys(primary) ?? chooseArchiver(database, situation);
+}
+
+/**
+ * PG-4: only the standby's own report proves that it follows. The primary also shows a former primary as streaming,
+ * although that has commits of its own and replays nothing.
+ */
+function isFollowing(peer: string, { id, lineage }: Database, own: DatabaseState, situation: Situation): boolean {
+  const state = situation.hosts.get(peer)?.databases[id];
+  if (state?.lineage !== lineage || !isStaying(peer, situation) || !own.standbys.includes(peer)) return false;
+  return state.role === 'standby' && state.timeline === own.timeline;
+}
+
+/** PG-3: the next standby is named after it has confirmed all commits that did not wait for it. */
+function confirmStandby({ database, own, situation }: Primary, version: number): Step<Database> | undefined {
+  const { next, sync, isAlone } = database;
+  if (own.confirmed === version) {
+    const record = { ...database, sync: next, next: '', isAlone: false };
+    if (sync === '' && !isAlone) return { record };
+    const cause = own.standbys.includes(sync) ? `it replaces ${sync}` : `${sync} does not answer any more`;
+    return { record, note: { change: 'standby', peer: next, reason: isAlone ? 'it has caught up' : cause } };
+  }
+  const isSilent = situation.hasLasted(`silent ${next}`, !own.standbys.includes(next), standbySilentMs);
+  return isSilent ? { record: { ...database, next: '' } } : undefined;
+}
+
+/** Begins to name a standby if none is named or the named one is lost. Without any, the primary goes on alone. */
+function replaceStandby({ database, own, followers, situation }: Primary): Step<Database> | undefined {
+  const { id, sync, preferred, primary, copies } = database;
+  const { self, hosts, hasLasted } = situation;
+  const isSilent = hasLasted(`silent ${sync}`, !own.standbys.includes(sync), standbySilentMs);
+  const isLost = sync === '' || isSilent || hosts.get(sync)?.isLeaving === true;
+  if (followers.includes(preferred) && sync !== preferred) return { record: { ...database, next: preferred } };
+  if (!isLost) return undefined;
+  const next = followers.find((peer) => peer !== sync);
+  if (next !== undefined) return { record: { ...database, next } };
+  if (database.isAlone || self.isLeaving) return undefined;
+  const isNew = !hasOpened(database);
+  const coming = isNew ? ['stopped', 'copying', 'starting', 'standby'] : ['stopped', 'starting', 'standby'];
+  const isComing = (peer: string): boolean =>
+    peer !== primary &&
+    isStaying(peer, situation) &&
+    coming.includes(hosts.get(peer)!.databases[id]?.role ?? 'stopped');
+  const isLate = hasLasted('no standby', true, isNew ? firstStandbyMsMax : aloneAfterMs);
+  if (!isLate && copies.some(isComing)) return undefined;
+  const note = { change: 'alone', peer: primary, reason: 'no standby follows it' } as const;
+  return { record: { ...database, sync: '', isAlone: true }, note };
+}
+
+function beginMove({ database, followers, situation }: Primary): Step<Database> | undefined {
+  const { sync, next, preferred } = database;
+  if (situation.hasLasted('preferred', preferred !== '', moveMsMax)) return { record: { ...database, preferred: '' } };
+  const isDue = next === '' && followers.includes(sync) && reasonToMove(database, situation) !== undefined;
+  return isDue ? { record: { ...database, isMoving: true } } : undefined;
+}
+
+function reasonToMove({ sync, preferred }: Database, { self, hosts, mayHeal }: Situation): string | undefined {
+  if (self.isLeaving) return `${self.peer} stops`;
+  if (preferred === sync) return 'an operator chose it';
+  const hasMoreRoom = (hosts.get(sync)?.freeBytes ?? 0) > 2 * roomBytesMin;
+  return mayHeal && self.freeBytes < roomBytesMin && hasMoreRoom
+    ? `the disk of ${self.peer} is nearly full`
+    : undefined;
+}
+
+/** The named standby takes over after the primary has shut down (PG-2). */
+function finishMove(database: Database, own: DatabaseState, situation: Situation): Step<Database> | undefined {
+  const { sync } = database;
+  const reason = reasonToMove(database, situation);
+  const isReady = isStaying(sync, situation) && situation.hosts.get(sync)!.databases[database.id]?.role === 'standby';
+  if (reason === undefined || !isReady) return { record: { ...database, isMoving: false } };
+  if (own.role !== 'stopped') return undefined;
+  return { record: withPrimary(database, sync), note: { change: 'lead', peer: sync, reason } };
+}
+
+function placeStandbys({ database, own, followers, situation }: Primary): Step<Database> | undefined {
+  const { id, primary, sync, next, preferred, restore, major, architecture } = database;
+  const restorer = restore?.outcome === undefined ? restore?.peer : undefined;
+  const health: Parameters<typeof placeCopies>[1] = {
+    bytes: own.figures.bytes,
+    healthy: [primary, ...followers],
+    pinned: [primary, sync, next, preferred, restorer ?? ''],
+    isFailing: ({ databases }) => databases[id]?.role === 'failed',
+    canHold: (host) => host.architecture === architecture && host.majors.includes(major),
+  };
+  return placeCopies(database, health, situation);
+}
+
+/** The archiver stays as long as it can, because the backup folder may exist on each peer apart. */
+function chooseArchiver(database: Database, situation: Situation): Step<Database> | undefined {
+  const { archiver, major, architecture, primary } = database;
+  const able = [...situation.hosts.values()]
+    .filter((host) => host.hasBackupFolder && host.architecture === architecture && host.majors.includes(major))
+    .flatMap(({ peer, isLeaving }) => (isLeaving ? [] : [peer]));
+  const next = able.find((peer) => peer !== primary) ?? able[0];
+  const isLost = situation.hasLasted('archiver', !able.includes(archiver), archiver === '' ? 0 : aloneAfterMs);
+  return isLost && next !== undefined ? { record: { ...database, archiver: next } } : undefined;
+}

@@ -1,0 +1,34 @@
+/** A database or a kept folder, as `/app-data` and `/apps` show it. */
+export interface DataReport {
+  readonly app: string;
+  readonly service: string;
+  readonly kind: 'database' | 'folder';
+  /** `exposed`: it works, but no other copy could take over. `unused`: no application has it. */
+  readonly state: 'ok' | 'exposed' | 'unavailable' | 'unused';
+  /** The reason for the state, or a problem of a copy or of the backups; empty: none. */
+  readonly problem: string;
+  readonly primary: string;
+  /** The standby for which the commits of a database wait; empty: none. */
+  readonly standby: string;
+  /** Grows with each new primary. */
+  readonly term: number;
+  readonly bytes: number;
+  /** The version of PostgreSQL. */
+  readonly major?: number;
+  /** The other copies. `lag` is in bytes of log for a database, and in milliseconds for a folder. */
+  readonly copies: readonly {
+    readonly peer: string;
+    readonly state: 'following' | 'behind' | 'copying' | 'failed' | 'stopped' | 'absent';
+    readonly lag?: number;
+  }[];
+  /** When the last base backup of a database ended; missing without one. */
+  readonly backupAtMs?: number;
+  /** The last restore. `endMs`: the time of the last commit, if the backup ended before the target. */
+  readonly restore?: {
+    readonly id: string;
+    readonly peer: string;
+    readonly state: 'running' | 'done' | 'failed';
+    readonly problem: string;
+    readonly endMs?: number;
+  };
+}

@@ -1,0 +1,193 @@
+import { randomBytes } from 'node:crypto';
+import { failure, type Result, success } from '../../../base/index.ts';
+import {
+  type AppPlan,
+  type Database,
+  type DataPeerReport,
+  dataKindOf,
+  dataLevel,
+  dataNameOf,
+  dataPeersKnownMs,
+  dataSpecsOf,
+  deletedKeptMs,
+  type Folder,
+  hasOpened,
+  idOfRecord,
+  isOnlyCopy,
+  roomBytesMin,
+  surveyMs,
+  withHolder,
+  withPrimary,
+} from '../../../hosting/index.ts';
+import type { DataReport } from '../../../httpApi/index.ts';
+import { systemRecords } from '../../../records/index.ts';
+import { levelMsMax } from '../limits.ts';
+import { unreachable } from '../records/recordStore.ts';
+import type { Root } from '../root.ts';
+import { poll } from '../timeLimit.ts';
+import { type DataSnapshot, dataReports, isUsed } from './dataReports.ts';
+
+export interface DataAdminHost {
+  readonly root: Root;
+  members(): Promise<readonly string[]>;
+  backupFolder(): Promise<string | undefined>;
+  /** Makes this peer read the records at once. */
+  changed(): void;
+}
+
+type Data = Database | Folder;
+type Change = (set: Data, snapshot: DataSnapshot) => Result<Data | undefined, string>;
+
+export function newDataId(): string {
+  return randomBytes(6).toString('hex');
+}
+
+const packages = 'apt install postgresql, or apk add postgresql';
+
+/** The operations of operators on databases and kept folders. */
+export class DataAdmin {
+  readonly #host: DataAdminHost;
+
+  constructor(host: DataAdminHost) {
+    this.#host = host;
+  }
+
+  async list(): Promise<Result<readonly DataReport[], string>> {
+    const snapshot = await this.#read();
+    return snapshot === undefined ? failure(unreachable) : success(dataReports(snapshot));
+  }
+
+  /** Returns the names of the data whose only current copy is on a peer. */
+  async onlyOn(peer: string): Promise<readonly string[]> {
+    const { sets = [], hosts } = (await this.#read()) ?? {};
+    return sets.filter((set) => isOnlyCopy(set, peer, (other) => hosts!.has(other))).map(({ name }) => name);
+  }
+
+  /** Fails if the peers cannot run the data of a plan. Returns a warning if some cannot; empty if all can. */
+  async check(app: string, { services }: AppPlan): Promise<Result<string, string>> {
+    const { root } = this.#host;
+    if (!services.some(dataKindOf)) return success('');
+    // A new system reaches the level a moment after its start.
+    if (!(await poll(async () => (await root.state()).versions.level >= dataLevel || undefined, levelMsMax)))
+      return failure('postgres and keep need version 0.4.0 on all peers. Upgrade them first');
+    const known = (await this.#read())?.sets ?? [];
+    const isNew = (service: string): boolean =>
+      !known.some(({ kind, name }) => kind === 'database' && name === dataNameOf(app, service));
+    if (!services.some(({ engine, name }) => engine !== undefined && isNew(name))) return success('');
+    const hosts = await this.#survey();
+    if (hosts.length === 0) return failure('no peer has reported whether it has PostgreSQL. Try again');
+    const lacking = hosts.filter(({ majors }) => majors.length === 0).map(({ peer }) => peer);
+    const able = hosts.filter(({ majors }) => majors.length > 0);
+    const advice = `PostgreSQL 13 or later is missing on ${lacking.join(', ')}. Install it there (${packages})`;
+    if (able.length === 0) return failure(advice);
+    if (able.every(({ freeBytes }) => freeBytes <= roomBytesMin))
+      return failure('no peer with PostgreSQL has 1 GB of free disk space');
+    return success(lacking.length === 0 || able.length > 2 ? '' : `${advice}, so that the database gets more copies.`);
+  }
+
+  /** Peers report only while there is data, or a survey. */
+  async #survey(): Promise<readonly DataPeerReport[]> {
+    const survey = { kind: 'survey' } as const;
+    await this.#host.root.records.put(systemRecords.data.at(idOfRecord(survey)), survey, { expiresAfterMs: surveyMs });
+    this.#host.changed();
+    let hosts: readonly DataPeerReport[] = [];
+    await poll(async () => {
+      hosts = [...((await this.#read())?.hosts.values() ?? [])];
+      return hosts.length === (await this.#host.members()).length || undefined;
+    }, 2 * dataPeersKnownMs);
+    return hosts;
+  }
+
+  /** Moves the primary of a database. `mayLose`: a copy takes over at once, whatever it lacks. */
+  lead(name: string, peer: string, mayLose: boolean): Promise<Result<Data, string>> {
+    return this.#change(name, (set, { hosts }) => {
+      if (!set.copies.includes(peer) || !hosts.has(peer))
+        return failure(`${peer} is no running peer with a copy. The copies are on ${set.copies.join(', ')}`);
+      if (peer === set.primary) return success(set);
+      const host = hosts.get(set.primary);
+      const isUp = set.kind === 'folder' ? host?.folders[set.id]?.hasData : host?.databases[set.id]?.role === 'primary';
+      if (set.kind === 'database' && isUp) return success({ ...set, preferred: peer });
+      if (isUp) return failure('a folder moves only with its instance');
+      if (set.kind === 'database' && peer === set.sync) return success(withPrimary(set, peer));
+      if (!mayLose)
+        return failure(`${peer} may lack the last writes of ${set.primary}. To go on without them, add --lose-commits`);
+      const { databases, folders } = hosts.get(peer)!;
+      const hasData = set.kind === 'folder' ? folders[set.id]?.hasData : databases[set.id]?.lineage === set.lineage;
+      if (!hasData) return failure(`the copy on ${peer} is not complete`);
+      if (set.kind === 'folder') return success(withHolder(set, peer));
+      return success({ ...withPrimary(set, peer), lineage: newDataId(), origin: set.lineage });
+    });
+  }
+
+  /** Begins to restore a database to a time. It serves until the restored copy is ready. */
+  restore(name: string, atMs: number): Promise<Result<Data, string>> {
+    return this.#change(name, (set, { hosts, specs, backupFolder }) => {
+      if (set.kind !== 'database') return failure(`${name} is a folder, and only databases have backups`);
+      if (!isUsed(set, specs) || !hasOpened(set)) return failure(`${name} does not run. Deploy its application first`);
+      if (backupFolder === undefined) return failure('the policy names no backup.folder');
+      if (atMs > Date.now()) return failure(`${new Date(atMs).toISOString()} is in the future. Times are in UTC`);
+      const able = [set.archiver, ...set.copies].filter((one) => hosts.get(one)?.hasBackupFolder);
+      const [peer] = able;
+      if (peer === undefined) return failure(`no peer with PostgreSQL ${set.major} has the folder ${backupFolder}`);
+      const copies = [...new Set([...set.copies, peer])];
+      return success({ ...set, copies, restore: { lineage: newDataId(), peer, atMs } });
+    });
+  }
+
+  /** Deletes data that no application has, on all peers. Backups stay. */
+  delete(name: string): Promise<Result<Data, string>> {
+    const advice = 'Remove the application, or deploy it without that service, first';
+    return this.#change(
+      name,
+      (set, { specs }) => (isUsed(set, specs) ? failure(`${name} is in use. ${advice}`) : success(undefined)),
+      false,
+    );
+  }
+
+  /** Returns the changed record, or the deleted one. A name may have a database and a folder, of which one is in use. */
+  async #change(name: string, change: Change, prefersUsed = true): Promise<Result<Data, string>> {
+    const snapshot = await this.#read();
+    if (snapshot === undefined) return failure(unreachable);
+    const named = snapshot.sets.filter((set) => set.name === name);
+    const found = named.find((set) => isUsed(set, snapshot.specs) === prefersUsed) ?? named[0];
+    const unknown = failure(`there is no database or folder ${name}. selfman apps data lists them`);
+    if (found === undefined) return unknown;
+    const record = systemRecords.data.at(idOfRecord(found));
+    const done = await this.#host.root.records.transact(async (tx) => {
+      const set = (await tx.get(record)) as Data | undefined;
+      if (set === undefined) return unknown;
+      const specs = [...(await tx.list(systemRecords.apps)).values()].flatMap(dataSpecsOf);
+      const changed = change(set, { ...snapshot, specs });
+      if (!changed.ok) return changed;
+      const deleted = { kind: 'deleted', id: set.id, name } as const;
+      if (changed.value !== undefined) tx.put(record, changed.value);
+      else {
+        tx.delete(record);
+        tx.put(systemRecords.data.at(idOfRecord(deleted)), deleted, { expiresAfterMs: deletedKeptMs });
+      }
+      return success(changed.value ?? set);
+    });
+    this.#host.changed();
+    return done.ok ? done.value : done;
+  }
+
+  /** Returns undefined while the store is unreachable. */
+  async #read(): Promise<DataSnapshot | undefined> {
+    const { records } = this.#host.root;
+    const found = await records.list(systemRecords.data);
+    if (!found.ok) return undefined;
+    const all = [...found.value.values()];
+    if (all.length === 0) return { sets: [], hosts: new Map(), specs: [], backupFolder: undefined };
+    const [apps, members, backupFolder] = await Promise.all([
+      ...([records.list(systemRecords.apps), this.#host.members(), this.#host.backupFolder()] as const),
+    ]);
+    if (!apps.ok) return undefined;
+    return {
+      sets: all.filter((one) => one.kind === 'database' || one.kind === 'folder'),
+      hosts: new Map(
+        all.flatMap((one) => (one.kind === 'peer' && members.includes(one.peer) ? [[one.peer, one]] : [])),
+      ),
+      ...{ specs: [...apps.value.values()].flatMap(dataSpecsOf), backupFolder },
+    };
+  }
+}

@@ -1,0 +1,109 @@
+import {
+  type Database,
+  type DataPeerReport,
+  type DataSpec,
+  type Folder,
+  partsOfDataName,
+} from '../../../hosting/index.ts';
+import type { DataReport } from '../../../httpApi/index.ts';
+
+/** The records of all data, with the reports of the peers that are alive. */
+export interface DataSnapshot {
+  readonly sets: readonly (Database | Folder)[];
+  readonly hosts: ReadonlyMap<string, DataPeerReport>;
+  readonly specs: readonly DataSpec[];
+  /** The backup folder of the policy, if it has one. */
+  readonly backupFolder: string | undefined;
+}
+
+type Details = Omit<DataReport, 'app' | 'service' | 'kind' | 'primary' | 'term'>;
+
+export function isUsed({ kind, name }: Database | Folder, specs: readonly DataSpec[]): boolean {
+  return specs.some((spec) => spec.kind === kind && spec.name === name);
+}
+
+export function dataReports(snapshot: DataSnapshot): readonly DataReport[] {
+  return snapshot.sets.map((set) => {
+    const { kind, name, primary, term } = set;
+    const details = set.kind === 'database' ? databaseDetails(set, snapshot) : folderDetails(set, snapshot);
+    const unused = isUsed(set, snapshot.specs) ? {} : ({ state: 'unused', problem: '' } as const);
+    return { ...partsOfDataName(name), kind, primary, term, ...details, ...unused };
+  });
+}
+
+function databaseDetails(database: Database, { hosts, backupFolder }: DataSnapshot): Details {
+  const { id, primary, sync, major, archiver, restore } = database;
+  const stateOf = (peer: string) => hosts.get(peer)?.databases[id];
+  const own = stateOf(primary);
+  const copies = database.copies
+    .filter((peer) => peer !== primary)
+    .map((peer): DataReport['copies'][number] => {
+      const { role = 'stopped', timeline } = stateOf(peer) ?? {};
+      const lag = own?.figures.lag[peer];
+      if (!hosts.has(peer)) return { peer, state: 'absent' };
+      if (role === 'copying' || role === 'failed' || role === 'stopped') return { peer, state: role };
+      const isFollowing = own?.standbys.includes(peer) && timeline === own.timeline;
+      return { peer, state: isFollowing ? 'following' : 'behind', ...(lag !== undefined && { lag }) };
+    });
+  const backup = stateOf(archiver)?.backup;
+  const noArchiver = backupFolder !== undefined && !hosts.get(archiver)?.hasBackupFolder;
+  const backupProblem = noArchiver
+    ? `no peer with PostgreSQL ${major} has the folder ${backupFolder}`
+    : backup?.problem;
+  const failed = copies.find(({ state }) => state === 'failed')?.peer;
+  const outage = outageOf(database, hosts);
+  const problems = [
+    outage,
+    own?.isFull && `the disk of ${primary} is nearly full, so it accepts only reads`,
+    failed && `the copy on ${failed} fails: ${stateOf(failed)!.problem}`,
+    sync === '' && `only ${primary} has the last commits`,
+    backupProblem && `backups fail: ${backupProblem}`,
+  ];
+  const outcome = restore?.outcome;
+  const progress = outcome === undefined ? 'running' : outcome.problem === '' ? 'done' : 'failed';
+  return {
+    state: outage !== '' ? 'unavailable' : sync === '' ? 'exposed' : 'ok',
+    ...{ problem: problems.find(Boolean) || '', standby: sync, bytes: own?.figures.bytes ?? 0, major, copies },
+    ...(backup?.atMs && { backupAtMs: backup.atMs }),
+    ...(restore && { restore: { id: restore.lineage, peer: restore.peer, state: progress, problem: '', ...outcome } }),
+  };
+}
+
+/** Returns why a database accepts no clients; empty if it does. */
+function outageOf({ id, name, term, primary, sync, isMoving }: Database, hosts: DataSnapshot['hosts']): string {
+  const own = hosts.get(primary)?.databases[id];
+  if (isMoving) return `it moves to ${sync}`;
+  if (!hosts.has(primary)) return sync === '' ? waitingText(name, primary, 'commits') : `${primary} does not answer`;
+  if (own?.role === 'primary' && own.term === term) return own.isOpen ? '' : 'it waits for a standby';
+  return own?.problem ? `it fails on ${primary}: ${own.problem}` : `it starts on ${primary}`;
+}
+
+function waitingText(name: string, primary: string, what: string): string {
+  const { app, service } = partsOfDataName(name);
+  const way = `selfman apps lead ${app} ${service} PEER --lose-commits`;
+  return `it waits for ${primary}, which alone has the last ${what}. If that is lost for good: ${way}`;
+}
+
+function folderDetails({ id, name, primary, copies: all, current }: Folder, { hosts }: DataSnapshot): Details {
+  const stateOf = (peer: string) => hosts.get(peer)?.folders[id];
+  const own = stateOf(primary);
+  const copies = all
+    .filter((peer) => peer !== primary)
+    .map((peer): DataReport['copies'][number] => {
+      const lag = own?.figures.lag[peer];
+      if (!hosts.has(peer)) return { peer, state: 'absent' };
+      if (lag !== undefined) return { peer, state: 'following', lag };
+      return { peer, state: stateOf(peer)?.problem ? 'failed' : own?.settled.includes(peer) ? 'stopped' : 'copying' };
+    });
+  const isExposed = !current.some((peer) => hosts.has(peer));
+  const failing = all.find((peer) => stateOf(peer)?.problem);
+  const problems = [
+    !hosts.has(primary) && (isExposed ? waitingText(name, primary, 'writes') : `${primary} does not answer`),
+    failing && `on ${failing}: ${stateOf(failing)!.problem}`,
+    isExposed && `only ${primary} has the last writes`,
+  ];
+  return {
+    state: !hosts.has(primary) ? 'unavailable' : isExposed ? 'exposed' : 'ok',
+    ...{ problem: problems.find(Boolean) || '', standby: '', bytes: own?.figures.bytes ?? 0, copies },
+  };
+}

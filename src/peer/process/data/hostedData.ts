@@ -1,0 +1,99 @@
+import { createHmac } from 'node:crypto';
+import type { LoopReport } from '../../../autopilot/index.ts';
+import { DataPeer } from '../../../hosting/index.ts';
+import type { DataReport } from '../../../httpApi/index.ts';
+import type { AppRuntime } from '../hosting/appRuntime.ts';
+import { handOverDataMsMax, policyMsMax, reportMsMax } from '../limits.ts';
+import { recordClientOf } from '../records/recordStore.ts';
+import type { SystemPolicy } from '../records/systemPolicy.ts';
+import type { Root } from '../root.ts';
+import { poll, withTimeLimit } from '../timeLimit.ts';
+import { DataAdmin, newDataId } from './dataAdmin.ts';
+
+export interface HostedDataInit {
+  readonly name: string;
+  readonly root: Root;
+  readonly runtime: AppRuntime;
+  readonly policy: SystemPolicy;
+}
+
+/** The databases and kept folders, as one peer runs them and shows them to operators. */
+export class HostedData {
+  readonly admin: DataAdmin;
+  /** Missing if this peer runs no applications. */
+  readonly #peer: DataPeer | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #state: 'joining' | 'idle' | 'running' | 'due' | 'over' = 'joining';
+
+  /** `joined` resolves when the peer belongs to a system. */
+  constructor({ name, root, runtime, policy }: HostedDataInit, joined: Promise<unknown>) {
+    const { runner } = runtime;
+    this.admin = new DataAdmin({
+      root,
+      members: async () => {
+        const { view, withoutData } = await root.state();
+        const peers = view === undefined ? [] : withoutData.leaveOut(view).peers;
+        return peers.filter(({ status }) => status === 'alive').map((peer) => peer.name);
+      },
+      backupFolder: async () => {
+        const found = await policy.read(policyMsMax);
+        return found.ok ? found.value?.values.backup?.folder : undefined;
+      },
+      changed: () => this.#reconcile(),
+    });
+    if (runner === undefined) return;
+    this.#peer = new DataPeer({
+      ...{ name, records: recordClientOf(root.recordBridge), nowMs: () => performance.now(), wallMs: Date.now },
+      newId: newDataId,
+      readMembers: (done) => void root.request(root.apps.members, {}).then(done),
+      specs: () => runner.data.specs,
+      follow: (order, isNeeded) => {
+        const key = createHmac('sha256', runtime.deployKey).update('data tier').digest('hex');
+        if (runtime.deployKey !== '') runner.followData({ ...order, kind: 'data', key }, isNeeded);
+      },
+      report: () => runner.data.report,
+    });
+    runner.data.onChange = () => this.#reconcile();
+    void joined.then(() => {
+      if (this.#state === 'joining') this.#state = 'idle';
+      this.#reconcile();
+    });
+  }
+
+  /** The loop is shown while there is data. */
+  get loops(): readonly LoopReport[] {
+    return this.#peer?.sets.length ? [this.#peer.loop] : [];
+  }
+
+  /** Returns the reports for metrics, which must not wait for a store that is unreachable. */
+  async reports(): Promise<readonly DataReport[]> {
+    const all = this.#peer?.sets.length ? await withTimeLimit(this.admin.list(), reportMsMax) : undefined;
+    return all?.ok ? all.value : [];
+  }
+
+  /** Hands the roles of this peer to others, as far as those can take them. `instances` resolves when none is left. */
+  async leave(instances: Promise<void>): Promise<void> {
+    const peer = this.#peer;
+    if (peer !== undefined) peer.isLeaving = true;
+    this.#reconcile();
+    await instances;
+    await poll(() => (peer?.canHandOver ? undefined : true), handOverDataMsMax, true);
+    this.#state = 'over';
+    clearTimeout(this.#timer);
+  }
+
+  /** Runs one pass at a time. A change during a pass causes another one. */
+  #reconcile(): void {
+    if (this.#state === 'running') this.#state = 'due';
+    const peer = this.#peer;
+    if (this.#state !== 'idle' || peer === undefined) return;
+    this.#state = 'running';
+    clearTimeout(this.#timer);
+    peer.reconcile((hasChanged) => {
+      if (this.#state === 'over') return;
+      const pauseMs = hasChanged || this.#state === 'due' ? 0 : peer.pauseMs;
+      this.#state = 'idle';
+      this.#timer = setTimeout(() => this.#reconcile(), pauseMs).unref();
+    });
+  }
+}

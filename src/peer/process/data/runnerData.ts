@@ -1,0 +1,47 @@
+import { type DataSpec, type MachineData, type RunnerReport, textWithoutFigures } from '../../../hosting/index.ts';
+import type { DataMessage } from '../../../runner/index.ts';
+import { runnerSilentMsMax } from '../limits.ts';
+
+/** The state that a peer and its runner have exchanged about databases and kept folders. */
+export class RunnerData {
+  /** The data that applications want. */
+  #specs: readonly DataSpec[] = [];
+  #report: MachineData | undefined;
+  /** When the oldest order without a reply was sent. */
+  #unansweredMs: number | undefined;
+  /** This peer's copies of folders, by which instances are placed. */
+  folders: RunnerReport['folders'];
+  /** Called after the specs or the state of a copy have changed. */
+  onChange: () => void = () => undefined;
+
+  get specs(): readonly DataSpec[] {
+    return this.#specs;
+  }
+
+  set specs(specs: readonly DataSpec[]) {
+    const isNews = JSON.stringify(specs) !== JSON.stringify(this.#specs);
+    this.#specs = specs;
+    if (isNews) setImmediate(() => this.onChange());
+  }
+
+  /** Undefined while the runner does not reply. */
+  get report(): MachineData | undefined {
+    const isSilent = this.#unansweredMs !== undefined && performance.now() - this.#unansweredMs > runnerSilentMsMax;
+    return isSilent ? undefined : this.#report;
+  }
+
+  onOrder({ self, folders }: DataMessage): void {
+    this.#unansweredMs ??= performance.now();
+    const own = folders
+      .filter(({ record }) => [record.primary, ...record.current].includes(self))
+      .map(({ record }) => [record.name, record.primary === self ? 'primary' : 'current'] as const);
+    this.folders = own.length === 0 ? undefined : Object.fromEntries(own);
+  }
+
+  /** `report`: undefined after the runner has ended. */
+  onReport(report: MachineData | undefined): void {
+    const isNews = (report && textWithoutFigures(report)) !== (this.#report && textWithoutFigures(this.#report));
+    [this.#report, this.#unansweredMs] = [report, undefined];
+    if (isNews) this.onChange();
+  }
+}

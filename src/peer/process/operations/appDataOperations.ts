@@ -1,0 +1,53 @@
+import type { Context } from 'hono';
+import { failure, type Result } from '../../../base/index.ts';
+import { type Database, dataNameOf, type Folder } from '../../../hosting/index.ts';
+import { jsonOr, type Operation, operation } from './operation.ts';
+import { flag, required } from './parameters.ts';
+
+/** These can drop data, like a command in the application. */
+const change = { role: 'operate', needsDeployKey: true, keys: 'all' } as const;
+
+export const appDataOperations: readonly Operation[] = [
+  operation({
+    route: 'GET /app-data',
+    role: 'read',
+    summary:
+      'JSON: all [databases](../operate/databases.md) and [kept folders](../operate/folders.md) (type `DataReport`)',
+    run: async ({ data }) => jsonOr('Cannot list the data', await data.admin.list()),
+  }),
+  operation({
+    ...change,
+    route: 'POST /app-data/:name/:service/lead',
+    input: { peer: required('PEER'), 'lose-commits': flag },
+    summary: 'Begins to make a peer the primary',
+    run: async ({ data }, input, context) =>
+      replyTo(await data.admin.lead(nameOf(context), input.peer, input['lose-commits'])),
+  }),
+  operation({
+    ...change,
+    route: 'POST /app-data/:name/:service/restore',
+    input: { at: required('TIME') },
+    summary: 'Begins to restore a database to a time in ISO 8601. JSON: `restore` has the id of the restore',
+    async run({ data }, { at }, context) {
+      const atMs = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)$/.test(at) ? Date.parse(at) : Number.NaN;
+      if (Number.isNaN(atMs)) return replyTo(failure(`${at} is no time such as 2026-12-22T13:00Z`));
+      return replyTo(await data.admin.restore(nameOf(context), atMs));
+    },
+  }),
+  operation({
+    ...change,
+    route: 'DELETE /app-data/:name/:service',
+    summary: 'Deletes a database or a folder that no application has, on all peers',
+    run: async ({ data }, _, context) => replyTo(await data.admin.delete(nameOf(context))),
+  }),
+];
+
+function nameOf({ req }: Context): string {
+  return dataNameOf(req.param('name')!, req.param('service')!);
+}
+
+function replyTo(result: Result<Database | Folder, string>): Response {
+  if (!result.ok) return jsonOr('Nothing has changed', result, 400);
+  const { value } = result;
+  return Response.json({ kind: value.kind, restore: value.kind === 'database' ? value.restore?.lineage : undefined });
+}

@@ -1,0 +1,171 @@
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { dataNameOf, hasOpened, type MachineData } from '../../hosting/index.ts';
+import type { PeerLinks } from '../ingress/peerLinks.ts';
+import type { Handlers } from '../ingress/port.ts';
+import type { Machine } from '../instance/machine.ts';
+import { lastUpdateMsMax, newDatabaseMsMax, readyPollMs } from '../limits.ts';
+import type { DataMessage, Task } from '../messages.ts';
+import type { DataContext } from './dataContext.ts';
+import { DataLinks } from './dataLinks.ts';
+import { type FolderClaim, FolderClaims } from './folders/folderClaims.ts';
+import { KeptFolder } from './folders/keptFolder.ts';
+import { Gate } from './gate/gate.ts';
+import { Archiver } from './postgres/archiver.ts';
+import { DatabaseCopy } from './postgres/databaseCopy.ts';
+import { Installations } from './postgres/installations.ts';
+import { removeCopies, spaceOf } from './storeFolder.ts';
+
+export interface DataTierInit {
+  readonly machine: Machine;
+  readonly links: PeerLinks;
+  /** The folders for the copies, and for logs. */
+  readonly folder: string;
+  readonly logs: string;
+  readonly onReport: (report: Omit<MachineData, 'relay'>) => void;
+}
+
+/** The databases and kept folders on this machine, and the gates to all databases. */
+export class DataTier {
+  readonly #context: DataContext;
+  readonly #onReport: DataTierInit['onReport'];
+  readonly #installations = new Installations();
+  readonly #claims: FolderClaims;
+  /** By name. A gate keeps its port while the runner lives. */
+  readonly #gates = new Map<string, Gate>();
+  /** By id. */
+  readonly #databases = new Map<string, DatabaseCopy>();
+  readonly #archivers = new Map<string, Archiver>();
+  readonly #folders = new Map<string, KeptFolder>();
+  /** The ids of copies that are stopping before their removal. */
+  readonly #stopping = new Set<string>();
+  #order: DataMessage | undefined;
+  #isReportPending = false;
+
+  constructor({ machine, links, folder, logs, onReport }: DataTierInit) {
+    this.#onReport = onReport;
+    this.#context = {
+      ...{ machine, links: new DataLinks(links), stores: folder },
+      log: (name, chunk) => machine.logIn(join(logs, name)).write(chunk),
+      changed: () => this.#scheduleReport(),
+    };
+    this.#claims = new FolderClaims(this.#context, (name) =>
+      [...this.#folders.values()].find((one) => one.name === name),
+    );
+  }
+
+  follow(order: DataMessage): void {
+    const isFirst = this.#order === undefined;
+    const isNews = order.deleted.length !== this.#order?.deleted.length;
+    this.#order = order;
+    this.#context.links.key = order.key;
+    const sets = [...order.databases, ...order.folders].map(({ record }) => record);
+    const own = sets.filter(({ copies }) => copies.includes(order.self)).map(({ id }) => id);
+    const surplus = [...order.deleted, ...sets.map(({ id }) => id).filter((id) => !own.includes(id))];
+    for (const copies of [this.#databases, this.#folders])
+      for (const [id, copy] of copies) if (!own.includes(id)) void this.#drop(copies, id, copy, surplus.includes(id));
+    const idle = surplus.filter((id) => !this.#stopping.has(id));
+    if (isFirst || isNews)
+      void this.#context.machine.isAlone.then(() => removeCopies(this.#context.stores, idle, isFirst));
+    this.#followDatabases(order, own);
+    for (const one of order.folders.filter(({ record: { id } }) => own.includes(id) && !this.#stopping.has(id))) {
+      const folder = this.#folders.get(one.record.id) ?? new KeptFolder(this.#context, this.#claims, one, order);
+      this.#folders.set(one.record.id, folder);
+      folder.follow(one, order);
+    }
+    this.#scheduleReport();
+  }
+
+  #followDatabases(order: DataMessage, own: readonly string[]): void {
+    const { self, databases, relays, backup } = order;
+    for (const [name, gate] of this.#gates) if (databases.every(({ record }) => record.name !== name)) gate.follow();
+    const archived = databases.filter(({ record, spec }) => record.archiver === self && spec && backup);
+    for (const [id, archiver] of this.#archivers)
+      if (archived.every(({ record }) => record.id !== id) && this.#archivers.delete(id)) archiver.stop();
+    for (const one of databases) {
+      const { id, name, primary } = one.record;
+      const parts = { context: this.#context, installations: this.#installations, gate: this.#gateOf(name) };
+      if (own.includes(id) && !this.#stopping.has(id)) {
+        const copy = this.#databases.get(id) ?? new DatabaseCopy(parts, one, order);
+        this.#databases.set(id, copy);
+        copy.follow(one, order);
+      }
+      const isFull = primary === self ? (this.#databases.get(id)?.state.isFull ?? false) : one.isFull;
+      parts.gate.follow(one.spec && { record: one.record, relay: relays[primary], isFull });
+      if (!archived.includes(one)) continue;
+      const archiver = this.#archivers.get(id) ?? new Archiver(parts);
+      this.#archivers.set(id, archiver);
+      archiver.follow(one.record, backup!);
+    }
+  }
+
+  /** A copy whose record is merely missing keeps its files. */
+  async #drop(copies: Map<string, unknown>, id: string, copy: { stop(): Promise<void> }, mustRemove: boolean) {
+    copies.delete(id);
+    this.#stopping.add(id);
+    await copy.stop();
+    if (mustRemove) removeCopies(this.#context.stores, [id], false);
+    this.#stopping.delete(id);
+  }
+
+  /** Returns the URL of a database. It waits for a new one, so that the first migration finds it. */
+  async urlOf(app: string, service: string): Promise<string> {
+    const name = dataNameOf(app, service);
+    const isReady = (): boolean =>
+      this.#order?.databases.some(({ record, spec }) => record.name === name && spec && hasOpened(record)) ?? false;
+    for (const endMs = performance.now() + newDatabaseMsMax; !isReady(); await pause(readyPollMs))
+      if (performance.now() > endMs)
+        throw new Error(
+          `the database ${service} is not ready. selfman apps and selfman logs ${app} ${service} show why`,
+        );
+    return this.#gateOf(name).url();
+  }
+
+  /** Returns undefined for a task that keeps no folder. */
+  claim(task: Task): FolderClaim | undefined {
+    return task.keep === undefined ? undefined : this.#claims.add(task, task.keep);
+  }
+
+  forPeers(others: Handlers): Handlers {
+    return this.#context.links.forPeers(others, (request) =>
+      (request.purpose === 'folder' ? this.#folders : this.#databases).get(request.id)?.acceptorOf(request),
+    );
+  }
+
+  /** A clean shutdown sends the whole log to the standbys, so that this copy can follow the next primary as it is. */
+  async stopDatabases(): Promise<void> {
+    for (const archiver of this.#archivers.values()) archiver.stop();
+    await Promise.all([...this.#databases.values()].map((copy) => copy.stop()));
+  }
+
+  /** Called after all instances have ended. Their last writes still reach the copies. */
+  async stopFolders(): Promise<void> {
+    await Promise.all([...this.#folders.values()].map((folder) => folder.stop(lastUpdateMsMax)));
+  }
+
+  #gateOf(name: string): Gate {
+    const gate = this.#gates.get(name) ?? new Gate(name, this.#context.links);
+    this.#gates.set(name, gate);
+    return gate;
+  }
+
+  #scheduleReport(): void {
+    if (this.#isReportPending || this.#order === undefined) return;
+    this.#isReportPending = true;
+    void this.#installations.search().then(() => {
+      this.#isReportPending = false;
+      const { stores } = this.#context;
+      const { backup } = this.#order!;
+      const databases = Object.fromEntries([...this.#databases].map(([id, { state }]) => [id, state]));
+      for (const [id, archiver] of this.#archivers) databases[id] = archiver.addTo(databases[id]);
+      this.#onReport({
+        freeBytes: spaceOf(existsSync(stores) ? stores : dirname(stores)).free,
+        ...{ majors: this.#installations.majors, architecture: `${process.platform} ${process.arch}` },
+        hasBackupFolder: backup !== undefined && existsSync(backup.folder),
+        ...{ databases, claims: this.#claims.tokens },
+        folders: Object.fromEntries([...this.#folders].map(([id, { state }]) => [id, state])),
+      });
+    });
+  }
+}

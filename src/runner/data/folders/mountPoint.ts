@@ -1,0 +1,45 @@
+import { lstatSync, mkdirSync, readlinkSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+
+/** The files that a release has at the place of its kept folder move here, if that becomes a link. */
+const seedSuffix = '.deployed';
+
+/** Returns the place of a kept folder in a release, and creates its parents. Throws if one of them is no folder. */
+export function placeIn(release: string, keep: string): string {
+  let path = release;
+  for (const part of keep.split('/').slice(0, -1)) {
+    path = join(path, part);
+    if (lstatSync(path, { throwIfNoEntry: false }) === undefined) mkdirSync(path, 0o755);
+    // A link could lead out of the release.
+    if (!lstatSync(path).isDirectory()) throw new Error(`${part} in keep: ${keep} is no folder`);
+  }
+  return join(release, keep);
+}
+
+/** Returns the folder with the files that were deployed at the place; undefined if there is none. */
+export function seedAt(place: string): string | undefined {
+  return [place, place + seedSuffix].find((path) => lstatSync(path, { throwIfNoEntry: false })?.isDirectory());
+}
+
+/** Prepares the place for a jail to mount the folder on it. */
+export function makeMountPoint(place: string): void {
+  if (lstatSync(place, { throwIfNoEntry: false })?.isDirectory()) return;
+  rmSync(place, { force: true });
+  mkdirSync(place);
+}
+
+/** Links the place to the folder `files` of the data `name`. */
+export function makeLink(place: string, files: string, name: string): void {
+  const stats = lstatSync(place, { throwIfNoEntry: false });
+  const target = stats?.isSymbolicLink() ? readlinkSync(place) : '';
+  if (target === files) return;
+  const [stores, owner] = [join(target, '../../..'), basename(dirname(dirname(target)))];
+  // Without isolation, applications with the same files share the folder of their release.
+  if (stores === join(files, '../../..') && !owner.startsWith(`${name}.`))
+    throw new Error(
+      'another application has the same files and keeps this folder. Change any file, or install bubblewrap',
+    );
+  if (stats?.isDirectory()) renameSync(place, place + seedSuffix);
+  else rmSync(place, { force: true });
+  symlinkSync(files, place);
+}

@@ -1,0 +1,163 @@
+import { createServer, type Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Database } from '../../../hosting/index.ts';
+import { listen } from '../../ingress/listeners.ts';
+import { tcpOptions } from '../../ingress/port.ts';
+import { gateSessionsMax, gateWaitMs, heldSessionMsMax, linkPollMs, linkRetryMs, loginMsMax } from '../../limits.ts';
+import { type DataLinks, joinStreams, type LinkRequest } from '../dataLinks.ts';
+import { roleOf, superuser } from '../postgres/settings.ts';
+import { type Greeting, readGreeting, refuse } from './gateLogin.ts';
+import { noPrimary, Session, type Upstream } from './session.ts';
+import { int32, message, requestCodes, startupMessage } from './wireMessages.ts';
+
+/** The way to the primary of a database. */
+export interface GateRoute {
+  readonly record: Database;
+  readonly relay: string | undefined;
+  /** The disk of the primary is nearly full. */
+  readonly isFull: boolean;
+}
+
+const host = '127.0.0.1';
+
+/** A local port that checks passwords and leads to the primary of one database, wherever that is. */
+export class Gate {
+  readonly #name: string;
+  readonly #links: DataLinks;
+  readonly #sessions = new Set<Session>();
+  /** The links of standbys and backups, with their terms. */
+  readonly #adminLinks = new Map<Duplex, number>();
+  #address: Promise<string> | undefined;
+  #route: GateRoute | undefined;
+
+  constructor(name: string, links: DataLinks) {
+    this.#name = name;
+    this.#links = links;
+  }
+
+  /** The URL for the application. */
+  async url(): Promise<string> {
+    const role = roleOf(this.#name);
+    return `postgres://${role}:${this.#links.secretFor(this.#purposeOf(role))}@${await this.#listen()}/${role}`;
+  }
+
+  /** The variables with which the programs of PostgreSQL log in as the superuser. */
+  async adminLogin(): Promise<Record<'PGHOST' | 'PGPORT' | 'PGUSER' | 'PGPASSWORD', string>> {
+    const PGPORT = (await this.#listen()).split(':')[1]!;
+    return { PGHOST: host, PGPORT, PGUSER: superuser, PGPASSWORD: this.#links.secretFor(this.#purposeOf(superuser)) };
+  }
+
+  /** Resolves when the primary runs. Throws if the signal comes first. */
+  async whenReachable(signal: AbortSignal): Promise<void> {
+    const upstream = await this.#dial('admin', Number.POSITIVE_INFINITY, () => signal.aborted);
+    upstream?.link.destroy();
+    signal.throwIfAborted();
+  }
+
+  /** Without a route the database does not run. Connections to the primary of another term break. */
+  follow(route?: GateRoute): void {
+    this.#route = route;
+    const term = route?.record.term;
+    for (const [link, linkTerm] of this.#adminLinks) if (linkTerm !== term) link.destroy();
+    for (const session of this.#sessions) {
+      if (session.upstream !== undefined && session.upstream.term !== term) session.abort();
+      else session.moveIfIdle();
+    }
+  }
+
+  #purposeOf(user: string): string {
+    return `database ${this.#name} ${user}`;
+  }
+
+  #listen(): Promise<string> {
+    if (this.#address !== undefined) return this.#address;
+    const server = createServer(tcpOptions, (client) => void this.#accept(client));
+    server.maxConnections = gateSessionsMax;
+    return (this.#address = listen(server, host, 0));
+  }
+
+  async #accept(client: Socket): Promise<void> {
+    client.on('error', () => client.destroy());
+    const timeout = setTimeout(() => client.destroy(), loginMsMax);
+    const greeting = await readGreeting(client);
+    clearTimeout(timeout);
+    client.pause();
+    if (greeting?.kind === 'cancel') await this.#cancel(greeting.key, client);
+    else if (greeting !== undefined) await this.#logIn(greeting, client);
+  }
+
+  async #logIn({ version, parameters, password }: Greeting & { kind: 'login' }, client: Socket): Promise<void> {
+    const [user = '', role] = [parameters.get('user'), roleOf(this.#name)];
+    if (![role, superuser].includes(user) || !this.#links.isSecretFor(this.#purposeOf(user), password))
+      return refuse(client, '28P01', 'password authentication failed. Use the address in DATABASE_URL');
+    const startup = startupMessage(version, parameters);
+    if (user === superuser) return this.#joinAdmin(client, startup);
+    if (parameters.has('replication')) return refuse(client, '42501', 'applications may not use replication');
+    if ((parameters.get('database') || user) !== role)
+      return refuse(client, '3D000', `the only database here is ${role}`);
+    const gate = this;
+    const session = new Session(client, startup, {
+      dial: (waitMs) => this.#dial('client', waitMs, () => client.destroyed),
+      get isMoving() {
+        return gate.#route?.record.isMoving ?? false;
+      },
+      get fullText() {
+        const { record, isFull } = gate.#route ?? {};
+        return isFull ? `the disk of peer ${record!.primary} is nearly full, so the database accepts only reads` : '';
+      },
+    });
+    this.#sessions.add(session);
+    client.once('close', () => this.#sessions.delete(session));
+    await session.begin();
+  }
+
+  async #joinAdmin(client: Socket, startup: Buffer): Promise<void> {
+    const upstream = await this.#dial('admin', gateWaitMs, () => client.destroyed);
+    if (upstream === undefined) return void client.end(noPrimary, () => client.destroy());
+    const { link, term } = upstream;
+    this.#adminLinks.set(link, term);
+    link.once('close', () => this.#adminLinks.delete(link)).write(startup);
+    joinStreams(client, link);
+  }
+
+  /** The client waits for the end of this connection, so that it cannot cancel its next statement. */
+  async #cancel(key: Buffer, client: Socket): Promise<void> {
+    const session = [...this.#sessions].find(({ clientKey }) => clientKey?.equals(key));
+    const upstream = session?.upstream && (await this.#dial('admin', 0, () => false));
+    if (upstream === undefined) return void client.destroy();
+    upstream.link.once('close', () => client.destroy()).resume();
+    upstream.link.write(message('', int32(requestCodes.cancel), session!.serverKey!));
+  }
+
+  /** Waits for a primary. The time of a planned move does not count. */
+  async #dial(purpose: LinkRequest['purpose'], waitMs: number, hasLeft: () => boolean): Promise<Upstream | undefined> {
+    const beganMs = performance.now();
+    let endMs = beganMs + waitMs;
+    do {
+      const route = this.#route;
+      if (route === undefined || (purpose === 'client' && route.record.isMoving)) {
+        if (route !== undefined) endMs = Math.min(beganMs + heldSessionMsMax, performance.now() + waitMs);
+        await pause(linkPollMs);
+        continue;
+      }
+      const { id, term } = route.record;
+      const link = await this.#dialUntilNextTerm(route, { purpose, id, term });
+      if (link !== undefined) return { link, term };
+      if (this.#route?.record.term === term) await pause(linkRetryMs);
+    } while (performance.now() < endMs && !hasLeft());
+    return undefined;
+  }
+
+  /** A former primary may never answer. */
+  async #dialUntilNextTerm({ relay }: GateRoute, request: LinkRequest): Promise<Duplex | undefined> {
+    const isCurrent = (): boolean => this.#route?.record.term === request.term;
+    let isDone = false;
+    const dialled = this.#links.dial(relay, request).finally(() => void (isDone = true));
+    while (!isDone && isCurrent()) await Promise.race([dialled, pause(linkPollMs)]);
+    const link = isDone ? await dialled : undefined;
+    if (isCurrent()) return link;
+    void dialled.then((late) => late?.destroy());
+    return undefined;
+  }
+}

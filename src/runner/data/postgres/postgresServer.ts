@@ -1,0 +1,148 @@
+import { closeSync, openSync } from 'node:fs';
+import { connect, type Socket } from 'node:net';
+import { basename, join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Client } from 'pg';
+import { ErrorTail } from '../../instance/errorTail.ts';
+import type { ProcessGroup } from '../../instance/processGroup.ts';
+import { processes, signal } from '../../instance/processTable.ts';
+import { hardMemoryFactor, queryMsMax, shutdownMsMax } from '../../limits.ts';
+import { replaceFile, spaceOf } from '../storeFolder.ts';
+import type { PostgresHome } from './postgresHome.ts';
+import { accessRules, commonSettings, type Settings, superuser, textOfSettings } from './settings.ts';
+
+/** The shortest limit of the path of a socket on the supported systems. */
+const socketPathBytesMax = 103;
+
+/** One run of a PostgreSQL server. */
+export class PostgresServer {
+  readonly #home: PostgresHome;
+  readonly #directory: string;
+  /** Only names the socket. */
+  readonly #port: number;
+  readonly #tail = new ErrorTail();
+  readonly #common: Settings;
+  #group: ProcessGroup | undefined;
+  #client: Client | undefined;
+  #settings = '';
+  /** Why it has exited; undefined while it runs. */
+  ending: string | undefined;
+  /** When it last answered a query. */
+  answeredMs = Number.NEGATIVE_INFINITY;
+
+  constructor(home: PostgresHome, directory: string, port = 5432) {
+    this.#home = home;
+    this.#directory = directory;
+    this.#port = port;
+    const { base } = home.folder;
+    this.#common = { ...commonSettings(home.memoryBytes, spaceOf(base).total), port, hba_file: join(base, 'hba.conf') };
+  }
+
+  async start(settings: Settings, onOutput: (text: string) => void): Promise<void> {
+    const home = this.#home;
+    await replaceFile(String(this.#common['hba_file']), accessRules, home.uid);
+    await this.#write(settings);
+    const memoryGroup = home.context.machine.memoryGroups?.create(hardMemoryFactor * home.memoryBytes);
+    const words = ['postgres', '-D', this.#directory, '-c', `config_file=${this.#settingsPath}`];
+    const group = home.start(words, { memoryGroup }, (chunk) => {
+      this.#tail.append(chunk);
+      onOutput(String(chunk));
+    });
+    this.#group = group;
+    void group.ended.then(({ text }) => void (this.ending = this.#tail.explain(text)));
+    void group.isGone.then(() => memoryGroup?.remove());
+  }
+
+  /** Changes the settings of the running server. They take effect a moment later. */
+  async configure(settings: Settings): Promise<void> {
+    if (textOfSettings(settings) === this.#settings) return;
+    await this.#write(settings);
+    this.#signal('SIGHUP');
+  }
+
+  async #write(settings: Settings): Promise<void> {
+    await replaceFile(this.#settingsPath, textOfSettings({ ...this.#common, ...settings }), this.#home.uid);
+    this.#settings = textOfSettings(settings);
+  }
+
+  get #settingsPath(): string {
+    return join(this.#home.folder.base, `postgresql.${this.#port}.conf`);
+  }
+
+  /** Opens a connection to the server. */
+  connect(): Socket {
+    const path = join(this.#home.folder.own, `.s.PGSQL.${this.#port}`);
+    if (Buffer.byteLength(path) <= socketPathBytesMax) return connect(path);
+    const folder = openSync(this.#home.folder.own, 'r');
+    return connect(`/proc/self/fd/${folder}/${basename(path)}`).once('close', () => closeSync(folder));
+  }
+
+  /** Returns the rows of a query as the superuser; undefined if the server does not answer. */
+  async query<Row>(text: string): Promise<readonly Row[] | undefined> {
+    try {
+      this.#client ??= await this.#login(queryMsMax);
+      const { rows } = await this.#client.query(text);
+      this.answeredMs = performance.now();
+      return rows;
+    } catch {
+      // It starts, stops or hangs. Its log has the reason.
+      this.#disconnect();
+      return undefined;
+    }
+  }
+
+  /** Runs statements that may take long, in a session of their own. Returns whether they succeeded. */
+  async execute(statements: readonly string[]): Promise<boolean> {
+    const client = await this.#login(0).catch(() => undefined);
+    try {
+      for (const statement of statements) await client?.query(statement);
+      return client !== undefined;
+    } catch {
+      return false;
+    } finally {
+      client?.connection.stream.destroy();
+    }
+  }
+
+  async #login(timeoutMs: number): Promise<Client> {
+    const { Client } = (await import('pg')).default;
+    const socket = this.connect();
+    // The library would connect the socket itself.
+    const client = new Client({
+      ...{ user: superuser, database: 'postgres', ssl: false, stream: () => Object.assign(socket, { connect() {} }) },
+      options: '-c synchronous_commit=local -c default_transaction_read_only=off',
+      ...{ connectionTimeoutMillis: queryMsMax, query_timeout: timeoutMs },
+    });
+    client.on('error', () => socket.destroy());
+    await client.connect().catch((error: Error) => {
+      socket.destroy();
+      throw error;
+    });
+    return client;
+  }
+
+  #disconnect(): void {
+    this.#client?.connection.stream.destroy();
+    this.#client = undefined;
+  }
+
+  /** A clean shutdown: the standbys get the whole log first. */
+  async stop(): Promise<void> {
+    this.#disconnect();
+    if (this.#signal('SIGINT')) await Promise.race([this.#group?.ended, pause(shutdownMsMax, 0, { ref: false })]);
+    await this.kill();
+  }
+
+  /** It writes no further log, so that it may still be able to follow another primary. */
+  async kill(): Promise<void> {
+    this.#disconnect();
+    await this.#group?.kill();
+  }
+
+  /** Signals the postmaster alone. Returns false if there is none. */
+  #signal(name: NodeJS.Signals): boolean {
+    const all = this.#group?.membersIn(processes()).filter((one) => one.name === 'postgres') ?? [];
+    const postmaster = all.find(({ parent }) => all.every(({ pid }) => pid !== parent));
+    return this.ending === undefined && signal(postmaster?.pid ?? this.#group?.id ?? Number.NaN, name);
+  }
+}

@@ -1,0 +1,163 @@
+import { type DatabaseOrder, type DatabaseState, namesOf } from '../../../hosting/index.ts';
+import { databaseSizeMs, diskReserveBytes, standbyReplyMsMax } from '../../limits.ts';
+import type { PostgresServer } from './postgresServer.ts';
+import { standbyNameOf, synchronousNames } from './settings.ts';
+
+interface Sender {
+  readonly pid: number;
+  readonly name: string;
+  readonly state: string;
+  readonly priority: number;
+  /** Positions are bytes of log. Null until the standby has replied. */
+  readonly flushed: number | null;
+  readonly repliedAt: string | null;
+}
+
+interface Status {
+  readonly names: string;
+  readonly position: number;
+  readonly timeline: number;
+  /** The newest first. */
+  readonly senders: readonly Sender[];
+}
+
+const statusQuery = `select current_setting('synchronous_standby_names') as names,
+  (pg_current_wal_flush_lsn() - '0/0')::float8 as position,
+  ('x' || substr(pg_walfile_name(pg_current_wal_flush_lsn()), 1, 8))::bit(32)::int as timeline,
+  (select coalesce(json_agg(json_build_object('pid', pid, 'name', application_name, 'state', state,
+    'priority', sync_priority, 'flushed', flush_lsn - '0/0', 'repliedAt', reply_time) order by backend_start desc), '[]')
+    from pg_stat_replication) as senders`;
+
+/** Makes the standbys reply, which releases the commits that wait. */
+const nudge = "select pg_logical_emit_message(true, 'selfman', '')";
+
+/** Makes the commits of a running primary wait for the standbys that its record names (PG-3). */
+export class PrimaryControl {
+  readonly #server: PostgresServer;
+  /** The standbys in its settings, and whether all of its processes act on them. */
+  #names: readonly string[];
+  #isInEffect = false;
+  /** Commits have not waited for any standby. The checkpointer must tell the sessions that they do now. */
+  #barrier: 'none' | 'needed' | 'running' = 'none';
+  /** The position that the first standby must reach, for a version of the record. */
+  #mark: { readonly version: number; readonly position: number } | undefined;
+  /** When the reply of each connected standby last changed. */
+  #replies = new Map<number, { readonly at: string | null; readonly seenMs: number }>();
+  #measuredMs = Number.NEGATIVE_INFINITY;
+  #bytes = 0;
+  state: Pick<DatabaseState, 'timeline' | 'standbys' | 'confirmed' | 'isOpen' | 'isFull' | 'figures'> = {
+    ...{ timeline: 0, standbys: [], confirmed: 0, isOpen: false, isFull: false, figures: { bytes: 0, lag: {} } },
+  };
+  /** When the named standby last replied. */
+  syncSeenMs = Number.NEGATIVE_INFINITY;
+
+  /** `names`: those with which the server was started or promoted. */
+  constructor(server: PostgresServer, names: readonly string[]) {
+    this.#server = server;
+    this.#names = names;
+  }
+
+  /** Whether a change is in progress. */
+  isBusy({ record }: DatabaseOrder): boolean {
+    return !this.#isInEffect || !this.state.isOpen || record.next !== '' || record.isMoving;
+  }
+
+  async step(order: DatabaseOrder, freeBytes: number): Promise<void> {
+    // Writes continue only with twice the reserve, so that the state does not flap.
+    const isFull = freeBytes < (this.state.isFull ? 2 : 1) * diskReserveBytes;
+    const names = namesOf(order.record);
+    // A process that has missed one change could act on older names after the next one.
+    if (this.#isInEffect && synchronousNames(names) !== synchronousNames(this.#names)) {
+      if (this.#names.length === 0 && this.#barrier === 'none') this.#barrier = 'needed';
+      [this.#names, this.#isInEffect, this.#mark] = [names, false, undefined];
+    }
+    const readOnly = { default_transaction_read_only: isFull ? 'on' : 'off' };
+    await this.#server.configure({ synchronous_standby_names: synchronousNames(this.#names), ...readOnly });
+    if (isFull && !this.state.isFull) await this.#endWriters();
+    const [status] = (await this.#server.query<Status>(statusQuery)) ?? [];
+    if (status === undefined) return;
+    const confirmed = await this.#confirm(order, status);
+    const isOpen = this.state.isOpen || confirmed === order.version || (this.#isInEffect && this.#names.length === 0);
+    this.state = { ...this.#standbysIn(order, status), timeline: status.timeline, confirmed, isOpen, isFull };
+    await this.#endDuplicates(status);
+    await this.#measure();
+  }
+
+  /** Returns the version of the record if its first standby has all commits that did not wait for it. */
+  async #confirm({ record, version }: DatabaseOrder, status: Status): Promise<number> {
+    if (!this.#isInEffect) {
+      this.#isInEffect = isInEffect(this.#names, status);
+      if (this.#isInEffect) await this.#server.query(nudge);
+      // The mark must be read after that.
+      return 0;
+    }
+    const [first = ''] = this.#names;
+    if (first === '' || synchronousNames(namesOf(record)) !== status.names) return 0;
+    if (this.#barrier === 'needed') void this.#passBarrier();
+    if (this.#barrier !== 'none') return 0;
+    if (this.#mark?.version !== version) {
+      const [row] = (await this.#server.query<Status>(statusQuery)) ?? [];
+      this.#mark = row && { version, position: row.position };
+      return 0;
+    }
+    const { position } = this.#mark;
+    const sender = status.senders.find(({ name }) => name === standbyNameOf(first));
+    return this.state.confirmed === version || (sender?.flushed ?? -1) >= position ? version : 0;
+  }
+
+  /** The checkpointer reads its settings between two checkpoints. */
+  async #passBarrier(): Promise<void> {
+    this.#barrier = 'running';
+    const names = this.#names;
+    const isPassed = await this.#server.execute(['checkpoint', 'checkpoint']);
+    this.#barrier = isPassed && names === this.#names ? 'none' : 'needed';
+  }
+
+  #standbysIn({ record }: DatabaseOrder, { senders, position }: Status): Pick<DatabaseState, 'standbys' | 'figures'> {
+    const [before, nowMs] = [this.#replies, performance.now()];
+    this.#replies = new Map(
+      senders.map(({ pid, repliedAt: at }) => [
+        pid,
+        before.get(pid)?.at === at ? before.get(pid)! : { at, seenMs: nowMs },
+      ]),
+    );
+    const [standbys, lag] = [[] as string[], {} as Record<string, number>];
+    for (const peer of record.copies) {
+      const sender = senders.find(({ name }) => name === standbyNameOf(peer));
+      if (sender === undefined || sender.flushed === null) continue;
+      const { seenMs } = this.#replies.get(sender.pid)!;
+      lag[peer] = Math.max(0, position - sender.flushed);
+      if (sender.state === 'streaming' && nowMs - seenMs < standbyReplyMsMax) standbys.push(peer);
+      if (peer === record.sync) this.syncSeenMs = seenMs;
+    }
+    return { standbys, figures: { bytes: this.#bytes, lag } };
+  }
+
+  /** Commits would wait for the broken connection of a standby that has connected again. */
+  async #endDuplicates({ senders }: Status): Promise<void> {
+    const named = senders.filter(({ priority }) => priority > 0);
+    for (const one of named)
+      if (senders.find(({ name }) => name === one.name) !== one)
+        await this.#server.query(`select pg_terminate_backend(${one.pid})`);
+  }
+
+  /** A transaction that has begun to write could fill the rest of the disk. */
+  async #endWriters(): Promise<void> {
+    await this.#server.query('select pg_terminate_backend(pid) from pg_stat_activity where backend_xid is not null');
+  }
+
+  async #measure(): Promise<void> {
+    if (performance.now() - this.#measuredMs < databaseSizeMs) return;
+    this.#measuredMs = performance.now();
+    const query = 'select sum(pg_database_size(oid))::float8 as bytes from pg_database';
+    this.#bytes = (await this.#server.query<{ bytes: number }>(query))?.[0]?.bytes ?? this.#bytes;
+  }
+}
+
+/** Each sender releases commits by its own copy of the settings. Its priority shows that it has read them. */
+function isInEffect(peers: readonly string[], { names, senders }: Status): boolean {
+  const order = peers.map(standbyNameOf);
+  const hasRead = ({ name, priority, flushed }: Sender): boolean =>
+    flushed === null || priority === order.indexOf(name) + 1;
+  return names === synchronousNames(peers) && senders.every(hasRead);
+}

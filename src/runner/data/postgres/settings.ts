@@ -1,0 +1,52 @@
+import { createHash } from 'node:crypto';
+import { partsOfDataName } from '../../../hosting/index.ts';
+import { connectionsMax, keptLogBytesMax, keptLogShareMax } from '../../limits.ts';
+
+/** No application can have this name. */
+export const superuser = '_selfman';
+
+/** Servers listen only on a socket in their folder, which other users cannot enter. */
+export const accessRules = 'local all all trust\nlocal replication all trust\n';
+
+export type Settings = Readonly<Record<string, string | number>>;
+
+/** Returns the name of the application's role and database, by the name of its data. */
+export function roleOf(name: string): string {
+  const { app } = partsOfDataName(name);
+  return /^(postgres|template[01]|public|none)$/.test(app) ? `${app}_app` : app;
+}
+
+/** Returns the `application_name` of a peer's standby. PostgreSQL would cut long names, and ignores their case. */
+export function standbyNameOf(peer: string): string {
+  return peer === '' ? 'nobody' : `s${createHash('sha256').update(peer).digest('hex').slice(0, 20)}`;
+}
+
+/** Returns the value of `synchronous_standby_names`: each commit waits for all of these peers. */
+export function synchronousNames(peers: readonly string[]): string {
+  return peers.length === 0 ? '' : `FIRST ${peers.length} (${peers.map(standbyNameOf).join(', ')})`;
+}
+
+/** Returns the settings that a server has in any role. */
+export function commonSettings(memoryBytes: number, diskBytes: number): Settings {
+  const megabytes = (bytes: number, least: number): string => `${Math.max(least, Math.floor(bytes / 2 ** 20))}MB`;
+  const keptBytes = Math.min(keptLogBytesMax, diskBytes * keptLogShareMax);
+  return {
+    // The path of a socket is limited to about 100 bytes, so it is given relative to the data.
+    ...{ listen_addresses: '', unix_socket_directories: '..', ident_file: '/dev/null' },
+    ...{ max_connections: connectionsMax, shared_buffers: megabytes(memoryBytes / 4, 8) },
+    ...{ wal_keep_size: megabytes(keptBytes, 32), max_slot_wal_keep_size: megabytes(keptBytes, 32) },
+    ...{ max_wal_size: megabytes(keptBytes / 3, 32), min_wal_size: '32MB', checkpoint_warning: 0 },
+    ...{ wal_receiver_status_interval: '1s', wal_retrieve_retry_interval: '100ms' },
+    ...{ wal_sender_timeout: '20s', wal_receiver_timeout: '20s' },
+    // PG-6 needs to see each restart. The gate and the standbys read messages, so those are in English.
+    ...{ restart_after_crash: 'off', lc_messages: 'C', log_line_prefix: '', log_checkpoints: 'off' },
+    ...{ timezone: 'UTC', log_timezone: 'UTC', default_text_search_config: 'pg_catalog.english' },
+  };
+}
+
+export function textOfSettings(settings: Settings): string {
+  const quoted = (value: string | number): string => `'${String(value).replace(/['\\]/g, '$&$&')}'`;
+  return Object.entries(settings)
+    .map(([name, value]) => `${name} = ${quoted(value)}\n`)
+    .join('');
+}

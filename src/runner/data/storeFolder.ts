@@ -1,0 +1,65 @@
+import { lchownSync, lstatSync, mkdirSync, readdirSync, statfsSync } from 'node:fs';
+import { open, rename } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { attempt } from '../../base/index.ts';
+import { remove, removedName } from '../instance/removal.ts';
+import { handOver, makePassage, makePrivate, privateDirectoryMode } from '../isolation/permissions.ts';
+
+/** The place of one copy: `base` belongs to the peer, and `own` in it to the user of the data. */
+export class StoreFolder {
+  readonly base: string;
+  readonly own: string;
+
+  constructor(stores: string, { name, id }: { readonly name: string; readonly id: string }) {
+    this.base = join(stores, `${name}.${id}`);
+    this.own = join(this.base, 'own');
+  }
+
+  /** Creates both, for the user `uid`; undefined: that of the peer. No process may use the folder meanwhile. */
+  async prepare(uid: number | undefined): Promise<void> {
+    makePassage(dirname(this.base));
+    makePrivate(this.base);
+    mkdirSync(this.own, { recursive: true, mode: privateDirectoryMode });
+    // The isolation of the machine may have changed since the files were written.
+    const owner = uid ?? process.getuid?.() ?? 0;
+    if (lstatSync(this.own).uid !== owner) await handOver(this.own, owner);
+    makePrivate(this.base, uid);
+  }
+}
+
+/** Removes the copies with these ids, and finishes removals that a crash has interrupted. */
+export function removeCopies(stores: string, ids: readonly string[], withLeftovers: boolean): void {
+  for (const name of attempt(() => readdirSync(stores)) ?? [])
+    if (ids.some((id) => name.endsWith(`.${id}`)) || (withLeftovers && name.startsWith(removedName)))
+      void remove(join(stores, name));
+}
+
+/** Returns the free and the total bytes of the disk with a folder; 0 if that is gone. */
+export function spaceOf(folder: string): { readonly free: number; readonly total: number } {
+  const { bavail = 0, blocks = 0, bsize = 0 } = attempt(() => statfsSync(folder)) ?? {};
+  return { free: bavail * bsize, total: blocks * bsize };
+}
+
+/** Renames a file or a folder, and waits until that is on the disk. */
+export async function renameDurably(from: string, to: string): Promise<void> {
+  await rename(from, to);
+  await syncPath(dirname(to));
+}
+
+export async function syncPath(path: string): Promise<void> {
+  const handle = await open(path);
+  await handle.sync().finally(() => handle.close());
+}
+
+/** Creates a file that the user `uid` can read, in place of any other. It never writes through a link. */
+export async function replaceFile(path: string, text: string, uid: number | undefined): Promise<void> {
+  const draft = `${path}.new`;
+  await remove(draft);
+  const handle = await open(draft, 'wx', 0o640);
+  await handle
+    .writeFile(text)
+    .then(() => handle.sync())
+    .finally(() => handle.close());
+  if (uid !== undefined) lchownSync(draft, 0, uid);
+  await renameDurably(draft, path);
+}
