@@ -24,6 +24,8 @@ const needed = [
   { program: 'zsh', debian: 'zsh' },
   { program: 'fish', debian: 'fish' },
   { program: 'openssl', debian: 'openssl' },
+  { file: '/usr/lib/postgresql', debian: 'postgresql' },
+  { file: '/usr/bin/python3', debian: 'python3' },
   { file: '/usr/lib/python3/dist-packages/redis', debian: 'python3-redis' },
 ];
 

@@ -7,7 +7,7 @@ import { goal, pause } from './deployedApps.mjs';
 export async function dropAndRestore(apps, rows) {
   const [folder, policy] = [join(apps.folder, 'backups'), join(apps.folder, 'policy.yaml')];
   mkdirSync(folder);
-  writeFileSync(policy, `backup:\n  folder: ${folder}\n`);
+  writeFileSync(policy, `backup:\n  folder: ${folder}\n  keep: 7\n`);
   const url = await apps.urlAt(apps.running[0]);
   const insert = `insert into orders select repeat(md5(i::text), 32) from generate_series(1, ${rows / 2}) i`;
   await query(url, `create table orders (note text); ${insert}`);
