@@ -20,7 +20,9 @@ export type Seen =
   | 'key with two holders'
   | 'write with a lost connection'
   | 'loop taken over'
-  | 'script committed';
+  | 'script committed'
+  | 'database failover'
+  | 'standby with another history';
 
 /** All these events. Reports tell for each one what share of a scenario's seeds included it. */
 export const coverageNames: readonly Seen[] = [
@@ -42,6 +44,8 @@ export const coverageNames: readonly Seen[] = [
   'write with a lost connection',
   'loop taken over',
   'script committed',
+  'database failover',
+  'standby with another history',
 ];
 
 /** Finds out from the reports of peers which events happened in a run. */

@@ -4,6 +4,7 @@ import { checkExpiries } from './checks/expiryCheck.ts';
 import { History, shortened } from './checks/history.ts';
 import { checkLinearizable } from './checks/linearizability.ts';
 import { coverageNames, type Seen } from './coverage.ts';
+import { DataRun } from './data/dataRun.ts';
 import { Nemesis } from './faults/nemesis.ts';
 import { chaosMs, quietMsMax, settleMs, upgradeBeginsMs } from './limits.ts';
 import { localitiesOf } from './localities.ts';
@@ -95,7 +96,8 @@ export function checkRepeats(scenario: Scenario, report: RunReport): string[] {
   return [`SIM-1: the seed does not repeat: the trace hash was ${report.traceHash}, and then ${again}`];
 }
 
-function begin(scenario: Scenario, setting: Setting, options: RunOptions): Run | RingRun | VideoRun {
+function begin(scenario: Scenario, setting: Setting, options: RunOptions): Run | RingRun | VideoRun | DataRun {
+  if (scenario.hasDatabase) return new DataRun(scenario.name, setting, options);
   if (scenario.hasViewers) return new VideoRun(scenario.name, setting, options);
   const { rings } = scenario;
   return rings === undefined ? new Run(scenario, setting, options) : new RingRun(scenario, rings, setting, options);

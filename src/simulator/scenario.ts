@@ -70,6 +70,8 @@ export interface Scenario {
   readonly rings?: RingsOptions;
   /** The run has only the viewers of a video stream, as many as `peers` says, and the peers that serve it. */
   readonly hasViewers?: boolean;
+  /** The run has only the copies of a database, with models of PostgreSQL and of the store. */
+  readonly hasDatabase?: boolean;
 }
 
 /** Probabilities of the features of a run with rings. */
@@ -461,6 +463,16 @@ export const scenarios: readonly Scenario[] = [
     hasRedisClients: false,
     tellers: 0,
     hasViewers: true,
+  },
+  {
+    name: 'postgres',
+    about: 'The copies of a database crash, pause, stop, are cut off and fill their disks, while clients commit.',
+    peers: { least: 2, most: 5 },
+    nemesis: { weights: {}, pauseMs: 0 },
+    targets: ['database failover', 'standby with another history'],
+    hasRedisClients: false,
+    tellers: 0,
+    hasDatabase: true,
   },
 ];
 

@@ -1,5 +1,6 @@
 import { appMutants } from './appMutants.ts';
 import { clientSeedMutants } from './clientMutants.ts';
+import { dataMutants } from './dataMutants.ts';
 import { mergeMutants } from './mergeMutants.ts';
 import { mutants } from './mutants.ts';
 import { placementMutants } from './placementMutants.ts';
@@ -19,4 +20,5 @@ export const seedMutants = [
   ...clientSeedMutants,
   ...appMutants,
   ...scriptMutants,
+  ...dataMutants,
 ];

@@ -1,0 +1,122 @@
+import type { Random } from '../../base/index.ts';
+import type { Answer, Command } from '../../command/index.ts';
+import { DataPeer, type MachineData } from '../../hosting/index.ts';
+import { RecordClient } from '../../records/index.ts';
+import type { Call } from '../../router/index.ts';
+import type { Universe } from '../../world/simulated/index.ts';
+import { type Disk, type PostgresHost, PostgresModel } from './postgresModel.ts';
+
+export const databaseName = 'shop.db';
+const specs = [{ kind: 'database', name: databaseName, memoryBytes: 0, isolation: 'any' }] as const;
+const stepMs = 100;
+/** Other peers notice the silence of a peer after up to this time. */
+const detectionMsMax = 3_500;
+
+export interface DataNetwork extends Pick<PostgresHost, 'newEntry' | 'onAcknowledged'> {
+  readonly universe: Universe;
+  readonly machines: readonly DataMachine[];
+  /** Returns undefined while the store has no majority. */
+  execute(command: Command): Answer | undefined;
+}
+
+/** A machine with the real `DataPeer`, and a model of PostgreSQL. */
+export class DataMachine implements PostgresHost {
+  readonly name: string;
+  readonly random: Random;
+  readonly #network: DataNetwork;
+  disk: Disk | undefined;
+  isFull = false;
+  isPaused = false;
+  /** Whether it reaches the store, and the peers whose PostgreSQL it cannot reach. */
+  hasStore = true;
+  readonly cutFrom = new Set<string>();
+  /** Undefined while the machine is down. */
+  boot: { readonly peer: DataPeer; readonly server: PostgresModel } | undefined;
+  #heardUntilMs = 0;
+
+  constructor(name: string, network: DataNetwork) {
+    this.name = name;
+    this.random = network.universe.random.fork();
+    this.#network = network;
+    this.start();
+  }
+
+  start(): void {
+    if (this.boot !== undefined) return;
+    const server = new PostgresModel(this);
+    const records: RecordClient = new RecordClient((call) => this.#send(call, records));
+    let id: string | undefined;
+    const peer = new DataPeer({
+      ...{ name: this.name, records, nowMs: () => this.nowMs(), wallMs: () => this.nowMs() },
+      ...{ newId: () => this.random.hex(8), specs: () => specs, report: () => this.#report(id, server) },
+      readMembers: (done) => done(this.#members),
+      follow: ({ databases: [order] }) => {
+        id = order?.record.id;
+        if (order !== undefined) server.follow(order);
+      },
+    });
+    this.boot = { peer, server };
+    const reconcile = (): void => peer.reconcile((hasChanged) => this.#after(hasChanged ? 0 : peer.pauseMs, reconcile));
+    const step = (): void => {
+      if (this.hasStore) this.#heardUntilMs = this.nowMs() + stepMs * 2 + this.random.below(detectionMsMax);
+      server.step();
+      this.#after(stepMs, step);
+    };
+    this.#after(this.random.below(stepMs), step);
+    this.#after(this.random.below(stepMs), reconcile);
+  }
+
+  nowMs(): number {
+    return this.#network.universe.nowMs;
+  }
+
+  newEntry(): number {
+    return this.#network.newEntry();
+  }
+
+  onAcknowledged(term: number, log: readonly number[], position: number): void {
+    this.#network.onAcknowledged(term, log, position);
+  }
+
+  reach(peer: string): PostgresModel | undefined {
+    const other = this.#network.machines.find(({ name }) => name === peer)!;
+    return other.isPaused || this.cutFrom.has(peer) || other.cutFrom.has(this.name) ? undefined : other.boot?.server;
+  }
+
+  get #members() {
+    const alive = this.#network.machines.filter((one) => one === this || one.#heardUntilMs > this.nowMs());
+    return alive.map(({ name }) => ({ peer: name, zone: '', machine: name }));
+  }
+
+  #report(id: string | undefined, { state }: PostgresModel): MachineData {
+    return {
+      ...{ relay: this.name, freeBytes: this.isFull ? 0 : 2 ** 40, majors: [17], architecture: '' },
+      ...{ hasBackupFolder: false, databases: id && state ? { [id]: state } : {}, folders: {}, claims: {} },
+    };
+  }
+
+  /** A request may be executed long after its caller has given up or crashed. */
+  #send({ command, timeoutMs, tag }: Omit<Call, 'reply'>, records: RecordClient): void {
+    const { random } = this;
+    const delayOf = (): number => (random.chance(0.004) ? random.below(2 * timeoutMs) : random.between(1, 30));
+    const [thereMs, backMs] = [delayOf(), delayOf()];
+    let answer: Answer | undefined;
+    if (this.hasStore) this.#network.universe.after(thereMs, () => void (answer = this.#network.execute(command)));
+    const giveUp = (): void => records.onReply({ kind: 'refused', tag, reason: 'timeout' });
+    if (thereMs + backMs >= timeoutMs) return this.#after(timeoutMs, giveUp);
+    this.#after(thereMs + backMs, () => {
+      if (answer !== undefined && this.hasStore) records.onReply({ kind: 'done', tag, answer });
+      else this.#after(random.below(timeoutMs), giveUp);
+    });
+  }
+
+  /** A crash drops the callback, and a pause delays it. */
+  #after(delayMs: number, run: () => void): void {
+    const { boot } = this;
+    this.#network.universe.after(delayMs, () => {
+      if (this.boot !== boot) return;
+      if (this.isPaused) this.#after(stepMs * (1 + this.random.fraction()), run);
+      else run();
+    });
+  }
+}

@@ -1,0 +1,53 @@
+import type { Bytes, Key } from '../../base/index.ts';
+import type { Answer, Command, SimpleAnswer } from '../../command/index.ts';
+import type { RecordRef } from '../../records/index.ts';
+
+interface Row {
+  readonly value: Bytes;
+  readonly version: number;
+  readonly expiresAtMs: number;
+}
+
+/** The store as one linearizable map, with the commands that the records of databases need. */
+export class RecordModel {
+  readonly #rows = new Map<Key, Row>();
+  #version = 0;
+
+  read<T>({ key, codec }: RecordRef<T>): T | undefined {
+    const row = this.#rows.get(key);
+    return row && codec.decode(row.value);
+  }
+
+  execute(command: Command, nowMs: number): Answer {
+    for (const [key, { expiresAtMs }] of this.#rows) if (expiresAtMs <= nowMs) this.#rows.delete(key);
+    if (command.kind !== 'transaction') return this.#execute(command, nowMs);
+    if (command.checks.some(({ key, version }) => (this.#rows.get(key)?.version ?? 0) !== version))
+      return { kind: 'notDone' };
+    return {
+      kind: 'executed',
+      answers: command.commands.map((one) => this.#execute(one, nowMs)),
+      version: this.#version,
+    };
+  }
+
+  #execute(command: Command, nowMs: number): SimpleAnswer {
+    const version = ++this.#version;
+    switch (command.kind) {
+      case 'put': {
+        const { key, value, expiry } = command;
+        const expiresAtMs = expiry.kind === 'after' ? nowMs + expiry.afterMs : Number.POSITIVE_INFINITY;
+        this.#rows.set(key, { value, version, expiresAtMs });
+        return { kind: 'ok', version };
+      }
+      case 'range': {
+        const found = [...this.#rows].filter(([key]) => key >= command.from && key < command.to!);
+        return { kind: 'rows', rows: found.map(([key, row]) => ({ key, ...row })), more: false };
+      }
+      case 'getMany':
+        return { kind: 'many', answers: command.keys.map(() => ({ kind: 'missing' })) };
+      default:
+        // The log of decisions is not kept.
+        return { kind: 'missing' };
+    }
+  }
+}

@@ -1,0 +1,39 @@
+import type { Mutant } from './mutants.ts';
+
+const seeds = { scenario: 'postgres', firstSeed: 1, seeds: 100 };
+
+/** Defects for the invariants of docs/internals/data-tier.md. */
+export const dataMutants: readonly Mutant[] = [
+  {
+    name: 'any standby takes over',
+    about: 'A standby that is not named becomes the primary (PG-2).',
+    file: 'hosting/data/failoverRules.ts',
+    find: 'if (sync === self.peer && own?.lineage',
+    replace: "if (sync !== '' && own?.lineage",
+    ...seeds,
+  },
+  {
+    name: 'commits wait only for the next standby',
+    about: 'The named standby misses commits while the record still names it (PG-3).',
+    file: 'hosting/data/dataRecords.ts',
+    find: "[next, sync].filter((name) => name !== '');",
+    replace: "[next, sync].filter((name) => name !== '').slice(0, 1);",
+    ...seeds,
+  },
+  {
+    name: 'name a standby that has not confirmed',
+    about: 'A standby is named although it lacks earlier commits (PG-3).',
+    file: 'hosting/data/primaryRules.ts',
+    find: 'if (own.confirmed === version) {',
+    replace: 'if (own.confirmed <= version) {',
+    ...seeds,
+  },
+  {
+    name: 'trust the primary about its standby',
+    about: 'A former primary with commits of its own is named (PG-4).',
+    file: 'hosting/data/primaryRules.ts',
+    find: "state.role === 'standby' && state.timeline === own.timeline",
+    replace: "state.role === 'standby'",
+    ...seeds,
+  },
+];
