@@ -1,4 +1,5 @@
 import type { Mutant } from './mutants.ts';
+import type { StoryMutant } from './storyMutants.ts';
 
 const seeds = { scenario: 'postgres', firstSeed: 1, seeds: 100 };
 
@@ -35,5 +36,24 @@ export const dataMutants: readonly Mutant[] = [
     find: "state.role === 'standby' && state.timeline === own.timeline",
     replace: "state.role === 'standby'",
     ...seeds,
+  },
+];
+
+export const folderMutants: readonly StoryMutant[] = [
+  {
+    name: 'any copy of a folder takes over',
+    about: 'A copy that is hours old continues after a crash (KEEP-3).',
+    file: 'hosting/data/folderRules.ts',
+    find: 'const able = folder.current.filter(',
+    replace: 'const able = folder.copies.filter(',
+    story: 'hosting/data/folderRules.test.ts',
+  },
+  {
+    name: 'send a database unchecked',
+    about: 'A database that changed while it was read reaches the copy (KEEP-5).',
+    file: 'runner/data/folders/copier/sqliteFile.ts',
+    find: 'isSameLog === true ||',
+    replace: 'isSameLog !== null ||',
+    story: 'runner/data/folders/copier/sender.test.ts',
   },
 ];

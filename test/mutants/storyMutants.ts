@@ -1,4 +1,5 @@
 import { clientMutants } from './clientMutants.ts';
+import { folderMutants } from './dataMutants.ts';
 import { pubsubMutants } from './pubsubMutants.ts';
 import { videoMutants } from './videoMutants.ts';
 import type { Mutation } from './workshop.ts';
@@ -15,6 +16,7 @@ export const storyMutants: readonly StoryMutant[] = [
   ...videoMutants,
   ...clientMutants,
   ...pubsubMutants,
+  ...folderMutants,
   {
     name: 'serve before caught up',
     about: 'A new leader answers reads before what it took over is applied (CELL-8).',

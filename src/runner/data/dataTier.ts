@@ -91,8 +91,9 @@ export class DataTier {
         this.#databases.set(id, copy);
         copy.follow(one, order);
       }
-      const isFull = primary === self ? (this.#databases.get(id)?.state.isFull ?? false) : one.isFull;
-      parts.gate.follow(one.spec && { record: one.record, relay: relays[primary], isFull });
+      const local = primary === self ? this.#databases.get(id) : undefined;
+      const isFull = local?.state.isFull ?? one.isFull;
+      parts.gate.follow(one.spec && { record: one.record, relay: relays[primary], local, isFull });
       if (!archived.includes(one)) continue;
       const archiver = this.#archivers.get(id) ?? new Archiver(parts);
       this.#archivers.set(id, archiver);

@@ -15,6 +15,8 @@ import { int32, message, requestCodes, startupMessage } from './wireMessages.ts'
 export interface GateRoute {
   readonly record: Database;
   readonly relay: string | undefined;
+  /** The copy on this machine, if that is the primary. */
+  readonly local: { connect(request: LinkRequest): Duplex | undefined } | undefined;
   /** The disk of the primary is nearly full. */
   readonly isFull: boolean;
 }
@@ -142,9 +144,10 @@ export class Gate {
         continue;
       }
       const { id, term } = route.record;
-      const link = await this.#dialUntilNextTerm(route, { purpose, id, term });
+      const request = { purpose, id, term };
+      const link = route.local ? route.local.connect(request)?.pause() : await this.#dialUntilNextTerm(route, request);
       if (link !== undefined) return { link, term };
-      if (this.#route?.record.term === term) await pause(linkRetryMs);
+      if (this.#route?.record.term === term) await pause(route.local ? linkPollMs : linkRetryMs);
     } while (performance.now() < endMs && !hasLeft());
     return undefined;
   }

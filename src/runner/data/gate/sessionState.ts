@@ -12,7 +12,7 @@ export interface Replies {
 
 /** Settings with a dot in their name, on which row security often rests, are not shown by `pg_settings`. */
 const hiddenSettingPattern =
-  /\bset\s+(?:session\s+)?"?\w+"?\s*\.|set_config\s*\((?!\s*'\w+')(?![^;]{0,200}?,\s*true\s*\))/i;
+  /\bset\s+(?:session\s+)?"?\w+"?\s*\.|set_config\s*\((?!\s*'\w+')(?![^()]{0,200},\s*true\s*\))/i;
 
 /** One row for each setting, each prepared statement, and each obstacle to a move. */
 const stateQuery = `select 'setting', format('select pg_catalog.set_config(%L, %L, false)', name, setting), '', ''

@@ -65,7 +65,7 @@ export class DatabaseCopy {
   readonly #promotion: Promotion;
   readonly #restorer: Restorer;
   readonly #alarm = new Alarm();
-  /** The links to this primary. The value is true for those of applications. */
+  /** The connections to this primary. The value is true for those of applications. */
   readonly #links = new Map<Duplex, boolean>();
   readonly #ended: Promise<void>;
   readonly #self: string;
@@ -126,17 +126,21 @@ export class DatabaseCopy {
     await Promise.all([this.#ended, this.#restorer.stop()]);
   }
 
-  acceptorOf({ purpose, term }: LinkRequest): ((link: Duplex) => void) | undefined {
+  /** Opens a connection to the server, if that is the primary of the term and may serve the request now. */
+  connect({ purpose, term }: LinkRequest): Duplex | undefined {
     const { record } = this.#order;
     const { control, server, leadsIn } = this.#running ?? {};
     if (control === undefined || leadsIn !== term || record.term !== term) return undefined;
     const isClient = purpose === 'client';
     if (isClient && (!control.state.isOpen || record.isMoving || this.#isCutOff(control))) return undefined;
-    return (link) => {
-      this.#links.set(link, isClient);
-      link.once('close', () => this.#links.delete(link));
-      joinStreams(link, server!.connect());
-    };
+    const link = server!.connect();
+    this.#links.set(link, isClient);
+    return link.on('error', () => link.destroy()).once('close', () => this.#links.delete(link));
+  }
+
+  acceptorOf(request: LinkRequest): ((link: Duplex) => void) | undefined {
+    const server = this.connect(request);
+    return server && ((link) => joinStreams(link, server));
   }
 
   /** Without the records and without its standby, it cannot know whether another peer leads. Its data may be old. */

@@ -103,6 +103,7 @@ async function unpackBackup({ chain, path }: BaseBackup, directory: string): Pro
     const segment = name.slice(0, 24);
     // A base backup ends with a complete segment.
     if (!segmentPattern.test(name) || segment < first || (name !== segment && own.includes(segment))) continue;
+    if (spaceOf(log).free < 2 * diskReserveBytes) throw new Error('the disk has no room for the log of the backup');
     const copy = (from: string): Promise<void> => copyFile(join(chain, logFolderName, from), join(log, segment));
     // The archiver may have completed the segment meanwhile.
     await copy(name).catch(() => copy(segment));

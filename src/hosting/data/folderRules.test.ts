@@ -1,0 +1,71 @@
+import { expect, test } from 'vitest';
+import { decideFolder } from './folderRules.ts';
+import { Durations } from './situation.ts';
+
+const name = 'shop.web';
+const folder = {
+  ...{ kind: 'folder', name, id: 'x', term: 1, primary: 'a', copies: ['a', 'b', 'c'] },
+  ...{ isNew: false, openFor: '', current: ['b', 'c'] },
+};
+
+function hostOf(peer, { claim, version = 0, isLeaving = false, ...state }) {
+  const own = {
+    term: 1,
+    hasData: true,
+    linked: [],
+    settled: [],
+    problem: '',
+    figures: { bytes: 0, version },
+    ...state,
+  };
+  const claims = claim === undefined ? {} : { [name]: claim };
+  return { peer, isLeaving, zone: '', machine: peer, freeBytes: 2 ** 40, databases: {}, folders: { x: own }, claims };
+}
+
+/** The decision of a peer after the situation has lasted for some time. */
+function decide(self, record, peers, forMs = 0) {
+  const hosts = new Map(Object.entries(peers).map(([peer, state]) => [peer, hostOf(peer, state)]));
+  const durations = new Durations();
+  const situation = { self: hosts.get(self), hosts, mayHeal: true, hasLasted: durations.hasLasted.bind(durations) };
+  return [0, forMs].map((nowMs) => {
+    durations.beginPass(nowMs, true);
+    return decideFolder({ ...folder, ...record }, situation)?.record;
+  })[1];
+}
+
+test('the record names the claim of the instance, and no other peer gets the folder meanwhile (KEEP-1)', () => {
+  const a = { claim: 'one', linked: ['b', 'c'], settled: ['b'] };
+  expect(decide('a', {}, { a, b: {}, c: {} })).toMatchObject({ primary: 'a', openFor: 'one' });
+  const peers = { a, b: { claim: 'two' }, c: {} };
+  for (const self of ['a', 'b']) expect(decide(self, { openFor: 'one' }, peers, 600_000)).toBeUndefined();
+});
+
+test('a folder moves to its claimant only when that copy has everything (KEEP-2)', () => {
+  const others = { b: { claim: 'two' }, c: {} };
+  expect(decide('a', {}, { a: { linked: ['b', 'c'], settled: ['c'] }, ...others })).toBeUndefined();
+  const moved = decide('a', {}, { a: { linked: ['b', 'c'], settled: ['b'] }, ...others });
+  expect(moved).toMatchObject({ primary: 'b', term: 2, openFor: '', current: ['a'] });
+  expect(decide('a', {}, { a: {}, d: { claim: 'two' } }).copies).toContain('d');
+});
+
+test('after a crash the newest current copy continues (KEEP-3)', () => {
+  const peers = { b: { version: 5, claim: 'two' }, c: { version: 6 } };
+  expect(decide('c', {}, peers, 5_000)).toBeUndefined();
+  expect(decide('b', {}, peers, 15_000)).toBeUndefined();
+  expect(decide('c', {}, peers, 15_000)).toMatchObject({ primary: 'c', term: 2 });
+  expect(decide('b', { current: ['b'] }, peers, 15_000)).toMatchObject({ primary: 'b' });
+  for (const self of ['b', 'c']) expect(decide(self, { current: [] }, peers, 600_000)).toBeUndefined();
+});
+
+test('a primary that has lost its files is replaced, and does not start empty', () => {
+  const peers = { a: { hasData: false, claim: 'one' }, b: {} };
+  expect(decide('a', {}, peers)).toBeUndefined();
+  expect(decide('b', {}, peers)).toMatchObject({ primary: 'b', isNew: false });
+});
+
+test('a disconnected copy is outdated only if an instance writes meanwhile', () => {
+  const others = { b: {}, c: {} };
+  expect(decide('a', {}, { a: { linked: ['b'] }, ...others }, 9_000)).toBeUndefined();
+  const open = { a: { linked: ['b'], claim: 'one' }, ...others };
+  expect(decide('a', { openFor: 'one' }, open, 9_000).current).toEqual(['b']);
+});
