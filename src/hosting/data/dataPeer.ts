@@ -51,7 +51,7 @@ const loop = {
   name: 'data',
   axis: 'heal',
   senses: 'the copies of databases and kept folders',
-  goal: 'each has a primary and three copies',
+  goal: 'each database and folder has a primary and three copies',
 } as const;
 
 /** Follows the records of databases and folders, reports this peer's copies, and takes its decisions. */
