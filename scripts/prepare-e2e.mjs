@@ -24,14 +24,14 @@ const needed = [
   { program: 'zsh', debian: 'zsh' },
   { program: 'fish', debian: 'fish' },
   { program: 'openssl', debian: 'openssl' },
-  { file: '/usr/lib/postgresql', debian: 'postgresql' },
+  { file: '/usr/lib/postgresql/*/bin/initdb', debian: 'postgresql' },
   { file: '/usr/bin/python3', debian: 'python3' },
   { file: '/usr/lib/python3/dist-packages/redis', debian: 'python3-redis' },
 ];
 
 function isInstalled({ program, file }) {
-  if (file !== undefined) return existsSync(file);
-  return spawnSync('sh', ['-c', `command -v ${program}`], { stdio: 'ignore' }).status === 0;
+  const check = file === undefined ? `command -v ${program}` : `ls -d ${file}`;
+  return spawnSync('sh', ['-c', check], { stdio: 'ignore' }).status === 0;
 }
 
 const missing = [...new Set(needed.filter((one) => !isInstalled(one)).map(({ debian }) => debian))];
