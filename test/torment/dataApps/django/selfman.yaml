@@ -1,0 +1,6 @@
+services:
+  web:
+    command: /usr/bin/gunicorn --bind $HOST:$PORT notes.wsgi
+    depends_on: [db]
+  db: { store: postgres }
+release: /usr/bin/python3 manage.py migrate

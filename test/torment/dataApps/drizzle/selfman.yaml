@@ -1,0 +1,4 @@
+services:
+  web: { command: node server.js, depends_on: [db] }
+  db: { store: postgres }
+release: node migrate.js

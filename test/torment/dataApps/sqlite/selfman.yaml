@@ -1,0 +1,2 @@
+services:
+  web: { command: node server.js, keep: data }
