@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DataSystem, databaseApp, query } from './dataSystem.mjs';
+import { DataSystem, databaseApp, query } from './data/dataSystem.mjs';
 import { goal, pause } from './deployedApps.mjs';
 
 /** Turns on backups, writes rows of 1 kB before and after the base backup, drops their table and restores it. */

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { DataSystem, databaseApp, query } from './dataSystem.mjs';
+import { DataSystem, databaseApp, query } from './data/dataSystem.mjs';
 import { goal } from './deployedApps.mjs';
 
 const gigabyte = 2 ** 30;

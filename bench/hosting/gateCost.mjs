@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
-import { DataSystem, databaseApp, processesOf } from './dataSystem.mjs';
+import { DataSystem, databaseApp, processesOf } from './data/dataSystem.mjs';
 import { goal } from './deployedApps.mjs';
 
 const pgbench = (...words) => promisify(execFile)('pgbench', words);

@@ -1,6 +1,6 @@
-import { DataSystem, mostOf, rounds, sumOf } from './dataSystem.mjs';
+import { DataSystem, mostOf, rounds, sumOf } from './data/dataSystem.mjs';
+import { NoteWriters, notesApp } from './data/notesApp.mjs';
 import { goal } from './deployedApps.mjs';
-import { NoteWriters, notesApp } from './notesApp.mjs';
 
 /** Ends the peer with the folder under writes, and starts it again after another peer has taken over. */
 export async function loseHolder(apps, end) {

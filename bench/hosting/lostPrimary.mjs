@@ -1,4 +1,4 @@
-import { DataSystem, databaseApp, mostOf, rounds, sumOf, Writers } from './dataSystem.mjs';
+import { DataSystem, databaseApp, mostOf, rounds, sumOf, Writers } from './data/dataSystem.mjs';
 import { goal } from './deployedApps.mjs';
 
 /** Kills the peer with a role of the database under writes, and starts it again. `role`: `primary` or `standby`. */

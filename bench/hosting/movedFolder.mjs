@@ -1,7 +1,7 @@
-import { DataSystem, mostOf, rounds, sumOf } from './dataSystem.mjs';
+import { DataSystem, mostOf, rounds, sumOf } from './data/dataSystem.mjs';
+import { NoteWriters, notesApp } from './data/notesApp.mjs';
 import { goal } from './deployedApps.mjs';
 import { loseHolder } from './keptFolder.mjs';
-import { NoteWriters, notesApp } from './notesApp.mjs';
 
 export async function deployAgain(apps, round) {
   const writers = new NoteWriters(await apps.ingress());

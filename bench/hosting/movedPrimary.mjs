@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { DatabaseClient, installLibraries, libraries, table } from './databaseClients.mjs';
-import { DataSystem, databaseApp, mostOf, query, rounds, sumOf } from './dataSystem.mjs';
+import { DatabaseClient, installLibraries, libraries, table } from './data/databaseClients.mjs';
+import { DataSystem, databaseApp, mostOf, query, rounds, sumOf } from './data/dataSystem.mjs';
 import { goal } from './deployedApps.mjs';
 
 const roundCount = 6;

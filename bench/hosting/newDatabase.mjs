@@ -1,4 +1,4 @@
-import { DataSystem, databaseApp } from './dataSystem.mjs';
+import { DataSystem, databaseApp } from './data/dataSystem.mjs';
 import { goal } from './deployedApps.mjs';
 
 export const experiment = {

@@ -1,4 +1,4 @@
-import { DataSystem, databaseApp, Writers } from './dataSystem.mjs';
+import { DataSystem, databaseApp, Writers } from './data/dataSystem.mjs';
 import { goal, pause } from './deployedApps.mjs';
 
 const seconds = 60;

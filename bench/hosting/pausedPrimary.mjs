@@ -1,4 +1,4 @@
-import { connect, DataSystem, databaseApp, query, rounds, sumOf, Writers } from './dataSystem.mjs';
+import { connect, DataSystem, databaseApp, query, rounds, sumOf, Writers } from './data/dataSystem.mjs';
 import { goal, pause } from './deployedApps.mjs';
 
 const rows = 50_000;

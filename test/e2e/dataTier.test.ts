@@ -1,12 +1,12 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { connect, DataSystem, databaseApp, query } from '../../bench/hosting/dataSystem.mjs';
+import { connect, DataSystem, databaseApp, query } from '../../bench/hosting/data/dataSystem.mjs';
+import { notesApp } from '../../bench/hosting/data/notesApp.mjs';
 import { dropAndRestore } from '../../bench/hosting/droppedTable.mjs';
 import { loseHolder } from '../../bench/hosting/keptFolder.mjs';
 import { loseRole } from '../../bench/hosting/lostPrimary.mjs';
 import { deployAgain } from '../../bench/hosting/movedFolder.mjs';
-import { notesApp } from '../../bench/hosting/notesApp.mjs';
 import { pausePrimary } from '../../bench/hosting/pausedPrimary.mjs';
 
 const apps = new DataSystem();

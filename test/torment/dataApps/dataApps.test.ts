@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { DataReport } from '../../../src/httpApi/index.ts';
 import { hangMs } from '../../hangLimit.ts';
 
-const { DataSystem } = await import(new URL('../../../bench/hosting/dataSystem.mjs', import.meta.url).href);
+const { DataSystem } = await import(new URL('../../../bench/hosting/data/dataSystem.mjs', import.meta.url).href);
 
 const run = promisify(execFile);
 const limitMs = 1_200_000;

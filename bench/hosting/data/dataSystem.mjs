@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import pg from 'pg';
-import { DeployedApps, pause, program, server } from './deployedApps.mjs';
+import { DeployedApps, pause, program, server } from '../deployedApps.mjs';
 
 export const databaseApp = {
   'selfman.yaml': 'services:\n  web: { command: node server.js, depends_on: [db] }\n  db: { store: postgres }\n',

@@ -1,5 +1,5 @@
 import { request } from 'node:http';
-import { pause } from './deployedApps.mjs';
+import { pause } from '../deployedApps.mjs';
 
 /** Each POST stores an upload and then a row that refers to it. A GET checks the database and lists whole notes. */
 const program = `import json, os, sqlite3
