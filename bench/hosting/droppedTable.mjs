@@ -13,15 +13,16 @@ export async function dropAndRestore(apps, rows) {
   await query(url, `create table orders (note text); ${insert}`);
   await apps.selfman(['policy', 'set', policy]);
   await apps.system.until('a base backup', async () => (await apps.data())?.backupAtMs, 60_000);
+  const { backupAtMs } = await apps.data();
   await query(url, insert);
   await pause(10);
   const at = new Date().toISOString();
   await pause(1_000);
   await query(url, 'drop table orders');
   const beganMs = performance.now();
-  const output = await apps.selfman(['restore', '--database', 'shop.db', '--at', at]);
+  await apps.selfman(['restore', '--database', 'shop.db', '--at', at]);
   const [{ count }] = await query(url, 'select count(*) from orders');
-  return { missing: rows - count, seconds: (performance.now() - beganMs) / 1_000, output };
+  return { missing: rows - count, seconds: (performance.now() - beganMs) / 1_000, backupAtMs };
 }
 
 export const experiment = {

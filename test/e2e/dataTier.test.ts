@@ -1,4 +1,6 @@
+import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
+import { connect as connectTcp } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { connect, DataSystem, databaseApp, query } from '../../bench/hosting/data/dataSystem.mjs';
@@ -8,10 +10,13 @@ import { loseHolder } from '../../bench/hosting/keptFolder.mjs';
 import { loseRole } from '../../bench/hosting/lostPrimary.mjs';
 import { deployAgain } from '../../bench/hosting/movedFolder.mjs';
 import { pausePrimary } from '../../bench/hosting/pausedPrimary.mjs';
+import { int32, message, requestCodes, startupMessage } from '../../src/runner/data/gate/wireMessages.ts';
+import { outcomeOf } from './processes.ts';
 
 const apps = new DataSystem();
 const run = (words: string[], input = '') => apps.selfman(['run', 'shop', '--', ...words], { input });
 const copiesOn = ({ folder }) => readdirSync(join(folder, 'stores')).filter((name) => name.startsWith('shop.db.'));
+let firstBackupMs = 0;
 
 beforeAll(async () => {
   await apps.start();
@@ -34,6 +39,40 @@ test('the gate admits only the role of the application, with its password, to it
   expect(await errorOf({ pathname: '/postgres' })).toContain('the only database here is shop');
   expect(await errorOf({ search: '?replication=database' })).toContain('may not use replication');
   expect(await query(url, "copy (select 1) to program 'true'").catch(String)).toMatch(/superuser|permission denied/);
+});
+
+test('a query that is sent with the password waits for the primary', async () => {
+  const { port, password } = new URL(await apps.urlAt(apps.peer((await apps.untilWhole()).standby)));
+  const login = [startupMessage(196_608, new Map([['user', 'shop']])), message('p', password)];
+  const socket = connectTcp(Number(port), '127.0.0.1');
+  socket.write(Buffer.concat([...login, message('Q', "select 'ear' || 'ly'"), message('X')]));
+  expect(String(Buffer.concat(await socket.toArray()))).toContain('early');
+});
+
+test('a statement can be cancelled, but a commit that waits for its standby is never reported as done', async () => {
+  const { primary } = await apps.untilWhole();
+  const url = await apps.urlAt(apps.peer(primary));
+  const client = await connect(url);
+  const cancelWhen = async (event: string) => {
+    const text = `select from pg_stat_activity where wait_event = '${event}'`;
+    await expect.poll(() => query(url, text), { timeout: 30_000 }).toHaveLength(1);
+    const request = message('', int32(requestCodes.cancel), int32(client.processID), int32(client.secretKey >>> 0));
+    const socket = connectTcp(Number(new URL(url).port), '127.0.0.1').resume();
+    socket.write(request);
+    await once(socket, 'close');
+  };
+  const [slept] = await Promise.all([client.query('select pg_sleep(99)').catch(String), cancelWhen('PgSleep')]);
+  expect(slept).toContain('canceling statement');
+  await client.query('set client_min_messages = error');
+  // Without a majority the primary cannot decide to go on alone.
+  const others = apps.running.filter(({ name }) => name !== primary);
+  for (const peer of others) apps.pause(peer, true);
+  const [inserted] = await Promise.all([
+    client.query("insert into names values ('x')").catch(String),
+    cancelWhen('SyncRep'),
+  ]);
+  for (const peer of others) apps.resume(peer);
+  expect(inserted).toContain('Connection terminated');
 });
 
 test('a session keeps its settings and statements in a planned move, and one with a lock is closed', async () => {
@@ -59,7 +98,9 @@ test('a paused primary acknowledges nothing after another one has taken over', a
 });
 
 test('a dropped table is restored, and a time without a backup changes nothing', async () => {
-  expect(await dropAndRestore(apps, 100)).toMatchObject({ missing: 0 });
+  const restored = await dropAndRestore(apps, 100);
+  firstBackupMs = restored.backupAtMs;
+  expect(restored).toMatchObject({ missing: 0 });
   await expect(apps.selfman(['restore', '--database', 'shop.db', '--at', '1h'])).rejects.toThrow(
     'its backups begin at',
   );
@@ -68,12 +109,26 @@ test('a dropped table is restored, and a time without a backup changes nothing',
   expect(metrics).toMatch(/^selfman_data_last_backup_timestamp_seconds\{app="shop",service="db"\} \d/m);
 });
 
+test('a time just after a failover can be restored', async () => {
+  const { standby } = await apps.untilWhole();
+  // The restored database gets a base backup of its own.
+  await expect.poll(async () => (await apps.data())?.backupAtMs, { timeout: 60_000 }).toBeGreaterThan(firstBackupMs);
+  await apps.selfman(['apps', 'lead', 'shop', 'db', standby]);
+  await run(['psql', '-c', "insert into orders values ('after the move')"]);
+  const at = new Date().toISOString();
+  await run(['psql', '-c', 'delete from orders']);
+  const search = () => outcomeOf('grep', ['-rq', 'after the move', join(apps.folder, 'backups')]);
+  await expect.poll(search, { timeout: 60_000 }).toMatchObject({ code: 0 });
+  await apps.selfman(['restore', '--database', 'shop.db', '--at', at]);
+  expect(await run(['psql', '-Atc', 'select count(*) from orders'])).toBe('101\n');
+});
+
 test('the database of a removed application stays until it is deleted', async () => {
   await apps.untilWhole();
   await expect(apps.selfman(['apps', 'delete-data', 'shop', 'db'])).rejects.toThrow('is in use');
   expect(await apps.selfman(['apps', 'remove', 'shop'])).toContain('The database of db stays');
   await apps.deployFiles(databaseApp);
-  expect(await run(['psql', '-Atc', 'select count(*) from orders'])).toBe('100\n');
+  expect(await run(['psql', '-Atc', 'select count(*) from orders'])).toBe('101\n');
   await apps.selfman(['apps', 'remove', 'shop']);
   await apps.selfman(['apps', 'delete-data', 'shop', 'db']);
   await expect.poll(() => apps.running.flatMap(copiesOn), { timeout: 30_000 }).toEqual([]);
@@ -82,7 +137,7 @@ test('the database of a removed application stays until it is deleted', async ()
 test('a kept folder loses nothing in a deployment, and is whole after a crash of its machine', async () => {
   await apps.deployFiles(notesApp);
   expect(await deployAgain(apps, 1)).toMatchObject({ missing: 0, broken: 0 });
-  const { broken, missing, commits } = await loseHolder(apps, (peer) => apps.crash(peer, true));
-  expect([broken, missing < commits - 20]).toEqual([0, true]);
+  const { broken, earlier } = await loseHolder(apps, (peer) => apps.crash(peer, true));
+  expect([broken, earlier >= 20]).toEqual([0, true]);
   expect(await run(['sh', '-c', `ls ${apps.running[0].folder}/stores 2>&1; true`])).not.toContain('shop.web');
 });

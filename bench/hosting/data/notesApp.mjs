@@ -55,6 +55,7 @@ let lastId = 0;
 /** Four clients that store notes, and remember when each was acknowledged. */
 export class NoteWriters {
   #acknowledged = new Map();
+  #fromId = lastId;
   #failures = 0;
   #isOver = false;
   #ingress;
@@ -82,7 +83,7 @@ export class NoteWriters {
     }
   }
 
-  /** `lostSeconds`: from the first note that is missing to the last one. */
+  /** `lostSeconds`: from the first note that is missing to the last one. `earlier`: the notes of earlier writers. */
   async end() {
     this.#isOver = true;
     await this.#ended;
@@ -92,6 +93,7 @@ export class NoteWriters {
     const times = [...this.#acknowledged.values()];
     return {
       ...{ broken, commits: times.length, missing: lost.length, failures: this.#failures },
+      earlier: ids.filter((id) => id <= this.#fromId).length,
       lostSeconds: ((lost.at(-1) ?? 0) - (lost[0] ?? 0)) / 1_000,
       pauseSeconds: times.reduce((most, atMs, i) => Math.max(most, atMs - (times[i - 1] ?? atMs)), 0) / 1_000,
     };

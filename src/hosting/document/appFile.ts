@@ -254,6 +254,8 @@ function addService({ services }: Reading, service: Open<Service>, group: Value)
   if (service.engine !== undefined) service.path = '';
   if (service.keep !== undefined && group.entries?.every(([one]) => one !== 'instances'))
     service.instances = { min: 1, max: 1 };
+  if (service.engine !== undefined && group.entries?.some(([one]) => one === 'instances'))
+    group.report(`A database has three copies if there are enough peers. Remove instances from ${name}.`);
   const problem = keepProblem(service, others);
   if (problem !== undefined) group.report(problem);
   const other = others.find((one) => routesOf(one).some((route) => routesOf(service).includes(route)));
@@ -269,7 +271,9 @@ function readEngine(text: string, service: Open<Service>): string | undefined {
 
 function readKeep(text: string, service: Open<Service>): string | undefined {
   const path = text.replace(/^\.\//, '').replace(/\/$/, '');
-  return isKeepable(path) ? void (service.keep = path) : 'Use a folder inside the application, such as data.';
+  return isKeepable(path) && !/^(true|false|yes|no)$/i.test(path)
+    ? void (service.keep = path)
+    : 'Use a folder inside the application, such as data.';
 }
 
 function addBacklog({ document, services, later }: Reading, service: Open<Service>, value: Value): undefined {

@@ -95,7 +95,7 @@ export class DataTier {
       const isFull = local?.state.isFull ?? one.isFull;
       parts.gate.follow(one.spec && { record: one.record, relay: relays[primary], local, isFull });
       if (!archived.includes(one)) continue;
-      const archiver = this.#archivers.get(id) ?? new Archiver(parts);
+      const archiver = this.#archivers.get(id) ?? new Archiver(parts, self);
       this.#archivers.set(id, archiver);
       archiver.follow(one.record, backup!);
     }

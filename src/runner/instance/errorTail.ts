@@ -1,6 +1,6 @@
 import { errorLengthMax, errorTailBytesMax } from '../limits.ts';
 
-const error = /^(([A-Z]\w*)?(Error|Exception)\b|\[Error:|error:|ERROR:)/;
+const error = /^(([A-Z]\w*)?(Error|Exception)\b|\[Error:|error:|ERROR:|FATAL:|PANIC:)/;
 
 /** Errors that are caused by a rule for instances, each with advice. */
 const advice: readonly (readonly [RegExp, string])[] = [

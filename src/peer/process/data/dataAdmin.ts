@@ -108,12 +108,12 @@ export class DataAdmin {
       const isUp = set.kind === 'folder' ? host?.folders[set.id]?.hasData : host?.databases[set.id]?.role === 'primary';
       if (set.kind === 'database' && isUp) return success({ ...set, preferred: peer });
       if (isUp) return failure('a folder moves only with its instance');
-      if (set.kind === 'database' && peer === set.sync) return success(withPrimary(set, peer));
-      if (!mayLose)
-        return failure(`${peer} may lack the last writes of ${set.primary}. To go on without them, add --lose-commits`);
       const { databases, folders } = hosts.get(peer)!;
       const hasData = set.kind === 'folder' ? folders[set.id]?.hasData : databases[set.id]?.lineage === set.lineage;
       if (!hasData) return failure(`the copy on ${peer} is not complete`);
+      if (set.kind === 'database' && peer === set.sync) return success(withPrimary(set, peer));
+      if (!mayLose)
+        return failure(`${peer} may lack the last writes of ${set.primary}. To go on without them, add --lose-commits`);
       if (set.kind === 'folder') return success(withHolder(set, peer));
       return success({ ...withPrimary(set, peer), lineage: newDataId(), origin: set.lineage });
     });

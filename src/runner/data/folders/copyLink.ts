@@ -15,7 +15,7 @@ export class CopyLink {
   readonly #host: CopyLinkHost;
   #group: ProcessGroup | undefined;
   #isOver = false;
-  /** The last mark that a complete round has covered; undefined before the first one of this connection. */
+  /** The last mark that a complete round has covered; undefined before the first one of this connection, and while the copy is outdated. */
   mark: string | undefined;
   /** When the last round began that the copy has. */
   syncedMs = 0;
@@ -51,8 +51,8 @@ export class CopyLink {
 
   async #run(link: Duplex): Promise<void> {
     this.#group = this.#host.startSender(link, ({ mark = this.mark, ageMs, bytes = this.bytes, problem = '' }) => {
-      const isNews = mark !== this.mark || problem !== this.problem;
-      [this.mark, this.bytes, this.problem] = [mark, bytes, problem];
+      const isNews = (mark || undefined) !== this.mark || problem !== this.problem;
+      [this.mark, this.bytes, this.problem] = [mark || undefined, bytes, problem];
       if (ageMs !== undefined) this.syncedMs = performance.now() - ageMs;
       if (isNews) this.#host.changed();
     });

@@ -106,7 +106,9 @@ export class Gate {
       },
       get fullText() {
         const { record, isFull } = gate.#route ?? {};
-        return isFull ? `the disk of peer ${record!.primary} is nearly full, so the database accepts only reads` : '';
+        return isFull
+          ? `the disk of peer ${record!.primary} is nearly full, so the database accepts only reads. To delete data, run set default_transaction_read_only = off first`
+          : '';
       },
     });
     this.#sessions.add(session);
@@ -127,7 +129,10 @@ export class Gate {
   async #cancel(key: Buffer, client: Socket): Promise<void> {
     const session = [...this.#sessions].find(({ clientKey }) => clientKey?.equals(key));
     const upstream = session?.upstream && (await this.#dial('admin', 0, () => false));
-    if (upstream === undefined) return void client.destroy();
+    if (upstream === undefined || !session!.beginCancellation()) {
+      upstream?.link.destroy();
+      return void client.destroy();
+    }
     upstream.link.once('close', () => client.destroy()).resume();
     upstream.link.write(message('', int32(requestCodes.cancel), session!.serverKey!));
   }

@@ -44,6 +44,8 @@ export class Session {
   #hasUnnamedStatement = false;
   #canMove = true;
   #isUnconfirmed = false;
+  /** A cancellation was sent, and no error has followed yet. */
+  #isCancelled = false;
   /** The place of an error in the current chunk that the gate explains better. */
   #readOnlyError: readonly [start: number, end: number] | undefined;
 
@@ -62,6 +64,12 @@ export class Session {
     if (upstream === undefined) return this.#end(noPrimary);
     upstream.link.write(this.#startup);
     this.#attach(upstream);
+  }
+
+  /** Returns false if there is nothing to cancel. */
+  beginCancellation(): boolean {
+    this.#isCancelled ||= this.upstream !== undefined && (this.#pending > 0 || this.#isInRequest);
+    return this.#isCancelled;
   }
 
   /** Breaks the connection. A commit without a reply may have happened. */
@@ -115,8 +123,10 @@ export class Session {
   }
 
   #onRequests(chunk: Buffer): void {
+    // Node resumes a socket after the login, although it was paused.
+    if (this.upstream === undefined) return this.#client.pause().unshift(chunk);
     if (!this.#requests.scan(chunk, this.#onRequest)) return this.abort();
-    if (!this.upstream!.link.write(chunk)) this.#client.pause();
+    if (!this.upstream.link.write(chunk)) this.#client.pause();
   }
 
   readonly #onRequest = (type: string, body: Buffer): void => {
@@ -136,12 +146,14 @@ export class Session {
   };
 
   readonly #onReply = (type: string, body: Buffer, start: number, end: number): void => {
+    // The cancellation may have ended the wait for the standby. The client can turn off the warning about that.
+    this.#isUnconfirmed ||= this.#isCancelled && (type === 'C' || type === 'Z');
     if (type === 'Z') [this.#pending, this.#isInTransaction] = [this.#pending - 1, body[0] !== 0x49];
     else if (type === 'K') this.clientKey = this.serverKey = body;
     // PostgreSQL would now report a commit as done that only one machine has.
     else if (type === 'N') this.#isUnconfirmed ||= fieldOf(body, 'M').startsWith(unconfirmedCommit);
     else if (type === 'E') {
-      this.#hasUnnamedStatement = false;
+      this.#hasUnnamedStatement = this.#isCancelled = false;
       if (start >= 0 && fieldOf(body, 'C') === readOnlyCode) this.#readOnlyError = [start, end];
     }
   };

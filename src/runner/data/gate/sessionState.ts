@@ -14,11 +14,13 @@ export interface Replies {
 const hiddenSettingPattern =
   /\bset\s+(?:session\s+)?"?\w+"?\s*\.|set_config\s*\((?!\s*'\w+')(?![^()]{0,200},\s*true\s*\))/i;
 
-/** One row for each setting, each prepared statement, and each obstacle to a move. */
+/** One row for each setting, each prepared statement, each function that may make a setting, and each obstacle to a move. */
 const stateQuery = `select 'setting', format('select pg_catalog.set_config(%L, %L, false)', name, setting), '', ''
   from pg_catalog.pg_settings where source = 'session' and name not like 'transaction\\_%'
 union all select 'statement', name, statement, array_to_string(parameter_types::oid[], ' ')
   from pg_catalog.pg_prepared_statements
+union all select 'function', prosrc, '', '' from pg_catalog.pg_proc
+  where oid >= 16384 and prosrc ~* 'set_config|set[[:space:]]+(session[[:space:]]+)?[^[:space:]]+[.]'
 union all select 'obstacle', '', '', '' where pg_catalog.pg_my_temp_schema() <> 0 or current_user <> session_user
   or exists (select from pg_catalog.pg_locks where locktype = 'advisory' and pid = pg_catalog.pg_backend_pid())
   or exists (select from pg_catalog.pg_cursors) or exists (select from pg_catalog.pg_listening_channels())
@@ -32,7 +34,9 @@ export function hasHiddenSetting(text: string): boolean {
 /** Returns the requests that give another session the state of this idle one; undefined if that is impossible. */
 export async function saveSession(server: Duplex): Promise<readonly Buffer[] | undefined> {
   const { rows } = (await exchange(server, message('Q', stateQuery))) ?? {};
-  if (rows === undefined || rows.some(([kind]) => String(kind) === 'obstacle')) return undefined;
+  const isObstacle = ([kind, text]: readonly Buffer[]): boolean =>
+    String(kind) === 'obstacle' || (String(kind) === 'function' && hasHiddenSetting(String(text)));
+  if (rows === undefined || rows.some(isObstacle)) return undefined;
   const zero = Buffer.alloc(1);
   const settings = rows.flatMap(([kind, text]) => (String(kind) === 'setting' ? [text!, Buffer.from(';')] : []));
   const statements = rows.flatMap(([kind, name, text, types]) => {

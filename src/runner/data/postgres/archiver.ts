@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Database, type DatabaseState, type DataOrder, shellWord } from '../../../hosting/index.ts';
 import { ErrorTail } from '../../instance/errorTail.ts';
@@ -10,6 +10,7 @@ import { renameDurably } from '../storeFolder.ts';
 import {
   baseBackupsIn,
   baseNameAt,
+  chainsIn,
   firstSegmentName,
   logFolderName,
   namesIn,
@@ -18,8 +19,13 @@ import {
 } from './backupChains.ts';
 import { noCopy } from './databaseCopy.ts';
 import { type DatabaseParts, outcomeOf } from './postgresHome.ts';
+import { standbyNameOf } from './settings.ts';
 
 type BackupSettings = NonNullable<DataOrder['backup']>;
+
+/** The messages by which `pg_receivewal` says that it cannot continue its chain. */
+const brokenChainPattern =
+  /already been removed|not in this server's history|ahead of the WAL|incorrect size|has \d+ bytes|No such file/;
 
 /** Streams the log of a database into the backup folder, and adds base backups by the schedule of the policy. */
 export class Archiver {
@@ -28,8 +34,11 @@ export class Archiver {
   #job = '';
   #atMs = 0;
   #problem = '';
+  #isChainBroken = false;
+  readonly #self: string;
 
-  constructor(parts: DatabaseParts) {
+  constructor(parts: DatabaseParts, self: string) {
+    this.#self = self;
     this.#parts = parts;
   }
 
@@ -39,7 +48,7 @@ export class Archiver {
   }
 
   follow(record: Database, settings: BackupSettings): void {
-    const job = JSON.stringify([record.term, settings]);
+    const job = JSON.stringify([record.lineage, settings]);
     if (job === this.#job) return;
     this.stop();
     [this.#job, this.#work] = [job, new AbortController()];
@@ -52,28 +61,38 @@ export class Archiver {
 
   async #supervise(record: Database, settings: BackupSettings, signal: AbortSignal): Promise<void> {
     await this.#parts.context.machine.isAlone;
-    let chain: string | undefined;
     for (let failures = 0; !signal.aborted; failures++) {
       const attempt = new AbortController();
       const beganMs = performance.now();
       try {
         if (!existsSync(settings.folder)) throw new Error(`there is no folder ${settings.folder}`);
         await this.#parts.gate.whenReachable(signal);
-        chain ??= await newChain(join(settings.folder, record.name), record.term);
+        const chain = await this.#chainIn(join(settings.folder, record.name), record);
         const both = AbortSignal.any([signal, attempt.signal]);
         const receive = ['pg_receivewal', '-D', join(chain, logFolderName), '--synchronous', '--no-loop'];
         await Promise.race([this.#run(record, receive, both), this.#takeBases(record, chain, settings, both)]);
       } catch (error) {
         if (signal.aborted) return;
         this.#problem = (error as Error).message;
-        // The log has a gap, or ends in a damaged segment.
-        if (/already been removed|incorrect size|has \d+ bytes|No such file/.test(this.#problem)) chain = undefined;
       } finally {
         attempt.abort();
       }
       if (performance.now() - beganMs > dataRetryMsMax) failures = 0;
       await pause(Math.min(dataRetryMsMax, dataRetryMs * 2 ** failures));
     }
+  }
+
+  /** Continues the newest chain if it is that of this peer, also across failovers. Two peers never write the same files. */
+  async #chainIn(folder: string, { lineage }: Database): Promise<string> {
+    const [prefix, chains] = [`${lineage}-${standbyNameOf(this.#self)}-`, await chainsIn(folder)];
+    if (!this.#isChainBroken && basename(chains[0] ?? '').startsWith(prefix)) return chains[0]!;
+    const used = new Set((await baseBackupsIn(folder)).map(({ chain }) => chain));
+    // A chain without a base backup cannot be restored.
+    for (const chain of chains) if (!used.has(chain)) await rm(chain, { recursive: true, force: true });
+    const chain = join(folder, prefix + Date.now());
+    await mkdir(join(chain, logFolderName), { recursive: true, mode: privateDirectoryMode });
+    this.#isChainBroken = false;
+    return chain;
   }
 
   /** Ends only by an error. */
@@ -120,21 +139,10 @@ export class Archiver {
     const command = `exec ${[path, ...words, '--no-password'].map(shellWord).join(' ')}`;
     const request = { release: '/', home: '/', env: await gate.adminLogin(), isForData: true };
     const tail = new ErrorTail();
-    const group = context.machine.start({ app: name, isolation: 'none', command }, request, (chunk) =>
-      tail.append(chunk),
-    );
+    const group = context.machine.start({ app: name, isolation: 'none', command }, request, (chunk) => {
+      tail.append(chunk);
+      this.#isChainBroken ||= program === 'pg_receivewal' && brokenChainPattern.test(String(chunk));
+    });
     await outcomeOf(group, tail, program!, signal);
   }
-}
-
-/** Each start of an archiver begins a chain of its own, so that two peers never write the same files. */
-async function newChain(folder: string, term: number): Promise<string> {
-  const used = new Set((await baseBackupsIn(folder)).map(({ chain }) => chain));
-  // A chain without a base backup cannot be restored.
-  for (const name of await namesIn(folder))
-    if (/^\d+-\d{13}$/.test(name) && !used.has(join(folder, name)))
-      await rm(join(folder, name), { recursive: true, force: true });
-  const chain = join(folder, `${term}-${Date.now()}`);
-  await mkdir(join(chain, logFolderName), { recursive: true, mode: privateDirectoryMode });
-  return chain;
 }

@@ -1,7 +1,7 @@
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** A complete base backup. Its chain is a folder with the log of one term, without a gap. */
+/** A complete base backup. Its chain is a folder with the log that one peer has received of one lineage, without a gap. */
 export interface BaseBackup {
   readonly chain: string;
   readonly path: string;
@@ -14,6 +14,12 @@ export const logFolderName = 'wal';
 export const firstSegmentName = 'first-segment';
 export const segmentPattern = /^[0-9A-F]{24}(\.partial)?$/;
 const basePattern = /^base-(\d{4}-\d\d-\d\d)T(\d\d)-(\d\d)-([\d.]+)Z$/;
+
+/** Returns the folders of the chains of a database, the newest first. Their names end in the time of their start. */
+export async function chainsIn(folder: string): Promise<readonly string[]> {
+  const names = (await namesIn(folder)).filter((name) => /^\w+-\w+-\d{13}$/.test(name));
+  return names.sort((a, b) => Number(b.slice(-13)) - Number(a.slice(-13))).map((name) => join(folder, name));
+}
 
 export function baseNameAt(atMs: number): string {
   return `base-${new Date(atMs).toISOString().replaceAll(':', '-')}`;
@@ -32,7 +38,7 @@ export async function baseBackupsIn(folder: string): Promise<readonly BaseBackup
 }
 
 /**
- * Keeps the last `keep` base backups, and those that the last `keep` intervals need: each failover adds one. Removes the
+ * Keeps the last `keep` base backups, and those that the last `keep` intervals need: each new chain adds one. Removes the
  * others with their log.
  */
 export async function removeOldBackups(folder: string, keep: number, sinceMs: number): Promise<void> {

@@ -69,15 +69,16 @@ export function touchDirectory(home: PostgresHome, lineage: string): void {
   attempt(() => utimesSync(home.pathOf(lineage), new Date(), new Date()));
 }
 
-/** Removes replaced copies, and other lineages after a day. Call it only while this lineage is in use. */
+/** Removes replaced copies, and other lineages but the last one, which stays for a day. The lineage must be in use. */
 export function tidyDirectories(home: PostgresHome, lineage: string): void {
-  for (const name of readdirSync(home.folder.own)) {
-    const path = home.pathOf(name);
-    const stats = statSync(path, { throwIfNoEntry: false });
-    if (name === lineage || !stats?.isDirectory()) continue;
-    const isOld = Date.now() - stats.mtimeMs > oldLineageMs;
-    if (isOld || name === lineage + replacedSuffix || name.startsWith(removedName)) void remove(path);
-  }
+  const others = readdirSync(home.folder.own)
+    .filter((name) => /^[0-9a-f]+(\.replaced)?$/.test(name) && name !== lineage)
+    .map((name) => ({ name, usedMs: statSync(home.pathOf(name)).mtimeMs }))
+    .sort((a, b) => b.usedMs - a.usedMs);
+  const last = others.find(({ name, usedMs }) => !name.endsWith(replacedSuffix) && Date.now() - usedMs < oldLineageMs);
+  const leftovers = readdirSync(home.folder.own).filter((name) => name.startsWith(removedName));
+  for (const name of [...leftovers, ...others.map((one) => one.name)])
+    if (name !== last?.name) void remove(home.pathOf(name));
 }
 
 /** The lineage and the term in which this copy was promoted last. */

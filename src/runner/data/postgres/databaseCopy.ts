@@ -16,7 +16,6 @@ import {
   logCleanupMs,
   orderAgeMsMax,
   serverPollMs,
-  serverSilentMs,
   standbyExitsMax,
   standbyReplyMsMax,
 } from '../../limits.ts';
@@ -95,7 +94,7 @@ export class DatabaseCopy {
   get state(): DatabaseState {
     const { lineage, term } = this.#order.record;
     const running = this.#running?.lineage === lineage ? this.#running : undefined;
-    const isUp = running !== undefined && performance.now() - running.server.answeredMs < serverSilentMs;
+    const isUp = running?.server.isResponding === true;
     const control = isUp && running.leadsIn === term ? running.control : undefined;
     const isStandby = isUp && running.leadsIn === 0;
     return {

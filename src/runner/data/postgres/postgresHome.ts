@@ -45,7 +45,9 @@ export class PostgresHome {
     const { machine } = context;
     const canIsolate = machine.shownIsolation({ isolation: 'any' }) !== 'none';
     if (!canIsolate && process.getuid?.() === 0)
-      throw new Error(`PostgreSQL does not run as root, and this machine cannot isolate it: ${machine.advice}`);
+      throw new Error(
+        `PostgreSQL does not run as root, and this machine cannot isolate it: ${machine.advice}, or let other users pass through the parents of the peer's folder`,
+      );
     this.context = context;
     this.name = record.name;
     this.folder = new StoreFolder(context.stores, record);

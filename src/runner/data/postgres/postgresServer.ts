@@ -6,7 +6,8 @@ import type { Client } from 'pg';
 import { ErrorTail } from '../../instance/errorTail.ts';
 import type { ProcessGroup } from '../../instance/processGroup.ts';
 import { processes, signal } from '../../instance/processTable.ts';
-import { hardMemoryFactor, queryMsMax, shutdownMsMax } from '../../limits.ts';
+import { hardMemoryFactor, queryMsMax, serverSilentMs, shutdownMsMax } from '../../limits.ts';
+import { int32, message, requestCodes } from '../gate/wireMessages.ts';
 import { replaceFile, spaceOf } from '../storeFolder.ts';
 import type { PostgresHome } from './postgresHome.ts';
 import { accessRules, commonSettings, type Settings, superuser, textOfSettings } from './settings.ts';
@@ -27,8 +28,10 @@ export class PostgresServer {
   #settings = '';
   /** Why it has exited; undefined while it runs. */
   ending: string | undefined;
-  /** When it last answered a query. */
-  answeredMs = Number.NEGATIVE_INFINITY;
+  /** When it last answered a query, and a new connection. */
+  #answeredMs = Number.NEGATIVE_INFINITY;
+  #acceptedMs = Number.NEGATIVE_INFINITY;
+  #probe: Socket | undefined;
 
   constructor(home: PostgresHome, directory: string, port = 5432) {
     this.#home = home;
@@ -80,15 +83,33 @@ export class PostgresServer {
   /** Returns the rows of a query as the superuser; undefined if the server does not answer. */
   async query<Row>(text: string): Promise<readonly Row[] | undefined> {
     try {
-      this.#client ??= await this.#login(queryMsMax);
+      if (this.#client === undefined)
+        [this.#client, this.#acceptedMs] = [await this.#login(queryMsMax), performance.now()];
       const { rows } = await this.#client.query(text);
-      this.answeredMs = performance.now();
+      this.#answeredMs = performance.now();
+      this.#probeIfDue();
       return rows;
     } catch {
       // It starts, stops or hangs. Its log has the reason.
       this.#disconnect();
       return undefined;
     }
+  }
+
+  get isResponding(): boolean {
+    const nowMs = performance.now();
+    return nowMs - this.#answeredMs < serverSilentMs && nowMs - this.#acceptedMs < 2 * serverSilentMs;
+  }
+
+  /** Open sessions go on while the postmaster hangs. Any reply counts, also that there are too many clients. */
+  #probeIfDue(): void {
+    if (this.#probe?.destroyed === false || performance.now() - this.#acceptedMs < serverSilentMs) return;
+    const probe = (this.#probe = this.connect());
+    probe.on('error', () => probe.destroy()).write(message('', int32(requestCodes.tls)));
+    probe.once('data', () => {
+      this.#acceptedMs = performance.now();
+      probe.destroy();
+    });
   }
 
   /** Runs statements that may take long, in a session of their own. Returns whether they succeeded. */
@@ -122,6 +143,7 @@ export class PostgresServer {
   }
 
   #disconnect(): void {
+    this.#probe?.destroy();
     this.#client?.connection.stream.destroy();
     this.#client = undefined;
   }

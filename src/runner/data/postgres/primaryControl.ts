@@ -73,7 +73,7 @@ export class PrimaryControl {
     }
     const readOnly = { default_transaction_read_only: isFull ? 'on' : 'off' };
     await this.#server.configure({ synchronous_standby_names: synchronousNames(this.#names), ...readOnly });
-    if (isFull && !this.state.isFull) await this.#endWriters();
+    if ((isFull && !this.state.isFull) || freeBytes < diskReserveBytes / 4) await this.#endWriters();
     const [status] = (await this.#server.query<Status>(statusQuery)) ?? [];
     if (status === undefined) return;
     const confirmed = await this.#confirm(order, status);
@@ -141,7 +141,7 @@ export class PrimaryControl {
         await this.#server.query(`select pg_terminate_backend(${one.pid})`);
   }
 
-  /** A transaction that has begun to write could fill the rest of the disk. */
+  /** A transaction that has begun to write, or that asks for `read write`, could fill the rest of the disk. */
   async #endWriters(): Promise<void> {
     await this.#server.query('select pg_terminate_backend(pid) from pg_stat_activity where backend_xid is not null');
   }

@@ -1,5 +1,5 @@
 import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { extract } from 'tar';
 import type { DatabaseOrder, DatabaseState, DataOrder, Restore, RestoreOutcome } from '../../../hosting/index.ts';
@@ -10,6 +10,7 @@ import { renameDurably, spaceOf } from '../storeFolder.ts';
 import {
   type BaseBackup,
   baseBackupsIn,
+  chainsIn,
   firstSegmentName,
   logFolderName,
   namesIn,
@@ -73,6 +74,7 @@ export class Restorer {
       if (home.uid !== undefined) await handOver(unpacked, home.uid);
       await renameDurably(unpacked, draft);
       const outcome = await replay(home, draft, restore.atMs, base, signal);
+      if (outcome.problem !== '') return outcome;
       await renameDurably(draft, home.pathOf(restore.lineage));
       return outcome;
     } finally {
@@ -100,6 +102,7 @@ async function unpackBackup({ chain, path }: BaseBackup, directory: string): Pro
   const first = await readFile(join(path, firstSegmentName), 'utf8');
   const own = await namesIn(log);
   for (const name of await namesIn(join(chain, logFolderName))) {
+    if (name.endsWith('.history')) await copyFile(join(chain, logFolderName, name), join(log, name));
     const segment = name.slice(0, 24);
     // A base backup ends with a complete segment.
     if (!segmentPattern.test(name) || segment < first || (name !== segment && own.includes(segment))) continue;
@@ -119,12 +122,22 @@ async function replay(
   base: BaseBackup,
   signal: AbortSignal,
 ): Promise<RestoreOutcome> {
-  const common = { restore_command: 'false', recovery_target_timeline: 'current' };
+  const common = { restore_command: 'false', recovery_target_timeline: 'latest' };
   const target = { recovery_target_time: new Date(atMs).toISOString().replace('T', ' ').replace('Z', '+00') };
   const first = await recover(home, directory, { ...common, ...target, recovery_target_action: 'promote' }, signal);
   if (!first.hasEndedEarly) return { problem: first.problem };
-  const { problem } = await recover(home, directory, common, signal);
-  return { problem, endMs: first.lastCommitMs ?? base.atMs };
+  // The times of PostgreSQL are more exact.
+  const endMs = Math.max((first.lastCommitMs ?? 0) + 1, base.atMs);
+  const [newest] = await chainsIn(dirname(base.chain));
+  if (newest !== base.chain && atMs > endMs) return { problem: await gapText(base, endMs) };
+  return { problem: (await recover(home, directory, common, signal)).problem, endMs };
+}
+
+/** Commits between the end of one chain and the first base backup of the next one are in no backup. */
+async function gapText({ chain }: BaseBackup, endMs: number): Promise<string> {
+  const next = (await baseBackupsIn(dirname(chain))).findLast(({ atMs }) => atMs > endMs);
+  const times = [endMs, ...(next ? [next.atMs] : [])].map((ms) => new Date(ms).toISOString());
+  return `its backups may lack commits before that time. The nearest that they have is ${times.join(' or ')}`;
 }
 
 async function recover(home: PostgresHome, directory: string, settings: Settings, signal: AbortSignal) {

@@ -1,5 +1,15 @@
 import { createHash } from 'node:crypto';
-import { constants, lstatSync, openSync, readdirSync, readlinkSync, readSync, type Stats } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  lstatSync,
+  openSync,
+  readdirSync,
+  readlinkSync,
+  readSync,
+  type Stats,
+} from 'node:fs';
 import { partBytes } from './limits.ts';
 import type { Entry } from './messages.ts';
 
@@ -46,10 +56,12 @@ export class FileTree {
     return target ? { entry: { type: 'link', target }, stamp: `link ${target}` } : undefined;
   }
 
-  /** Opens a file for reading. Returns undefined if it is gone or unreadable. */
+  /** Opens a file for reading. Returns undefined if it is gone, unreadable or no plain file. */
   open(path: string, onUnreadable?: (path: string) => void): number | undefined {
     const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK } = constants;
-    return this.#tolerating(path, () => openSync(this.pathOf(path), O_RDONLY | O_NOFOLLOW | O_NONBLOCK), onUnreadable);
+    const open = (): number => openSync(this.pathOf(path), O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
+    const descriptor = this.#tolerating(path, open, onUnreadable);
+    return descriptor === undefined || fstatSync(descriptor).isFile() ? descriptor : void closeSync(descriptor);
   }
 
   /** The application changes its files at any time. */

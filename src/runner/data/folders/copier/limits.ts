@@ -13,6 +13,8 @@ export const scanShareMax = 0.05;
 export const fileClockMs = 20;
 /** A file that changes while it is read is tried again this often. Then it is sent as it was read. */
 export const unstableReadsMax = 3;
+/** Without a write-ahead log a lock stops writers, so passes without one are tried for this long first. */
+export const unlockedPassesMs = 300;
 /** How long a read lock on a database is awaited. */
 export const lockMsMax = 250;
 /**

@@ -17,9 +17,14 @@ function send(own: string, markFile: string): never {
   const readMark = (): string => readFileSync(markFile, 'utf8');
   for (let covered: string | undefined; ; ) {
     const [mark, beganMs] = [readMark(), performance.now()];
-    const { isComplete, bytes, problem } = sender.round(mark !== covered);
+    const { isComplete, isStuck, bytes, problem } = sender.round(mark !== covered);
     if (isComplete) covered = mark;
-    printStatus({ bytes, problem, ageMs: performance.now() - beganMs, ...(isComplete && { mark }) });
+    printStatus({
+      bytes,
+      problem,
+      ageMs: performance.now() - beganMs,
+      ...((isComplete || isStuck) && { mark: isStuck ? '' : mark }),
+    });
     do sleep(markPollMs);
     while (performance.now() < beganMs + roundMs && readMark() === mark);
   }

@@ -29,7 +29,7 @@ export interface Listing {
 export interface Status {
   /** Of the copy. */
   readonly version?: number;
-  /** After a round of a sender: the size, how long ago the round began, and the mark if it has covered all files. */
+  /** After a round of a sender: the size, how long ago the round began, and the mark if it has covered all files. An empty mark means that the copy is outdated. */
   readonly bytes?: number;
   readonly ageMs?: number;
   readonly mark?: string;

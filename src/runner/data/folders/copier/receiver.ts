@@ -1,4 +1,5 @@
 import {
+  chmodSync,
   closeSync,
   constants,
   existsSync,
@@ -7,8 +8,10 @@ import {
   fsyncSync,
   ftruncateSync,
   futimesSync,
+  lstatSync,
   mkdirSync,
   openSync,
+  readdirSync,
   readFileSync,
   renameSync,
   rmSync,
@@ -79,7 +82,9 @@ export class Receiver {
   }
 
   #list(): Listing {
-    const found = existsSync(join(this.#own, filesName)) ? this.#tree.scan(() => undefined) : [];
+    const hasFiles = existsSync(join(this.#own, filesName));
+    if (hasFiles) makeWritable(this.#tree.pathOf(''));
+    const found = hasFiles ? this.#tree.scan(() => undefined) : [];
     return { version: this.version, entries: [...found].map(([path, { entry }]) => [path, entry]) };
   }
 
@@ -135,6 +140,15 @@ export class Receiver {
     // An update that came back after a crash would overwrite the writes of an instance.
     syncPath(this.#own);
   }
+}
+
+/** An instance on this peer may have left files and folders that are read-only. */
+function makeWritable(path: Buffer): void {
+  const stats = lstatSync(path);
+  const needed = stats.isDirectory() ? 0o700 : stats.isFile() ? 0o600 : 0;
+  if ((stats.mode & needed) !== needed) chmodSync(path, stats.mode | needed);
+  if (!stats.isDirectory()) return;
+  for (const name of readdirSync(path, 'buffer')) makeWritable(Buffer.concat([path, Buffer.from('/'), name]));
 }
 
 function put(path: Buffer, entry: Entry): void {

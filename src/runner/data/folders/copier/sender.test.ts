@@ -80,6 +80,23 @@ test.each([1, 2, 3])('the copy follows random changes of files, folders and link
   }
 });
 
+test('files that are only named like the companions of a database are copied', () => {
+  const pair = new Pair();
+  fs.mkdirSync(join(pair.source, 'trip-journal'));
+  for (const name of ['berlin', 'berlin-wal', 'berlin-shm', 'trip', 'trip-journal/day'])
+    fs.writeFileSync(join(pair.source, name), name);
+  pair.sender.round(true);
+  expect(contentsOf(pair.copy)).toEqual(contentsOf(pair.source));
+});
+
+test('a former primary makes its read-only files writable before it receives', () => {
+  const pair = new Pair();
+  fs.mkdirSync(pair.copy);
+  fs.writeFileSync(join(pair.copy, 'a'), '', { mode: 0o400 });
+  pair.connect();
+  expect(fs.statSync(join(pair.copy, 'a')).mode & 0o777).toBe(0o600);
+});
+
 test('only the parts that changed are sent, also over a new connection', () => {
   const pair = new Pair();
   const bytes = Buffer.alloc(10 * partBytes);

@@ -3,11 +3,13 @@ import { type FileTree, type Found, fileOf } from './fileTree.ts';
 import { fileClockMs, scanShareMax, unstableReadsMax } from './limits.ts';
 import type { Link } from './messages.ts';
 import { RemoteCopy } from './remoteCopy.ts';
-import { companionSuffixes, isSqlite, SqliteFile } from './sqliteFile.ts';
+import { companionSuffixes, hasSqliteLog, isSqlite, SqliteFile } from './sqliteFile.ts';
 
 /** The result of a round. `isComplete`: the copy has all that was written before the round began. */
 export interface Round {
   readonly isComplete: boolean;
+  /** A file was skipped in several rounds, so the copy is outdated. */
+  readonly isStuck: boolean;
   readonly bytes: number;
   /** A file that cannot be read, or cannot be read consistently; empty: none. */
   readonly problem: string;
@@ -39,7 +41,7 @@ export class Sender {
     this.#unstable = new Map(skipped.map((path) => [path, (this.#unstable.get(path) ?? 0) + 1]));
     const stuck = skipped.find((path) => this.#unstable.get(path)! > unstableReadsMax);
     const problem = stuck === undefined ? this.#unreadable : `${textOf(stuck)} is locked and changes all the time`;
-    return { isComplete: isScanDue && skipped.length === 0, bytes: this.#bytes, problem };
+    return { isComplete: isScanDue && skipped.length === 0, isStuck: stuck !== undefined, bytes: this.#bytes, problem };
   }
 
   /** Adds the files that it could not send to `skipped`. */
@@ -51,19 +53,26 @@ export class Sender {
     for (const [path, database] of this.#databases)
       if (found.get(path)?.entry.type !== 'file' && this.#databases.delete(path)) database.close();
     this.#bytes = 0;
-    for (const [path, one] of found) {
+    // A database comes before its companions, and a folder before its content.
+    for (const [path, one] of [...found].sort(([a], [b]) => a.length - b.length)) {
       this.#bytes += one.entry.type === 'file' ? one.entry.size : 0;
-      if (this.#databases.has(path) || isCompanion(path, (base) => found.get(base)?.entry.type === 'file')) continue;
-      const hasLog = companionSuffixes.some((suffix) => found.has(path + suffix));
+      if (this.#databases.has(path) || (one.entry.type === 'file' && this.#isCompanion(path))) continue;
+      const hasLog = companionSuffixes.some((suffix) => found.has(path + suffix)) && hasSqliteLog(this.#tree, path);
       if (!this.#sendEntry(path, one, hasLog)) skipped.push(path);
     }
     // A file that was skipped may be the new name of one that is gone.
     if (skipped.some((path) => found.has(path) && !copy.known.has(path))) return;
     for (const path of [...copy.known.keys()]) {
-      if (found.has(path) || isCompanion(path, (base) => this.#databases.has(base))) continue;
+      if (found.has(path) || this.#isCompanion(path)) continue;
       copy.remove(path);
       copy.end(true);
     }
+  }
+
+  #isCompanion(path: string): boolean {
+    return companionSuffixes.some(
+      (suffix) => path.endsWith(suffix) && this.#databases.has(path.slice(0, -suffix.length)),
+    );
   }
 
   readonly #onUnreadable = (path: string): void => {
@@ -111,10 +120,6 @@ export class Sender {
     const isOverdue = (this.#unstable.get(path) ?? 0) >= unstableReadsMax;
     return copy.end(isSame || after.entry.size > entry.size || isOverdue);
   }
-}
-
-function isCompanion(path: string, isDatabase: (path: string) => boolean): boolean {
-  return companionSuffixes.some((suffix) => path.endsWith(suffix) && isDatabase(path.slice(0, -suffix.length)));
 }
 
 function textOf(path: string): string {

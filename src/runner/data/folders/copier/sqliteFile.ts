@@ -1,6 +1,6 @@
 import { closeSync, fstatSync } from 'node:fs';
 import { bytesAt, type FileTree, fileOf, partsOf, sleep } from './fileTree.ts';
-import { fileClockMs, largeDatabaseBytes, logShareMax } from './limits.ts';
+import { fileClockMs, largeDatabaseBytes, logShareMax, unlockedPassesMs } from './limits.ts';
 import { lockForReading } from './readLock.ts';
 import type { RemoteCopy } from './remoteCopy.ts';
 import { hasPrefix, type LogEnd, lastCommitOf, logStartOf } from './writeAheadLog.ts';
@@ -10,6 +10,17 @@ export const companionSuffixes = ['-wal', '-shm', '-journal'] as const;
 
 export function isSqlite(descriptor: number): boolean {
   return bytesAt(descriptor, 0, 16).toString('latin1') === 'SQLite format 3\0';
+}
+
+/** Whether a file has a valid log or journal beside it, as an empty or encrypted database can. */
+export function hasSqliteLog(tree: FileTree, path: string): boolean {
+  return Object.entries({ '-wal': /^377f068[23]/, '-journal': /^d9d505f920a163d7/ }).some(([suffix, magic]) => {
+    const descriptor = tree.open(path + suffix);
+    if (descriptor === undefined) return false;
+    const start = bytesAt(descriptor, 0, 8).toString('hex');
+    closeSync(descriptor);
+    return magic.test(start);
+  });
 }
 
 /** The state of a database that the copy has. */
@@ -42,7 +53,13 @@ export class SqliteFile {
   /** Sends the changes. Returns false if the database could not be read consistently now. */
   update(): boolean {
     const before = this.#sent?.log?.offset ?? 0;
-    const isDone = this.#sendNewCommits() || this.#pass();
+    const lockMs = performance.now() + unlockedPassesMs;
+    let isDone = this.#sendNewCommits();
+    for (let isLast = false; !isDone && !isLast; ) {
+      isLast = performance.now() >= lockMs;
+      isDone = this.#pass(isLast);
+      isLast ||= this.#descriptor === undefined;
+    }
     const size = this.#descriptor === undefined ? 0 : fstatSync(this.#descriptor).size;
     const logBytes = this.#sent?.log?.offset ?? 0;
     const mayHold = isDone && size > largeDatabaseBytes && logBytes !== before && logBytes > 0;
@@ -71,18 +88,20 @@ export class SqliteFile {
     });
   }
 
-  #pass(): boolean {
+  #pass(mustLock: boolean): boolean {
     const [path, copy] = [this.#path, this.#copy];
     this.close();
     copy.prepare(path);
     const descriptor = (this.#descriptor = this.#tree.open(path));
     if (descriptor === undefined) return false;
-    this.#unlock = lockForReading(String(this.#tree.pathOf(path)));
+    const hasLog = bytesAt(descriptor, 18, 1)[0] === 2;
+    if (hasLog || mustLock) this.#unlock = lockForReading(String(this.#tree.pathOf(path)));
     const stats = fstatSync(descriptor);
     const { entry, stamp } = fileOf(stats);
     // Without the lock, a transaction may have changed the file in part. Its journal undoes that.
     const journal = this.#unlock === undefined ? this.#tree.find(`${path}-journal`) : undefined;
-    if (journal !== undefined || Date.now() - stats.ctimeMs < fileClockMs) sleep(fileClockMs);
+    const isYoung = journal !== undefined || Date.now() - stats.ctimeMs < fileClockMs;
+    if (isYoung && this.#unlock === undefined) sleep(fileClockMs);
     const start = this.#withLog(logStartOf);
     copy.put(path, { entry, stamp, hashes: copy.writeFile(path, descriptor, entry.size) });
     for (const suffix of companionSuffixes) copy.remove(path + suffix);
@@ -92,8 +111,8 @@ export class SqliteFile {
     const stampAfter = this.#tree.find(path)?.stamp;
     const isSameLog = log !== undefined && start?.header.equals(log.header) && stampAfter?.startsWith(`${stats.ino} `);
     if (!copy.end(isWhole && (isSameLog === true || (stampAfter === stamp && isSameJournal)))) return false;
-    // A journal in the copy must go when its transaction has ended.
-    this.#sent = { inode: stats.ino, stamp: journal === undefined ? stamp : '', log };
+    // A journal in the copy must go when its transaction has ended, and a young file may change without a new time.
+    this.#sent = { inode: stats.ino, stamp: isYoung ? '' : stamp, log };
     return true;
   }
 
