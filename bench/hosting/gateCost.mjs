@@ -46,7 +46,9 @@ export const experiment = {
         method: '`pgbench -S -c 8` for 10 s. A query from another peer passes two runners, and both count.',
         columns: ['client at', 'queries/s', 'runners: µs/query', 'of that in the kernel', 'PostgreSQL: µs/query'],
         rows,
-        goals: [goal('µs of processor time for a query', rows[0][2], '≤ 40', rows[0][2] <= 40)],
+        goals: [
+          goal('µs of processor time for a query at the peer of the primary', rows[0][2], '≤ 40', rows[0][2] <= 40),
+        ],
       };
     }),
 };

@@ -58,7 +58,8 @@ export class PostgresServer {
 
   /** Changes the settings of the running server. They take effect a moment later. */
   async configure(settings: Settings): Promise<void> {
-    if (textOfSettings(settings) === this.#settings) return;
+    // The signal would end a server that has only just started.
+    if (textOfSettings(settings) === this.#settings || !this.isResponding) return;
     await this.#write(settings);
     this.#signal('SIGHUP');
   }
@@ -165,6 +166,7 @@ export class PostgresServer {
   #signal(name: NodeJS.Signals): boolean {
     const all = this.#group?.membersIn(processes()).filter((one) => one.name === 'postgres') ?? [];
     const postmaster = all.find(({ parent }) => all.every(({ pid }) => pid !== parent));
-    return this.ending === undefined && signal(postmaster?.pid ?? this.#group?.id ?? Number.NaN, name);
+    const pid = postmaster?.pid ?? this.#group?.id ?? 0;
+    return pid > 0 && this.ending === undefined && signal(pid, name);
   }
 }
