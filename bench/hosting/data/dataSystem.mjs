@@ -6,8 +6,8 @@ import pg from 'pg';
 import { DeployedApps, pause, program, server } from '../deployedApps.mjs';
 
 export const databaseApp = {
-  'selfman.yaml': 'services:\n  web: { command: node server.js, depends_on: [db] }\n  db: { store: postgres }\n',
-  'server.js': server('response.end("ok")'),
+  'selfman.yaml': 'services:\n  web: { command: node server.cjs, depends_on: [db] }\n  db: { store: postgres }\n',
+  'server.cjs': server('response.end("ok")'),
 };
 
 /** Three peers with the application `shop`, which has a database or a kept folder. */

@@ -16,13 +16,20 @@ interface Primary {
 export function decideAsPrimary(database: Database, version: number, situation: Situation): Step<Database> | undefined {
   const own = situation.self.databases[database.id];
   if (own?.term !== database.term || own.lineage !== database.lineage) return undefined;
-  if (database.origin !== '' || database.isWaiting) return { record: { ...database, origin: '', isWaiting: false } };
+  if (database.origin !== '' || database.isWaiting) return confirmFiles(database);
   if (database.isMoving) return finishMove(database, own, situation);
   if (own.role !== 'primary') return undefined;
   const followers = database.copies.filter((peer) => isFollowing(peer, database, own, situation));
   const primary = { database, own, followers, situation };
   const naming = database.next === '' ? replaceStandby(primary) : confirmStandby(primary, version);
   return naming ?? beginMove(primary) ?? placeStandbys(primary) ?? chooseArchiver(database, situation);
+}
+
+/** The primary has the files of its lineage. */
+function confirmFiles(database: Database): Step<Database> {
+  const record = { ...database, origin: '', isWaiting: false };
+  if (['', 'new'].includes(database.origin)) return { record };
+  return { record, note: { change: 'lead', peer: database.primary, reason: 'an operator gave up the last commits' } };
 }
 
 /**

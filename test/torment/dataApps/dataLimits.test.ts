@@ -42,13 +42,14 @@ test('with two copies the primary goes on alone, and its standby takes over only
   await apps.crash(apps.peer(primary), true);
   await apps.system.start(apps.peer(standby));
   await expect.poll(async () => (await apps.data())?.problem, patience).toContain(`it waits for ${primary}`);
+  await expect.poll(() => apps.selfman(['why', 'shop']), patience).toContain(`waits for ${primary}, which alone has`);
   const lead = ['apps', 'lead', 'shop', 'db', standby];
   await expect.poll(() => apps.selfman(lead).catch(String), patience).toContain('add --lose-commits');
   await apps.selfman([...lead, '--lose-commits']);
   await query(url, 'insert into commits values (-1)');
   await apps.system.start(apps.peer(primary));
   await expect.poll(() => apps.data(), patience).toMatchObject({ state: 'ok', primary: standby, standby: primary });
-  expect(await apps.selfman(['why', 'shop'])).toContain(`waits for ${primary}, which alone has all commits`);
+  expect(await apps.selfman(['why', 'shop'])).toContain('an operator gave up the last commits');
 });
 
 test('without jails each database and each application has a user of its own', async () => {
