@@ -31,7 +31,7 @@ async function optionsOf(checkout: string, words: readonly string[] = []): Promi
   const names = [...help.matchAll(/^ {2}(?:-\w, )?(--[a-z-]+)|\benv:\s+(\w+)/gm)].map(([, option, variable]) =>
     [...words, option ?? variable].join(' '),
   );
-  const commands = help.slice(help.indexOf('\nOptions:')).match(/(?<=^ {2})(?!help )[a-z]+\b/gm) ?? [];
+  const commands = help.slice(help.indexOf('\nOptions:')).match(/(?<=^ {2})(?!help )[a-z][a-z-]*/gm) ?? [];
   for (const command of commands) names.push(...(await optionsOf(checkout, [...words, command])));
   return names;
 }

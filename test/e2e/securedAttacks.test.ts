@@ -87,7 +87,8 @@ test('random bytes at all ports end no peer and fill no memory', async () => {
     seed: Date.now(),
   });
   expect(sent).toBeGreaterThan(1_000);
-  expect(resident() - before).toBeLessThan(150);
+  // The young generation alone grows by up to 128 MB under load. `test/torment/noise.test.ts` looks for slow leaks.
+  expect(resident() - before).toBeLessThan(250);
   const client = logIn();
   expect(await client.get('k')).toBe('kept');
   client.disconnect();
