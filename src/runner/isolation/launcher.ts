@@ -29,7 +29,7 @@ interface LaunchRequest {
   readonly env: Readonly<Record<string, string>>;
   readonly places: Places;
   readonly memoryGroup?: MemoryGroup | undefined;
-  /** It runs as `nobody` instead of a user of its own, because it needs an entry in `/etc/passwd`. */
+  /** It runs as the system user `nobody`, because it needs an entry in `/etc/passwd`. */
   readonly isNobody?: boolean | undefined;
 }
 

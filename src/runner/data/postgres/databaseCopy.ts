@@ -278,7 +278,7 @@ export class DatabaseCopy {
     return control.isBusy(order) ? busyServerPollMs : serverPollMs;
   }
 
-  /** PG-5: a standby has the name `nobody` in its settings, so the commits of the new primary wait. */
+  /** PG-5: the settings of a standby name a server that does not exist, so its commits wait after the promotion. */
   async #promote(running: Running, record: Database): Promise<void> {
     running.leadsIn = record.term;
     const query = 'select case when pg_is_in_recovery() then pg_promote(false) end as "isPromoting"';

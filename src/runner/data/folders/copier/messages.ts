@@ -27,7 +27,7 @@ export interface Listing {
 
 /** A line that the program writes to its standard error. */
 export interface Status {
-  /** Of the copy. */
+  /** The version of the copy. */
   readonly version?: number;
   /** After a round of a sender: the size, how long ago the round began, and the mark if it has covered all files. An empty mark means that the copy is outdated. */
   readonly bytes?: number;
