@@ -140,6 +140,7 @@ export class Peer {
       appStores,
       appLoops: new AppLoops(appStores),
       systemId: () => systemId,
+      isStarted: () => parts.startupStatus.isComplete,
       leave: () => peer.leave(),
     };
     return { peer, services };

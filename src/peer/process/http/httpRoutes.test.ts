@@ -19,6 +19,14 @@ test('a client is always told why it gets no answer', async () => {
   expect([large.status, await large.text()]).toEqual([413, expect.stringContaining('larger than the peer accepts')]);
 });
 
+test('a peer that is still starting is not ready, although its cells are', async () => {
+  const cells = [{ members: ['a'], leader: 'a', survivesFailuresNow: 0 }];
+  const status = { get: async () => ({ systemId: 'id', troubles: [], cells }) };
+  const starting = await routesOf({ status, isStarted: () => false }).request('/ready');
+  expect([starting.status, await starting.text()]).toEqual([503, 'not ready: it is still starting\n']);
+  expect((await routesOf({ status, isStarted: () => true }).request('/ready')).status).toBe(200);
+});
+
 test.each([
   ['POST /move?from=a', 400, 'Missing parameter. Use POST /move?key=KEY&from=PEER&to=PEER.'],
   ['POST /split?key=', 400, 'Missing parameter. Use POST /split?key=KEY.'],

@@ -33,6 +33,8 @@ export interface PeerServices {
   readonly security: PeerSecurity | undefined;
   /** Returns an empty text until the peer has joined a system. */
   systemId(): string;
+  /** Whether `Peer.start` has resolved. Until then a signal ends the process without a graceful stop. */
+  isStarted(): boolean;
   leave(): Promise<LeaveOutcome>;
 }
 

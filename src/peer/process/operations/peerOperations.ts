@@ -45,8 +45,8 @@ export const peerOperations: readonly Operation[] = [
     route: 'GET /ready',
     role: 'open',
     summary: 'Readiness: 200 if clients may be sent to this peer, else 503 with the reason',
-    async run({ status }) {
-      const reason = reasonNotReady(await status.get());
+    async run({ status, isStarted }) {
+      const reason = reasonNotReady(await status.get()) ?? (isStarted() ? undefined : 'it is still starting');
       return reason === undefined ? reply('ready') : reply(`not ready: ${reason}`, 503);
     },
   }),

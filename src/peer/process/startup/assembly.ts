@@ -134,6 +134,7 @@ async function assemble(create: CreatePeer, foundation: Foundation): Promise<Pee
   const advice = joinWarning(await peer.status(), options.join.map(formatAddress));
   if (advice !== undefined) startupStatus.progress(advice);
   void http?.value.load();
+  startupStatus.isComplete = true;
   return peer;
 }
 

@@ -2,6 +2,8 @@
 export class StartupStatus {
   /** The latest problems, for `status`. */
   current: readonly string[] = [];
+  /** The peer and all its peer threads have started. */
+  isComplete = false;
   readonly ended: Promise<EndReason>;
   readonly joined: Promise<void>;
   readonly ready: Promise<void>;
