@@ -93,7 +93,12 @@ export class Place {
   private constructor(instances: readonly Instance[], links: PeerLinks, proxies: readonly string[]) {
     this.instances = instances;
     const log = new RequestLog((app, lines) => this.#note(app, lines));
-    this.ingress = new Ingress(() => instances, links, log, new TrustedProxies(proxies));
+    this.ingress = new Ingress(
+      (app) => instances.filter((one) => one.app === app),
+      links,
+      log,
+      new TrustedProxies(proxies),
+    );
   }
 
   #note(app: string, lines: string): void {

@@ -85,7 +85,12 @@ const data: DataTier = new DataTier({
 const tasks = new TaskList(folder, machine, (task) => data.claim(task));
 /** The log of an application is removed after a day without requests. */
 const requests = new RequestLog((app, lines) => machine.logIn(join(folder, `${app}.requests`)).add(Buffer.from(lines)));
-const ingress = new Ingress(() => tasks.backends, links, requests, new TrustedProxies(settings.trustedProxies));
+const ingress = new Ingress(
+  (app) => tasks.backendsOf(app),
+  links,
+  requests,
+  new TrustedProxies(settings.trustedProxies),
+);
 const { listeners } = ingress;
 
 /** Accepts requests from other peers. In a system with TLS they must authenticate. */

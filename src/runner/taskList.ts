@@ -29,6 +29,7 @@ export class TaskList {
   readonly #folder: string;
   readonly #machine: Machine;
   readonly #instances = new Map<string, Instance>();
+  #backendsByApp = new Map<string, readonly (Program | Files)[]>();
   readonly #stopping = new Set<string>();
   #wanted = new Map<string, Task>();
   readonly #logs: KeptLogs;
@@ -65,6 +66,10 @@ export class TaskList {
     return [...this.#instances.values()].filter(isBackend);
   }
 
+  backendsOf(app: string): readonly (Program | Files)[] {
+    return this.#backendsByApp.get(app) ?? [];
+  }
+
   /** `standby`: tasks whose releases are installed, but not started. */
   follow(tasks: readonly Task[], standby: readonly Task[] = []): void {
     this.#standby.follow(standby);
@@ -80,6 +85,8 @@ export class TaskList {
   #beginWanted(): void {
     for (const [name, task] of this.#wanted)
       if (!this.#instances.has(name)) this.#instances.set(name, this.#begin(name, task));
+    this.#backendsByApp = new Map();
+    for (const one of this.backends) this.#backendsByApp.set(one.app, [...this.backendsOf(one.app), one]);
     this.#machine.changed();
   }
 

@@ -22,8 +22,7 @@ export function chooseRelease(
   available: ReadonlySet<number>,
 ): ReleaseChoice {
   const target = route.canary || route.release;
-  const cookie = new RegExp(`(?:^|;\\s*)${cookieName}=(\\d+)\\.${target}(?:;|$)`).exec(headers.cookie ?? '');
-  const known = Number(cookie?.[1] ?? 0);
+  const known = releaseIn(headers.cookie, target);
   const mode = headers['sec-fetch-mode'];
   const isPartOfPage = mode !== undefined && mode !== 'navigate';
   if (known !== 0 && (available.has(known) || isPartOfPage)) return { release: known, isPartOfPage, isNew: false };
@@ -33,6 +32,12 @@ export function chooseRelease(
   if (isPartOfPage) return { release: old, isPartOfPage, isNew: true };
   const isCanary = route.canary !== 0 && Math.random() < route.canaryShare;
   return { release: route.canary === 0 ? 0 : isCanary ? route.canary : old, isPartOfPage, isNew: true };
+}
+
+/** The release that a cookie names for the rollout of `target`; 0 if there is none. */
+function releaseIn(cookies: string | undefined, target: number): number {
+  if (!cookies?.includes(cookieName)) return 0;
+  return Number(new RegExp(`(?:^|;\\s*)${cookieName}=(\\d+)\\.${target}(?:;|$)`).exec(cookies)?.[1] ?? 0);
 }
 
 /** Returns the cookie that keeps a client on its release. */

@@ -74,10 +74,10 @@ class Exchange implements Dispatcher.DispatchHandler {
   readonly #observer: ResponseObserver | undefined;
   readonly #resolve: (outcome: Outcome) => void;
   readonly #onResponse: ((isFailure: boolean) => void) | undefined;
-  /** Missing until there is a connection. */
+  /** Missing until there is a connection, and after the end. */
   #controller: Dispatcher.DispatchController | undefined;
   #hasResponse = false;
-  #endStream = (): void => undefined;
+  #endStream: (() => void) | undefined;
 
   constructor(
     response: ServerResponse,
@@ -90,11 +90,12 @@ class Exchange implements Dispatcher.DispatchHandler {
     this.#resolve = resolve;
     this.#onResponse = tracker?.begin(!observer?.isLongPoll);
     this.#observer = observer;
-    response.on('close', this.#abort).on('drain', this.#resume);
+    response.on('close', () => this.#abort());
   }
 
-  readonly #abort = (): void => this.#controller?.abort(new Error('the client left'));
-  readonly #resume = (): void => this.#controller?.resume();
+  #abort(): void {
+    this.#controller?.abort(new Error('the client left'));
+  }
 
   onRequestStart(controller: Dispatcher.DispatchController): void {
     this.#controller = controller;
@@ -106,20 +107,25 @@ class Exchange implements Dispatcher.DispatchHandler {
     this.#hasResponse = true;
     this.#onResponse?.(status >= 500);
     const response = this.#response;
-    const all = [response.getHeader('set-cookie'), upstream['set-cookie'], this.#observer?.cookieFor(upstream)];
-    const cookies = all.flatMap((one) => one ?? []).map(String);
-    const headers = withoutConnection(upstream);
-    // Some frameworks send the length of a body that they omit (RFC 9110, 8.6).
-    if (status === 204) delete headers['content-length'];
-    sendHead(response, status, { ...headers, ...(cookies.length > 0 && { 'set-cookie': cookies }) });
-    if (isStream(upstream)) this.#endStream = this.#tracker?.stream(() => abortResponse(response)) ?? this.#endStream;
+    const headers = withoutConnection(upstream, isLength);
+    const [ofRelease, ofInstance] = [response.getHeader('set-cookie'), this.#observer?.cookieFor(upstream)];
+    if (ofRelease !== undefined || ofInstance !== undefined)
+      headers['set-cookie'] = [ofRelease, upstream['set-cookie'], ofInstance].flatMap((one) => one ?? []).map(String);
+    // Last, because Node recodes a `Content-Disposition` that follows the length. Some frameworks send the length of a
+    // body that they omit (RFC 9110, 8.6).
+    const length = upstream['content-length'];
+    if (length !== undefined && status !== 204) headers['content-length'] = length;
+    sendHead(response, status, headers);
+    if (isStream(upstream)) this.#endStream = this.#tracker?.stream(() => abortResponse(response));
     // These may have a Content-Length but have no body. undici would wait for one.
     if (status === 304 || status === 204) response.end();
   }
 
   onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
     this.#observer?.onData?.(chunk);
-    if (!this.#response.write(chunk)) controller.pause();
+    if (this.#response.write(chunk) || controller.paused) return;
+    controller.pause();
+    this.#response.once('drain', () => this.#controller?.resume());
   }
 
   onResponseEnd(): void {
@@ -140,12 +146,14 @@ class Exchange implements Dispatcher.DispatchHandler {
   }
 
   #end(outcome: Outcome): void {
-    this.#response.off('close', this.#abort).off('drain', this.#resume);
-    this.#endStream();
+    this.#controller = undefined;
+    this.#endStream?.();
     this.#tracker?.end();
     this.#resolve(outcome);
   }
 }
+
+const isLength = (name: string): boolean => name === 'content-length';
 
 /** Server-sent events arrive for as long as the client listens. */
 function isStream(headers: IncomingHttpHeaders): boolean {

@@ -18,26 +18,25 @@ const alwaysReplaced = /^(forwarded|x.real.ip|x.forwarded.(for|host|proto))$/;
 const onlyFromProxies =
   /^(x.forwarded.(port|prefix|protocol|scheme|server|ssl)|(x.|true.|x.cluster.)?client.ip|x.url.scheme|front.end.https)$/;
 
+const isRelayOnly = (name: string): boolean => name === releaseHeader;
+const isReplacedForProxy = (name: string): boolean => isRelayOnly(name) || alwaysReplaced.test(name);
+const isReplacedForClient = (name: string): boolean => isReplacedForProxy(name) || onlyFromProxies.test(name);
+
 /**
  * Returns the headers to forward. `origin` is undefined if another ingress received the request and has added its
  * headers.
  */
 export function passedHeaders({ headers }: IncomingMessage, origin: Origin | undefined): IncomingHttpHeaders {
-  const kept = withoutConnection(headers);
-  delete kept[releaseHeader];
-  if (origin === undefined) return kept;
-  for (const name of Object.keys(kept))
-    if (alwaysReplaced.test(name) || (!origin.isProxied && onlyFromProxies.test(name))) delete kept[name];
+  if (origin === undefined) return withoutConnection(headers, isRelayOnly);
+  const kept = withoutConnection(headers, origin.isProxied ? isReplacedForProxy : isReplacedForClient);
   const host = headers.host ?? headers[':authority'];
-  return {
-    ...kept,
-    ...(host !== undefined && { host: String(host) }),
-    ...(origin.host !== undefined && { 'x-forwarded-host': origin.host }),
-    'x-forwarded-for': origin.address,
-    'x-real-ip': origin.address,
-    'x-forwarded-proto': origin.scheme,
-    'x-request-id': headers['x-request-id'] ?? randomUUID(),
-  };
+  if (host !== undefined) kept.host = String(host);
+  if (origin.host !== undefined) kept['x-forwarded-host'] = origin.host;
+  kept['x-forwarded-for'] = origin.address;
+  kept['x-real-ip'] = origin.address;
+  kept['x-forwarded-proto'] = origin.scheme;
+  kept['x-request-id'] = headers['x-request-id'] ?? randomUUID();
+  return kept;
 }
 
 /** Returns the lines of a response head in HTTP/1.1. */
@@ -48,14 +47,27 @@ export function headOf(status: string, headers: IncomingHttpHeaders): Buffer {
   return Buffer.from([`HTTP/1.1 ${status}`, ...lines, '', ''].join('\r\n'), 'latin1');
 }
 
-/** Removes hop-by-hop headers, including those that `Connection` names. */
-export function withoutConnection(headers: IncomingHttpHeaders): IncomingHttpHeaders {
-  const named = String(headers.connection ?? '')
+/**
+ * Returns a copy without hop-by-hop headers, including those that `Connection` names, and without those for which
+ * `isDropped` holds. It runs twice for each request; `delete` and spreading would make it several times slower.
+ */
+export function withoutConnection(
+  headers: IncomingHttpHeaders,
+  isDropped?: (name: string) => boolean,
+): IncomingHttpHeaders {
+  const { connection = 'keep-alive' } = headers;
+  const named = connection === 'keep-alive' ? undefined : tokensIn(connection);
+  const kept: IncomingHttpHeaders = {};
+  for (const name of Object.keys(headers)) {
+    if (name.startsWith(':') || ofConnection.has(name) || named?.includes(name) || isDropped?.(name)) continue;
+    const value = headers[name];
+    if (value !== undefined) kept[name] = value;
+  }
+  return kept;
+}
+
+function tokensIn(header: string): readonly string[] {
+  return String(header)
     .toLowerCase()
     .split(/\s*,\s*/);
-  const kept: IncomingHttpHeaders = {};
-  for (const [name, value] of Object.entries(headers))
-    if (value !== undefined && !name.startsWith(':') && !ofConnection.has(name) && !named.includes(name))
-      kept[name] = value;
-  return kept;
 }

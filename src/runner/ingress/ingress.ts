@@ -40,7 +40,7 @@ const plainText = { 'content-type': 'text/plain; charset=utf-8' };
 
 /** The reverse proxy: forwards requests to the instances of applications, on this peer and on others. */
 export class Ingress {
-  readonly #backends: () => readonly Backend[];
+  readonly #backends: (app: string) => readonly Backend[];
   readonly #links: PeerLinks;
   readonly #log: RequestLog;
   readonly #proxies: TrustedProxies;
@@ -51,7 +51,13 @@ export class Ingress {
   readonly listeners = new Listeners();
   readonly video: VideoProxy;
 
-  constructor(backends: () => readonly Backend[], links: PeerLinks, log: RequestLog, proxies = new TrustedProxies()) {
+  /** `backends` returns the instances of an application on this peer. */
+  constructor(
+    backends: (app: string) => readonly Backend[],
+    links: PeerLinks,
+    log: RequestLog,
+    proxies = new TrustedProxies(),
+  ) {
     this.#backends = backends;
     this.#links = links;
     this.#log = log;
@@ -113,6 +119,7 @@ export class Ingress {
   #redirectOf(request: IncomingMessage, isRedirected: boolean): string | undefined {
     const [host, url = ''] = [hostOf(request), request.url];
     const domain = this.#table.domainBehindWww(host);
+    if (domain === undefined && !isRedirected) return undefined;
     const name = domain ?? hostNameOf(host);
     const hasTls = isRedirected && this.certificates.contextFor(name) !== undefined;
     if (!url.startsWith('/') || (domain === undefined && !hasTls)) return undefined;
@@ -157,8 +164,8 @@ export class Ingress {
   async #pass(proxied: ProxiedRequest, response: ServerResponse): Promise<void> {
     const { request, route, isRelayed, affinity, headers } = proxied;
     const outcome = await this.#try(proxied, ({ target, releaseChoice }) => {
-      response.removeHeader('set-cookie');
       if (releaseChoice.isNew) response.setHeader('set-cookie', cookieFor(target.release, route));
+      else if (response.hasHeader('set-cookie')) response.removeHeader('set-cookie');
       const key = isRemote(target) ? '' : target.affinityKey;
       const observer = affinity.observer(key, (session) => this.#sessions.set(route, session, target));
       return target.serve(request, response, headers, observer);
@@ -182,15 +189,15 @@ export class Ingress {
   /** Tries one target after the other until one accepts the request. */
   async #try(proxied: ProxiedRequest, attempt: (choice: Choice) => Promise<Outcome>): Promise<Outcome> {
     const owner = proxied.affinity.session === '' ? undefined : await this.#ownerOf(proxied);
-    const tried = new Set<Target>();
+    const tried: Target[] = [];
     // Retry at most once: a request that crashes its instance must not crash all of them.
     let repeats = proxied.isRelayed || !isRepeatable(proxied.request) ? 0 : 1;
     for (;;) {
-      const choice = await this.#find(proxied, owner, tried);
+      const choice = this.#choose(proxied, owner, tried) ?? (await this.#waitForChoice(proxied, owner, tried));
       if (choice === undefined) return 'again';
       const outcome = await attempt(choice);
       if (outcome === 'done' || (outcome === 'broken' && repeats-- === 0)) return outcome;
-      tried.add(choice.target);
+      tried.push(choice.target);
     }
   }
 
@@ -204,24 +211,30 @@ export class Ingress {
     return found;
   }
 
-  /** Waits for an instance that can take the request. */
-  async #find(
+  /** Chooses an instance that can take the request now; undefined if there is none, or the client has left. */
+  #choose(proxied: ProxiedRequest, owner: Target | undefined, tried: readonly Target[]): Choice | undefined {
+    if (proxied.isLeft()) return undefined;
+    const { request, route, isRelayed, affinity } = proxied;
+    const here = this.#backends(route.app).filter((one) => one.service === route.service && !tried.includes(one));
+    const others = this.#links.to(route).filter((one) => !tried.includes(one));
+    const candidates = { here, others, affinity, owner };
+    return isRelayed
+      ? chooseHere(Number(String(request.headers[releaseHeader]).split(' ')[2]), candidates)
+      : choose(request, route, candidates);
+  }
+
+  async #waitForChoice(
     proxied: ProxiedRequest,
     owner: Target | undefined,
-    tried: ReadonlySet<Target>,
+    tried: readonly Target[],
   ): Promise<Choice | undefined> {
-    const { request, route, isRelayed, affinity } = proxied;
-    const endMs = performance.now() + (isRelayed && isRepeatable(request) ? 0 : readyMsMax);
-    const isOwn = (one: Backend): boolean => one.app === route.app && one.service === route.service;
-    while (!proxied.isLeft()) {
-      const here = this.#backends().filter((one) => isOwn(one) && !tried.has(one));
-      const others = this.#links.to(route).filter((one) => !tried.has(one));
-      const candidates = { here, others, affinity, owner };
-      const choice = isRelayed
-        ? chooseHere(Number(String(request.headers[releaseHeader]).split(' ')[2]), candidates)
-        : choose(request, route, candidates);
-      if (choice !== undefined || performance.now() > endMs) return choice;
+    // The relaying ingress finds another instance sooner.
+    if (proxied.isRelayed && isRepeatable(proxied.request)) return undefined;
+    const endMs = performance.now() + readyMsMax;
+    while (!proxied.isLeft() && performance.now() <= endMs) {
       await pause(readyPollMs);
+      const choice = this.#choose(proxied, owner, tried);
+      if (choice !== undefined) return choice;
     }
     return undefined;
   }

@@ -1,6 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import type { AddressInfo, Server } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
+import { IntMap } from '../../base/index.ts';
 import { closeMsMax, drainPollMs, lingerMs } from '../limits.ts';
 import { abortResponse, disableKeepAlive } from './response.ts';
 
@@ -12,11 +13,17 @@ export function listen(server: Server, host: string, port: number): Promise<stri
   });
 }
 
+interface OpenResponse {
+  readonly response: ServerResponse;
+  /** A relaying ingress retries the request elsewhere if the response is aborted. */
+  readonly isRepeated: boolean;
+}
+
 /** The listening ports and their open responses, for graceful shutdown. */
 export class Listeners {
   readonly #servers: Server[] = [];
-  /** The value is true if a relaying ingress retries the request elsewhere when the response is aborted. */
-  readonly #responses = new Map<ServerResponse, boolean>();
+  readonly #responses = new IntMap<OpenResponse>();
+  #lastNumber = 0;
   #isClosing = false;
 
   open(server: Server, host: string, port: number): Promise<string> {
@@ -25,8 +32,9 @@ export class Listeners {
   }
 
   begin(response: ServerResponse, isRepeated: boolean): void {
-    this.#responses.set(response, isRepeated);
-    response.once('close', () => this.#responses.delete(response));
+    const number = ++this.#lastNumber;
+    this.#responses.set(number, { response, isRepeated });
+    response.on('close', () => this.#responses.delete(number));
     if (this.#isClosing) this.#finishEarly(response, isRepeated);
   }
 
@@ -43,7 +51,7 @@ export class Listeners {
   async close(): Promise<void> {
     const beganMs = performance.now();
     this.#isClosing = true;
-    for (const [response, isRepeated] of this.#responses) this.#finishEarly(response, isRepeated);
+    for (const { response, isRepeated } of this.#responses.values()) this.#finishEarly(response, isRepeated);
     let open = this.#servers.length;
     for (const server of this.#servers) server.close(() => open--);
     while (open > 0 && performance.now() - beganMs < (this.#responses.size > 0 ? closeMsMax : lingerMs))

@@ -6,6 +6,7 @@ import { pathShownMax, requestLogMs } from '../limits.ts';
 export class RequestLog {
   readonly #write: (app: string, lines: string) => void;
   readonly #lines = new Map<string, string[]>();
+  #second = { atMs: -1, text: '' };
 
   /** `write` gets the application, and lines that begin with their times. */
   constructor(write: (app: string, lines: string) => void) {
@@ -15,13 +16,24 @@ export class RequestLog {
   /** Logs a request as soon as its response is complete or its connection is closed. */
   begin({ app, service }: Pick<Route, 'app' | 'service'>, request: IncomingMessage, response: ServerResponse): void {
     const beganMs = performance.now();
+    const { url = '/' } = request;
     // The query may contain secrets.
-    const path = (request.url ?? '/').replace(/\?.*$/s, '').slice(0, pathShownMax);
-    response.once('close', () => {
+    const queryAt = url.indexOf('?');
+    const path = url.slice(0, queryAt < 0 ? pathShownMax : Math.min(queryAt, pathShownMax));
+    response.on('close', () => {
       const ms = Math.round(performance.now() - beganMs);
       const outcome = response.writableEnded ? response.statusCode : 'not completed';
-      this.#add(app, `${new Date().toISOString()} ${service} ${request.method} ${path} ${outcome} ${ms} ms\n`);
+      this.#add(app, `${this.#now()} ${service} ${request.method} ${path} ${outcome} ${ms} ms\n`);
     });
+  }
+
+  /** The time as in ISO 8601. Formatting a date costs a twentieth of a request, so it is done once a second. */
+  #now(): string {
+    const nowMs = Date.now();
+    const ms = nowMs % 1_000;
+    if (nowMs - ms !== this.#second.atMs)
+      this.#second = { atMs: nowMs - ms, text: new Date(nowMs).toISOString().slice(0, -'000Z'.length) };
+    return `${this.#second.text}${String(ms).padStart(3, '0')}Z`;
   }
 
   #add(app: string, line: string): void {

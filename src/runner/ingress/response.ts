@@ -29,10 +29,8 @@ export function disableKeepAlive(response: ServerResponse): void {
 /** Sends the status and the headers at once. Header values are bytes, and are not recoded. */
 export function sendHead(response: ServerResponse, status: number, headers: IncomingHttpHeaders): void {
   if (streamOf(response) !== undefined) return void response.writeHead(status, combined(headers));
-  // After a length Node recodes `Content-Disposition`, and `flushHeaders` encodes all values as UTF-8.
-  const { 'content-length': length, ...others } = headers;
-  response.writeHead(status, { ...others, ...(length !== undefined && { 'content-length': length }) });
-  response.write('', 'latin1');
+  // `flushHeaders` would encode the values as UTF-8.
+  response.writeHead(status, headers).write('', 'latin1');
 }
 
 /** Sends an interim response, such as 103. A client of HTTP/1.0 gets none (RFC 9110, 15.2). */
