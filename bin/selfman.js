@@ -1,5 +1,5 @@
 #!/bin/sh
-//usr/bin/env true; [ "$1" = start ] || [ "$1" = join ] && exec node --max-semi-space-size=64 --always-sparkplug "$0" "$@"; exec node "$0" "$@"
+//usr/bin/env true; [ "$1" = start ] || [ "$1" = join ] && exec node --max-semi-space-size=64 "$0" "$@"; exec node "$0" "$@"
 
 // The shell runs the second line, which is a comment for Node. A peer needs options of Node, and `env` of Alpine has no
 // `-S` to pass them. This file is in the repository, so that npm can link the command before the first build.

@@ -1,5 +1,5 @@
 // Makes a few files of the hundreds that a peer consists of, because they load in half the time (docs/decisions/0068).
-import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { buildClientPackage } from './client-package.mjs';
@@ -52,7 +52,13 @@ const bundle = await rolldown({
   external: ['lmdb'],
   plugins: [sharesExit, findsPage],
 });
-const { output } = await bundle.write({ dir: target, format: 'esm', chunkFileNames: '[name].js' });
+// Node keeps the source in memory, with two bytes for each character unless all are ASCII.
+const compact = {
+  comments: false,
+  minify: { mangle: false, compress: false, codegen: { removeWhitespace: false, asciiOnly: true } },
+};
+rmSync(target, { recursive: true, force: true });
+const { output } = await bundle.write({ dir: target, format: 'esm', chunkFileNames: '[name].js', ...compact });
 await bundle.close();
 
 // The video process shares no chunk with the peer. The externals are optional native helpers of ws.

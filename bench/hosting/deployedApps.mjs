@@ -20,7 +20,8 @@ export class DeployedApps {
 
   async start(peers = 3) {
     for (let i = 0; i < peers; i++) await this.system.add();
-    await this.system.untilCells('the cells have their members', ({ members }) => members.length === 3, 60_000);
+    const isComplete = ({ members }) => members.length === Math.min(peers, 3);
+    await this.system.untilCells('the cells have their members', isComplete, 60_000);
   }
 
   /** Deploys a server. Returns the seconds taken and the output. A failed deployment does not throw. */

@@ -1,42 +1,57 @@
-import { execFileSync, fork } from 'node:child_process';
+import { execFile, execFileSync, spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { DeployedApps, goal, pause } from './deployedApps.mjs';
+import { promisify } from 'node:util';
+import { requirePackages } from '../packages.mjs';
+import { DeployedApps, goal, pause, program } from './deployedApps.mjs';
 
-const connections = 16;
-const seconds = 5;
+const connections = 32;
+const seconds = 3;
 const rounds = 5;
+const host = 'shop.localhost';
 const text = `${'answer '.repeat(47)}#`;
-const code = `require('http').createServer((request, response) => response.end('${text}')).listen(process.env.PORT, '127.0.0.1', function () { process.send?.(this.address().port); });`;
+const code = `require('http').createServer((request, response) => response.end('${text}')).listen(process.env.PORT, '127.0.0.1');`;
+const ports = { server: 7_880, caddy: 7_881, caddyTls: 7_882, nginx: 7_883, nginxTls: 7_884 };
+const forwarded = ['Host $host', 'X-Forwarded-For $remote_addr', 'X-Forwarded-Proto $scheme', 'Connection ""'];
 
-/** Keeps one request in flight on each connection. Returns the number of responses. */
-async function load(port) {
-  let [answered, isOver] = [0, false];
-  const sockets = Array.from({ length: connections }, () => {
-    const socket = connect({ port, host: '127.0.0.1', noDelay: true });
-    const ask = () => socket.write('GET / HTTP/1.1\r\nhost: shop.localhost\r\n\r\n');
-    socket.on('connect', ask).on('data', (chunk) => {
-      if (chunk.at(-1) !== 0x23) return;
-      answered++;
-      if (!isOver) ask();
-    });
-    return socket;
-  });
-  await pause(seconds * 1_000);
-  isOver = true;
-  for (const socket of sockets) socket.destroy();
-  return answered;
+/** The files of the application, the rivals and wrk, by name. Paths in them are relative to their folder. */
+const files = {
+  'server.js': code,
+  'selfman.yaml': `name: shop\nservices:\n  web:\n    command: node server.js\n    instances: 1\n    domains: [${host}]\n`,
+  'loopback.lua': `function wrk.resolve(host, service) wrk.addrs = wrk.lookup("127.0.0.1", service) end\n`,
+  Caddyfile: `{
+    admin off
+    auto_https off
+    default_bind 127.0.0.1
+  }
+  http://${host}:${ports.caddy} {
+    reverse_proxy 127.0.0.1:${ports.server}
+  }
+  https://${host}:${ports.caddyTls} {
+    tls cert.pem key.pem
+    reverse_proxy 127.0.0.1:${ports.server}
+  }`,
+  'nginx.conf': `daemon off; master_process off; pid nginx.pid; events {}
+  http {
+    access_log off; keepalive_requests 1000000; ssl_certificate cert.pem; ssl_certificate_key key.pem;
+    upstream app { server 127.0.0.1:${ports.server}; keepalive ${connections}; }
+    server {
+      listen 127.0.0.1:${ports.nginx}; listen 127.0.0.1:${ports.nginxTls} ssl;
+      location / { proxy_pass http://app; proxy_http_version 1.1; ${forwarded.map((one) => `proxy_set_header ${one};`).join(' ')} }
+    }
+  }`,
+};
+
+/** Returns the number of responses. Throws if a request failed. */
+async function load(folder, url) {
+  const words = ['-t1', `-c${connections}`, `-d${seconds}s`, '-s', 'loopback.lua', url];
+  const { stdout } = await promisify(execFile)('wrk', words, { cwd: folder });
+  if (/Non-2xx|Socket errors/.test(stdout)) throw new Error(`requests to ${url} failed:\n${stdout}`);
+  return Number(/(\d+) requests in/.exec(stdout)[1]);
 }
 
-/** CPU time of the process that proxies requests. */
-function cpuUsOf({ folder }) {
-  const all = execFileSync('ps', ['-eo', 'pid,args'], { encoding: 'utf8' }).split('\n');
-  const pid = all
-    .find((line) => line.includes('runner/main.js') && line.includes(folder))
-    .trim()
-    .split(' ')[0];
+function cpuUsOf(pid) {
   // The name of a program may have spaces.
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
     .replace(/^.*\) /, '')
@@ -44,36 +59,84 @@ function cpuUsOf({ folder }) {
   return (Number(fields[11]) + Number(fields[12])) * 10_000;
 }
 
+/** The process of a peer that proxies requests. */
+function runnerOf(peer) {
+  return Number(execFileSync('pgrep', ['-P', String(peer.process.pid), '-f', 'runner/main.js'], { encoding: 'utf8' }));
+}
+
+/** Starts the server alone, and Caddy and nginx in front of it. They exit with this process. */
+function startRivals(folder) {
+  const env = { ...process.env, PORT: String(ports.server), XDG_DATA_HOME: folder, XDG_CONFIG_HOME: folder };
+  const start = (...words) =>
+    spawn('setpriv', ['--pdeathsig', 'TERM', ...words], { cwd: folder, env, stdio: 'ignore' });
+  return {
+    server: start(process.execPath, 'server.js'),
+    caddy: start('caddy', 'run', '--config', 'Caddyfile'),
+    nginx: start('nginx', '-p', folder, '-e', 'stderr', '-c', join(folder, 'nginx.conf')),
+  };
+}
+
 const median = (all) => [...all].sort((a, b) => a - b)[Math.floor(all.length / 2)];
 
-export const experiment = {
-  title: 'What a request costs on its way to an instance',
-  async run() {
-    const apps = new DeployedApps();
-    await apps.start();
-    await apps.deploy(code);
-    const port = Number((await apps.ingress()).split(':')[1]);
-    const [peer] = apps.system.peers;
-    const folder = mkdtempSync(join(tmpdir(), 'selfman-bench-'));
-    writeFileSync(join(folder, 'server.js'), code);
-    const bare = fork(join(folder, 'server.js'), { env: { PORT: '0' } });
-    const barePort = await new Promise((resolve) => bare.once('message', resolve));
-    const rows = [];
-    for (let i = 0; i < rounds; i++) {
-      const direct = await load(barePort);
-      const beforeUs = cpuUsOf(peer);
-      const passed = await load(port);
-      rows.push([direct / seconds, passed / seconds, passed / direct, (cpuUsOf(peer) - beforeUs) / passed]);
+/** Loads the proxies in turn, after one round that warms them up. Returns medians, with ours first. */
+async function compare(folder, proxies) {
+  const results = proxies.map(() => []);
+  for (let round = -1; round < rounds; round++) {
+    for (const [at, { url, pid }] of proxies.entries()) {
+      const beforeUs = cpuUsOf(pid);
+      const responses = await load(folder, url);
+      if (round >= 0) results[at].push({ rate: responses / seconds, cpuUs: (cpuUsOf(pid) - beforeUs) / responses });
     }
-    bare.kill();
-    rmSync(folder, { recursive: true });
+  }
+  return results.map((all) => ({
+    rate: median(all.map(({ rate }) => rate)),
+    cpuUs: median(all.map(({ cpuUs }) => cpuUs)),
+    ratio: median(all.map(({ rate }, round) => results[0][round].rate / rate)),
+  }));
+}
+
+async function deploy(apps, folder) {
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), content);
+  await apps.start(1);
+  await apps.deployFolder(folder);
+  const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', 'key.pem'];
+  const subject = ['-subj', `/CN=${host}`, '-addext', `subjectAltName=DNS:${host}`];
+  const run = (command, ...words) => execFileSync(command, words, { cwd: folder, stdio: 'ignore' });
+  run('openssl', 'req', '-x509', '-days', '2', ...key, ...subject, '-out', 'cert.pem');
+  const own = ['--cert', 'cert.pem', '--key', 'key.pem', '--data', apps.system.peers[0].folder];
+  run(process.execPath, program, 'certificate', 'set', host, ...own);
+}
+
+export const experiment = {
+  title: 'The ingress beside Caddy and nginx',
+  async run() {
+    requirePackages(['caddy', 'nginx']);
+    const apps = new DeployedApps();
+    const folder = mkdtempSync(join(tmpdir(), 'selfman-bench-'));
+    await deploy(apps, folder);
+    const rivals = startRivals(folder);
+    await pause(3_000);
+    const ours = { port: Number((await apps.ingress()).split(':')[1]), pid: runnerOf(apps.system.peers[0]) };
+    const [rows, goals] = [[], []];
+    for (const [scheme, suffix, least] of [
+      ['http', '', 1.2],
+      ['https', 'Tls', 1],
+    ]) {
+      const others = ['caddy', 'nginx'].map((name) => ({ port: ports[name + suffix], pid: rivals[name].pid }));
+      const proxies = [ours, ...others].map(({ port, pid }) => ({ url: `${scheme}://${host}:${port}/`, pid }));
+      const results = await compare(folder, proxies);
+      const names = ['selfman', 'Caddy', 'nginx'];
+      rows.push(...results.map(({ rate, cpuUs, ratio }, at) => [scheme, names[at], rate, cpuUs, ratio]));
+      goals.push(goal(`${scheme}: of Caddy`, results[1].ratio, `≥ ${least}`, results[1].ratio >= least));
+    }
+    for (const child of Object.values(rivals)) child.kill();
     await apps.stop();
-    const cpuUs = median(rows.map((row) => row[3]));
+    rmSync(folder, { recursive: true });
     return {
-      method: `${connections} connections ask again and again for ${text.length} bytes, in turn of a server alone and of an application, for ${seconds} s each. The processor time is that of the process that passes requests on.`,
-      columns: ['requests/s, server alone', 'requests/s, application', 'ratio', 'µs of processor time for a request'],
+      method: `wrk keeps one request for ${text.length} bytes in flight on each of ${connections} HTTP/1.1 connections. Behind each proxy is one Node server on the same machine. The proxies take turns of ${seconds} s; medians of ${rounds} rounds. Only ours writes an access log. CPU time is that of the proxy alone.`,
+      columns: ['scheme', 'proxy', 'requests/s', 'CPU µs a request', 'ours / this'],
       rows,
-      goals: [goal('µs of processor time for a request', cpuUs, '≤ 120', cpuUs <= 120)],
+      goals,
     };
   },
 };

@@ -4,6 +4,7 @@ import { type RememberedOptions, readNote } from '../../peer/folder/index.ts';
 import { Peer, type PeerOptions, StartError } from '../../peer/process/index.ts';
 import { readAuthorityFile } from '../authorityFile.ts';
 import { Exit, ignoreBrokenPipe, ignoreHangUps, interruptedCode } from '../exit.ts';
+import { compileAtFirstCall } from '../nodeFlags.ts';
 
 export interface StartFlags extends RememberedOptions {
   /** Missing if the peer in the folder is started again. */
@@ -92,6 +93,7 @@ export async function start(flags: StartFlags): Promise<void> {
 }
 
 async function serve(peer: Peer, stopping: Promise<'signal'>, { name, join, withoutData }: StartFlags): Promise<void> {
+  compileAtFirstCall();
   tell({ kind: 'ready', address: peer.address, redis: peer.redis, http: peer.http });
   const [redis, http] = peer.isSecured ? ['rediss://', 'https://'] : ['', 'http://'];
   say(`Peer ${peer.name} is ready: peers ${peer.address}, Redis ${redis}${peer.redis}, page ${http}${peer.http}/`);

@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
-import { create, extract, type ReadEntry } from 'tar';
+import type { ReadEntry } from 'tar';
 import { makePrivate, privateDirectoryMode, privateFileMode } from '../isolation/permissions.ts';
 import { dropClientDependency } from './clientPackage.ts';
 
@@ -13,6 +13,8 @@ function isExecutable(mode = 0): boolean {
 
 /** Unpacks a release, given as its path or its bytes. Its owners and special mode bits are dropped. */
 export async function unpack(archive: string | Uint8Array, folder: string): Promise<void> {
+  // Loaded on demand: most peers never need it.
+  const { extract } = await import('tar');
   makePrivate(folder);
   const filter = (_path: string, entry: unknown): boolean => {
     const read = entry as ReadEntry;
@@ -30,6 +32,7 @@ export async function unpack(archive: string | Uint8Array, folder: string): Prom
 
 /** Packs a built release. Stops after more than `bytesMax`: the rest may be larger than the memory. */
 export async function pack(folder: string, bytesMax: number): Promise<Uint8Array> {
+  const { create } = await import('tar');
   const archive = create(
     {
       ...{ cwd: folder, gzip: true, portable: true, filter: (path) => !leftOut.test(path) },

@@ -47,6 +47,8 @@ export const platformDelayMaxMs = 2_147_000_000;
  * them needs one.
  */
 export const snapshotsOpenMax = 16_384;
+/** Timers with at least this delay are set a millisecond later: one that fires early costs a second wake-up. */
+export const coarseDelayMs = 50;
 /** Number of event loop rounds during which frames for a peer are collected before they are written. */
 export const turnsBeforeFlush = 3;
 /**

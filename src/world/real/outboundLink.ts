@@ -45,6 +45,8 @@ export class OutboundLink {
   #waiting: Bytes[] = [];
   #waitingBytes = 0;
   #isFlushDue = false;
+  /** The time limit of the last collection of frames. */
+  #lastGatherEndMs = 0;
   #redialMs = redialFirstMs;
   #redial: NodeJS.Timeout | undefined;
   /** Since when frames are sent to the peer while nothing arrives from it. */
@@ -183,13 +185,14 @@ export class OutboundLink {
 
   /**
    * Writes all waiting frames with one call, a few rounds of the event loop later. A busy peer collects the frames of
-   * several turns in this way, which is worth the short delay. On an idle peer there is hardly any delay.
+   * several turns in this way, which is worth the short delay. A link that was idle writes after one round.
    */
   #flushSoon(): void {
     if (this.#isFlushDue) return;
     this.#isFlushDue = true;
-    let turnsLeft = turnsBeforeFlush;
     const untilMs = performance.now() + gatherMsMax;
+    let turnsLeft = untilMs - this.#lastGatherEndMs > gatherMsMax ? 1 : turnsBeforeFlush;
+    this.#lastGatherEndMs = untilMs;
     const onTurn = (): void => {
       turnsLeft--;
       if (turnsLeft > 0 && performance.now() < untilMs) {

@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks';
 import type { Ref } from '../../component/index.ts';
 import type { Timeout, Timer } from '../index.ts';
-import { platformDelayMaxMs } from './limits.ts';
+import { coarseDelayMs, platformDelayMaxMs } from './limits.ts';
 
 /** Reliable timers. Those of the platform fire up to a millisecond early, and even after a cancel in the same turn. */
 export class RealTimer implements Timer {
@@ -26,7 +26,7 @@ export class RealTimer implements Timer {
       this.#open.delete(cancel);
     };
     this.#open.add(cancel);
-    handle = setTimeout(wake, Math.min(delayMs, platformDelayMaxMs));
+    handle = setTimeout(wake, Math.min(delayMs < coarseDelayMs ? delayMs : delayMs + 1, platformDelayMaxMs));
     return { cancel };
   }
 

@@ -1,4 +1,3 @@
-import { axios, Client, crypto } from 'acme-client';
 import { failure, type Result, success } from '../../../../base/index.ts';
 import { acmeOrderMsMax, acmePollMs, acmePollMsMax, acmeRequestMsMax } from '../../limits.ts';
 import type { AcmeAccount } from './certificateRecords.ts';
@@ -20,21 +19,30 @@ class Refusal extends Error {
   }
 }
 
-// The library's own retries sleep for as long as `Retry-After` says, and turn a network error into a TypeError.
-axios.interceptors.request.clear();
-axios.interceptors.response.clear();
-axios.defaults.timeout = acmeRequestMsMax;
-axios.interceptors.response.use(
-  (response) => {
-    const { status, data, headers } = response;
-    if (status !== 429 && status < 500) return response;
-    const detail = typeof data?.detail === 'string' ? `: ${data.detail}` : '';
-    throw new Refusal(`the authority answered with status ${status}${detail}`, String(headers['retry-after'] ?? ''));
-  },
-  ({ message, code }: NodeJS.ErrnoException) => {
-    throw new Error(`the authority cannot be reached: ${message || code}`);
-  },
-);
+type AcmeLibrary = typeof import('acme-client');
+let library: Promise<AcmeLibrary> | undefined;
+
+/** The library takes as much memory as the rest of a peer's code, so it is loaded for the first order. */
+async function loadLibrary(): Promise<AcmeLibrary> {
+  const { default: loaded } = await import('acme-client');
+  const { axios } = loaded;
+  // The library's own retries sleep for as long as `Retry-After` says, and turn a network error into a TypeError.
+  axios.interceptors.request.clear();
+  axios.interceptors.response.clear();
+  axios.defaults.timeout = acmeRequestMsMax;
+  axios.interceptors.response.use(
+    (response) => {
+      const { status, data, headers } = response;
+      if (status !== 429 && status < 500) return response;
+      const detail = typeof data?.detail === 'string' ? `: ${data.detail}` : '';
+      throw new Refusal(`the authority answered with status ${status}${detail}`, String(headers['retry-after'] ?? ''));
+    },
+    ({ message, code }: NodeJS.ErrnoException) => {
+      throw new Error(`the authority cannot be reached: ${message || code}`);
+    },
+  );
+  return loaded;
+}
 
 /** Orders a certificate by ACME. `publish` resolves when all peers respond to a challenge. Both results are PEM. */
 export async function orderCertificate(
@@ -48,6 +56,8 @@ export async function orderCertificate(
     timer = setTimeout(() => reject(new Error(problem)), acmeOrderMsMax).unref();
   });
   try {
+    library ??= loadLibrary();
+    const { Client, crypto } = await library;
     const polling = { backoffMin: acmePollMs, backoffMax: acmePollMsMax };
     const client = new Client({ directoryUrl: account.directory, accountKey: account.key, ...polling });
     const [key, csr] = await crypto.createCsr({ commonName: domain, altNames: [domain] });
