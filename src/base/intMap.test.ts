@@ -53,3 +53,19 @@ test('large and negative numbers work like small ones, and nothing is left after
   expect([...map]).toEqual([]);
   expect(() => map.set(1.5, 'none')).toThrow('whole numbers');
 });
+
+test('an iteration does not see a later page in the place of one that was removed meanwhile', () => {
+  const map = new IntMap<number>();
+  map.set(1, 1);
+  const seen = [];
+  for (const entry of map) {
+    seen.push(entry);
+    if (entry[0] !== 1) continue;
+    map.delete(1);
+    map.set(1_000, 1_000);
+  }
+  expect(seen).toEqual([
+    [1, 1],
+    [1_000, 1_000],
+  ]);
+});

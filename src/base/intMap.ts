@@ -4,7 +4,9 @@ import { assert } from './assert.ts';
 const pageSize = 64;
 
 interface Page<V> {
-  readonly items: (V | undefined)[];
+  readonly number: number;
+  /** Empty once the page is removed. */
+  items: (V | undefined)[];
   count: number;
 }
 
@@ -20,13 +22,17 @@ interface Page<V> {
 export class IntMap<V extends NonNullable<unknown>> {
   readonly #pages = new Map<number, Page<V>>();
   #size = 0;
+  /** The page that was used last: consecutive numbers mostly share it. */
+  #recent: Page<V> | undefined;
+  /** The array of a removed page. With one entry at a time, each entry would otherwise allocate one. */
+  #spare: (V | undefined)[] | undefined;
 
   get size(): number {
     return this.#size;
   }
 
   get(at: number): V | undefined {
-    return this.#pages.get(pageNumberOf(at))?.items[placeOf(at)];
+    return this.#find(pageNumberOf(at))?.items[placeOf(at)];
   }
 
   has(at: number): boolean {
@@ -45,26 +51,26 @@ export class IntMap<V extends NonNullable<unknown>> {
 
   /** Returns false if there was no entry. */
   delete(at: number): boolean {
-    const number = pageNumberOf(at);
-    const page = this.#pages.get(number);
+    const page = this.#find(pageNumberOf(at));
     if (page?.items[placeOf(at)] === undefined) return false;
     page.items[placeOf(at)] = undefined;
     page.count--;
     this.#size--;
-    if (page.count === 0) this.#pages.delete(number);
+    if (page.count === 0) this.#remove(page);
     return true;
   }
 
   clear(): void {
     this.#pages.clear();
+    this.#recent = undefined;
     this.#size = 0;
   }
 
   /** Entries may be added and deleted during the iteration. It includes new ones if their numbers are higher. */
   *[Symbol.iterator](): Generator<[number, V]> {
-    for (const [number, { items }] of this.#pages) {
-      for (let i = 0; i < pageSize; i++) {
-        const value = items[i];
+    for (const [number, page] of this.#pages) {
+      for (let i = 0; i < page.items.length; i++) {
+        const value = page.items[i];
         if (value !== undefined) yield [number * pageSize + i, value];
       }
     }
@@ -78,10 +84,24 @@ export class IntMap<V extends NonNullable<unknown>> {
     for (const [, value] of this) yield value;
   }
 
+  #find(number: number): Page<V> | undefined {
+    if (this.#recent?.number !== number) this.#recent = this.#pages.get(number);
+    return this.#recent;
+  }
+
+  #remove(page: Page<V>): void {
+    this.#pages.delete(page.number);
+    this.#recent = undefined;
+    this.#spare = page.items;
+    page.items = [];
+  }
+
   #pageOf(number: number): Page<V> {
-    const known = this.#pages.get(number);
+    const known = this.#find(number);
     if (known !== undefined) return known;
-    const page = { items: new Array<V | undefined>(pageSize).fill(undefined), count: 0 };
+    const page = { number, items: this.#spare ?? new Array<V | undefined>(pageSize).fill(undefined), count: 0 };
+    this.#spare = undefined;
+    this.#recent = page;
     this.#pages.set(number, page);
     return page;
   }

@@ -51,7 +51,7 @@ export function refuseKeys(plan: Plan, client: Client, users: UserDirectory | un
   }
   if (plan.kind !== 'ask' || plan.isFiltered || plan.isRecord) return undefined;
   const rights = rightsOf(client, users);
-  return rights?.mayUse(rangesOf(footprintOf(plan.command))) ? undefined : noKey;
+  return rights?.mayUseAllKeys || rights?.mayUse(rangesOf(footprintOf(plan.command))) ? undefined : noKey;
 }
 
 export function mayUseTopics(topics: readonly Topic[], client: Client, users: UserDirectory | undefined): boolean {

@@ -1,4 +1,5 @@
 import type { CommandEntry } from '../commandEntry.ts';
+import type { Request } from '../protocol/request.ts';
 
 const ofGroup: Readonly<Record<string, string>> = {
   generic: 'keyspace',
@@ -72,6 +73,11 @@ const families = new Set([
 /** The name of a command in rules. `part` is its second word. */
 export function ruleNameOf({ name }: CommandEntry, part: string): string {
   return families.has(name) && part !== '' ? `${name}|${part}` : name;
+}
+
+/** The second word of a request if it is a subcommand, else an empty text. */
+export function subcommandOf({ name }: CommandEntry, request: Request): string {
+  return families.has(name) && request.count > 1 ? request.word(1) : '';
 }
 
 /** The categories of a command in rules such as `+@read`. */

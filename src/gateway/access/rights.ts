@@ -13,13 +13,13 @@ export class Rights {
   readonly user: User;
   readonly #patterns: readonly Glob[];
   readonly #channels: readonly Glob[];
-  readonly #isForAll: boolean;
+  readonly mayUseAllKeys: boolean;
   /** Caches the decision for each command, because every request needs one. */
   readonly #known = new Map<string, boolean>();
 
   constructor(user: User) {
     this.user = user;
-    this.#isForAll = user.keys.includes('*');
+    this.mayUseAllKeys = user.keys.includes('*');
     this.#patterns = user.keys.flatMap((pattern) => Glob.of(pattern) ?? []);
     this.#channels = user.channels.flatMap((pattern) => Glob.of(pattern) ?? []);
   }
@@ -48,7 +48,7 @@ export class Rights {
 
   /** Whether patterns cover all keys of these ranges. A range of more than one key needs a pattern that ends in `*`. */
   mayUse(ranges: readonly Range[]): boolean {
-    return this.#isForAll || ranges.every((range) => this.#covers(range));
+    return this.mayUseAllKeys || ranges.every((range) => this.#covers(range));
   }
 
   /** For each pattern, the range of the keys that begin with its literal start. */
@@ -57,7 +57,7 @@ export class Rights {
   }
 
   mayUseKey(key: Key): boolean {
-    return this.#isForAll || this.#patterns.some((pattern) => pattern.matches(key));
+    return this.mayUseAllKeys || this.#patterns.some((pattern) => pattern.matches(key));
   }
 
   /** As in Redis, a pattern must be one of the user's patterns literally. */

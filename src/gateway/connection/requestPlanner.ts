@@ -1,6 +1,7 @@
 import { levelOf, levelWithScripts } from '../../command/index.ts';
 import { refuseCommand, refuseKeys } from '../access/accessCheck.ts';
 import { auditActionOf, hostOf } from '../access/auditEvent.ts';
+import { subcommandOf } from '../access/commandCategories.ts';
 import { confined } from '../access/storeSpace.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
@@ -55,7 +56,7 @@ export function planRequest(
   const { transaction } = client;
   if (transaction?.queues(entry)) {
     transaction.addsData ||= entry.flags.includes('denyoom');
-    const part = request.count > 1 ? request.word(1) : '';
+    const part = subcommandOf(entry, request);
     if (users !== undefined)
       transaction.checks.push(() => refuseCommand(entry, part, client, users) ?? refuseKeys(planned, client, users));
     return { plan: queue(transaction, plan, size), size, isExclusive: false, sentMs, name: entry.name };
@@ -83,7 +84,7 @@ function prepared(plan: Plan, request: Request, client: Client, context: Command
 
 /** Returns an error if the user may not run this command. The rights may have changed since commands were queued. */
 function deny(entry: CommandEntry, request: Request, client: Client, { users }: CommandContext): Failure | undefined {
-  const denied = refuseCommand(entry, request.count > 1 ? request.word(1) : '', client, users);
+  const denied = refuseCommand(entry, subcommandOf(entry, request), client, users);
   if (denied !== undefined) return denied;
   const what = client.hasWaited ? undefined : auditActionOf(entry, request);
   if (what !== undefined) users?.report({ user: client.user, host: hostOf(client.remote), what });

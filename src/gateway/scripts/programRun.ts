@@ -11,6 +11,7 @@ import {
 import { runScript, type Script, type ScriptHost } from '../../lua/index.ts';
 import type { ScriptStore } from '../../state/index.ts';
 import { refuseCommand, refuseKeys, usableKeys } from '../access/accessCheck.ts';
+import { subcommandOf } from '../access/commandCategories.ts';
 import { confined, withoutPrefix } from '../access/storeSpace.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
@@ -156,7 +157,7 @@ export class ProgramRun {
   }
 
   #denial(entry: CommandEntry, request: Request): string | undefined {
-    const part = request.count > 1 ? request.word(1) : '';
+    const part = subcommandOf(entry, request);
     return this.#isChecked ? refuseCommand(entry, part, this.#client, undefined)?.error : undefined;
   }
 
