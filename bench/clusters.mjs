@@ -42,7 +42,7 @@ export async function startSecuredPeers(folder, basePort = 7770) {
   const nodeFlags = await nodeFlagsOf(thisCheckout);
   const at = (offset) => `127.0.0.1:${basePort + offset}`;
   const [keyFile, caFile] = ['key.pem', 'ca.pem'].map((name) => join(folder, name));
-  writeFileSync(keyFile, selfman('ca', '--new'));
+  writeFileSync(keyFile, selfman('ca', '--new'), { mode: 0o600 });
   const processes = [];
   for (let i = 0; i < 3; i++) {
     const name = 'abc'[i];
@@ -101,8 +101,10 @@ export async function startRedis(folder, basePort = 7710) {
   return new Cluster('redis', [0, 1, 2].map(at), processes);
 }
 
+export const startOneValkey = (folder) => startOneRedis(folder, 7721, 'valkey-server');
+
 /** One server without a replica, which syncs every write before it answers. */
-export async function startOneRedis(folder, port = 7720) {
+export async function startOneRedis(folder, port = 7720, program = 'redis-server') {
   const words = [
     '--port',
     String(port),
@@ -115,7 +117,7 @@ export async function startOneRedis(folder, port = 7720) {
     '--appendfsync',
     'always',
   ];
-  const server = spawnBound('redis-server', [...words, '--bind', '127.0.0.1', '--loglevel', 'warning']);
+  const server = spawnBound(program, [...words, '--bind', '127.0.0.1', '--loglevel', 'warning']);
   await untilReachable(`127.0.0.1:${port}`);
   return new Cluster('one redis', [`127.0.0.1:${port}`], [server]);
 }

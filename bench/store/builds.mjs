@@ -35,7 +35,7 @@ export async function compareBuilds(commit, measurements, { seconds, rounds }) {
 }
 
 /** How much of its speed the store keeps with TLS, for each work and number of callers. */
-const tlsGoals = { put: { 64: 0.85 }, increment: { 64: 0.85 } };
+const tlsGoals = { put: { 64: 0.85 }, get: { 64: 0.8 }, increment: { 64: 0.85 } };
 
 /** Compares peers with TLS and passwords with those without, and writes the result. */
 export async function compareTls(results, { jobs }, { seconds, rounds }) {

@@ -6,11 +6,13 @@ import {
   startEtcd,
   startGalera,
   startOneRedis,
+  startOneValkey,
   startPeers,
   startRedis,
   startSecuredPeers,
   startZookeeper,
 } from '../clusters.mjs';
+import { runRedisBenchmark } from './redisBenchmark.mjs';
 
 const starters = {
   selfman: startPeers,
@@ -18,6 +20,7 @@ const starters = {
   etcd: startEtcd,
   redis: startRedis,
   'one redis': startOneRedis,
+  valkey: startOneValkey,
   zookeeper: startZookeeper,
   galera: startGalera,
 };
@@ -82,7 +85,7 @@ export class Lab {
       mkdirSync(folder);
       const cluster = await this.#starters[name](folder);
       this.#running.set(name, cluster);
-      const works = { redis: ['put', 'get'], 'one redis': ['put'] }[name] ?? ['put', 'get', 'pair'];
+      const works = { redis: ['put', 'get'], 'one redis': ['put'], valkey: ['put'] }[name] ?? ['put', 'get', 'pair'];
       for (const work of works) await this.warmUp(cluster, work);
     }
     return this.#running.get(name);
@@ -92,21 +95,18 @@ export class Lab {
     return this.measure(cluster, { work, callers: 64, durationMs: warmUpMs });
   }
 
-  /** Runs one workload against one store. Returns the measurements, with the CPU that the store used. */
+  /**
+   * Runs one workload against one store. Returns the measurements, with the CPU that the store used. A job with
+   * `pipeline` is run by redis-benchmark.
+   */
   async measure(cluster, job) {
-    const generator = fork(new URL('generator.mjs', import.meta.url));
     const before = cluster.cpuSeconds();
     const machineBefore = machineSeconds();
     const begin = performance.now();
     const { store, addresses } = cluster;
-    const seen = await new Promise((resolve, reject) => {
-      generator.once('message', resolve);
-      generator.once('exit', (code) => reject(new Error(`the generator ended with ${code}`)));
-      generator.send({ store, addresses, durationMs: this.#seconds * 1_000, ...job });
-    });
+    const run = job.pipeline === undefined ? runGenerator : runRedisBenchmark;
+    const seen = await run({ store, addresses, durationMs: this.#seconds * 1_000, ...job });
     const seconds = (performance.now() - begin) / 1_000;
-    generator.removeAllListeners('exit');
-    generator.kill();
     const cores = (cluster.cpuSeconds() - before) / seconds;
     const othersCores = (machineSeconds() - machineBefore) / seconds - cores - seen.generatorCore;
     return { ...seen, othersCores, cpuMicros: (cores / seen.rate) * 1e6 };
@@ -157,6 +157,15 @@ export class Lab {
   async close() {
     for (const cluster of this.#running.values()) await cluster.stop();
   }
+}
+
+function runGenerator(job) {
+  const generator = fork(new URL('generator.mjs', import.meta.url));
+  return new Promise((resolve, reject) => {
+    generator.once('message', resolve);
+    generator.once('exit', (code) => reject(new Error(`the generator ended with ${code}`)));
+    generator.send(job);
+  }).finally(() => generator.kill());
 }
 
 /** Returns each contestant's medians over the rounds, with the ratios of the first to it and their median. */

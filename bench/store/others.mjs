@@ -11,10 +11,10 @@ const border = 'm';
 
 async function run(lab) {
   const ours = await lab.store('selfman');
-  const rows = [];
+  const [rows, goals] = [[], []];
   for (const [work, callers] of cases) {
     const job = { work, callers };
-    if (work === 'pair') await ours.split(border);
+    if (work === 'pair') await ours.split(border).then(() => lab.warmUp(ours, work));
     // A transaction waits for earlier ones on its connection, as in Redis, so callers that share a connection would
     // queue.
     const own = work === 'pair' ? { ...job, lines: callers } : job;
@@ -22,12 +22,20 @@ async function run(lab) {
     const [, ...others] = seen;
     const beside = others.flatMap((one) => [...cells(one), Number(one.ratio.toFixed(2))]);
     rows.push([work, callers, ...cells(seen[0]), ...beside, noteOf(...seen)]);
+    if (work !== 'pair') continue;
+    const figure = Number(others[0].ratio.toFixed(2));
+    goals.push({
+      what: "two keys in two cells: of ZooKeeper's multi",
+      figure,
+      goal: 'at least 0.8',
+      isMet: figure >= 0.8,
+    });
   }
   // Other measurements may follow on the same peers.
   await ours.ask(`/merge?key=${border}`);
   const columnsOf = (store) => [...cellNames(store), 'ratio'];
   const columns = ['work', 'callers', ...cellNames('selfman'), ...columnsOf('zookeeper'), ...columnsOf('galera')];
-  return { method, columns: [...columns, 'generator'], rows, goals: [] };
+  return { method, columns: [...columns, 'generator'], rows, goals };
 }
 
 const method =

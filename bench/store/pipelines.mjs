@@ -1,49 +1,52 @@
 import { cellNames, cells, noteOf } from './lab.mjs';
 
 const round = (value) => Number(value.toFixed(2));
+const rivalNames = { redis: 'Redis Cluster', valkey: 'one Valkey' };
 
 /** The peer that leads the first cell, and one that does not. */
 async function placesOf(cluster) {
   const leader = await cluster.leaderAddress();
-  return { leader, other: cluster.addresses.find((address) => address !== leader) };
+  return { 'at the leader': [leader], 'at another peer': [cluster.addresses.find((address) => address !== leader)] };
 }
 
+const waitedPut = (inFlight) => ({ work: 'put', lines: 48, callers: 48 * inFlight });
+const native = (work, pipeline) => ({ work, lines: 50, pipeline });
+
+/** The job, the rival, the peer that our clients use (all by default), and the goal. */
+const cases = [
+  [waitedPut(1), 'redis'],
+  [waitedPut(16), 'redis', undefined, 0.7],
+  [native('get', 1), 'redis', 'at the leader', 0.8],
+  [native('get', 16), 'redis', 'at the leader', 0.6],
+  [native('get', 1), 'redis', 'at another peer', 0.3],
+  [native('get', 16), 'redis', 'at another peer', 0.5],
+  [native('put', 16), 'valkey', 'at the leader', 0.25],
+  [native('get', 16), 'valkey', 'at the leader', 0.5],
+];
+
 async function run(lab) {
-  const ours = await lab.store('selfman');
-  const { leader, other } = await placesOf(ours);
-  const put = (lines, inFlight) => ({ work: 'put', lines, callers: lines * inFlight });
-  const get = (inFlight, addresses) => ({
-    work: 'get',
-    lines: 50,
-    callers: 50 * inFlight,
-    ...(addresses && { addresses }),
-  });
-  const cases = [
-    ['put, 48 connections, 1 in flight', put(48, 1), put(48, 1), undefined],
-    ['put, 48 connections, 16 in flight', put(48, 16), put(48, 16), 0.4],
-    ['get, 50 connections, 1 in flight, at the leader', get(1, [leader]), get(1), 0.8],
-    ['get, 50 connections, 16 in flight, at the leader', get(16, [leader]), get(16), 0.6],
-    ['get, 50 connections, 1 in flight, at another peer', get(1, [other]), get(1), 0.3],
-    ['get, 50 connections, 16 in flight, at another peer', get(16, [other]), get(16), 0.3],
-  ];
-  const rows = [];
-  const goals = [];
-  for (const [what, job, theirs, goal] of cases) {
-    const [seen, redis] = await lab.inTurns(['selfman', job], ['redis', theirs]);
-    rows.push([what, ...cells(seen), ...cells(redis), round(redis.ratio), noteOf(seen, redis)]);
+  for (const name of ['selfman', 'redis', 'valkey']) await lab.measure(await lab.store(name), native('put', 16));
+  const [rows, goals] = [[], []];
+  for (const [job, rival, place, goal] of cases) {
+    const addresses = (await placesOf(await lab.store('selfman')))[place];
+    const [seen, theirs] = await lab.inTurns(['selfman', { ...job, ...(addresses && { addresses }) }], [rival, job]);
+    const inFlight = job.pipeline ?? job.callers / job.lines;
+    const what = [job.work, `${job.lines} connections`, `${inFlight} in flight`, place].filter(Boolean).join(', ');
+    rows.push([what, ...cells(seen), rivalNames[rival], ...cells(theirs), round(theirs.ratio), noteOf(seen, theirs)]);
     if (goal === undefined) continue;
     goals.push({
-      what: `${what}: of Redis Cluster`,
-      figure: round(redis.ratio),
+      what: `${what}: of ${rivalNames[rival]}`,
+      figure: round(theirs.ratio),
       goal: `at least ${goal}`,
-      isMet: redis.ratio >= goal,
+      isMet: theirs.ratio >= goal,
     });
   }
-  const columns = ['work', ...cellNames('selfman'), ...cellNames('redis'), 'ratio', 'generator'];
+  const columns = ['work', ...cellNames('selfman'), 'rival', ...cellNames('its'), 'ratio', 'generator'];
   const method =
-    'Through the Redis protocol, with connections of their own. Redis Cluster runs with appendfsync always; what a connection writes in one turn is followed by ' +
-    'one WAIT for a replica, which is no consensus: a master that fails may lose what it acknowledged. Its clients know which master has a key, and use its three masters; ours ask one peer.';
+    'Through the Redis protocol, with connections of their own. Redis Cluster and Valkey run with appendfsync always, Valkey without a replica. At Redis Cluster, what a connection writes in one turn is followed by ' +
+    'one WAIT for a replica, which is no consensus: a master that fails may lose what it acknowledged. Its clients know which master has a key, and use its three masters. ' +
+    'The load with 50 connections comes from redis-benchmark, which cannot send WAIT.';
   return { method, columns, rows, goals };
 }
 
-export const measurement = { title: 'The Redis protocol beside Redis Cluster', beside: ['redis'], run };
+export const measurement = { title: 'Pipelines beside Redis Cluster and Valkey', beside: ['redis', 'valkey'], run };
