@@ -25,7 +25,7 @@ function twoManagers(): readonly [AppRecords, AppRecords] {
 
 function readBy(records: AppRecords): Stored {
   let found: Stored | undefined;
-  records.read((stored) => (found = stored));
+  records.read(true, (stored) => (found = stored));
   return found!;
 }
 

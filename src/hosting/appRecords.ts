@@ -4,13 +4,14 @@ import {
   ManagerTerm,
   putOf,
   type RecordClient,
+  RecordMirror,
   systemRecords,
   type Versioned,
   type WriteOutcome,
 } from '../records/index.ts';
 import type { App } from './app.ts';
 import { type AppPlacements, type HostReport, noPlacements, type Run } from './instance.ts';
-import { reportKeptMs } from './limits.ts';
+import { ReportBoard } from './reportBoard.ts';
 
 /** The records of an application. */
 export interface StoredApp {
@@ -24,6 +25,8 @@ export interface StoredApp {
 export interface Stored {
   readonly apps: readonly StoredApp[];
   readonly hosts: readonly HostReport[];
+  /** Whether the reports have their traffic and free memory. */
+  readonly hasFigures: boolean;
 }
 
 type OnWritten = (outcome: WriteOutcome) => void;
@@ -31,24 +34,32 @@ type OnWritten = (outcome: WriteOutcome) => void;
 /** Reads and writes the records of applications. The writes of the manager are fenced (HOST-1). */
 export class AppRecords {
   readonly term: ManagerTerm;
+  readonly reports: ReportBoard<HostReport>;
   readonly #records: RecordClient;
+  readonly #apps: RecordMirror<App>;
+  readonly #placements: RecordMirror<AppPlacements>;
 
   /** `peer`: the name of this peer. */
   constructor(records: RecordClient, peer: string) {
     this.#records = records;
     this.term = new ManagerTerm(records, systemRecords.appManager, peer);
+    this.#apps = new RecordMirror(records, systemRecords.apps);
+    this.#placements = new RecordMirror(records, systemRecords.placements);
+    this.reports = new ReportBoard(records, {
+      reports: systemRecords.hostReports,
+      states: systemRecords.hostStates,
+      withoutFigures: (report) => ({ ...report, freeBytes: 0, traffic: [] }),
+    });
   }
 
-  /** `done` gets undefined if the records cannot be read now. */
-  read(done: (stored: Stored | undefined) => void): void {
-    this.#records.list(systemRecords.apps, (apps) => {
-      if (apps === undefined) return done(undefined);
-      this.#records.list(systemRecords.placements, (placed) => {
-        if (placed === undefined) return done(undefined);
-        if (apps.size + placed.size === 0) return done({ apps: [], hosts: [] });
-        this.#records.list(systemRecords.hostReports, (hosts) => {
-          done(hosts && { apps: storedApps(apps, placed), hosts: [...hosts.values()].map(({ value }) => value) });
-        });
+  /** `done` gets undefined if the records cannot be read now. The reports are at least as new as the placements. */
+  read(hasFigures: boolean, done: (stored: Stored | undefined) => void): void {
+    this.#apps.readWith(this.#placements, (found) => {
+      if (found === undefined) return done(undefined);
+      const apps = storedApps(...found);
+      if (apps.length === 0) return done({ apps, hosts: [], hasFigures });
+      this.reports.read(hasFigures, (hosts) => {
+        done(hosts && { apps, hosts: [...hosts.values()].map(({ value }) => value), hasFigures });
       });
     });
   }
@@ -88,11 +99,6 @@ export class AppRecords {
     const record = systemRecords.placements.at(name);
     const runs = placed.runs.map((run) => (run === before ? after : run));
     this.#records.commit([{ record, version: versions.placed }], [putOf(record, { ...placed, runs })], done);
-  }
-
-  report(report: HostReport): void {
-    const expiry = { kind: 'after', afterMs: reportKeptMs } as const;
-    this.#records.call({ ...putOf(systemRecords.hostReports.at(report.peer), report), expiry }, () => undefined);
   }
 }
 

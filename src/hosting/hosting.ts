@@ -1,11 +1,10 @@
 import { DecisionLog, Governor, type LoopReport, type Rules } from '../autopilot/index.ts';
-import { type CellReport, CellStatus, ledRecordCell } from '../cell/index.ts';
+import { type CellReport, CellStatus, isReservedCell, ledRecordCell } from '../cell/index.ts';
 import { type Context, component, type Ref } from '../component/index.ts';
 import { Membership, nameOfPeer, type PeerId, type View } from '../membership/index.ts';
 import { RecordClient, type WriteOutcome } from '../records/index.ts';
 import { type Reply, StorePort } from '../router/index.ts';
 import type { World } from '../world/index.ts';
-import { baseOf, releaseOf } from './app.ts';
 import { AppController, type Change, type ReconcileInput } from './appController.ts';
 import { noteChange } from './appDecisions.ts';
 import { AppRecords, type Stored, type StoredApp } from './appRecords.ts';
@@ -16,7 +15,6 @@ import {
   backlogValidMs,
   busyReportMs,
   calmMs,
-  figuresMs,
   idleReconcileMs,
   leaveAloneMs,
   leaveMsMax,
@@ -24,13 +22,14 @@ import {
   policyMs,
   reconcileMs,
   reportMs,
+  stateLevel,
 } from './limits.ts';
 import { orderFor, type PlacedApp, type Runner } from './order.ts';
 import { hostsIn, isAlive, PeerReports } from './peerReports.ts';
 import { Apps, type ServiceFigures } from './port.ts';
 import { Backlogs } from './scaling/backlog.ts';
-import { quantile } from './scaling/latency.ts';
-import { added, noFigures, TrafficHistory } from './scaling/trafficHistory.ts';
+import { figuresOf, SharedFigures } from './scaling/sharedFigures.ts';
+import { TrafficHistory } from './scaling/trafficHistory.ts';
 
 export interface HostingInit {
   readonly world: World;
@@ -38,6 +37,8 @@ export interface HostingInit {
   readonly runner: Runner;
   /** Whether this peer belongs to a system. */
   readonly hasJoined: () => boolean;
+  /** The feature level of the system. */
+  readonly level: () => number;
 }
 
 const ports = {
@@ -62,18 +63,20 @@ class HostingPeer {
   readonly #governor: Governor;
   readonly #runs: OwnRuns;
   readonly #reports = new PeerReports();
-  readonly #traffic = new TrafficHistory(calmMs);
+  readonly #shared: SharedFigures;
   readonly #backlogs = new Backlogs((command, done) => {
     const reply = this.#ports.ref<Reply>((one) => done(one.kind === 'done' ? one.answer : undefined));
     this.#ports.requires.access.emit.call({ command, timeoutMs: backlogValidMs, reply, tag: 0, connectionOrder: 0 });
   });
+  #traffic = new TrafficHistory(calmMs);
+  /** This peer has a copy of the records, so it may become the manager and needs the history of the traffic. */
+  #isCandidate = false;
   #controller: AppController | undefined;
   #view: View | undefined;
-  #stored: Stored = { apps: [], hosts: [] };
+  #stored: Stored = { apps: [], hosts: [], hasFigures: false };
   #readMs = Number.NEGATIVE_INFINITY;
   #governedMs = Number.NEGATIVE_INFINITY;
-  #reported = '';
-  #reportedMs = Number.NEGATIVE_INFINITY;
+  #reportedFailures = 0;
   #passes = 0;
   #actions = { instances: 0, scale: 0 };
   #isReconciling = false;
@@ -91,6 +94,7 @@ class HostingPeer {
     this.#records = new AppRecords(calls, this.#name);
     this.#runs = new OwnRuns({ peer: this.#name, bootId: this.#bootId }, this.#records, () => this.#reconcile());
     this.#log = new DecisionLog(calls, this.#name, () => init.world.clock.wallMs());
+    this.#shared = new SharedFigures(calls);
     this.#governor = new Governor(calls, {});
     membership.on.view((view) => void (this.#view = view));
     const changed = context.ref(() => this.#reconcile());
@@ -105,7 +109,10 @@ class HostingPeer {
         this.#view?.peers.filter(isAlive).map(({ name, zone, host }) => ({ peer: name, zone, machine: host })) ?? [],
       ),
     );
-    context.provides.apps.on.figures(({ reply }) => reply.tell(this.#figures()));
+    context.provides.apps.on.figures(({ reply }) => {
+      if (this.#stored.hasFigures || this.#stored.apps.length === 0) reply.tell(this.#figures());
+      else this.#shared.read(this.#figures(), (figures) => reply.tell(figures));
+    });
     context.provides.apps.on.jobs(({ reply }) =>
       reply.tell(this.#placedApps.flatMap(({ app, placed }) => jobStatusesOf(app, placed))),
     );
@@ -147,12 +154,13 @@ class HostingPeer {
     this.#isDue = this.#isReconciling;
     if (this.#isReconciling) return;
     this.#isReconciling = true;
-    this.#records.read((stored) => {
+    this.#records.read(this.#isCandidate || this.#init.level() < stateLevel, (stored) => {
       if (stored !== undefined) {
+        if (this.#stored.hasFigures && !stored.hasFigures) this.#traffic = new TrafficHistory(calmMs);
         this.#stored = stored;
         this.#readMs = this.#nowMs;
         this.#reports.learn(stored.hosts, this.#nowMs);
-        this.#traffic.learn(this.#hosts(), this.#wallMs);
+        if (stored.hasFigures) this.#traffic.learn(this.#hosts(), this.#wallMs);
       }
       this.#run();
       const end = (): void => {
@@ -210,15 +218,10 @@ class HostingPeer {
   }
 
   #figures(): readonly ServiceFigures[] {
-    const seconds = figuresMs / 1_000;
-    return this.#placedApps.flatMap(({ app }) =>
-      (releaseOf(app, baseOf(app))?.services ?? []).map(({ name: service }) => {
-        const sinceMs = this.#wallMs - figuresMs;
-        const all = app.releases.map(({ number }) => this.#traffic.since(app.name, service, number, sinceMs));
-        const { requests, failures, latencies } = all.reduce(added, noFigures);
-        const rates = { requestsPerSecond: requests / seconds, failuresPerSecond: failures / seconds };
-        return { app: app.name, service, ...rates, latencyMs: quantile(latencies, 0.99) };
-      }),
+    return figuresOf(
+      this.#placedApps.map(({ app }) => app),
+      this.#traffic,
+      this.#wallMs,
     );
   }
 
@@ -245,7 +248,7 @@ class HostingPeer {
     } = this.#init.runner.report;
     if (relay === '' && ingress === '') return;
     const isLeaving = this.#leaving !== undefined;
-    const state = {
+    const report: HostReport = {
       peer: this.#name,
       life: this.#bootId,
       ingress,
@@ -255,24 +258,25 @@ class HostingPeer {
       instances,
       ...(installed.length > 0 && { installed }),
       ...(folders && { folders }),
+      freeBytes,
+      traffic,
     };
     const failures = traffic.reduce((sum, one) => sum + one.failures, 0);
-    const text = JSON.stringify(this.#hasCanary ? { ...state, failures } : state);
-    const waitedMs = this.#nowMs - this.#reportedMs;
-    if (text === this.#reported && waitedMs < (this.#hasCanary ? busyReportMs : reportMs) * almost) return;
-    this.#reported = text;
-    this.#reportedMs = this.#nowMs;
-    const report: HostReport = { ...state, freeBytes, traffic };
-    this.#records.report(report);
+    const everyMs = !this.#hasCanary ? reportMs : failures === this.#reportedFailures ? busyReportMs : 0;
+    this.#reportedFailures = failures;
+    this.#records.reports.write(report, this.#nowMs, everyMs * almost);
   }
 
   /** Decides about all applications, if this peer leads the cell of the records. */
   #manage(cells: readonly CellReport[], done: () => void): void {
     const led = ledRecordCell(cells);
-    if (led === undefined || this.#view === undefined) {
+    this.#isCandidate = cells.some(isReservedCell);
+    this.#isDue ||= this.#isCandidate && !this.#stored.hasFigures;
+    if (led === undefined || this.#view === undefined || !this.#stored.hasFigures) {
       this.#controller = undefined;
       return done();
     }
+    this.#shared.publish(this.#nowMs, () => this.#figures());
     // The defaults may allow more than the policy does.
     if (!this.#governor.isInformed) return done();
     const wallMs = this.#wallMs;

@@ -112,5 +112,6 @@ declare module '../records/index.ts' {
   interface RecordValues {
     placements: AppPlacements;
     hostReports: HostReport;
+    hostStates: HostReport;
   }
 }

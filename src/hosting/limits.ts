@@ -29,6 +29,8 @@ export const reportMs = 5_000;
 export const busyReportMs = 500;
 /** The report of a peer that is gone is removed after this time. */
 export const reportKeptMs = 30_000;
+/** The feature level from which all peers write their state beside their report. */
+export const stateLevel = 4;
 /** The instances of a peer that is alive but has not reported count as running for this long. */
 export const silentMsMax = 15_000;
 /**

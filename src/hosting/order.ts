@@ -125,20 +125,49 @@ export function orderFor(
       return isOwn && release !== undefined ? [runOf(app, release, run)] : [];
     }),
   ]);
-  const standby = apps.flatMap((one) => standbyOf(one, peer, hosts));
+  const roomy = new Map(
+    hosts
+      .filter(({ hasRoom }) => hasRoom)
+      .map((host) => host.peer)
+      .sort()
+      .map((name, i) => [name, i]),
+  );
+  const standby = apps.flatMap((one) => standbyOf(one, peer, roomy));
   const data = apps.flatMap(({ app }) => dataSpecsOf(app));
-  return { assignments, standby, data, routes: apps.flatMap(({ app }) => routesOf(app, peer, hosts)) };
+  const others = hostsByApp(hosts.filter((host) => host.peer !== peer && host.relay !== ''));
+  return { assignments, standby, data, routes: apps.flatMap(({ app }) => routesOf(app, others.get(app.name) ?? [])) };
 }
 
-/** Each application has other standby peers: the first ones without an instance, from its own place in the list. */
-function standbyOf({ app, placed }: PlacedApp, peer: string, hosts: readonly Host[]): readonly Assignment[] {
+/** Returns the hosts that have instances of each application. */
+function hostsByApp(hosts: readonly Host[]): ReadonlyMap<string, readonly Host[]> {
+  const found = new Map<string, Host[]>();
+  for (const host of hosts)
+    for (const { app } of host.instances) {
+      const known = found.get(app);
+      if (known === undefined) found.set(app, [host]);
+      else if (known.at(-1) !== host) known.push(host);
+    }
+  return found;
+}
+
+/**
+ * Each application has other standby peers: the first ones without an instance, from its own place in the list.
+ * `roomy`: the peers with room for a release, and their places in the order of names.
+ */
+function standbyOf(
+  { app, placed }: PlacedApp,
+  peer: string,
+  roomy: ReadonlyMap<string, number>,
+): readonly Assignment[] {
   const release = releaseOf(app, app.live);
   const service = release?.services.find(({ kind }) => kind !== 'store');
   if (app.isStopped || release === undefined || service === undefined) return [];
-  const free = hosts.filter((host) => host.hasRoom && placed.instances.every((one) => one.peer !== host.peer));
-  const names = free.map((host) => host.peer).sort();
+  const own = roomy.get(peer);
+  const taken = [...new Set(placed.instances.flatMap((one) => roomy.get(one.peer) ?? []))];
+  if (own === undefined || taken.includes(own)) return [];
+  const place = own - taken.filter((other) => other < own).length;
   const start = [...app.name].reduce((sum, letter) => sum + letter.charCodeAt(0), 0);
-  const isStandby = names.includes(peer) && (names.indexOf(peer) + start) % names.length < standbyPeersMax;
+  const isStandby = (place + start) % (roomy.size - taken.length) < standbyPeersMax;
   return isStandby ? [{ ...assignmentOf(app, release, service, 'standby'), secrets: {} }] : [];
 }
 
@@ -178,7 +207,8 @@ export function runOf(app: App, release: Release, { id, command }: Pick<Run, 'id
   };
 }
 
-function routesOf(app: App, peer: string, hosts: readonly Host[]): readonly Route[] {
+/** `hosts`: the other peers with instances of the application. */
+function routesOf(app: App, hosts: readonly Host[]): readonly Route[] {
   const [base, { rollout }] = [baseOf(app), app];
   const canary = rollout?.phase === 'judging' ? rollout.to : 0;
   // Its instances are reported as ready until they end.
@@ -192,7 +222,6 @@ function routesOf(app: App, peer: string, hosts: readonly Host[]): readonly Rout
     .filter(({ kind }) => kind !== 'store')
     .map(({ name: service, path, domains }) => {
       const others = hosts
-        .filter((host) => host.peer !== peer && host.relay !== '')
         .map(({ relay, instances: all }) => {
           const instances = readyIn(all, app.name, service).filter(({ release }) => release !== takenBack);
           return { relay, releases: [...new Set(instances.map(({ release }) => release))], instances };

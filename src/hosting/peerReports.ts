@@ -30,8 +30,9 @@ export function isAlive({ status }: Pick<PeerInfo, 'status'>): boolean {
 
 /** Returns the reports of the peers that are alive, with their failure domains. */
 export function hostsIn(reports: readonly HostReport[], view: View | undefined): readonly Host[] {
+  const alive = new Map(view?.peers.filter(isAlive).map((one) => [one.name, one]));
   return reports.flatMap((report) => {
-    const peer = view?.peers.find((one) => one.name === report.peer && isAlive(one));
+    const peer = alive.get(report.peer);
     return peer === undefined ? [] : [{ ...report, zone: peer.zone, machine: peer.host }];
   });
 }

@@ -127,9 +127,9 @@ class PlacementPlan {
   bestFor({ name, release, memoryBytes }: Part, beside: readonly Placement[]): Host | undefined {
     const { app, hosts, hasFailed } = this.snapshot;
     const files = releaseOf(app, release)?.files ?? '';
+    const used = beside.flatMap(({ peer }) => hosts.find((host) => host.peer === peer) ?? []);
     const sharing = (host: Host, isSame: (other: Host) => boolean): number =>
-      beside.filter(({ peer }) => peer === host.peer || hosts.some((other) => other.peer === peer && isSame(other)))
-        .length;
+      used.filter((other) => other === host || isSame(other)).length;
     const addedOn = (host: Host) => this.#added.filter(({ peer }) => peer === host.peer);
     const ranks = (host: Host): readonly number[] => [
       Number(hasFailed(name, release, host.peer)),
@@ -209,7 +209,7 @@ function balance(part: Part, current: readonly Placement[], plan: PlacementPlan)
   if (!plan.snapshot.mayBalance) return [];
   const on = (peer: string): readonly Placement[] => current.filter((one) => one.peer === peer);
   const crowded = [...current].sort((a, b) => on(b.peer).length - on(a.peer).length)[0];
-  if (crowded === undefined) return [];
+  if (crowded === undefined || on(crowded.peer).length < 2) return [];
   const free = plan.bestFor(part, current)?.peer;
   const isCrowded = free !== undefined && on(crowded.peer).length >= on(free).length + 2;
   return isCrowded ? plan.add(1, part, current, crowded.id) : [];

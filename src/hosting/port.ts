@@ -29,3 +29,9 @@ export const Apps = port('apps', {
     loops: event<{ readonly reply: Ref<readonly LoopReport[]> }>(),
   },
 });
+
+declare module '../records/index.ts' {
+  interface RecordValues {
+    serviceFigures: readonly ServiceFigures[];
+  }
+}

@@ -132,7 +132,10 @@ class Assembly {
     const { overlay, durability } = this.#parts;
     this.#autopilot = autopilotOf(context, init, this.#parts, this.#cells, () => this.#status !== undefined);
     context.connect(this.#autopilot.provides.loops, context.inner.provides.loops);
-    this.#hosting = hostingOf(context, init, this.#parts, () => this.#status !== undefined);
+    this.#hosting = hostingOf(context, init, this.#parts, {
+      hasJoined: () => this.#status !== undefined,
+      level: () => this.#versions.level,
+    });
     this.#membership = context.attach(overlay.provides.membership);
     const { lifecycle } = context.provides;
     this.#membership.on.joined(({ isFounding, firstMembers }) => {
@@ -373,10 +376,10 @@ function hostingOf(
   context: PeerContext,
   { platform, runner }: PeerComponentInit,
   parts: Outside,
-  hasJoined: () => boolean,
+  standing: { readonly hasJoined: () => boolean; readonly level: () => number },
 ) {
   if (runner === undefined) return undefined;
-  const init = { world: platform.world, self: idOf(platform), runner, hasJoined };
+  const init = { world: platform.world, self: idOf(platform), runner, ...standing };
   // A fault in hosting must not stop the store.
   const hosting = context.create(Hosting, init, { supervise: { on: 'restart', ...hostingRestarts } });
   context.connect(parts.overlay.provides.membership, hosting.requires.membership);

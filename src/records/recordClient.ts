@@ -2,7 +2,7 @@ import { type Bytes, type Key, keyAfter } from '../base/index.ts';
 import type { Answer, Command } from '../command/index.ts';
 import type { Call, Reply } from '../router/index.ts';
 import { pageBytesMax, pageRowsMax, recordMsMax, writeAttemptsMax } from './limits.ts';
-import { nameOfRecord, type RecordCodec, type RecordFamily, type RecordRef } from './recordRef.ts';
+import { nameOfRecord, type RecordCodec, type RecordRange, type RecordRef } from './recordRef.ts';
 
 /** A value, and the version by which a transaction checks that it is unchanged; 0 if the record is missing. */
 export interface Versioned<T> {
@@ -62,15 +62,18 @@ export class RecordClient {
     });
   }
 
-  /** Reads a family page by page. `done` gets the records by their ids. */
-  list<T>(family: RecordFamily<T>, done: (records: ReadonlyMap<string, Versioned<T>> | undefined) => void): void {
+  /** Reads a range page by page. `done` gets the records by their ids. An invalid record fails the read. */
+  list<T>(family: RecordRange<T>, done: (records: ReadonlyMap<string, Versioned<T>> | undefined) => void): void {
     const found = new Map<string, Versioned<T>>();
     const limits = { rowsMax: pageRowsMax, bytesMax: pageBytesMax, isDown: false, withValues: true };
     const readFrom = (from: Key): void =>
       this.call({ kind: 'range', from, to: family.range.to, ...limits }, (answer) => {
         if (answer?.kind !== 'rows') return done(undefined);
-        for (const { key, value, version } of answer.rows)
-          found.set(family.idOf(nameOfRecord(key)), { value: family.codec.decode(value), version });
+        for (const { key, value: bytes, version } of answer.rows) {
+          const value = decoded(family.codec, bytes);
+          if (value === undefined) return done(undefined);
+          found.set(family.idOf(nameOfRecord(key)), { value, version });
+        }
         const last = answer.rows.at(-1)?.key;
         if (answer.more && last !== undefined) readFrom(keyAfter(last));
         else done(found);
@@ -118,7 +121,8 @@ export function putOf<T>({ key, codec }: RecordRef<T>, value: T): Command & { re
   return { kind: 'put', key, value: codec.encode(value), ...always };
 }
 
-function decoded<T>(codec: RecordCodec<T>, bytes: Bytes): T | undefined {
+/** Returns undefined if the bytes are invalid. */
+export function decoded<T>(codec: RecordCodec<T>, bytes: Bytes): T | undefined {
   try {
     return codec.decode(bytes);
   } catch {

@@ -3,6 +3,7 @@ import {
   bytesOfKey,
   bytesOfText,
   type Key,
+  keyAfter,
   keyOfBytes,
   prefixRange,
   type Range,
@@ -28,8 +29,15 @@ export interface RecordCodec<T> {
   decode(bytes: Bytes): T;
 }
 
-/** One record with values of the type T. */
-export class RecordRef<T> {
+/** Records with neighbouring keys. */
+export interface RecordRange<T> {
+  readonly range: Range;
+  readonly codec: RecordCodec<T>;
+  idOf(name: string): string;
+}
+
+/** One record with values of the type T. As a range it has the id ''. */
+export class RecordRef<T> implements RecordRange<T> {
   readonly name: string;
   readonly key: Key;
   readonly codec: RecordCodec<T>;
@@ -40,13 +48,21 @@ export class RecordRef<T> {
     this.codec = codec;
   }
 
+  get range(): Range {
+    return { from: this.key, to: keyAfter(this.key) };
+  }
+
+  idOf(): string {
+    return '';
+  }
+
   matches(name: string): boolean {
     return name === this.name;
   }
 }
 
 /** The records whose names are a prefix and an id. */
-export class RecordFamily<T> {
+export class RecordFamily<T> implements RecordRange<T> {
   readonly prefix: string;
   readonly range: Range;
   readonly codec: RecordCodec<T>;
@@ -59,6 +75,15 @@ export class RecordFamily<T> {
 
   at(id: string): RecordRef<T> {
     return new RecordRef(this.prefix + id, this.codec);
+  }
+
+  /** Returns the records whose ids sort before this one. */
+  before(id: string): RecordRange<T> {
+    return {
+      range: { from: this.range.from, to: this.at(id).key },
+      codec: this.codec,
+      idOf: (name) => this.idOf(name),
+    };
   }
 
   /** Returns the record of a log. The number is padded, so that the names sort by it. */

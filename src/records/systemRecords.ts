@@ -45,6 +45,12 @@ const rows = {
   files: { name: 'files/', type: 'bytes', isSaved: true },
   placements: { name: 'hosting/placed/', type: 'json', isSaved: false },
   hostReports: { name: 'hosting/peer/', type: 'json', isSaved: false },
+  /** The reports without their figures, for hosts, copies of data, and video. */
+  hostStates: { name: 'hosting/state/host/', type: 'json', isSaved: false },
+  dataStates: { name: 'hosting/state/data/', type: 'json', isSaved: false },
+  videoStates: { name: 'hosting/state/tv/', type: 'json', isSaved: false },
+  /** The current traffic of the services, from the manager. */
+  serviceFigures: { name: 'hosting/figures', type: 'json', isSaved: false },
   appManager: { name: 'hosting/manager', type: 'json', isSaved: false },
   /** Authorises deployments in a system without passwords. The passwords of applications' stores derive from it. */
   deployKey: { name: 'hosting/key', type: 'json', isSaved: false },

@@ -221,7 +221,11 @@ function storingOf(
 }
 
 /** Charges the peer of a state for each command that it executes. */
-export function charged(state: CellState, charge: (what: 'readMs' | 'writeMs', commands: number) => void): CellState {
+export function charged(
+  state: CellState,
+  charge: (what: 'readMs' | 'writeMs', commands: number) => void,
+  onRead?: (result: Bytes) => void,
+): CellState {
   const { apply, read, find } = state;
   return Object.defineProperties(state, {
     apply: {
@@ -234,7 +238,9 @@ export function charged(state: CellState, charge: (what: 'readMs' | 'writeMs', c
     read: {
       value: (...args: Parameters<CellState['read']>) => {
         charge('readMs', 1);
-        return read(...args);
+        const result = read(...args);
+        if (typeof result !== 'string') onRead?.(result);
+        return result;
       },
     },
     find: {

@@ -1,5 +1,5 @@
 import type { GivenSettings, Question, Settings } from '../autopilot/index.ts';
-import { intersection, prefixRange, type Range, userEnd } from '../base/index.ts';
+import { type Bytes, intersection, prefixRange, type Range, userEnd } from '../base/index.ts';
 import { type CellReport, isReservedCell, type Locality, sharedDomains } from '../cell/index.ts';
 import type { Command } from '../command/index.ts';
 import { component, type Ref } from '../component/index.ts';
@@ -57,6 +57,8 @@ export interface SubjectOptions extends Pick<RunOptions, 'trace' | 'until' | 're
   readonly beginsTogether?: boolean | undefined;
   /** Runs the applications of the peers. Default: there are none. */
   readonly machines?: AppMachines | undefined;
+  /** Gets the encoded result of each read that a replica answers at once. */
+  readonly onRead?: (result: Bytes) => void;
 }
 
 /** The machines of the peers, as their applications see them. */
@@ -236,16 +238,22 @@ export class SimulatedSystem implements Subject, FaultTarget {
    */
   isWhole(): boolean {
     if (this.#residents.some(({ isLeaving, hasLeft }) => isLeaving && !hasLeft)) return false;
-    return this.gaps().length === 0 && this.allLeaders().every((leader) => this.#isWhole(leader));
+    return this.gaps().length === 0 && this.#haveAllMembers();
   }
 
-  #isWhole({ cell, repairs, members }: CellReport): boolean {
-    const serving = this.#residents.filter(
-      ({ host, state }) => host.isRunning && state?.replicas.some((one) => one.cell === cell && isServing(one)),
-    );
+  #haveAllMembers(): boolean {
     // A host that was wiped is a new peer under the old name.
-    const ids = new Set(serving.map(({ host }) => `${host.name}#${host.disk.incarnation}`));
-    return repairs === '' && members.length >= 3 && members.every(({ id }) => ids.has(id));
+    const serving = new Set(
+      this.#residents.flatMap(({ host, state }) =>
+        (host.isRunning ? (state?.replicas ?? []) : [])
+          .filter(isServing)
+          .map(({ cell }) => `${cell} ${host.name}#${host.disk.incarnation}`),
+      ),
+    );
+    return this.allLeaders().every(
+      ({ cell, repairs, members }) =>
+        repairs === '' && members.length >= 3 && members.every(({ id }) => serving.has(`${cell} ${id}`)),
+    );
   }
 
   /** Members of cells that share a failure domain although they need not, as reported by their leaders. */
@@ -349,8 +357,9 @@ export class SimulatedSystem implements Subject, FaultTarget {
   }
 
   #add(holds = true): Resident {
-    const name = String.fromCharCode(97 + this.#residents.length);
-    const isFirst = this.#residents.length === 0;
+    const number = this.#residents.length;
+    const name = String.fromCharCode(97 + (number % 26)) + (Math.floor(number / 26) || '');
+    const isFirst = number === 0;
     const host = this.universe.addHost(name, (run) => this.#boot(resident, run, isFirst));
     const resident: Resident = {
       host,
@@ -427,7 +436,11 @@ export class SimulatedSystem implements Subject, FaultTarget {
       policy: { replicas: 3, memberDeadMs: deadMs, checkpointBytes, reads, scrubEveryMs },
       loopOptions: { memberDeadMs: deadMs, scrubEveryMs: scrubEveryMs ?? Number.POSITIVE_INFINITY, ...loops },
       makeState: (cell: string, range: Range, storage: RowReader, scripts?: ScriptRunner) =>
-        charged(observed(makeState({ storage, cell, range, scripts }), cell, name, this.log), charge),
+        charged(
+          observed(makeState({ storage, cell, range, scripts }), cell, name, this.log),
+          charge,
+          this.#options.onRead,
+        ),
       eventual: resident.eventual,
       runner: this.#options.machines?.begin(resident.host),
       gateway: {

@@ -8,6 +8,7 @@ export { History } from './history.ts';
 export { itemCodec, noExpiry } from './item.ts';
 export { levelOfBoundIds, levelWithWaiters } from './levels.ts';
 export {
+  historyBytesMax,
   keyBytesMax,
   leaseMsMax,
   rangeRowsMax,

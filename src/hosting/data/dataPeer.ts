@@ -1,7 +1,15 @@
 import { DecisionLog, Governor, type LoopReport } from '../../autopilot/index.ts';
-import { putOf, type RecordClient, systemRecords, type Versioned } from '../../records/index.ts';
+import {
+  putOf,
+  type RecordClient,
+  RecordFamily,
+  RecordMirror,
+  systemRecords,
+  type Versioned,
+} from '../../records/index.ts';
 import type { Host } from '../instance.ts';
-import { policyMs, reportKeptMs } from '../limits.ts';
+import { policyMs } from '../limits.ts';
+import { ReportBoard } from '../reportBoard.ts';
 import { type DataOrder, type DataSpec, partsOfDataName } from './dataOrder.ts';
 import {
   type Database,
@@ -10,6 +18,7 @@ import {
   type Folder,
   idOfRecord,
   type MachineData,
+  withoutFigures,
 } from './dataRecords.ts';
 import { decideAsStandby, finishRestore, newDatabase } from './failoverRules.ts';
 import { decideFolder, newFolder } from './folderRules.ts';
@@ -47,6 +56,11 @@ export interface DataPeerHost {
 type Stored = readonly Versioned<DataRecord>[];
 type Write = Step<Database | Folder> & { readonly version: number };
 
+const { data, dataStates } = systemRecords;
+/** The reports within `data`. Databases, folders and deletions sort before them, and the survey after them. */
+const reportPrefix = 'peer/';
+const reports = new RecordFamily(data.prefix + reportPrefix, dataStates.codec);
+
 const loop = {
   name: 'data',
   axis: 'heal',
@@ -59,11 +73,13 @@ export class DataPeer {
   readonly #host: DataPeerHost;
   readonly #governor: Governor;
   readonly #log: DecisionLog;
+  readonly #sets: RecordMirror<DataRecord>;
+  readonly #survey: RecordMirror<DataRecord>;
+  readonly #board: ReportBoard<DataPeerReport>;
   readonly #durations = new Durations();
   readonly #relays = new Map<string, string>();
   #readMs = Number.NEGATIVE_INFINITY;
   #governedMs = Number.NEGATIVE_INFINITY;
-  #reported = { text: '', atMs: 0 };
   #hosts: ReadonlyMap<string, DataHost> = new Map();
   #passes = 0;
   #actions = 0;
@@ -74,6 +90,9 @@ export class DataPeer {
 
   constructor(host: DataPeerHost) {
     this.#host = host;
+    this.#sets = new RecordMirror(host.records, data.before(reportPrefix));
+    this.#survey = new RecordMirror(host.records, data.at(idOfRecord({ kind: 'survey' })));
+    this.#board = new ReportBoard(host.records, { reports, states: dataStates, withoutFigures });
     this.#governor = new Governor(host.records, {});
     this.#log = new DecisionLog(host.records, host.name, host.wallMs);
   }
@@ -112,24 +131,46 @@ export class DataPeer {
 
   /** Runs one pass. `done` gets true if it has changed a record. Without the store the runner keeps its last order. */
   reconcile(done: (hasChanged: boolean) => void): void {
-    this.#host.records.list(systemRecords.data, (found) => {
+    this.#sets.readWith(this.#survey, (found) => {
       if (found === undefined) return done(false);
-      const [stored, specs] = [[...found.values()], this.#host.specs()];
-      this.records = stored.map(({ value }) => value);
-      const isNeeded = specs.length > 0 || this.records.some((one) => isSet(one) || one.kind === 'survey');
-      this.#host.follow(this.#orderOf(stored, specs), isNeeded);
-      if (!isNeeded) return done(false);
-      this.#followPolicy();
-      this.#host.readMembers((members) => this.#commit(this.#decide(stored, specs, members), done));
+      const stored = found.flatMap((rows) => [...rows.values()]);
+      const isNeeded = this.#host.specs().length > 0 || stored.some(({ value }) => value.kind !== 'deleted');
+      if (!isNeeded) {
+        this.#follow(stored, [], false);
+        return done(false);
+      }
+      const hasFigures = this.#mayDecide(stored.map(({ value }) => value).filter(isSet));
+      this.#board.read(hasFigures, (reported) => {
+        if (reported === undefined) return done(false);
+        const [all, specs] = [[...stored, ...reported.values()], this.#host.specs()];
+        this.#follow(all, specs, true);
+        this.#followPolicy();
+        this.#host.readMembers((members) => this.#commit(this.#decide(all, specs, members, hasFigures), done));
+      });
     });
   }
 
+  /** Whether this peer has a copy, waits for a folder, or may have to create a database. Only then it needs figures. */
+  #mayDecide(sets: readonly (Database | Folder)[]): boolean {
+    const isMissing = (spec: DataSpec): boolean => sets.every((set) => specOf(set, [spec]) === undefined);
+    return (
+      sets.some(({ copies }) => copies.includes(this.#host.name)) ||
+      Object.keys(this.#host.report()?.claims ?? {}).length > 0 ||
+      this.#host.specs().some((spec) => spec.kind === 'database' && isMissing(spec))
+    );
+  }
+
+  #follow(stored: Stored, specs: readonly DataSpec[], isNeeded: boolean): void {
+    this.records = stored.map(({ value }) => value);
+    this.#host.follow(this.#orderOf(stored, specs), isNeeded);
+  }
+
   #orderOf(stored: Stored, specs: readonly DataSpec[]): DataOrder {
-    const reports = this.records.filter((one) => one.kind === 'peer');
-    for (const { peer, relay } of reports) this.#relays.set(peer, relay);
+    const reported = this.records.filter((one) => one.kind === 'peer');
+    for (const { peer, relay } of reported) this.#relays.set(peer, relay);
     const databases = stored.flatMap(({ value: record, version }) => {
       if (record.kind !== 'database') return [];
-      const state = reports.find(({ peer }) => peer === record.primary)?.databases[record.id];
+      const state = reported.find(({ peer }) => peer === record.primary)?.databases[record.id];
       const spec = specOf(record, specs);
       return [{ record, version, spec, bytes: state?.figures.bytes ?? 0, isFull: state?.isFull ?? false }];
     });
@@ -141,11 +182,16 @@ export class DataPeer {
     };
   }
 
-  #decide(stored: Stored, specs: readonly DataSpec[], members: readonly DataMember[]): readonly Write[] {
+  #decide(
+    stored: Stored,
+    specs: readonly DataSpec[],
+    members: readonly DataMember[],
+    hasFigures: boolean,
+  ): readonly Write[] {
     const nowMs = this.#host.nowMs();
     this.#durations.beginPass(nowMs, nowMs - this.#readMs < blindMsMax);
     this.#readMs = nowMs;
-    this.#hosts = this.#hostsIn(stored, members);
+    this.#hosts = this.#hostsIn(stored, members, hasFigures);
     const [hosts, self] = [this.#hosts, this.#hosts.get(this.#host.name)];
     if (self === undefined) return [];
     this.#passes++;
@@ -168,19 +214,21 @@ export class DataPeer {
       const record = kind === 'database' ? newDatabase(name, situation) : newFolder(name, situation);
       return record === undefined ? [] : [{ record, version: 0 }];
     });
-    return [...changes, ...created];
+    // Without figures the pass only measures durations.
+    return hasFigures ? [...changes, ...created] : [];
   }
 
-  /** Returns the members with recent reports. That of this peer is the newest. */
-  #hostsIn(stored: Stored, members: readonly DataMember[]): ReadonlyMap<string, DataHost> {
+  /** Returns the members with recent reports. That of this peer is the newest. A state without figures has no age. */
+  #hostsIn(stored: Stored, members: readonly DataMember[], hasFigures: boolean): ReadonlyMap<string, DataHost> {
     const others = stored.flatMap(({ value, version }) => {
       if (value.kind !== 'peer' || value.peer === this.#host.name) return [];
-      return this.#durations.hasLasted(`report ${value.peer} ${version}`, true, staleReportMs) ? [] : [value];
+      return this.#durations.hasLasted(`report ${value.peer} ${version}`, hasFigures, staleReportMs) ? [] : [value];
     });
     const own = this.#report();
+    const byName = new Map(members.map((member) => [member.peer, member]));
     return new Map(
       (own === undefined ? others : [own, ...others]).flatMap((report) => {
-        const member = members.find(({ peer }) => peer === report.peer);
+        const member = byName.get(report.peer);
         return member === undefined ? [] : [[report.peer, { ...report, ...member }] as const];
       }),
     );
@@ -188,14 +236,10 @@ export class DataPeer {
 
   /** Reports each change of state at once, and the figures from time to time. */
   #report(): DataPeerReport | undefined {
-    const [data, atMs] = [this.#host.report(), this.#host.nowMs()];
-    if (data === undefined) return undefined;
-    const report: DataPeerReport = { ...data, kind: 'peer', peer: this.#host.name, isLeaving: this.isLeaving };
-    const text = textWithoutFigures(report);
-    if (text === this.#reported.text && atMs - this.#reported.atMs < dataReportMs) return report;
-    this.#reported = { text, atMs };
-    const put = putOf(systemRecords.data.at(idOfRecord(report)), report);
-    this.#host.records.call({ ...put, expiry: { kind: 'after', afterMs: reportKeptMs } }, () => undefined);
+    const own = this.#host.report();
+    if (own === undefined) return undefined;
+    const report: DataPeerReport = { ...own, kind: 'peer', peer: this.#host.name, isLeaving: this.isLeaving };
+    this.#board.write(report, this.#host.nowMs(), dataReportMs);
     return report;
   }
 
@@ -204,7 +248,7 @@ export class DataPeer {
     let [open, hasChanged] = [writes.length, false];
     if (open === 0) return done(false);
     for (const { record: set, version, note } of writes) {
-      const record = systemRecords.data.at(idOfRecord(set));
+      const record = data.at(idOfRecord(set));
       this.#host.records.commit([{ record, version }], [putOf(record, set)], (outcome) => {
         hasChanged ||= outcome === 'done';
         if (outcome === 'done' && note !== undefined) {
@@ -235,7 +279,7 @@ export class DataPeer {
 
 /** The text of a report without the numbers that change all the time. */
 export function textWithoutFigures(report: MachineData): string {
-  return JSON.stringify(report, (key, value) => (key === 'figures' || key === 'freeBytes' ? 0 : value));
+  return JSON.stringify(withoutFigures(report));
 }
 
 function isSet(record: DataRecord): record is Database | Folder {

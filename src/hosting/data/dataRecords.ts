@@ -137,6 +137,18 @@ export type DataRecord =
   | { readonly kind: 'deleted'; readonly id: string; readonly name: string }
   | { readonly kind: 'survey' };
 
+/** Returns the report with zeros for the numbers that change all the time. */
+export function withoutFigures<Report extends MachineData>(report: Report): Report {
+  const cleared = <State>(states: Readonly<Record<string, State>>, figures: object): Record<string, State> =>
+    Object.fromEntries(Object.entries(states).map(([id, state]) => [id, { ...state, figures }]));
+  return {
+    ...report,
+    freeBytes: 0,
+    databases: cleared(report.databases, { bytes: 0, lag: {} }),
+    folders: cleared(report.folders, { bytes: 0, version: 0, lag: {} }),
+  };
+}
+
 /** Returns the id of a record within its family. */
 export function idOfRecord(record: DataRecord): string {
   if (record.kind === 'survey') return record.kind;
@@ -172,5 +184,6 @@ export function isOnlyCopy(set: Database | Folder, peer: string, isAlive: (peer:
 declare module '../../records/index.ts' {
   interface RecordValues {
     data: DataRecord;
+    dataStates: DataPeerReport;
   }
 }

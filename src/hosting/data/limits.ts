@@ -7,7 +7,7 @@ export const copiesWanted = 3;
 export const busyDataTickMs = 80;
 export const dataTickMs = 300;
 export const idleDataTickMs = 3_000;
-/** Each pass reads all reports, so the pause grows with their number. */
+/** All peers read from one leader, so the pause grows with their number. */
 export const dataTickMsPerPeer = 10;
 /** How often a peer repeats its report, and the age from which a report does not count. */
 export const dataReportMs = 2_000;

@@ -7,10 +7,12 @@ export const fileCopies = 3;
 /** The interval at which a peer reconciles the streams, and the interval while there are none. */
 export const streamTickMs = 500;
 export const idleStreamTickMs = 2_000;
-/** Each peer reads the reports of all. So the interval is at least this for each peer, up to the idle one. */
+/** All peers read from one leader. So the interval is at least this for each peer, up to the idle one. */
 export const streamTickMsPerPeer = 25;
 /** How often a peer reports its counters. */
 export const streamReportMs = 2_000;
+/** How long a peer reads the counters of all peers after an operator has asked for them. */
+export const countersWantedMs = 60_000;
 /** The peers that serve video begin to report within this time after the first stream was published. */
 export const videoPeersKnownMs = 8_000;
 /** The absence of a peer after which its ingest and its coordinator are replaced, and its copies of files. */

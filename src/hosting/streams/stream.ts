@@ -107,6 +107,13 @@ export interface StreamSnapshot {
   readonly peers: readonly VideoPeer[];
 }
 
+/** Returns the report with zeros for its counters and its free space. */
+export function withoutCounters(report: VideoPeer): VideoPeer {
+  const counters = { originBytes: 0, originBytesPerSecond: 0, mediaBytesPerSecond: 0, sockets: 0 };
+  const streams = Object.entries(report.streams).map(([id, state]) => [id, { ...state, counters }] as const);
+  return { ...report, freeBytes: 0, streams: Object.fromEntries(streams) };
+}
+
 export function unplaced({ id }: Pick<Stream, 'id'>): StreamPlacement {
   const roles = { ingest: '', ingestBootId: '', epoch: 0, coordinator: '', copies: [] };
   return { id, ...roles, originSlots: 1, droppedRenditions: 0, isFull: false };
@@ -142,5 +149,6 @@ declare module '../../records/index.ts' {
     streams: Stream;
     streamPlacements: StreamPlacement;
     videoPeers: VideoPeer;
+    videoStates: VideoPeer;
   }
 }

@@ -1,10 +1,18 @@
 import { DecisionLog, Governor, type LoopReport } from '../../autopilot/index.ts';
 import type { Command } from '../../command/index.ts';
 import type { View } from '../../membership/index.ts';
-import { ManagerTerm, putOf, type RecordClient, systemRecords, type Versioned } from '../../records/index.ts';
-import { policyMs, reportKeptMs } from '../limits.ts';
+import {
+  ManagerTerm,
+  putOf,
+  type RecordClient,
+  RecordMirror,
+  systemRecords,
+  type Versioned,
+} from '../../records/index.ts';
+import { policyMs } from '../limits.ts';
 import { isAlive, PeerReports } from '../peerReports.ts';
-import { idleStreamTickMs, streamReportMs, streamTickMs, streamTickMsPerPeer } from './limits.ts';
+import { ReportBoard } from '../reportBoard.ts';
+import { countersWantedMs, idleStreamTickMs, streamReportMs, streamTickMs, streamTickMsPerPeer } from './limits.ts';
 import {
   needsVideoProcess,
   type Stream,
@@ -12,11 +20,12 @@ import {
   type StreamSnapshot,
   unplaced,
   type VideoPeer,
+  withoutCounters,
 } from './stream.ts';
 import { type StreamChange, StreamController } from './streamController.ts';
 import { type StreamLoopName, streamLoops } from './streamLoops.ts';
 
-const { streams, streamPlacements, videoPeers, streamManager } = systemRecords;
+const { streams, streamPlacements, videoPeers, videoStates, streamManager } = systemRecords;
 
 /** The state of the system as a peer sees it. */
 export interface Standing {
@@ -50,15 +59,19 @@ export class StreamPeer {
   readonly #term: ManagerTerm;
   readonly #governor: Governor;
   readonly #log: DecisionLog;
+  readonly #streams: RecordMirror<Stream>;
+  readonly #placements: RecordMirror<StreamPlacement>;
+  readonly #board: ReportBoard<VideoPeer>;
   readonly #reports = new PeerReports<VideoPeer>();
   readonly #actions = { streams: 0, seeding: 0, admission: 0 };
   /** When each peer with a role was first missed. */
   #absences = new Map<string, number>();
   #controller: StreamController | undefined;
   #governedMs = Number.NEGATIVE_INFINITY;
-  #reported = { text: '', atMs: 0 };
+  #isManager = false;
+  #countersUntilMs = Number.NEGATIVE_INFINITY;
   #passes = 0;
-  /** The result of the last pass. */
+  /** The result of the last pass. The counters in it are zero, except on the manager and after `wantCounters`. */
   snapshot: StreamSnapshot = { streams: [], peers: [] };
   /** Whether each peer that was alive in the last pass had reported. */
   isComplete = false;
@@ -66,6 +79,13 @@ export class StreamPeer {
   constructor(host: StreamPeerHost) {
     this.#host = host;
     this.#term = new ManagerTerm(host.records, streamManager, host.name);
+    this.#streams = new RecordMirror(host.records, streams);
+    this.#placements = new RecordMirror(host.records, streamPlacements);
+    this.#board = new ReportBoard(host.records, {
+      reports: videoPeers,
+      states: videoStates,
+      withoutFigures: withoutCounters,
+    });
     this.#governor = new Governor(host.records, {});
     this.#log = new DecisionLog(host.records, host.name, host.wallMs);
   }
@@ -84,10 +104,14 @@ export class StreamPeer {
     return Math.min(idleStreamTickMs, Math.max(streamTickMs, streamTickMsPerPeer * peers.length));
   }
 
+  /** Makes the next passes read the counters of all peers, for an operator. */
+  wantCounters(): void {
+    this.#countersUntilMs = this.#host.nowMs() + countersWantedMs;
+  }
+
   /** Runs one pass. Without the store the video process continues with its last order. */
   reconcile(done: () => void): void {
-    const { records } = this.#host;
-    records.list(streams, (found) => {
+    this.#streams.read((found) => {
       if (found === undefined) return done();
       if (found.size === 0) {
         this.snapshot = { streams: [], peers: [] };
@@ -96,14 +120,23 @@ export class StreamPeer {
       }
       this.#report();
       this.#followPolicy();
-      records.list(streamPlacements, (placements) =>
-        records.list(videoPeers, (reports) => {
-          if (placements === undefined || reports === undefined) return done();
-          const values = [...reports.values()].map(({ value }) => value);
-          this.#reports.learn(values, this.#host.nowMs());
-          this.#host.readStanding((standing) => this.#onRead({ streams: found, placements }, standing, done));
-        }),
+      this.#placements.read((placements) =>
+        placements === undefined ? done() : this.#readReports({ streams: found, placements }, done),
       );
+    });
+  }
+
+  #readReports(stored: Stored, done: () => void): void {
+    const withCounters = this.#isManager || this.#host.nowMs() < this.#countersUntilMs;
+    this.#board.read(withCounters, (reports) => {
+      if (reports === undefined) return done();
+      const values = [...reports.values()].map(({ value }) => value);
+      this.#reports.learn(values, this.#host.nowMs());
+      this.#host.readStanding((standing) => {
+        this.#isManager = standing.isManager;
+        if (standing.isManager && !withCounters) this.#readReports(stored, done);
+        else this.#onRead(stored, standing, done);
+      });
     });
   }
 
@@ -174,13 +207,8 @@ export class StreamPeer {
 
   /** Reports each change of state at once, and the counters from time to time. */
   #report(): void {
-    const [report, atMs] = [this.#host.report(), this.#host.nowMs()];
-    if (report === undefined) return;
-    const text = JSON.stringify(report, (key, value) => (key === 'counters' || key === 'freeBytes' ? 0 : value));
-    if (text === this.#reported.text && atMs - this.#reported.atMs < streamReportMs) return;
-    this.#reported = { text, atMs };
-    const expiry = { kind: 'after', afterMs: reportKeptMs } as const;
-    this.#host.records.call({ ...putOf(videoPeers.at(report.peer), report), expiry }, () => undefined);
+    const report = this.#host.report();
+    if (report !== undefined) this.#board.write(report, this.#host.nowMs(), streamReportMs);
   }
 }
 

@@ -11,10 +11,13 @@ import {
 import {
   type Fence,
   keyOfRecord,
+  type Mirrored,
   nameOfRecord,
   RecordClient,
   type RecordCodec,
   type RecordFamily,
+  RecordMirror,
+  type RecordRange,
   type RecordRef,
 } from '../../../records/index.ts';
 
@@ -65,6 +68,11 @@ export class RecordStore {
     return success(found);
   }
 
+  /** Returns a local copy of records that are read again and again. */
+  mirror<T>(source: RecordRange<T>): RecordMirror<T> {
+    return new RecordMirror(recordClientOf(this.#bridge), source);
+  }
+
   async put<T>(ref: RecordRef<T>, value: T, expiry: Expiry = {}): Promise<Result<unknown, string>> {
     if (this.#fence !== undefined) return this.transact(async (tx) => tx.put(ref, value, expiry));
     return withReason(await this.byName(ref.codec).put(ref.name, value, expiry));
@@ -111,6 +119,15 @@ export class RecordTransaction {
   delete({ name }: RecordRef<unknown>): void {
     this.#tx.delete(name);
   }
+}
+
+/** Resolves with the current records of a mirror by their ids, or with undefined while the store is unreachable. */
+export function readMirror<T>(mirror: RecordMirror<T>): Promise<ReadonlyMap<string, T> | undefined> {
+  return new Promise((done) => mirror.read((rows) => done(rows && valuesOf(rows))));
+}
+
+export function valuesOf<T>(rows: Mirrored<T>): ReadonlyMap<string, T> {
+  return new Map([...rows].map(([id, { value }]) => [id, value]));
 }
 
 /** Returns a client for pure code. The bridge must lead to the port `records` of the peer. */

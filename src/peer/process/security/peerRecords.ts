@@ -1,7 +1,7 @@
-import { type Result, success } from '../../../base/index.ts';
+import { failure, type Result, success } from '../../../base/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import type { Admission } from '../../../security/index.ts';
-import type { RecordStore } from '../records/recordStore.ts';
+import { type RecordStore, unreachable, valuesOf } from '../records/recordStore.ts';
 
 /** A peer of a system with TLS, by the hash of its key. */
 export interface PeerRecord {
@@ -38,11 +38,16 @@ export interface PeerSnapshot {
 /** The record of a key that may connect, before its peer has started. */
 export const invitedPeer: PeerRecord = { name: '', login: '' };
 
-export async function readPeers(records: RecordStore): Promise<Result<PeerSnapshot, string>> {
-  const current = await records.get(systemRecords.authority);
-  if (!current.ok) return current;
-  const peers = await records.list(systemRecords.peers);
-  return peers.ok ? success({ current: current.value, peers: peers.value }) : peers;
+/** Returns a function that reads the records about peers. After its first call it fetches only their changes. */
+export function peerReader(records: RecordStore): () => Promise<Result<PeerSnapshot, string>> {
+  const [authority, peers] = [records.mirror(systemRecords.authority), records.mirror(systemRecords.peers)];
+  return () =>
+    new Promise((done) =>
+      authority.readWith(peers, (found) => {
+        if (found === undefined) return done(failure(unreachable));
+        done(success({ current: found[0].get('')?.value, peers: valuesOf(found[1]) }));
+      }),
+    );
 }
 
 export function isPresent({ expelledAtMs }: PeerRecord): boolean {

@@ -12,7 +12,7 @@ import {
   publicKeyOf,
 } from '../../../security/index.ts';
 import type { RecordStore } from '../records/recordStore.ts';
-import { admissionOf, invitedPeer, isPresent, type PeerSnapshot, readPeers } from './peerRecords.ts';
+import { admissionOf, invitedPeer, isPresent, type PeerSnapshot, peerReader } from './peerRecords.ts';
 
 /** The interface by which the register reaches its peer. */
 export interface RegisterHost {
@@ -35,6 +35,7 @@ export class PeerRegister {
   readonly #records: RecordStore;
   readonly #host: RegisterHost;
   readonly #key: string;
+  readonly #readPeers: () => Promise<Result<PeerSnapshot, string>>;
   #latest: PeerSnapshot | undefined;
   /** Reads are numbered, because a slow one must not replace a later one. */
   #readsBegun = 0;
@@ -43,6 +44,7 @@ export class PeerRegister {
   constructor(records: RecordStore, host: RegisterHost) {
     this.#records = records;
     this.#host = host;
+    this.#readPeers = peerReader(records);
     this.#key = publicKeyHashOf(host.credential.keys.key);
   }
 
@@ -55,7 +57,7 @@ export class PeerRegister {
   /** Reads the records, follows them, and updates that of this peer. */
   async reconcile(): Promise<Result<PeerSnapshot, string>> {
     const number = ++this.#readsBegun;
-    const read = await readPeers(this.#records);
+    const read = await this.#readPeers();
     if (!read.ok || number < this.#readApplied) return read;
     this.#readApplied = number;
     this.#follow(read.value);
@@ -108,11 +110,12 @@ export class PeerRegister {
   async #register({ peers }: PeerSnapshot): Promise<void> {
     const { credential, name, login, seats } = this.#host;
     const { key, authority } = credential.keys;
-    const own = { name, login, publicKey: publicKeyOf(key).toString('base64'), authority: idOfAuthority(authority) };
+    const id = idOfAuthority(authority);
     const known = peers.get(this.#key);
-    const isWritten = known?.name === name && known.login === login && known.authority === own.authority;
+    const isWritten = known?.name === name && known.login === login && known.authority === id;
     const missing = seats.filter((seat) => !peers.has(seat));
     if (isWritten && missing.length === 0) return;
+    const own = { name, login, publicKey: publicKeyOf(key).toString('base64'), authority: id };
     const written = await this.#records.transact(async (tx) => {
       const record = await tx.get(systemRecords.peers.at(this.#key));
       if (record !== undefined && !isPresent(record)) return false;

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { type IdSigner, UserDirectory } from '../../../gateway/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+import { type RecordMirror, type RecordValues, systemRecords } from '../../../records/index.ts';
 import { localPassword, localUser, type PeerKeys } from '../../../security/index.ts';
 import { userRefreshMs } from '../limits.ts';
-import type { RecordStore } from '../records/recordStore.ts';
+import { type RecordStore, readMirror } from '../records/recordStore.ts';
 
 /** The users that a peer of a system with these keys knows before it has read any record. */
 export function makeUserDirectory(keys: PeerKeys, signer: IdSigner): UserDirectory {
@@ -16,12 +16,14 @@ export function makeUserDirectory(keys: PeerKeys, signer: IdSigner): UserDirecto
 export class UserRecords {
   readonly #users: UserDirectory;
   readonly #records: RecordStore;
+  readonly #mirror: RecordMirror<RecordValues['users']>;
   readonly #timer: NodeJS.Timeout;
   #isReading = false;
 
   constructor(users: UserDirectory, records: RecordStore) {
     this.#users = users;
     this.#records = records;
+    this.#mirror = records.mirror(systemRecords.users);
     this.#timer = setInterval(() => void this.#read(), userRefreshMs).unref();
     void this.#read();
   }
@@ -41,9 +43,9 @@ export class UserRecords {
   async #read(): Promise<void> {
     if (this.#isReading) return;
     this.#isReading = true;
-    const users = await this.#records.list(systemRecords.users);
+    const users = await readMirror(this.#mirror);
     // Without a majority the users stay as they were.
-    if (users.ok) this.#users.replaceAll([...users.value.values()]);
+    if (users !== undefined) this.#users.replaceAll([...users.values()]);
     this.#isReading = false;
   }
 }

@@ -30,7 +30,10 @@ export class HostedStreams {
       report: () => video?.report,
     });
     const local = video && { video, uploads: new Uploads(runtime.folder) };
-    const reconcile = (): Promise<void> => this.#reconcile();
+    const reconcile = (): Promise<void> => {
+      this.#peer.wantCounters();
+      return this.#reconcile();
+    };
     this.admin = new StreamAdmin({ name, root, seal: runtime.seal, peer: this.#peer, local, reconcile });
     if (video !== undefined) void joined.then(() => this.#reconcile());
   }

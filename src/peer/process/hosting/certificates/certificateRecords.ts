@@ -2,10 +2,10 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { failure, type Result, success } from '../../../../base/index.ts';
 import type { CertificateReport } from '../../../../httpApi/index.ts';
-import { systemRecords } from '../../../../records/index.ts';
+import { type RecordMirror, systemRecords } from '../../../../records/index.ts';
 import type { HostCertificate } from '../../../../runner/index.ts';
 import { challengeKeptMs } from '../../limits.ts';
-import { type RecordStore, unreachable } from '../../records/recordStore.ts';
+import { type RecordStore, readMirror, unreachable } from '../../records/recordStore.ts';
 import type { SecretSeal } from '../secretSeal.ts';
 import { type FailedOrders, renewalMsOf } from './renewal.ts';
 
@@ -36,10 +36,12 @@ const { acmeAccount, certificates, challenges, failedOrders } = systemRecords;
 export class CertificateRecords {
   readonly #records: RecordStore;
   readonly #seal: SecretSeal;
+  readonly #certificates: RecordMirror<CertificateRecord>;
 
   constructor(records: RecordStore, seal: SecretSeal) {
     this.#records = records;
     this.#seal = seal;
+    this.#certificates = records.mirror(certificates);
   }
 
   /** Stores a certificate with its key, unless they do not belong together or to the domain. */
@@ -63,8 +65,8 @@ export class CertificateRecords {
 
   /** Undefined while the store is unreachable; the same below. */
   async #all(): Promise<readonly CertificateRecord[] | undefined> {
-    const found = await this.#records.list(certificates);
-    return found.ok ? [...found.value.values()] : undefined;
+    const found = await readMirror(this.#certificates);
+    return found && [...found.values()];
   }
 
   /** `withMissing`: also the domains that have none because their orders fail. */
