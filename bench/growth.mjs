@@ -3,13 +3,23 @@
  * 16] [--folder DIR] [--save]`. Clients put and get single keys, each through one peer until it is gone, and retry
  * failed operations through the next one. An operation without an answer within ten seconds is a client-visible error.
  * Exits with 0 if there was no such error and no acknowledged write is missing.
+ *
+ * `npm run bench -- growth NAME` runs an experiment about large sizes instead. See `experiments.mjs`.
  */
 import { appendFileSync } from 'node:fs';
 import { cpus, release } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Cluster } from './chaos/cluster.mjs';
+import { runExperiments } from './experiments.mjs';
 import { Patient, pause } from './growth/patient.mjs';
+
+if (/^([a-z]|--case$)/.test(process.argv[2] ?? '')) {
+  const head = () => '# Large sizes\n\n`npm run bench -- growth NAME`.';
+  await runExperiments('growth', head, fileURLToPath(import.meta.url));
+  process.exit();
+}
 
 const [most, least] = [9, 3];
 const steadyMs = 15_000;

@@ -5,7 +5,6 @@ import { fileURLToPath } from 'node:url';
 import { nodeFlags } from '../../dist/cli/nodeFlags.js';
 
 const program = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
-const firstPort = 7_900;
 const pollMs = 250;
 const answerMsMax = 5_000;
 const startMsMax = 60_000;
@@ -17,16 +16,18 @@ export class RealSystem {
   peers = [];
   #folder = mkdtempSync(join(resolve('.'), 'bench-data-'));
   #options;
+  #firstPort;
   #born = 0;
 
-  constructor(options = []) {
+  constructor(options = [], firstPort = 7_900) {
+    this.#firstPort = firstPort;
     this.#options = options;
   }
 
   /** Starts one more peer, which joins the existing ones. */
   async add() {
     const name = String.fromCharCode(0x61 + this.#born);
-    const at = (place) => `127.0.0.1:${firstPort + 10 * this.#born + place}`;
+    const at = (place) => `127.0.0.1:${this.#firstPort + 10 * this.#born + place}`;
     this.#born++;
     const peer = { name, folder: join(this.#folder, name), address: at(0), redis: at(1), http: at(2) };
     this.peers.push(peer);

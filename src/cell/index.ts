@@ -25,7 +25,7 @@ export { degreesAllowed, replicasFor } from './placement/replicationFactor.ts';
 export type { CellPolicy, MakeState } from './replicaContext.ts';
 export { LocalReads } from './requests/localReads.ts';
 export type { BorderFound } from './splitMerge/borderSearch.ts';
-export { CellDirectory, supersedes } from './splitMerge/cellDirectory.ts';
+export { absorbedIn, absorberIn, CellDirectory, countUpTo, supersedes } from './splitMerge/cellDirectory.ts';
 export { isReservedCell, ledRecordCell } from './splitMerge/reservedCell.ts';
 export { type CellRemains, type Examination, inspectCells } from './storage/offlineInspection.ts';
 export { type PinnedRow, PinnedSnapshot, type PinReply } from './storage/pinnedSnapshot.ts';

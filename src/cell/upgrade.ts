@@ -1,3 +1,4 @@
+import { featureLevel } from '../membership/index.ts';
 import type { Applier } from './applier.ts';
 import type { Acceptor } from './consensus/acceptor.ts';
 import type { Leadership } from './consensus/leadership.ts';
@@ -24,6 +25,8 @@ export class Upgrade {
     this.#checkedMs = now;
     const { level, stage } = this.#applier.state;
     levels.reached(level);
+    // The common level takes a pass over all cells.
+    if (level >= featureLevel) return;
     const common = this.#context.commonLevel();
     const isQuiet = leadership.isLeading && leadership.stopSign === undefined && stage === undefined;
     if (common <= level || !isQuiet || this.#context.takesNoWrites || !levels.mark(common)) return;

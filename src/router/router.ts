@@ -226,7 +226,6 @@ class RouterImpl {
     } else if (version > known.version) {
       const before = known.target;
       known.learn(hint, version);
-      this.#routes.sort();
       if (known.target !== before) this.#requestBatch.sendAll(known);
     }
     for (const route of this.#routes.retire(hint, version)) this.#onCellMerged(route, hint, version);

@@ -1,6 +1,6 @@
 import type { PeerId, PeerInfo } from '../../membership/index.ts';
 import type { CellConfig, Member } from '../cellConfig.ts';
-import { betterSpread, type Locality, pickDiverse } from './failureDomains.ts';
+import { betterSpread, type Locality, pickDiverse, type Spread, spreadOf } from './failureDomains.ts';
 
 /** A cell with more members drops those that are dead for good, even if there is no replacement. */
 const membersWithDeadMax = 3;
@@ -37,8 +37,27 @@ interface PlacementRequest {
  * ones hold a copy without a vote.
  */
 export function place(request: PlacementRequest): Placement {
-  const outlook = new Outlook(request);
+  const outlook = new Outlook({ ...request, peers: settledMembers(request) ?? request.peers });
   return waitForAbsent(outlook) ?? exchangeOne(outlook) ?? chooseMembers(outlook);
+}
+
+/** The spread of all peers of a view, which all cells of a peer share. */
+const spreads = new WeakMap<readonly PeerInfo[], Spread>();
+
+/** Returns the members if they are complete, alive and spread as far as possible: then no other peer matters. */
+function settledMembers({
+  config: { members },
+  peers,
+  lost,
+  replicas,
+}: PlacementRequest): readonly PeerInfo[] | undefined {
+  const ids = new Set(members.map(({ id }) => id));
+  const alive = peers.filter(({ id, status }) => ids.has(id) && status === 'alive' && !lost.has(id));
+  if (members.length !== replicas || alive.length !== replicas) return undefined;
+  const [has, could] = [spreadOf(alive), spreads.get(peers) ?? spreadOf(peers)];
+  spreads.set(peers, could);
+  const isBest = (domain: keyof Spread): boolean => has[domain] === Math.min(replicas, could[domain]);
+  return isBest('zones') && isBest('hosts') && isBest('programs') ? alive : undefined;
 }
 
 /** The peers that are available to a cell, by role. */

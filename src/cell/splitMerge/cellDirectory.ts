@@ -1,9 +1,18 @@
 import { contains, type Key } from '../../base/index.ts';
 import type { CellHint } from '../cellHint.ts';
 
+interface Known {
+  hint: CellHint;
+  version: number;
+}
+
+/** Items in the order of the first keys of their cells, of which none supersedes another. */
+type Sorted<T> = readonly (T & { readonly hint: CellHint })[];
+
 /** The latest hint of each cell, as far as this peer has heard. */
 export class CellDirectory {
-  readonly #hints = new Map<string, { readonly hint: CellHint; readonly version: number }>();
+  readonly #hints = new Map<string, Known>();
+  readonly #sorted: Known[] = [];
 
   /** The hints of all cells that were not absorbed by others. */
   get hints(): readonly CellHint[] {
@@ -14,14 +23,18 @@ export class CellDirectory {
   learn(hint: CellHint, version: number): readonly string[] {
     const known = this.#hints.get(hint.cell);
     if (known !== undefined && known.version >= version) return [];
-    const gone: string[] = [];
-    for (const { hint: other } of this.#hints.values()) {
-      if (supersedes(other, hint)) return [hint.cell];
-      if (supersedes(hint, other)) gone.push(other.cell);
+    if (absorberIn(this.#sorted, hint) !== undefined) return [hint.cell];
+    const gone = absorbedIn(this.#sorted, hint);
+    for (const one of gone) {
+      this.#hints.delete(one.hint.cell);
+      this.#sorted.splice(this.#sorted.indexOf(one), 1);
     }
-    for (const cell of gone) this.#hints.delete(cell);
-    this.#hints.set(hint.cell, { hint, version });
-    return gone;
+    if (known === undefined) {
+      const added = { hint, version };
+      this.#hints.set(hint.cell, added);
+      this.#sorted.splice(countUpTo(this.#sorted, hint.from), 0, added);
+    } else Object.assign(known, { hint, version });
+    return gone.map((one) => one.hint.cell);
   }
 
   get(cell: string): CellHint | undefined {
@@ -44,4 +57,34 @@ export function supersedes(
   other: Pick<CellHint, 'cell' | 'epoch' | 'from'>,
 ): boolean {
   return cell !== other.cell && epoch > other.epoch && contains({ from, to }, other.from);
+}
+
+/** Returns the number of cells that begin at or before the key. */
+export function countUpTo(sorted: Sorted<object>, key: Key): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (sorted[middle]!.hint.from <= key) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** Returns the cell that supersedes the one of the hint. */
+export function absorberIn<T>(sorted: Sorted<T>, hint: CellHint): T | undefined {
+  for (let i = countUpTo(sorted, hint.from) - 1; i >= 0; i--) {
+    const other = sorted[i]!.hint;
+    if (supersedes(other, hint)) return sorted[i];
+    // An absorber further down would supersede this cell too.
+    if (other.from < hint.from && other.epoch <= hint.epoch) break;
+  }
+  return undefined;
+}
+
+/** Returns the cells that the one of the hint supersedes. */
+export function absorbedIn<T>(sorted: Sorted<T>, hint: CellHint): readonly T[] {
+  let first = countUpTo(sorted, hint.from);
+  while (sorted[first - 1]?.hint.from === hint.from) first--;
+  const within = sorted.slice(first, hint.to === undefined ? undefined : countUpTo(sorted, hint.to));
+  return within.filter((other) => supersedes(hint, other.hint));
 }

@@ -1,5 +1,5 @@
 import { fullRange, intersection, type Key, keyAfter, type Range } from '../../base/index.ts';
-import { type CellHint, supersedes } from '../../cell/index.ts';
+import { absorbedIn, absorberIn, type CellHint, countUpTo, supersedes } from '../../cell/index.ts';
 import type { CellSpan } from '../storePort.ts';
 import { Route } from './route.ts';
 
@@ -60,12 +60,11 @@ export class Routes {
   }
 
   add(hint: CellHint, version: number, session: string): void {
-    const absorber = this.#routes.find((route) => supersedes(route.hint, hint));
+    const absorber = absorberIn(this.#routes, hint);
     if (absorber !== undefined) return void this.#absorbers.set(hint.cell, absorber.hint.cell);
     const route = new Route(hint, version, session);
-    this.#routes.push(route);
+    this.#routes.splice(countUpTo(this.#routes, hint.from), 0, route);
     this.#named.set(hint.cell, route);
-    this.sort();
   }
 
   /**
@@ -73,7 +72,7 @@ export class Routes {
    * outcomes of their open calls, by their names.
    */
   retire(hint: CellHint, version: number): readonly Route[] {
-    const gone = this.#routes.filter((route) => supersedes(hint, route.hint));
+    const gone = absorbedIn(this.#routes, hint);
     this.#old = this.#old.filter(({ writes, reads }) => writes.size > 0 || reads.size > 0);
     for (const route of gone) {
       this.#absorbers.set(route.hint.cell, hint.cell);
@@ -86,11 +85,6 @@ export class Routes {
     }
     this.#old.push(...gone);
     return gone;
-  }
-
-  /** Restores the order after ranges have changed. */
-  sort(): void {
-    this.#routes.sort((a, b) => (a.hint.from < b.hint.from ? -1 : 1));
   }
 
   /** The cell that holds all keys of a range; any cell if the command names no keys. */
@@ -106,13 +100,7 @@ export class Routes {
 
   /** The index of the last cell that begins at or before the key; -1 if there is none. */
   #indexAt(key: Key): number {
-    let [low, high] = [0, this.#routes.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#routes[middle]!.hint.from <= key) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
+    return countUpTo(this.#routes, key) - 1;
   }
 
   /** Whether the cell that holds all keys of a range is known to have a full disk. */
