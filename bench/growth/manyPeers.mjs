@@ -10,7 +10,10 @@ const ratioMax = 2;
 function measure(size, seed) {
   const system = new LargeSystem(size, seed);
   const seconds = () => system.subject.nowMs / 1_000;
-  const say = (text) => console.error(`${size.peers} peers, ${seconds()} simulated seconds: ${text}`);
+  const say = (text) =>
+    console.error(
+      `${size.peers} peers, ${seconds()} simulated seconds: ${text}; each peer knows ${system.cellsKnown} cells or more`,
+    );
   system.form(say);
   const formed = seconds();
   system.subject.universe.runFor(settleMs);
@@ -19,6 +22,7 @@ function measure(size, seed) {
   const crashedAt = seconds();
   const hit = system.crash(size.peers / 10);
   system.heal();
+  say('healed');
   return { ...size, cells: system.subject.cells, formed, ...idle, hit, healed: seconds() - crashedAt };
 }
 

@@ -101,8 +101,12 @@ export interface Snapshot {
   readonly ports: PortSnapshot;
 }
 
+/** The peers of each snapshot by id. Rules look them up for each pair of a cell and a peer. */
+const peerIndexes = new WeakMap<readonly PeerSnapshot[], ReadonlyMap<PeerId, PeerSnapshot>>();
+
 export function peerIn({ peers }: Snapshot, id: PeerId): PeerSnapshot | undefined {
-  return peers.find((peer) => peer.id === id);
+  if (!peerIndexes.has(peers)) peerIndexes.set(peers, new Map(peers.map((peer) => [peer.id, peer])));
+  return peerIndexes.get(peers)!.get(id);
 }
 
 export function cellIn({ cells }: Snapshot, name: string): CellSnapshot | undefined {

@@ -382,6 +382,7 @@ class RouterImpl {
     const now = this.#world.clock.monotonicMs();
     this.#near.tick(now);
     for (const route of this.#routes) {
+      if (route.isIdle) continue;
       this.#callTimeouts.expire(route, now);
       for (const pending of route.takeUnopened(now)) this.#refuse(pending, timedOut);
       this.#leaderTracker.retryOverdue(route, now);

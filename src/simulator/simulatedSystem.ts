@@ -99,6 +99,7 @@ export interface PeerObservation {
   readonly view: PeerState['view'];
   /** The role of its replica, if that is in service. */
   readonly role: 'leader' | 'follower' | undefined;
+  readonly cellsKnown: number;
 }
 
 /** A simulated system of peers. Clients send commands to it, the nemesis injects faults, and checks read its state. */
@@ -344,7 +345,7 @@ export class SimulatedSystem implements Subject, FaultTarget {
   witnesses(): readonly PeerObservation[] {
     return this.#residents.map(({ host, hasLeft, state }) => {
       const role = state?.replicas.map((replica) => replica.role).find((one) => one === 'leader' || one === 'follower');
-      return { host, hasLeft, view: state?.view, role };
+      return { host, hasLeft, view: state?.view, role, cellsKnown: state?.cells.length ?? 0 };
     });
   }
 

@@ -44,9 +44,18 @@ export function gainOf(snapshot: Snapshot, target: PeerSnapshot, share: number):
   return own ** 2 + other ** 2 - (own - share) ** 2 - loadAfter(snapshot, target, share) ** 2;
 }
 
+/** The mean speed of the peers of a snapshot. */
+const meanSpeeds = new WeakMap<readonly PeerSnapshot[], number>();
+
 /** The work that a peer does in a millisecond. An idle one shows nothing, so it counts like the others. */
 function speedOf({ peers }: Snapshot, { load }: PeerSnapshot): number {
   if (load !== undefined && load.speed > 0) return load.speed;
+  const mean = meanSpeeds.get(peers) ?? meanSpeedOf(peers);
+  meanSpeeds.set(peers, mean);
+  return mean;
+}
+
+function meanSpeedOf(peers: readonly PeerSnapshot[]): number {
   const known = peers.flatMap((peer) => (peer.load !== undefined && peer.load.speed > 0 ? [peer.load.speed] : []));
   return known.length === 0 ? 1 : known.reduce((sum, speed) => sum + speed, 0) / known.length;
 }

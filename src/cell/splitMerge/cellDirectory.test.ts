@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { Random } from '../../base/index.ts';
 import { Routes } from '../../router/index.ts';
 import { CellDirectory, supersedes } from './cellDirectory.ts';
 
@@ -25,6 +26,22 @@ test('late hints of a cell that was absorbed are ignored', () => {
   expect(cellDirectory.get('upper')).toBeUndefined();
   expect(cellDirectory.learn(hint('upper', 4, 'm', undefined), 2)).toEqual(['upper']);
   expect(cellDirectory.get('upper')).toBeUndefined();
+});
+
+test('the search finds the same superseded cells as a comparison with all, in any order of hints', () => {
+  const random = new Random(1);
+  for (let round = 0; round < 100; round++) {
+    const directory = new CellDirectory();
+    for (let version = 1; version < 30; version++) {
+      const first = random.below(8);
+      const to = random.chance(0.1) ? undefined : String(random.between(first + 1, 9));
+      const next = hint(`${first}${random.below(2)}`, random.below(10), String(first), to);
+      const { hints } = directory;
+      const isLate = hints.some((other) => supersedes(other, next));
+      const gone = isLate ? [next] : hints.filter((other) => supersedes(next, other));
+      expect([...directory.learn(next, version)].sort()).toEqual(gone.map(({ cell }) => cell).sort());
+    }
+  }
 });
 
 test('keys and operations of an absorbed cell are routed to the cell that absorbed it', () => {

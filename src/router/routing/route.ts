@@ -52,6 +52,10 @@ export class Route {
     this.reader = session;
   }
 
+  get isIdle(): boolean {
+    return this.reads.size + this.writes.size + this.unopened.length === 0;
+  }
+
   /** Adds a call under the next number of the session. */
   assignSequence(pending: Pending): number {
     const sequence = this.#next++;

@@ -75,9 +75,8 @@ export class LargeSystem implements AppMachines {
       onPhase(name);
     };
     until('the peers have joined', () => subject.isWhole() && subject.disagreements().length === 0);
-    let open = 1;
-    const track = (by: number): void => void (open += by);
-    this.#spread(0, peers, track);
+    let open = peers;
+    this.#spread(0, () => open--);
     until('the ranges are spread', () => open === 0);
     open = peers;
     for (let range = 0; range < peers; range++) this.#split(range, 1, () => open--);
@@ -122,6 +121,13 @@ export class LargeSystem implements AppMachines {
     this.#runUntil('the system has healed', () => this.#isHealthy());
   }
 
+  /** The number of cells that the least informed peer knows. */
+  get cellsKnown(): number {
+    return Math.min(
+      ...this.subject.witnesses().flatMap(({ host, cellsKnown }) => (host.isRunning ? [cellsKnown] : [])),
+    );
+  }
+
   get #running(): readonly SimulatedHost[] {
     return this.subject.hosts.filter(({ isRunning }) => isRunning);
   }
@@ -151,18 +157,16 @@ export class LargeSystem implements AppMachines {
     } while (!isDone());
   }
 
-  /** Halves the ranges again and again. Each upper half moves to its own peer and two random ones. */
-  #spread(first: number, end: number, track: (by: number) => void): void {
-    if (end - first === 1) return track(-1);
-    const middle = (first + end) >> 1;
-    const at = keyOf(middle, 0);
+  /** Splits off one range after the other. Each moves to its own peer and two random ones, and then calls `done`. */
+  #spread(range: number, done: () => void): void {
     const names = this.subject.hosts.map(({ name }) => name);
-    const wanted = new Set([names[middle]!]);
+    const wanted = new Set([names[range]!]);
     while (wanted.size < 3) wanted.add(this.#random.pick(names));
-    track(1);
-    this.#insist({ kind: 'border', at }, () => {
-      this.#spread(first, middle, track);
-      this.#place(at, [...wanted], () => this.#spread(middle, end, track));
+    const place = (): void => this.#place(keyOf(range, 0), [...wanted], done);
+    if (range === names.length - 1) return place();
+    this.#insist({ kind: 'border', at: keyOf(range + 1, 0) }, names[0]!, () => {
+      place();
+      this.#spread(range + 1, done);
     });
   }
 
@@ -174,19 +178,30 @@ export class LargeSystem implements AppMachines {
     const members = membersOf(cell);
     const [to, from] = [wanted.find((name) => !members.includes(name)), members.find((name) => !wanted.includes(name))];
     if (to === undefined || from === undefined) return done();
-    this.subject.ask({ kind: 'arrange', at, wish: { kind: 'move', from, to } }, timeoutMs, again);
+    this.subject.ask(
+      { kind: 'arrange', at, wish: { kind: 'move', from, to } },
+      timeoutMs,
+      again,
+      nameOfPeer(cell.leader),
+    );
   }
 
   #split(range: number, part: number, done: () => void): void {
     if (part === this.#size.cellsPerPeer) return done();
-    this.#insist({ kind: 'border', at: keyOf(range, part) }, () => this.#split(range, part + 1, done));
+    const via = this.subject.hosts[range]!.name;
+    this.#insist({ kind: 'border', at: keyOf(range, part) }, via, () => this.#split(range, part + 1, done));
   }
 
-  #insist(command: Command, done: () => void): void {
-    this.subject.ask(command, timeoutMs, (reply) => {
-      if (answerIn(reply)?.kind === 'ok') done();
-      else this.subject.after(pollMs, () => this.#insist(command, done));
-    });
+  #insist(command: Command, via: string, done: () => void): void {
+    this.subject.ask(
+      command,
+      timeoutMs,
+      (reply) => {
+        if (answerIn(reply)?.kind === 'ok') done();
+        else this.subject.after(pollMs, () => this.#insist(command, via, done));
+      },
+      via,
+    );
   }
 
   #recordsOf({ name }: SimulatedHost): RecordClient {
@@ -228,6 +243,7 @@ export class LargeSystem implements AppMachines {
 }
 
 function keyOf(range: number, part: number): string {
+  if (range + part === 0) return '';
   return `${String(range).padStart(4, '0')}/${String(part).padStart(4, '0')}`;
 }
 
