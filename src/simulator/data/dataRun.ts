@@ -76,8 +76,10 @@ export class DataRun implements DataNetwork {
   execute(command: Command): Answer | undefined {
     if (this.#outages > 0) return undefined;
     const answer = this.#records.execute(command, this.universe.nowMs);
-    if (answer.kind !== 'executed') return answer;
-    const database = this.#records.read(systemRecords.data.at(`database/${databaseName}`)) as Database;
+    const record = systemRecords.data.at(`database/${databaseName}`);
+    const isDecision = command.kind === 'transaction' && command.checks.some(({ key }) => key === record.key);
+    if (answer.kind !== 'executed' || !isDecision) return answer;
+    const database = this.#records.read(record) as Database;
     const { term, primary, sync, next, isAlone, isMoving, copies } = database;
     this.universe.note('', 'record', () => JSON.stringify({ term, primary, sync, next, isAlone, isMoving, copies }));
     if (term > 1) this.#seen.add('database failover');
