@@ -43,6 +43,7 @@ async function costOf(system, count, operation) {
   const before = cpuSeconds();
   await repeat(count, inFlight, operation);
   const kilobytesOf = (pid) => Number(/RssAnon:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))[1]);
+  console.error(`measured after ${Math.round(performance.now() / 1_000)} s`);
   return {
     micros: Math.round((1e6 * (cpuSeconds() - before)) / count),
     megabytes: Math.round(sum(pids.map(kilobytesOf)) / system.peers.length / 1_000),
