@@ -226,7 +226,6 @@ class RouterImpl {
     } else if (version > known.version) {
       const before = known.target;
       known.learn(hint, version);
-      this.#routes.sort();
       if (known.target !== before) this.#requestBatch.sendAll(known);
     }
     for (const route of this.#routes.retire(hint, version)) this.#onCellMerged(route, hint, version);
@@ -383,6 +382,7 @@ class RouterImpl {
     const now = this.#world.clock.monotonicMs();
     this.#near.tick(now);
     for (const route of this.#routes) {
+      if (route.isIdle) continue;
       this.#callTimeouts.expire(route, now);
       for (const pending of route.takeUnopened(now)) this.#refuse(pending, timedOut);
       this.#leaderTracker.retryOverdue(route, now);
