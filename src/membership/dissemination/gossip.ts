@@ -28,7 +28,8 @@ interface MutableNews {
 export class Gossip {
   readonly #table: PeerTable;
   readonly #reports: Reports;
-  readonly #facts = new Map<Key, Fact>();
+  /** Each fact with the section of its topic. */
+  readonly #facts = new Map<Key, { readonly fact: Fact; readonly section: number }>();
   /** The last removals. */
   readonly #cuts: Cut[] = [];
   /** The changes by the number of times they were sent, then by name; and that number for each change. */
@@ -41,7 +42,7 @@ export class Gossip {
   }
 
   get facts(): readonly Fact[] {
-    return [...this.#facts.values()];
+    return Array.from(this.#facts.values(), ({ fact }) => fact);
   }
 
   /** Whether changes are still being passed on. Differences between peers are then expected. */
@@ -51,20 +52,20 @@ export class Gossip {
 
   /** Stores the fact if it is newer than the known one. Returns whether it was. */
   acceptHint(fact: Fact): boolean {
-    const known = this.#facts.get(fact.topic);
+    const known = this.#facts.get(fact.topic)?.fact;
     if (known !== undefined ? known.version >= fact.version : this.#facts.size >= hintsMax) return false;
     if (fact.bytes.length > hintBytesMax) return false;
     const place = hashOf(fact.topic);
     if (known !== undefined) this.#table.digests.xor(place, known.version);
     this.#table.digests.xor(place, fact.version);
-    this.#facts.set(fact.topic, { ...fact, bytes: new Uint8Array(fact.bytes) });
+    this.#facts.set(fact.topic, { fact: { ...fact, bytes: new Uint8Array(fact.bytes) }, section: sectionOf(place) });
     this.#spread(`hint ${fact.topic}`, { kind: 'hint', topic: fact.topic });
     return true;
   }
 
   /** Removes a fact here. A peer that still has it can bring it back, until that peer has removed it too. */
   forgetHint(topic: Key): void {
-    const known = this.#facts.get(topic);
+    const known = this.#facts.get(topic)?.fact;
     if (known === undefined) return;
     this.#table.digests.xor(hashOf(topic), known.version);
     this.#facts.delete(topic);
@@ -111,7 +112,8 @@ export class Gossip {
 
   /** The known data of some sections. */
   within(wanted: ReadonlySet<number>): News {
-    const facts = this.facts.filter(({ topic }) => wanted.has(sectionOf(hashOf(topic))));
+    const facts: Fact[] = [];
+    for (const { fact, section } of this.#facts.values()) if (wanted.has(section)) facts.push(fact);
     const peers = this.#table.within(wanted);
     // A peer that learns of one removed peer must learn of all that were removed with it, so that they disappear
     // together there too.
@@ -147,7 +149,7 @@ export class Gossip {
 
   #tell(rumour: Rumour, { peers, facts, reports, cuts }: MutableNews): void {
     const peer = rumour.kind === 'peer' ? this.#table.get(rumour.id) : undefined;
-    const fact = rumour.kind === 'hint' ? this.#facts.get(rumour.topic) : undefined;
+    const fact = rumour.kind === 'hint' ? this.#facts.get(rumour.topic)?.fact : undefined;
     const report = rumour.kind === 'report' ? this.#reports.report(rumour.generation) : undefined;
     if (peer !== undefined) peers.push(peer);
     if (fact !== undefined) facts.push(fact);
