@@ -24,7 +24,7 @@ const sharesExit = {
 const findsPage = {
   name: 'finds page',
   transform: (code, id) => {
-    if (id.endsWith('/peerOperations.js')) return code.replace("'../../../web/dashboard/'", "'../web/dashboard/'");
+    if (id.endsWith('/pageFiles.js')) return code.replace("'../../../web/console/'", "'../web/console/'");
     if (id.endsWith('/runnerProcess.js')) return code.replace("'../../../runner/main.js'", "'../runner/main.js'");
     if (id.endsWith('/videoProcess.js')) return code.replace("'../../../video/server/main.js'", "'./video.js'");
     if (id.endsWith('/playerFiles.js')) return code.replace("'../../../web/player/'", "'../web/player/'");
@@ -102,3 +102,16 @@ for (const [entry, name, format] of [
 }
 copyFileSync(hls, join(player, 'bundle/hls.js'));
 writeFileSync(join(player, 'bundle/LICENCES'), licences(modules).join('\n---\n\n'));
+
+// The console: one script and one style sheet.
+const pages = join(root, 'dist/web/console');
+const page = await rolldown({ input: join(pages, 'page.js'), cwd: root });
+const { output: scripts } = await page.write({ file: join(pages, 'bundle/page.js'), format: 'esm', minify: true });
+await page.close();
+const styles = [
+  'src/web/base.css',
+  'node_modules/uplot/dist/uPlot.min.css',
+  ...['frame', 'views', 'narrow'].map((name) => `src/web/console/styles/${name}.css`),
+];
+writeFileSync(join(pages, 'bundle/page.css'), styles.map((path) => readFileSync(join(root, path), 'utf8')).join('\n'));
+writeFileSync(join(pages, 'bundle/LICENCES'), licences(scripts[0].moduleIds).join('\n---\n\n'));

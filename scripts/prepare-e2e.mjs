@@ -21,6 +21,7 @@ const needed = [
   { program: 'bwrap', debian: 'bubblewrap' },
   { program: 'pebble', debian: 'pebble' },
   { program: 'systemd-analyze', debian: 'systemd' },
+  { program: 'promtool', debian: 'prometheus' },
   { program: 'zsh', debian: 'zsh' },
   { program: 'fish', debian: 'fish' },
   { program: 'openssl', debian: 'openssl' },

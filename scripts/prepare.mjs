@@ -138,7 +138,7 @@ async function build() {
   forget('built');
   removeStale();
   await run('Building', process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-b']);
-  for (const page of ['web', 'web/dashboard', 'web/simulator', 'web/player']) copyPage(page);
+  for (const page of ['web', 'web/console', 'web/simulator', 'web/player']) copyPage(page);
   await run('Bundling', process.execPath, [join(root, 'scripts/bundle.mjs')]);
   await run('Building the examples', process.execPath, [join(root, 'scripts/strip-examples.mjs')]);
   // The command was this file once, and npx remembers its links.

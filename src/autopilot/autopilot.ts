@@ -154,6 +154,7 @@ class AutopilotPeer {
     status.on.membersChange((change) => repairs.onProposed(change));
     context.provides.loops.on.explain(({ question, reply }) => reply.tell(this.#explain(question)));
     context.provides.loops.on.report(({ reply }) => reply.tell(this.#report()));
+    context.provides.loops.on.loads(({ reply }) => reply.tell(this.#sensors.loadsIn(this.#view, this.#published)));
     context.provides.loops.on.refresh(() => this.#govern());
     context.onStart(() => this.#start());
   }

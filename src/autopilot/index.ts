@@ -10,7 +10,9 @@ export { Governor, ordersIn, type Rules } from './governor.ts';
 export { hourId, type Minute, minutesIn } from './history/minute.ts';
 export { type Replayed, replay } from './history/replay.ts';
 export { isLoopName, type LoopName, loopNames } from './loop.ts';
+export { slownessOf } from './loops/rules.ts';
 export { autopilotProtocol } from './messages.ts';
+export type { PeerLoad } from './peerLoads.ts';
 export {
   type EffectiveSettings,
   effectiveSettings,

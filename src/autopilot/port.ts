@@ -1,5 +1,6 @@
 import { event, port, type Ref } from '../component/index.ts';
 import type { LoopName } from './loop.ts';
+import type { PeerLoad } from './peerLoads.ts';
 import type { Reason } from './reasons.ts';
 
 /** An action that the loops could take and do not, for `selfman why not`. */
@@ -30,6 +31,8 @@ export const Loops = port('loops', {
     /** Replies with sentences that say why the loops do not do this, the nearest option first. */
     explain: event<{ readonly question: Question; readonly reply: Ref<readonly string[]> }>(),
     report: event<{ readonly reply: Ref<readonly LoopReport[]> }>(),
+    /** Replies with the loads that the peers have published, by their ids. */
+    loads: event<{ readonly reply: Ref<ReadonlyMap<string, PeerLoad>> }>(),
     /** The policy or the list of held loops has changed: read it now. */
     refresh: event<void>(),
   },

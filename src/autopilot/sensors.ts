@@ -86,6 +86,16 @@ export class Sensors {
     return { ...rest, memory: { ...memory, ...observed, highTicks: this.#highTicks } };
   }
 
+  /** Returns the known loads by the ids of their peers. `own` is the load that this peer published last. */
+  loadsIn(view: View | undefined, own: PeerLoad | undefined): ReadonlyMap<string, PeerLoad> {
+    const loads = new Map<string, PeerLoad>();
+    for (const peer of view?.peers ?? []) {
+      const { load } = this.#peer(peer, peer.id === view!.self ? own : undefined, view!.peers.length);
+      if (load !== undefined) loads.set(peer.id, load);
+    }
+    return loads;
+  }
+
   #peer({ id, zone, host, status }: PeerInfo, own: PeerLoad | undefined, peers: number): PeerNow {
     const load = own ?? this.loads.of(id, this.#clock.monotonicMs(), peers);
     return { id, zone, host, isAlive: status === 'alive', load };

@@ -22,6 +22,9 @@ export class Figures {
   /** When the gateway started, by the monotonic clock. */
   startedMs = 0;
 
+  /** Called with the time of each call of the store, including its wait for admission. */
+  onLatency: ((ms: number) => void) | undefined;
+
   /** The counters at the last CONFIG RESETSTAT. Only INFO subtracts them: counters of metrics must never go down. */
   #atReset: Partial<Record<Statistic, number>> = {};
 

@@ -519,6 +519,7 @@ class ClientRegistry implements ConnectionHost {
     this.#figures.inFlight = this.#inFlight.size;
     if (reply.kind === 'unknown') this.#figures.unknown++;
     replySlot.tookMs = now - replySlot.calledMs;
+    if (!replySlot.hasWaited) this.#figures.onLatency?.(replySlot.waitedMs + replySlot.tookMs);
     replySlot.connection.onReply(replySlot, replySlot.hasWaited ? replyToTaking(reply) : reply);
   }
 

@@ -87,7 +87,7 @@ export { type Assignment, type Route, type Runner, type RunnerOrder, type Runner
 export { hostsIn } from './peerReports.ts';
 export { Apps, type ServiceFigures } from './port.ts';
 export { type ReleaseContent, withRelease } from './rollout/newRelease.ts';
-export { bucketOf, latencyBuckets, quantile } from './scaling/latency.ts';
+export { bucketOf, endOf as bucketEndMs, latencyBuckets, quantile } from './scaling/latency.ts';
 export { shellWord } from './shellWord.ts';
 export {
   fileCopies,

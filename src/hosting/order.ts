@@ -85,6 +85,8 @@ export interface RunnerReport {
   readonly hasRoom: boolean;
   readonly instances: readonly InstanceReport[];
   readonly traffic: readonly Traffic[];
+  /** The memory that each instance uses. */
+  readonly memory?: readonly { readonly app: string; readonly bytes: number }[];
   /** The files of the releases that are being installed, and of those that are installed in advance. */
   readonly installing?: readonly string[];
   readonly installed?: readonly string[];

@@ -1,11 +1,23 @@
 /** The types of the HTTP API, shared by servers and clients. */
 
+export type { AlertNotification } from './alerts.ts';
 export type { DataReport } from './appData.ts';
 export type { AppReport, CertificateReport, DeployLine, LogReport } from './apps.ts';
 export type { AuditReport, RotationReport } from './audit.ts';
 export { allCells, unavailableCells } from './cells.ts';
 export type { AppNodesReport, NodeReport, NodesReport } from './components.ts';
+export { type CommandReply, commandsBytesMax, commandsMax, consoleSecurityPolicy } from './console.ts';
 export type { AppLoopReport, DecisionReport, LoadReport, LoopsReport } from './decisions.ts';
+export {
+  type AppMetric,
+  appMetrics,
+  type HistoryReport,
+  historyMinutesMax,
+  type PeerMetric,
+  peerMetrics,
+  type SurgeReport,
+} from './history.ts';
+export type { CellGroup, Finding, OverviewPeer, OverviewReport, Severity } from './overview.ts';
 export { type PolicyReport, policyBytesMax, type SettingReport } from './policy.ts';
 export type {
   BackupReport,
@@ -19,4 +31,5 @@ export type {
 } from './status.ts';
 export { type PublishRequest, type StreamReport, uploadPartBytes } from './streams.ts';
 export { otherSystemStatus, systemHeader } from './systemHeader.ts';
+export { type LoginReport, passwordBytes, setUserCommand, userInLine } from './users.ts';
 export { version } from './version.ts';

@@ -157,7 +157,10 @@ export class TaskList {
     this.#machine.changed();
   }
 
-  get report(): Pick<RunnerReport, 'instances' | 'traffic' | 'freeBytes' | 'hasRoom' | 'installing' | 'installed'> {
+  get report(): Pick<
+    RunnerReport,
+    'instances' | 'traffic' | 'freeBytes' | 'hasRoom' | 'installing' | 'installed' | 'memory'
+  > {
     const all = [...this.#instances.values()];
     const traffic = new Map(this.#past);
     for (const one of this.backends) {
@@ -173,6 +176,7 @@ export class TaskList {
       installed: this.#standby.installed,
       instances: all.map((one) => one.report),
       traffic: [...traffic.values()],
+      memory: all.flatMap((one) => (one instanceof Program ? [{ app: one.task.app, bytes: one.memoryBytes }] : [])),
       freeBytes: Math.round(Math.max(free / 2, total * promisedShare - requestedBytes)),
       hasRoom: this.#hasDiskSpace,
     };

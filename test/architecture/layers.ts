@@ -1,7 +1,7 @@
 /** The layers of packages, the lowest first. A package may import only from lower layers. */
 export const layers: readonly (readonly string[])[] = [
   ['base'],
-  ['component', 'control', 'lua'],
+  ['component', 'control', 'lua', 'resp'],
   ['world', 'component/testing', 'component/async', 'component/worker'],
   ['overlay/ring', 'security', 'video/stream'],
   [
@@ -23,7 +23,7 @@ export const layers: readonly (readonly string[])[] = [
   ['peer', 'client', 'hosting/document', 'runner'],
   ['layers', 'app', 'backup/writer', 'video/server', 'video/native'],
   ['simulator', 'client/node'],
-  ['peer/process', 'web/dashboard', 'web/player', 'simulator/guard'],
+  ['peer/process', 'web/console', 'web/player', 'simulator/guard'],
   ['simulator/explorer', 'web/simulator'],
   ['cli'],
 ];
@@ -42,6 +42,7 @@ export const environments: Readonly<Record<string, Environment>> = {
   'hosting/document': 'node',
   'world/real': 'node',
   security: 'node',
+  resp: 'node',
   'httpApi/client': 'node',
   'backup/writer': 'node',
   'peer/folder': 'node',
@@ -54,7 +55,7 @@ export const environments: Readonly<Record<string, Environment>> = {
   'video/native': 'node',
   'video/client': 'web',
   'web/player': 'browser',
-  'web/dashboard': 'browser',
+  'web/console': 'browser',
   'web/simulator': 'browser',
 };
 
@@ -68,7 +69,7 @@ export const importableEnvironments: Readonly<Record<Environment, readonly Envir
 };
 
 /** Packages outside Node that may import libraries, because browsers get them as a bundle. */
-export const bundled: readonly string[] = ['video/client', 'web/player'];
+export const bundled: readonly string[] = ['video/client', 'web/player', 'web/console'];
 
 /** The two implementations of `world`, and the only packages that may import each. */
 export const onlyFrom: Readonly<Record<string, readonly string[]>> = {

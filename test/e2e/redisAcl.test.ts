@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { connect, type Socket } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type RedisReply, ReplyReader } from '../../src/cli/data/redisReply.ts';
+import { type RedisReply, ReplyReader } from '../../src/resp/index.ts';
 import { freePort, until } from './processes.ts';
 import { SecuredPeers } from './securedPeers.ts';
 

@@ -3,8 +3,7 @@ import type { Role } from '../../src/gateway/index.ts';
 /** The lowest role that may use a route, the keys that it needs, a query with `K` for a key, and the status it then gets. */
 type Entry = readonly [role: Role | 'open', keys: 'none' | 'named' | 'all', query: string, status: number];
 
-const page =
-  '/ /base.css /page.css /page.js /apps.js /element.js /figures.js /labelSpacing.js /loadChart.js /loadHistory.js /loops.js /ring.js /table.js';
+const page = '/ /page.css /page.js';
 
 /** Requests that change nothing for good: most name an application or a peer that does not exist. */
 export const httpRequests: Readonly<Record<string, Entry>> = {
@@ -13,6 +12,13 @@ export const httpRequests: Readonly<Record<string, Entry>> = {
   ...Object.fromEntries(page.split(' ').map((path) => [`GET ${path}`, ['read', 'none', '', 200] as const])),
   'GET /status': ['read', 'none', 'all', 200],
   'GET /metrics': ['read', 'none', '', 200],
+  'GET /whoami': ['read', 'none', '', 200],
+  'GET /overview': ['read', 'none', '', 200],
+  'GET /history': ['read', 'none', '', 200],
+  'GET /surges': ['read', 'none', '', 200],
+  'POST /commands': ['read', 'none', '', 400],
+  'GET /apps/:name/tail': ['operate', 'none', '', 200],
+  'GET /backup-file': ['operate', 'all', '', 200],
   'GET /replicas': ['read', 'none', '', 200],
   'GET /policy': ['read', 'none', '', 200],
   'GET /loops': ['read', 'none', '', 200],

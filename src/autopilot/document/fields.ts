@@ -24,6 +24,7 @@ import {
   perSecond,
   share,
   size,
+  webAddress,
   wholeNumber,
 } from './notation.ts';
 
@@ -150,6 +151,12 @@ export const fields: Readonly<Record<SettingPath, Field>> = {
     notation: wholeNumber({ min: 1, max: keepMost }),
     about: 'number of backups that are kept',
     alsoCalled: ['retention'],
+  },
+  alertWebhook: {
+    name: 'alerts.webhook',
+    notation: webAddress,
+    about: 'gets a POST when something needs a person, and when that is resolved',
+    alsoCalled: ['notify', 'alertmanager'],
   },
 };
 

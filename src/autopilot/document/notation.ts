@@ -1,5 +1,5 @@
 import type { SettingValue } from '../index.ts';
-import { pathLengthMax } from './limits.ts';
+import { pathLengthMax, urlLengthMax } from './limits.ts';
 
 /** How a document writes the values of a setting. */
 export interface Notation {
@@ -97,6 +97,17 @@ export function choice(values: readonly SettingValue[]): Notation {
 export const folder: Notation = {
   allowed: 'an absolute path, such as /srv/backups',
   parse: (text) => (/^\/[^\0\n]*$/.test(text) && text.length <= pathLengthMax ? text : undefined),
+  print: String,
+  guess: () => undefined,
+};
+
+/** A URL without a login: `fetch` refuses one. */
+export const webAddress: Notation = {
+  allowed: 'an http or https URL without a login',
+  parse(text) {
+    const isValid = /^https?:\/\/[^\s/@]+([/?]\S*)?$/.test(text) && text.length <= urlLengthMax && URL.canParse(text);
+    return isValid ? text : undefined;
+  },
   print: String,
   guess: () => undefined,
 };

@@ -6,6 +6,7 @@ import { backupEveryMs } from './limits.ts';
 const examples = flatten({
   ...defaultSettings,
   backup: { folder: '/srv/backups', everyMs: backupEveryMs, keep: 7 },
+  alertWebhook: 'https://example.org/a',
 });
 
 const intro = `# The policy of this system, the same for all peers. To set a value, remove the # before it. Then run

@@ -33,6 +33,8 @@ export interface Settings {
   readonly authority: Readonly<Record<Axis, Authority>>;
   /** Regular backups; undefined: none. */
   readonly backup: BackupSettings | undefined;
+  /** The URL that is called when an alert fires or is resolved; undefined: none. */
+  readonly alertWebhook: string | undefined;
 }
 
 export interface BackupSettings {
@@ -59,4 +61,5 @@ export const defaultSettings: Settings = {
   instanceBytesMax: 1024 * 1024 * mebibyte,
   authority: { configure: 'act', heal: 'act', tune: 'act', protect: 'act' },
   backup: undefined,
+  alertWebhook: undefined,
 };

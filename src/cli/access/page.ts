@@ -5,6 +5,8 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import type { ReadableStream } from 'node:stream/web';
 import { originProblem } from '../../httpApi/client/index.ts';
+import { consoleSecurityPolicy } from '../../httpApi/index.ts';
+import { deployKeyIn } from '../apps/deployKey.ts';
 import { Exit } from '../exit.ts';
 import { candidates, fetchFirst, type PeerFlags, unreachable } from '../httpClient.ts';
 import { fetchPeer } from '../peerLogin.ts';
@@ -30,7 +32,7 @@ export async function page(flags: PageFlags): Promise<void> {
   const url = await answeringPeer(flags);
   const access = { secret: randomBytes(24).toString('hex'), path: `/${randomBytes(8).toString('hex')}` };
   const server = createServer((request, response) => {
-    if (isAdmitted(request, response, access)) void pass(request, response, url, access);
+    if (isAdmitted(request, response, access)) void pass(request, response, url, access, flags.data);
   });
   await new Promise<void>((resolve, reject) => {
     server.once('error', (error) =>
@@ -69,17 +71,25 @@ function isAdmitted(request: IncomingMessage, response: ServerResponse, { secret
   return false;
 }
 
-async function pass(request: IncomingMessage, response: ServerResponse, url: string, access: Access): Promise<void> {
+async function pass(
+  request: IncomingMessage,
+  response: ServerResponse,
+  url: string,
+  access: Access,
+  data: string,
+): Promise<void> {
   const { method = 'GET', url: target = '/' } = request;
   const path = target.startsWith(`${access.path}/`) ? target.slice(access.path.length) : target;
   if (!path.startsWith('/')) return void response.writeHead(400).end();
   const gone = new AbortController();
   response.once('close', () => gone.abort());
   try {
-    const body = method === 'GET' || method === 'HEAD' ? {} : { body: await buffer(request) };
+    const body =
+      method === 'GET' || method === 'HEAD' ? {} : { body: await buffer(request), headers: deployKeyIn(data) };
     const upstream = await fetchPeer(`${url}${path}`, { method, ...body, signal: gone.signal });
     response.writeHead(upstream.status, {
       'content-type': upstream.headers.get('content-type') ?? 'text/plain',
+      'content-security-policy': consoleSecurityPolicy,
       'referrer-policy': 'same-origin',
     });
     if (upstream.body === null) response.end();

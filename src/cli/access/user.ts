@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { type Role, roles, rulesOfRole } from '../../gateway/index.ts';
-import type { StatusReport } from '../../httpApi/index.ts';
+import { passwordBytes, type StatusReport, setUserCommand, userInLine } from '../../httpApi/index.ts';
+import type { RedisReply } from '../../resp/index.ts';
 import { textOfLogin } from '../../security/index.ts';
 import { redisAddresses } from '../data/redisAddresses.ts';
 import { RedisConnection, type Words } from '../data/redisConnection.ts';
-import type { RedisReply } from '../data/redisReply.ts';
 import { Exit } from '../exit.ts';
 import { printJson } from '../format.ts';
 import { dataWords, fetchJson, type PeerFlags } from '../httpClient.ts';
@@ -16,7 +16,6 @@ interface AddFlags extends PeerFlags {
   readonly keys?: string;
 }
 
-const passwordBytes = 24;
 const roleRights: Readonly<Record<Role, string>> = {
   read: 'read',
   write: 'read and write',
@@ -29,10 +28,9 @@ export async function addUser(name: string, flags: AddFlags): Promise<void> {
   const role = roles.find((one) => one === flags.role);
   if (role === undefined) throw new Exit(2, `There is no role ${flags.role}. Choose from ${roles.join(', ')}.`);
   const password = randomBytes(passwordBytes).toString('base64url');
-  const patterns = (flags.keys ?? '*').split(',').map((pattern) => `~${pattern}`);
-  const rules = ['reset', 'on', `>${password}`, '&*', ...patterns, ...rulesOfRole[role]];
+  const command = setUserCommand(name, password, flags.keys ?? '*', rulesOfRole[role]);
   const report = await fetchJson<StatusReport>('/status', flags);
-  const [address] = await sendCommand(report, flags, ['ACL', 'SETUSER', name, ...rules]);
+  const [address] = await sendCommand(report, flags, command);
   const which = flags.keys === undefined ? 'all keys' : `the keys ${flags.keys.replaceAll(',', ', ')}`;
   console.log(`User ${name} can ${roleRights[role]} ${which}. The password is shown once:`);
   console.log(`rediss://${name}:${password}@${announcedAddress(report, address)}`);
@@ -53,10 +51,7 @@ export async function listUsers(flags: PeerFlags & { readonly json?: boolean }):
   const [, reply] = await sendCommand(report, flags, ['ACL', 'LIST']);
   const lines =
     reply.kind === 'list' ? reply.items.flatMap((one) => (one.kind === 'bulk' ? one.bytes.toString() : [])) : [];
-  const users = lines.map((line) => {
-    const [, name = '', ...rules] = line.replaceAll(/ #\w{64}/g, '').split(' ');
-    return { name, rules };
-  });
+  const users = lines.map(userInLine);
   if (flags.json) printJson(users);
   else for (const { name, rules } of users) console.log([name, ...rules].join(' '));
 }

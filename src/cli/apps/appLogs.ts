@@ -1,26 +1,9 @@
-import { refusalIn } from '../../httpApi/client/index.ts';
-import type { LogReport, PeerReport, StatusReport } from '../../httpApi/index.ts';
+import { LogFollower, type LogWindow, refusalIn } from '../../httpApi/client/index.ts';
+import type { StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, type PeerFlags, urlOf } from '../httpClient.ts';
 import { responseMsMax } from '../limits.ts';
 import { fetchPeer } from '../peerLogin.ts';
-
-interface PeerLog extends LogReport {
-  readonly peer: string;
-  readonly url: string;
-}
-
-/** A line that an instance or a run has printed. `time` is in ISO 8601, in UTC. */
-interface Line {
-  readonly time: string;
-  readonly text: string;
-}
-
-/** Selects which of the lines printed before the first poll are shown: the last ones, from a given time on. */
-export interface LogWindow {
-  readonly lines: number;
-  readonly sinceMs: number;
-}
 
 const unitMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
@@ -39,71 +22,11 @@ export function sinceMsOf(text: string, nowMs: number, option = '--since'): numb
   return atMs;
 }
 
-/** The output of an application's instances and runs, including those that have ended. */
-export class AppLogs {
-  readonly #name: string;
-  readonly #isWanted: (id: string) => boolean;
-  readonly #window: LogWindow;
-  #hasPolled = false;
-  readonly #flags: PeerFlags;
-  /** How many bytes of each log were shown, for each peer that has answered. */
-  readonly #shown = new Map<string, Map<string, number>>();
-
-  /** `part`: a service, a job, or one instance or run of them; undefined: all. */
+/** The logs of an application on all peers. */
+export class AppLogs extends LogFollower {
   constructor(name: string, part: string | undefined, window: LogWindow, flags: PeerFlags) {
-    this.#name = name;
-    const begins = [`${part}.`, `${part}@`];
-    this.#isWanted = (id) => part === undefined || id === part || begins.some((begin) => id.startsWith(begin));
-    this.#window = window;
-    this.#flags = flags;
-  }
-
-  /**
-   * Prints the new lines since the last poll, sorted by time, each with its time, instance and peer. Returns whether
-   * there are logs.
-   */
-  async poll(say: (line: string) => void): Promise<boolean> {
-    const { peers } = await fetchJson<StatusReport>('/status', this.#flags);
-    const logs = (await Promise.all(peers.map((peer) => this.#logsOf(peer)))).flat();
-    const lines = (await Promise.all(logs.map((log) => this.#linesOf(log)))).flat();
-    lines.sort((a, b) => (a.time < b.time ? -1 : a.time > b.time ? 1 : 0));
-    const recent = lines.filter(({ time }) => !(Date.parse(time) < this.#window.sinceMs));
-    const shown = this.#hasPolled ? recent : recent.slice(Math.max(0, recent.length - this.#window.lines));
-    this.#hasPolled = true;
-    for (const { time, text } of shown) say(`${time.slice(0, -1).replace('T', ' ')} ${text}`);
-    return logs.length > 0;
-  }
-
-  /** The logs of a peer. `from` is where each one goes on. */
-  async #logsOf({ name: peer, status, http }: PeerReport): Promise<readonly PeerLog[]> {
-    if (status !== 'alive' || !http) return [];
-    const shown = this.#shown.get(peer);
-    const url = `${urlOf(http)}/apps/${this.#name}`;
-    const listed = await bytesAt(`${url}/logs?lines=${shown === undefined ? this.#window.lines : 0}`);
-    if (listed === undefined) return [];
-    const all = (JSON.parse(String(listed)) as readonly LogReport[]).filter(({ id }) => this.#isWanted(id));
-    const logs = all.map((log) => {
-      const start = log.atMs < this.#window.sinceMs ? log.bytes : log.from;
-      const from = shown === undefined ? start : (shown.get(log.id) ?? 0);
-      // A log that has become too long begins anew.
-      return { ...log, peer, url, from: from > log.bytes ? 0 : from };
-    });
-    this.#shown.set(peer, new Map(logs.map(({ id, from }) => [id, from])));
-    return logs;
-  }
-
-  async #linesOf({ peer, url, id, from, bytes, atMs }: PeerLog): Promise<readonly Line[]> {
-    const printed = bytes > from ? await bytesAt(`${url}/${id}/log?from=${from}`) : undefined;
-    if (printed === undefined) return [];
-    this.#shown.get(peer)!.set(id, from + printed.length);
-    // The second part of a line that was shown before it was complete has no time.
-    let time = new Date(atMs).toISOString();
-    const lines = String(printed).replace(/\n$/, '').split('\n');
-    return lines.map((line) => {
-      const [, began, text = line] = /^(\d{4}-\S+Z) (.*)$/s.exec(line) ?? [];
-      time = began ?? time;
-      return { time, text: `${id} ${peer}  ${text}` };
-    });
+    const peers = async () => (await fetchJson<StatusReport>('/status', flags)).peers;
+    super(name, part, window, { peers, urlOf, bytesAt });
   }
 }
 

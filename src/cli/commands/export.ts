@@ -1,9 +1,9 @@
 import { amountIn } from '../../backup/index.ts';
 import { drain, openSource } from '../../backup/writer/index.ts';
+import { encodeCommand } from '../../resp/index.ts';
 import { jsonLineOf, type Row } from '../data/jsonLine.ts';
 import { save } from '../data/output.ts';
 import { rowsIn } from '../data/pieceRows.ts';
-import { encodeCommand } from '../data/redisConnection.ts';
 import { commandsOfRow } from '../data/redisWriter.ts';
 import type { PeerFlags } from '../httpClient.ts';
 

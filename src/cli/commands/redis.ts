@@ -1,8 +1,8 @@
 import type { StatusReport } from '../../httpApi/index.ts';
+import { encodeCommand, type RedisReply, ReplyReader } from '../../resp/index.ts';
 import { splitAddress } from '../../security/index.ts';
 import { redisAddresses } from '../data/redisAddresses.ts';
-import { encodeCommand } from '../data/redisConnection.ts';
-import { bareReply, formatReply, type RedisReply, ReplyReader } from '../data/redisReply.ts';
+import { bareReply, formatReply } from '../data/redisReply.ts';
 import { openRedisSocket, type RedisAddress } from '../data/redisSocket.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, presentPeers } from '../httpClient.ts';

@@ -1,10 +1,10 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
+import { encodeCommand, type RedisReply, ReplyReader } from '../../resp/index.ts';
 import { splitAddress } from '../../security/index.ts';
 import { Exit } from '../exit.ts';
 import { replyMsMax } from '../limits.ts';
 import { usedSystem } from '../peerLogin.ts';
-import { type RedisReply, ReplyReader } from './redisReply.ts';
 import { openRedisSocket } from './redisSocket.ts';
 
 /** A command with its arguments. */
@@ -101,13 +101,4 @@ export function exchange(socket: Socket, commands: readonly Words[]): Promise<re
     for (const words of commands) socket.write(encodeCommand(words));
     socket.uncork();
   });
-}
-
-export function encodeCommand(words: Words): Buffer {
-  const parts: Buffer[] = [Buffer.from(`*${words.length}\r\n`)];
-  for (const word of words) {
-    const bytes = typeof word === 'string' ? Buffer.from(word) : word;
-    parts.push(Buffer.from(`$${bytes.length}\r\n`), bytes, Buffer.from('\r\n'));
-  }
-  return Buffer.concat(parts);
 }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { bareReply, formatReply, ReplyReader } from './redisReply.ts';
+import { ReplyReader } from '../../resp/index.ts';
+import { bareReply, formatReply } from './redisReply.ts';
 
 test('programs get the exact bytes of a value, people get a readable form', () => {
   const reader = new ReplyReader();

@@ -3,7 +3,8 @@ import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import { expect, onTestFinished, test } from 'vitest';
-import { bareReply, ReplyReader } from './redisReply.ts';
+import { ReplyReader } from '../../resp/index.ts';
+import { bareReply } from './redisReply.ts';
 import { RedisSource } from './redisSource.ts';
 
 async function portOf(server: Server, host: string): Promise<number> {

@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { bareReply, ReplyReader } from './redisReply.ts';
+import { ReplyReader } from '../../resp/index.ts';
+import { bareReply } from './redisReply.ts';
 import { RedisWriter } from './redisWriter.ts';
 
 /** Starts a server that answers like a peer to a user with the keys `shop:*`, and returns its address. */

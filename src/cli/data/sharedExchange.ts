@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { RedisReply } from '../../resp/index.ts';
 import { exchange, type Words } from './redisConnection.ts';
-import type { RedisReply } from './redisReply.ts';
 
 /** Sends the commands of concurrent callers together, so that they share one round trip. */
 export class SharedExchange {

@@ -24,6 +24,6 @@ export function countIn(buckets: readonly number[]): number {
   return buckets.reduce((sum, count) => sum + count, 0);
 }
 
-function endOf(bucket: number): number {
+export function endOf(bucket: number): number {
   return bucket < 0 ? 0 : firstMs * 2 ** (bucket / perDoubling);
 }

@@ -167,3 +167,5 @@ export const copyBytesPerSecondMin = 512 * 1024;
 export const handOverDataMsMax = 30_000;
 /** The state of a runner's copies does not count after it has not replied for this long. */
 export const runnerSilentMsMax = 3_000;
+/** How often a report that a client watches is made again. */
+export const reportPollMs = 3_000;

@@ -137,6 +137,7 @@ export class Peer {
       status: new CachedReport(() => peer.status()),
       loops: new LoopAdmin(root.records),
       data: peer.#data,
+      monitor: parts.monitor,
       appStores,
       appLoops: new AppLoops(appStores),
       systemId: () => systemId,
@@ -256,7 +257,7 @@ export class Peer {
     this.#announceStop();
     this.#backupStatus.stop();
     this.#streams.stop();
-    await this.#apps.leave();
+    await Promise.all([this.#apps.leave(), this.#parts.monitor.stop()]);
     await Promise.all([seats.stop(), this.#standDown(), withTimeLimit(this.#backups.stop(), backupStopMsMax)]);
     await this.#handOn();
     if (!options.holds) await this.#leaveAtOnce();

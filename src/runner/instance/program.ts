@@ -50,6 +50,7 @@ export class Program extends Instance implements Backend {
   /** Processor time of earlier starts, and of the running processes. */
   #cpuMsBefore = 0;
   #cpuMs = 0;
+  #memoryBytes = 0;
   #largeMeasures = 0;
   /** The reason why the runner stopped its processes; empty if it did not. */
   #endedFor = '';
@@ -72,6 +73,11 @@ export class Program extends Instance implements Backend {
 
   get cpuMs(): number {
     return this.#cpuMsBefore + this.#cpuMs;
+  }
+
+  /** The memory of its processes when they were last measured. */
+  get memoryBytes(): number {
+    return this.#memoryBytes;
   }
 
   override get report(): InstanceReport {
@@ -98,6 +104,7 @@ export class Program extends Instance implements Backend {
     const cpuMs = members.reduce((sum, one) => sum + one.cpuMs, 0);
     this.#cpuMs = Math.max(this.#cpuMs, cpuMs);
     const bytes = memoryUseOf(members, this.task.memoryBytes);
+    this.#memoryBytes = bytes;
     this.#largeMeasures = bytes > this.task.memoryBytes ? this.#largeMeasures + 1 : 0;
     const mustKill = bytes > this.#hardLimitBytes;
     if (this.#largeMeasures < measuresMax && !mustKill) return;

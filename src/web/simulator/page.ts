@@ -1,5 +1,5 @@
 import { InteractiveStore, type Intervention, type Scene } from '../../simulator/index.ts';
-import { element } from '../dashboard/index.ts';
+import { element } from './element.ts';
 import { PeerTable } from './peerTable.ts';
 import { Playback } from './playback.ts';
 import { Player } from './player.ts';

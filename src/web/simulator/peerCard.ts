@@ -1,6 +1,5 @@
 import type { RingIntervention, RingPeerScene, RingScene } from '../../simulator/index.ts';
-import { element, make, write } from '../dashboard/index.ts';
-import { button } from './element.ts';
+import { button, element, make, write } from './element.ts';
 import { stallMs } from './limits.ts';
 import { percent } from './ringFigures.ts';
 import { neighbourText, stateText } from './ringTable.ts';

@@ -1,6 +1,5 @@
 import type { Intervention, Scene, WatchedPeer } from '../../simulator/index.ts';
-import { make, write } from '../dashboard/index.ts';
-import { button } from './element.ts';
+import { button, make, write } from './element.ts';
 import { stallMs } from './limits.ts';
 import { stateText } from './ring.ts';
 

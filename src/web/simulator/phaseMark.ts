@@ -1,5 +1,5 @@
 import type { RingPeerScene } from '../../simulator/index.ts';
-import { shape } from '../dashboard/index.ts';
+import { shape } from './element.ts';
 import { letteredRadiusMin } from './limits.ts';
 
 /** How a peer is drawn: its phase, or that it is down. */

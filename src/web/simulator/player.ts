@@ -1,5 +1,5 @@
 import type { TraceLine } from '../../simulator/index.ts';
-import { element, make } from '../dashboard/index.ts';
+import { element, make } from './element.ts';
 import { frameMsMax, linesShownMax } from './limits.ts';
 import type { Playback } from './playback.ts';
 

@@ -1,6 +1,5 @@
 import type { Scene, WatchedPeer } from '../../simulator/index.ts';
-import { shape } from '../dashboard/index.ts';
-import { arrowHead } from './element.ts';
+import { arrowHead, shape } from './element.ts';
 import type { Message } from './playback.ts';
 import type { Point } from './ringLayout.ts';
 import { drawMessage } from './ringPicture.ts';

@@ -1,5 +1,5 @@
 import type { RingScene } from '../../simulator/index.ts';
-import { element, make, shape, write } from '../dashboard/index.ts';
+import { element, make, shape, write } from './element.ts';
 import { sentencesMax } from './limits.ts';
 import { drawMark, type Mark, markOf, markStyles, marks } from './phaseMark.ts';
 

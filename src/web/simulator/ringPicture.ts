@@ -1,7 +1,6 @@
 import type { RingPeerScene, RingScene } from '../../simulator/index.ts';
-import { shape } from '../dashboard/index.ts';
 import { Easing } from './easing.ts';
-import { arrowHead } from './element.ts';
+import { arrowHead, shape } from './element.ts';
 import { fitting, type Label, reach } from './labels.ts';
 import { headedPx, pointerPx } from './limits.ts';
 import { drawMark, markOf } from './phaseMark.ts';

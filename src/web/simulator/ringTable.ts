@@ -1,6 +1,5 @@
 import type { RingPeerScene, RingScene } from '../../simulator/index.ts';
-import { make, write } from '../dashboard/index.ts';
-import { button } from './element.ts';
+import { button, make, write } from './element.ts';
 import { markOf, markStyles } from './phaseMark.ts';
 import { percent } from './ringFigures.ts';
 

@@ -5,7 +5,7 @@ import {
   ringFaults,
   ringLinks,
 } from '../../simulator/index.ts';
-import { element } from '../dashboard/index.ts';
+import { element } from './element.ts';
 import { PeerCard } from './peerCard.ts';
 import { Playback } from './playback.ts';
 import { Player } from './player.ts';

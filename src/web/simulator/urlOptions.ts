@@ -1,4 +1,4 @@
-import { element } from '../dashboard/index.ts';
+import { element } from './element.ts';
 
 /** The options of a run, from the address of the page (`?seed=7&peers=5`) and from the form that restarts the run. */
 export class UrlOptions {

@@ -3,6 +3,7 @@ import type { HttpBindings } from '@hono/node-server';
 import type { Context, MiddlewareHandler } from 'hono';
 import { fullRange, type Key, keyAfter, prefixRange } from '../../../base/index.ts';
 import { missingPermission, type Permission, type Rights, type UserDirectory } from '../../../gateway/index.ts';
+import type { LoginReport } from '../../../httpApi/index.ts';
 import type { Operation } from '../operations/operation.ts';
 import type { PeerSecurity } from '../security/peerSecurity.ts';
 import { keyOfText } from './keyText.ts';
@@ -12,6 +13,25 @@ type Accessed = Context<{ Variables: { rights: Rights | undefined } }>;
 /** Whether the user of a request is an administrator. In a system without passwords every client is. */
 export function isAdmin(context: Context): boolean {
   return (context as Accessed).get('rights')?.mayDo('admin') ?? true;
+}
+
+/** Returns the user of a request and its rights. */
+export function loginReportOf(context: Context): LoginReport {
+  const rights = (context as Accessed).get('rights');
+  const may = (permission: Permission): boolean => rights === undefined || !missingPermission(rights, permission);
+  return {
+    user: rights?.user.name ?? '',
+    isSecured: rights !== undefined,
+    mayWrite: rights?.mayDo('write') ?? true,
+    mayOperate: may({ role: 'operate' }),
+    mayAdminister: may({ role: 'admin' }),
+    hasAllKeys: may({ role: 'read', keys: fullRange }),
+  };
+}
+
+/** Returns the accepted login of a request; undefined in a system without passwords. */
+export function loginOf(context: Context): HttpLogin | undefined {
+  return (context as Accessed).get('rights') && loginIn(context.req.header('authorization'));
 }
 
 /** Says which keys the user of a request may see. */
@@ -101,7 +121,7 @@ function refuseLogin(context: Context): Response {
   return context.text(text, 401, { 'www-authenticate': 'Basic realm="selfman", charset="UTF-8"' });
 }
 
-interface HttpLogin {
+export interface HttpLogin {
   readonly name: string;
   readonly password: string;
 }

@@ -1,22 +1,24 @@
-/** Content types by file extension. */
-export const contentTypes = {
-  html: 'text/html; charset=utf-8',
-  css: 'text/css; charset=utf-8',
-  js: 'text/javascript; charset=utf-8',
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { consoleSecurityPolicy } from '../../../httpApi/index.ts';
+import { reply } from '../operations/operation.ts';
+
+const folder = new URL('../../../web/console/', import.meta.url);
+
+/** The files of the console and their content types, by their paths. */
+const files = {
+  '/': ['index.html', 'text/html'],
+  '/page.css': ['bundle/page.css', 'text/css'],
+  '/page.js': ['bundle/page.js', 'text/javascript'],
 } as const;
-/** The files of the page and their paths. `base.css` belongs to the page of the simulator too. */
-export const pageFiles = {
-  '/': 'index.html',
-  '/base.css': '../base.css',
-  '/page.css': 'page.css',
-  '/page.js': 'page.js',
-  '/apps.js': 'apps.js',
-  '/element.js': 'element.js',
-  '/figures.js': 'figures.js',
-  '/labelSpacing.js': 'labelSpacing.js',
-  '/loadChart.js': 'loadChart.js',
-  '/loadHistory.js': 'loadHistory.js',
-  '/loops.js': 'loops.js',
-  '/ring.js': 'ring.js',
-  '/table.js': 'table.js',
-} as const satisfies Readonly<Record<string, `${string}.${keyof typeof contentTypes}`>>;
+
+export const pagePaths = Object.keys(files) as readonly (keyof typeof files)[];
+
+export async function pageFile(path: keyof typeof files): Promise<Response> {
+  const [name, type] = files[path];
+  const file = new URL(name, folder);
+  if (!existsSync(file))
+    return reply('This program was bundled without the page. Open the page of another peer, or /status.', 404);
+  const headers = { 'content-type': `${type}; charset=utf-8`, 'content-security-policy': consoleSecurityPolicy };
+  return new Response(await readFile(file), { headers });
+}

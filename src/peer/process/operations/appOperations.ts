@@ -8,6 +8,7 @@ import type { AppAdmin, Changed } from '../hosting/appAdmin.ts';
 import type { HostedApps } from '../hosting/hostedApps.ts';
 import { isAdmin, requesterOf } from '../http/httpAccess.ts';
 import { lines } from '../http/lineStream.ts';
+import { reportOrEvents } from '../http/polledEvents.ts';
 import { uploadFormIn } from '../http/uploadForm.ts';
 import { inputBytesMax, secretsBytesMax } from '../limits.ts';
 import { jsonOr, type Operation, operation, reply } from './operation.ts';
@@ -31,8 +32,10 @@ export const appOperations: readonly Operation[] = [
   operation({
     route: 'GET /apps',
     role: 'read',
-    summary: 'JSON: the [applications](../operate/apps.md) and their instances (type `AppReport`)',
-    run: async ({ apps }) => jsonOr('Cannot list the applications', await apps.list()),
+    input: { watch: flag },
+    summary:
+      'JSON: the [applications](../operate/apps.md) and their instances (type `AppReport`). `watch` streams the list as server-sent events',
+    run: ({ apps }, { watch }) => reportOrEvents('Cannot list the applications', () => apps.list(), watch),
   }),
   operation({
     ...codeChange,

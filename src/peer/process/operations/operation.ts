@@ -9,6 +9,7 @@ import type { LeaveOutcome } from '../leaveOutcome.ts';
 import type { AppLoops } from '../loops/appLoops.ts';
 import type { AppStores } from '../loops/appStores.ts';
 import type { LoopAdmin } from '../loops/loopAdmin.ts';
+import type { Monitor } from '../monitor/monitor.ts';
 import type { SystemPolicy } from '../records/systemPolicy.ts';
 import type { Root } from '../root.ts';
 import type { PeerSecurity } from '../security/peerSecurity.ts';
@@ -29,6 +30,7 @@ export interface PeerServices {
   readonly apps: HostedApps;
   readonly data: HostedData;
   readonly streams: HostedStreams;
+  readonly monitor: Monitor;
   /** Missing in a system without TLS and passwords. */
   readonly security: PeerSecurity | undefined;
   /** Returns an empty text until the peer has joined a system. */

@@ -44,12 +44,12 @@ export function keyParameter(placeholder: string, { mayBeEmpty = true } = {}): P
   return { placeholder, parse };
 }
 
-/** An integer from 1 to `max`. */
-export function limitParameter(fallback: number, max: number): Parameter<number> {
+/** An integer from `min` to `max`. */
+export function limitParameter(fallback: number, max: number, min = 1): Parameter<number> {
   const parse = (text = String(fallback), name = ''): Result<number, string> =>
-    Number.isInteger(+text) && +text >= 1 && +text <= max
+    Number.isInteger(+text) && +text >= min && +text <= max
       ? success(+text)
-      : failure(`Invalid ${name}: ${text}. Use 1 to ${max}.`);
+      : failure(`Invalid ${name}: ${text}. Use ${min} to ${max}.`);
   return { placeholder: 'N', isOptional: true, parse };
 }
 

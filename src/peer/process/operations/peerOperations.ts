@@ -1,8 +1,6 @@
-import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { findNodes, setAttributes } from '../../../app/core/index.ts';
 import { usableKeys } from '../http/httpAccess.ts';
-import { contentTypes, pageFiles } from '../http/pageFiles.ts';
+import { pageFile, pagePaths } from '../http/pageFiles.ts';
 import type { LeaveOutcome } from '../leaveOutcome.ts';
 import { metricsOf } from '../status/metrics.ts';
 import { withoutHidden } from '../status/peerReports.ts';
@@ -10,8 +8,6 @@ import { reasonNotReady } from '../status/readiness.ts';
 import { withUsableKeys } from '../status/visibleStatus.ts';
 import { type Operation, operation, reply } from './operation.ts';
 import { flag, optional, required } from './parameters.ts';
-
-const page = new URL('../../../web/dashboard/', import.meta.url);
 
 const leaveReplies: Readonly<Record<LeaveOutcome, [text: string, status: number]>> = {
   left: ['The peer has left. You can delete its folder.', 200],
@@ -27,12 +23,12 @@ const leaveReplies: Readonly<Record<LeaveOutcome, [text: string, status: number]
 };
 
 export const peerOperations: readonly Operation[] = [
-  ...Object.entries(pageFiles).map(([path, name]) =>
+  ...pagePaths.map((path) =>
     operation({
       route: `GET /${path.slice(1)}`,
       role: 'read',
-      summary: path === '/' ? 'The page that shows the system' : '',
-      run: () => pageFile(name),
+      summary: path === '/' ? 'The [console](../operate/console.md)' : '',
+      run: () => pageFile(path),
     }),
   ),
   operation({
@@ -65,12 +61,13 @@ export const peerOperations: readonly Operation[] = [
     route: 'GET /metrics',
     role: 'read',
     summary: 'The same for Prometheus',
-    async run({ status, apps, streams, data }) {
+    async run({ status, apps, streams, data, monitor }) {
       const { type, text } = await metricsOf(
         withoutHidden(await status.get()),
         await apps.metrics(),
         await streams.counters(),
         await data.reports(),
+        monitor.totals(),
       );
       return new Response(text, { headers: { 'content-type': type } });
     },
@@ -106,11 +103,3 @@ export const peerOperations: readonly Operation[] = [
     run: async (peer) => reply(...leaveReplies[await peer.leave()]),
   }),
 ];
-
-async function pageFile(name: string): Promise<Response> {
-  const file = new URL(name, page);
-  if (!existsSync(file))
-    return reply('This program was bundled without the page. Open the page of another peer, or /status.', 404);
-  const type = contentTypes[name.slice(name.lastIndexOf('.') + 1) as keyof typeof contentTypes];
-  return new Response(await readFile(file), { headers: { 'content-type': type } });
-}

@@ -6,11 +6,12 @@ import { uploadPartBytes } from '../../../httpApi/index.ts';
 import { heightMax, heightMin } from '../../../video/server/index.ts';
 import { renditionsMax, shareScopes } from '../../../video/stream/index.ts';
 import { lines } from '../http/lineStream.ts';
+import { reportOrEvents } from '../http/polledEvents.ts';
 import { publishBytesMax } from '../limits.ts';
 import type { StreamAdmin } from '../video/streamAdmin.ts';
 import { uploadIdPattern } from '../video/uploads.ts';
-import { jsonOr, type Operation, operation, reply } from './operation.ts';
-import { textOrEmpty } from './parameters.ts';
+import { type Operation, operation, reply } from './operation.ts';
+import { flag, textOrEmpty } from './parameters.ts';
 
 const change = { role: 'operate', needsDeployKey: true } as const;
 
@@ -44,8 +45,10 @@ export const streamOperations: readonly Operation[] = [
   operation({
     route: 'GET /tv',
     role: 'read',
-    summary: 'JSON: the [video streams](../operate/video.md) (type `StreamReport`)',
-    run: async ({ streams }) => jsonOr('Cannot list the streams', await streams.admin.list()),
+    input: { watch: flag },
+    summary:
+      'JSON: the [video streams](../operate/video.md) (type `StreamReport`). `watch` streams the list as server-sent events',
+    run: ({ streams }, { watch }) => reportOrEvents('Cannot list the streams', () => streams.admin.list(), watch),
   }),
   operation({
     ...change,

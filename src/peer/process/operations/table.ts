@@ -2,6 +2,7 @@ import { appDataOperations } from './appDataOperations.ts';
 import { appOperations } from './appOperations.ts';
 import { cellOperations } from './cellOperations.ts';
 import { certificateOperations } from './certificateOperations.ts';
+import { consoleOperations } from './consoleOperations.ts';
 import { dataOperations } from './dataOperations.ts';
 import { loopOperations } from './loopOperations.ts';
 import type { Operation } from './operation.ts';
@@ -13,6 +14,7 @@ import { streamOperations } from './streamOperations.ts';
 /** All admin operations, by their headings in docs/reference/http.md. */
 export const operationGroups: Readonly<Record<string, readonly Operation[]>> = {
   Peer: peerOperations,
+  Console: consoleOperations,
   Data: dataOperations,
   Cells: cellOperations,
   Policy: policyOperations,

@@ -19,6 +19,8 @@ const { name: policyName, codec } = systemRecords.policy;
 export class SystemPolicy {
   /** The settings that options of this peer give a value. */
   readonly options: GivenSettings;
+  /** The values of the policy at the last successful read; undefined before it. */
+  lastValues: GivenSettings | undefined;
   readonly #root: PolicyHost;
   readonly #peer: string;
   readonly #records: Store<string, PolicyRecord>;
@@ -34,7 +36,10 @@ export class SystemPolicy {
   /** Returns undefined if no policy was set yet. */
   async read(timeoutMs: number): Promise<Result<PolicyRecord | undefined, string>> {
     const found = await Promise.race([this.#records.get(policyName), setTimeout(timeoutMs, undefined, { ref: false })]);
-    if (found?.ok) return success(found.value?.value);
+    if (found?.ok) {
+      this.lastValues = found.value?.value.values ?? {};
+      return success(found.value?.value);
+    }
     // Without a cell for the records there is no policy.
     return (await hasRecordCell(this.#root))
       ? failure(found === undefined ? noAnswer : reasonOf(found.error))

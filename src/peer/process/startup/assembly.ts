@@ -10,6 +10,7 @@ import { type HttpServer, serveHttp } from '../http/httpServer.ts';
 import { ownNames } from '../http/ownNames.ts';
 import { expectationMs } from '../limits.ts';
 import { makeLog } from '../log.ts';
+import { Monitor } from '../monitor/monitor.ts';
 import type { PeerServices } from '../operations/operation.ts';
 import { settingsIn } from '../optionSettings.ts';
 import type { CheckedOptions } from '../options.ts';
@@ -35,6 +36,7 @@ export interface PeerParts extends Foundation {
   readonly figures: Figures;
   readonly eventual: EventualFigures;
   readonly runtime: AppRuntime;
+  readonly monitor: Monitor;
   readonly system: System;
   readonly root: Root;
   readonly http: HttpServer | undefined;
@@ -79,8 +81,8 @@ export async function startPeer(
 
 async function assemble(create: CreatePeer, foundation: Foundation): Promise<Peer> {
   const { options, platform, security, startupStatus, budget } = foundation;
-  const [figures, eventual] = [new Figures(), new EventualFigures()];
   const runtime = new AppRuntime(options, security?.credential);
+  const meters = metersOf(foundation, runtime);
   // Nothing is awaited between listening and `create`, so no request arrives before `services` exists.
   const http =
     options.http &&
@@ -103,9 +105,7 @@ async function assemble(create: CreatePeer, foundation: Foundation): Promise<Pee
     users: security?.directory,
     runner: runtime.runner,
     stores: runtime.stores,
-    figures,
-    clientsMax: budget.clients,
-    eventual,
+    ...{ figures: meters.figures, eventual: meters.eventual, clientsMax: budget.clients },
     policy: policyOf(options),
     loopOptions: settingsIn(options),
     contacts: options.join.map(formatAddress),
@@ -129,12 +129,24 @@ async function assemble(create: CreatePeer, foundation: Foundation): Promise<Pee
     },
     endReason: (endReason) => startupStatus.end(endReason),
   });
-  const { peer, services } = create({ ...foundation, figures, eventual, runtime, system, root, http: http?.value });
+  const { peer, services } = create({ ...foundation, ...meters, runtime, system, root, http: http?.value });
   await untilReady(peer, foundation);
+  meters.monitor.start(services);
   const advice = joinWarning(await peer.status(), options.join.map(formatAddress));
   if (advice !== undefined) startupStatus.progress(advice);
   void http?.value.load();
   return peer;
+}
+
+function metersOf(
+  { options, platform }: Foundation,
+  runtime: AppRuntime,
+): Pick<PeerParts, 'figures' | 'eventual' | 'monitor'> {
+  const figures = new Figures();
+  // The folder of a peer without data must be empty after its stop.
+  const folder = options.holds ? options.data : undefined;
+  const monitor = new Monitor({ folder, figures, runtime, meter: platform.meter!, log: platform.world.log });
+  return { figures, eventual: new EventualFigures(), monitor };
 }
 
 /** Says meanwhile which peers are missing. If the start fails, the peer is stopped. */

@@ -1,8 +1,10 @@
 import { Counter, Gauge, Registry } from 'prom-client';
 import { type JobStatus, quantile, type RunnerReport, type StreamCounters } from '../../../hosting/index.ts';
 import { type CopyReport, type DataReport, type StatusReport, unavailableCells } from '../../../httpApi/index.ts';
+import type { Totals } from '../monitor/totals.ts';
 import { addDataMetrics } from './dataMetrics.ts';
 import { addJobMetrics } from './jobMetrics.ts';
+import { addResourceMetrics, latencyMetric } from './resourceMetrics.ts';
 import { addStreamMetrics } from './streamMetrics.ts';
 
 type CopyFigure = Exclude<keyof CopyReport, 'role'>;
@@ -41,6 +43,7 @@ export async function metricsOf(
   },
   streams: ReadonlyMap<string, StreamCounters> = new Map(),
   data: readonly DataReport[] = [],
+  totals?: Totals,
 ): Promise<{ readonly type: string; readonly text: string }> {
   const registry = new Registry();
   addApps(registry, apps);
@@ -48,6 +51,7 @@ export async function metricsOf(
   addStreamMetrics(registry, streams);
   addDataMetrics(registry, data);
   addFigures(registry, report);
+  if (totals !== undefined) addResourceMetrics(registry, totals);
   addCells(registry, report);
   addBackups(registry, report);
   const peers = new Gauge({
@@ -65,7 +69,10 @@ export async function metricsOf(
   });
   const program = report.peers.find(({ id }) => id === report.self.id)?.program;
   for (const one of report.peers) if (one.program === program) seats.inc({ status: one.status });
-  return { type: registry.contentType, text: await registry.metrics() };
+  return {
+    type: registry.contentType,
+    text: (await registry.metrics()) + (totals === undefined ? '' : latencyMetric(totals)),
+  };
 }
 
 /** Adds the instances of this peer. Requests count at the peer whose instance has handled them. */

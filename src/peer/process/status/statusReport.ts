@@ -93,6 +93,6 @@ function figureReport({ figures, eventual, platform, events }: Sources): FigureR
 }
 
 /** Reading the resident size needs a file. If none can be opened, the peak is reported. */
-function residentBytes(): number {
+export function residentBytes(): number {
   return attempt(() => process.memoryUsage.rss()) ?? process.resourceUsage().maxRSS * 1024;
 }

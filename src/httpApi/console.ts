@@ -1,0 +1,10 @@
+/** The console loads nothing from other hosts, runs no inline script, and cannot be framed. */
+export const consoleSecurityPolicy =
+  "default-src 'self'; img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+/** Maximum number of commands in `POST /commands`, and maximum size of its body and of the replies. */
+export const commandsMax = 256;
+export const commandsBytesMax = 2 * 1024 * 1024;
+
+/** The reply to one command of `POST /commands`. Each character of a string stands for one byte. */
+export type CommandReply = string | null | { readonly error: string } | readonly CommandReply[];

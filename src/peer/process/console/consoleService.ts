@@ -1,0 +1,82 @@
+import type { Context } from 'hono';
+import { success } from '../../../base/index.ts';
+import { loginOf } from '../http/httpAccess.ts';
+import { polledEvents } from '../http/polledEvents.ts';
+import { type PeerServices, reply } from '../operations/operation.ts';
+import { downloadBackup } from './backupDownload.ts';
+import { parseCommands, relayCommands } from './commandRelay.ts';
+import { commandRequestsMax, overviewPollMs } from './limits.ts';
+import { tailLog } from './logTail.ts';
+import { peersNamed, readFromPeer } from './otherPeers.ts';
+import { Overview } from './overview.ts';
+
+interface HistoryQuery {
+  /** The length of the range, and how long ago it ends, in minutes. */
+  readonly minutes: number;
+  readonly ago: number;
+  readonly app: string | undefined;
+  readonly peer: string | undefined;
+}
+
+/** Handles the requests of the console at one peer. */
+export class ConsoleService {
+  readonly #peer: PeerServices;
+  readonly #overview: Overview;
+  #commandRequests = 0;
+  #isBackingUp = false;
+
+  constructor(peer: PeerServices) {
+    this.#peer = peer;
+    this.#overview = new Overview(peer);
+  }
+
+  async overview(isWatched: boolean): Promise<Response> {
+    if (isWatched) return polledEvents(async () => success(await this.#overview.get()), overviewPollMs);
+    return Response.json(await this.#overview.get());
+  }
+
+  /** Returns the history of this peer, or fetches that of another one. */
+  async history({ minutes, ago, app, peer: name }: HistoryQuery): Promise<Response> {
+    const { monitor, root } = this.#peer;
+    const view = name === undefined ? undefined : (await root.state()).view;
+    if (name === undefined || view?.peers.some((one) => one.id === view.self && one.name === name)) {
+      if (monitor.history === undefined) return reply('A peer without data keeps no history.', 404);
+      const nowMs = Date.now();
+      return Response.json(
+        await monitor.history.read(app, nowMs, { rangeMs: minutes * 60_000, endMs: nowMs - ago * 60_000 }),
+      );
+    }
+    const [other] = await peersNamed(await this.#peer.status.get(), [name]);
+    const query = new URLSearchParams({ minutes: String(minutes), ago: String(ago), ...(app && { app }) });
+    const body = other && (await readFromPeer(this.#peer, `http://${other.http}/history?${query}`));
+    if (body === undefined)
+      return reply(`The history of peer ${name} is not available. Only a running peer has it.`, 503);
+    return new Response(new Uint8Array(body), { headers: { 'content-type': 'application/json' } });
+  }
+
+  async commands(context: Context): Promise<Response> {
+    const commands = parseCommands(await context.req.text());
+    if (!commands.ok) return reply(commands.error, 400);
+    const address = this.#peer.monitor.localRedis;
+    if (address === '') return reply('This peer has no Redis port. Use another peer.', 409);
+    if (this.#commandRequests >= commandRequestsMax)
+      return reply('Too many requests. Nothing was changed. Try again.', 503);
+    this.#commandRequests++;
+    const replies = await relayCommands(address, loginOf(context), commands.value).finally(
+      () => this.#commandRequests--,
+    );
+    return replies.ok ? Response.json(replies.value) : reply(replies.error, 503);
+  }
+
+  tail(app: string, part: string | undefined): Response {
+    return tailLog(this.#peer, app, part);
+  }
+
+  backup(context: Context): Response {
+    if (this.#isBackingUp) return reply('This peer already sends a backup. Try again when it is complete.', 503);
+    this.#isBackingUp = true;
+    return downloadBackup(this.#peer, context, () => {
+      this.#isBackingUp = false;
+    });
+  }
+}

@@ -1,0 +1,45 @@
+import { success } from '../../../base/index.ts';
+import { LogFollower } from '../../../httpApi/client/index.ts';
+import type { PeerReport } from '../../../httpApi/index.ts';
+import { polledEvents } from '../http/polledEvents.ts';
+import type { PeerServices } from '../operations/operation.ts';
+import { pollsPerPeerSearch, tailLineLengthMax, tailLinesMax, tailPeersMax, tailPollMs } from './limits.ts';
+import { peersNamed, readFromPeer } from './otherPeers.ts';
+
+/** Streams the log of an application from the peers that run it. `part`: a service, a job or an instance. */
+export function tailLog(peer: PeerServices, app: string, part: string | undefined): Response {
+  let polls = 0;
+  let hosts: readonly PeerReport[] = [];
+  const peers = async (): Promise<readonly PeerReport[]> => {
+    if (polls++ % pollsPerPeerSearch === 0 || hosts.length === 0) hosts = await hostsOf(peer, app, hosts);
+    return hosts;
+  };
+  const host = {
+    peers,
+    urlOf: (address: string) => `http://${address}`,
+    bytesAt: (url: string) => readFromPeer(peer, url),
+  };
+  const follower = new LogFollower(app, part, { lines: tailLinesMax, sinceMs: 0 }, host);
+  let total = 0;
+  return polledEvents(async () => {
+    const lines: string[] = [];
+    await follower.poll((line) => lines.push(line.slice(0, tailLineLengthMax)));
+    total += lines.length;
+    return success({ total, lines: lines.slice(-tailLinesMax) });
+  }, tailPollMs);
+}
+
+/** A small system is followed whole, because instances that have ended leave their logs on any peer. */
+async function hostsOf(peer: PeerServices, app: string, known: readonly PeerReport[]): Promise<readonly PeerReport[]> {
+  const status = await peer.status.get();
+  if (status.peers.length <= tailPeersMax)
+    return peersNamed(
+      status,
+      status.peers.map(({ name }) => name),
+    );
+  const apps = await peer.apps.list();
+  const report = apps.ok ? apps.value.find(({ name }) => name === app) : undefined;
+  if (report === undefined) return known;
+  const names = new Set([...report.instances, ...report.runs].map((one) => one.peer));
+  return peersNamed(status, [...names].slice(0, tailPeersMax));
+}

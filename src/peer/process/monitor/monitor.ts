@@ -1,0 +1,100 @@
+import { join } from 'node:path';
+import type { Figures } from '../../../gateway/index.ts';
+import { bucketOf, latencyBuckets } from '../../../hosting/index.ts';
+import type { Log, Meter } from '../../../world/index.ts';
+import { AlertController } from '../alerts/alertController.ts';
+import type { AppRuntime } from '../hosting/appRuntime.ts';
+import type { PeerServices } from '../operations/operation.ts';
+import { residentBytes } from '../status/statusReport.ts';
+import { withTimeLimit } from '../timeLimit.ts';
+import { HistoryFolder } from './historyFolder.ts';
+import { fine, sampleStopMsMax } from './limits.ts';
+import { sampleBetween } from './sample.ts';
+import { SurgeDetector } from './surgeDetector.ts';
+import type { Totals } from './totals.ts';
+
+interface MonitorInit {
+  /** The data folder; undefined if nothing may be stored in it. */
+  readonly folder: string | undefined;
+  readonly figures: Figures;
+  readonly runtime: AppRuntime;
+  readonly meter: Meter;
+  readonly log: Log;
+}
+
+/** Samples the metrics of this peer into its history, and has the alerts checked at the same times. */
+export class Monitor {
+  readonly history: HistoryFolder | undefined;
+  readonly surgeDetector = new SurgeDetector();
+  readonly #init: MonitorInit;
+  /** The buckets of the latencies of commands, and then their sum. */
+  readonly #latencies = new Float64Array(latencyBuckets + 1);
+  #alerts: AlertController | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #writing: Promise<void> | undefined;
+  #isStopped = false;
+
+  constructor(init: MonitorInit) {
+    this.#init = init;
+    this.history = init.folder === undefined ? undefined : new HistoryFolder(join(init.folder, 'history'));
+    const latencies = this.#latencies;
+    init.figures.onLatency = (ms) => {
+      latencies[bucketOf(ms)]!++;
+      latencies[latencyBuckets]! += ms;
+    };
+  }
+
+  /** The address at which programs on this machine reach the Redis port; empty without one. */
+  get localRedis(): string {
+    return this.#init.runtime.redis;
+  }
+
+  start(peer: PeerServices): void {
+    if (this.#isStopped) return;
+    const { folder, log } = this.#init;
+    if (folder !== undefined) this.#alerts = new AlertController(peer, join(folder, 'alerts.json'), log);
+    this.#schedule(this.totals());
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    clearTimeout(this.#timer);
+    this.#alerts?.stop();
+    if (this.#writing !== undefined) await withTimeLimit(this.#writing, sampleStopMsMax);
+  }
+
+  totals(): Totals {
+    const { figures, meter, runtime } = this.#init;
+    const { commands, errors, clients, bytesIn, bytesOut } = figures;
+    const { traffic = [], memory = [] } = runtime.runner?.report ?? {};
+    return {
+      ...meter.read(),
+      ...{ commands, errors, clients, traffic, appMemory: memory, clientBytes: bytesIn + bytesOut },
+      atMs: performance.now(),
+      memoryBytes: residentBytes(),
+      latencies: [...this.#latencies.subarray(0, latencyBuckets)],
+      latencySumMs: this.#latencies[latencyBuckets]!,
+    };
+  }
+
+  /** Samples are taken just after the start of each step, so that a timer that is a little off misses none. */
+  #schedule(before: Totals): void {
+    const delayMs = 1.05 * fine.stepMs - (Date.now() % fine.stepMs);
+    this.#timer = setTimeout(() => this.#tick(before), delayMs).unref();
+  }
+
+  #tick(before: Totals): void {
+    const now = this.totals();
+    const sample = sampleBetween(before, now);
+    this.surgeDetector.add(sample);
+    // A sample is dropped while the disk still writes the one before.
+    this.#writing ??= this.history
+      ?.add(Date.now(), sample)
+      .catch((error: Error) => this.#init.log.note('debug', 'history', () => `A sample was lost: ${error.message}`))
+      .finally(() => {
+        this.#writing = undefined;
+      });
+    void this.#alerts?.reconcile();
+    this.#schedule(now);
+  }
+}

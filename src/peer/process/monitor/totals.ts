@@ -1,0 +1,17 @@
+import type { Figures } from '../../../gateway/index.ts';
+import type { RunnerReport } from '../../../hosting/index.ts';
+import type { Measured } from '../../../world/index.ts';
+
+/** The counters and levels of a peer at one moment. */
+export interface Totals extends Measured, Pick<Figures, 'commands' | 'errors' | 'clients'> {
+  /** By the monotonic clock. */
+  readonly atMs: number;
+  /** Bytes from and to clients. */
+  readonly clientBytes: number;
+  readonly memoryBytes: number;
+  /** The latencies of commands: a histogram with the buckets of `bucketOf`, and their sum. */
+  readonly latencies: readonly number[];
+  readonly latencySumMs: number;
+  readonly traffic: RunnerReport['traffic'];
+  readonly appMemory: NonNullable<RunnerReport['memory']>;
+}

@@ -1,0 +1,157 @@
+import { h, type JSX } from 'preact';
+import type { AppLoopReport, AppReport, DecisionReport, LoginReport } from '../../../httpApi/index.ts';
+import { type ChartSpec, HistoryCard } from '../overview/historyCard.ts';
+import { chartedPeers } from '../overview/peerCharts.ts';
+import { decisionList } from '../parts/decisions.ts';
+import { amount, milliseconds, moment, percent, size } from '../parts/format.ts';
+import { card, link, stack, table, toned } from '../parts/layout.ts';
+import { pathWith, useJson } from '../parts/requests.ts';
+import { linkTo, type ViewProps } from '../parts/route.ts';
+import { holdButton } from '../system/holdButton.ts';
+import { lifecycleButtons, rollbackButton, scaleButton } from './appActions.ts';
+import { addressOf, readyInstances, stateOf } from './appState.ts';
+import { dataCard } from './dataTable.ts';
+
+const charts: readonly ChartSpec[] = [
+  ['requestsPerSecond', 'Requests per second', amount],
+  ['latencyP99Ms', 'Latency, 99th percentile', milliseconds],
+  ['failuresPerSecond', 'Failures per second', amount],
+  ['cpu', 'Processor, share of a core', percent],
+  ['memoryBytes', 'Memory', size],
+];
+const [loopsMs, decisionsMs] = [10_000, 30_000];
+const [markedMax, listed] = [100, 8];
+
+export function AppDetails({ app, login, overview, query }: ViewProps & { readonly app: AppReport }): JSX.Element {
+  const { name } = app;
+  const allowed = (path: string): string | undefined => (login.hasAllKeys ? path : undefined);
+  const loops = useJson<readonly AppLoopReport[]>(allowed('app-loops'), loopsMs).value ?? [];
+  const decisions =
+    useJson<readonly DecisionReport[]>(allowed(pathWith('decisions', { subject: name, limit: markedMax })), decisionsMs)
+      .value ?? [];
+  const peers = chartedPeers({
+    peers: overview.peers.filter((peer) => app.instances.some((one) => one.peer === peer.name)),
+  });
+  const { severity, text } = stateOf(app);
+  const tools = [
+    login.mayOperate && link(linkTo('apps', { app: name, log: '' }), 'Live log'),
+    lifecycleButtons(app, login),
+  ];
+  return stack(
+    card(
+      name,
+      tools,
+      h('p', {}, app.release > 0 && `Release v${app.release}: `, toned(severity, text)),
+      servicesOf(app, login),
+    ),
+    h(HistoryCard, {
+      title: 'Traffic and resources by peer',
+      charts,
+      app: name,
+      peers: peers.length > 0 ? peers : [overview.self],
+      decisions,
+      query,
+    }),
+    card('Instances', undefined, instancesOf(app, login)),
+    card('Releases', undefined, releasesOf(app, login)),
+    dataCard(
+      app.services.flatMap(({ data }) => data ?? []),
+      login,
+    ),
+    app.jobs.length + app.runs.length > 0 && card('Jobs', undefined, ...jobsOf(app, login)),
+    loopsCard(
+      loops.filter((loop) => loop.name.startsWith(`${name}/`)),
+      login,
+    ),
+    decisions.length > 0 &&
+      card(
+        'Last actions',
+        link(linkTo('loops', { subject: name }), 'All actions'),
+        decisionList(decisions.slice(0, listed)),
+      ),
+  );
+}
+
+function servicesOf(app: AppReport, login: LoginReport): JSX.Element {
+  const titles = ['Service', 'Ready', 'Requests per second', 'Failures per second', 'p99', 'Goal', 'Action'];
+  return table('Services', titles, app.services, (service) => {
+    const { name, kind, wanted, requestsPerSecond, failuresPerSecond, latencyMs, goalMs } = service;
+    if (kind === 'store') return [name, service.engine === undefined ? 'store' : 'database', '', '', '', '', ''];
+    const address = addressOf(app, service);
+    return [
+      address === undefined ? name : link(address, name),
+      `${readyInstances(app, service)} of ${wanted}`,
+      ...[requestsPerSecond, failuresPerSecond].map(amount),
+      ...[latencyMs, goalMs].map((ms) => ms > 0 && milliseconds(ms)),
+      kind === 'program' && scaleButton(app.name, service, login),
+    ];
+  });
+}
+
+function logLink(app: AppReport, id: string, login: LoginReport): JSX.Element | string {
+  return login.mayOperate ? link(linkTo('apps', { app: app.name, log: id }), id) : id;
+}
+
+function instancesOf(app: AppReport, login: LoginReport): JSX.Element {
+  const titles = ['Instance', 'Peer', 'Release', 'State', 'Since', 'Restarts', 'Last problem'];
+  return table('Instances', titles, app.instances, ({ id, peer, release, state, sinceMs, restarts, problem }) => [
+    logLink(app, id, login),
+    ...[peer, `v${release}`],
+    toned(state === 'ready' ? 'good' : state === 'failing' ? 'bad' : 'warn', state),
+    ...[moment(sinceMs), restarts],
+    h('span', { class: 'text' }, problem),
+  ]);
+}
+
+function releasesOf(app: AppReport, login: LoginReport): JSX.Element {
+  return table(
+    'Releases',
+    ['Release', 'Deployed', 'State', 'Action'],
+    app.releases.toReversed(),
+    ({ number, atMs, wasLive }) => [
+      `v${number}`,
+      moment(atMs),
+      number === app.release ? toned('good', 'live') : wasLive ? 'was live' : 'never live',
+      wasLive && number !== app.release && rollbackButton(app.name, number, login),
+    ],
+  );
+}
+
+function jobsOf(app: AppReport, login: LoginReport): JSX.Element[] {
+  return [
+    table(
+      'Jobs',
+      ['Job', 'Schedule', 'Last success', 'Problem'],
+      app.jobs,
+      ({ name, schedule, succeededAtMs, stuck }) => [
+        ...[name, schedule, succeededAtMs === undefined ? 'none' : moment(succeededAtMs)],
+        stuck && toned('warn', `${stuck.id} has not ended, ${stuck.skipped} skipped`),
+      ],
+      'No jobs are scheduled.',
+    ),
+    table(
+      'Runs',
+      ['Run', 'Peer', 'Time', 'State'],
+      app.runs.toReversed(),
+      ({ id, peer, atMs, state, problem }) => [
+        ...[logLink(app, id, login), peer, moment(atMs)],
+        h('span', { class: 'text' }, problem === '' ? state : toned('bad', `${state}: ${problem}`)),
+      ],
+      'No runs yet.',
+    ),
+  ];
+}
+
+function loopsCard(loops: readonly AppLoopReport[], login: LoginReport): JSX.Element | false {
+  const rows = table(
+    'Loops',
+    ['Loop', 'Instance', 'Output', 'State', 'Action'],
+    loops,
+    ({ name, holder, output, restraint, problem }) => [
+      ...[link(linkTo('loops', { loop: name }), name), holder || 'none', output],
+      h('span', { class: 'text' }, toned(problem || restraint ? 'warn' : 'good', problem || restraint || 'acts')),
+      login.mayOperate && holdButton(name, restraint === 'held'),
+    ],
+  );
+  return loops.length > 0 && card('Loops of the application', undefined, rows);
+}

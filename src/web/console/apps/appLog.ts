@@ -1,0 +1,61 @@
+import { h, type JSX } from 'preact';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import type { LoginReport } from '../../../httpApi/index.ts';
+import { useStream } from '../parts/events.ts';
+import { card, link, note, whenLoaded } from '../parts/layout.ts';
+import { type Loaded, pathWith } from '../parts/requests.ts';
+import { linkTo } from '../parts/route.ts';
+
+const linesMax = 2_000;
+
+interface LogProps {
+  readonly app: string;
+  /** A service, a job or an instance; empty for all. */
+  readonly part: string;
+  readonly login: LoginReport;
+}
+
+/** The log of an application on all peers. It scrolls with new lines while its end is in view. */
+export function AppLog({ app, part, login }: LogProps): JSX.Element {
+  const [log, setLog] = useState<Loaded<readonly string[]>>({});
+  const [filter, setFilter] = useState('');
+  const box = useRef<HTMLPreElement>(null);
+  const state = useRef({ total: 0, isAtEnd: true }).current;
+  const path = pathWith(`apps/${encodeURIComponent(app)}/tail`, { part: part || undefined });
+  useStream<{ readonly total: number; readonly lines: readonly string[] }>(login.mayOperate ? path : undefined, {
+    isPolled: true,
+    onOpen: () => {
+      state.total = 0;
+      setLog({});
+    },
+    onProblem: (problem) => setLog((last) => ({ ...last, problem })),
+    onMessage: ({ total, lines }) => {
+      const skipped = state.total === 0 ? 0 : total - state.total - lines.length;
+      const gap = skipped > 0 ? [`… ${skipped} lines were skipped. selfman logs shows all.`] : [];
+      state.total = total;
+      setLog(({ value = [] }) => ({ value: [...value, ...gap, ...lines].slice(-linesMax) }));
+    },
+  });
+  useLayoutEffect(() => {
+    if (state.isAtEnd && box.current) box.current.scrollTop = box.current.scrollHeight;
+  }, [log, filter]);
+  const onScroll = (): void => {
+    const { scrollTop, scrollHeight, clientHeight } = box.current!;
+    state.isAtEnd = scrollHeight - scrollTop - clientHeight < 20;
+  };
+  const onInput = (event: Event): void => setFilter((event.target as HTMLInputElement).value);
+  const linesBox = (lines: readonly string[]): JSX.Element =>
+    h(
+      'pre',
+      { ref: box, class: 'log', tabIndex: 0, role: 'group', 'aria-label': 'Log', onScroll },
+      lines.filter((line) => line.includes(filter)).join('\n') || 'No lines.',
+    );
+  return card(
+    `Log of ${app} ${part}`.trim(),
+    [
+      h('input', { type: 'search', 'aria-label': 'Filter lines', placeholder: 'Filter', value: filter, onInput }),
+      link(linkTo('apps', { app }), `Back to ${app}`),
+    ],
+    login.mayOperate ? [whenLoaded(log, linesBox), note('Times are in UTC.')] : note('Logs need the role operate.'),
+  );
+}

@@ -1,0 +1,32 @@
+import { h, type JSX } from 'preact';
+import type { DataReport, LoginReport } from '../../../httpApi/index.ts';
+import { milliseconds, moment, size } from '../parts/format.ts';
+import { card, table, toned } from '../parts/layout.ts';
+import { primaryButton } from './appActions.ts';
+
+const titles = ['Data', 'Kind', 'Primary', 'Other copies', 'Size', 'Last backup', 'State', 'Action'];
+
+/** The databases and kept folders; nothing if there are none. */
+export function dataCard(reports: readonly DataReport[], login: LoginReport): JSX.Element | false {
+  const rows = table('Databases and folders', titles, reports, (report) => {
+    const { app, service, kind, major, primary, bytes, backupAtMs, state, problem } = report;
+    const severity = state === 'unavailable' ? 'bad' : state === 'ok' && problem === '' ? 'good' : 'warn';
+    return [
+      `${app}.${service}`,
+      kind === 'folder' ? kind : `PostgreSQL ${major ?? ''}`,
+      ...[primary, copiesOf(report), size(bytes)],
+      backupAtMs === undefined ? 'none' : moment(backupAtMs),
+      h('span', { class: 'text' }, toned(severity, problem || state)),
+      primaryButton(report, login),
+    ];
+  });
+  return reports.length > 0 && card('Databases and folders', undefined, rows);
+}
+
+function copiesOf({ kind, copies, standby }: DataReport): string {
+  const texts = copies.map(({ peer, state, lag = 0 }) => {
+    const progress = state === 'following' ? `lag ${kind === 'database' ? size(lag) : milliseconds(lag)}` : state;
+    return `${peer} (${peer === standby ? 'standby, ' : ''}${progress})`;
+  });
+  return texts.join(', ');
+}

@@ -1,0 +1,41 @@
+/** Conversions between text and stored bytes. Bytes are strings with one character for each byte. */
+
+/** Control characters except tabs and line feeds, and characters that change the direction of text. */
+const unseen = /[^\P{Cc}\t\n]|[\ufeff\u202a-\u202e\u2066-\u2069]/u;
+
+export function bytesOfText(text: string): string {
+  return Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join('');
+}
+
+/** Returns undefined unless the bytes are UTF-8 that a text field shows and returns unchanged. */
+export function textOfBytes(bytes: string): string | undefined {
+  try {
+    const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+    const text = decoder.decode(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)));
+    return unseen.test(text) ? undefined : text;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Writes all bytes but printable ASCII as `\xNN`, as the command line does. */
+export function escaped(bytes: string): string {
+  return bytes.replace(/[^ -~]|["\\]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`);
+}
+
+/** Returns the bytes of a text in which `\xNN` stands for a byte. */
+export function unescaped(text: string): string {
+  return bytesOfText(text).replace(/\\x([0-9a-f]{2})/gi, (_, digits: string) =>
+    String.fromCharCode(Number.parseInt(digits, 16)),
+  );
+}
+
+export function shown(bytes: string): string {
+  return textOfBytes(bytes) ?? escaped(bytes);
+}
+
+/** A key as one line that `unescaped` turns into the same bytes. */
+export function keyText(bytes: string): string {
+  const text = textOfBytes(bytes);
+  return text === undefined || /[\t\n]|\\x/i.test(text) ? escaped(bytes) : text;
+}

@@ -1,0 +1,56 @@
+import { type ComponentChildren, h, type JSX } from 'preact';
+import type { BackupReport, PolicyReport } from '../../../httpApi/index.ts';
+import { moment } from '../parts/format.ts';
+import { card, code, link, note, stack, table, toned } from '../parts/layout.ts';
+import { useJson } from '../parts/requests.ts';
+import { linkTo, type ViewProps } from '../parts/route.ts';
+
+export function BackupsView({ overview: { backups }, login }: ViewProps): JSX.Element {
+  const settings =
+    useJson<PolicyReport>('policy').value?.settings.filter(({ name }) => name.startsWith('backup.')) ?? [];
+  const file = `selfman-${new Date().toISOString().slice(0, 10)}.backup`;
+  return stack(
+    card(
+      'Regular backups',
+      link(linkTo('policy'), 'Change the policy'),
+      backups === undefined
+        ? note('The policy asks for none. Set ', code('backup.folder'), ' and ', code('backup.keep'), ' in it.')
+        : [
+            stateOf(backups),
+            table('Backup settings', ['Setting', 'Value'], settings, ({ name, value }) => [code(name), value], ''),
+          ],
+    ),
+    card(
+      'Backup to this computer',
+      undefined,
+      login.mayOperate && login.hasAllKeys
+        ? h(
+            'p',
+            {},
+            h('a', { href: 'backup-file', download: file }, 'Download a backup'),
+            ' of all keys and of the records of the system.',
+          )
+        : note('This needs the role operate and access to all keys.'),
+      note(
+        'It is the same file that ',
+        code('selfman backup FILE'),
+        ' writes. ',
+        code('selfman restore FILE'),
+        ' reads it.',
+      ),
+    ),
+  );
+}
+
+function stateOf({ savedAtMs, failed, isOverdue }: BackupReport): ComponentChildren {
+  return [
+    failed &&
+      h('p', {}, toned('bad', `The last one failed on peer ${failed.by} at ${moment(failed.atMs)}. ${failed.reason}`)),
+    isOverdue && h('p', {}, toned('bad', 'The next one is overdue.')),
+    h(
+      'p',
+      {},
+      savedAtMs === undefined ? 'None has completed yet.' : `The last complete one began at ${moment(savedAtMs)}.`,
+    ),
+  ];
+}

@@ -1,0 +1,118 @@
+import { h, type JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { type Role, roles, rulesOfRole } from '../../../gateway/index.ts';
+import { type AuditReport, passwordBytes, setUserCommand, userInLine } from '../../../httpApi/index.ts';
+import { bytesOfText, shown } from '../data/byteText.ts';
+import { runCommands } from '../data/commands.ts';
+import { action } from '../parts/actions.ts';
+import { moment } from '../parts/format.ts';
+import { block, card, note, stack, table, whenLoaded } from '../parts/layout.ts';
+import { request, useJson, useLoaded } from '../parts/requests.ts';
+import type { ViewProps } from '../parts/route.ts';
+
+const auditMs = 10_000;
+
+export function UsersView({ login }: ViewProps): JSX.Element {
+  if (!login.isSecured)
+    return card(
+      'Users and invitations',
+      undefined,
+      note('This system has no TLS and passwords, so it has no users. Other peers join it with selfman start --join.'),
+    );
+  if (!login.mayAdminister) return card('Users and invitations', undefined, note('These need the role admin.'));
+  return stack(h(Users, {}), h(Invitations, {}), h(AuditTrail, {}));
+}
+
+function Users(): JSX.Element {
+  const [secret, setSecret] = useState('');
+  const users = useLoaded('users', async () =>
+    ((await runCommands('0', ['ACL', 'LIST']))[0] as string[]).map(userInLine),
+  );
+  const question = {
+    title: 'Add a user',
+    verb: 'Add user',
+    text: 'A user that exists gets a new password and these rights.',
+    fields: [
+      { label: 'Name' },
+      { label: 'Role', choices: roles },
+      { label: 'Keys: patterns with commas between them', value: '*' },
+    ],
+    command: 'selfman user add NAME --role ROLE --keys PATTERNS',
+  };
+  const add = async ([name = '', role, keys = '']: readonly string[]): Promise<string> => {
+    const password = newPassword();
+    await runCommands('0', setUserCommand(name, password, keys, rulesOfRole[role as Role]).map(bytesOfText));
+    setSecret(`User: ${name}\nPassword: ${password}`);
+    return `User ${name} is stored.`;
+  };
+  const rowOf = ({ name, rules }: ReturnType<typeof userInLine>) => [
+    shown(name),
+    h('span', { class: 'text value' }, shown(rules.join(' '))),
+    action(
+      'Remove',
+      {
+        title: `Remove user ${shown(name)}`,
+        verb: 'Remove',
+        text: 'Its clients are disconnected.',
+        command: `selfman user remove ${shown(name)}`,
+      },
+      async () => {
+        await runCommands('0', ['ACL', 'DELUSER', name]);
+        return `User ${shown(name)} is removed.`;
+      },
+    ),
+  ];
+  return card(
+    'Users',
+    action('Add', question, add),
+    secret !== '' && [
+      note('The password is shown once. Clients also need the certificate that selfman ca prints.'),
+      block('New login', secret),
+    ],
+    whenLoaded(users, (all) => table('Users', ['User', 'Rules', 'Action'], all, rowOf)),
+  );
+}
+
+/** Random bytes in base64url. */
+function newPassword(): string {
+  const bytes = crypto.getRandomValues(new Uint8Array(passwordBytes));
+  return btoa(String.fromCharCode(...bytes))
+    .replaceAll('+', '-')
+    .replaceAll('/', '_');
+}
+
+function Invitations(): JSX.Element {
+  const [line, setLine] = useState('');
+  const question = {
+    title: 'Invite a machine',
+    verb: 'Invite',
+    text: 'The machine that uses the invitation gets access to all data.',
+    command: 'selfman invite',
+  };
+  const invite = async (): Promise<string> => {
+    setLine(`selfman join ${(await (await request('invitations', { method: 'POST' })).text()).trim()}`);
+    return 'The invitation is ready.';
+  };
+  return card(
+    'Invitations',
+    action('Invite', question, invite),
+    note('An invitation adds one machine to the system, and works for a day.'),
+    line !== '' && block('Command for the new machine', line),
+  );
+}
+
+function AuditTrail(): JSX.Element {
+  const trail = useJson<readonly AuditReport[]>('audit?limit=100', auditMs);
+  const rowOf = ({ atMs, user, host, peer, what, times }: AuditReport) => [
+    moment(atMs),
+    user,
+    host,
+    peer,
+    times > 1 ? `${what} (${times} times)` : what,
+  ];
+  return card(
+    'Audit trail',
+    undefined,
+    whenLoaded(trail, (all) => table('Audit trail', ['Time', 'User', 'From', 'Peer', 'Event'], all, rowOf)),
+  );
+}

@@ -1,0 +1,31 @@
+import { h, type JSX } from 'preact';
+import { decisionList, useDecisions } from '../parts/decisions.ts';
+import { card, link, stack, whenLoaded } from '../parts/layout.ts';
+import { linkTo, type ViewProps } from '../parts/route.ts';
+import { HistoryCard } from './historyCard.ts';
+import { chartedPeers, peerCharts } from './peerCharts.ts';
+import { systemPicture } from './systemPicture.ts';
+
+const charts = peerCharts.slice(0, 3);
+const listed = 5;
+
+export function OverviewView({ overview, login, query }: ViewProps): JSX.Element {
+  const decisions = useDecisions(login);
+  const findings = overview.findings.map(({ severity, text }) => h('li', { class: `is-${severity}` }, text));
+  return stack(
+    findings.length > 0 && card('Needs attention', undefined, h('ul', { class: 'plain findings' }, findings)),
+    systemPicture(overview),
+    h(HistoryCard, {
+      title: 'Load and latency',
+      charts,
+      peers: chartedPeers(overview),
+      decisions: decisions.value ?? [],
+      query,
+    }),
+    card(
+      'Last actions of the loops',
+      link(linkTo('loops'), 'All actions'),
+      whenLoaded(decisions, (all) => decisionList(all.slice(0, listed))),
+    ),
+  );
+}

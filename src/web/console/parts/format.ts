@@ -1,0 +1,38 @@
+/** Numbers and times as people read them. */
+
+export function count(number: number, noun: string): string {
+  return `${number.toLocaleString('en')} ${noun}${number === 1 ? '' : 's'}`;
+}
+
+export function size(bytes: number): string {
+  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
+  let value = bytes;
+  let unit = 0;
+  while (value >= 1024 && unit < units.length - 1) {
+    value /= 1024;
+    unit++;
+  }
+  return `${value.toFixed(unit === 0 || value >= 100 ? 0 : 1)} ${units[unit]}`;
+}
+
+const compact = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
+
+/** A number with three digits, such as `12.3K`. */
+export function amount(number: number): string {
+  return compact.format(number);
+}
+
+export function milliseconds(ms: number): string {
+  return ms >= 1_000 ? `${amount(ms / 1_000)} s` : `${amount(Number(ms.toFixed(2)))} ms`;
+}
+
+export function percent(share: number): string {
+  return `${Number((share * 100).toFixed(share < 0.1 ? 1 : 0))} %`;
+}
+
+const dateAndTime = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
+
+/** A moment in the time zone of the browser. */
+export function moment(atMs: number): string {
+  return dateAndTime.format(atMs);
+}

@@ -1,0 +1,78 @@
+import { useEffect, useState } from 'preact/hooks';
+import { isVisible, Shared, useShared } from './shared.ts';
+
+export const noAnswer = 'This peer does not answer. It has stopped or cannot be reached.';
+const timeoutMs = 30_000;
+const retryMs = 3_000;
+
+/** The peer has refused a request. The message is its response. */
+export class Refusal extends Error {
+  readonly status: number;
+
+  constructor(status: number, text: string) {
+    super(text.trim());
+    this.status = status;
+  }
+}
+
+/** The last value that was read, and why it may be out of date. */
+export interface Loaded<T> {
+  readonly value?: T | undefined;
+  readonly problem?: string | undefined;
+}
+
+/** Counts the changes that this page has made. Each makes the views read again. */
+export const changes = new Shared(0);
+
+/** Sends a request to the peer. Paths are relative, because `selfman page` serves the console below a prefix. */
+export async function request(path: string, init: RequestInit = {}): Promise<Response> {
+  const response = await fetch(path, { cache: 'no-store', signal: AbortSignal.timeout(timeoutMs), ...init }).catch(
+    () => undefined,
+  );
+  if (response === undefined) throw new Error(noAnswer);
+  if (!response.ok) throw new Refusal(response.status, await response.text());
+  return response;
+}
+
+export async function readJson<T>(path: string): Promise<T> {
+  return (await request(path)).json();
+}
+
+export function pathWith(path: string, query: Readonly<Record<string, string | number | undefined>>): string {
+  const given = Object.entries(query).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]));
+  return `${path}?${new URLSearchParams(given)}`;
+}
+
+/**
+ * Calls `load` when `key` changes, after each change, and every `everyMs` while the page is visible. A failure is
+ * retried. Nothing is loaded while `key` is undefined.
+ */
+export function useLoaded<T>(key: string | undefined, load: () => Promise<T>, everyMs?: number): Loaded<T> {
+  const [state, setState] = useState<Loaded<T> & { readonly key?: string }>({});
+  const [changeCount, isShown] = [useShared(changes), useShared(isVisible)];
+  useEffect(() => {
+    if (key === undefined || !isShown) return;
+    let timer: number | undefined;
+    let isOver = false;
+    const run = async (): Promise<void> => {
+      const next: Loaded<T> = await load().then(
+        (value) => ({ value }),
+        (error: Error) => ({ problem: error.message }),
+      );
+      if (isOver) return;
+      setState((last) => ({ key, value: last.key === key ? last.value : undefined, ...next }));
+      const delayMs = next.problem === undefined ? everyMs : retryMs;
+      if (delayMs !== undefined) timer = setTimeout(run, delayMs);
+    };
+    void run();
+    return () => {
+      isOver = true;
+      clearTimeout(timer);
+    };
+  }, [key, changeCount, isShown]);
+  return state.key === key ? state : {};
+}
+
+export function useJson<T>(path: string | undefined, everyMs?: number): Loaded<T> {
+  return useLoaded(path, () => readJson<T>(path!), everyMs);
+}
