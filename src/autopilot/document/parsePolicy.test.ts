@@ -150,7 +150,8 @@ test('the template sets nothing, and is valid when every line is used', () => {
   expect(read(template())).toEqual({});
   const used = read(template().replace(/^( *)#(?=\S)/gm, '$1')) as GivenSettings;
   const backup = { folder: '/srv/backups', everyMs: 86_400_000, keep: 7 };
-  expect(effectiveSettings(used, {}).settings).toEqual({ ...defaultSettings, backup });
+  const alertWebhook = 'https://example.org/a';
+  expect(effectiveSettings(used, {}).settings).toEqual({ ...defaultSettings, backup, alertWebhook });
 });
 
 test('the difference of two policies names each value as a document writes it', () => {
@@ -174,3 +175,11 @@ test.each([
 ])('the only problem of %j is the character that causes it', (text, line, column, problem) => {
   expect(parsePolicy(text)).toEqual({ ok: false, error: [{ line, column, text: expect.stringMatching(problem) }] });
 });
+
+test.each([
+  'ftp://example.org',
+  'example.org/a',
+  'https://user:secret@example.org',
+  'https://',
+  `https://example.org/${'a'.repeat(2_048)}`,
+])('an invalid webhook is refused (%#)', (url) => expect(parsePolicy(`alerts.webhook: "${url}"`).ok).toBe(false));

@@ -6,7 +6,7 @@ import { pathWith } from '../parts/requests.ts';
 import { linkWith } from '../parts/route.ts';
 import { bytesOfText, escaped, keyText, shown } from './byteText.ts';
 
-const listedMax = 50;
+const listedMax = 20;
 const previewLength = 200;
 /** The feed stops after this many changes, so that a forgotten page does not load its peer. */
 const changesMax = 10_000;

@@ -38,7 +38,7 @@ export function systemPicture({ peers, cellGroups }: OverviewReport): JSX.Elemen
 function tileOf({ name, status, zone, copies, leads, load }: OverviewPeer, isDetailed: boolean): JSX.Element {
   const severity = status === 'alive' ? 'good' : status === 'dead' ? 'bad' : 'warn';
   const facts = [
-    `Leads ${leads.toLocaleString('en')} of its ${count(copies, 'cell')}`,
+    `Holds ${count(copies, 'cell')}, leads ${leads.toLocaleString('en')}`,
     load && `Disk ${percent(load.diskUsed)} full${load.syncMs > 0 ? `, sync ${milliseconds(load.syncMs)}` : ''}`,
     zone && `Zone ${zone}`,
   ].filter((fact) => !!fact);

@@ -1,7 +1,7 @@
 import { type ComponentChildren, h, type JSX } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
-import { moment } from './format.ts';
+import { moment, size } from './format.ts';
 import { Shared, useShared } from './shared.ts';
 
 export interface Line {
@@ -25,6 +25,7 @@ export interface ChartProps {
 export const linesMax = 6;
 /** The space left and right of the plot. `.marks` in the style sheet has the same. */
 const [axisWidth, rightPadding, height] = [64, 16, 170];
+const byteSteps = Array.from({ length: 50 }, (_, i) => 2 ** i);
 
 const darkScheme = matchMedia('(prefers-color-scheme: dark)');
 const isDark = new Shared(darkScheme.matches);
@@ -104,7 +105,12 @@ function optionsOf(width: number, current: () => ChartProps, onCursor: (index: n
         space: 70,
         values: (_, ticks, _axis, _space, step) => ticks.map((tick) => tickText(tick, step)),
       },
-      { ...axis, size: axisWidth, values: (_, ticks) => ticks.map(current().format) },
+      {
+        ...axis,
+        ...(current().format === size && { incrs: byteSteps }),
+        size: axisWidth,
+        values: (_, ticks) => ticks.map(current().format),
+      },
     ],
     series: [{}, ...current().lines.map(lineOf)],
     hooks: {

@@ -1,0 +1,81 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { commandsBytesMax, commandsMax } from '../../../httpApi/index.ts';
+import { Peer } from '../peer.ts';
+
+const data = mkdtempSync(join(tmpdir(), 'selfman-console-'));
+let peer: Peer;
+
+beforeAll(async () => {
+  peer = await Peer.start({ name: 'a', data, redis: '127.0.0.1:0', http: '127.0.0.1:0' });
+});
+
+afterAll(async () => {
+  await peer?.stop();
+  rmSync(data, { recursive: true });
+});
+
+async function send(path: string, body?: unknown): Promise<[status: number, text: string]> {
+  const response = await fetch(
+    `http://${peer.http}${path}`,
+    body === undefined ? {} : { method: 'POST', body: JSON.stringify(body) },
+  );
+  return [response.status, await response.text()];
+}
+
+test('commands keep their bytes, and each gets its reply or its error', async () => {
+  const [, text] = await send('/commands', [
+    ['SET', 'k\xff', '\0\r\n\xfe'],
+    ['GET', 'k\xff'],
+    ['GET', 'none'],
+    ['HLEN', 'k\xff'],
+  ]);
+  expect(JSON.parse(text)).toEqual(['OK', '\0\r\n\xfe', null, { error: expect.stringMatching(/^WRONGTYPE/) }]);
+});
+
+test.each([
+  [[], 400, 'Invalid body'],
+  [[[]], 400, 'Invalid body'],
+  [[['GET', 1]], 400, 'Invalid body'],
+  [[['GET', '€']], 400, 'Invalid body'],
+  [Array(commandsMax + 1).fill(['GET', 'a']), 400, 'Invalid body'],
+  [
+    [
+      ['GET', 'a'],
+      ['blpop', 'a', '0'],
+    ],
+    400,
+    'The command blpop is not available here.',
+  ],
+])('invalid commands are refused (%#)', async (body, status, text) => {
+  expect(await send('/commands', body)).toEqual([status, expect.stringContaining(text)]);
+});
+
+test('a reply above the limit is refused', async () => {
+  await peer.store.put('large', 'x'.repeat(commandsBytesMax));
+  expect(await send('/commands', [['GET', 'large']])).toEqual([503, expect.stringContaining('exceed 2 MiB')]);
+});
+
+test.each([
+  ['/history?app=../identity', 400, 'Invalid name of an application.'],
+  ['/history?minutes=44641', 400, 'Invalid minutes'],
+  ['/history?ago=-1', 400, 'Invalid ago'],
+  ['/history?peer=nobody', 503, 'The history of peer nobody is not available.'],
+  ['/history?peer=a&minutes=44640&ago=44640', 200, '"cpu":[null,'],
+  ['/apps/a%2F..%2Fb/tail', 400, 'Invalid name of an application.'],
+])('GET %s gets status %i', async (path, status, text) => {
+  expect(await send(path)).toEqual([status, expect.stringContaining(text)]);
+});
+
+test('a backup that is abandoned lets the next one begin', async () => {
+  const url = `http://${peer.http}/backup-file`;
+  await fetch(url, { method: 'HEAD' });
+  const isSent = async (): Promise<boolean> => {
+    const response = await fetch(url);
+    await response.body!.cancel();
+    return response.ok;
+  };
+  for (let i = 0; i < 2; i++) await expect.poll(isSent).toBe(true);
+});

@@ -1,0 +1,17 @@
+import { expect, test } from 'vitest';
+import type { CellReport } from '../../../httpApi/index.ts';
+import { cellGroupsMax } from './limits.ts';
+import { cellGroupsOf } from './systemPicture.ts';
+
+test('one unavailable cell among 3,000 shows in a bounded number of groups', () => {
+  const cells = Array.from({ length: 3_000 }, (_, i) => ({
+    cell: `${i}`,
+    leader: 'a',
+    repairs: [],
+    survivesFailuresNow: i === 1_234 ? -1 : 1,
+  }));
+  const groups = cellGroupsOf(cells as unknown as CellReport[]);
+  expect([groups.length, groups.reduce((sum, { count }) => sum + count, 0)]).toEqual([cellGroupsMax, 3_000]);
+  expect(groups.filter(({ severity }) => severity !== 'good')).toMatchObject([{ severity: 'bad', cell: '1234' }]);
+  expect(cellGroupsOf([])).toEqual([]);
+});

@@ -1,0 +1,96 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import type { DataReport } from '../../../src/httpApi/index.ts';
+import { metricsOf } from '../../../src/peer/process/status/metrics.ts';
+import { outcomeOf, Processes, portOf, run } from '../processes.ts';
+
+const shipped = join(import.meta.dirname, '../../../docs/operate/prometheus');
+const rulesFile = join(shipped, 'alerts.yaml');
+const rules: { alert: string; expr: string }[] = parse(readFileSync(rulesFile, 'utf8')).groups[0].rules;
+const panels: { targets: { expr: string }[] }[] = JSON.parse(
+  readFileSync(join(shipped, 'grafana.json'), 'utf8'),
+).panels;
+const queries = panels.flatMap(({ targets }) => targets.map(({ expr }) => expr));
+const folder = mkdtempSync(join(tmpdir(), 'selfman-prometheus-'));
+let processes: Processes;
+
+/** JSON is valid YAML. */
+function fileWith(content: object): string {
+  const file = join(folder, 'input.yaml');
+  writeFileSync(file, JSON.stringify(content));
+  return file;
+}
+
+beforeAll(async () => {
+  processes = await Processes.start(1);
+});
+
+afterAll(async () => {
+  await processes?.stop();
+  rmSync(folder, { recursive: true });
+});
+
+test('promtool accepts the rules and the queries of the Grafana dashboard', async () => {
+  expect(await run('promtool', ['check', 'rules', rulesFile])).toContain(`SUCCESS: ${rules.length} rules found`);
+  const records = queries.map((query, i) => ({ record: `panel${i}`, expr: query.replace('$__rate_interval', '1m') }));
+  const file = fileWith({ groups: [{ name: 'panels', rules: records }] });
+  expect(await run('promtool', ['check', 'rules', file])).toContain(`SUCCESS: ${queries.length} rules found`);
+});
+
+test('each rule fires for its problem, and none for a healthy system', async () => {
+  const series: Record<string, readonly [healthy: string, broken: string]> = {
+    'up{job="selfman"}': ['1x30', '0x30'],
+    selfman_cells_unavailable: ['0x30', '1x30'],
+    selfman_backup_failing: ['0x30', '1x30'],
+    selfman_disk_used_ratio: ['0.5x30', '0.95x30'],
+    selfman_disk_sync_seconds: ['0.001x30', '0.2x30'],
+    'selfman_command_duration_seconds_bucket{le="0.004"}': ['0+60x30', '0x30'],
+    'selfman_command_duration_seconds_bucket{le="1.024"}': ['0+60x30', '0+60x30'],
+    'selfman_command_duration_seconds_bucket{le="+Inf"}': ['0+60x30', '0+60x30'],
+    selfman_eventual_lost_total: ['0x30', '0+1x30'],
+    selfman_copy_differences_total: ['0x30', '0+1x30'],
+    selfman_app_requests_total: ['0+100x30', '0+100x30'],
+    selfman_app_failures_total: ['0+1x30', '0+10x30'],
+    selfman_app_job_failed: ['0x30', '1x30'],
+    selfman_data_available: ['1x30', '0x30'],
+  };
+  const tests = [0, rules.length].map((value, i) => ({
+    interval: '1m',
+    input_series: Object.entries(series).map(([name, values]) => ({ series: name, values: values[i] })),
+    promql_expr_test: [
+      {
+        expr: 'count(ALERTS{alertstate="firing"}) or vector(0)',
+        eval_time: '25m',
+        exp_samples: [{ labels: '{}', value }],
+      },
+    ],
+  }));
+  const outcome = await outcomeOf('promtool', ['test', 'rules', fileWith({ rule_files: [rulesFile], tests })]);
+  expect(outcome, outcome.errors).toMatchObject({ code: 0 });
+});
+
+test('peers export every metric that the rules and the dashboard use', async () => {
+  const peer = processes.peers[0]!;
+  await processes.leader();
+  await run('redis-cli', ['-p', portOf(peer.redis), 'SET', 'a', '1']);
+  const own = await (await fetch(`http://${peer.http}/metrics`)).text();
+  expect(own).toMatch(/^selfman_command_duration_seconds_count [1-9]/m);
+  // The released name of one metric has a unit that promtool dislikes.
+  const { errors } = await outcomeOf('promtool', ['check', 'metrics'], { input: own });
+  expect(errors.split('\n').filter((line) => line !== '' && !line.includes('time_ahead_ms'))).toEqual([]);
+
+  const [app, service] = ['shop', 'web'];
+  const traffic = [{ app, service, release: 1, requests: 1, failures: 0, cpuMs: 1, latencies: [], idleLatencies: [] }];
+  const { text: ofApps } = await metricsOf(
+    { ...(await peer.status())!, backups: { isOverdue: false } },
+    { instances: [], traffic, jobs: [{ app, name: 'nightly', hasFailed: false }] } as Parameters<typeof metricsOf>[1],
+    new Map(),
+    [{ app, service, kind: 'database', state: 'ok', primary: 'a', bytes: 1, copies: [] } as unknown as DataReport],
+    { busyMs: 0, syncMs: 0, latencies: [], latencySumMs: 0, appMemory: [{ app, bytes: 1 }] } as never,
+  );
+  const used = [...queries, ...rules.map(({ expr }) => expr)].join(' ').match(/selfman_\w+/g)!;
+  expect(used.filter((name) => !new RegExp(`\\b${name}\\b`).test(own + ofApps))).toEqual([]);
+});
