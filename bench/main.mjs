@@ -3,6 +3,7 @@ const names = [
   'autopilot',
   'client',
   'component',
+  'console',
   'contention',
   'simulator',
   'overlay',

@@ -8,3 +8,10 @@ export const commandsBytesMax = 2 * 1024 * 1024;
 
 /** The reply to one command of `POST /commands`. Each character of a string stands for one byte. */
 export type CommandReply = string | null | { readonly error: string } | readonly CommandReply[];
+
+/** The response to `/prefixes`. Each character stands for one byte. */
+export interface PrefixesReport {
+  readonly prefixes: readonly string[];
+  /** The search ended at a limit, so there may be more. */
+  readonly hasMore: boolean;
+}

@@ -1,4 +1,4 @@
-/** The metrics in the history of a peer. Their order is that of the values in its files: only append. */
+/** The metrics in the history of a peer. Its files have their values in this order, so a change needs a new format. */
 export const peerMetrics = [
   'cpu',
   'commandsPerSecond',

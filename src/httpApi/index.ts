@@ -6,7 +6,13 @@ export type { AppReport, CertificateReport, DeployLine, LogReport } from './apps
 export type { AuditReport, RotationReport } from './audit.ts';
 export { allCells, unavailableCells } from './cells.ts';
 export type { AppNodesReport, NodeReport, NodesReport } from './components.ts';
-export { type CommandReply, commandsBytesMax, commandsMax, consoleSecurityPolicy } from './console.ts';
+export {
+  type CommandReply,
+  commandsBytesMax,
+  commandsMax,
+  consoleSecurityPolicy,
+  type PrefixesReport,
+} from './console.ts';
 export type { AppLoopReport, DecisionReport, LoadReport, LoopsReport } from './decisions.ts';
 export {
   type AppMetric,

@@ -1,4 +1,4 @@
-/** The system as one peer sees it: the response to `/status`, which `selfman status` and the dashboard show. */
+/** The system as one peer sees it: the response to `/status`, which `selfman status` and the console show. */
 export interface StatusReport {
   readonly version: string;
   /**

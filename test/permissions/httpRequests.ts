@@ -29,6 +29,7 @@ export const httpRequests: Readonly<Record<string, Entry>> = {
   'GET /certificates': ['read', 'none', '', 200],
   'GET /tv': ['read', 'none', '', 200],
   'GET /watch': ['read', 'named', 'prefix=K', 200],
+  'GET /prefixes': ['read', 'named', 'prefix=K', 200],
   'GET /decisions': ['read', 'all', '', 200],
   'GET /app-loops': ['read', 'all', '', 200],
   'GET /why-not': ['read', 'all', 'do=split&cell=1', 200],

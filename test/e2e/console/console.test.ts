@@ -93,8 +93,9 @@ test('keys of every type are created, shown as text, edited and deleted', async 
 test('keys are browsed by prefix in pages, keep their bytes, and are watched', async () => {
   await redis.mset(Object.fromEntries(Array.from({ length: 60 }, (_, i) => [`p*:${100 + i}`, 'x'])));
   await redis.set(Buffer.from('p*:\xff', 'latin1'), Buffer.from([0, 255, 13, 65]));
-  await ui.page.getByLabel('Prefix', { exact: true }).fill('p*:');
-  await ui.page.keyboard.press('Enter');
+  await ui.page.getByRole('button', { name: 'Show' }).click();
+  await ui.page.getByRole('link', { name: 'p*:', exact: true }).click();
+  await ui.page.getByRole('link', { name: 'Up', exact: true }).waitFor();
   await ui.page.getByRole('link', { name: 'p*:100' }).waitFor();
   await ui.page.getByRole('link', { name: 't:hash' }).waitFor({ state: 'detached' });
   await ui.card('Keys').getByRole('button', { name: 'Next' }).click();

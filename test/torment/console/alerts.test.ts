@@ -63,15 +63,7 @@ test('a failed backup is reported by one peer, and resolved by the next complete
 
 test('a release that is rolled back, and a certificate that cannot be ordered', slow, async () => {
   await deploy(working, ', domains: [shop.example.org]');
-  await apps.selfman(
-    'certificate',
-    'request',
-    '--email',
-    'a@example.org',
-    '--directory',
-    `${origin}/directory`,
-    '--agree',
-  );
+  await apps.selfman('certificate', 'request', '--email', 'a@example.org', '--directory', `${origin}/directory`);
   await expect(deploy('process.exit(1);', ', domains: [shop.example.org]')).rejects.toThrow();
   expect((await call('firing', 'rollback/shop')).text).toContain('Release v2 of shop was rolled back to v1');
   expect((await call('firing', 'certificate/shop.example.org')).text).toContain('cannot be ordered');

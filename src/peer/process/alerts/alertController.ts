@@ -66,7 +66,7 @@ export class AlertController {
     });
     const status = await this.#peer.status.get();
     const delivery = { webhook, isSender, systemId: status.systemId, peer: status.self.name };
-    await this.#notifier.update(observeStatus(status), delivery);
+    await this.#notifier.update(observeStatus(status, this.#peer.policy.lastValues), delivery);
     if (this.#checks++ % checksPerRecordRead === 0)
       await this.#notifier.update(await observeRecords(this.#peer), delivery);
   }

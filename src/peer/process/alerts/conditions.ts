@@ -1,3 +1,4 @@
+import type { GivenSettings } from '../../../autopilot/index.ts';
 import { type AppReport, type CertificateReport, type StatusReport, unavailableCells } from '../../../httpApi/index.ts';
 import { backupWarning } from '../backups/backupStatus.ts';
 import type { PeerServices } from '../operations/operation.ts';
@@ -20,7 +21,8 @@ export interface Observation {
   readonly conditions: readonly Condition[];
 }
 
-export function observeStatus(status: StatusReport): Observation {
+/** `policy`: its values, if they could be read since the start. */
+export function observeStatus(status: StatusReport, policy: GivenSettings | undefined): Observation {
   // The peer was too busy to report its state.
   if (status.cells.length === 0) return { kinds: [], conditions: [] };
   const conditions: Condition[] = [];
@@ -34,8 +36,9 @@ export function observeStatus(status: StatusReport): Observation {
   }
   const backup = status.backups && backupWarning(status.backups);
   if (backup !== undefined) conditions.push({ kind: 'backup', subject: '', text: backup });
-  // The state of the backups is read from the records, so a peer that starts without a majority does not know it.
-  return { kinds: lost.length > 0 && backup === undefined ? ['majority'] : ['majority', 'backup'], conditions };
+  // After a start it takes a moment, and a majority, to learn the state of the backups.
+  const knowsBackups = status.backups !== undefined || (policy !== undefined && policy.backup === undefined);
+  return { kinds: knowsBackups ? ['majority', 'backup'] : ['majority'], conditions };
 }
 
 export async function observeRecords({ apps }: Pick<PeerServices, 'apps'>): Promise<Observation> {

@@ -79,3 +79,11 @@ test('a backup that is abandoned lets the next one begin', async () => {
   };
   for (let i = 0; i < 2; i++) await expect.poll(isSent).toBe(true);
 });
+
+test('prefixes are found behind many keys, and not in other databases', async () => {
+  const keys = [...Array.from({ length: 250 }, (_, i) => `p/a:${i}`), 'p/b', 'p/c/d:1', 'q:1'];
+  await send('/commands', [...keys.map((key) => ['SET', key, '1']), ['SELECT', '1'], ['SET', 'other:1', '1']]);
+  const below = async (prefix: string): Promise<unknown> => JSON.parse((await send(`/prefixes?prefix=${prefix}`))[1]);
+  expect(await below('')).toEqual({ prefixes: ['p/', 'q:'], hasMore: false });
+  expect(await below('p/')).toEqual({ prefixes: ['p/a:', 'p/c/'], hasMore: false });
+});

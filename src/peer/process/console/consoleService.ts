@@ -1,10 +1,11 @@
 import type { Context } from 'hono';
-import { success } from '../../../base/index.ts';
+import { type Key, success } from '../../../base/index.ts';
 import { loginOf } from '../http/httpAccess.ts';
 import { polledEvents } from '../http/polledEvents.ts';
-import { type PeerServices, reply } from '../operations/operation.ts';
+import { jsonOr, type PeerServices, reply } from '../operations/operation.ts';
 import { downloadBackup } from './backupDownload.ts';
 import { parseCommands, relayCommands } from './commandRelay.ts';
+import { prefixesBelow } from './keyPrefixes.ts';
 import { commandRequestsMax, overviewPollMs } from './limits.ts';
 import { tailLog } from './logTail.ts';
 import { peersNamed, readFromPeer } from './otherPeers.ts';
@@ -66,6 +67,10 @@ export class ConsoleService {
       () => this.#commandRequests--,
     );
     return replies.ok ? Response.json(replies.value) : reply(replies.error, 503);
+  }
+
+  async prefixes(prefix: Key): Promise<Response> {
+    return jsonOr('Cannot list the prefixes', await prefixesBelow(this.#peer.root, prefix));
   }
 
   tail(app: string, part: string | undefined): Response {

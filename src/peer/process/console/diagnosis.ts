@@ -1,5 +1,11 @@
 import { type PeerLoad, type Settings, slownessOf } from '../../../autopilot/index.ts';
-import type { Finding, PeerReport, StatusReport, SurgeReport } from '../../../httpApi/index.ts';
+import {
+  type Finding,
+  type PeerReport,
+  type StatusReport,
+  type SurgeReport,
+  unavailableCells,
+} from '../../../httpApi/index.ts';
 import { namesShownMax, slowSyncAloneMs } from './limits.ts';
 
 /** Returns the health of the system in one sentence. */
@@ -30,14 +36,13 @@ export function healthOf({ peers, cells, reservedCell, troubles }: StatusReport)
 }
 
 /** Names the peers that do not answer, and repeats the warnings of the status. */
-export function statusFindings({ peers, cells, self, warnings = [] }: StatusReport): Finding[] {
+export function statusFindings(report: StatusReport): Finding[] {
+  const { peers, cells, self, warnings = [] } = report;
   const missing = peers.filter(({ isReplaced, isExpelled, isHidden }) => !isReplaced && !isExpelled && !isHidden);
   const dead = missing.filter(({ status }) => status === 'dead');
   const suspected = missing.filter(({ status }) => status === 'suspected');
   const isMember = dead.some(({ name }) => cells.some(({ members }) => members.includes(name)));
-  const effect = isMember
-    ? `Cells lack a copy until that changes. After ${Math.round(self.memberDeadMs / 1_000)} s other peers take over, if there are any.`
-    : 'Other peers have all copies.';
+  const effect = isMember ? effectOfDeadMembers(report) : 'Other peers have all copies.';
   const texts = new Set([...warnings, ...cells.flatMap((cell) => cell.warnings.map((text) => `${text}.`))]);
   if (self.isInsecure) texts.add('Everyone who can reach this peer over the network can read and write all data.');
   return [
@@ -45,6 +50,12 @@ export function statusFindings({ peers, cells, self, warnings = [] }: StatusRepo
     ...(suspected.length > 0 ? [warn(`${subjectOf(suspected)} not answering, and may be dead or overloaded.`)] : []),
     ...[...texts].map(warn),
   ];
+}
+
+function effectOfDeadMembers(report: StatusReport): string {
+  if (unavailableCells(report).length > 0)
+    return 'Start the missing peers. If they are lost for good, selfman recover continues without them.';
+  return `Cells lack a copy now. After ${Math.round(report.self.memberDeadMs / 1_000)} s other peers take over, if there are any.`;
 }
 
 /** Names slow disks, and peers above the goals of the policy. */

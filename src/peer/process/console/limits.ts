@@ -24,3 +24,8 @@ export const tailLineLengthMax = 4_000;
 /** The number of peers that a log stream follows, and the polls after which it looks for new ones. */
 export const tailPeersMax = 20;
 export const pollsPerPeerSearch = 5;
+/** Maximum number of prefixes in a response and of reads for it, and the size of each read. */
+export const prefixesMax = 40;
+export const prefixReadsMax = 50;
+export const prefixPageRows = 200;
+export const prefixPageBytes = 256 * 1024;

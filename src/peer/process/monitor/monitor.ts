@@ -32,7 +32,6 @@ export class Monitor {
   #alerts: AlertController | undefined;
   #timer: NodeJS.Timeout | undefined;
   #writing: Promise<void> | undefined;
-  #isStopped = false;
 
   constructor(init: MonitorInit) {
     this.#init = init;
@@ -50,14 +49,12 @@ export class Monitor {
   }
 
   start(peer: PeerServices): void {
-    if (this.#isStopped) return;
     const { folder, log } = this.#init;
     if (folder !== undefined) this.#alerts = new AlertController(peer, join(folder, 'alerts.json'), log);
     this.#schedule(this.totals());
   }
 
   async stop(): Promise<void> {
-    this.#isStopped = true;
     clearTimeout(this.#timer);
     this.#alerts?.stop();
     if (this.#writing !== undefined) await withTimeLimit(this.#writing, sampleStopMsMax);

@@ -3,7 +3,7 @@ import { commandsBytesMax, historyMinutesMax } from '../../../httpApi/index.ts';
 import type { ConsoleService } from '../console/consoleService.ts';
 import { loginReportOf } from '../http/httpAccess.ts';
 import { type Operation, operation, type PeerServices, reply } from './operation.ts';
-import { flag, limitParameter, optional } from './parameters.ts';
+import { flag, keyParameter, limitParameter, optional } from './parameters.ts';
 
 const services = new WeakMap<PeerServices, Promise<ConsoleService>>();
 
@@ -43,6 +43,14 @@ export const consoleOperations: readonly Operation[] = [
     role: 'read',
     summary: 'JSON: sudden rises of the traffic at this peer (type `SurgeReport`)',
     run: ({ monitor }) => Response.json(monitor.surgeDetector.surges),
+  }),
+  operation({
+    route: 'GET /prefixes',
+    role: 'read',
+    keys: 'prefix',
+    input: { prefix: keyParameter('PREFIX') },
+    summary: 'JSON: the prefixes of keys that continue this one up to the next `:` or `/` (type `PrefixesReport`)',
+    run: async (peer, { prefix }) => (await serviceOf(peer)).prefixes(prefix),
   }),
   operation({
     route: 'POST /commands',

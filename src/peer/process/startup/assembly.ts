@@ -130,8 +130,9 @@ async function assemble(create: CreatePeer, foundation: Foundation): Promise<Pee
     endReason: (endReason) => startupStatus.end(endReason),
   });
   const { peer, services } = create({ ...foundation, ...meters, runtime, system, root, http: http?.value });
-  await untilReady(peer, foundation);
+  // A peer that restarts without a majority never gets ready, and must report that.
   meters.monitor.start(services);
+  await untilReady(peer, foundation);
   const advice = joinWarning(await peer.status(), options.join.map(formatAddress));
   if (advice !== undefined) startupStatus.progress(advice);
   void http?.value.load();

@@ -8,6 +8,7 @@ import { ChangeFeed } from './changeFeed.ts';
 import { KeyDetails } from './keyDetails.ts';
 import { KeyList } from './keyList.ts';
 import { newKeyButton } from './newKey.ts';
+import { PrefixLinks } from './prefixLinks.ts';
 
 const liveRefreshMs = 3_000;
 
@@ -35,6 +36,7 @@ export function KeysView({ login, query }: ViewProps): JSX.Element {
       'Keys',
       [toggle, login.mayWrite && newKeyButton(database, prefix)],
       searchForm(query['prefix'] ?? '', database),
+      database === '0' && h(PrefixLinks, { prefix, hasAllKeys: login.hasAllKeys }),
       h(KeyList, { key: `${database} ${prefix}`, database, prefix, selected, everyMs }),
     ),
     stack(details, isLive && feed),

@@ -13,11 +13,14 @@ const keptMax = 1_000;
 export function useDecisions({ hasAllKeys }: LoginReport): Loaded<readonly DecisionReport[]> {
   const [connections, setConnections] = useState(0);
   const [news, setNews] = useState<readonly DecisionReport[]>([]);
+  const [problem, setProblem] = useState<string | undefined>(undefined);
   useStream<DecisionReport>(hasAllKeys ? 'decisions?watch' : undefined, {
     onOpen: () => {
       setConnections((count) => count + 1);
       setNews([]);
+      setProblem(undefined);
     },
+    onProblem: () => setProblem('The actions of the loops cannot be read now.'),
     onMessage: (decision) => setNews((last) => [...last.slice(-keptMax), decision]),
   });
   // The list is read after each connection, so that no decision falls between the two.
@@ -25,9 +28,9 @@ export function useDecisions({ hasAllKeys }: LoginReport): Loaded<readonly Decis
     connections > 0 ? `decisions?limit=${keptMax}#${connections}` : undefined,
   );
   if (!hasAllKeys) return { problem: 'The decisions of the loops need access to all keys.' };
-  if (value === undefined) return {};
+  if (value === undefined) return { problem };
   const byNumber = new Map([...value, ...news].map((decision) => [decision.number, decision]));
-  return { value: [...byNumber.values()].sort((a, b) => b.atMs - a.atMs) };
+  return { value: [...byNumber.values()].sort((a, b) => b.atMs - a.atMs), problem };
 }
 
 export function isHarmful({ state }: DecisionReport): boolean {
