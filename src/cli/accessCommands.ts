@@ -108,7 +108,7 @@ function addRemoteCommands(program: Command, [anyHttp, dataOfPeers]: readonly [h
   program
     .command('page')
     .description(
-      'Serve the page of a peer at a secret address on this machine, without a certificate warning or a password.',
+      'Serve the console of a peer at a secret address on this machine, without a certificate warning or a password.',
     )
     .option('--port <number>', 'port on this machine (default: a free one)', Number)
     .addOption(anyHttp)
