@@ -85,7 +85,7 @@ try {
 }
 
 const goalOf = (what, figure, most) => ({ what, figure, goal: `< ${most}`, isMet: figure < most });
-const worst = (name) => Math.max(...results.map((one) => one[name]));
+const worst = (name, some = results) => Math.max(...some.map((one) => one[name]));
 const machine = `${cpus().length} cores (${cpus()[0].model}), Node ${process.versions.node}`;
 const result = {
   method: `Chromium opens each view once with an empty cache, over the loopback. Then the processor time of the peer's process is measured for ${seconds} s. The cost of the page is that share of a core minus the mean of the same measurement without a page, before and after. ${machine}.`,
@@ -97,7 +97,18 @@ const result = {
   goals: [
     goalOf('page, script and styles, kB', Math.round(worst('bytes') / 1_000), 200),
     goalOf('first paint, ms', Math.round(worst('paintMs')), 1_000),
-    goalOf('cost of an open page, % of a core', Number(worst('cost').toFixed(2)), 1),
+    ...[...new Set(results.map(({ system }) => system))].map((system) =>
+      goalOf(
+        `cost of an open page with ${system}, % of a core`,
+        Number(
+          worst(
+            'cost',
+            results.filter((one) => one.system === system),
+          ).toFixed(2),
+        ),
+        1,
+      ),
+    ),
   ],
 };
 const command = `npm run bench -- console --seconds ${seconds}`;
