@@ -1,6 +1,6 @@
 /**
  * Measures the weight of the console, how soon it shows, and what an open page costs its peer:
- * `npm run bench -- console [--seconds 40] [--save]`. It needs Chromium and Linux.
+ * `npm run bench -- console [--large] [--seconds 40] [--save]`. It needs Chromium and Linux.
  */
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -12,10 +12,16 @@ import { Peers, pause } from './failover/peers.mjs';
 import { printed } from './report.mjs';
 
 const { values: options } = parseArgs({
-  options: { seconds: { type: 'string', default: '40' }, save: { type: 'boolean', default: false } },
+  options: {
+    large: { type: 'boolean', default: false },
+    seconds: { type: 'string', default: '40' },
+    save: { type: 'boolean', default: false },
+  },
 });
 const seconds = Number(options.seconds);
-const warmUpMs = 10_000;
+const warmUpMs = 5_000;
+/** A new process compiles code for some time. */
+const settleMs = 50_000;
 /** The address of each view, and an element that shows that its content has arrived. */
 const views = {
   overview: ['', '.plot canvas'],
@@ -59,13 +65,16 @@ async function measureSystem(browser, system, count, cells, keys) {
   try {
     const [peer] = peers.all;
     await fillSystem(peer, cells, keys);
-    await pause(3 * warmUpMs);
-    const idle = [await percentOfCore(peer)];
+    await pause(settleMs);
+    let before = await percentOfCore(peer);
     const found = [];
-    for (const [view, target] of Object.entries(views))
-      found.push({ system, view, ...(await measureView(browser, peer, target)) });
-    idle.push(await percentOfCore(peer));
-    return found.map((one) => ({ ...one, idle, cost: one.cpu - (idle[0] + idle[1]) / 2 }));
+    for (const [view, target] of Object.entries(views)) {
+      const measured = await measureView(browser, peer, target);
+      const after = await percentOfCore(peer);
+      found.push({ system, view, ...measured, idle: [before, after], cost: measured.cpu - (before + after) / 2 });
+      before = after;
+    }
+    return found;
   } finally {
     await peers.stop();
   }
@@ -76,16 +85,13 @@ const browser = await chromium.launch({
   executablePath: execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim(),
   args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking', '--disable-component-update'],
 });
-const results = [];
-try {
-  results.push(...(await measureSystem(browser, '3 peers, 1 cell', 3, 1, 1_000)));
-  results.push(...(await measureSystem(browser, '1 peer, 3,000 cells, a million keys', 1, 3_000, 1_000_000)));
-} finally {
-  await browser.close();
-}
+const size = options.large
+  ? ['1 peer, 3,000 cells, a million keys', 1, 3_000, 1_000_000]
+  : ['3 peers, 1 cell', 3, 1, 1_000];
+const results = await measureSystem(browser, ...size).finally(() => browser.close());
 
 const goalOf = (what, figure, most) => ({ what, figure, goal: `< ${most}`, isMet: figure < most });
-const worst = (name, some = results) => Math.max(...some.map((one) => one[name]));
+const worst = (name) => Math.max(...results.map((one) => one[name]));
 const machine = `${cpus().length} cores (${cpus()[0].model}), Node ${process.versions.node}`;
 const result = {
   method: `Chromium opens each view once with an empty cache, over the loopback. Then the processor time of the peer's process is measured for ${seconds} s. The cost of the page is that share of a core minus the mean of the same measurement without a page, before and after. ${machine}.`,
@@ -97,21 +103,10 @@ const result = {
   goals: [
     goalOf('page, script and styles, kB', Math.round(worst('bytes') / 1_000), 200),
     goalOf('first paint, ms', Math.round(worst('paintMs')), 1_000),
-    ...[...new Set(results.map(({ system }) => system))].map((system) =>
-      goalOf(
-        `cost of an open page with ${system}, % of a core`,
-        Number(
-          worst(
-            'cost',
-            results.filter((one) => one.system === system),
-          ).toFixed(2),
-        ),
-        1,
-      ),
-    ),
+    goalOf('cost of an open page, % of a core', Number(worst('cost').toFixed(2)), 1),
   ],
 };
-const command = `npm run bench -- console --seconds ${seconds}`;
+const command = `npm run bench -- console ${options.large ? '--large ' : ''}--seconds ${seconds}`;
 const text = printed({ title: 'The console' }, result, command, Math.round((performance.now() - beganMs) / 1_000));
 console.log(text);
-if (options.save) writeFileSync(new URL('results/console.md', import.meta.url), text);
+if (options.save) writeFileSync(new URL(`results/console${options.large ? 'Large' : ''}.md`, import.meta.url), text);

@@ -1,4 +1,6 @@
 import { h, render } from 'preact';
 import { Shell } from './shell.ts';
 
-render(h(Shell, {}), document.querySelector('#console')!);
+const root = document.querySelector('#console')!;
+root.replaceChildren();
+render(h(Shell, {}), root);
