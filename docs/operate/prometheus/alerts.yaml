@@ -56,4 +56,5 @@ groups:
         expr: max by (job, app, service) (selfman_data_available) == 0
         for: 2m
         labels: { severity: critical }
-        annotations: { summary: "{{ $labels.app }}.{{ $labels.service }} has no primary. selfman apps data has the reason." }
+        annotations:
+          { summary: "{{ $labels.app }}.{{ $labels.service }} has no primary. selfman apps data has the reason." }

@@ -51,7 +51,10 @@ export class ConsoleService {
     const query = new URLSearchParams({ minutes: String(minutes), ago: String(ago), ...(app && { app }) });
     const body = other && (await readFromPeer(this.#peer, `http://${other.http}/history?${query}`));
     if (body === undefined)
-      return reply(`The history of peer ${name} is not available. That peer must run this version and be reachable.`, 503);
+      return reply(
+        `The history of peer ${name} is not available. That peer must run this version and be reachable.`,
+        503,
+      );
     return new Response(new Uint8Array(body), { headers: { 'content-type': 'application/json' } });
   }
 
