@@ -185,7 +185,7 @@ export const storyMutants: readonly StoryMutant[] = [
     name: 'keys are not looked at',
     about: 'A user reads and changes keys of others.',
     file: 'gateway/access/accessCheck.ts',
-    find: 'return rights?.mayUse(rangesOf(footprintOf(plan.command))) ? undefined : noKey;',
+    find: 'return rights?.mayUseAllKeys || rights?.mayUse(rangesOf(footprintOf(plan.command))) ? undefined : noKey;',
     replace: 'return rights === undefined ? noKey : undefined;',
     story: 'gateway/access/keyRights.test.ts',
   },
