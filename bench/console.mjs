@@ -9,7 +9,7 @@ import { parseArgs } from 'node:util';
 import { chromium } from 'playwright-core';
 import { fillSystem } from './console/largeSystem.mjs';
 import { Peers, pause } from './failover/peers.mjs';
-import { printed } from './report.mjs';
+import { printed } from './shared/report.mjs';
 
 const { values: options } = parseArgs({
   options: {

@@ -2,7 +2,7 @@ import { fork } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
-import { printed, writeOverview, writeResult } from './report.mjs';
+import { printed, writeOverview, writeResult } from './shared/report.mjs';
 
 const heapMb = 11_500;
 

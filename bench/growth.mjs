@@ -4,7 +4,7 @@
  * failed operations through the next one. An operation without an answer within ten seconds is a client-visible error.
  * Exits with 0 if there was no such error and no acknowledged write is missing.
  *
- * `npm run bench -- growth NAME` runs an experiment about large sizes instead. See `experiments.mjs`.
+ * `npm run bench -- growth NAME` runs an experiment about sizes instead. See `experiments.mjs`.
  */
 import { appendFileSync } from 'node:fs';
 import { cpus, release } from 'node:os';
@@ -16,7 +16,7 @@ import { runExperiments } from './experiments.mjs';
 import { Patient, pause } from './growth/patient.mjs';
 
 if (/^([a-z]|--case$)/.test(process.argv[2] ?? '')) {
-  const head = () => '# Large sizes\n\n`npm run bench -- growth NAME`.';
+  const head = () => '# From an idle peer to large sizes\n\n`npm run bench -- growth NAME`.';
   await runExperiments('growth', head, fileURLToPath(import.meta.url));
   process.exit();
 }

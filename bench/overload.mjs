@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { cpus, loadavg, release } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { startPeers } from './clusters.mjs';
+import { startPeers } from './shared/clusters.mjs';
 
 const { values: flags } = parseArgs({
   options: { seconds: { type: 'string', default: '8' }, save: { type: 'boolean', default: false } },

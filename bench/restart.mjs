@@ -11,8 +11,8 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Peers, pause } from './failover/peers.mjs';
 import { Writers } from './failover/writers.mjs';
-import { RedisClient } from './redisClient.mjs';
 import { countMissing, fill, rewrite, valueBytes } from './restart/load.mjs';
+import { RedisClient } from './shared/redisClient.mjs';
 
 const goalMs = 3_000;
 const loadMs = 4_000;

@@ -9,8 +9,8 @@ import { appendFileSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { startPeers } from './clusters.mjs';
-import { printed } from './report.mjs';
+import { startPeers } from './shared/clusters.mjs';
+import { printed } from './shared/report.mjs';
 import { cellNames, cells, Lab, median, noteOf } from './store/lab.mjs';
 
 const cellCount = 6;

@@ -10,8 +10,8 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { requirePackages } from './packages.mjs';
-import { printed, writeOverview, writeResult } from './report.mjs';
+import { requirePackages } from './shared/packages.mjs';
+import { printed, writeOverview, writeResult } from './shared/report.mjs';
 import { compareBuilds, compareTls } from './store/builds.mjs';
 import { Lab } from './store/lab.mjs';
 

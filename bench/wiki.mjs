@@ -6,7 +6,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
-import { printed } from './report.mjs';
+import { printed } from './shared/report.mjs';
 import { buildWiki, installDriver } from './wiki/packages.mjs';
 import { postgresPrograms } from './wiki/postgres.mjs';
 import { resultOf } from './wiki/result.mjs';

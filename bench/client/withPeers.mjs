@@ -1,6 +1,6 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { startPeers } from '../clusters.mjs';
+import { startPeers } from '../shared/clusters.mjs';
 import { machineOf } from '../store/lab.mjs';
 
 /** Runs `measure` with three new peers and a sentence about the machine. */

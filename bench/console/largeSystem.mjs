@@ -1,4 +1,4 @@
-import { RedisClient, requestOf } from '../redisClient.mjs';
+import { RedisClient, requestOf } from '../shared/redisClient.mjs';
 
 const keysPerWrite = 500;
 

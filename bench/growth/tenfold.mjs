@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { Agent, get } from 'node:http';
 import { pause, RealSystem } from '../autopilot/realSystem.mjs';
 import { DeployedApps, server } from '../hosting/deployedApps.mjs';
-import { RedisClient } from '../redisClient.mjs';
+import { RedisClient } from '../shared/redisClient.mjs';
 import { machineOf } from '../store/lab.mjs';
 
 const usual = { keys: 100_000, cells: 10, connections: 64, applications: 3 };

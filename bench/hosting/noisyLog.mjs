@@ -1,6 +1,6 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { RedisClient } from '../redisClient.mjs';
+import { RedisClient } from '../shared/redisClient.mjs';
 import { DeployedApps, goal, pause, server } from './deployedApps.mjs';
 
 const seconds = 15;

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { RedisClient } from '../redisClient.mjs';
+import { RedisClient } from '../shared/redisClient.mjs';
 import { Namespaces } from './network.mjs';
 
 const program = join(import.meta.dirname, '../../dist/cli/main.js');

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { builtCommit } from '../builtCommit.mjs';
-import { printed, writeResult } from '../report.mjs';
+import { printed, writeResult } from '../shared/report.mjs';
 import { Lab, machineOf, noteOf, summaries } from './lab.mjs';
 
 /**
@@ -37,6 +37,9 @@ export async function compareBuilds(commit, measurements, { seconds, rounds }) {
 /** How much of its speed the store keeps with TLS, for each work and number of callers. */
 const tlsGoals = { put: { 64: 0.85 }, get: { 64: 0.8 }, increment: { 64: 0.85 } };
 
+const tlsLimits =
+  '**What limits it.** Encrypted writes to sockets are the largest cost of the leader. The load generator pays for TLS too, on the same two cores.';
+
 /** Compares peers with TLS and passwords with those without, and writes the result. */
 export async function compareTls(results, { jobs }, { seconds, rounds }) {
   const { result, ratios, spent } = await compared({ 'with TLS': 'with TLS', selfman: 'plain' }, jobs, {
@@ -51,8 +54,9 @@ export async function compareTls(results, { jobs }, { seconds, rounds }) {
   });
   const command = `npm run bench -- store basics --tls --seconds ${seconds} --rounds ${rounds}`;
   const measurement = { title: 'TLS and passwords beside none' };
-  console.log(printed(measurement, { ...result, goals }, command, spent));
-  await writeResult(results, 'tls', measurement, { ...result, goals }, command, spent);
+  const whole = { ...result, method: `${result.method}\n\n${tlsLimits}`, goals };
+  console.log(printed(measurement, whole, command, spent));
+  await writeResult(results, 'tls', measurement, whole, command, spent);
 }
 
 /** The jobs of two stores side by side; `stores` has their names in the lab and in the table. */

@@ -1,4 +1,4 @@
-import { RedisClient } from '../redisClient.mjs';
+import { RedisClient } from '../shared/redisClient.mjs';
 
 const wait = '*3\r\n$4\r\nWAIT\r\n$1\r\n1\r\n$1\r\n0\r\n';
 const tagsMax = 10_000;

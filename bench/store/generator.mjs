@@ -7,7 +7,7 @@
  * `linesMax` of its client.
  */
 import { createHistogram, performance } from 'node:perf_hooks';
-import { RedisClient } from '../redisClient.mjs';
+import { RedisClient } from '../shared/redisClient.mjs';
 import { ClusterLine } from './clusterLine.mjs';
 import { EtcdClient } from './etcdClient.mjs';
 import { GaleraClient } from './galeraClient.mjs';

@@ -11,7 +11,7 @@ import {
   startRedis,
   startSecuredPeers,
   startZookeeper,
-} from '../clusters.mjs';
+} from '../shared/clusters.mjs';
 import { runRedisBenchmark } from './redisBenchmark.mjs';
 
 const starters = {

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { RedisClient, requestOf } from '../redisClient.mjs';
+import { RedisClient, requestOf } from '../shared/redisClient.mjs';
 import { median } from './lab.mjs';
 
 const subscribers = 1_000;

@@ -6,7 +6,7 @@ const changes = 200;
 /** Measures how long a change takes to reach its watchers. */
 async function run(lab) {
   const ours = await lab.store('selfman');
-  const { RedisClient } = await import('../redisClient.mjs');
+  const { RedisClient } = await import('../shared/redisClient.mjs');
   const writer = new RedisClient(ours.addresses[0]);
   await writer.ready;
   const rows = [];

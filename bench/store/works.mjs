@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { requestOf } from '../redisClient.mjs';
+import { requestOf } from '../shared/redisClient.mjs';
 import { zipfOver } from './zipf.mjs';
 
 const keysUsual = 10_000;

@@ -25,7 +25,7 @@ const figures = {
   'final pages that differ from the source': ({ wrongPages }) => count(wrongPages),
 };
 
-/** Returns the result in the form of `../report.mjs`. Goals need a run on Selfman, which comes first. */
+/** Returns the result in the form of `../shared/report.mjs`. Goals need a run on Selfman, which comes first. */
 export function resultOf(trace, runs) {
   const method = [
     `32 clients replay ${count(trace.length)} revisions of ${count(runs[0].pages)} pages against [the wiki](../../examples/wiki), in the order of their time and without pauses. The trace is the history of WebPlatform.org, by its contributors (CC BY 3.0, some pages CC BY-SA), from the repository \`webplatform/docs\`.`,

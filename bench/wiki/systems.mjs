@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { startPeers } from '../clusters.mjs';
+import { startPeers } from '../shared/clusters.mjs';
 import { wikiFolder } from './packages.mjs';
 import { startPostgres } from './postgres.mjs';
 import { cpuSecondsOf, spawnBound, stopProcess, until } from './processes.mjs';

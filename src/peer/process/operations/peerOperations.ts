@@ -2,7 +2,6 @@ import { findNodes, setAttributes } from '../../../app/core/index.ts';
 import { usableKeys } from '../http/httpAccess.ts';
 import { pageFile, pagePaths } from '../http/pageFiles.ts';
 import type { LeaveOutcome } from '../leaveOutcome.ts';
-import { metricsOf } from '../status/metrics.ts';
 import { withoutHidden } from '../status/peerReports.ts';
 import { reasonNotReady } from '../status/readiness.ts';
 import { withUsableKeys } from '../status/visibleStatus.ts';
@@ -62,6 +61,8 @@ export const peerOperations: readonly Operation[] = [
     role: 'read',
     summary: 'The same for Prometheus',
     async run({ status, apps, streams, data, monitor }) {
+      // Most peers are never scraped, and save the memory of the library.
+      const { metricsOf } = await import('../status/metrics.ts');
       const { type, text } = await metricsOf(
         withoutHidden(await status.get()),
         await apps.metrics(),

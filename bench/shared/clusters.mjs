@@ -5,10 +5,10 @@ import { connect } from 'node:net';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { GaleraClient } from './store/galeraClient.mjs';
-import { ZookeeperClient } from './store/zookeeperClient.mjs';
+import { GaleraClient } from '../store/galeraClient.mjs';
+import { ZookeeperClient } from '../store/zookeeperClient.mjs';
 
-const thisCheckout = fileURLToPath(new URL('..', import.meta.url));
+const thisCheckout = fileURLToPath(new URL('../..', import.meta.url));
 
 /**
  * Starts each peer with these further command-line arguments. `checkout` is the path of the built checkout whose
