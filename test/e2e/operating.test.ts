@@ -44,6 +44,7 @@ afterAll(async () => {
 });
 
 test('other users can read neither the folder nor what is saved from it, also after a version that left it open', async () => {
+  await until('the first sample of the history', async () => readdirSync(data).includes('history') || undefined);
   await peers.end('a');
   await run('chmod', ['-R', 'go+rX', data]);
   await peers.begin('a', 'start', '--data', 'a');

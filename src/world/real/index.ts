@@ -3,6 +3,8 @@
 export { dialled, formatAddress, type HostAndPort, isWildcard, parseAddress } from './address.ts';
 export { adoptFolder } from './dataFolder/adoption.ts';
 export { Folder, folderFormat } from './dataFolder/folder.ts';
+/** @internal */
+export { historyFolderName } from './dataFolder/modes.ts';
 export { OfflineFolder, type OfflineJournal } from './dataFolder/offlineFolder.ts';
 /** @internal */
 export { type FileBudget, fileBudget, openFileLimit } from './fileBudget.ts';

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import type { Figures } from '../../../gateway/index.ts';
 import { bucketOf, latencyBuckets } from '../../../hosting/index.ts';
 import type { Log, Meter } from '../../../world/index.ts';
+import { historyFolderName } from '../../../world/real/index.ts';
 import { AlertController } from '../alerts/alertController.ts';
 import type { AppRuntime } from '../hosting/appRuntime.ts';
 import type { PeerServices } from '../operations/operation.ts';
@@ -35,7 +36,7 @@ export class Monitor {
 
   constructor(init: MonitorInit) {
     this.#init = init;
-    this.history = init.folder === undefined ? undefined : new HistoryFolder(join(init.folder, 'history'));
+    this.history = init.folder === undefined ? undefined : new HistoryFolder(join(init.folder, historyFolderName));
     const latencies = this.#latencies;
     init.figures.onLatency = (ms) => {
       latencies[bucketOf(ms)]!++;

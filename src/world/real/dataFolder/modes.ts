@@ -1,4 +1,4 @@
-import { chmodSync, readdirSync } from 'node:fs';
+import { chmodSync, existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { lockName } from './folderLock.ts';
 
@@ -10,6 +10,8 @@ export const passableFolderMode = 0o711;
 
 /** The folders of the store inside a data folder. That of applications sets its own modes. */
 const storeFolders = ['journal', 'state', lockName];
+/** The folder of the history of metrics. It is created with the first sample. */
+export const historyFolderName = 'history';
 
 /**
  * Closes a data folder to other users, also one that an older version has written. Failures are ignored: some file
@@ -18,6 +20,8 @@ const storeFolders = ['journal', 'state', lockName];
 export function restrictModes(folder: string): void {
   restrict(folder, passableFolderMode);
   for (const name of storeFolders) restrict(join(folder, name), privateFolderMode);
+  const history = join(folder, historyFolderName);
+  if (existsSync(history)) restrict(history, privateFolderMode);
   setMode(join(folder, 'seats'), passableFolderMode);
 }
 
