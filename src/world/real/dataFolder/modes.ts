@@ -10,7 +10,7 @@ export const passableFolderMode = 0o711;
 
 /** The folders of the store inside a data folder. That of applications sets its own modes. */
 const storeFolders = ['journal', 'state', lockName];
-/** The folder of the history of metrics. It is created with the first sample. */
+/** @internal The folder of the history of metrics. It is created with the first sample. */
 export const historyFolderName = 'history';
 
 /**
