@@ -33,16 +33,7 @@ function least(cells: readonly Surviving[]): string {
   return failures < 0 ? 'unavailable' : failures === 1 ? '1 failure' : `${failures} failures`;
 }
 
-export function size(bytes: number): string {
-  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
-  let value = bytes;
-  let unit = 0;
-  while (value >= 1024 && unit < units.length - 1) {
-    value /= 1024;
-    unit++;
-  }
-  return `${value.toFixed(unit === 0 || value >= 100 ? 0 : 1)} ${units[unit]}`;
-}
+export { size } from '../httpApi/index.ts';
 
 /** Prints a value for programs. */
 export function printJson(value: unknown): void {

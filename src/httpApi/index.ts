@@ -25,6 +25,7 @@ export {
 } from './history.ts';
 export type { CellGroup, Finding, OverviewPeer, OverviewReport, Severity } from './overview.ts';
 export { type PolicyReport, policyBytesMax, type SettingReport } from './policy.ts';
+export { size } from './size.ts';
 export type {
   BackupReport,
   CellReport,

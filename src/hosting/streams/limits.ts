@@ -11,7 +11,7 @@ export const idleStreamTickMs = 2_000;
 export const streamTickMsPerPeer = 25;
 /** How often a peer reports its counters. */
 export const streamReportMs = 2_000;
-/** How long a peer reads the counters of all peers after an operator has asked for them. */
+/** How long a peer reads the counters of all peers after an operator has requested them. */
 export const countersWantedMs = 60_000;
 /** The peers that serve video begin to report within this time after the first stream was published. */
 export const videoPeersKnownMs = 8_000;
