@@ -109,3 +109,8 @@ test('a decision whose peer never reports the outcome is neither done nor in pro
   expect(textOfDecision(asOf(decision, outcomeMsMax))).toMatch(/In progress\.$/);
   expect(textOfDecision(asOf(decision, outcomeMsMax + 1))).toMatch(/The outcome is unknown: a did not report it\.$/);
 });
+
+test('the name of a peer keeps its case at the start of a sentence', () => {
+  const action = { kind: 'damp', peer: 'a', band: 2 } as const;
+  expect(textOfProposal({ action, loop: 'supervisor', evidence: {} })).toMatch(/^Peer a gives load away later/);
+});

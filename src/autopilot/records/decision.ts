@@ -90,7 +90,7 @@ export function textOfAction(action: Action): string {
     case 'admit':
       return textOfStreamAction(action);
     case 'damp':
-      return `${nameOfPeer(action.peer)} gives load away ${action.band > 1 ? 'later than others' : 'like others again'}`;
+      return `peer ${nameOfPeer(action.peer)} gives load away ${action.band > 1 ? 'later than others' : 'like others again'}`;
   }
 }
 
