@@ -6,5 +6,7 @@ export const firingMax = 500;
 export const callsPerCheckMax = 20;
 /** Maximum length of the text of an alert. */
 export const alertTextMax = 1_000;
+/** The bytes of a refusal of the webhook that are logged. */
+export const refusalTextMax = 200;
 /** The records of applications and certificates are read in every third check. */
 export const checksPerRecordRead = 3;

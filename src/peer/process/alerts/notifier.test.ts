@@ -15,7 +15,9 @@ let status: number;
 let webhook: string;
 
 const server = createServer(async (request, response) => {
-  received.push((await json(request)) as AlertNotification);
+  const notification = (await json(request)) as AlertNotification;
+  received.push(notification);
+  if (notification.id === 'rollback/refused') return void response.writeHead(400).end(`${request.url}:\nno content`);
   response.writeHead(status, { location: '/elsewhere' }).end();
 });
 
@@ -74,6 +76,12 @@ test.each([500, 307])('a call that gets status %i is repeated with the next obse
   status = 204;
   expect(await update(observed('backup', ''))).toEqual(['firing backup']);
   expect(firing).toHaveLength(1);
+});
+
+test('a refused message is logged with the reason but without the URL, and holds back no other', async () => {
+  await start()(observed('rollback', 'refused', 'shop'));
+  expect(firing.map(({ id }) => id)).toEqual(['rollback/shop']);
+  expect(failures).toEqual(['it answered with status 400 (/…: no content)']);
 });
 
 test('a restarted peer that is not the sender any more resolves its alerts, and reports no new ones', async () => {

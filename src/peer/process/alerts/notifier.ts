@@ -1,7 +1,7 @@
 import type { AlertNotification } from '../../../httpApi/index.ts';
 import type { FiringAlert } from './alertState.ts';
 import type { AlertKind, Observation } from './conditions.ts';
-import { alertTextMax, callsPerCheckMax, firingMax, webhookMsMax } from './limits.ts';
+import { alertTextMax, callsPerCheckMax, firingMax, refusalTextMax, webhookMsMax } from './limits.ts';
 
 export interface NotifierHost {
   readonly signal: AbortSignal;
@@ -17,6 +17,15 @@ export interface Delivery extends Pick<AlertNotification, 'systemId' | 'peer'> {
 
 /** These also occur for a moment during a failover, so they fire only if two observations in a row have them. */
 const confirmedKinds: readonly AlertKind[] = ['majority', 'database'];
+
+/** Statuses with which a receiver refuses one message, and may accept the next. */
+const bodyStatuses: readonly number[] = [400, 413, 422];
+
+interface Failure {
+  /** It never contains the URL, which is often a secret. */
+  readonly reason: string;
+  readonly isAboutBody?: boolean;
+}
 
 /** Calls the webhook when a problem begins or ends. A failed call is repeated with the next observation. */
 export class Notifier {
@@ -40,7 +49,12 @@ export class Notifier {
     for (const { status, ...alert } of changes.slice(0, callsPerCheckMax)) {
       const problem = await this.#post(webhook, { ...alert, status, ...origin });
       if (this.#host.signal.aborted) return;
-      if (problem !== undefined) return this.#host.onFailure(problem);
+      if (problem !== undefined) {
+        this.#host.onFailure(problem.reason);
+        // One message that the receiver refuses must not hold back the others.
+        if (problem.isAboutBody) continue;
+        return;
+      }
       if (status === 'firing') this.#firing.set(alert.id, alert);
       else this.#firing.delete(alert.id);
       this.#host.onChange([...this.#firing.values()]);
@@ -63,8 +77,7 @@ export class Notifier {
     return { begun, ended: [...this.#firing.values()].filter(({ id }) => isOver(id)) };
   }
 
-  /** Returns the reason of a failure. It never contains the URL, which is often a secret. */
-  async #post(webhook: string, notification: AlertNotification): Promise<string | undefined> {
+  async #post(webhook: string, notification: AlertNotification): Promise<Failure | undefined> {
     const timeout = new AbortController();
     const timer = setTimeout(() => timeout.abort(), webhookMsMax).unref();
     try {
@@ -75,13 +88,31 @@ export class Notifier {
         redirect: 'manual',
         signal: AbortSignal.any([this.#host.signal, timeout.signal]),
       });
+      const reason = `it answered with status ${response.status}`;
+      if (bodyStatuses.includes(response.status))
+        return { reason: reason + (await explanationIn(response, webhook)), isAboutBody: true };
       await response.body?.cancel();
-      return response.ok ? undefined : `it answered with status ${response.status}`;
+      return response.ok ? undefined : { reason };
     } catch (error) {
-      if (timeout.signal.aborted) return `it did not answer within ${webhookMsMax / 1_000} s`;
-      return `it cannot be reached (${((error as Error).cause as NodeJS.ErrnoException | undefined)?.code ?? 'no connection'})`;
+      if (timeout.signal.aborted) return { reason: `it did not answer within ${webhookMsMax / 1_000} s` };
+      const code = ((error as Error).cause as NodeJS.ErrnoException | undefined)?.code;
+      return { reason: `it cannot be reached (${code ?? 'no connection'})` };
     } finally {
       clearTimeout(timer);
     }
   }
+}
+
+/** Returns the start of a response in parentheses, without the words that also occur in the path or query of the URL. */
+async function explanationIn({ body }: Response, webhook: string): Promise<string> {
+  const reader = body?.getReader();
+  const start = (await reader?.read())?.value?.subarray(0, refusalTextMax);
+  await reader?.cancel();
+  const { pathname, search } = new URL(webhook);
+  const text = new TextDecoder()
+    .decode(start)
+    .replace(/\w{4,}/g, (word) => ((pathname + search).includes(word) ? '…' : word))
+    .replace(/[\s\p{Cc}]+/gu, ' ')
+    .trim();
+  return text === '' ? '' : ` (${text})`;
 }
