@@ -10,7 +10,7 @@ import { outcomeOf, Processes, portOf, run } from '../processes.ts';
 const shipped = join(import.meta.dirname, '../../../docs/operate/prometheus');
 const rulesFile = join(shipped, 'alerts.yaml');
 const rules: { alert: string; expr: string }[] = parse(readFileSync(rulesFile, 'utf8')).groups[0].rules;
-const panels: { targets: { expr: string }[] }[] = JSON.parse(
+const panels: { type: string; targets: { expr: string; instant?: boolean }[] }[] = JSON.parse(
   readFileSync(join(shipped, 'grafana.json'), 'utf8'),
 ).panels;
 const queries = panels.flatMap(({ targets }) => targets.map(({ expr }) => expr));
@@ -38,6 +38,12 @@ test('promtool accepts the rules and the queries of the Grafana dashboard', asyn
   const records = queries.map((query, i) => ({ record: `panel${i}`, expr: query.replace('$__rate_interval', '1m') }));
   const file = fileWith({ groups: [{ name: 'panels', rules: records }] });
   expect(await run('promtool', ['check', 'rules', file])).toContain(`SUCCESS: ${queries.length} rules found`);
+});
+
+test('the dashboard keeps systems apart, and its numbers vanish when no peer answers', () => {
+  expect(queries.filter((query) => !query.includes('job="$job"'))).toEqual([]);
+  // With a range, Grafana shows the last value of that range, however old it is.
+  expect(panels.filter(({ type, targets }) => type === 'stat' && !targets[0]!.instant)).toEqual([]);
 });
 
 test('each rule fires for its problem, and none for a healthy system', async () => {
