@@ -112,7 +112,8 @@ writeFileSync(join(player, 'bundle/LICENCES'), licences(modules).join('\n---\n\n
 // The console: one script and one style sheet.
 const pages = join(root, 'dist/web/console');
 const page = await rolldown({ input: join(pages, 'page.js'), cwd: root });
-const { output: scripts } = await page.write({ file: join(pages, 'bundle/page.js'), format: 'esm', minify: true });
+// Browsers send an Origin header for a module, which the peer refuses behind a proxy that changes the host.
+const { output: scripts } = await page.write({ file: join(pages, 'bundle/page.js'), format: 'iife', minify: true });
 await page.close();
 const styles = [
   'src/web/base.css',

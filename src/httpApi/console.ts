@@ -7,7 +7,12 @@ export const commandsMax = 256;
 export const commandsBytesMax = 2 * 1024 * 1024;
 
 /** The reply to one command of `POST /commands`. Each character of a string stands for one byte. */
-export type CommandReply = string | null | { readonly error: string } | readonly CommandReply[];
+export type CommandReply = string | CutString | null | { readonly error: string } | readonly CommandReply[];
+
+/** Replaces a long string if the replies would exceed their maximum size. */
+export interface CutString {
+  readonly start: string;
+}
 
 /** The response to `/prefixes`. Each character stands for one byte. */
 export interface PrefixesReport {

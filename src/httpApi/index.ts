@@ -8,6 +8,7 @@ export { allCells, unavailableCells } from './cells.ts';
 export type { AppNodesReport, NodeReport, NodesReport } from './components.ts';
 export {
   type CommandReply,
+  type CutString,
   commandsBytesMax,
   commandsMax,
   consoleSecurityPolicy,

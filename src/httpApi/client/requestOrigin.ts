@@ -29,9 +29,10 @@ export function originProblem(
       'Use the IP address. If the name is yours, start the peer with --host and that name.'
     );
   }
-  return isForeign(method, header, host)
-    ? 'Rejected, because the request comes from another web site. Use the page of this peer or the selfman command.'
-    : undefined;
+  if (!isForeign(method, header, host)) return undefined;
+  const hint =
+    header('sec-fetch-site') === undefined ? ' A proxy without HTTPS must pass the Host header unchanged.' : '';
+  return `Rejected, because the request comes from another web site. Use the page of this peer or the selfman command.${hint}`;
 }
 
 function isOwn(name: string, { told, isOpen }: AllowedHosts): boolean {

@@ -14,6 +14,7 @@ import { useEvents } from './parts/events.ts';
 import { Notice } from './parts/notice.ts';
 import { useJson } from './parts/requests.ts';
 import { linkTo, useRoute, type ViewProps } from './parts/route.ts';
+import { isLoggedOut, useShared } from './parts/shared.ts';
 import { CellsView } from './system/cellsView.ts';
 import { LoopsView } from './system/loopsView.ts';
 
@@ -33,7 +34,10 @@ const views: readonly (readonly [path: string, title: string, view: FunctionComp
 /** The navigation, the health of the system, and the selected view. */
 export function Shell(): JSX.Element {
   const { path, query } = useRoute();
-  const { value: overview, problem } = useEvents<OverviewReport>('overview?watch');
+  const { value: overview, problem: streamProblem } = useEvents<OverviewReport>('overview?watch');
+  const problem = useShared(isLoggedOut)
+    ? 'The peer no longer accepts your login. Reload the page to log in again.'
+    : streamProblem;
   const { value: login } = useJson<LoginReport>('whoami', 60_000);
   const [current, title, View] = views.find(([one]) => one === path) ?? views[0]!;
   const heading = useRef<HTMLHeadingElement>(null);

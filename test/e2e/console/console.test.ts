@@ -1,4 +1,7 @@
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { createServer, request } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import type { Browser } from 'playwright-core';
@@ -71,6 +74,12 @@ test('keys of every type are created, shown as text, edited and deleted', async 
   await change(/^Expire/, { Seconds: '1000' });
   await change(/^Edit/, { Value: 'Zürich' });
   expect([await redis.get('t:string'), (await redis.ttl('t:string')) > 0]).toEqual(['Zürich', true]);
+  // An edit does not bring back a key that has expired while its dialog was open.
+  await ui.page.getByRole('button', { name: /^Edit/ }).click();
+  await redis.del('t:string');
+  await ui.answer({ Value: 'late' });
+  await ui.outcome('The value has changed since it was shown.');
+  expect(await redis.exists('t:string')).toBe(0);
   await create('hash', { Field: markup, Value: '1' });
   await change(/^Edit/, { Value: '2' });
   expect(await redis.hgetall('t:hash')).toEqual({ [markup]: '2' });
@@ -220,6 +229,34 @@ test('all views read well in the dark on a small screen', async () => {
     expect([view, await ui.accessibilityProblems()]).toEqual([view, []]);
     await ui.picture(`small-${view}`);
   }
+});
+
+test('behind a proxy that changes the host the console loads, and explains what fails', async () => {
+  const proxy = createServer((incoming, response) => {
+    if (incoming.url!.startsWith('/ops/policy'))
+      return void response.writeHead(502, { 'content-type': 'text/html' }).end('<h1>Bad Gateway</h1>');
+    // Browsers send these headers only to loopback and with HTTPS.
+    const headers = Object.fromEntries(
+      Object.entries(incoming.headers).filter(([name]) => !/^(sec-|host$)/.test(name)),
+    );
+    const url = `http://${peer.http}${incoming.url!.slice('/ops'.length)}`;
+    incoming.pipe(
+      request(url, { method: incoming.method, headers }, (upstream) => {
+        response.once('close', () => upstream.on('error', () => undefined).destroy());
+        upstream.pipe(response.writeHead(upstream.statusCode!, upstream.headers));
+      }),
+    );
+  });
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  const proxied = await ConsolePage.open(
+    browser,
+    `http://127.0.0.1:${(proxy.address() as AddressInfo).port}/ops/#/data`,
+  );
+  await proxied.sees('must pass the Host header unchanged');
+  await proxied.visit('Backups');
+  await proxied.sees('A proxy in front of the peer answered with status 502.');
+  await proxied.page.close();
+  proxy.close();
 });
 
 test('a page of another site cannot make the browser tell a peer to leave', async () => {

@@ -13,8 +13,9 @@ let browser: Browser;
 let admin: ConsolePage;
 let readerPassword = '';
 
+/** The login is also in the address, as in a bookmark. The options answer when the browser would ask again. */
 function openAs(username: string, password: string): Promise<ConsolePage> {
-  return ConsolePage.open(browser, `https://${peer.http}/`, {
+  return ConsolePage.open(browser, `https://${username}:${password}@${peer.http}/`, {
     httpCredentials: { username, password },
     ignoreHTTPSErrors: true,
   });
@@ -50,6 +51,8 @@ test('an administrator adds a user and invites a machine, and the audit trail ha
 });
 
 test('a read-only user sees only its keys, is offered no change, and is refused one', async () => {
+  // The keys of others fill the first pages of a scan.
+  await Promise.all(Array.from({ length: 60 }, (_, i) => peer.store.put(`other:${i}`, '')));
   const reader = await openAs('reader', readerPassword);
   await reader.sees('User reader, read-only.', reader.page.getByRole('banner'));
   for (const view of await reader.page.getByRole('navigation').getByRole('link').allTextContents()) {
@@ -69,12 +72,12 @@ test('a read-only user sees only its keys, is offered no change, and is refused 
       ['GET', 'staff:1'],
       ['ACL', 'SETUSER', 'reader', '+@all'],
     ]);
-    return (await fetch('commands', { method: 'POST', body })).json();
+    return (await fetch(`${location.origin}/commands`, { method: 'POST', body })).json();
   });
   expect(replies).toEqual(Array(3).fill({ error: expect.stringMatching(/^NOPERM/) }));
   expect(reader.complaints).toEqual([]);
 
   await admin.act('Remove user reader');
   await admin.outcome('User reader is removed.');
-  await reader.sees('This peer does not answer.');
+  await reader.sees('The peer no longer accepts your login.');
 });

@@ -4,18 +4,22 @@ import { type CommandReply, commandsBytesMax, commandsMax } from '../../../httpA
 import { encodeCommand, type RedisReply, ReplyReader } from '../../../resp/index.ts';
 import { splitAddress } from '../../../security/index.ts';
 import type { HttpLogin } from '../http/httpAccess.ts';
-import { commandsMsMax } from './limits.ts';
+import { commandsMsMax, cutStringBytes, relayedBytesMax } from './limits.ts';
 
 type Command = readonly string[];
 
-/** The commands that the console needs. None of them blocks or changes how the connection replies. */
-const allowed: ReadonlySet<string> = new Set(
+const reads: ReadonlySet<string> = new Set(
   [
-    'SELECT SCAN TYPE EXISTS DEL PTTL EXPIRE PERSIST GET GETRANGE STRLEN SET',
-    'HLEN HSCAN HSET HDEL LLEN LRANGE LSET RPUSH LREM SCARD SSCAN SADD SREM',
-    'ZCARD ZRANGE ZADD ZREM XLEN XREVRANGE XADD XDEL ACL',
+    'SELECT SCAN TYPE EXISTS PTTL GET GETRANGE STRLEN HLEN HSCAN HGET LLEN LRANGE LINDEX',
+    'SCARD SSCAN ZCARD ZRANGE ZSCORE XLEN XREVRANGE',
   ].flatMap((line) => line.split(' ')),
 );
+/** The commands that the console needs. None of them blocks or changes how the connection replies. */
+const allowed: ReadonlySet<string> = new Set([
+  ...reads,
+  ...'DEL EXPIRE PERSIST SET HSET HDEL LSET RPUSH LREM SADD SREM ZADD ZREM XADD XDEL ACL'.split(' '),
+]);
+const tooLarge = `The replies exceed ${commandsBytesMax / 2 ** 20} MiB, so use a Redis client`;
 
 /** Parses the body of `POST /commands`. The failure is a sentence. */
 export function parseCommands(body: string): Result<readonly Command[], string> {
@@ -43,43 +47,66 @@ export function relayCommands(
 ): Promise<Result<readonly CommandReply[], string>> {
   const requests = commands.map((words) => encodeCommand(words.map((word) => Buffer.from(word, 'latin1'))));
   if (login !== undefined) requests.unshift(encodeCommand(['AUTH', login.name, login.password]));
+  const mayChange = commands.some(([name]) => !reads.has(name!.toUpperCase()));
   return new Promise((resolve) => {
     const socket = connect(splitAddress(address));
     const reader = new ReplyReader();
-    const replies: CommandReply[] = [];
+    const replies: RedisReply[] = [];
+    const chunks: Buffer[] = [];
     let bytes = 0;
     const finish = (result: Result<readonly CommandReply[], string>): void => {
       clearTimeout(timer);
       socket.destroy();
       resolve(result);
     };
-    const fail = (reason: string): void => finish(failure(`${reason}. Changes may have been made.`));
+    const fail = (reason: string): void =>
+      finish(failure(`${reason}.${mayChange ? ' Changes may have been made.' : ''}`));
     const timer = setTimeout(() => fail('The store did not reply in time'), commandsMsMax).unref();
     socket.on('error', (error) => fail(`The Redis port does not answer: ${error.message}`));
-    socket.on('close', () => fail('The Redis port closed the connection'));
+    const parse = (): void => {
+      if (chunks.length === 0) return;
+      reader.add(Buffer.concat(chunks.splice(0)));
+      for (let reply = reader.take(); reply !== undefined; reply = reader.take()) replies.push(reply);
+      if (replies.length < requests.length) return;
+      const json = fitted(replies.slice(-commands.length), bytes);
+      if (json === undefined) fail(tooLarge);
+      else finish(success(json));
+    };
+    socket.on('close', () => {
+      parse();
+      fail('The Redis port closed the connection');
+    });
     socket.on('data', (chunk) => {
       bytes += chunk.length;
-      if (bytes > commandsBytesMax)
-        return fail(`The replies exceed ${commandsBytesMax / 2 ** 20} MiB, so use a Redis client`);
-      reader.add(chunk);
-      for (let reply = reader.take(); reply !== undefined; reply = reader.take()) replies.push(jsonOf(reply));
-      if (replies.length >= requests.length) finish(success(replies.slice(-commands.length)));
+      if (bytes > relayedBytesMax) return fail(tooLarge);
+      // The reader copies and parses an incomplete reply again for each addition.
+      if (chunks.push(chunk) === 1) setImmediate(parse);
     });
     socket.write(Buffer.concat(requests));
   });
 }
 
-function jsonOf(reply: RedisReply): CommandReply {
-  switch (reply.kind) {
-    case 'nil':
-      return null;
-    case 'bulk':
-      return reply.bytes.toString('latin1');
-    case 'list':
-      return reply.items.map(jsonOf);
-    case 'error':
-      return { error: reply.text };
-    default:
-      return reply.text;
-  }
+/** Cuts long strings if the replies, which have `bytes` in all, are too large. Returns undefined if they still are. */
+function fitted(replies: readonly RedisReply[], bytes: number): CommandReply[] | undefined {
+  const stringBytesMax = bytes > commandsBytesMax ? cutStringBytes : commandsBytesMax;
+  let left = bytes;
+  const jsonOf = (reply: RedisReply): CommandReply => {
+    switch (reply.kind) {
+      case 'nil':
+        return null;
+      case 'bulk': {
+        const start = reply.bytes.toString('latin1', 0, stringBytesMax);
+        left -= reply.bytes.length - start.length;
+        return start.length < reply.bytes.length ? { start } : start;
+      }
+      case 'list':
+        return reply.items.map(jsonOf);
+      case 'error':
+        return { error: reply.text };
+      default:
+        return reply.text;
+    }
+  };
+  const json = replies.map(jsonOf);
+  return left > commandsBytesMax ? undefined : json;
 }

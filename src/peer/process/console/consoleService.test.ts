@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { commandsBytesMax, commandsMax } from '../../../httpApi/index.ts';
 import { Peer } from '../peer.ts';
+import { cutStringBytes } from './limits.ts';
 
 const data = mkdtempSync(join(tmpdir(), 'selfman-console-'));
 let peer: Peer;
@@ -53,9 +54,25 @@ test.each([
   expect(await send('/commands', body)).toEqual([status, expect.stringContaining(text)]);
 });
 
-test('a reply above the limit is refused', async () => {
+test('long strings are cut if the replies exceed the limit, and many short ones are refused', async () => {
+  await send('/commands', [['SET', 'small', 'x'.repeat(cutStringBytes)]]);
   await peer.store.put('large', 'x'.repeat(commandsBytesMax));
-  expect(await send('/commands', [['GET', 'large']])).toEqual([503, expect.stringContaining('exceed 2 MiB')]);
+  const [, text] = await send('/commands', [
+    ['GET', 'large'],
+    ['GET', 'small'],
+  ]);
+  expect(JSON.parse(text)).toEqual([{ start: `"${'x'.repeat(cutStringBytes - 1)}` }, 'x'.repeat(cutStringBytes)]);
+  await send('/commands', [['RPUSH', 'many', ...Array(600).fill('x'.repeat(2_000))]]);
+  expect(await send('/commands', Array(2).fill(['LRANGE', 'many', '0', '-1']))).toEqual([
+    503,
+    'The replies exceed 2 MiB, so use a Redis client.\n',
+  ]);
+});
+
+test('a link on another site downloads no backup', async () => {
+  const headers = { 'sec-fetch-site': 'cross-site', 'sec-fetch-dest': 'document' };
+  const response = await fetch(`http://${peer.http}/backup-file`, { headers });
+  expect([response.status, await response.text()]).toEqual([403, expect.stringContaining('in the console')]);
 });
 
 test.each([

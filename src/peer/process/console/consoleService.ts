@@ -81,6 +81,12 @@ export class ConsoleService {
   }
 
   backup(context: Context): Response {
+    // Links from other sites may open a page, but must not put all data into the folder of downloads.
+    if (context.req.header('sec-fetch-site')?.endsWith('-site'))
+      return reply(
+        'Rejected, because the request comes from another web site. Download the backup in the console.',
+        403,
+      );
     if (this.#isBackingUp) return reply('This peer already sends a backup. Try again when it is complete.', 503);
     this.#isBackingUp = true;
     return downloadBackup(this.#peer, context, () => {

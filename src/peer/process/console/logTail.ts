@@ -23,10 +23,21 @@ export function tailLog(peer: PeerServices, app: string, part: string | undefine
   let total = 0;
   return polledEvents(async () => {
     const lines: string[] = [];
-    await follower.poll((line) => lines.push(line.slice(0, tailLineLengthMax)));
+    await follower.poll((line) => lines.push(plainLine(line).slice(0, tailLineLengthMax)));
     total += lines.length;
     return success({ total, lines: lines.slice(-tailLinesMax) });
   }, tailPollMs);
+}
+
+// biome-ignore lint/suspicious/noControlCharactersInRegex: it finds the escape sequences of terminals
+const escapeSequences = /\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b]*(?:\x07|\x1b\\)?|[ -/]*[0-~])/g;
+
+/** Removes colours and other commands for a terminal. The steps of a progress bar get spaces between them. */
+export function plainLine(line: string): string {
+  return line
+    .replace(escapeSequences, '')
+    .replace(/[^\P{Cc}\t]/gu, ' ')
+    .trimEnd();
 }
 
 /** A small system is followed whole, because instances that have ended leave their logs on any peer. */

@@ -56,3 +56,10 @@ test.each([
   expect(await found.json()).toEqual({ usual: 7, prefixes: [prefixes[0]] });
   expect(await (await app.request('/replicas')).json()).toMatchObject({ prefixes });
 });
+
+test('browsing keys keeps the cached status, which is expensive with many cells', async () => {
+  let clears = 0;
+  const app = routesOf({ status: { clear: () => clears++ }, monitor: { localRedis: '' } });
+  const response = await app.request('/commands', { method: 'POST', body: '[["GET", "a"]]' });
+  expect([response.status, clears]).toEqual([409, 0]);
+});

@@ -38,7 +38,7 @@ export function routes(peer: PeerServices, own: AllowedHosts): Hono {
       if (!input.ok) return reply(input.error, 400);
       const response = await operation.run(peer, input.value, context);
       // The next status must show the change.
-      if (method === 'POST') peer.status.clear();
+      if (method === 'POST' && !operation.keepsStatus) peer.status.clear();
       return response;
     });
   }

@@ -1,13 +1,23 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { bytes, bytesKey, Peer } from '../index.ts';
-import { watchStream } from './watchStream.ts';
+import { valueEvents, watchStream } from './watchStream.ts';
+
+const data = mkdtempSync(join(tmpdir(), 'selfman-watch-'));
+let peer: Peer;
+
+beforeAll(async () => {
+  peer = await Peer.start({ name: 'a', data });
+});
+
+afterAll(async () => {
+  await peer?.stop();
+  rmSync(data, { recursive: true });
+});
 
 test('a watch without changes still gets new resume tokens', async () => {
-  const data = mkdtempSync(join(tmpdir(), 'selfman-watch-'));
-  const peer = await Peer.start({ name: 'a', data });
   const store = peer.store.as(bytesKey, bytes);
   const prefix = Buffer.from('quiet:');
   const watch = await store.watch({ prefix });
@@ -33,6 +43,15 @@ test('a watch without changes still gets new resume tokens', async () => {
     break;
   }
   await events.cancel();
-  await peer.stop();
-  rmSync(data, { recursive: true });
+});
+
+test('a stream of values has comments while nothing changes', async () => {
+  const watch = await peer.store.watch({ prefix: 'value:' });
+  if (!watch.ok) throw new Error(watch.error.message);
+  const events = valueEvents(watch.value, (value) => [value], 5).getReader();
+  const next = async () => Buffer.from((await events.read()).value!).toString();
+  expect([await next(), await next(), await next()]).toEqual(['retry: 1000\n\n', ':\n\n', ':\n\n']);
+  await peer.store.put('value:1', 7);
+  await expect.poll(next, { interval: 1 }).toBe('data: [7]\n\n');
+  await events.cancel();
 });

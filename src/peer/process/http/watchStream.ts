@@ -30,6 +30,36 @@ export function watchStream(watch: Watch<Bytes, Bytes>, quietMs: number): Readab
   });
 }
 
+/** The new values of a watch as server-sent events. Proxies close a silent stream, so a comment follows each `quietMs`. */
+export function valueEvents<T>(
+  watch: Watch<string, T>,
+  reportOf: (value: T) => unknown,
+  quietMs: number,
+): ReadableStream<Uint8Array> {
+  const changes = watch[Symbol.asyncIterator]();
+  const encoder = new TextEncoder();
+  return new ReadableStream<Uint8Array>({
+    start: (controller) => controller.enqueue(encoder.encode('retry: 1000\n\n')),
+    async pull(controller) {
+      const quiet = setInterval(() => {
+        if ((controller.desiredSize ?? 0) > 0) controller.enqueue(encoder.encode(':\n\n'));
+      }, quietMs);
+      try {
+        for (;;) {
+          const { done, value } = await changes.next();
+          if (done) return controller.close();
+          if (!value.ok) return controller.error(new Error(value.error.message));
+          if (value.value.kind !== 'put') continue;
+          return controller.enqueue(encoder.encode(`data: ${JSON.stringify(reportOf(value.value.value))}\n\n`));
+        }
+      } finally {
+        clearInterval(quiet);
+      }
+    },
+    cancel: () => watch.close(),
+  });
+}
+
 function spelledChange(change: Omit<Change<Bytes, Bytes>, 'resume'>): object {
   const one = change as Change<Bytes, Bytes>;
   switch (one.kind) {

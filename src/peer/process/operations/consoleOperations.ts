@@ -57,10 +57,11 @@ export const consoleOperations: readonly Operation[] = [
     role: 'read',
     // The Redis port checks and audits each command.
     isUnaudited: true,
+    keepsStatus: true,
     mayEndLogin: true,
     bodyBytesMax: commandsBytesMax,
     summary:
-      'Runs the Redis commands with which the console edits keys and users, with the permissions of the user. The body is JSON such as `[["GET", "a"]]`, with one character for each byte. JSON: their replies (type `CommandReply`)',
+      'Runs the Redis commands with which the console edits keys and users, with the permissions of the user. The body is JSON such as `[["GET", "a"]]`, with one character for each byte. JSON: their replies (type `CommandReply`). If those exceed 2 MiB, strings are cut after 2 KiB',
     run: async (peer, _, context) => (await serviceOf(peer)).commands(context),
   }),
   operation({

@@ -1,10 +1,10 @@
 import type { InspectionRequest } from '../../../app/core/index.ts';
 import { type Decision, type Question, textOfDecision } from '../../../autopilot/index.ts';
 import { success } from '../../../base/index.ts';
-import type { Watch } from '../../../client/index.ts';
 import { parsePath } from '../../../component/index.ts';
 import type { DecisionReport } from '../../../httpApi/index.ts';
-import { decisionsShown, decisionsShownMax } from '../limits.ts';
+import { valueEvents } from '../http/watchStream.ts';
+import { decisionsShown, decisionsShownMax, watchQuietMs } from '../limits.ts';
 import { inspectApp } from '../loops/appInspection.ts';
 import { eventStream, jsonOr, type Operation, operation, type PeerServices, reply } from './operation.ts';
 import { flag, limitParameter, optional, required, textOrEmpty } from './parameters.ts';
@@ -28,7 +28,7 @@ export const loopOperations: readonly Operation[] = [
       if (watch) {
         const changes = await loops.watchDecisions();
         return changes.ok
-          ? eventStream(streamOf(changes.value))
+          ? eventStream(valueEvents(changes.value, reportOf, watchQuietMs))
           : reply(`Cannot watch the decisions: ${changes.error}.`, 503);
       }
       const found = await loops.decisions(query);
@@ -153,23 +153,4 @@ async function inspect({ appStores }: PeerServices, app: string, request: Inspec
 
 function reportOf(decision: Decision): DecisionReport {
   return { ...decision, text: textOfDecision(decision) };
-}
-
-/** Returns each change of a decision as a server-sent event. */
-function streamOf(watch: Watch<string, Decision>): ReadableStream<Uint8Array> {
-  const changes = watch[Symbol.asyncIterator]();
-  const encoder = new TextEncoder();
-  return new ReadableStream<Uint8Array>({
-    start: (controller) => controller.enqueue(encoder.encode('retry: 1000\n\n')),
-    async pull(controller) {
-      for (;;) {
-        const { done, value } = await changes.next();
-        if (done) return controller.close();
-        if (!value.ok) return controller.error(new Error(value.error.message));
-        if (value.value.kind !== 'put') continue;
-        return controller.enqueue(encoder.encode(`data: ${JSON.stringify(reportOf(value.value.value))}\n\n`));
-      }
-    },
-    cancel: () => watch.close(),
-  });
 }

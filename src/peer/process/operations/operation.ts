@@ -52,6 +52,8 @@ export interface Operation<Input = unknown> {
   readonly needsDeployKey?: true;
   /** Keeps a request other than GET out of the audit trail. */
   readonly isUnaudited?: true;
+  /** This POST does not change the status report, so the cached one stays. */
+  readonly keepsStatus?: true;
   /** The request may end the login of its user, who still gets the response. */
   readonly mayEndLogin?: true;
   /** The query parameters. They are checked before `run`. */

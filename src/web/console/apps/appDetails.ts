@@ -1,7 +1,7 @@
 import { h, type JSX } from 'preact';
 import type { AppLoopReport, AppReport, DecisionReport, LoginReport } from '../../../httpApi/index.ts';
 import { type ChartSpec, HistoryCard } from '../overview/historyCard.ts';
-import { chartedPeers } from '../overview/peerCharts.ts';
+import { chartedHosts } from '../overview/peerCharts.ts';
 import { decisionList } from '../parts/decisions.ts';
 import { amount, milliseconds, moment, percent, size } from '../parts/format.ts';
 import { card, link, stack, table, toned } from '../parts/layout.ts';
@@ -29,9 +29,7 @@ export function AppDetails({ app, login, overview, query }: ViewProps & { readon
   const decisions =
     useJson<readonly DecisionReport[]>(allowed(pathWith('decisions', { subject: name, limit: markedMax })), decisionsMs)
       .value ?? [];
-  const peers = chartedPeers({
-    peers: overview.peers.filter((peer) => app.instances.some((one) => one.peer === peer.name)),
-  });
+  const peers = chartedHosts(overview, app);
   const { severity, text } = stateOf(app);
   const tools = [
     login.mayOperate && link(linkTo('apps', { app: name, log: '' }), 'Live log'),

@@ -1,96 +1,118 @@
-import type { CommandReply } from '../../../httpApi/index.ts';
+import type { CommandReply, CutString } from '../../../httpApi/index.ts';
+import { bytesOfText, shown, wholeCharacters } from './byteText.ts';
 import type { Command } from './commands.ts';
 
-export const elementsPerPage = 50;
+/** Bytes, or only their start if the page was too large. Only values are long enough to be cut. */
+export type Word = string | CutString;
 
-/** The columns of an element, as bytes. */
-export type Element = readonly string[];
+/** The name of an element, and its value if the type has one. */
+export type Element = readonly [name: string, value?: Word];
+
+export interface Page {
+  readonly elements: readonly Element[];
+  readonly next: string | undefined;
+}
 
 /** The commands for one type of collection. A cursor names a page, and `first` is that of the first one. */
 export interface CollectionType {
   readonly columns: readonly string[];
   readonly length: string;
   readonly first: string;
-  read(key: string, cursor: string): Command;
-  parse(
-    reply: CommandReply,
-    cursor: string,
-  ): { readonly elements: readonly Element[]; readonly next: string | undefined };
+  read(key: string, cursor: string, count: number): Command;
+  /** `length`: the number of all elements. */
+  parse(reply: CommandReply, page: { readonly cursor: string; readonly count: number; readonly length: number }): Page;
   /** The labels of the values that `add` needs. */
   readonly inputs: readonly string[];
   add(key: string, values: readonly string[]): Command;
-  /** Changes the second column. Missing if elements cannot change. */
-  edit?(key: string, element: Element, value: string): Command;
-  remove(key: string, element: Element): Command;
+  /** Returns the commands that read and change the value of an element. Missing if elements cannot change. */
+  edit?(key: string, name: string, value: string): readonly [read: Command, write: Command];
+  /** Returns undefined if that needs the whole value, and it is cut. */
+  remove(key: string, element: Element): Command | undefined;
 }
-
-const limit = String(elementsPerPage);
 
 export const collectionTypes: Readonly<Record<string, CollectionType>> = {
   hash: {
     ...{ columns: ['Field', 'Value'], inputs: ['Field', 'Value'], length: 'HLEN', first: '0' },
-    read: (key, cursor) => ['HSCAN', key, cursor, 'COUNT', limit],
+    read: (key, cursor, count) => ['HSCAN', key, cursor, 'COUNT', String(count)],
     parse: (reply) => scanned(reply, 2),
     add: (key, values) => ['HSET', key, ...values],
-    edit: (key, [field], value) => ['HSET', key, field!, value],
-    remove: (key, [field]) => ['HDEL', key, field!],
+    edit: (key, field, value) => [
+      ['HGET', key, field],
+      ['HSET', key, field, value],
+    ],
+    remove: (key, [field]) => ['HDEL', key, field],
   },
   list: {
     ...{ columns: ['Index', 'Value'], inputs: ['Value'], length: 'LLEN', first: '0' },
-    read: (key, cursor) => ['LRANGE', key, cursor, String(Number(cursor) + elementsPerPage)],
-    parse: (reply, cursor) =>
+    read: (key, cursor, count) => ['LRANGE', key, cursor, String(Number(cursor) + count - 1)],
+    parse: (reply, page) =>
       ranked(
-        (reply as string[]).map((value, i) => [String(Number(cursor) + i), value]),
-        cursor,
+        (reply as Word[]).map((value, i) => [String(Number(page.cursor) + i), value]),
+        page,
       ),
     add: (key, values) => ['RPUSH', key, ...values],
-    edit: (key, [index], value) => ['LSET', key, index!, value],
+    edit: (key, index, value) => [
+      ['LINDEX', key, index],
+      ['LSET', key, index, value],
+    ],
     // By value, so that no other value is lost if the list has moved meanwhile.
-    remove: (key, [, value]) => ['LREM', key, '1', value!],
+    remove: (key, [, value]) => (typeof value === 'string' ? ['LREM', key, '1', value] : undefined),
   },
   set: {
     ...{ columns: ['Member'], inputs: ['Member'], length: 'SCARD', first: '0' },
-    read: (key, cursor) => ['SSCAN', key, cursor, 'COUNT', limit],
+    read: (key, cursor, count) => ['SSCAN', key, cursor, 'COUNT', String(count)],
     parse: (reply) => scanned(reply, 1),
     add: (key, values) => ['SADD', key, ...values],
-    remove: (key, [member]) => ['SREM', key, member!],
+    remove: (key, [member]) => ['SREM', key, member],
   },
   zset: {
     ...{ columns: ['Member', 'Score'], inputs: ['Member', 'Score'], length: 'ZCARD', first: '0' },
-    read: (key, cursor) => ['ZRANGE', key, cursor, String(Number(cursor) + elementsPerPage), 'WITHSCORES'],
-    parse: (reply, cursor) => ranked(groupsOf(reply as string[], 2), cursor),
+    read: (key, cursor, count) => ['ZRANGE', key, cursor, String(Number(cursor) + count - 1), 'WITHSCORES'],
+    parse: (reply, page) => ranked(elementsOf(reply as Word[], 2), page),
     add: (key, [member, score]) => ['ZADD', key, score!, member!],
-    edit: (key, [member], score) => ['ZADD', key, score, member!],
-    remove: (key, [member]) => ['ZREM', key, member!],
+    edit: (key, member, score) => [
+      ['ZSCORE', key, member],
+      ['ZADD', key, score, member],
+    ],
+    remove: (key, [member]) => ['ZREM', key, member],
   },
   stream: {
     ...{ columns: ['ID', 'Fields'], inputs: ['Field', 'Value'], length: 'XLEN', first: '+' },
-    read: (key, cursor) => ['XREVRANGE', key, cursor, '-', 'COUNT', String(elementsPerPage + 1)],
-    parse(reply) {
-      const all = (reply as [string, string[]][]).map(([id, fields]) => [
-        id,
-        groupsOf(fields, 2)
-          .map((pair) => pair.join(': '))
-          .join('\n'),
-      ]);
-      return { elements: all.slice(0, elementsPerPage), next: all[elementsPerPage]?.[0] };
+    read: (key, cursor, count) => ['XREVRANGE', key, cursor, '-', 'COUNT', String(count)],
+    parse(reply, { cursor, count, length }) {
+      const elements = (reply as [string, Word[]][]).map(([id, fields]): Element => {
+        const text = fields.map((word, i) => textOf(word) + (i % 2 === 0 ? ': ' : '\n')).join('');
+        return [id, bytesOfText(text.slice(0, -1))];
+      });
+      const isLast = elements.length < count || (cursor === '+' && length <= count);
+      return { elements, next: isLast ? undefined : `(${elements.at(-1)![0]}` };
     },
     add: (key, values) => ['XADD', key, '*', ...values],
-    remove: (key, [id]) => ['XDEL', key, id!],
+    remove: (key, [id]) => ['XDEL', key, id],
   },
 };
 
-function scanned(reply: CommandReply, width: number): ReturnType<CollectionType['parse']> {
-  const [cursor, words] = reply as [string, string[]];
-  return { elements: groupsOf(words, width), next: cursor === '0' ? undefined : cursor };
+/** Longer values are shown in part. */
+const shownBytesMax = 1_000;
+
+export function textOf(word: Word): string {
+  const bytes = typeof word === 'string' ? word : word.start;
+  return bytes.length > shownBytesMax ? `${shown(wholeCharacters(bytes.slice(0, shownBytesMax)))} …` : shown(bytes);
 }
 
-/** One element more than a page was requested, to learn whether another page follows. */
-function ranked(all: readonly Element[], cursor: string): ReturnType<CollectionType['parse']> {
-  const next = all.length > elementsPerPage ? String(Number(cursor) + elementsPerPage) : undefined;
-  return { elements: all.slice(0, elementsPerPage), next };
+function scanned(reply: CommandReply, width: 1 | 2): Page {
+  const [cursor, words] = reply as [string, Word[]];
+  return { elements: elementsOf(words, width), next: cursor === '0' ? undefined : cursor };
 }
 
-function groupsOf(words: readonly string[], width: number): Element[] {
-  return Array.from({ length: words.length / width }, (_, i) => words.slice(i * width, (i + 1) * width));
+function ranked(elements: readonly Element[], { cursor, length }: Parameters<CollectionType['parse']>[1]): Page {
+  const next = Number(cursor) + elements.length;
+  return { elements, next: next < length ? String(next) : undefined };
+}
+
+function elementsOf(words: readonly Word[], width: 1 | 2): Element[] {
+  return Array.from({ length: words.length / width }, (_, i) => {
+    const name = words[i * width] as string;
+    return width === 1 ? [name] : [name, words[i * width + 1]!];
+  });
 }

@@ -1,17 +1,14 @@
 import { type ComponentChildren, h, type JSX } from 'preact';
 import { action } from '../parts/actions.ts';
 import type { Field } from '../parts/dialog.ts';
-import { count, size } from '../parts/format.ts';
+import { count, duration, size } from '../parts/format.ts';
 import { block, card, note, table, whenLoaded } from '../parts/layout.ts';
 import { useLoaded } from '../parts/requests.ts';
-import { bytesOfText, escaped, keyText, shown, textOfBytes, unescaped } from './byteText.ts';
-import { type CollectionType, collectionTypes, type Element } from './collectionTypes.ts';
-import { type Command, runCommands } from './commands.ts';
+import { bytesOfText, escapedText, keyText, shown, textOfBytes, unescaped } from './byteText.ts';
+import { type CollectionType, collectionTypes, type Element, textOf } from './collectionTypes.ts';
+import { type Command, inDatabase, runCommands } from './commands.ts';
 import { usePager } from './pager.ts';
-
-/** Longer strings are shown in part, and cannot be edited. Elements are cut in the table only. */
-const stringBytesMax = 256 * 1024;
-const cellLengthMax = 1_000;
+import { readKey, writeIfUnchanged } from './storedKeys.ts';
 
 interface KeyProps {
   readonly database: string;
@@ -24,39 +21,26 @@ interface KeyProps {
 export function KeyDetails(props: KeyProps): JSX.Element {
   const { database, name, mayWrite, everyMs } = props;
   const [cursor, pager] = usePager();
-  const loaded = useLoaded(`${cursor} ${everyMs}`, () => readKey(database, name, cursor), everyMs);
+  const loaded = useLoaded(`${cursor} ${everyMs}`, () => readKey(inDatabase(database), name, cursor), everyMs);
   const exists = loaded.value !== undefined && loaded.value.type !== 'none';
   return card(
     keyText(name) || '(empty key)',
     mayWrite && exists && keyButtons(props),
-    whenLoaded(loaded, ({ type, ttlMs, length, text, elements }) => {
+    whenLoaded(loaded, ({ type, ttlMs, length, bytes, elements, problem }) => {
       if (type === 'none') return note('This key does not exist.');
       const collection = collectionTypes[type];
-      const expiry = ttlMs < 0 ? 'does not expire' : `expires in ${count(Math.ceil(ttlMs / 1_000), 'second')}`;
+      const expiry = ttlMs < 0 ? 'does not expire' : `expires in ${duration(ttlMs)}`;
       return [
         note(`${type}, ${collection ? count(length, 'element') : size(length)}, ${expiry}`),
-        collection ? elementTable(props, collection, elements) : stringValue(props, text, length),
+        problem !== undefined
+          ? h('p', { class: 'warn' }, problem)
+          : collection
+            ? elementTable(props, collection, elements)
+            : stringValue(props, bytes, length),
       ];
     }),
     pager(loaded.value?.next),
   );
-}
-
-async function readKey(database: string, key: string, cursor: string | undefined) {
-  const [type, ttl] = await runCommands(database, ['TYPE', key], ['PTTL', key]);
-  const empty = { type: String(type), ttlMs: Number(ttl), text: '', elements: [], next: undefined };
-  const collection = collectionTypes[empty.type];
-  if (collection === undefined) {
-    const [length, text] = await runCommands(
-      database,
-      ['STRLEN', key],
-      ['GETRANGE', key, '0', String(stringBytesMax - 1)],
-    );
-    return { ...empty, length: Number(length), text: String(text) };
-  }
-  const at = cursor ?? collection.first;
-  const [length, page] = await runCommands(database, [collection.length, key], collection.read(key, at));
-  return { ...empty, length: Number(length), ...collection.parse(page!, at) };
 }
 
 function keyButtons({ database, name }: KeyProps): ComponentChildren {
@@ -76,9 +60,17 @@ function keyButtons({ database, name }: KeyProps): ComponentChildren {
 function stringValue({ database, name, mayWrite }: KeyProps, bytes: string, length: number): ComponentChildren {
   if (length > bytes.length)
     return [block('Value', shown(bytes)), note(`Only the first ${size(bytes.length)} are shown.`)];
-  const edit = editButton(`Edit ${keyText(name)}`, 'Value', bytes, (value) =>
-    change(database, ['SET', name, value, 'KEEPTTL'], 'The value is saved.'),
-  );
+  const edit = editButton(`Edit ${keyText(name)}`, 'Value', bytes, async (value) => {
+    await writeIfUnchanged(
+      inDatabase(database),
+      [
+        ['GET', name],
+        ['SET', name, value, 'KEEPTTL', 'XX'],
+      ],
+      bytes,
+    );
+    return 'The value is saved.';
+  });
   return [block('Value', shown(bytes)), mayWrite && edit];
 }
 
@@ -87,28 +79,29 @@ function elementTable(
   type: CollectionType,
   elements: readonly Element[],
 ): ComponentChildren {
-  const cut = (bytes: string): string => {
-    const text = shown(bytes);
-    return text.length > cellLengthMax ? `${text.slice(0, cellLengthMax)} …` : text;
-  };
   const buttonsOf = (element: Element): ComponentChildren => {
-    const subject = `${type.columns[0]!.toLowerCase()} ${keyText(element[0]!).slice(0, 60)}`;
+    const [id, seen] = element;
+    const subject = `${type.columns[0]!.toLowerCase()} ${keyText(id).slice(0, 60)}`;
     const text =
       type === collectionTypes['list'] ? 'The first element with this value is removed.' : 'This cannot be undone.';
+    const removal = type.remove(name, element);
     return [
       type.edit &&
-        editButton(`Edit ${subject}`, type.columns[1]!, element[1]!, (value) =>
-          change(database, type.edit!(name, element, value), 'The element is saved.'),
+        typeof seen === 'string' &&
+        editButton(`Edit ${subject}`, type.columns[1]!, seen, async (value) => {
+          await writeIfUnchanged(inDatabase(database), type.edit!(name, id, value), seen);
+          return 'The element is saved.';
+        }),
+      removal &&
+        action('Remove', { title: `Remove ${subject}`, verb: 'Remove', text }, () =>
+          change(database, removal, 'The element is removed.'),
         ),
-      action('Remove', { title: `Remove ${subject}`, verb: 'Remove', text }, () =>
-        change(database, type.remove(name, element), 'The element is removed.'),
-      ),
     ];
   };
   const question = { title: `Add to ${keyText(name)}`, verb: 'Add', fields: inputFields(type.inputs) };
   return [
     table('Elements', [...type.columns, ...(mayWrite ? ['Action'] : [])], elements, (element) => [
-      ...element.map((bytes) => h('span', { class: 'text value' }, cut(bytes))),
+      ...element.map((word = '') => h('span', { class: 'text value' }, textOf(word))),
       ...(mayWrite ? [buttonsOf(element)] : []),
     ]),
     mayWrite &&
@@ -130,12 +123,12 @@ function editButton(
   save: (bytes: string) => Promise<string>,
 ): JSX.Element {
   const text = textOfBytes(bytes);
-  const field = { ...inputFields([label])[0]!, value: text ?? escaped(bytes) };
+  const field = { ...inputFields([label])[0]!, value: text ?? escapedText(bytes) };
   const question = {
     title,
     verb: 'Save',
     fields: [field],
-    ...(text === undefined && { text: 'This value is binary: \\xNN stands for one byte.' }),
+    ...(text === undefined && { text: 'This value is not plain text: \\xNN stands for one byte.' }),
   };
   return action('Edit', question, ([value = '']) => save(text === undefined ? unescaped(value) : bytesOfText(value)));
 }

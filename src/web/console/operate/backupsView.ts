@@ -1,20 +1,24 @@
 import { type ComponentChildren, h, type JSX } from 'preact';
 import type { BackupReport, PolicyReport } from '../../../httpApi/index.ts';
 import { moment } from '../parts/format.ts';
-import { card, code, link, note, stack, table, toned } from '../parts/layout.ts';
+import { card, code, link, note, stack, table, toned, whenLoaded } from '../parts/layout.ts';
 import { useJson } from '../parts/requests.ts';
 import { linkTo, type ViewProps } from '../parts/route.ts';
 
 export function BackupsView({ overview: { backups }, login }: ViewProps): JSX.Element {
-  const settings =
-    useJson<PolicyReport>('policy').value?.settings.filter(({ name }) => name.startsWith('backup.')) ?? [];
+  const policy = useJson<PolicyReport>('policy');
+  const settings = policy.value?.settings.filter(({ name }) => name.startsWith('backup.')) ?? [];
   const file = `selfman-${new Date().toISOString().slice(0, 10)}.backup`;
   return stack(
     card(
       'Regular backups',
       link(linkTo('policy'), 'Change the policy'),
       backups === undefined
-        ? note('The policy asks for none. Set ', code('backup.folder'), ' and ', code('backup.keep'), ' in it.')
+        ? whenLoaded(policy, () =>
+            settings.some(({ from }) => from !== 'default')
+              ? note('Their state is not known yet.')
+              : note('The policy asks for none. Set ', code('backup.folder'), ' and ', code('backup.keep'), ' in it.'),
+          )
         : [
             stateOf(backups),
             table('Backup settings', ['Setting', 'Value'], settings, ({ name, value }) => [code(name), value], ''),

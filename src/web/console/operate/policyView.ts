@@ -66,7 +66,12 @@ function Editor({ stored }: { readonly stored: string }): JSX.Element {
       }))
     )
       return;
-    await perform(() => send(''));
+    await perform(async () => {
+      const outcome = await send('');
+      // A kept draft would hide later changes by others, and undo them.
+      setDraft(undefined);
+      return outcome;
+    });
     setOutput('');
   };
   const onInput = (event: Event): void => setDraft((event.target as HTMLTextAreaElement).value);

@@ -1,7 +1,9 @@
-import type { OverviewReport, PeerMetric } from '../../../httpApi/index.ts';
-import { linesMax } from '../parts/chart.ts';
+import type { AppReport, OverviewReport, PeerMetric } from '../../../httpApi/index.ts';
 import { amount, milliseconds, percent, size } from '../parts/format.ts';
 import type { ChartSpec } from './historyCard.ts';
+
+/** The style sheet has this many colours for lines. */
+const linesMax = 6;
 
 const formats: Readonly<Record<PeerMetric, readonly [title: string, format: ChartSpec[2]]>> = {
   cpu: ['Processor, share of a core', percent],
@@ -29,4 +31,13 @@ export function chartedPeers({ peers }: Pick<OverviewReport, 'peers'>): readonly
     .slice(0, linesMax)
     .map(({ name }) => name)
     .sort();
+}
+
+/** Returns the peers for the charts of an application. Instances move, so all peers are shown if they fit. */
+export function chartedHosts(
+  { peers }: Pick<OverviewReport, 'peers'>,
+  { instances }: Pick<AppReport, 'instances'>,
+): readonly string[] {
+  const hosts = peers.filter(({ name }) => instances.some(({ peer }) => peer === name));
+  return chartedPeers({ peers: peers.length <= linesMax ? peers : hosts });
 }

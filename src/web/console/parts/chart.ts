@@ -21,8 +21,6 @@ export interface ChartProps {
   above?(width: number): ComponentChildren;
 }
 
-/** The style sheet has this many colours for lines. */
-export const linesMax = 6;
 /** The space left and right of the plot. `.marks` in the style sheet has the same. */
 const [axisWidth, rightPadding, height] = [64, 16, 170];
 const byteSteps = Array.from({ length: 50 }, (_, i) => 2 ** i);

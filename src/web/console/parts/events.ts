@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
-import { type Loaded, noAnswer } from './requests.ts';
-import { isVisible, useShared } from './shared.ts';
+import { type Loaded, noAnswer, request } from './requests.ts';
+import { useIsActive } from './shared.ts';
 
 const reconnectMs = 2_000;
 /** A stream of reports has an event every few seconds, so this much silence means that the peer hangs. */
@@ -16,8 +16,8 @@ export interface StreamListener<T> {
 
 /** Follows server-sent events while the page is visible and `path` is defined. */
 export function useStream<T>(path: string | undefined, listener: StreamListener<T>): void {
-  const isShown = useShared(isVisible);
-  useEffect(() => (path === undefined || !isShown ? undefined : follow(path, listener)), [path, isShown]);
+  const isActive = useIsActive();
+  useEffect(() => (path === undefined || !isActive ? undefined : follow(path, listener)), [path, isActive]);
 }
 
 /** Returns the last report of a stream. */
@@ -58,7 +58,10 @@ function follow<T>(path: string, { onMessage, onOpen, onProblem, isPolled }: Str
     on('error', () => {
       onProblem?.(noAnswer);
       // Browsers reconnect by themselves, but not after an error status.
-      if (source!.readyState === EventSource.CLOSED) reopenAfter(reconnectMs);
+      if (source!.readyState !== EventSource.CLOSED) return;
+      reopenAfter(reconnectMs);
+      // A stream does not tell its status, so a request finds out whether the login has ended.
+      request('whoami').catch(() => undefined);
     });
   };
   open();

@@ -17,6 +17,19 @@ export function milliseconds(ms: number): string {
   return ms >= 1_000 ? `${amount(ms / 1_000)} s` : `${amount(Number(ms.toFixed(2)))} ms`;
 }
 
+const timeUnits = [
+  ['day', 86_400],
+  ['hour', 3_600],
+  ['minute', 60],
+] as const;
+
+/** A time in the largest unit of which it has at least two, such as `90 minutes`. */
+export function duration(ms: number): string {
+  const seconds = Math.ceil(ms / 1_000);
+  const [unit, length] = timeUnits.find(([, one]) => seconds >= 2 * one) ?? ['second', 1];
+  return count(Math.round(seconds / length), unit);
+}
+
 export function percent(share: number): string {
   return `${Number((share * 100).toFixed(share < 0.1 ? 1 : 0))} %`;
 }

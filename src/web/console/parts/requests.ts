@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { isVisible, Shared, useShared } from './shared.ts';
+import { isLoggedOut, Shared, useIsActive, useShared } from './shared.ts';
 
 export const noAnswer = 'This peer does not answer. It has stopped or cannot be reached.';
 const timeoutMs = 30_000;
@@ -26,12 +26,18 @@ export const changes = new Shared(0);
 
 /** Sends a request to the peer. Paths are relative, because `selfman page` serves the console below a prefix. */
 export async function request(path: string, init: RequestInit = {}): Promise<Response> {
-  const response = await fetch(path, { cache: 'no-store', signal: AbortSignal.timeout(timeoutMs), ...init }).catch(
+  // The address of the page may contain a login, and `fetch` refuses such a URL.
+  const url = new URL(path, location.origin + location.pathname);
+  const response = await fetch(url, { cache: 'no-store', signal: AbortSignal.timeout(timeoutMs), ...init }).catch(
     () => undefined,
   );
   if (response === undefined) throw new Error(noAnswer);
-  if (!response.ok) throw new Refusal(response.status, await response.text());
-  return response;
+  if (response.ok) return response;
+  const { status, headers } = response;
+  if (status === 401) isLoggedOut.set(true);
+  const text = await response.text();
+  const isFromProxy = text === '' || headers.get('content-type')?.startsWith('text/html');
+  throw new Refusal(status, isFromProxy ? `A proxy in front of the peer answered with status ${status}.` : text);
 }
 
 export async function readJson<T>(path: string): Promise<T> {
@@ -49,9 +55,9 @@ export function pathWith(path: string, query: Readonly<Record<string, string | n
  */
 export function useLoaded<T>(key: string | undefined, load: () => Promise<T>, everyMs?: number): Loaded<T> {
   const [state, setState] = useState<Loaded<T> & { readonly key?: string }>({});
-  const [changeCount, isShown] = [useShared(changes), useShared(isVisible)];
+  const [changeCount, isActive] = [useShared(changes), useIsActive()];
   useEffect(() => {
-    if (key === undefined || !isShown) return;
+    if (key === undefined || !isActive) return;
     let timer: number | undefined;
     let isOver = false;
     const run = async (): Promise<void> => {
@@ -69,7 +75,7 @@ export function useLoaded<T>(key: string | undefined, load: () => Promise<T>, ev
       isOver = true;
       clearTimeout(timer);
     };
-  }, [key, changeCount, isShown]);
+  }, [key, changeCount, isActive]);
   return state.key === key ? state : {};
 }
 

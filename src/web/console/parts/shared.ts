@@ -31,6 +31,14 @@ export function useShared<T>(shared: Shared<T>): T {
   return value;
 }
 
-/** A hidden page makes no requests. */
-export const isVisible = new Shared(!document.hidden);
+/** The peer has refused the login. Further requests would count as guessed passwords. */
+export const isLoggedOut = new Shared(false);
+
+const isVisible = new Shared(!document.hidden);
 document.addEventListener('visibilitychange', () => isVisible.set(!document.hidden));
+
+/** Whether the page makes requests. A hidden page makes none. */
+export function useIsActive(): boolean {
+  const [isShown, isRefused] = [useShared(isVisible), useShared(isLoggedOut)];
+  return isShown && !isRefused;
+}

@@ -40,7 +40,7 @@ export function LoopsView({ login, query }: ViewProps): JSX.Element {
     ),
     card(
       'Loops of the system',
-      login.mayOperate && [holdButton(undefined, false), holdButton(undefined, true)],
+      login.mayOperate && [holdButton(undefined, false), !!loops.value?.held.length && holdButton(undefined, true)],
       whenLoaded(loops, (report) =>
         table('Loops', ['Loop', 'Kind', 'Goal', 'State', 'Action'], report.loops, rowOf(report.held)),
       ),
