@@ -17,7 +17,7 @@ const overview = help();
 const names = [...overview.matchAll(/^ {2}([a-z]+)\b/gm)].map(([, name]) => name).filter((name) => name !== 'help');
 const sections = names.map((name) => `## ${name}\n\n\`\`\`text\n${help(name)}\n\`\`\`\n`);
 const intro =
-  'The help of every command. Options of `start` can also come from the environment: `--member-dead-ms` from `SELFMAN_MEMBER_DEAD_MS`.';
+  'The help of every command. Most options of `start` can also come from the environment: `--member-dead-ms` from `SELFMAN_MEMBER_DEAD_MS`.';
 const text = `# Commands\n\n<!-- Made from the command line by \`${self}\`. -->\n\n${intro}\n\n${sections.join('\n')}`;
 
 if (!process.argv.includes('--check')) writeFileSync(page, text);

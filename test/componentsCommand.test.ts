@@ -31,7 +31,7 @@ async function selfman(...words: string[]): Promise<{ readonly said: string; rea
 test('a peer says which components it runs, in which version, and with whom they speak', async () => {
   const { said, code } = await selfman();
   expect(code).toBe(0);
-  expect(said).toMatch(/^COMPONENT +VERSION +RUNNING +SPEAKS WITH$/m);
+  expect(said).toMatch(/^COMPONENT +VERSION +RUNNING +CONNECTED TO$/m);
   expect(said).toMatch(/^cells +1 +1 +.*transport 1 \(network of cells\)/m);
 });
 

@@ -35,6 +35,11 @@ function least(cells: readonly Surviving[]): string {
 
 export { size } from '../httpApi/index.ts';
 
+/** Returns a number with its noun, such as `1 file` or `2 files`. */
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}
+
 /** Prints a value for programs. */
 export function printJson(value: unknown): void {
   console.log(printableJson(value, 2));

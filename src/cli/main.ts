@@ -274,7 +274,10 @@ program
   .option('--database <app.service>', 'restore this PostgreSQL database from the backup folder, instead of a file')
   .option('--at <time>', 'with --database: the time in UTC, such as 2026-12-22T13:00Z, or 10m for ten minutes ago')
   .option(...intoFilled)
-  .option('--with-system', 'also restore the records of the system: its policy, held loops, decisions')
+  .option(
+    '--with-system',
+    'also restore the records of the system: policy, users, applications, held loops and decisions',
+  )
   .addOption(anyHttp)
   .addOption(dataOfPeers)
   .action(async (file, options) => (await import('./commands/restore.ts')).restore(file, options));

@@ -46,6 +46,6 @@ export function unusedSecrets(plan: AppPlan, names: readonly string[]): readonly
 /** Returns the sentences that name secrets which reach no instance. */
 export function unusedText(names: readonly string[]): string {
   const advice =
-    'With a selfman.yaml only the names under secrets pass, and without one all that Selfman does not set.';
+    'List them under secrets in selfman.yaml. Without that file, services get all secrets except PORT, HOST and the APP_ variables of Selfman.';
   return `Unused secrets: ${names.join(', ')}. ${advice}`;
 }

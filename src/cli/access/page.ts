@@ -41,7 +41,7 @@ export async function page(flags: PageFlags): Promise<void> {
     server.listen(flags.port ?? 0, '127.0.0.1', resolve);
   });
   const { port } = server.address() as AddressInfo;
-  console.log(`The page is at http://127.0.0.1:${port}/?secret=${access.secret} until you press Ctrl-C.`);
+  console.log(`The console is at http://127.0.0.1:${port}/?secret=${access.secret} until you press Ctrl-C.`);
 }
 
 async function answeringPeer({ http, data }: PeerFlags): Promise<string> {

@@ -1,14 +1,16 @@
+import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { AppFile } from '../../hosting/document/index.ts';
 import { backlogLevel, dataKindOf, dataLevel } from '../../hosting/index.ts';
 import type { StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
+import { counted, shellWord, size } from '../format.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
 import { deployPollMs, featureLevelMsMax } from '../limits.ts';
 import { appFileIn, appIn } from './appFolder.ts';
 import { type Form, followLines } from './deployLines.ts';
 import { writeAppFile } from './initialFile.ts';
-import { megabytes, packed } from './packedFiles.ts';
+import { packed } from './packedFiles.ts';
 import { followRollout } from './rollout.ts';
 
 interface DeployFlags extends PeerFlags {
@@ -27,14 +29,16 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   if (found.file.services.some(dataKindOf)) await checkLevel('postgres or keep', dataLevel, flags);
   const hasFile = appFileIn(folder).isThere;
   const files = await packed(folder, found.files);
-  console.log(`${name}: ${found.source}, ${filesText(found.files.length)}, ${megabytes(files.length)}`);
+  console.log(`${name}: ${found.source}, ${counted(found.files.length, 'file')}, ${size(files.length)}`);
   if (found.uncommitted > 0)
-    console.log(`${filesText(found.uncommitted)} ${found.uncommitted === 1 ? 'is' : 'are'} not committed`);
+    console.log(`${counted(found.uncommitted, 'file')} ${found.uncommitted === 1 ? 'is' : 'are'} not committed`);
   for (const file of found.secretFiles)
     console.log(
-      `${file} stays here. To pass on its values: selfman secrets set ${name} --file ${file}${hasFile ? `, and list their names under secrets in ${found.source}` : ''}`,
+      `${file} stays here. To pass on its values: selfman secrets set ${name} --file ${shellWord(join(folder, file))}${hasFile ? `, and list their names under secrets in ${found.source}` : ''}`,
     );
   for (const link of found.deadLinks) console.log(`${link} is left out: it is a link that leads nowhere`);
+  // The package manager prints nothing until it is done, which takes minutes if its registry is unreachable.
+  if (found.file.build !== '') console.log('installing the packages, and building');
   const form = await formOf({ ...found.file, ...(!hasFile && { hasAllSecrets: true }) }, files);
   const done = await followLines(`/apps/${name}`, 'PUT', flags, form);
   if (done.kind !== 'release')
@@ -48,10 +52,6 @@ async function checkLevel(field: string, level: number, flags: PeerFlags): Promi
   for (const endMs = performance.now() + featureLevelMsMax; performance.now() < endMs; await pause(deployPollMs))
     if (((await fetchJson<StatusReport>('/status', flags)).featureLevel ?? 0) >= level) return;
   throw new Exit(1, `Nothing was deployed: ${field} needs version 0.4.0 on all peers. Upgrade them, or remove it.`);
-}
-
-function filesText(count: number): string {
-  return count === 1 ? '1 file' : `${count} files`;
 }
 
 async function formOf({ build, name: _name, ...plan }: AppFile, files: Buffer): Promise<Form> {

@@ -6,6 +6,7 @@ import { newService } from '../../hosting/document/index.ts';
 import { type Count, isPassable, type Service } from '../../hosting/index.ts';
 import type { AppReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
+import { shellWord } from '../format.ts';
 import { candidates, fetchFirst, type PeerFlags } from '../httpClient.ts';
 import { type AppFolder, appFileIn, textIn } from './appFolder.ts';
 
@@ -24,7 +25,7 @@ export async function writeAppFile(folder: string, found: AppFolder, flags: Peer
     ...(hasStore ? [{ ...newService(store), kind: 'store' } as const] : []),
   ];
   const envFile = ['.env', '.env.production', '.env.local'].find((one) => secretFiles.includes(one));
-  const inFile = envFile === undefined ? [] : Object.keys(parse(textIn(join(folder, envFile))));
+  const inFile = envFile === undefined ? [] : Object.keys(parse(textIn(join(folder, envFile!))));
   const secrets = [...new Set([...inFile, ...known])].filter((one) => isPassable(one, { services }));
   const { build, prepare, shell } = file;
   const all = Object.fromEntries(services.map((one) => [one.name, settingsOf(one, secrets)]));
@@ -32,7 +33,9 @@ export async function writeAppFile(folder: string, found: AppFolder, flags: Peer
   writeFileSync(path, stringify({ name, services: all, ...extra }, { aliasDuplicateObjects: false }));
   console.log(`Wrote ${path}. selfman deploy follows it.`);
   if (services.some(isProgram) && secrets.some((one) => !known.includes(one)))
-    console.log(`Give its secrets their values first: selfman secrets set ${name} --file ${envFile}`);
+    console.log(
+      `Give its secrets their values first: selfman secrets set ${name} --file ${shellWord(join(folder, envFile!))}`,
+    );
 }
 
 /** Returns the names of the secrets that are set; none if no peer answers, since the file needs no system. */

@@ -21,7 +21,7 @@ export async function packed(folder: string, files: readonly string[]): Promise<
   return Buffer.concat(chunks);
 }
 
-export function megabytes(bytes: number): string {
+function megabytes(bytes: number): string {
   return `${(bytes / 1_048_576).toFixed(1)} MB`;
 }
 

@@ -56,7 +56,7 @@ function inventoryTable(entries: readonly InventoryEntry[]): string {
     const partners = speaksWith.map((partner) => `${partner.definition} ${partner.version} (${partner.type})`);
     return [definition, version, String(count), [...new Set(partners)].join(', ')];
   });
-  return table(['COMPONENT', 'VERSION', 'RUNNING', 'SPEAKS WITH'], rows);
+  return table(['COMPONENT', 'VERSION', 'RUNNING', 'CONNECTED TO'], rows);
 }
 
 function nodesTable({ found, nodes }: NodesReport | AppNodesReport): string {

@@ -4,7 +4,7 @@ import { nameOfPeer } from '../../membership/index.ts';
 import { seatFolder, seatsIn } from '../../peer/folder/index.ts';
 import type { examineFolder, FolderReport } from '../../peer/process/index.ts';
 import { Exit } from '../exit.ts';
-import { size, table } from '../format.ts';
+import { counted, size, table } from '../format.ts';
 
 interface DoctorFlags {
   readonly json?: boolean;
@@ -61,7 +61,7 @@ function describe(report: FolderReport): string {
   const bytes = segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
   const parts = [
     `${path}: peer ${name} (disk ${incarnation}) of ${system}, in format ${format}`,
-    `journal: ${records} valid records in ${segments.length} files of ${size(bytes)}, up to byte ${end}`,
+    `journal: ${records} valid records in ${counted(segments.length, 'file')} of ${size(bytes)}, up to byte ${end}`,
     '',
     cellsTable(report),
     '',

@@ -18,7 +18,7 @@ export async function loops(flags: PeerFlags & { readonly json?: boolean }): Pro
     String(actions),
     goal,
   ]);
-  console.log(table(['LOOP', 'AXIS', 'STATE', 'ACTIONS', 'GOAL'], rows));
+  console.log(table(['LOOP', 'KIND', 'STATE', 'ACTIONS', 'GOAL'], rows));
   if (held.length > 0) console.log(`\nHeld on all peers: ${held.join(', ')}. selfman resume lets them go on.`);
   if (appLoops.length > 0)
     console.log(`\n${table(['APPLICATION LOOP', 'HOLDER', 'OUTPUT', 'DECISIONS', 'STATE'], appLoops.map(rowOf))}`);

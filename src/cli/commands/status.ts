@@ -28,6 +28,8 @@ function describe(report: StatusReport): string {
     parts.push(
       `Lost since this peer started: ${eventualLost} eventual writes that were already acknowledged. The log of this peer says why.`,
     );
+  // A peer that still waits for its system has nothing to list.
+  if (report.systemId === '' && report.peers.length === 0) return parts.join('\n');
   parts.push('', peersTable(report), ...hiddenText(report), '', cellsTable(report), '');
   for (const { cell, warnings } of report.cells) parts.push(...warnings.map((text) => `Cell ${cell}: ${text}.`));
   parts.push(...adviceText(report));
@@ -96,7 +98,10 @@ function peersTable({ peers }: StatusReport): string {
       seat,
     ];
   });
-  return table(['PEER', 'PROGRAM', 'STATE', 'VERSION', 'ZONE', 'HOST', 'PEERS AT', 'REDIS', 'HTTP', 'SEAT'], rows);
+  return table(
+    ['PEER', 'PROGRAM', 'STATE', 'VERSION', 'ZONE', 'HOST', 'PEERS AT', 'REDIS', 'HTTP', 'RING POSITION'],
+    rows,
+  );
 }
 
 function stateText({ status, isReplaced, isWithoutData, isExpelled }: PeerReport): string {

@@ -12,7 +12,7 @@ import {
 } from '../../simulator/explorer/index.ts';
 import { type RunOptions, replay, shrinkTrial, stepText, type TrialScript } from '../../simulator/index.ts';
 import { Exit } from '../exit.ts';
-import { table } from '../format.ts';
+import { counted, table } from '../format.ts';
 import { isTraceWanted, optionsOf, type RunFlags, showTrace } from '../simulation/showRun.ts';
 import { showShrinking } from '../simulation/shrink.ts';
 import { showProgress, violationsShown } from '../simulation/tally.ts';
@@ -48,12 +48,12 @@ function print(file: string, { seeds, failures, coverage, simulatedMs }: FileExp
   const rows = Object.entries(coverage).map(([name, count]) => [name, String(count)]);
   console.log(`\n${table(['WHAT HAPPENED', 'TIMES'], rows)}`);
   const hours = simulatedMs / 3_600_000;
-  console.log(`\n${seeds} seeds, ${hours.toFixed(2)} simulated hours in ${seconds.toFixed(0)} s.`);
+  console.log(`\n${counted(seeds, 'seed')}, ${hours.toFixed(2)} simulated hours in ${seconds.toFixed(0)} s.`);
   if (failures.length > 0) throw new Exit(1, `${failures.length} of ${seeds} runs failed.`);
 }
 
 function printFailure(file: string, { trial: name, seed, violations }: Verdict): void {
-  console.log(`\n${name}, seed ${seed}: ${violations.length} violations`);
+  console.log(`\n${name}, seed ${seed}: ${counted(violations.length, 'violation')}`);
   for (const text of violations.slice(0, violationsShown)) console.log(`  ${shortened(text)}`);
   console.log(`  print its trace: selfman trial ${file} --seed ${seed} --trace`);
   console.log(`  find fewer steps: selfman trial ${file} --seed ${seed} --shrink`);
@@ -79,12 +79,12 @@ function shrink(own: AnyTrial, file: string, { seed, save }: RunFlags): void {
   if (process.stderr.isTTY) process.stderr.write('\n');
   if (shrunk === undefined) {
     return console.log(
-      `Seed ${seed} of ${own.name} passes, or fails even without any of its steps. See its trace with --trace.`,
+      `There is nothing to shrink: seed ${seed} of ${own.name} passes, or its steps alone do not reproduce the failure. See its trace with --trace.`,
     );
   }
   const kept = save ?? `${own.name}-${seed}.json`;
   writeFileSync(kept, `${JSON.stringify(shrunk.script, undefined, 1)}\n`);
-  console.log(`${shrunk.script.steps.length} steps are left after ${shrunk.runs} runs:\n`);
+  console.log(`Shrunk to ${counted(shrunk.script.steps.length, 'step')} in ${counted(shrunk.runs, 'run')}:\n`);
   for (const step of shrunk.script.steps) console.log(stepText(step));
   console.log(`\n${shortened(shrunk.report.violations[0]!)}`);
   throw new Exit(1, `\nRun them again: selfman trial ${file} --replay ${kept}`);

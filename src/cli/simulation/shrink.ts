@@ -10,6 +10,7 @@ import {
   stepText,
 } from '../../simulator/index.ts';
 import { Exit } from '../exit.ts';
+import { counted } from '../format.ts';
 
 /** Maximum number of lines of the violation that are printed. */
 const violationLines = 12;
@@ -32,7 +33,7 @@ export function shrinkSeed(scenario: Scenario, seed: number, file: string | unde
   }
   const kept = file ?? `${scenario.name}-${seed}.json`;
   writeFileSync(kept, scriptText(shrunk.script));
-  console.log(`\n${shrunk.script.steps.length} steps are left after ${shrunk.runs} runs:\n`);
+  console.log(`\nShrunk to ${counted(shrunk.script.steps.length, 'step')} in ${counted(shrunk.runs, 'run')}:\n`);
   for (const step of shrunk.script.steps) console.log(stepText(step));
   console.log(`\n${shrunk.report.violations[0]!.split('\n').slice(0, violationLines).join('\n')}`);
   throw new Exit(1, `\nRun them again: selfman simulate --replay ${kept} --trace`);

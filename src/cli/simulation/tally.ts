@@ -1,6 +1,6 @@
 import { coverageNames, type RunReport, type Scenario } from '../../simulator/index.ts';
 import { Exit } from '../exit.ts';
-import { table } from '../format.ts';
+import { counted, table } from '../format.ts';
 
 /** Minimum percentage of the seeds of a scenario in which each of its targets must happen. */
 const coverageLeastPercent = 5;
@@ -51,7 +51,7 @@ export function printTallies(tallies: readonly Tally[], seed: number, seconds: n
   const hours = tallies.reduce((sum, { simulatedMs }) => sum + simulatedMs, 0) / 3_600_000;
   const runs = tallies.reduce((sum, one) => sum + one.runs, 0);
   const bad = tallies.reduce((sum, one) => sum + one.failed.length, 0);
-  const came = `${runs} seeds, ${bad} failed, ${hours.toFixed(2)} simulated hours`;
+  const came = `${counted(runs, 'seed')}, ${bad} failed, ${hours.toFixed(2)} simulated hours`;
   console.log(`\n${came} in ${seconds.toFixed(0)} s, from seed ${seed} on.`);
 }
 
