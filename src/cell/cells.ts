@@ -36,6 +36,7 @@ import { LocalReplicas } from './splitMerge/localReplicas.ts';
 import { DiskQueue } from './storage/diskQueue.ts';
 import { positionIn, syncedEnd, trimmedKey, trimPositionKey } from './storage/journalTrim.ts';
 import { PinnedSnapshots } from './storage/pinnedSnapshot.ts';
+import { TickPacer } from './tickPacer.ts';
 
 interface CellsInit {
   readonly world: World;
@@ -305,6 +306,7 @@ class CellHost {
     const hosting = this;
     // Existing records may belong to this cell. Its first checkpoint says from where on they count.
     let journaledUpTo = world.storage.end + 1;
+    const tickPacer = new TickPacer(this.#replicas.size);
     return {
       self: self.id,
       address: self.address,
@@ -312,6 +314,7 @@ class CellHost {
       policy,
       stateRanges,
       rowSlots,
+      tickPacer,
       snapshotLimiter: this.#snapshotLimiter,
       spareCopies: this.#spareCopies,
       replicaTarget: this.#replicaTarget,
@@ -333,6 +336,7 @@ class CellHost {
       reply: (to, message) => network.emit.send({ to, message }),
       answer: (to, message) => this.#answer(to, message),
       append: (record) => {
+        tickPacer.wake();
         journaledUpTo = world.storage.append(encode(journalRecord, record));
         return journaledUpTo;
       },
@@ -445,7 +449,7 @@ class CellHost {
 
   #onAccess(from: Address, message: RequestMessage): void {
     const replica = this.#replicas.get(message.cell);
-    if (replica !== undefined) return replica.requestHandler.receive(from, message);
+    if (replica !== undefined) return replica.onRequest(from, message);
     const answer = notLeaderReply(message, '');
     if (answer !== undefined) this.#ports.requires.access.emit.send({ to: from, message: answer });
   }
@@ -469,6 +473,7 @@ class CellHost {
     const isKnown = (id: PeerId): boolean => this.#addresses.has(id);
     this.#withoutData.removeStrangers(isKnown);
     this.#levels.removeStrangers(isKnown);
+    for (const replica of this.#replicas.values()) replica.wake();
   }
 
   #tick(): void {

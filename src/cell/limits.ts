@@ -12,6 +12,9 @@ export const signpostsMax = 16;
 // The log of a cell.
 /** How often a peer runs the periodic work of its replicas. */
 export const tickMs = 50;
+/** After this time without traffic a replica is idle, and does its periodic work only every `idleTickMs`. */
+export const idleAfterMs = 3_000;
+export const idleTickMs = 1_000;
 /** How often two peers exchange heartbeats for the cells that they share. */
 export const beatMs = 100;
 /** How long a member counts as heard after its last answer: five missed rounds. */

@@ -1,4 +1,5 @@
 import type { Bytes } from '../base/index.ts';
+import type { RequestMessage } from '../command/index.ts';
 import type { PeerId } from '../membership/index.ts';
 import type { AppliedGroup, CellState } from '../state/index.ts';
 import type { Address } from '../world/index.ts';
@@ -21,6 +22,7 @@ import { Voter, type VoterHost } from './consensus/voter.ts';
 import { dispatchEpochMessage, type EpochMessage, type EpochParts } from './epochMessages.ts';
 import { reachFailpoint } from './failpoints.ts';
 import type { CheckpointRow } from './journalRecords.ts';
+import { idleAfterMs } from './limits.ts';
 import { Reconfigurer } from './placement/reconfigurer.ts';
 import type { LocalReplica, ReplicaContext } from './replicaContext.ts';
 import { reportOf } from './replicaReport.ts';
@@ -113,6 +115,7 @@ export class Replica
   /** Hands the lead over to another member, as soon as no other change of the cell is in progress. */
   standDown(): void {
     this.#standsDown = true;
+    this.wake();
     if (this.isLeading) this.#adminRequests.standDown(this.leadership!);
     this.flush();
   }
@@ -148,8 +151,19 @@ export class Replica
     else if (hint.epoch > this.#acceptor.epoch) this.applier.catchUp.fetch(hint.leaderAddress);
   }
 
+  /** Resumes the periodic work at every tick, if this replica was idle. */
+  wake(): void {
+    this.#context.tickPacer.wake();
+  }
+
+  onRequest(from: Address, message: RequestMessage): void {
+    this.wake();
+    this.requestHandler.receive(from, message);
+  }
+
   receive(from: Address, message: ReplicaMessage): void {
     if (this.isRetired) return;
+    this.wake();
     switch (message.kind) {
       case 'invite':
         // The sender wants a copy here, and has the state.
@@ -206,11 +220,13 @@ export class Replica
     const elected = this.election?.endRound(this.#context.nowMs(), mayLead);
     if (elected === undefined) return;
     this.#elections++;
+    this.wake();
     this.#startLeading();
   }
 
   tick(): void {
-    if (this.isRetired) return;
+    if (this.isRetired || !this.#context.tickPacer.next()) return;
+    if (!this.#mayIdle()) this.wake();
     this.applier.applyChosen();
     this.#startLeading();
     this.requestHandler.tick();
@@ -223,6 +239,15 @@ export class Replica
     this.#replicaGc.tick();
     this.#leaderTransfer.tick();
     this.flush();
+  }
+
+  /** Whether the cell is whole, and no work is in progress that continues without messages. */
+  #mayIdle(): boolean {
+    const { state, mayVote } = this.applier;
+    if (mayVote !== 'yes' || !this.#acceptor.isMember() || !state.isCounted || state.stage !== undefined) return false;
+    if (this.#borderSearch.isRunning || this.others.some(({ id }) => !this.heartbeat.lastOf(id))) return false;
+    const expiryMs = this.isLeading ? state.nextExpiryMs() : undefined;
+    return expiryMs === undefined || expiryMs > this.heartbeat.logNowMs + idleAfterMs;
   }
 
   #runLeaderTasks(): void {
@@ -412,6 +437,7 @@ export class Replica
 
   /** Finds the key at which this cell should be split. `isForLoad`: so that each part gets enough of the load. */
   findBorder(isForLoad: boolean, done: (found: BorderFound) => void): void {
+    this.wake();
     if (this.isLeading) this.#borderSearch.begin(this.config.from, isForLoad, done);
     else done({ reason: 'notLeading' });
   }

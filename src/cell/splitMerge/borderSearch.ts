@@ -22,6 +22,10 @@ export class BorderSearch {
     this.#state = state;
   }
 
+  get isRunning(): boolean {
+    return this.#search !== undefined;
+  }
+
   /** `isForLoad`: the border must divide the load, and not only the size. An earlier search ends without a result. */
   begin(from: Key, isForLoad: boolean, done: (found: BorderFound) => void): void {
     this.end();
