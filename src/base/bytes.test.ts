@@ -21,3 +21,8 @@ test('each invalid byte becomes U+FFFD, and the valid bytes around it are decode
   const bytes = new Uint8Array([...bytesOfText('x'.repeat(4_095)), 0xff, 0xe6, 0xbc, 0x41, 0xf0, 0x9f]);
   expect(textOfBytes(bytes)).toBe(`${'x'.repeat(4_095)}\ufffd\ufffd\ufffdA\ufffd\ufffd`);
 });
+
+test('a text keeps its byte order mark, and has one U+FFFD for each byte of a truncated sequence', () => {
+  expect(textOfBytes(Uint8Array.of(0xef, 0xbb, 0xbf, 0x61))).toBe('\ufeffa');
+  expect(textOfBytes(Uint8Array.of(0xf0, 0x9f, 0x98, 0x61))).toBe('\ufffd\ufffd\ufffda');
+});

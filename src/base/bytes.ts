@@ -62,8 +62,16 @@ export function textOfBytes(bytes: Bytes): string {
 /** Like `textOfBytes`, for the bytes from `at` (included) to `end` (excluded). */
 export function textIn(bytes: Bytes, at: number, end: number): string {
   if (end - at <= asciiScanMax && areAscii(bytes, at, end)) return latin1FromBytes(bytes, at, end);
-  return decoded(bytes.subarray(at, end));
+  const view = bytes.subarray(at, end);
+  const text = platformDecoder.decode(view);
+  // The platform has one U+FFFD for a whole malformed sequence. Peers of all versions must decode alike.
+  return text.includes('\ufffd') ? decoded(view) : text;
 }
+
+/** Node and browsers both have it, but this package is compiled without the types of either. */
+declare const TextDecoder: new (label: 'utf-8', options: { ignoreBOM: true }) => { decode(bytes: Bytes): string };
+/** Twenty times as fast as `decoded`. */
+const platformDecoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 /**
  * Builds the text in slices: one that grows by single characters needs many times its length in memory until it is

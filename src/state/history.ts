@@ -1,26 +1,9 @@
-import { bytesOfKey, contains, intersection, type Key, type Range, SlabAllocator } from '../base/index.ts';
+import { bytesOfKey, contains, intersection, type Key, type Range } from '../base/index.ts';
 import { type ChangePosition, type ChangeRow, isBefore } from '../command/index.ts';
+import { type ChangeKind, ChangeRing } from './changeRing.ts';
 import type { Cause } from './commands/causes.ts';
-import { type Item, noExpiry } from './item.ts';
-import { historyBytesMax, historyChangesMax, historyPastsMax, rowOverheadBytes } from './limits.ts';
-
-export type ChangeKind = ChangeRow['kind'];
-
-interface Change extends ChangePosition {
-  readonly kind: ChangeKind;
-  readonly key: Key;
-  readonly version: number;
-  /** The new value of the key. For a lock, its holder. */
-  readonly item: Item | undefined;
-  /**
-   * Size in memory. It is stored here because the key and item are no longer in a processor cache when the change is
-   * dropped.
-   */
-  readonly size: number;
-  readonly cause: Cause;
-  /** The key did not exist before. */
-  readonly isNew: boolean;
-}
+import type { Item } from './item.ts';
+import { historyBytesMax, historyChangesMax, historyPastsMax } from './limits.ts';
 
 /** A read of the history. Without `since` only the current position is returned. */
 interface HistoryQuery extends Range {
@@ -51,13 +34,9 @@ interface Past {
 
 /** The latest changes of a cell in log order, in memory. Change feeds read them, also after a pause. */
 export class History {
-  #changes: Change[] = [];
-  /** Number of changes at the start of the list that are already dropped. */
-  #gone = 0;
-  #bytes = 0;
+  #changes = new ChangeRing();
   /** The end of the history at the last call of `trim`. */
   #trimmed: ChangePosition = { index: 0, offset: 0 };
-  readonly #slabs = new SlabAllocator();
   /** The history is complete from here on. */
   #since: ChangePosition = { index: 0, offset: 0 };
   /** The position of the next change. */
@@ -105,13 +84,10 @@ export class History {
 
   /** A key has changed, or all keys with 'clear'. */
   add(kind: ChangeKind, key: Key, version: number, item: Item | undefined, cause = '', isNew = false): void {
-    const size = key.length + (item?.rowLength ?? 0) + rowOverheadBytes;
-    const kept = item?.keptIn(this.#slabs);
-    this.#push({ index: this.#index, offset: this.#offset++, kind, key, version, item: kept, size, cause, isNew });
-    while (this.#bytes > historyBytesMax || this.#changes.length - this.#gone > historyChangesMax) {
-      if (this.#changes.length - this.#gone <= 1) break;
-      this.#forgetFirst();
-    }
+    const changes = this.#changes;
+    if (changes.length === historyChangesMax) this.#forgetFirst();
+    changes.push({ index: this.#index, offset: this.#offset++, kind, key, version, item, cause, isNew });
+    while (changes.bytes > historyBytesMax && changes.length > 1) this.#forgetFirst();
   }
 
   /**
@@ -120,15 +96,13 @@ export class History {
    */
   trim(bytesMax: number): void {
     if (this.#allBytes > bytesMax && isBefore(this.#begun, this.#trimmed)) this.#pasts = [];
-    while (this.#bytes > bytesMax && isBefore(this.#changes[this.#gone]!, this.#trimmed)) this.#forgetFirst();
+    while (this.#changes.bytes > bytesMax && isBefore(this.#changes.positionAt(0), this.#trimmed)) this.#forgetFirst();
     this.#trimmed = this.end;
   }
 
   /** Everything up to that log index was applied elsewhere. `ahead`: how far positions are ahead of log indexes. */
   forget(index: number, ahead = 0): void {
-    this.#changes = [];
-    this.#gone = 0;
-    this.#bytes = 0;
+    this.#changes = new ChangeRing();
     this.#pasts = [];
     this.#ahead = ahead;
     this.begin(index);
@@ -146,7 +120,8 @@ export class History {
       const rest = intersection(held, range);
       return rest === undefined ? [] : [{ range: rest, history: history.partOf(rest) }];
     });
-    for (const change of this.#changes.slice(this.#gone)) if (concerns(change, range)) part.#push(change);
+    for (let at = 0; at < this.#changes.length; at++)
+      if (this.#concerns(at, range)) part.#changes.pushFrom(this.#changes, at);
     return part;
   }
 
@@ -157,7 +132,7 @@ export class History {
   hasChanges(wanted: Range & Pick<HistoryQuery, 'locks'>, since: ChangePosition): boolean {
     if (isBefore(since, this.#since) || isBefore(since, this.#begun) || isBefore(this.end, since)) return true;
     for (let at = this.#find(since); at < this.#changes.length; at++) {
-      if (isWanted(this.#changes[at]!, wanted)) return true;
+      if (this.#isWanted(at, wanted)) return true;
     }
     return false;
   }
@@ -169,9 +144,8 @@ export class History {
     if (isBefore(place, this.#since) || isBefore(place, this.#begun)) return undefined;
     const keys = new Set<Key>();
     for (let at = this.#find(place); at < this.#changes.length; at++) {
-      const { kind, key } = this.#changes[at]!;
-      if (kind === 'clear') return undefined;
-      keys.add(key);
+      if (this.#changes.kindAt(at) === 'clear') return undefined;
+      keys.add(this.#changes.keyAt(at));
     }
     return keys;
   }
@@ -193,12 +167,12 @@ export class History {
     const changes: ChangeRow[] = [];
     let bytes = 0;
     for (let at = this.#find(since); at < this.#changes.length; at++) {
-      const change = this.#changes[at]!;
-      if (!isWanted(change, wanted)) continue;
-      bytes += change.size;
+      if (!this.#isWanted(at, wanted)) continue;
+      bytes += this.#changes.sizeAt(at);
       const isFull = changes.length >= rowsMax || (bytes > bytesMax && changes.length > 0);
-      if (isFull) return { from, to, changes, next: { index: change.index, offset: change.offset }, missed: false };
-      changes.push(wanted.isNamed ? { ...rowOf(change), value: bytesOfKey(namesOf(change)) } : rowOf(change));
+      if (isFull) return { from, to, changes, next: this.#changes.positionAt(at), missed: false };
+      const row = this.#changes.rowAt(at);
+      changes.push(wanted.isNamed ? { ...row, value: bytesOfKey(this.#namesAt(at)) } : row);
     }
     return { from, to, changes, next: end, missed: false };
   }
@@ -213,61 +187,46 @@ export class History {
   }
 
   get #allBytes(): number {
-    return this.#pasts.reduce((sum, { history }) => sum + history.#allBytes, this.#bytes);
+    return this.#pasts.reduce((sum, { history }) => sum + history.#allBytes, this.#changes.bytes);
   }
 
   get #count(): number {
     return 1 + this.#pasts.reduce((sum, { history }) => sum + history.#count, 0);
   }
 
-  #push(change: Change): void {
-    this.#changes.push(change);
-    this.#bytes += change.size;
-  }
-
   #forgetFirst(): void {
-    const first = this.#changes[this.#gone]!;
-    const { index, offset, size } = first;
-    this.#gone++;
-    this.#bytes -= size;
+    const { index, offset } = this.#changes.positionAt(0);
+    this.#changes.shift();
     this.#since = { index, offset: offset + 1 };
-    this.#pasts = [];
-    // Dropped changes keep their values in memory until the list is shortened, and the values may be large.
-    if (this.#gone < this.#changes.length / 2) return;
-    this.#changes = this.#changes.slice(this.#gone);
-    this.#gone = 0;
+    if (this.#pasts.length > 0) this.#pasts = [];
   }
 
   /** The index of the first change that is not before a position. */
   #find(place: ChangePosition): number {
-    let [low, high] = [this.#gone, this.#changes.length];
+    let [low, high] = [0, this.#changes.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (isBefore(this.#changes[middle]!, place)) low = middle + 1;
+      if (isBefore(this.#changes.positionAt(middle), place)) low = middle + 1;
       else high = middle;
     }
     return low;
   }
-}
 
-function isWanted(change: Change, wanted: Range & Pick<HistoryQuery, 'locks'>): boolean {
-  return concerns(change, wanted) && (wanted.locks || (change.kind !== 'lock' && change.kind !== 'release'));
-}
+  #isWanted(at: number, wanted: Range & Pick<HistoryQuery, 'locks'>): boolean {
+    const kind = this.#changes.kindAt(at);
+    return this.#concerns(at, wanted) && (wanted.locks || (kind !== 'lock' && kind !== 'release'));
+  }
 
-/** A watch of any range is told when all keys of the cell are deleted. */
-function concerns({ kind, key }: Change, range: Range): boolean {
-  return kind === 'clear' || contains(range, key);
-}
+  /** A watch of any range is told when all keys of the cell are deleted. */
+  #concerns(at: number, range: Range): boolean {
+    return this.#changes.kindAt(at) === 'clear' || contains(range, this.#changes.keyAt(at));
+  }
 
-function rowOf({ index, offset, kind, key, version, item }: Change): ChangeRow {
-  const expiresAtMs = item === undefined || item.expiresAtMs === noExpiry ? undefined : item.expiresAtMs;
-  const value = kind === 'put' || kind === 'lock' ? item?.value : undefined;
-  return { index, offset, kind, key, version, value, expiresAtMs };
-}
-
-function namesOf({ kind, cause, isNew }: Change): Cause {
-  if (kind === 'expire') return 'xexpired';
-  if (kind !== 'delete') return isNew ? `nnew ${cause}` : cause;
-  // A pop that empties a list is reported before the deletion. An expiry in the past is a deletion alone.
-  return cause === 'grename_from' ? cause : /^[lshz](?!.*store)/.test(cause) ? `${cause} gdel` : 'gdel';
+  #namesAt(at: number): Cause {
+    const [kind, cause] = [this.#changes.kindAt(at), this.#changes.causeAt(at)];
+    if (kind === 'expire') return 'xexpired';
+    if (kind !== 'delete') return this.#changes.isNewAt(at) ? `nnew ${cause}` : cause;
+    // A pop that empties a list is reported before the deletion. An expiry in the past is a deletion alone.
+    return cause === 'grename_from' ? cause : /^[lshz](?!.*store)/.test(cause) ? `${cause} gdel` : 'gdel';
+  }
 }

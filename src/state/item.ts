@@ -44,11 +44,11 @@ export class Item {
     this.kind = kind;
   }
 
-  /** A copy for a caller that keeps it longer than the items that were written at the same time. */
-  keptIn(slabs: SlabAllocator): Item {
-    if (this.rowLength > lastingMax) return this;
-    const byteSlice = slabs.copy(this.#bytes, this.#at, this.rowLength);
-    return new Item(byteSlice, this.version, this.expiresAtMs, this.kind);
+  /** The value, for a caller that keeps it longer than the items that were written at the same time. */
+  valueKeptIn(slabs: SlabAllocator): ByteSlice {
+    const at = this.#at + headerBytes(this.expiresAtMs);
+    const end = this.#at + this.rowLength;
+    return this.rowLength > lastingMax ? { bytes: this.#bytes, at, end } : slabs.copy(this.#bytes, at, end - at);
   }
 
   /** A view of the whole row. */

@@ -20,11 +20,12 @@ import {
   type ValueKind,
 } from '../command/index.ts';
 import type { SplitOff } from './cellState.ts';
+import type { ChangeKind } from './changeRing.ts';
 import { Elements } from './collections/elements.ts';
 import { Waiters } from './collections/waiters.ts';
 import { type Cause, causeOf, causeOfRows } from './commands/causes.ts';
 import type { StateFigures } from './figures.ts';
-import { type ChangeKind, History } from './history.ts';
+import { History } from './history.ts';
 import { type Item, itemCodec, makeItem, noExpiry } from './item.ts';
 import { levelWithBulkRemoval } from './levels.ts';
 import { answerBytesMax, purgedPerBatchMin } from './limits.ts';
