@@ -31,7 +31,7 @@ export function bytesEqual(a: Bytes, b: Bytes): boolean {
   return true;
 }
 
-/** The UTF-8 bytes of a text. Packages that run in a simulation have no TextEncoder. Lone surrogates become U+FFFD. */
+/** The UTF-8 bytes of a text. Lone surrogates become U+FFFD. */
 export function bytesOfText(text: string): Bytes {
   const bytes = new Uint8Array(utf8Length(text));
   let at = 0;
