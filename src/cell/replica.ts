@@ -241,11 +241,11 @@ export class Replica
     this.flush();
   }
 
-  /** Whether the cell is whole, and no work is in progress that continues without messages. */
+  /** Whether the cell has a majority, and no work is in progress that continues without messages. */
   #mayIdle(): boolean {
     const { state, mayVote } = this.applier;
     if (mayVote !== 'yes' || !this.#acceptor.isMember() || !state.isCounted || state.stage !== undefined) return false;
-    if (this.#borderSearch.isRunning || this.others.some(({ id }) => !this.heartbeat.lastOf(id))) return false;
+    if (this.#borderSearch.isRunning || !this.hearsMajority || this.expectsToLead !== this.isLeading) return false;
     const expiryMs = this.isLeading ? state.nextExpiryMs() : undefined;
     return expiryMs === undefined || expiryMs > this.heartbeat.logNowMs + idleAfterMs;
   }

@@ -81,6 +81,15 @@ test('a request that crashes its instance is retried once, not on every instance
   expect(counts.reduce((sum, one) => sum + one)).toBe(2);
 });
 
+test('a GET whose connection the only instance closes is sent to it again, also through another peer', async () => {
+  let requests = 0;
+  const place = await serve((request, response) => (++requests % 2 === 1 ? crash : hello)(request, response));
+  const other = await Place.start([], [{ others: [{ relay: place.relay, releases: [1] }] }]);
+  for (const { port } of [place, other]) expect(await ask(port)).toMatchObject({ status: 200, text: 'hello' });
+  expect((await ask(place.port, { method: 'POST' }, 'order')).status).toBe(502);
+  expect(requests).toBe(5);
+});
+
 test('the cookies of an application stay beside the one for its release', async () => {
   const old = await Instance.start((_request, response) => response.setHeader('set-cookie', ['a=1', 'b=2']).end());
   const { port } = await Place.start([old, await Instance.start(hello, 2)], [{ canary: 2 }]);

@@ -190,7 +190,7 @@ export class Ingress {
   async #try(proxied: ProxiedRequest, attempt: (choice: Choice) => Promise<Outcome>): Promise<Outcome> {
     const owner = proxied.affinity.session === '' ? undefined : await this.#ownerOf(proxied);
     const tried: Target[] = [];
-    // Retry at most once: a request that crashes its instance must not crash all of them.
+    // Try at most one other instance: a request that crashes its instance must not crash all of them.
     let repeats = proxied.isRelayed || !isRepeatable(proxied.request) ? 0 : 1;
     for (;;) {
       const choice = this.#choose(proxied, owner, tried) ?? (await this.#waitForChoice(proxied, owner, tried));
@@ -198,6 +198,9 @@ export class Ingress {
       const outcome = await attempt(choice);
       if (outcome === 'done' || (outcome === 'broken' && repeats-- === 0)) return outcome;
       tried.push(choice.target);
+      // The only instance may just have closed an idle connection.
+      const isOnlyOne = outcome === 'broken' && !proxied.isLeft() && this.#choose(proxied, owner, tried) === undefined;
+      if (isOnlyOne && (await attempt(choice)) === 'done') return 'done';
     }
   }
 
