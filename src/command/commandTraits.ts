@@ -90,6 +90,11 @@ export function rangeOf(command: Command): Range | undefined {
   return rangeOfKeys([command.at, ...command.checks.map(({ key }) => key)]);
 }
 
+/** The key of a `get` or `put`. Comparing it is much cheaper than comparing the end of `rangeOf`, a new string. */
+export function plainKeyOf(command: Command): Key | undefined {
+  return command.kind === 'get' || command.kind === 'put' ? command.key : undefined;
+}
+
 function rangeOfWork({ checks, ranges, commands }: Work): Range | undefined {
   const parts: (Range | undefined)[] = [rangeOfKeys(checks.map((check) => check.key))];
   for (const { from, to } of ranges) parts.push({ from, to });

@@ -28,6 +28,10 @@ export function databaseOfRange({ from, to }: Range): number {
   return database > 0 && to !== undefined && to <= rangeOfDatabase(database).to! ? database : 0;
 }
 
+export function isBelowDatabases(key: Key): boolean {
+  return key < mark;
+}
+
 /** Whether a range may contain keys of the databases from 1 on. */
 export function reachesDatabases({ to }: Range): boolean {
   return to === undefined || to > mark;

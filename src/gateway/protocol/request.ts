@@ -9,6 +9,8 @@ export class Request {
   #bytes: Bytes = new Uint8Array(0);
   /** Start and end of each argument. */
   #spans: readonly number[] = [];
+  /** A pipeline often repeats its command. The same string need not be built and hashed again. */
+  #lastName = '';
 
   /** A request of byte strings. */
   static of(words: readonly Key[]): Request {
@@ -92,11 +94,20 @@ export class Request {
   word(index: number): string {
     const [from, to] = [this.#spans[2 * index]!, this.#spans[2 * index + 1]!];
     if (to - from > wordBytesMax) return '';
+    if (index === 0 && this.#spells(from, to, this.#lastName)) return this.#lastName;
     let word = '';
-    for (let i = from; i < to; i++) {
-      const code = this.#bytes[i]!;
-      word += String.fromCharCode(code >= 0x41 && code <= 0x5a ? code + 0x20 : code);
-    }
+    for (let i = from; i < to; i++) word += String.fromCharCode(lowerCase(this.#bytes[i]!));
+    if (index === 0) this.#lastName = word;
     return word;
   }
+
+  #spells(from: number, to: number, word: string): boolean {
+    if (to - from !== word.length) return false;
+    for (let i = 0; i < word.length; i++) if (lowerCase(this.#bytes[from + i]!) !== word.charCodeAt(i)) return false;
+    return true;
+  }
+}
+
+function lowerCase(code: number): number {
+  return code >= 0x41 && code <= 0x5a ? code + 0x20 : code;
 }

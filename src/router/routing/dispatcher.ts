@@ -2,9 +2,11 @@ import { type Key, must, type Range } from '../../base/index.ts';
 import {
   type Command,
   cellOfSession,
+  isBelowDatabases,
   isScript,
   movedAnswer,
   needsNoSpace,
+  plainKeyOf,
   rangeOf,
   reachesDatabases,
 } from '../../command/index.ts';
@@ -101,6 +103,9 @@ export class Dispatcher {
   }
 
   #headingOf({ call: { command }, avoidedCell: shunned, isPart }: Pending): Destination {
+    const key = plainKeyOf(command);
+    if (key !== undefined && shunned === undefined && isBelowDatabases(key))
+      return this.#routes.at(key)?.hint ?? 'none yet';
     if (command.kind === 'resolve') {
       const own = this.#routes.get(cellOfSession(command.session));
       if (own !== undefined) return isTurnedAway(shunned, own) ? 'none yet' : own.hint;

@@ -1,4 +1,4 @@
-import { fullRange, intersection, type Key, keyAfter, type Range } from '../../base/index.ts';
+import { fullRange, intersection, type Key, type Range } from '../../base/index.ts';
 import { absorbedIn, absorberIn, type CellHint, countUpTo, supersedes } from '../../cell/index.ts';
 import type { CellSpan } from '../storePort.ts';
 import { Route } from './route.ts';
@@ -90,12 +90,24 @@ export class Routes {
   /** The cell that holds all keys of a range; any cell if the command names no keys. */
   locate(range: Range | undefined): Route | 'none yet' | 'many cells' {
     if (range === undefined) return this.#routes[0] ?? 'none yet';
-    const index = this.#indexAt(range.from);
+    const index = this.#holderOf(range.from);
     if (index < 0) return 'none yet';
     const end = this.#endAt(index);
-    if (end !== undefined && range.from >= end) return 'none yet';
     const holds = end === undefined || (range.to !== undefined && range.to <= end);
     return holds ? this.#routes[index]! : 'many cells';
+  }
+
+  /** The route to the cell that holds a key; undefined if that is unknown. */
+  at(key: Key): Route | undefined {
+    const index = this.#holderOf(key);
+    return index < 0 ? undefined : this.#routes[index];
+  }
+
+  /** The index of the cell that holds the key; -1 if it is unknown. */
+  #holderOf(key: Key): number {
+    const index = this.#indexAt(key);
+    const end = index < 0 ? undefined : this.#endAt(index);
+    return end !== undefined && key >= end ? -1 : index;
   }
 
   /** The index of the last cell that begins at or before the key; -1 if there is none. */
@@ -122,7 +134,7 @@ export class Routes {
 
   /** The cell that holds a key; empty if unknown. */
   cellAt(key: Key): string {
-    return this.cellOf({ from: key, to: keyAfter(key) });
+    return this.at(key)?.hint.cell ?? '';
   }
 
   /** The first part of a range, or the last if `isDown`, that a single cell holds; all of it if no cell is known. */

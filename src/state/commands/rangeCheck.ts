@@ -1,8 +1,10 @@
-import { lowestKey, type Range } from '../../base/index.ts';
-import { areWithin, type Command, rangeOf } from '../../command/index.ts';
+import { contains, lowestKey, type Range } from '../../base/index.ts';
+import { areWithin, type Command, plainKeyOf, rangeOf } from '../../command/index.ts';
 
 /** Whether a cell with that range holds all keys of a command (CELL-15). */
 export function coversKeys(command: Command, range: Range): boolean {
+  const key = plainKeyOf(command);
+  if (key !== undefined) return contains(range, key);
   const { from, to } = range;
   if (command.kind === 'countCell' || command.kind === 'clearCell') return command.from === from && command.to === to;
   // A vote covers everything that the cell holds of the participants, or there is no vote.
