@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { pause, RealSystem } from '../autopilot/realSystem.mjs';
 import { machineOf } from '../store/lab.mjs';
 
-const [restSeconds, seconds] = [45, 30];
+const [restSeconds, seconds] = [120, 30];
 const [megabytesMax, percentMax] = [100, 1];
 
 /** Nanoseconds of CPU that all threads of a peer have used. */
