@@ -1,4 +1,4 @@
-import type { TestGateway } from './testGateway.ts';
+import type { TestGateway } from './rigs/testGateway.ts';
 
 /** Connects to a gateway. The function sends inline requests, and returns their replies with spaces for line ends. */
 export function talkTo(gateway: TestGateway): (...lines: string[]) => string {

@@ -1,8 +1,8 @@
 import { fork } from 'node:child_process';
 import { Redis } from 'ioredis';
 import { Patient } from '../growth/patient.mjs';
+import { pause, RealSystem } from '../shared/realSystem.mjs';
 import { keyOf } from '../store/works.mjs';
-import { pause, RealSystem } from './realSystem.mjs';
 import { SystemTrace } from './systemTrace.mjs';
 
 const [keys, valueBytes, clients] = [2_000_000, 1_000, 8];

@@ -1,7 +1,7 @@
 import { Patient } from '../growth/patient.mjs';
+import { pause, RealSystem } from '../shared/realSystem.mjs';
 import { mean, plotOf } from './loadedSystem.mjs';
 import { RealLoad } from './realLoad.mjs';
-import { pause, RealSystem } from './realSystem.mjs';
 
 const [peers, cells, share, clients] = [4, 16, 0.32, 4];
 const [minutes, countedMinutes] = [6, 1];

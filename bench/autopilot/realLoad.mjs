@@ -1,6 +1,6 @@
 import { fork } from 'node:child_process';
+import { pause } from '../shared/realSystem.mjs';
 import { keyOf } from '../store/works.mjs';
-import { pause } from './realSystem.mjs';
 
 const [keys, elements] = [1_000, 200];
 const [probes, probeMs] = [3, 8_000];

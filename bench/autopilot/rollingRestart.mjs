@@ -1,6 +1,6 @@
+import { pause, RealSystem } from '../shared/realSystem.mjs';
 import { imbalance, plotOf } from './loadedSystem.mjs';
 import { LeaderWatch, RealLoad } from './realLoad.mjs';
-import { pause, RealSystem } from './realSystem.mjs';
 
 const [peers, cells, share] = [5, 10, 0.22];
 const awayMs = 20_000;

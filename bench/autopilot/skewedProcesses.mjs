@@ -1,6 +1,6 @@
+import { pause, RealSystem } from '../shared/realSystem.mjs';
 import { imbalance, plotOf, points } from './loadedSystem.mjs';
 import { LeaderWatch, RealLoad } from './realLoad.mjs';
-import { pause, RealSystem } from './realSystem.mjs';
 
 const [peers, cells, share, skew] = [5, 20, 0.22, 2];
 const [heldMinutes, settlingMinutes, countedMinutes] = [1, 6, 2];

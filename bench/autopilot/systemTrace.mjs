@@ -1,4 +1,4 @@
-import { pause } from './realSystem.mjs';
+import { pause } from '../shared/realSystem.mjs';
 
 const pollMs = 200;
 /** A change shows in the status of a peer within this time. */

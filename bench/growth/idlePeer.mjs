@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { pause, RealSystem } from '../autopilot/realSystem.mjs';
+import { pause, RealSystem } from '../shared/realSystem.mjs';
 import { machineOf } from '../store/lab.mjs';
 
 const [restSeconds, seconds] = [120, 30];

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { Agent, get } from 'node:http';
-import { pause, RealSystem } from '../autopilot/realSystem.mjs';
 import { DeployedApps, server } from '../hosting/deployedApps.mjs';
+import { pause, RealSystem } from '../shared/realSystem.mjs';
 import { RedisClient } from '../shared/redisClient.mjs';
 import { machineOf } from '../store/lab.mjs';
 

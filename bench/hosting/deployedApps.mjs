@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { pause, RealSystem } from '../autopilot/realSystem.mjs';
+import { pause, RealSystem } from '../shared/realSystem.mjs';
 
 export const program = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 

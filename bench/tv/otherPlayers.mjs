@@ -1,7 +1,7 @@
 // Headless players for plain HTTP and p2p-media-loader. They follow the playlist as hls.js does, at our latency.
 import * as webRtc from 'node-datachannel/polyfill';
 import { WebSocket } from 'ws';
-import { pause } from '../autopilot/realSystem.mjs';
+import { pause } from '../shared/realSystem.mjs';
 import { rivalModules } from './rivalPackages.mjs';
 
 const segmentSeconds = 2;

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { chromium } from 'playwright-core';
-import { pause } from '../autopilot/realSystem.mjs';
+import { pause } from '../shared/realSystem.mjs';
 import { TestStream } from './testStream.mjs';
 
 const pageCount = 4;

@@ -1,6 +1,6 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { pause } from '../autopilot/realSystem.mjs';
+import { pause } from '../shared/realSystem.mjs';
 import { rivalModules, rivalVersion } from './rivalPackages.mjs';
 import { TestStream } from './testStream.mjs';
 

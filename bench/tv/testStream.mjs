@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse } from '../../dist/base/index.js';
 import { announcementPage, readAnnouncement, streamPaths } from '../../dist/video/stream/index.js';
-import { pause, RealSystem } from '../autopilot/realSystem.mjs';
 import { program } from '../hosting/deployedApps.mjs';
+import { pause, RealSystem } from '../shared/realSystem.mjs';
 
 /** Three real peers with the stream of `selfman tv publish --test`. */
 export class TestStream {

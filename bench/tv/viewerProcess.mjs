@@ -1,7 +1,7 @@
 // Runs headless viewers of one kind. It answers each message with their stalls and its CPU time.
 import { orThrow } from '../../dist/base/index.js';
 import { startHeadless } from '../../dist/video/native/index.js';
-import { pause } from '../autopilot/realSystem.mjs';
+import { pause } from '../shared/realSystem.mjs';
 import { plainLoader, play, rivalLoader } from './otherPlayers.mjs';
 
 const { kind, count, urls, config } = JSON.parse(process.argv[2]);

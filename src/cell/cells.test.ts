@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { CellsRig, RigClient, type RigPeer } from '../../test/cellsRig.ts';
+import { CellsRig, RigClient, type RigPeer } from '../../test/rigs/cellsRig.ts';
 
 test('one peer begins a system and serves alone', () => {
   const rig = new CellsRig(1);

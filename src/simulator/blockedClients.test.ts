@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ask, problems, servingSystem } from '../../test/servingSystem.ts';
+import { ask, problems, servingSystem } from '../../test/rigs/servingSystem.ts';
 import { bytesOfText, textOfBytes } from '../base/index.ts';
 import { claimMs } from '../state/limits.ts';
 import type { SimulatedSystem } from './simulatedSystem.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { answerOf, ask, problems, put, servingSystem } from '../../test/servingSystem.ts';
+import { answerOf, ask, problems, put, servingSystem } from '../../test/rigs/servingSystem.ts';
 import { textOfBytes } from '../base/index.ts';
 import type { Answer, Command, SimpleCommand } from '../command/index.ts';
 import type { SimulatedSystem } from './simulatedSystem.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { answerOf, ask, problems, put, servingSystem } from '../../test/servingSystem.ts';
+import { answerOf, ask, problems, put, servingSystem } from '../../test/rigs/servingSystem.ts';
 import { bytesOfText, textOfBytes } from '../base/index.ts';
 import type { Command } from '../command/index.ts';
 import type { CommitWay, Reply } from '../router/index.ts';

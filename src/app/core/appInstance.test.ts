@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { answerOf, ask, servingSystem } from '../../../test/servingSystem.ts';
+import { answerOf, ask, servingSystem } from '../../../test/rigs/servingSystem.ts';
 import { failure, success } from '../../base/index.ts';
 import { attribute, component, state, upgrade, wholeNumber } from '../../component/index.ts';
 import { AppInstance } from './appInstance.ts';

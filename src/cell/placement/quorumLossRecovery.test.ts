@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { CellsRig, RigClient, type RigPeer } from '../../../test/cellsRig.ts';
+import { CellsRig, RigClient, type RigPeer } from '../../../test/rigs/cellsRig.ts';
 import { encode } from '../../base/index.ts';
 import { cellHint } from '../cellHint.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { put, servingSystem } from '../../../test/servingSystem.ts';
+import { put, servingSystem } from '../../../test/rigs/servingSystem.ts';
 import { simulatedClient } from '../../../test/simulatedClient.ts';
 import { Random } from '../../base/index.ts';
 import { PhaseTracker } from './phaseTracker.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { answerOf, put, servingSystem } from '../../../test/servingSystem.ts';
+import { answerOf, put, servingSystem } from '../../../test/rigs/servingSystem.ts';
 import { simulatedClient } from '../../../test/simulatedClient.ts';
 import { fullRange } from '../../base/index.ts';
 import type { Command } from '../../command/index.ts';

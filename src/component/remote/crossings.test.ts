@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Archipelago } from '../../../test/archipelago.ts';
+import { Archipelago } from '../../../test/rigs/archipelago.ts';
 import { empty, record, text, varint } from '../../base/index.ts';
 import {
   ask,

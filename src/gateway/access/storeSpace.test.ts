@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type TestClient, TestGateway } from '../../../test/testGateway.ts';
+import { type TestClient, TestGateway } from '../../../test/rigs/testGateway.ts';
 import { Random } from '../../base/index.ts';
 import { commandTable } from '../commands/commandTable.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { answerOf, ask, problems, put, servingSystem } from '../../../test/servingSystem.ts';
+import { answerOf, ask, problems, put, servingSystem } from '../../../test/rigs/servingSystem.ts';
+import { TestGateway } from '../../../test/rigs/testGateway.ts';
 import { simulatedRedis } from '../../../test/simulatedRedis.ts';
-import { TestGateway } from '../../../test/testGateway.ts';
 import { prefixOfDatabase } from '../../command/index.ts';
 
 const refused = (database) =>

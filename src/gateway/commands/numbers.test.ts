@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { TestGateway } from '../../../test/testGateway.ts';
+import { TestGateway } from '../../../test/rigs/testGateway.ts';
 
 test.each([
   [

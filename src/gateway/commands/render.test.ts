@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { TestGateway } from '../../../test/testGateway.ts';
+import { TestGateway } from '../../../test/rigs/testGateway.ts';
 import { encode, parse, textOfBytes } from '../../base/index.ts';
 import { type Answer, answer } from '../../command/index.ts';
 import { ReplyWriter } from '../protocol/replyWriter.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { LoggedState } from '../../../test/loggedState.ts';
-import { TestGateway } from '../../../test/testGateway.ts';
+import { TestGateway } from '../../../test/rigs/testGateway.ts';
 import { bytesOfText, contains, must } from '../../base/index.ts';
 import { type Answer, type ChangePosition, type Command, isRead, rangeOf } from '../../command/index.ts';
 import { unlessTouched } from './watches.ts';

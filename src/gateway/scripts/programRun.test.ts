@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { ask, problems, servingSystem } from '../../../test/servingSystem.ts';
+import { ask, problems, servingSystem } from '../../../test/rigs/servingSystem.ts';
 import { simulatedRedis } from '../../../test/simulatedRedis.ts';
 import { Random } from '../../base/index.ts';
 import { RemoteRun } from '../../state/index.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { AppCluster } from '../../../test/appCluster.ts';
+import { AppCluster } from '../../../test/rigs/appCluster.ts';
 import type { Job } from '../app.ts';
 import { jobStatusesOf } from './jobStatus.ts';
 import { lastDue, minuteText, parseSchedule } from './schedule.ts';

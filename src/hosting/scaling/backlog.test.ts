@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { LoggedState } from '../../../test/loggedState.ts';
-import { put } from '../../../test/servingSystem.ts';
+import { put } from '../../../test/rigs/servingSystem.ts';
 import { bytesOfText, orThrow } from '../../base/index.ts';
 import { newApp } from '../app.ts';
 import { parseAppFile } from '../document/index.ts';

@@ -19,7 +19,7 @@ import {
   say,
   serve,
   toShop,
-} from '../../../test/ingressRig.ts';
+} from '../../../test/rigs/ingressRig.ts';
 import { newAuthority, newKey, PeerCredential, SecureAcceptor, welcomePeer } from '../../security/index.ts';
 import { listen } from './listeners.ts';
 import { PeerLinks } from './peerLinks.ts';

@@ -18,7 +18,7 @@ import {
   say,
   serve,
   toShop,
-} from '../../../test/ingressRig.ts';
+} from '../../../test/rigs/ingressRig.ts';
 import { connectionWindowBytes, streamWindowBytes } from '../limits.ts';
 
 /** Starts an ingress in front of another one, whose instance responds with these bytes. */

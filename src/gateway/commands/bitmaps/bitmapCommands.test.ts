@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { talkTo } from '../../../../test/redisTalk.ts';
-import { TestGateway } from '../../../../test/testGateway.ts';
+import { TestGateway } from '../../../../test/rigs/testGateway.ts';
 import { Random } from '../../../base/index.ts';
 
 test('random bits and ranges agree with a text of zeros and ones', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type TestClient, TestGateway } from '../../../../test/testGateway.ts';
+import { type TestClient, TestGateway } from '../../../../test/rigs/testGateway.ts';
 
 /** The reply to each line. */
 function each(client: TestClient, ...lines: string[]): string[] {

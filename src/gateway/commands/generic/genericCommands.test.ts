@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { talkTo } from '../../../../test/redisTalk.ts';
-import { TestGateway } from '../../../../test/testGateway.ts';
+import { TestGateway } from '../../../../test/rigs/testGateway.ts';
 import { newUser } from '../../access/user.ts';
 import { UserDirectory } from '../../access/userDirectory.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { talkTo } from '../../../../test/redisTalk.ts';
-import { TestGateway } from '../../../../test/testGateway.ts';
+import { TestGateway } from '../../../../test/rigs/testGateway.ts';
 import { Random } from '../../../base/index.ts';
 import { pointOfScore, scoreOfPoint, scoresOf } from './geohash.ts';
 import { coveringTiles, distanceBetween, distanceWithin, partsInReach } from './shape.ts';

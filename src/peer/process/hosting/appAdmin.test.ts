@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { web } from '../../../../test/appCluster.ts';
 import { openedRecords } from '../../../../test/openedRecords.ts';
+import { web } from '../../../../test/rigs/appCluster.ts';
 import type { HostReport } from '../../../hosting/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import { AppAdmin } from './appAdmin.ts';

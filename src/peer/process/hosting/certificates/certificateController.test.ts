@@ -1,8 +1,8 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { createServer } from 'node:http';
 import { expect, onTestFinished, test } from 'vitest';
-import { web } from '../../../../../test/appCluster.ts';
 import { openedRecords } from '../../../../../test/openedRecords.ts';
+import { web } from '../../../../../test/rigs/appCluster.ts';
 import { newApp, withRelease } from '../../../../hosting/index.ts';
 import { listen } from '../../../../runner/ingress/listeners.ts';
 import { SecretSeal } from '../secretSeal.ts';

@@ -12,17 +12,17 @@ import { connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { Pool } from 'undici';
 import { afterEach } from 'vitest';
-import type { Route } from '../src/hosting/index.ts';
-import type { Backend } from '../src/runner/ingress/backend.ts';
-import { forward, newPool } from '../src/runner/ingress/forward.ts';
-import { Ingress } from '../src/runner/ingress/ingress.ts';
-import { listen } from '../src/runner/ingress/listeners.ts';
-import { PeerLinks } from '../src/runner/ingress/peerLinks.ts';
-import type { Timeouts } from '../src/runner/ingress/port.ts';
-import { RequestLog } from '../src/runner/ingress/requestLog.ts';
-import { RequestTracker } from '../src/runner/ingress/requestTracker.ts';
-import { TrustedProxies } from '../src/runner/ingress/trustedProxies.ts';
-import { newAuthority } from '../src/security/index.ts';
+import type { Route } from '../../src/hosting/index.ts';
+import type { Backend } from '../../src/runner/ingress/backend.ts';
+import { forward, newPool } from '../../src/runner/ingress/forward.ts';
+import { Ingress } from '../../src/runner/ingress/ingress.ts';
+import { listen } from '../../src/runner/ingress/listeners.ts';
+import { PeerLinks } from '../../src/runner/ingress/peerLinks.ts';
+import type { Timeouts } from '../../src/runner/ingress/port.ts';
+import { RequestLog } from '../../src/runner/ingress/requestLog.ts';
+import { RequestTracker } from '../../src/runner/ingress/requestTracker.ts';
+import { TrustedProxies } from '../../src/runner/ingress/trustedProxies.ts';
+import { newAuthority } from '../../src/security/index.ts';
 
 export const ends: (() => unknown)[] = [];
 afterEach(async () => {

@@ -1,18 +1,18 @@
-import { bytesEqual, bytesOfText, copyBytes, encode, type Result } from '../src/base/index.ts';
-import { cellProtocol } from '../src/cell/cellMessages.ts';
-import type { CellReport } from '../src/cell/cellReport.ts';
-import type { CellStatus } from '../src/cell/cellStatus.ts';
-import { Cells } from '../src/cell/cells.ts';
-import { checkpointBytes } from '../src/cell/limits.ts';
-import type { DataLoss } from '../src/cell/placement/quorumLossRecovery.ts';
-import type { CellPolicy } from '../src/cell/replicaContext.ts';
-import { LocalReads } from '../src/cell/requests/localReads.ts';
-import { operationGroup } from '../src/command/operation.ts';
-import { accessProtocol, type RequestMessage } from '../src/command/requestMessages.ts';
-import { component, type InsideProvided, type InsideRequired } from '../src/component/index.ts';
-import { Membership, type PeerInfo, type PeerStatus } from '../src/membership/index.ts';
-import { type NetworkConditions, type PeerRun, type SimulatedHost, Universe } from '../src/world/simulated/index.ts';
-import { CounterState, counterRanges, decodeCount } from './counterState.ts';
+import { bytesEqual, bytesOfText, copyBytes, encode, type Result } from '../../src/base/index.ts';
+import { cellProtocol } from '../../src/cell/cellMessages.ts';
+import type { CellReport } from '../../src/cell/cellReport.ts';
+import type { CellStatus } from '../../src/cell/cellStatus.ts';
+import { Cells } from '../../src/cell/cells.ts';
+import { checkpointBytes } from '../../src/cell/limits.ts';
+import type { DataLoss } from '../../src/cell/placement/quorumLossRecovery.ts';
+import type { CellPolicy } from '../../src/cell/replicaContext.ts';
+import { LocalReads } from '../../src/cell/requests/localReads.ts';
+import { operationGroup } from '../../src/command/operation.ts';
+import { accessProtocol, type RequestMessage } from '../../src/command/requestMessages.ts';
+import { component, type InsideProvided, type InsideRequired } from '../../src/component/index.ts';
+import { Membership, type PeerInfo, type PeerStatus } from '../../src/membership/index.ts';
+import { type NetworkConditions, type PeerRun, type SimulatedHost, Universe } from '../../src/world/simulated/index.ts';
+import { CounterState, counterRanges, decodeCount } from '../counterState.ts';
 
 const systemId = '5e1f5e1f5e1f5e1f';
 

@@ -1,4 +1,4 @@
-import { AppController, type Change } from '../src/hosting/appController.ts';
+import { AppController, type Change } from '../../src/hosting/appController.ts';
 import {
   type Allowance,
   type App,
@@ -7,12 +7,12 @@ import {
   noPlacements,
   type Service,
   withRelease,
-} from '../src/hosting/index.ts';
-import type { Host, Traffic } from '../src/hosting/instance.ts';
-import { orderFor, type PlacedApp } from '../src/hosting/order.ts';
-import { TrafficHistory } from '../src/hosting/scaling/trafficHistory.ts';
-import { type Behaviour, SimulatedRunner } from '../src/simulator/apps/simulatedRunner.ts';
-import { Stage } from '../src/simulator/apps/stage.ts';
+} from '../../src/hosting/index.ts';
+import type { Host, Traffic } from '../../src/hosting/instance.ts';
+import { orderFor, type PlacedApp } from '../../src/hosting/order.ts';
+import { TrafficHistory } from '../../src/hosting/scaling/trafficHistory.ts';
+import { type Behaviour, SimulatedRunner } from '../../src/simulator/apps/simulatedRunner.ts';
+import { Stage } from '../../src/simulator/apps/stage.ts';
 
 export const web: Service = {
   ...{ name: 'web', kind: 'program', command: 'node server.js', folder: '', path: '/', domains: [] },
