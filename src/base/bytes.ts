@@ -68,7 +68,7 @@ export function textIn(bytes: Bytes, at: number, end: number): string {
   return text.includes('\ufffd') ? decoded(view) : text;
 }
 
-/** Node and browsers both have it, but this package is compiled without the types of either. */
+/** It is deterministic, and Node and browsers both have it. But this package is compiled without the types of either. */
 declare const TextDecoder: new (label: 'utf-8', options: { ignoreBOM: true }) => { decode(bytes: Bytes): string };
 /** Twenty times as fast as `decoded`. */
 const platformDecoder = new TextDecoder('utf-8', { ignoreBOM: true });

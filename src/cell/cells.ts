@@ -295,6 +295,7 @@ class CellHost {
       this.#contextFor(() => replica, rowSlots),
       row,
       this.#init.makeState(cell, { from, to }, rowSlots, this.#init.scripts),
+      new TickPacer(this.#replicas.size),
     );
     this.#replicas.set(cell, replica);
     return replica;
@@ -306,7 +307,6 @@ class CellHost {
     const hosting = this;
     // Existing records may belong to this cell. Its first checkpoint says from where on they count.
     let journaledUpTo = world.storage.end + 1;
-    const tickPacer = new TickPacer(this.#replicas.size);
     return {
       self: self.id,
       address: self.address,
@@ -314,7 +314,6 @@ class CellHost {
       policy,
       stateRanges,
       rowSlots,
-      tickPacer,
       snapshotLimiter: this.#snapshotLimiter,
       spareCopies: this.#spareCopies,
       replicaTarget: this.#replicaTarget,
@@ -336,7 +335,6 @@ class CellHost {
       reply: (to, message) => network.emit.send({ to, message }),
       answer: (to, message) => this.#answer(to, message),
       append: (record) => {
-        tickPacer.wake();
         journaledUpTo = world.storage.append(encode(journalRecord, record));
         return journaledUpTo;
       },

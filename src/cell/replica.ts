@@ -31,6 +31,7 @@ import { RequestHandler, type RequestHandlerHost } from './requests/requestHandl
 import { type BorderFound, BorderSearch } from './splitMerge/borderSearch.ts';
 import { Merger } from './splitMerge/merger.ts';
 import { Splitter } from './splitMerge/splitter.ts';
+import type { TickPacer } from './tickPacer.ts';
 import { Upgrade } from './upgrade.ts';
 
 /**
@@ -54,6 +55,7 @@ export class Replica
   readonly #adminRequests: AdminRequests;
   readonly #leaderTransfer: LeaderTransfer;
   readonly #upgrade: Upgrade;
+  readonly #tickPacer: TickPacer;
   readonly applier: Applier;
   readonly heartbeat: Heartbeat;
   granter: LeaseGranter;
@@ -65,8 +67,9 @@ export class Replica
   /** This peer is about to stop: it does not run for leader, and hands over the lead that it has. */
   #standsDown = false;
 
-  constructor(context: ReplicaContext, checkpoint: CheckpointRow, state: CellState) {
+  constructor(context: ReplicaContext, checkpoint: CheckpointRow, state: CellState, tickPacer: TickPacer) {
     this.#context = context;
+    this.#tickPacer = tickPacer;
     this.#acceptor = new Acceptor(context, checkpoint);
     this.granter = new LeaseGranter(context.world.clock, noBallot);
     this.applier = new Applier(context, this.#acceptor, state, checkpoint, this);
@@ -153,7 +156,7 @@ export class Replica
 
   /** Resumes the periodic work at every tick, if this replica was idle. */
   wake(): void {
-    this.#context.tickPacer.wake();
+    this.#tickPacer.wake();
   }
 
   onRequest(from: Address, message: RequestMessage): void {
@@ -225,7 +228,7 @@ export class Replica
   }
 
   tick(): void {
-    if (this.isRetired || !this.#context.tickPacer.next()) return;
+    if (this.isRetired || !this.#tickPacer.next()) return;
     if (!this.#mayIdle()) this.wake();
     this.applier.applyChosen();
     this.#startLeading();
@@ -276,6 +279,7 @@ export class Replica
   }
 
   applied(index: number, groups: readonly AppliedGroup[]): void {
+    this.wake();
     this.requestHandler.applied(index, groups);
   }
 
@@ -356,6 +360,7 @@ export class Replica
   }
 
   onReady(promise: Ballot): void {
+    this.wake();
     this.granter = new LeaseGranter(this.#context.world.clock, promise);
     this.#beginElection(promise);
   }

@@ -22,7 +22,6 @@ import type { MembersChange } from './placement/membersChange.ts';
 import type { ReplicaTarget } from './placement/replicaTarget.ts';
 import type { SpareCopies } from './placement/spareCopies.ts';
 import type { ReadTime } from './requests/readTime.ts';
-import type { TickPacer } from './tickPacer.ts';
 
 /** The operator's settings for cells. */
 export interface CellPolicy {
@@ -91,7 +90,6 @@ export interface ReplicaContext {
   readonly policy: CellPolicy;
   readonly stateRanges: StateRanges;
   readonly rowSlots: RowSlots;
-  readonly tickPacer: TickPacer;
   readonly snapshotLimiter: SnapshotLimiter;
   readonly spareCopies: SpareCopies;
   readonly replicaTarget: ReplicaTarget;

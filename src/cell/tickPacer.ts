@@ -16,7 +16,7 @@ export class TickPacer {
     this.#phase = phase % idleEveryTicks;
   }
 
-  /** The replica has received or stored something other than a heartbeat, or has work in progress. */
+  /** The replica has received something other than a heartbeat, has applied an entry, or has work in progress. */
   wake(): void {
     this.#quietTicks = 0;
   }

@@ -39,7 +39,7 @@ const impureNames = new Set([
     'globalThis',
     'global',
   ],
-  ...['process', 'console', 'Buffer', 'performance', 'crypto', 'fetch', 'TextEncoder', 'TextDecoder'],
+  ...['process', 'console', 'Buffer', 'performance', 'crypto', 'fetch', 'TextEncoder'],
   ...[
     'setTimeout',
     'setInterval',
