@@ -5,6 +5,8 @@ import { parseArgs } from 'node:util';
 import { printed, writeOverview, writeResult } from './shared/report.mjs';
 
 const heapMb = 11_500;
+/** Holds a round of heartbeats of the largest simulation, which would otherwise all be moved to the old generation. */
+const youngMb = 256;
 
 /**
  * Runs experiments: each file of `bench/BENCH/` with an export `experiment` is one. Without names all run, each in a
@@ -46,7 +48,7 @@ export async function runExperiments(bench, head, script) {
   let failed = false;
   for (const name of chosen) {
     const child = fork(script, ['--case', name, '--seed', String(seed), ...count, ...trace], {
-      execArgv: [`--max-old-space-size=${heapMb}`],
+      execArgv: [`--max-old-space-size=${heapMb}`, `--max-semi-space-size=${youngMb}`],
     });
     const code = await new Promise((resolve) => child.on('exit', resolve));
     failed ||= code !== 0;

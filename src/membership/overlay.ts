@@ -17,6 +17,7 @@ import {
   strangerEveryMs,
   strangersMax,
   syncEveryMs,
+  tellAllMax,
 } from './limits.ts';
 import { type Fact, Membership, type PeerId, type PeerInfo } from './membership.ts';
 import { type News, type OverlayMessage, overlayProtocol } from './messages.ts';
@@ -281,7 +282,7 @@ class OwnMembership {
       for (const { address, refusal } of this.#versions.outdated()) this.#send(address, refusal);
       // All known peers may have moved, and those named as first members may have started later or at another address.
       const lacksSomebody = this.#table.others().length === 0 || this.#table.dead().length > 0;
-      if (lacksSomebody) for (const to of this.#contacts) this.#antiEntropy.begin(to);
+      if (lacksSomebody) for (const to of this.#contactsToCompare()) this.#antiEntropy.begin(to);
     });
     this.#every(savePeersEveryMs, () => this.#savePeers());
   }
@@ -303,6 +304,13 @@ class OwnMembership {
 
   get #contacts(): readonly Address[] {
     return this.#init.contacts.filter((address) => address !== this.#table.self.address);
+  }
+
+  /** In a large system all peers would exchange their views with the same contacts, so live peers are left out. */
+  #contactsToCompare(): readonly Address[] {
+    if (this.#table.size <= tellAllMax) return this.#contacts;
+    const alive = new Set(this.#table.others().map(({ address }) => address));
+    return this.#some(this.#contacts.filter((address) => !alive.has(address)));
   }
 
   /** Tells some peers that this one is back. They may have marked it dead, and they inform the others. */
@@ -492,9 +500,9 @@ class OwnMembership {
     }
   }
 
-  #some(peers: readonly PeerInfo[]): PeerInfo[] {
+  #some<T>(peers: readonly T[]): T[] {
     const left = [...peers];
-    const some: PeerInfo[] = [];
+    const some: T[] = [];
     while (some.length < announcedTo && left.length > 0) {
       some.push(...left.splice(Math.floor(this.#world.entropy.fraction() * left.length), 1));
     }
