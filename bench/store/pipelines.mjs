@@ -46,7 +46,7 @@ async function run(lab) {
     'Through the Redis protocol, with connections of their own. Redis Cluster and Valkey run with appendfsync always, Valkey without a replica. At Redis Cluster, what a connection writes in one turn is followed by ' +
     'one WAIT for a replica, which is no consensus: a master that fails may lose what it acknowledged. Its clients know which master has a key, and use its three masters. ' +
     'The load with 50 connections comes from redis-benchmark, which cannot send WAIT.\n\n' +
-    '**What limits it.** The three peers and the client share two cores, so the rate follows the CPU time of all peers. Each of them applies each put, and the two followers take half of that time. Writes to sockets and to the journal are the largest cost, then garbage collection and the lookup of keys; no other function takes more than 4 %. A get at another peer is encoded, tracked and decoded once more. Larger entries, with only one or two in flight, gained nothing.';
+    '**What limits it.** The three peers and the client share two cores, so the rate follows the CPU time of all peers. Each of them applies each put, and the two followers take half of that time. Writes to sockets and to the journal, garbage collection, and cache misses in the lookup of keys take about a tenth each; no other function takes more than 4 %. A get at another peer is encoded, tracked and decoded once more. Larger entries, with only one or two in flight, gained nothing.';
   return { method, columns, rows, goals };
 }
 

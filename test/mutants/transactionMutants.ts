@@ -63,7 +63,7 @@ export const transactionMutants: readonly Mutant[] = [
     find: 'if (upper !== undefined) rows.push({ key: prefix + id, value: bytesOfRecord(upper) });',
     replace: 'void upper;',
     scenario: 'cells',
-    firstSeed: 9,
+    firstSeed: 49,
     seeds: 10,
   },
   {
