@@ -217,7 +217,7 @@ export class History {
     return this.#concerns(at, wanted) && (wanted.locks || (kind !== 'lock' && kind !== 'release'));
   }
 
-  /** A watch of any range is told when all keys of the cell are deleted. */
+  /** Deleting all keys of the cell affects every range. */
   #concerns(at: number, range: Range): boolean {
     return this.#changes.kindAt(at) === 'clear' || contains(range, this.#changes.keyAt(at));
   }

@@ -25,7 +25,7 @@ export async function writeAppFile(folder: string, found: AppFolder, flags: Peer
     ...(hasStore ? [{ ...newService(store), kind: 'store' } as const] : []),
   ];
   const envFile = ['.env', '.env.production', '.env.local'].find((one) => secretFiles.includes(one));
-  const inFile = envFile === undefined ? [] : Object.keys(parse(textIn(join(folder, envFile!))));
+  const inFile = envFile === undefined ? [] : Object.keys(parse(textIn(join(folder, envFile))));
   const secrets = [...new Set([...inFile, ...known])].filter((one) => isPassable(one, { services }));
   const { build, prepare, shell } = file;
   const all = Object.fromEntries(services.map((one) => [one.name, settingsOf(one, secrets)]));

@@ -52,6 +52,6 @@ test('a peer that other machines can reach also allows names of the local networ
   expect(response({ host: 'evil.example' }, 'GET', '0.0.0.0:8401')).toMatch(refusedName);
 });
 
-test('a request through a proxy that has changed the host is told what the proxy must do', () => {
+test('if a proxy changes the Host header, the error says how to configure the proxy', () => {
   expect(response({ origin: 'http://console.example.org' }, 'POST')).toMatch(/must pass the Host header unchanged/);
 });
