@@ -47,6 +47,8 @@ export class ProcessGroup {
   #untaken = 0;
   /** The exit status of the first process. Resolves after all its output. */
   readonly ended: Promise<{ readonly code: number; readonly text: string }>;
+  /** Resolves when the output of all processes has been read. That may be long after the first one has ended. */
+  readonly outputEnded: Promise<void>;
 
   constructor(
     { words: [program, ...words], uid, mark, isJailed = false }: Launch,
@@ -79,6 +81,7 @@ export class ProcessGroup {
       });
     // If the program closes its input, the rest is dropped.
     if (child.stdin !== null) input?.pipe(child.stdin).once('error', () => input.resume());
+    this.outputEnded = new Promise((resolve) => child.once('close', () => resolve()));
     this.ended = new Promise((resolve) => {
       child.once('error', (error) => resolve({ code: 1, text: error.message }));
       child.once('exit', (code, signal) => {

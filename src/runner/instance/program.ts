@@ -141,7 +141,7 @@ export class Program extends Instance implements Backend {
     await group.end(this.task.stopMs);
     this.#group = undefined;
     // Its last output arrives a moment later.
-    await Promise.race([group.ended, pause(outputMsMax)]);
+    await Promise.race([group.outputEnded, pause(outputMsMax)]);
     this.#log.note('The instance was stopped.');
   }
 
