@@ -93,8 +93,9 @@ const results = await measureSystem(browser, ...size).finally(() => browser.clos
 const goalOf = (what, figure, most) => ({ what, figure, goal: `< ${most}`, isMet: figure < most });
 const worst = (name) => Math.max(...results.map((one) => one[name]));
 const machine = `${cpus().length} cores (${cpus()[0].model}), Node ${process.versions.node}`;
+const largeLimits = 'The load of so many idle cells varies by more than the goal, so it hides the cost of a page.';
 const result = {
-  method: `Chromium opens each view once with an empty cache, over the loopback. Then the processor time of the peer's process is measured for ${seconds} s. The cost of the page is that share of a core minus the mean of the same measurement without a page, before and after. ${machine}.`,
+  method: `Chromium opens each view once with an empty cache, over the loopback. Then the processor time of the peer's process is measured for ${seconds} s. The cost of the page is that share of a core minus the mean of the same measurement without a page, before and after. ${machine}.${options.large ? ` ${largeLimits}` : ''}`,
   columns: ['system', 'view', 'first paint, ms', 'content, ms', 'without a page, %', 'with the page, %', 'cost, %'],
   rows: results.map(({ system, view, paintMs, contentMs, idle, cpu, cost }) => [
     ...[system, view, Math.round(paintMs), Math.round(contentMs)],
