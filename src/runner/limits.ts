@@ -58,6 +58,8 @@ export const streamWindowBytes = 4 * 1024 * 1024;
 export const connectionWindowBytes = 16 * 1024 * 1024;
 export const streamsMax = 128;
 export const connectionMegabytesMax = 64;
+/** Requests of one HTTP/1.1 connection that wait for the responses before them. */
+export const pipelinedMax = 512;
 /** Socket.IO sessions that an ingress remembers, and how much of a handshake is searched for the session ID. */
 export const sessionsMax = 100_000;
 export const handshakeBytesMax = 1_024;

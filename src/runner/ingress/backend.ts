@@ -3,8 +3,11 @@ import type { Duplex } from 'node:stream';
 import type { ResponseObserver } from './forward.ts';
 import type { RequestTracker } from './requestTracker.ts';
 
-/** `again`: no part of the request was sent. `broken`: the connection broke before the response began. */
-export type Outcome = 'done' | 'again' | 'broken';
+/**
+ * `again`: no part of the request was sent. `broken`: the connection broke before the response began. `invalid`: the
+ * head of the response is not valid HTTP.
+ */
+export type Outcome = 'done' | 'again' | 'broken' | 'invalid';
 
 /** An instance that can serve requests. */
 export interface Backend {

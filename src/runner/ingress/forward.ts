@@ -4,9 +4,9 @@ import type { Readable } from 'node:stream';
 import { type Dispatcher, errors, Pool } from 'undici';
 import { idleMsMax, responseHeaderBytesMax } from '../limits.ts';
 import type { Outcome } from './backend.ts';
-import { withoutConnection } from './headers.ts';
+import { hasOtherCoding, withoutConnection } from './headers.ts';
 import type { RequestTracker } from './requestTracker.ts';
-import { abortResponse, isOver, sendHead, sendInterim } from './response.ts';
+import { abortResponse, isOver, isValidStatus, sendHead, sendInterim } from './response.ts';
 
 const repeatable = new Set(['GET', 'HEAD', 'OPTIONS']);
 
@@ -102,7 +102,9 @@ class Exchange implements Dispatcher.DispatchHandler {
     if (isOver(this.#response)) this.#abort();
   }
 
-  onResponseStart(_controller: Dispatcher.DispatchController, status: number, upstream: IncomingHttpHeaders): void {
+  onResponseStart(controller: Dispatcher.DispatchController, status: number, upstream: IncomingHttpHeaders): void {
+    if (!isValidStatus(this.#response, status) || hasOtherCoding(upstream))
+      return controller.abort(new errors.HTTPParserError('invalid status or transfer coding'));
     if (status < 200) return sendInterim(this.#response, status, withoutConnection(upstream));
     this.#hasResponse = true;
     this.#onResponse?.(status >= 500);
@@ -142,7 +144,7 @@ class Exchange implements Dispatcher.DispatchHandler {
     const isDone = isOver(response) || response.headersSent;
     if (!this.#hasResponse) this.#onResponse?.(!isOver(response));
     if (isDone && !response.writableEnded) abortResponse(response);
-    this.#end(isDone ? 'done' : this.#controller === undefined ? 'again' : 'broken');
+    this.#end(isDone ? 'done' : this.#controller === undefined ? 'again' : outcomeOf(error));
   }
 
   #end(outcome: Outcome): void {
@@ -151,6 +153,15 @@ class Exchange implements Dispatcher.DispatchHandler {
     this.#tracker?.end();
     this.#resolve(outcome);
   }
+}
+
+/** Returns the outcome of a request that was sent and got no valid head. */
+function outcomeOf(error: Error): Outcome {
+  // undici reports a 100 or 101 that was not requested as an error of the socket.
+  const isUnrequested = error instanceof errors.SocketError && /^bad (response|upgrade)$/.test(error.message);
+  // The parser also fails if the connection ends in the middle of the head.
+  const isMalformed = error instanceof errors.HTTPParserError && !error.message.includes('Invalid EOF state');
+  return isUnrequested || isMalformed ? 'invalid' : 'broken';
 }
 
 const isLength = (name: string): boolean => name === 'content-length';

@@ -66,6 +66,12 @@ export function withoutConnection(
   return kept;
 }
 
+/** Whether a body has a transfer coding besides `chunked`. The ingress would drop its name without decoding it. */
+export function hasOtherCoding({ 'transfer-encoding': codings }: IncomingHttpHeaders): boolean {
+  if (codings === undefined || codings === 'chunked') return false;
+  return tokensIn(codings).some((one) => !/^(chunked|identity|)\s*$/.test(one));
+}
+
 function tokensIn(header: string): readonly string[] {
   return String(header)
     .toLowerCase()

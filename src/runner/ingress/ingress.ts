@@ -171,8 +171,9 @@ export class Ingress {
       return target.serve(request, response, headers, observer);
     });
     if (outcome === 'done' || proxied.isLeft()) return;
+    if (outcome === 'invalid') response.writeHead(502).end('The application sent an invalid response.\n');
     // The relaying ingress finds another instance sooner.
-    if (isRelayed && isRepeatable(request)) abortResponse(response);
+    else if (isRelayed && isRepeatable(request)) abortResponse(response);
     else if (outcome === 'broken') response.writeHead(502).end('The application ended before it answered.\n');
     else response.writeHead(503, retrySoon).end(`No instance of ${route.app} is ready.\n`);
   }
@@ -195,8 +196,10 @@ export class Ingress {
     for (;;) {
       const choice = this.#choose(proxied, owner, tried) ?? (await this.#waitForChoice(proxied, owner, tried));
       if (choice === undefined) return 'again';
-      const outcome = await attempt(choice);
-      if (outcome === 'done' || (outcome === 'broken' && repeats-- === 0)) return outcome;
+      let outcome = await attempt(choice);
+      // The invalid bytes may be the surplus of an earlier response on that connection.
+      if (outcome === 'invalid' && isRepeatable(proxied.request)) outcome = await attempt(choice);
+      if (outcome === 'done' || outcome === 'invalid' || (outcome === 'broken' && repeats-- === 0)) return outcome;
       tried.push(choice.target);
       // The only instance may just have closed an idle connection.
       const isOnlyOne = outcome === 'broken' && !proxied.isLeft() && this.#choose(proxied, owner, tried) === undefined;

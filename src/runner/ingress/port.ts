@@ -19,6 +19,7 @@ import {
 } from '../limits.ts';
 import type { Certificates } from './certificates.ts';
 import { hasBody } from './forward.ts';
+import { oneAtATime } from './http1Requests.ts';
 
 /** TCP keep-alive detects websocket and event stream clients that have disappeared. */
 export const tcpOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: tcpProbeMs } as const;
@@ -93,7 +94,8 @@ function findVersion(tcp: Socket, { headersMs }: Timeouts, onFound: (isHttp2: bo
 function serveHttp1(port: Server, handlers: Handlers, timeouts: Timeouts, maxHeaderSize: number): Accept {
   const limits = { requestTimeout: 0, headersTimeout: timeouts.headersMs, connectionsCheckingInterval: headersPollMs };
   const options = { ...limits, keepAliveTimeout: timeouts.idleMs, maxHeaderSize };
-  const server = createHttp1Server(options, (request, response) => handlers.request(inOriginForm(request), response));
+  const onRequest = oneAtATime((request, response) => handlers.request(inOriginForm(request), response));
+  const server = createHttp1Server(options, onRequest);
   // Node enforces the header timeout only on a server that listens.
   server.emit('listening');
   port.once('close', () => server.close());

@@ -26,6 +26,11 @@ export function disableKeepAlive(response: ServerResponse): void {
   else stream.session?.close();
 }
 
+/** Node sends a status up to 999 in HTTP/1.1, and up to 599 in HTTP/2. */
+export function isValidStatus(response: ServerResponse, status: number): boolean {
+  return status >= 100 && (status < 600 || streamOf(response) === undefined);
+}
+
 /** Sends the status and the headers at once. Header values are bytes, and are not recoded. */
 export function sendHead(response: ServerResponse, status: number, headers: IncomingHttpHeaders): void {
   if (streamOf(response) !== undefined) return void response.writeHead(status, combined(headers));
@@ -38,7 +43,7 @@ export function sendInterim(response: ServerResponse, status: number, headers: I
   const stream = streamOf(response);
   if (stream !== undefined) stream.additionalHeaders({ ...combined(headers), ':status': status });
   else if (response.req.httpVersion === '1.1')
-    response.socket?.write(headOf(`${status} ${STATUS_CODES[status]}`, headers));
+    response.socket?.write(headOf(`${status} ${STATUS_CODES[status] ?? ''}`, headers));
 }
 
 /**
