@@ -28,13 +28,20 @@ export class RecordClient {
   readonly #send: (call: Omit<Call, 'reply'>) => void;
   readonly #open = new Map<number, (answer: Answer | undefined) => void>();
   #tag = 0;
+  #unanswered = 0;
 
   /** `send` sends a call whose reply is passed to `onReply`. */
   constructor(send: (call: Omit<Call, 'reply'>) => void) {
     this.#send = send;
   }
 
+  /** The number of calls that the store has not answered. It rises during each outage. */
+  get unanswered(): number {
+    return this.#unanswered;
+  }
+
   onReply(reply: Reply): void {
+    if (reply.kind !== 'done') this.#unanswered++;
     const done = this.#open.get(reply.tag);
     this.#open.delete(reply.tag);
     done?.(reply.kind === 'done' && reply.answer.kind !== 'error' ? reply.answer : undefined);

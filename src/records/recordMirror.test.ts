@@ -95,3 +95,22 @@ test('of two mirrors that are read together, the second is not older than the fi
   for (const answer of late) answer();
   expect(values).toEqual(['second', 'first']);
 });
+
+test('a mirror that was not read during an outage does not keep writes that the recovery has lost', () => {
+  const [before, after] = [rig(), rig()];
+  let store: LoggedState | undefined = before.store;
+  const records: RecordClient = new RecordClient(({ command, tag }) => {
+    if (store === undefined) records.onReply({ kind: 'refused', tag, reason: 'timeout' });
+    else records.onReply({ kind: 'done', tag, answer: store.read(command) as Answer });
+  });
+  const [first, second] = [new RecordMirror(records, deployKey), new RecordMirror(records, family)];
+  before.put('lost', 'a');
+  second.read(() => undefined);
+  store = undefined;
+  // A loop ends its pass at the first read that fails.
+  first.read(() => undefined);
+  // The recovered log has other entries at the same positions.
+  for (const id of ['new', 'newer']) after.put(id, 'b');
+  store = after.store;
+  expect(entriesOf((done) => second.read(done))).toEqual(after.list());
+});

@@ -25,6 +25,8 @@ export class RecordMirror<T> {
   readonly #records: RecordClient;
   readonly #source: RecordRange<T>;
   #latest: Copy<T> | undefined;
+  /** The client's count of unanswered calls when the read of the latest copy began. */
+  #unanswered = 0;
 
   constructor(records: RecordClient, source: RecordRange<T>) {
     this.#records = records;
@@ -65,9 +67,13 @@ export class RecordMirror<T> {
   }
 
   #update(done: OnCopy<T>): void {
-    // A failure drops the copy: after a recovery from quorum loss its position may stand for other changes.
+    // After a recovery from quorum loss the position of the copy may stand for other changes. So any failed call of the
+    // client drops the copy: a loop does not read all its mirrors during an outage.
+    const { unanswered } = this.#records;
+    if (unanswered !== this.#unanswered) this.clear();
     const keep: OnCopy<T> = (copy) => {
       this.#latest = copy;
+      this.#unanswered = unanswered;
       done(copy);
     };
     if (this.#latest === undefined) this.#load(keep);
