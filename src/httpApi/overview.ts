@@ -22,7 +22,7 @@ export interface OverviewReport {
   readonly backups: BackupReport | undefined;
 }
 
-export interface OverviewPeer extends Pick<PeerReport, 'id' | 'name' | 'status' | 'zone'> {
+export interface OverviewPeer extends Pick<PeerReport, 'id' | 'name' | 'status' | 'zone' | 'isExpelled'> {
   /** The number of cells with a copy on it, and of those that it leads. */
   readonly copies: number;
   readonly leads: number;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { CellReport } from '../../../httpApi/index.ts';
+import type { CellReport, StatusReport } from '../../../httpApi/index.ts';
 import { cellGroupsMax } from './limits.ts';
-import { cellGroupsOf } from './systemPicture.ts';
+import { cellGroupsOf, overviewPeers } from './systemPicture.ts';
 
 test('one unavailable cell among 3,000 shows in a bounded number of groups', () => {
   const cells = Array.from({ length: 3_000 }, (_, i) => ({
@@ -14,4 +14,9 @@ test('one unavailable cell among 3,000 shows in a bounded number of groups', () 
   expect([groups.length, groups.reduce((sum, { count }) => sum + count, 0)]).toEqual([cellGroupsMax, 3_000]);
   expect(groups.filter(({ severity }) => severity !== 'good')).toMatchObject([{ severity: 'bad', cell: '1234' }]);
   expect(cellGroupsOf([])).toEqual([]);
+});
+
+test('the overview marks an expelled peer', () => {
+  const report = { peers: [{ name: 'b', status: 'dead', isExpelled: true }], cells: [] } as unknown as StatusReport;
+  expect(overviewPeers(report, new Map())).toMatchObject([{ name: 'b', isExpelled: true }]);
 });

@@ -12,10 +12,11 @@ export function overviewPeers({ peers, cells }: StatusReport, loads: ReadonlyMap
   const shown = peers.filter(({ isHidden, isReplaced }) => !isHidden && !isReplaced);
   return shown
     .sort((a, b) => (a.name < b.name ? -1 : 1))
-    .map(({ id, name, status, zone }) => {
+    .map(({ id, name, status, zone, isExpelled }) => {
       const load = status === 'alive' ? loads.get(id) : undefined;
       return {
         ...{ id, name, status, zone, copies: copies.get(name) ?? 0, leads: leads.get(name) ?? 0 },
+        ...(isExpelled && { isExpelled }),
         ...(load && { load: { cpu: load.fast, diskUsed: load.diskUsed, syncMs: load.syncMs } }),
       };
     });

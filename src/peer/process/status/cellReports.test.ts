@@ -29,11 +29,16 @@ function hintOf(members: string, leader: string): CellHint {
 }
 
 /** The report of a peer about a cell that it has a replica of. */
-function told(view: View, hint: CellHint, copy: Pick<Replica, 'role' | 'leader' | 'voters'>) {
+function told(view: View, hint: CellHint, copy: Pick<Replica, 'role' | 'leader' | 'voters'>, expelled = '') {
   const replica = { ...hint, repairs: '', transactions: {}, counters: {}, ...copy } as unknown as Replica;
   const known = { versions: new PeerVersions(), absences: new Absences(), withoutData: new PeersWithoutData() };
-  return cellReports({ view, cells: [hint], replicas: [replica], ...known }).cells[0]!;
+  return cellReports({ view, cells: [hint], replicas: [replica], ...known }, (name) => name === expelled).cells[0]!;
 }
+
+test('an expelled member is not reported as away', () => {
+  const copy = { role: 'leader', leader: 'a#1', voters: undefined } as const;
+  expect(told(viewOf('a'), hintOf('a b c', 'a'), copy, 'b').repairs).toEqual(['b is expelled', 'c is away']);
+});
 
 test('a learner reports the leader from the hint', () => {
   const copy = { role: 'learner', leader: '', voters: undefined } as const;

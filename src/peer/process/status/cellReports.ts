@@ -10,8 +10,11 @@ import { PeerLookup } from './peerLookup.ts';
 type Replica = PeerState['replicas'][number];
 
 /** Reports of all cells that this peer knows, sorted by range, and that of the system's own records. */
-export function cellReports(state: PeerState): Pick<StatusReport, 'cells' | 'reservedCell'> {
-  const around = new PeerLookup(state.view && state.withoutData.leaveOut(state.view));
+export function cellReports(
+  state: PeerState,
+  isExpelled?: (name: string) => boolean,
+): Pick<StatusReport, 'cells' | 'reservedCell'> {
+  const around = new PeerLookup(state.view && state.withoutData.leaveOut(state.view), isExpelled);
   const replicas = new Map(state.replicas.map((replica) => [replica.cell, replica]));
   const hints = [...state.cells, ...untold(state)].sort((a, b) => (a.from < b.from ? -1 : 1));
   const reportOf = (hint: CellHint): CellReport => {
@@ -58,7 +61,7 @@ function cellReport(
   const members = replica?.members ?? hint.members;
   const learners = replica?.learners ?? hint.learners;
   const alive = members.map(({ id }) => id).filter((id) => around.isAlive(id));
-  const missing = members.filter(({ id }) => !around.isAlive(id)).map(({ id }) => `${nameOfPeer(id)} is away`);
+  const missing = members.filter(({ id }) => !around.isAlive(id)).map(({ id }) => around.absenceText(id));
   const isFull = hint.isFull && leader !== '';
   // A leader without a majority cannot do anything, but still considers itself the leader. This uses the failure
   // detector, so that a single late heartbeat does not count.

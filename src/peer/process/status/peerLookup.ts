@@ -1,5 +1,5 @@
 import { degreesAllowed, sharedDomains } from '../../../cell/index.ts';
-import { type PeerId, type PeerInfo, processOf, type View } from '../../../membership/index.ts';
+import { nameOfPeer, type PeerId, type PeerInfo, processOf, type View } from '../../../membership/index.ts';
 
 type Member = { readonly id: PeerId };
 
@@ -10,10 +10,12 @@ export class PeerLookup {
   readonly #peers: readonly PeerInfo[];
   readonly #byId: ReadonlyMap<PeerId, PeerInfo>;
   readonly #landmarks: readonly PeerInfo[];
+  readonly #isExpelled: ((name: string) => boolean) | undefined;
   /** Number of peers that are alive. */
   readonly alive: number;
 
-  constructor(view: View | undefined) {
+  constructor(view: View | undefined, isExpelled?: (name: string) => boolean) {
+    this.#isExpelled = isExpelled;
     this.#peers = view?.peers ?? [];
     this.#byId = new Map(this.#peers.map((peer) => [peer.id, peer]));
     const alive = this.#peers.filter(({ status }) => status === 'alive');
@@ -24,6 +26,12 @@ export class PeerLookup {
   isAlive(id: PeerId): boolean {
     const status = this.#byId.get(id)?.status;
     return status === 'alive' || status === 'leaving';
+  }
+
+  /** Says why a member that is not alive is missing. */
+  absenceText(id: PeerId): string {
+    const name = nameOfPeer(id);
+    return `${name} is ${this.#isExpelled?.(name) ? 'expelled' : 'away'}`;
   }
 
   /** Warnings about members that share a failure domain although other peers would avoid it. */

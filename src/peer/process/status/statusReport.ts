@@ -38,7 +38,8 @@ const noRecordCellKnown =
 /** Makes the status report of a peer. */
 export function statusReport(sources: Sources): StatusReport {
   const { state, self, security, backups } = sources;
-  const cells = state === undefined ? { cells: [], reservedCell: undefined } : cellReports(state);
+  const isExpelled = (name: string): boolean => security?.isExpelled(name) ?? false;
+  const cells = state === undefined ? { cells: [], reservedCell: undefined } : cellReports(state, isExpelled);
   const peers = state === undefined ? [] : peerReports(state, sources.platform.world.clock.monotonicMs());
   const obstacle = unavailableCells(cells).length > 0 ? security?.credential.obstacle : undefined;
   const troubles = [
@@ -61,7 +62,7 @@ export function statusReport(sources: Sources): StatusReport {
     featureLevel: state?.versions.level ?? 0,
     systemId: state?.view?.systemId ?? '',
     self,
-    peers: peers.map((peer) => ({ ...peer, isExpelled: security?.isExpelled(peer.name) ?? false })),
+    peers: peers.map((peer) => ({ ...peer, isExpelled: isExpelled(peer.name) })),
     hiddenPeers: 0,
     ...cells,
     figures: figureReport(sources),

@@ -35,14 +35,18 @@ export function systemPicture({ peers, cellGroups }: OverviewReport): JSX.Elemen
   );
 }
 
-function tileOf({ name, status, zone, copies, leads, load }: OverviewPeer, isDetailed: boolean): JSX.Element {
+function tileOf(
+  { name, status, isExpelled, zone, copies, leads, load }: OverviewPeer,
+  isDetailed: boolean,
+): JSX.Element {
   const severity = status === 'alive' ? 'good' : status === 'dead' ? 'bad' : 'warn';
   const facts = [
     `Holds ${count(copies, 'cell')}, leads ${leads.toLocaleString('en')}`,
     load && `Disk ${percent(load.diskUsed)} full${load.syncMs > 0 ? `, sync ${milliseconds(load.syncMs)}` : ''}`,
     zone && `Zone ${zone}`,
   ].filter((fact) => !!fact);
-  const state = load === undefined ? status : `${percent(load.cpu)}${isDetailed ? ' of a core' : ''}`;
+  const statusText = isExpelled ? 'expelled' : status;
+  const state = load === undefined ? statusText : `${percent(load.cpu)}${isDetailed ? ' of a core' : ''}`;
   return h(
     'a',
     { href: linkTo('metrics', { peer: name }), class: `tile is-${severity}`, title: [name, ...facts].join('. ') },
