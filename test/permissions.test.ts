@@ -8,6 +8,7 @@ import { exchange } from '../src/cli/data/redisConnection.ts';
 import { bareReply } from '../src/cli/data/redisReply.ts';
 import { commandTable } from '../src/gateway/commands/commandTable.ts';
 import { type Role, roles, rulesOfRole } from '../src/gateway/index.ts';
+import type { AuditReport } from '../src/httpApi/index.ts';
 import { routes } from '../src/peer/process/http/httpRoutes.ts';
 import type { PeerServices } from '../src/peer/process/operations/operation.ts';
 import { ChangeFeed } from '../src/router/index.ts';
@@ -115,6 +116,16 @@ test('without a login, or with a wrong password, only the open routes answer', a
     expect([route, (await http(['', ''], method!, path!)).status]).toEqual([route, role === 'open' ? 200 : 401]);
   }
   expect((await http(['admin', 'wrong'], 'GET', '/status')).status).toBe(401);
+});
+
+test('the audit trail has the backups that users download', async () => {
+  const login = ['operate', 'secret'] as const;
+  for (const path of ['/backup-file', '/backup?cell=1']) await (await http(login, 'GET', path)).arrayBuffer();
+  await vi.waitFor(async () => {
+    const trail = (await (await http(ownLogin, 'GET', '/audit')).json()) as AuditReport[];
+    const reads = trail.filter(({ what }) => what.startsWith('GET')).map(({ user, what }) => `${user}: ${what}`);
+    expect(reads.sort()).toEqual(['operate: GET /backup', 'operate: GET /backup-file']);
+  }, wait);
 });
 
 describe.each(users)('user $name', (user) => {

@@ -4,6 +4,7 @@ import type { Context, MiddlewareHandler } from 'hono';
 import { fullRange, type Key, keyAfter, prefixRange } from '../../../base/index.ts';
 import { missingPermission, type Permission, type Rights, type UserDirectory } from '../../../gateway/index.ts';
 import type { LoginReport } from '../../../httpApi/index.ts';
+import { localUser } from '../../../security/index.ts';
 import type { Operation } from '../operations/operation.ts';
 import type { PeerSecurity } from '../security/peerSecurity.ts';
 import { keyOfText } from './keyText.ts';
@@ -40,7 +41,7 @@ export function usableKeys(context: Context): (key: Key) => boolean {
   return (key) => rights?.mayUseKey(key) ?? true;
 }
 
-/** Authenticates each request, checks the permission of its operation, and writes changes to the audit trail. */
+/** Authenticates each request, checks the permission of its operation, and writes changes and backups to the audit trail. */
 export function accessControl(
   { directory, services: { users } }: PeerSecurity,
   operationOf: (context: Context) => Operation | undefined,
@@ -51,7 +52,7 @@ export function accessControl(
   });
   return async (context, next) => {
     // Only readers learn that a path does not exist.
-    const { role = 'read', keys, isUnaudited, mayEndLogin } = operationOf(context) ?? {};
+    const { role = 'read', keys, isUnaudited, isAuditedRead, mayEndLogin } = operationOf(context) ?? {};
     if (role === 'open') return next();
     const login = loginIn(context.req.header('authorization'));
     if (login === undefined) return refuseLogin(context);
@@ -65,7 +66,7 @@ export function accessControl(
     const missing = missingPermission(rights, permission);
     if (missing !== undefined) return context.text(`User ${login.name} may not do this: ${missing}.\n`, 403);
     (context as unknown as Accessed).set('rights', rights);
-    if (!isRead(context.req.method) && !isUnaudited)
+    if (isRead(context.req.method) ? isAuditedRead && login.name !== localUser : !isUnaudited)
       directory.report({ user: login.name, host: hostOf(context), what: auditTextOf(context) });
     if (!mayEndLogin) endWhenRevoked(context, rechecks, () => isAllowed(directory, login, permission));
     return next();

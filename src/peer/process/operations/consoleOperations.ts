@@ -79,6 +79,7 @@ export const consoleOperations: readonly Operation[] = [
     route: 'GET /backup-file',
     role: 'operate',
     keys: 'all',
+    isAuditedRead: true,
     summary: 'A [backup](../operate/backup.md) of the whole system, as `selfman backup` writes it',
     run: async (peer, _, context) => (await serviceOf(peer)).backup(context),
   }),

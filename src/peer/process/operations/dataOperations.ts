@@ -39,6 +39,7 @@ export const dataOperations: readonly Operation[] = [
     route: 'GET /backup',
     role: 'operate',
     keys: 'all',
+    isAuditedRead: true,
     input: { cell: required('CELL') },
     summary: 'The rows of a cell that this peer leads, in the backup format',
     async run({ root }, { cell }) {

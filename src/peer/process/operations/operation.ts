@@ -52,6 +52,8 @@ export interface Operation<Input = unknown> {
   readonly needsDeployKey?: true;
   /** Keeps a request other than GET out of the audit trail. */
   readonly isUnaudited?: true;
+  /** Puts a GET into the audit trail, unless it has the login of a peer, which scheduled backups use too. */
+  readonly isAuditedRead?: true;
   /** This POST does not change the status report, so the cached one stays. */
   readonly keepsStatus?: true;
   /** The request may end the login of its user, who still gets the response. */

@@ -53,7 +53,7 @@ export const securityOperations: readonly Operation[] = [
     route: 'GET /audit',
     input: { limit: limitParameter(decisionsShown, auditShownMax) },
     summary:
-      'JSON: the changes of the system and the failed logins, with their users, the newest first (type `AuditReport`)',
+      'JSON: the changes of the system, the downloads of backups and the failed logins, with their users, the newest first (type `AuditReport`)',
     run: async ({ services }, { limit }) => jsonOr('Cannot read the audit trail', await services.trail.read(limit)),
   }),
 ];
