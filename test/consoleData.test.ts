@@ -59,9 +59,33 @@ test('a list that is too large for one answer of the store gets smaller pages', 
 });
 
 test('an edit does not overwrite another element after the list has moved', async () => {
-  const edit = collectionTypes['list']!.edit!('queue', '1', 'edited');
+  const edit = { key: 'queue', type: 'list', name: '1' } as const;
   await run(['RPUSH', 'queue', 'a', 'b', 'c'], ['LREM', 'queue', '1', 'a']);
-  await expect(writeIfUnchanged(run, edit, 'b')).rejects.toThrow('The value has changed');
-  await writeIfUnchanged(run, edit, 'c');
+  await expect(writeIfUnchanged(run, edit, 'b', 'edited')).rejects.toThrow('The value has changed');
+  await writeIfUnchanged(run, edit, 'c', 'edited');
   expect(await run(['LRANGE', 'queue', '0', '-1'])).toEqual([['b', 'edited']]);
+});
+
+test.each([
+  ['string', '', (value: string) => ['SET', 'raced', value], ['GET', 'raced']],
+  ['hash', 'f', (value: string) => ['HSET', 'raced', 'f', value], ['HGET', 'raced', 'f']],
+  ['list', '-1', (value: string) => ['RPUSH', 'raced', value], ['LINDEX', 'raced', '-1']],
+  ['zset', 'm', (value: string) => ['ZADD', 'raced', value, 'm'], ['ZSCORE', 'raced', 'm']],
+] as const)('an edit of a %s does not lose a write that comes after its check', async (type, name, write, read) => {
+  const edit = { key: 'raced', type, name };
+  await run(['DEL', 'raced'], write('1'));
+  const runThenWrite: typeof run = (...commands) => run(...commands).finally(() => run(write('2.1')));
+  await expect(writeIfUnchanged(runThenWrite, edit, '1', '3')).rejects.toThrow('The value has changed');
+  await writeIfUnchanged(run, edit, (await run(read))[0]!, '3');
+  expect(await run(read)).toEqual(['3']);
+  await run(['DEL', 'raced']);
+  await expect(writeIfUnchanged(run, edit, '3', '4')).rejects.toThrow('The value has changed');
+});
+
+test('an edit of a large binary string keeps its bytes and its expiry', async () => {
+  const [old, value] = ['\0\xff'.repeat(2 ** 17), '\xfe\x01'.repeat(2 ** 17)];
+  await run(['SET', 'bits', old, 'EX', '1000']);
+  await writeIfUnchanged(run, { key: 'bits', type: 'string', name: '' }, old, value);
+  const [stored, ttl] = await run(['GET', 'bits'], ['PTTL', 'bits']);
+  expect([stored === value, Number(ttl) > 0]).toEqual([true, true]);
 });

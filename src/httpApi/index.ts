@@ -12,6 +12,7 @@ export {
   commandsBytesMax,
   commandsMax,
   consoleSecurityPolicy,
+  editScript,
   type PrefixesReport,
 } from './console.ts';
 export type { AppLoopReport, DecisionReport, LoadReport, LoopsReport } from './decisions.ts';

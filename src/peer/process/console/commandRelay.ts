@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { attempt, failure, type Result, success } from '../../../base/index.ts';
-import { type CommandReply, commandsBytesMax, commandsMax } from '../../../httpApi/index.ts';
+import { type CommandReply, commandsBytesMax, commandsMax, editScript } from '../../../httpApi/index.ts';
 import { encodeCommand, type RedisReply, ReplyReader } from '../../../resp/index.ts';
 import { splitAddress } from '../../../security/index.ts';
 import type { HttpLogin } from '../http/httpAccess.ts';
@@ -11,13 +11,13 @@ type Command = readonly string[];
 const reads: ReadonlySet<string> = new Set(
   [
     'SELECT SCAN TYPE EXISTS PTTL GET GETRANGE STRLEN HLEN HSCAN HGET LLEN LRANGE LINDEX',
-    'SCARD SSCAN ZCARD ZRANGE ZSCORE XLEN XREVRANGE',
+    'SCARD SSCAN ZCARD ZRANGE ZSCORE XLEN XREVRANGE EVAL_RO',
   ].flatMap((line) => line.split(' ')),
 );
 /** The commands that the console needs. None of them blocks or changes how the connection replies. */
 const allowed: ReadonlySet<string> = new Set([
   ...reads,
-  ...'DEL EXPIRE PERSIST SET HSET HDEL LSET RPUSH LREM SADD SREM ZADD ZREM XADD XDEL ACL'.split(' '),
+  ...'DEL EXPIRE PERSIST SET HSET HDEL LSET RPUSH LREM SADD SREM ZADD ZREM XADD XDEL EVAL ACL'.split(' '),
 ]);
 const tooLarge = `The replies exceed ${commandsBytesMax / 2 ** 20} MiB, so use a Redis client`;
 
@@ -30,10 +30,15 @@ export function parseCommands(body: string): Result<readonly Command[], string> 
     return failure(
       `Invalid body. Use JSON such as [["GET", "a"]], with up to ${commandsMax} commands and one character for each byte.`,
     );
-  const other = commands.find(([name]) => !allowed.has(name!.toUpperCase()));
+  const other = commands.find((command) => !isAllowed(command));
   return other === undefined
     ? success(commands)
     : failure(`The command ${other[0]!.slice(0, 32)} is not available here. Use the Redis port.`);
+}
+
+function isAllowed([name, script]: Command): boolean {
+  const upper = name!.toUpperCase();
+  return allowed.has(upper) && (!upper.startsWith('EVAL') || script === editScript);
 }
 
 /**

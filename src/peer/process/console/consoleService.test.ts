@@ -50,6 +50,7 @@ test.each([
     400,
     'The command blpop is not available here.',
   ],
+  [[['eval', 'return 1', '0']], 400, 'The command eval is not available here.'],
 ])('invalid commands are refused (%#)', async (body, status, text) => {
   expect(await send('/commands', body)).toEqual([status, expect.stringContaining(text)]);
 });

@@ -13,6 +13,13 @@ export interface Page {
   readonly next: string | undefined;
 }
 
+/** A string, or an element of a collection with its field, index or member as `name`. */
+export interface EditedValue {
+  readonly key: string;
+  readonly type: 'string' | 'hash' | 'list' | 'zset';
+  readonly name: string;
+}
+
 /** The commands for one type of collection. A cursor names a page, and `first` is that of the first one. */
 export interface CollectionType {
   readonly columns: readonly string[];
@@ -24,8 +31,8 @@ export interface CollectionType {
   /** The labels of the values that `add` needs. */
   readonly inputs: readonly string[];
   add(key: string, values: readonly string[]): Command;
-  /** Returns the commands that read and change the value of an element. Missing if elements cannot change. */
-  edit?(key: string, name: string, value: string): readonly [read: Command, write: Command];
+  /** The name of the type in `editScript`. Missing if elements cannot change. */
+  readonly editedAs?: EditedValue['type'];
   /** Returns undefined if that needs the whole value, and it is cut. */
   remove(key: string, element: Element): Command | undefined;
 }
@@ -36,10 +43,7 @@ export const collectionTypes: Readonly<Record<string, CollectionType>> = {
     read: (key, cursor, count) => ['HSCAN', key, cursor, 'COUNT', String(count)],
     parse: (reply) => scanned(reply, 2),
     add: (key, values) => ['HSET', key, ...values],
-    edit: (key, field, value) => [
-      ['HGET', key, field],
-      ['HSET', key, field, value],
-    ],
+    editedAs: 'hash',
     remove: (key, [field]) => ['HDEL', key, field],
   },
   list: {
@@ -51,10 +55,7 @@ export const collectionTypes: Readonly<Record<string, CollectionType>> = {
         page,
       ),
     add: (key, values) => ['RPUSH', key, ...values],
-    edit: (key, index, value) => [
-      ['LINDEX', key, index],
-      ['LSET', key, index, value],
-    ],
+    editedAs: 'list',
     // By value, so that no other value is lost if the list has moved meanwhile.
     remove: (key, [, value]) => (typeof value === 'string' ? ['LREM', key, '1', value] : undefined),
   },
@@ -70,10 +71,7 @@ export const collectionTypes: Readonly<Record<string, CollectionType>> = {
     read: (key, cursor, count) => ['ZRANGE', key, cursor, String(Number(cursor) + count - 1), 'WITHSCORES'],
     parse: (reply, page) => ranked(elementsOf(reply as Word[], 2), page),
     add: (key, [member, score]) => ['ZADD', key, score!, member!],
-    edit: (key, member, score) => [
-      ['ZSCORE', key, member],
-      ['ZADD', key, score, member],
-    ],
+    editedAs: 'zset',
     remove: (key, [member]) => ['ZREM', key, member],
   },
   stream: {

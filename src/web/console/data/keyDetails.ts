@@ -61,14 +61,7 @@ function stringValue({ database, name, mayWrite }: KeyProps, bytes: string, leng
   if (length > bytes.length)
     return [block('Value', shown(bytes)), note(`Only the first ${size(bytes.length)} are shown.`)];
   const edit = editButton(`Edit ${keyText(name)}`, 'Value', bytes, async (value) => {
-    await writeIfUnchanged(
-      inDatabase(database),
-      [
-        ['GET', name],
-        ['SET', name, value, 'KEEPTTL', 'XX'],
-      ],
-      bytes,
-    );
+    await writeIfUnchanged(inDatabase(database), { key: name, type: 'string', name: '' }, bytes, value);
     return 'The value is saved.';
   });
   return [block('Value', shown(bytes)), mayWrite && edit];
@@ -86,10 +79,10 @@ function elementTable(
       type === collectionTypes['list'] ? 'The first element with this value is removed.' : 'This cannot be undone.';
     const removal = type.remove(name, element);
     return [
-      type.edit &&
+      type.editedAs &&
         typeof seen === 'string' &&
         editButton(`Edit ${subject}`, type.columns[1]!, seen, async (value) => {
-          await writeIfUnchanged(inDatabase(database), type.edit!(name, id, value), seen);
+          await writeIfUnchanged(inDatabase(database), { key: name, type: type.editedAs!, name: id }, seen, value);
           return 'The element is saved.';
         }),
       removal &&

@@ -1,6 +1,7 @@
+import { editScript } from '../../../httpApi/index.ts';
 import { wholeCharacters } from './byteText.ts';
-import { type CollectionType, collectionTypes, type Page } from './collectionTypes.ts';
-import type { Command, RunCommands } from './commands.ts';
+import { type CollectionType, collectionTypes, type EditedValue, type Page } from './collectionTypes.ts';
+import type { RunCommands } from './commands.ts';
 
 const keysPerPage = 50;
 /** The scans that look for the first key of a page, and the keys that each further one reads. */
@@ -64,9 +65,13 @@ async function readElements(run: RunCommands, type: CollectionType, key: string,
  */
 export async function writeIfUnchanged(
   run: RunCommands,
-  [read, write]: readonly [read: Command, write: Command],
+  { key, type, name }: EditedValue,
   seen: string,
+  value: string,
 ): Promise<void> {
-  if ((await run(read))[0] !== seen || (await run(write))[0] === null)
+  const words = [editScript, '1', key, type, name];
+  // The digest stands for the old value, because both values may not fit into one request.
+  const [found, digest = ''] = ((await run(['EVAL_RO', ...words]))[0] ?? []) as readonly string[];
+  if (found !== seen || (await run(['EVAL', ...words, digest, value]))[0] === null)
     throw new Error('The value has changed since it was shown. Nothing was saved. Edit it again.');
 }
