@@ -3,7 +3,7 @@ import { LoggedState } from '../../test/loggedState.ts';
 import { bytesOfText } from '../base/index.ts';
 import { elementsMax } from './limits.ts';
 import { planMultiCell } from './multiCell/multiCellPlan.ts';
-import { validateGrowth } from './validation.ts';
+import { validateGrowth, validateNamed } from './validation.ts';
 
 test('a value that another key cannot hold is refused before it is removed, also if that key is in another cell', () => {
   const cell = new LoggedState();
@@ -37,4 +37,9 @@ test('a combination has a limit, even if one key is named repeatedly, because al
     cell.run({ kind: 'combineScoresInto', ...union, keys: Array<string>(times).fill('k'), to: 'd' });
   expect(combined(3)).toMatchObject({ value: 4_096 });
   expect(combined(4_097)).toMatchObject({ problem: 'tooLarge' });
+});
+
+test.each(['set', 'hash', 'sortedSet'] as const)('the error for a long name in a %s quotes its start', (of) => {
+  const text = expect.stringContaining('the element "abababababababab"... are');
+  expect(validateNamed('k', of, 'ab'.repeat(1_000), 0)).toMatchObject({ text });
 });

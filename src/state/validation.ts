@@ -65,18 +65,25 @@ export function validateCombination(data: StateData, command: SimpleCommand): Si
 
 /** An error if the elements of a key cannot be stored at another key. */
 export function validateRows(data: StateData, key: Key, to: Key): SimpleAnswer | undefined {
-  return firstProblem(data.elements.entries(key, { from: '', to: undefined }), ([row]) => validateElement(to, row, 0));
+  return firstProblem(data.elements.entries(key, { from: '', to: undefined }), ([row]) =>
+    validateElement(to, '', 0, row),
+  );
 }
 
 export function validateNamed(key: Key, of: CollectionKind, name: Key, valueLength: number): SimpleAnswer | undefined {
-  return validateElement(key, longestRow(of, rowOfName(name)), valueLength);
+  return validateElementOf(of, key, rowOfName(name), valueLength);
+}
+
+/** Like `validateElement`, but also checks the other rows that an element of this kind needs. */
+export function validateElementOf(of: ValueKind, key: Key, row: Key, valueLength: number): SimpleAnswer | undefined {
+  return validateElement(key, row, valueLength, longestRow(of, row));
 }
 
 /** An error if a key cannot hold the value of another one. Must be checked before the value is removed from there. */
 export function validateContents(to: Key, of: ValueKind, rows: readonly Element[]): SimpleAnswer | undefined {
   const refused = validateKey(to);
   if (refused !== undefined || of === 'plain') return refused;
-  return firstProblem(rows, ({ name, value }) => validateElement(to, longestRow(of, name), value.length));
+  return firstProblem(rows, ({ name, value }) => validateElementOf(of, to, name, value.length));
 }
 
 export function validateKey(key: Key): SimpleAnswer | undefined {
@@ -99,11 +106,13 @@ const tooLongValue: SimpleAnswer = {
   text: `the value is longer than ${valueBytesMax} bytes`,
 };
 
-export function validateElement(key: Key, row: Key, valueLength: number): SimpleAnswer | undefined {
-  const excessBytes = elementKeyBytes(key, row) - elementKeyBytesMax;
+/** `row` names the element in the error, if it has a name. The length of `longest` is checked. */
+export function validateElement(key: Key, row: Key, valueLength: number, longest = row): SimpleAnswer | undefined {
+  const excessBytes = elementKeyBytes(key, longest) - elementKeyBytesMax;
   if (excessBytes > 0) {
-    const name = JSON.stringify(nameOfRow(row).slice(0, 16));
-    const text = `the key and the element ${name}... are ${excessBytes} bytes too long together`;
+    const name = nameOfRow(row).slice(0, 16);
+    const element = name === '' ? 'an element' : `the element ${JSON.stringify(name)}...`;
+    const text = `the key and ${element} are ${excessBytes} bytes too long together`;
     return { kind: 'error', problem: 'tooLarge', text };
   }
   if (valueLength <= valueBytesMax) return undefined;

@@ -13,11 +13,12 @@ import {
   firstProblem,
   validateEdit,
   validateElement,
+  validateElementOf,
   validateGrowth,
   validateKey,
   validateRows,
 } from '../validation.ts';
-import { Collection, elementOf, longestRow, nameOfRow, rowOfName } from './collection.ts';
+import { Collection, elementOf, nameOfRow, rowOfName } from './collection.ts';
 import { combine, draw, wrongType } from './collectionReads.ts';
 import { decimalSum } from './decimalSum.ts';
 import { elementsAnswer } from './elementsAnswer.ts';
@@ -106,8 +107,7 @@ function increment(collection: Collection, { name, by }: Edit & { readonly kind:
 
 export function replace(data: StateData, { key, of, rows, expiresAtMs }: CommandOf<'replace'>): SimpleAnswer {
   const refused =
-    validateKey(key) ??
-    firstProblem(rows, ({ name, value }) => validateElement(key, longestRow(of, name), value.length));
+    validateKey(key) ?? firstProblem(rows, ({ name, value }) => validateElementOf(of, key, name, value.length));
   if (refused !== undefined) return refused;
   data.remove(key, data.find(key));
   if (of === 'sortedSet') return replaceSorted(data, key, rows, expiresAtMs);

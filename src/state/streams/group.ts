@@ -179,7 +179,7 @@ export class Group {
 /** An error if the rows of this group and consumer cannot be stored. */
 export function validateNames(key: Key, group: Key, consumer: Key): SimpleAnswer | undefined {
   if (Math.max(group.length, consumer.length) <= streamNameBytesMax)
-    return validateElement(key, prefixes.owned + delimited(group) + delimited(consumer) + lowestId, 0);
+    return validateElement(key, '', 0, prefixes.owned + delimited(group) + delimited(consumer) + lowestId);
   const text = `the name of a group or consumer is longer than ${streamNameBytesMax} bytes`;
   return { kind: 'error', problem: 'tooLarge', text };
 }

@@ -61,7 +61,7 @@ function add(data: StateData, stream: Stream, does: EditOf<'add'>): SimpleAnswer
   if (nextId === undefined) return exhausted;
   const id = chooseId(does, nextId, data.timeMs);
   if (id <= lastId) return idTooLow;
-  const refused = validateElement(stream.key, streamRowPrefixes.entry + id, does.fields.length);
+  const refused = validateElement(stream.key, '', does.fields.length, streamRowPrefixes.entry + id);
   if (refused !== undefined) return refused;
   if (length >= elementsMax && (does.trim === undefined || trim(stream, does.trim) === 0)) return full;
   stream.append(id, does.fields);
