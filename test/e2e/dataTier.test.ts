@@ -141,3 +141,8 @@ test('a kept folder loses nothing in a deployment, and is whole after a crash of
   expect([broken, earlier >= 20]).toEqual([0, true]);
   expect(await run(['sh', '-c', `ls ${apps.running[0].folder}/stores 2>&1; true`])).not.toContain('shop.web');
 });
+
+test('the removal of an application names the folder of an earlier release', async () => {
+  await apps.deployFiles({ 'selfman.yaml': 'services:\n  web: { command: /usr/bin/python3 -m http.server $PORT }\n' });
+  expect(await apps.selfman(['apps', 'remove', 'shop'])).toContain('The folder of web stays');
+});

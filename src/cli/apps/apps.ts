@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { minuteText, shellWord } from '../../hosting/index.ts';
-import type { AppReport } from '../../httpApi/index.ts';
+import type { AppReport, DataReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { table } from '../format.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
@@ -114,12 +114,13 @@ export async function changeApp(what: keyof typeof done, name: string, flags: Pe
 }
 
 export async function removeApp(name: string, flags: PeerFlags): Promise<void> {
-  const app = (await fetchJson<readonly AppReport[]>('/apps', flags)).find((one) => one.name === name);
   await change(`/apps/${name}`, flags, undefined, 'DELETE');
   console.log(`${name} is removed. Its instances stop.`);
-  for (const { name: service, data } of app?.services ?? [])
-    if (data)
-      console.log(`The ${data.kind} of ${service} stays. To delete it: selfman apps delete-data ${name} ${service}`);
+  // The list also has the data of earlier releases. Peers before 0.4.0 have no list.
+  const all = await fetchJson<readonly DataReport[]>('/app-data', flags).catch(() => []);
+  for (const { app, service, kind } of all)
+    if (app === name)
+      console.log(`The ${kind} of ${service} stays. To delete it: selfman apps delete-data ${name} ${service}`);
 }
 
 /** Back to an earlier release. */

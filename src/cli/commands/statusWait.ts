@@ -59,5 +59,5 @@ export function lackOf({ leader, members, survivesFailuresNow, repairs }: Status
   const most = Math.floor((members.length - 1) / 2);
   return survivesFailuresNow >= most
     ? ''
-    : `survives ${most} failures when complete, but only ${survivesFailuresNow} now`;
+    : `survives ${most} failure${most === 1 ? '' : 's'} when complete, but only ${survivesFailuresNow} now`;
 }
