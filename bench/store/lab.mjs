@@ -1,5 +1,5 @@
 import { execFileSync, fork } from 'node:child_process';
-import { closeSync, fdatasyncSync, mkdirSync, openSync, readFileSync, writeSync } from 'node:fs';
+import { closeSync, fdatasyncSync, mkdirSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { cpus, release, totalmem } from 'node:os';
 import { join } from 'node:path';
 import {
@@ -231,7 +231,8 @@ function diskOf(folder) {
 }
 
 function syncMs(folder) {
-  const file = openSync(join(folder, 'sync'), 'w');
+  const path = join(folder, 'sync');
+  const file = openSync(path, 'w');
   const times = [];
   for (let i = 0; i < 300; i++) {
     writeSync(file, Buffer.alloc(512));
@@ -240,5 +241,6 @@ function syncMs(folder) {
     times.push(performance.now() - begin);
   }
   closeSync(file);
+  rmSync(path);
   return median(times);
 }

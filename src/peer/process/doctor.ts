@@ -1,4 +1,4 @@
-import { failure, type Result, success, userEnd } from '../../base/index.ts';
+import { compareKeys, failure, type Result, success, userEnd } from '../../base/index.ts';
 import { type CellRemains, type Examination, inspectCells, isReservedCell } from '../../cell/index.ts';
 import { belongingIn } from '../../membership/index.ts';
 import { OfflineFolder, type OfflineJournal } from '../../world/real/index.ts';
@@ -40,6 +40,7 @@ export interface FolderReport {
   readonly systemId: string;
   readonly journal: JournalReport;
   /** Each with `from` and `to`, its range of keys as text, and `isReserved` for the system's own records. */
+  /** In the order of their keys. */
   readonly cells: readonly (CellRemains & ShownRange)[];
   readonly symptoms: readonly Symptom[];
 }
@@ -75,7 +76,7 @@ export async function examineFolder(path: string): Promise<Result<FolderReport, 
       format,
       systemId,
       journal: read,
-      cells: found.cells.map((remains) => ({ ...remains, ...rangeOf(remains) })),
+      cells: found.cells.toSorted(byFirstKey).map((remains) => ({ ...remains, ...rangeOf(remains) })),
       symptoms,
     });
   } catch (error) {
@@ -83,6 +84,10 @@ export async function examineFolder(path: string): Promise<Result<FolderReport, 
   } finally {
     await folder.close();
   }
+}
+
+function byFirstKey(a: CellRemains, b: CellRemains): number {
+  return compareKeys(a.checkpoint.config.from, b.checkpoint.config.from);
 }
 
 function rangeOf({ checkpoint }: CellRemains): ShownRange {
