@@ -3,7 +3,10 @@ import { fetchText, type PeerFlags, presentPeers } from '../httpClient.ts';
 
 const usualPorts = ['80', '443'];
 
-/** Returns where a browser reaches an application. The last address works on this machine. */
+/** The reason why an application has no address. */
+export const noIngressText = 'No peer has an open ingress. Check their logs and their option --ingress.';
+
+/** Returns where a browser reaches an application; nothing without an open ingress. The last address works on this machine. */
 export async function addressesOf(app: AppReport, flags: PeerFlags): Promise<readonly string[]> {
   const hasDomains = app.services.some(({ domains }) => domains.length > 0);
   // The address is still of use without its scheme being certain.
@@ -18,7 +21,8 @@ export function addressesWith(
   certificates: readonly Pick<CertificateReport, 'domain'>[],
   isLocal: boolean,
 ): readonly string[] {
-  const ingress = ingresses.find(({ address }) => address !== '')?.address ?? '127.0.0.1:8080';
+  const ingress = ingresses.find(({ address }) => address !== '')?.address;
+  if (ingress === undefined) return [];
   const port = ingress.slice(ingress.lastIndexOf(':') + 1);
   const local = `http://${name}.localhost:${port}`;
   const service = services.filter(({ domains }) => domains.length > 0).sort((a, b) => a.path.length - b.path.length)[0];

@@ -3,6 +3,7 @@ import type { AppReport } from '../../httpApi/index.ts';
 import { addressesWith } from './appAddress.ts';
 import { sinceMsOf } from './appLogs.ts';
 import { stateOf, troubledJobRows } from './apps.ts';
+import { liveText } from './rollout.ts';
 
 test('a release that replaces another one does not look as if it had done so', () => {
   const rollout = { to: 2, phase: 'judging', tookMs: 0, reason: '' } as const;
@@ -29,6 +30,12 @@ test('an application with a domain has its public address', () => {
   const local = 'http://shop.localhost:8080';
   expect(addressesWith(app('127.0.0.1:8080', [domain]), [], true)).toEqual([`http://${domain}:8080`, local]);
   expect(addressesWith(app('127.0.0.1:8080', []), [], true)).toEqual([local]);
+});
+
+test('an application has no address while no ingress is open', () => {
+  const services = [{ path: '/', domains: ['shop.example.org'] }];
+  const app = { release: 1, releases: [], services, ingresses: [{ address: '' }] } as unknown as AppReport;
+  expect(liveText(app, addressesWith(app, [], true))).toMatch(/^v1 is live\nNo peer has an open ingress/);
 });
 
 test('--since takes a duration or a time in UTC', () => {

@@ -7,7 +7,7 @@ import { table } from '../format.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
 import { logLinesDefault, logPollMs } from '../limits.ts';
 import { fetchPeer } from '../peerLogin.ts';
-import { addressesOf } from './appAddress.ts';
+import { addressesOf, noIngressText } from './appAddress.ts';
 import { dataStateText } from './appData.ts';
 import { AppLogs, sinceMsOf } from './appLogs.ts';
 import { deployKeyIn } from './deployKey.ts';
@@ -206,6 +206,7 @@ export async function logs(
 /** Opens an application in the browser, where there is one. */
 export async function open(name: string, flags: PeerFlags): Promise<void> {
   const addresses = await addressesOf(await appNamed(name, flags), flags);
+  if (addresses.length === 0) throw new Exit(1, noIngressText);
   console.log(addresses.join('\n'));
   const program = process.platform === 'darwin' ? 'open' : 'xdg-open';
   const browser = spawn(program, addresses.slice(-1), { stdio: 'ignore', detached: true });

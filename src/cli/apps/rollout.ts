@@ -3,7 +3,7 @@ import type { AppReport } from '../../httpApi/index.ts';
 import { Exit, interruptedCode } from '../exit.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
 import { deployMsMax, deployPollMs, peersFollowMs } from '../limits.ts';
-import { addressesOf } from './appAddress.ts';
+import { addressesOf, noIngressText } from './appAddress.ts';
 
 type Rollout = NonNullable<AppReport['rollout']>;
 
@@ -48,10 +48,12 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags): P
   throw new Exit(1, `v${release} is not live after ${deployMsMax / 60_000} minutes. selfman apps shows more.`);
 }
 
-function liveText(app: AppReport, addresses: readonly string[]): string {
+/** Returns the message for a release that has become live. */
+export function liveText(app: AppReport, addresses: readonly string[]): string {
   const { name, release, releases, services } = app;
   const before = releases.findLast(({ number, wasLive }) => wasLive && number < release);
   const isPublic = services.some(({ path }) => path !== '');
   const back = before === undefined ? '' : `    Back to v${before.number}: selfman rollback ${name}`;
+  if (isPublic && addresses.length === 0) return `v${release} is live${back}\n${noIngressText}`;
   return `v${release} is live${isPublic ? `: ${addresses.join(' and ')}` : ''}${back}`;
 }
