@@ -24,12 +24,14 @@ function certify(name: string, names: string): void {
 
 /** An authority on this machine, to which every name is this machine. */
 async function beginAuthority(): Promise<string> {
-  const [listen, manage, dns] = await Promise.all([freePort(), freePort(), freePort()]);
+  const [listen, manage, dns, manageDns] = await Promise.all([freePort(), freePort(), freePort(), freePort()]);
   const addresses = { listenAddress: `127.0.0.1:${listen}`, managementListenAddress: `127.0.0.1:${manage}` };
   const files = { certificate: at('authority.pem'), privateKey: at('authority.key') };
   const pebble = { ...addresses, ...files, httpPort: ports[0], tlsPort: 1, ocspResponderURL: '' };
   writeFileSync(at('pebble.json'), JSON.stringify({ pebble }));
-  const dnsWords = ['-dns01', `127.0.0.1:${dns}`, '-http01', '', '-https01', '', '-tlsalpn01', '', '-management', ''];
+  const dnsWords = ['-dns01', `127.0.0.1:${dns}`, '-http01', '', '-https01', '', '-tlsalpn01', ''];
+  // An empty address would mean port 80 of all interfaces.
+  dnsWords.push('-management', `127.0.0.1:${manageDns}`);
   servers.push(spawn('pebble-challtestsrv', [...dnsWords, '-defaultIPv6', ''], { stdio: 'ignore' }));
   const env = { ...process.env, PEBBLE_VA_NOSLEEP: '1', PEBBLE_WFE_NONCEREJECT: '0' };
   servers.push(
