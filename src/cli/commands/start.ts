@@ -4,7 +4,7 @@ import { type RememberedOptions, readNote } from '../../peer/folder/index.ts';
 import { Peer, type PeerOptions, StartError } from '../../peer/process/index.ts';
 import { readAuthorityFile } from '../authorityFile.ts';
 import { Exit, ignoreBrokenPipe, ignoreHangUps, interruptedCode } from '../exit.ts';
-import { compileAtFirstCall } from '../nodeFlags.ts';
+import { collectSmallHeapRarely, compileAtFirstCall } from '../nodeFlags.ts';
 
 export interface StartFlags extends RememberedOptions {
   /** Missing if the peer in the folder is started again. */
@@ -94,6 +94,7 @@ export async function start(flags: StartFlags): Promise<void> {
 
 async function serve(peer: Peer, stopping: Promise<'signal'>, { name, join, withoutData }: StartFlags): Promise<void> {
   compileAtFirstCall();
+  collectSmallHeapRarely();
   tell({ kind: 'ready', address: peer.address, redis: peer.redis, http: peer.http });
   const [redis, http] = peer.isSecured ? ['rediss://', 'https://'] : ['', 'http://'];
   say(`Peer ${peer.name} is ready: peers ${peer.address}, Redis ${redis}${peer.redis}, page ${http}${peer.http}/`);
