@@ -63,7 +63,7 @@ export {
   variant,
   varint,
 } from './schema.ts';
-export { allocate, type ByteSlice, lastingMax, reserveLasting, SlabAllocator } from './slab.ts';
+export { allocate, type ByteSlice, lastingMax, reserveLasting, SlabAllocator, withoutOutboundSlab } from './slab.ts';
 export { lowerBound, partitionPoint, SortedMap } from './sortedMap.ts';
 export { StringHashMap } from './stringHashMap.ts';
 export { Writer } from './writer.ts';

@@ -56,7 +56,8 @@ export class IntMap<V extends NonNullable<unknown>> {
     page.items[placeOf(at)] = undefined;
     page.count--;
     this.#size--;
-    if (page.count === 0) this.#remove(page);
+    // The last page stays, because the next entry mostly belongs to it.
+    if (page.count === 0 && this.#size > 0) this.#remove(page);
     return true;
   }
 
@@ -85,8 +86,10 @@ export class IntMap<V extends NonNullable<unknown>> {
   }
 
   #find(number: number): Page<V> | undefined {
-    if (this.#recent?.number !== number) this.#recent = this.#pages.get(number);
-    return this.#recent;
+    if (this.#recent?.number === number) return this.#recent;
+    const page = this.#pages.get(number);
+    this.#recent = page ?? this.#recent;
+    return page;
   }
 
   #remove(page: Page<V>): void {
@@ -99,6 +102,7 @@ export class IntMap<V extends NonNullable<unknown>> {
   #pageOf(number: number): Page<V> {
     const known = this.#find(number);
     if (known !== undefined) return known;
+    if (this.#size === 0) for (const empty of this.#pages.values()) this.#remove(empty);
     const page = { number, items: this.#spare ?? new Array<V | undefined>(pageSize).fill(undefined), count: 0 };
     this.#spare = undefined;
     this.#recent = page;

@@ -22,6 +22,30 @@ export function allocate(length: number): Uint8Array {
   return slab.subarray(used - length, used);
 }
 
+const outboundMax = 16 * 1024;
+const outboundSlabBytes = 64 * 1024;
+let outboundSlab = new ArrayBuffer(0);
+let outboundUsed = 0;
+
+/**
+ * Like `allocate`, for bytes that are written to a socket and then dropped. Short ones share a slab too, because a
+ * socket would first move them out of the heap. Copy them if they have to wait: they keep the whole slab in memory.
+ */
+export function allocateOutbound(length: number): Uint8Array {
+  if (length > outboundMax) return new Uint8Array(length);
+  if (outboundUsed + length > outboundSlab.byteLength) {
+    outboundSlab = new ArrayBuffer(outboundSlabBytes);
+    outboundUsed = 0;
+  }
+  outboundUsed += length;
+  return new Uint8Array(outboundSlab, outboundUsed - length, length);
+}
+
+/** Returns the same bytes, in an array of their own if they come from `allocateOutbound`. */
+export function withoutOutboundSlab(bytes: Bytes): Bytes {
+  return bytes.length <= outboundMax && bytes.buffer.byteLength === outboundSlabBytes ? bytes.slice() : bytes;
+}
+
 /** Data that is kept for a while shares smaller slabs, so that one long-lived value keeps less memory. */
 export const lastingMax = 1024;
 const lastingSlabBytes = 8 * 1024;
@@ -34,8 +58,9 @@ export class SlabAllocator {
   #slab = new Uint8Array(0);
   #used = 0;
 
-  /** Space for up to `lastingMax` bytes. */
+  /** More than `lastingMax` bytes get an array of their own. */
   reserve(length: number): ByteSlice {
+    if (length > lastingMax) return { bytes: new Uint8Array(length), at: 0, end: length };
     if (this.#used + length > this.#slab.length) {
       this.#slab = new Uint8Array(lastingSlabBytes);
       this.#used = 0;
@@ -45,8 +70,9 @@ export class SlabAllocator {
     return { bytes: this.#slab, at, end: this.#used };
   }
 
-  /** Copies up to `lastingMax` bytes. */
-  copy(from: Bytes, start: number, length: number): ByteSlice {
+  /** Copies bytes, unless they are in the current slab already. */
+  keep(from: Bytes, start: number, length: number): ByteSlice {
+    if (from === this.#slab) return { bytes: from, at: start, end: start + length };
     const byteSlice = this.reserve(length);
     copyPart(from, start, length, byteSlice.bytes, byteSlice.at);
     return byteSlice;
@@ -71,7 +97,7 @@ export interface ByteSlice {
 
 /** Like `allocateLongLived`, but without a view, for data that is rarely read as a whole. */
 export function reserveLasting(length: number): ByteSlice {
-  return length > lastingMax ? { bytes: new Uint8Array(length), at: 0, end: length } : lasting.reserve(length);
+  return lasting.reserve(length);
 }
 
 /** A copy of the first `length` bytes: in a shared slab, or in an array of its own if it is too long for one. */

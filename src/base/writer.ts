@@ -1,5 +1,5 @@
 import { type Bytes, utf8Length } from './bytes.ts';
-import { allocate, allocateLongLived, type ByteSlice, copyPart, copyToSlab } from './slab.ts';
+import { allocate, allocateLongLived, allocateOutbound, type ByteSlice, copyPart, copyToSlab } from './slab.ts';
 
 const initialCapacityBytes = 1024;
 /**
@@ -38,16 +38,20 @@ export class Writer {
 
   /** Returns the written bytes, for the caller to keep. Reset the writer before the next write. */
   take(): Bytes {
-    if (this.#isGiven()) return this.#give();
-    const copy = allocate(this.#length);
-    copyPart(this.#bytes, 0, this.#length, copy, 0);
-    return copy;
+    return this.#isGiven() ? this.#give() : this.#copyTo(allocate(this.#length));
   }
 
   /** Like `take`, for bytes that are kept longer than others that are written at the same time. */
   takeLasting(): Bytes {
-    if (this.#isGiven()) return this.#give();
-    const copy = allocateLongLived(this.#length);
+    return this.#isGiven() ? this.#give() : this.#copyTo(allocateLongLived(this.#length));
+  }
+
+  /** Like `take`, for bytes that go to a socket: see `allocateOutbound`. */
+  takeOutbound(): Bytes {
+    return this.#isGiven() ? this.#give() : this.#copyTo(allocateOutbound(this.#length));
+  }
+
+  #copyTo(copy: Uint8Array): Bytes {
     copyPart(this.#bytes, 0, this.#length, copy, 0);
     return copy;
   }
@@ -64,10 +68,10 @@ export class Writer {
     return given;
   }
 
-  /** Like `take`, with a copy of `start` in front. */
+  /** Like `takeOutbound`, with a copy of `start` in front. */
   takeBehind(start: Bytes): Uint8Array {
     const { length } = start;
-    const copy = allocate(length + this.#length);
+    const copy = allocateOutbound(length + this.#length);
     copyPart(start, 0, length, copy, 0);
     copyPart(this.#bytes, 0, this.#length, copy, length);
     return copy;
@@ -142,7 +146,8 @@ export class Writer {
     const start = at;
     const bytes = this.#bytes;
     while (rest >= 0x80) {
-      bytes[at++] = (rest % 0x80) | 0x80;
+      // The bit operation keeps the lowest 32 bits of any safe integer, and is far cheaper than a remainder.
+      bytes[at++] = (rest & 0x7f) | 0x80;
       rest = rest < 0x8000_0000 ? rest >>> 7 : Math.floor(rest / 0x80);
     }
     bytes[at++] = rest;

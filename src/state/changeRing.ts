@@ -42,7 +42,7 @@ export class ChangeRing {
   /** A power of two, or zero. */
   #capacity = 0;
   #first = 0;
-  readonly #slabs = new SlabAllocator();
+  readonly slabs = new SlabAllocator();
   length = 0;
   /** The sum of `sizeAt` over all changes. */
   bytes = 0;
@@ -50,9 +50,11 @@ export class ChangeRing {
   /** Appends a change. Short values are copied, so that they do not keep their neighbours in memory. */
   push({ index, offset, kind, key, version, item, cause, isNew }: Change): void {
     const place = this.#append(key.length + (item?.rowLength ?? 0) + rowOverheadBytes);
-    const value = item?.valueKeptIn(this.#slabs);
-    const [numbers, references] = [this.#numbers, this.#references];
-    const [n, r] = [place * numbersEach, place * referencesEach];
+    const value = item?.valueKeptIn(this.slabs);
+    const numbers = this.#numbers;
+    const references = this.#references;
+    const n = place * numbersEach;
+    const r = place * referencesEach;
     numbers[n + numberAt.index] = index;
     numbers[n + numberAt.offset] = offset;
     numbers[n + numberAt.version] = version;

@@ -1,4 +1,4 @@
-import { bytesOfKey, contains, intersection, type Key, type Range } from '../base/index.ts';
+import { bytesOfKey, contains, intersection, type Key, type Range, type SlabAllocator } from '../base/index.ts';
 import { type ChangePosition, type ChangeRow, isBefore } from '../command/index.ts';
 import { type ChangeKind, ChangeRing } from './changeRing.ts';
 import type { Cause } from './commands/causes.ts';
@@ -60,6 +60,11 @@ export class History {
     const isKept = lower.history.#count + upper.history.#count <= historyPastsMax;
     if (isKept) united.#pasts = [lower, upper];
     return united;
+  }
+
+  /** An item that is created in these slabs and then added is not copied. */
+  get slabs(): SlabAllocator {
+    return this.#changes.slabs;
   }
 
   get offset(): number {

@@ -48,7 +48,7 @@ export class Item {
   valueKeptIn(slabs: SlabAllocator): ByteSlice {
     const at = this.#at + headerBytes(this.expiresAtMs);
     const end = this.#at + this.rowLength;
-    return this.rowLength > lastingMax ? { bytes: this.#bytes, at, end } : slabs.copy(this.#bytes, at, end - at);
+    return this.rowLength > lastingMax ? { bytes: this.#bytes, at, end } : slabs.keep(this.#bytes, at, end - at);
   }
 
   /** A view of the whole row. */
@@ -80,10 +80,16 @@ export class Item {
   }
 }
 
-/** Creates an item. The value is copied. */
-export function makeItem(value: Bytes, version: number, expiresAtMs: number, kind: ValueKind = 'plain'): Item {
+/** Creates an item. The value is copied, by default to a slab that all cells share. */
+export function makeItem(
+  value: Bytes,
+  version: number,
+  expiresAtMs: number,
+  kind: ValueKind = 'plain',
+  slabs?: SlabAllocator,
+): Item {
   const header = headerBytes(expiresAtMs);
-  const row = reserveLasting(header + value.length);
+  const row = slabs?.reserve(header + value.length) ?? reserveLasting(header + value.length);
   const { bytes, at } = row;
   const expires = header === expiringHeaderBytes;
   bytes[at] = (valueKinds.indexOf(kind) << 1) | (expires ? hasExpiryFlag : 0);

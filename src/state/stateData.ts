@@ -221,7 +221,7 @@ export class StateData {
       if (kind !== 'plain') this.elements.clearOf(key);
       return;
     }
-    const item = makeItem(value, this.version, expiresAtMs, kind);
+    const item = makeItem(value, this.version, expiresAtMs, kind, this.isInTrial ? undefined : this.history.slabs);
     this.#beginWrite(key, old);
     assert(old === undefined || old.version <= this.version, 'TX-5: what is written is older than what it replaces');
     if (old !== undefined) this.#count(key, old.weight, -1);

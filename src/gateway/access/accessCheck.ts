@@ -29,10 +29,9 @@ export function refuseCommand(
   client: Client,
   users: UserDirectory | undefined,
 ): Failure | undefined {
-  if (entry.flags.includes('no_auth')) return undefined;
   const rights = rightsOf(client, users);
+  if (rights?.mayRun(entry, part) || entry.flags.includes('no_auth')) return undefined;
   if (rights === undefined) return noLogin;
-  if (rights.mayRun(entry, part)) return undefined;
   return noCommand(`NOPERM User ${client.user} has no permissions to run the '${ruleNameOf(entry, part)}' command`);
 }
 

@@ -1,6 +1,6 @@
 import type { CommandEntry } from '../commandEntry.ts';
 import type { Request } from '../protocol/request.ts';
-import { ruleNameOf, subcommandOf } from './commandCategories.ts';
+import { ruleNameOf } from './commandCategories.ts';
 
 /** An entry of the audit trail. It contains no password, key or value. */
 export interface AuditEvent {
@@ -17,8 +17,8 @@ const audited = new Set([
 ]);
 
 /** Returns the action that the audit trail records for a command; undefined for most commands. */
-export function auditActionOf(entry: CommandEntry, request: Request): string | undefined {
-  const name = ruleNameOf(entry, subcommandOf(entry, request));
+export function auditActionOf(entry: CommandEntry, part: string, request: Request): string | undefined {
+  const name = ruleNameOf(entry, part);
   if (!audited.has(name)) return undefined;
   const subject = entry.name === 'acl' && request.count > 2 ? ` ${request.key(2)}` : '';
   return name.replace('|', ' ').toUpperCase() + subject;

@@ -72,7 +72,7 @@ const families = new Set([
 
 /** The name of a command in rules. `part` is its second word. */
 export function ruleNameOf({ name }: CommandEntry, part: string): string {
-  return families.has(name) && part !== '' ? `${name}|${part}` : name;
+  return part !== '' && families.has(name) ? `${name}|${part}` : name;
 }
 
 /** The second word of a request if it is a subcommand, else an empty text. */

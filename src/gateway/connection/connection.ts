@@ -242,7 +242,7 @@ export class Connection {
       }
       this.#say(writer, this.#replySlots.shift()!);
     }
-    if (writer.length > 0) this.#host.write(this, writer.take());
+    if (writer.length > 0) this.#host.write(this, writer.takeOutbound());
     this.#renderEarly(writer);
     const isDone = this.#isEnding && this.#unanswered === 0 && this.#waiting === undefined;
     if (isDone || this.client.isClosing) this.#host.close(this, !this.client.isClosing);
@@ -269,7 +269,7 @@ export class Connection {
         writer.raw(message);
         continue;
       }
-      if (writer.length > 0) this.#host.write(this, writer.take());
+      if (writer.length > 0) this.#host.write(this, writer.takeOutbound());
       writer.reset(this.client.protocol);
       this.#host.write(this, message);
     }

@@ -28,17 +28,18 @@ export function planRequest(
   client: Client,
   context: CommandContext,
 ): ParsedCommand | Postponed {
-  const [name, { size }] = [request.word(0), request];
-  const entry = context.commands.get(name);
+  const entry = context.commands.get(request.word(0));
+  const { size } = request;
   if (entry === undefined) return refuse(noCommand(unknownCommand(request, client)), size, client);
-  if (!isFitting(entry.arity, request.count))
-    return refuse(noCommand(wrongArity(name).error), size, client, entry.name);
+  // Unlike the word of the request, this string is interned, so that comparing it is cheap.
+  const { name } = entry;
+  if (!isFitting(entry.arity, request.count)) return refuse(noCommand(wrongArity(name).error), size, client, name);
   if (context.pause.holds(entry) && client.transaction?.queues(entry) !== true)
     return { kind: 'postponed', wait: (done) => context.pause.wait(done), isPause: true };
   if (name === 'selfman' && request.count === 3 && request.word(1) === 'call') {
     client.lastCommand = 'selfman|call';
     const plan = entry.plan(request, client, context) as ReadyPlan;
-    return { plan: confined(plan, client), size, isExclusive: false, sentMs, name: entry.name };
+    return { plan: confined(plan, client), size, isExclusive: false, sentMs, name };
   }
   const { users } = context;
   const isChecked = users !== undefined || client.space !== '';
@@ -47,24 +48,24 @@ export function planRequest(
     refuseUnselected(name, client) ??
     refuseSubscribed(name, client) ??
     (context.memoryLimit.isExceeded && entry.flags.includes('denyoom') ? outOfMemory : undefined);
-  if (refusal !== undefined) return refuse(refusal, size, client, entry.name);
+  if (refusal !== undefined) return refuse(refusal, size, client, name);
   client.lastCommand = name;
   const planned = prepared(refuseSize(size, request) ?? entry.plan(request, client, context), request, client, context);
   if (planned.kind === 'postponed') return planned;
   const plan = confined((isChecked ? refuseKeys(planned, client, users) : undefined) ?? planned, client);
-  if (plan.kind === 'fail' && plan.abortsTransaction) return refuse(plan, size, client, entry.name);
+  if (plan.kind === 'fail' && plan.abortsTransaction) return refuse(plan, size, client, name);
   const { transaction } = client;
   if (transaction?.queues(entry)) {
     transaction.addsData ||= entry.flags.includes('denyoom');
     const part = subcommandOf(entry, request);
     if (users !== undefined)
       transaction.checks.push(() => refuseCommand(entry, part, client, users) ?? refuseKeys(planned, client, users));
-    return { plan: queue(transaction, plan, size), size, isExclusive: false, sentMs, name: entry.name };
+    return { plan: queue(transaction, plan, size), size, isExclusive: false, sentMs, name };
   }
   // No later command of the client runs between the pages of a paged command.
   const isAlone = plan.kind === 'ask' ? plan.next !== undefined : plan.kind === 'say' && plan.isExclusive === true;
   const isExclusive = isAlone || entry.order === 'alone' || entry.order === 'throughAlone';
-  return { plan, size, isExclusive, sentMs, name: entry.name };
+  return { plan, size, isExclusive, sentMs, name };
 }
 
 /** Turns a procedure into a script, and postpones a command that needs a higher feature level. */
@@ -84,9 +85,10 @@ function prepared(plan: Plan, request: Request, client: Client, context: Command
 
 /** Returns an error if the user may not run this command. The rights may have changed since commands were queued. */
 function deny(entry: CommandEntry, request: Request, client: Client, { users }: CommandContext): Failure | undefined {
-  const denied = refuseCommand(entry, subcommandOf(entry, request), client, users);
+  const part = subcommandOf(entry, request);
+  const denied = refuseCommand(entry, part, client, users);
   if (denied !== undefined) return denied;
-  const what = client.hasWaited ? undefined : auditActionOf(entry, request);
+  const what = client.hasWaited ? undefined : auditActionOf(entry, part, request);
   if (what !== undefined) users?.report({ user: client.user, host: hostOf(client.remote), what });
   if (entry.name !== 'exec' || client.transaction === undefined) return undefined;
   const lost = client.transaction.checks.map((check) => check()).find((one) => one !== undefined);

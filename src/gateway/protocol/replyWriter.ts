@@ -1,7 +1,8 @@
 import { type Bytes, bytesOfText, Writer } from '../../base/index.ts';
 import type { Integer } from '../../command/index.ts';
 
-const endOfLine = bytesOfText('\r\n');
+/** CR and LF, the lowest byte first. */
+const endOfLine = 0x0a0d;
 const okReply = bytesOfText('+OK\r\n');
 const nilReply = bytesOfText('$-1\r\n');
 const nilArrayReply = bytesOfText('*-1\r\n');
@@ -37,6 +38,7 @@ export class ReplyWriter {
   }
 
   reset(protocol: 2 | 3): void {
+    this.#peakBytes = this.peakBytes;
     this.isSilent = false;
     this.#heard.reset();
     this.protocol = protocol;
@@ -44,6 +46,7 @@ export class ReplyWriter {
 
   /** While true, output is discarded because the client suppressed its replies. */
   set isSilent(isSilent: boolean) {
+    if (!isSilent && this.#writer === this.#heard) return;
     this.#peakBytes = this.peakBytes;
     this.#unheard.reset();
     this.#writer = isSilent ? this.#unheard : this.#heard;
@@ -52,6 +55,11 @@ export class ReplyWriter {
   /** An exact copy of the bytes for the client. */
   take(): Bytes {
     return this.#heard.take();
+  }
+
+  /** The same for bytes that are written to the socket in this turn. */
+  takeOutbound(): Bytes {
+    return this.#heard.takeOutbound();
   }
 
   /** The same without a copy. It is valid until the next write. */
@@ -85,14 +93,14 @@ export class ReplyWriter {
   bulk(bytes: Bytes): void {
     this.#head(0x24, bytes.length);
     this.#writer.raw(bytes);
-    this.#writer.raw(endOfLine);
+    this.#writer.u16(endOfLine);
   }
 
   /** A key or an ASCII text: characters from 0 to 255, one byte each. */
   bulkKey(key: string): void {
     this.#head(0x24, key.length);
     for (let i = 0; i < key.length; i++) this.#writer.u8(key.charCodeAt(i));
-    this.#writer.raw(endOfLine);
+    this.#writer.u16(endOfLine);
   }
 
   bulkText(text: string): void {
@@ -141,7 +149,7 @@ export class ReplyWriter {
   #verbatim(bytes: Bytes): void {
     this.#head(0x3d, bytes.length);
     this.#writer.raw(bytes);
-    this.#writer.raw(endOfLine);
+    this.#writer.u16(endOfLine);
   }
 
   #head(type: number, count: number): void {
@@ -155,7 +163,7 @@ export class ReplyWriter {
       const digits = String(value);
       for (let i = 0; i < digits.length; i++) this.#writer.u8(digits.charCodeAt(i));
     }
-    this.#writer.raw(endOfLine);
+    this.#writer.u16(endOfLine);
   }
 
   /** The text may quote bytes of a client. Line breaks in them must not end the reply. */
@@ -165,6 +173,6 @@ export class ReplyWriter {
       const code = text.charCodeAt(i);
       this.#writer.u8(code === 0x0d || code === 0x0a ? 0x20 : code);
     }
-    this.#writer.raw(endOfLine);
+    this.#writer.u16(endOfLine);
   }
 }

@@ -92,7 +92,8 @@ export class Request {
    * be one: options are often looked for in places where a client may have put a value of megabytes.
    */
   word(index: number): string {
-    const [from, to] = [this.#spans[2 * index]!, this.#spans[2 * index + 1]!];
+    const from = this.#spans[2 * index]!;
+    const to = this.#spans[2 * index + 1]!;
     if (to - from > wordBytesMax) return '';
     if (index === 0 && this.#spells(from, to, this.#lastName)) return this.#lastName;
     let word = '';

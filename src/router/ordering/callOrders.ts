@@ -1,5 +1,7 @@
 import { IntMap } from '../../base/index.ts';
 
+const none: readonly number[] = [];
+
 /** The open calls of one order: each call must look as if it was made when the previous one had finished. */
 interface Line {
   /** The numbers of open writes, in order. */
@@ -80,8 +82,8 @@ export class CallOrders {
    */
   end(order: number, sequence: number, isRead: boolean): readonly number[] {
     const line = this.#lines.get(order);
-    if (line === undefined) return [];
-    let again: readonly number[] = [];
+    if (line === undefined) return none;
+    let again = none;
     if (isRead) {
       const isFirst = line.reads[0] === sequence;
       take(line.reads, sequence);

@@ -30,7 +30,7 @@ class OrderedCalls {
 
   /** Whether the call may be sent to that destination beside those in flight. */
   canStart(pending: Pending, destination: Destination): boolean {
-    const [first] = this.#open;
+    const first = this.#open[0];
     if (first === undefined) return true;
     if (this.#touches === undefined) {
       if (destination !== 'many cells' && destination === first.destination && pending.isRead === first.isRead)
@@ -51,7 +51,9 @@ class OrderedCalls {
 
   /** Removes the first `count` waiting calls, which were started. */
   dequeue(count: number): void {
-    if (count === this.waiting.length) this.waiting = [];
+    // The usual case keeps its array: a new one would allocate seventeen places for the next call.
+    if (this.waiting.length === 1) this.waiting.pop();
+    else if (count === this.waiting.length) this.waiting = [];
     else this.waiting.splice(0, count);
   }
 

@@ -1,5 +1,6 @@
 import { type Bytes, encode, type Key, parse, type Range } from '../../base/index.ts';
 import {
+  appliedGroup,
   command,
   commandBytesMax,
   footprintOf,
@@ -41,8 +42,10 @@ export interface DraftedEntry {
 /** Whether an encoded group has a script. */
 export function hasScript(group: Bytes): boolean {
   if (!group.includes(scriptTag)) return false;
-  const parsed = parse(operationGroup, group);
-  return parsed.ok && parsed.value.operations.some((operation) => operation.command[0] === scriptTag);
+  const parsed = parse(appliedGroup, group);
+  return (
+    parsed.ok && parsed.value.operations.some(({ command: { bytes, at, end } }) => at < end && bytes[at] === scriptTag)
+  );
 }
 
 type Checks = ScriptEffects['checks'];

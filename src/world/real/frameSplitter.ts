@@ -1,4 +1,4 @@
-import { type Bytes, concatBytes } from '../../base/index.ts';
+import { type Bytes, concatBytes, Reader } from '../../base/index.ts';
 import { frameBytesMax, frameLengthBytes } from '../index.ts';
 import { largeFrameBytes } from './limits.ts';
 
@@ -29,6 +29,7 @@ export class FrameSplitter {
         this.#wanted = length;
         break;
       }
+      if (length === rest.length && frames.length === 0) return [rest];
       frames.push(rest.subarray(0, length));
       rest = rest.subarray(length);
     }
@@ -54,5 +55,5 @@ export class FrameSplitter {
 }
 
 function lengthAt(bytes: Bytes): number {
-  return new DataView(bytes.buffer, bytes.byteOffset).getUint32(0, true);
+  return new Reader(bytes).u32();
 }

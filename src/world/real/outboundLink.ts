@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import type { Bytes } from '../../base/index.ts';
+import { type Bytes, withoutOutboundSlab } from '../../base/index.ts';
 import { type Address, outboundBytesMax, type WireReport } from '../index.ts';
 import { parseAddress } from './address.ts';
 import {
@@ -82,10 +82,11 @@ export class OutboundLink {
     if (bytes >= largeFrameBytes) {
       this.#surroundings.report({ kind: 'busy', address: this.#address, lateMs: bytes / handledBytesPerMs });
     }
+    const pieces = (wayBack ?? this.#stream)?.writableLength === 0 ? frame : frame.map(withoutOutboundSlab);
     if (wayBack === undefined) {
-      this.#waiting.push(...frame);
+      this.#waiting.push(...pieces);
       this.#waitingBytes += bytes;
-    } else for (const piece of frame) wayBack.write(piece);
+    } else for (const piece of pieces) wayBack.write(piece);
     if (this.#stream !== undefined) {
       this.#flushSoon();
       this.#mindSilence();
@@ -185,7 +186,7 @@ export class OutboundLink {
 
   /**
    * Writes all waiting frames with one call, a few rounds of the event loop later. A busy peer collects the frames of
-   * several turns in this way, which is worth the short delay. A link that was idle writes after one round.
+   * several turns in this way, which is worth the short delay. A link that was idle writes after this turn.
    */
   #flushSoon(): void {
     if (this.#isFlushDue) return;
@@ -202,13 +203,15 @@ export class OutboundLink {
       this.#isFlushDue = false;
       if (this.#stream !== undefined) this.#flush(this.#stream);
     };
-    setImmediate(onTurn);
+    if (turnsLeft === 1) process.nextTick(onTurn);
+    else setImmediate(onTurn);
   }
 
   #flush(socket: Socket): void {
-    socket.cork();
+    const areMany = this.#waiting.length > 1;
+    if (areMany) socket.cork();
     for (const frame of this.#waiting) socket.write(frame);
-    socket.uncork();
+    if (areMany) socket.uncork();
     this.#forgetWaiting();
   }
 

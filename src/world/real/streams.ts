@@ -1,5 +1,5 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { type Bytes, failure, type Result, success } from '../../base/index.ts';
+import { type Bytes, failure, type Result, success, withoutOutboundSlab } from '../../base/index.ts';
 import type { Ref } from '../../component/index.ts';
 import { ClientPort, type PeerCredential } from '../../security/index.ts';
 import {
@@ -76,7 +76,7 @@ export class TcpStreams implements ClientStreams {
   write(connection: ConnectionId, bytes: Bytes): void {
     const stream = this.#streams.get(connection);
     if (stream === undefined || !stream.socket.writable) return;
-    stream.socket.write(bytes);
+    stream.socket.write(stream.socket.writableLength === 0 ? bytes : withoutOutboundSlab(bytes));
     const waitingBytes = stream.socket.writableLength;
     if (stream.isCongested || waitingBytes <= outputHighBytes) return;
     stream.isCongested = true;
