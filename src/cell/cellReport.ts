@@ -69,6 +69,8 @@ export interface CellCounters {
   readonly readsByQuorum: number;
   /** Follower reads that this replica answered. */
   readonly readsNear: number;
+  /** Gets that it answered as a follower, at the log index of its leader. */
+  readonly readsByIndex: number;
   readonly leaseRefusals: number;
   readonly snapshotsSent: number;
   readonly snapshotsInstalled: number;

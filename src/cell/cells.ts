@@ -52,7 +52,7 @@ interface CellsInit {
   readonly scripts?: ScriptRunner;
   readonly stateRanges: StateRanges;
   readonly policy: CellPolicy;
-  /** Reads that the cells led by this peer answer directly. */
+  /** Reads that the replicas of this peer answer directly. */
   readonly localReads: LocalReads;
   /** The highest feature level that this program uses, and how the folder is marked for it. */
   readonly levels: Omit<FeatureLevelsHost, 'publish'>;
@@ -151,7 +151,7 @@ class CellHost {
     membership.on.view((view) => this.#onView(view));
     membership.on.hint((fact) => this.#onHint(fact));
     this.#serveStatus();
-    init.localReads.serve((cell, command) => this.#replicas.get(cell)?.requestHandler.find(command));
+    init.localReads.serve((cell) => this.#replicas.get(cell)?.requestHandler);
     context.onStart(() => this.#start());
     context.onStop(() => this.#close());
   }

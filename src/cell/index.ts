@@ -23,7 +23,7 @@ export {
 export type { MembersChange } from './placement/membersChange.ts';
 export { degreesAllowed, replicasFor } from './placement/replicationFactor.ts';
 export type { CellPolicy, MakeState } from './replicaContext.ts';
-export { LocalReads } from './requests/localReads.ts';
+export { LocalReads, readIndexCommand } from './requests/localReads.ts';
 export type { BorderFound } from './splitMerge/borderSearch.ts';
 export { absorbedIn, absorberIn, CellDirectory, countUpTo, supersedes } from './splitMerge/cellDirectory.ts';
 export { isReservedCell, ledRecordCell } from './splitMerge/reservedCell.ts';

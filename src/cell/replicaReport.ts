@@ -137,6 +137,7 @@ function countersOf({ applier, voter, requestHandler, elections }: ReplicaParts)
     groups: requestHandler.proposalQueue.groups,
     elections,
     readsByLease: requestHandler.quorumReads.byLease,
+    readsByIndex: requestHandler.near.answeredByIndex,
     readsNear: requestHandler.near.answered,
     readsByQuorum: requestHandler.quorumReads.byQuorum,
     leaseRefusals: voter.leaseRefusals,

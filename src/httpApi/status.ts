@@ -111,6 +111,8 @@ export interface CopyReport {
   readonly readsByLease: number;
   readonly readsByQuorum: number;
   readonly readsNear: number;
+  /** Gets that it answered as a follower, at the log index of its leader. Missing before version 0.4.0. */
+  readonly readsByIndex?: number;
   /** Candidates that were refused because this replica was bound by a lease. */
   readonly leaseRefusals: number;
   readonly snapshotsSent: number;

@@ -53,6 +53,12 @@ export const eventualPatienceMs = 60_000;
 export const callsMax = 65_536;
 export const callsBytesMax = 256 * 1024 * 1024;
 export const groupOperationsMax = 4096;
+/** From this many gets of one turn and cell on, a follower asks for the leader's index and answers them itself. */
+export const readIndexGetsMin = 4;
+/** Maximum number of such requests in flight to a cell. */
+export const readIndexBatchesMax = 256;
+/** A get that the follower cannot answer costs a second round trip. Then all gets go to the leader for this long. */
+export const readIndexPauseMs = 1_000;
 /** How long a leader may be silent before another member is asked. */
 export const leaderSilenceMs = 400;
 /** The same for a member that is asked for a follower read: then the leader is asked. */

@@ -28,6 +28,7 @@ import { InternalCalls } from './routing/internalCalls.ts';
 import { type KeySpace, userKeys } from './routing/keySpace.ts';
 import { LeaderTracker } from './routing/leaderTracker.ts';
 import { LockRetries } from './routing/lockRetries.ts';
+import { ReadIndex } from './routing/readIndex.ts';
 import { RequestBatch } from './routing/requestBatch.ts';
 import type { Route } from './routing/route.ts';
 import { Routes } from './routing/routes.ts';
@@ -49,7 +50,7 @@ interface RouterInit {
   readonly address: Address;
   /** Counters that the router updates. */
   readonly eventual: EventualFigures;
-  /** Reads from the cells that this peer leads. */
+  /** Reads from the replicas of this peer. */
   readonly localReads: LocalReads;
   /** Runs scripts whose keys lie in several cells. */
   readonly scripts: ScriptRunner;
@@ -80,6 +81,7 @@ class RouterImpl {
   readonly #figures: EventualFigures;
   readonly #routes: Routes;
   readonly #dispatcher: Dispatcher;
+  readonly #readIndex: ReadIndex;
   readonly #requestBatch: RequestBatch;
   readonly #leaderTracker: LeaderTracker;
   readonly #eventualWrites: EventualWrites;
@@ -103,7 +105,11 @@ class RouterImpl {
     this.#own = new InternalCalls((handler) => context.ref(handler));
     const send = (to: Address, message: RequestMessage): void => context.requires.network.emit.send({ to, message });
     const atTurnEnd = (run: () => void): void => context.atTurnEnd(run);
-    this.#requestBatch = new RequestBatch(world, { send, atTurnEnd });
+    this.#readIndex = new ReadIndex(world.clock, localReads, {
+      onResult: (route, id, result, index) => this.#onReadResult(route, id, result, index),
+      sendToLeader: (route, ids) => this.#requestBatch.send(route, [], ids),
+    });
+    this.#requestBatch = new RequestBatch(world, this.#readIndex, { send, atTurnEnd });
     this.#leaderTracker = new LeaderTracker(this.#routes, this.#requestBatch);
     this.#near = new FollowerReadCalls(world, address, {
       send,
@@ -179,7 +185,7 @@ class RouterImpl {
   /** Answers from a cell that this peer leads, if no earlier call of the same client is in flight. */
   #readLocally({ command, connectionOrder: order }: Call): Answer | undefined {
     if (command.kind !== 'get' || !this.#eventualWrites.isEmpty || !this.#dispatcher.isIdle(order)) return undefined;
-    return this.#localReads.find(this.#routes.cellAt(command.key), command);
+    return this.#localReads.replicaOf(this.#routes.cellAt(command.key))?.find(command);
   }
 
   #track(call: Call, encoded: Bytes, own?: Own): Pending {
@@ -249,7 +255,7 @@ class RouterImpl {
       case 'results':
         return this.#onWriteResults(message);
       case 'answers':
-        return this.#onReadResults(message);
+        return this.#onReadResults(from, message);
       case 'notLeader':
         return this.#leaderTracker.redirected(from, message);
       case 'leaderChanged':
@@ -295,22 +301,28 @@ class RouterImpl {
     if (early.size > 0) this.#requestBatch.send(route, [...early].sort(ascending), []);
   }
 
-  #onReadResults(message: RequestMessage & { kind: 'answers' }): void {
+  #onReadResults(leader: Address, message: RequestMessage & { kind: 'answers' }): void {
     const route = this.#routes.find(message.cell, ({ reader }) => reader === message.reader);
     if (route === undefined) return;
-    for (const { id, result } of message.answers) {
-      const pending = route.reads.get(id);
-      if (pending === undefined) continue;
-      if (pending.isMoved || route.orders.overtakes(pending.call.connectionOrder, id)) continue;
-      if (route.orders.isOlder(pending.call.connectionOrder, message.index)) {
-        this.#requestBatch.add(route, route.renumber(id, pending), true);
-        continue;
-      }
-      const decoded = decodeResult(result);
-      if (this.#isDeferred(route, id, pending, decoded)) continue;
-      this.#finish(route, id, pending);
-      pending.call.reply.tell(replyFor(pending.call, decoded, route.session, id));
+    const { cell, index } = message;
+    for (const { id, result: bytes } of message.answers) {
+      const result = decodeResult(bytes);
+      const gets = route.reads.has(id) ? undefined : route.takeIndexBatch(id);
+      if (gets === undefined) this.#onReadResult(route, id, result, index);
+      else this.#readIndex.onAnswer(route, gets, { cell, leader, index, result });
     }
+  }
+
+  /** `index`: the log index of the state that was read. */
+  #onReadResult(route: Route, id: number, result: OperationResult, index: number): void {
+    const pending = route.reads.get(id);
+    if (pending === undefined) return;
+    if (pending.isMoved || route.orders.overtakes(pending.call.connectionOrder, id)) return;
+    if (route.orders.isOlder(pending.call.connectionOrder, index))
+      return this.#requestBatch.add(route, route.renumber(id, pending), true);
+    if (this.#isDeferred(route, id, pending, result)) return;
+    this.#finish(route, id, pending);
+    pending.call.reply.tell(replyFor(pending.call, result, route.session, id));
   }
 
   /** Whether the operation was not executed: another cell has to execute it, or it is sent again shortly. */
@@ -384,6 +396,7 @@ class RouterImpl {
     for (const route of this.#routes) {
       if (route.isIdle) continue;
       this.#callTimeouts.expire(route, now);
+      route.dropEndedIndexBatches();
       for (const pending of route.takeUnopened(now)) this.#refuse(pending, timedOut);
       this.#leaderTracker.retryOverdue(route, now);
       if (route.unopened.length > 0) this.#sessionOpener.isReady(route);
@@ -421,8 +434,10 @@ class RouterImpl {
 
   /** Calls that another cell must execute may have waited for a write here, and calls here for a write there. */
   #afterWrite(route: Route, sequence: number, { call, isMoved }: Pending): void {
-    route.moved.delete(sequence);
-    for (const one of [...route.moved]) this.#retryInOtherCell(route, one, route.writes.get(one)!);
+    if (route.moved.size > 0) {
+      route.moved.delete(sequence);
+      for (const one of [...route.moved]) this.#retryInOtherCell(route, one, route.writes.get(one)!);
+    }
     if (isMoved) this.#requestBatch.send(route, route.orders.writesOf(call.connectionOrder), []);
   }
 

@@ -74,7 +74,7 @@ export class Coverage {
       this.#count('transaction over cells', host, transactions.votes);
       this.#count('lease refusal', host, counters.leaseRefusals);
       this.#count('feature level raised', host, report.level);
-      if (role === 'follower') this.#count('read of a follower', host, counters.readsNear);
+      if (role === 'follower') this.#count('read of a follower', host, counters.readsNear + counters.readsByIndex);
       if (role !== 'leader') continue;
       this.#leads(`${report.cell}/${epoch}/${ballot.n}/${ballot.member}`, leader);
       const ids = members.map(({ id }) => id);

@@ -26,6 +26,14 @@ export const storyMutants: readonly StoryMutant[] = [
     story: 'simulator/newLeader.test.ts',
   },
   {
+    name: 'a follower behind the read index answers',
+    about: 'A follower answers gets although it has not applied the index of the leader (CELL-26).',
+    file: 'cell/requests/requestHandler.ts',
+    find: 'this.#state.applied.index === index',
+    replace: 'this.#state.applied.index <= index',
+    story: 'simulator/readIndex.test.ts',
+  },
+  {
     name: 'expire by local clock',
     about: 'A leader says that a value expired because its own clock says so; the next one still sees it.',
     file: 'state/stateData.ts',

@@ -20,6 +20,8 @@ export class Follower {
   isSynced = false;
   /** The highest index that it reported as chosen. */
   chosen = 0;
+  /** The chosen index that it was last sent with `announceTo`. */
+  announced = 0;
   /** Everything up to this index is synced there in this ballot. */
   acked = 0;
   /** When it last made progress, or was last sent what it lacks. */

@@ -1,5 +1,6 @@
 import { assert } from '../../base/index.ts';
 import type { PeerId } from '../../membership/index.ts';
+import type { Address } from '../../world/index.ts';
 import { type Member, majorityOf, othersOf } from '../cellConfig.ts';
 import type { MessageOf, ReplicaMessage } from '../cellMessages.ts';
 import { chunkBytesMax, prepareMs, resendMs, syncBytesMax } from '../limits.ts';
@@ -151,6 +152,17 @@ export class Leadership {
     this.#send(this.#acceptor.log.end + 1, []);
   }
 
+  /** The same for the follower at that address, once for each index. */
+  announceTo(address: Address): void {
+    const { chosen, log } = this.#acceptor;
+    for (const follower of this.#followers.values()) {
+      if (!follower.isSynced || follower.announced === chosen) continue;
+      if (this.#context.addressOf(follower.member) !== address) continue;
+      follower.announced = chosen;
+      this.#tell(follower, this.#acceptOf(log.end + 1, []));
+    }
+  }
+
   /** Resends what was lost. */
   tick(): void {
     if (!this.#acceptor.isPromiseDurable) return;
@@ -270,7 +282,7 @@ export class Leadership {
   }
 
   #resend(follower: Follower): void {
-    const { log, chosen } = this.#acceptor;
+    const { log } = this.#acceptor;
     follower.progressMs = this.#context.nowMs();
     if (follower.acked === 0 || follower.acked + 1 < log.first) {
       follower.isSynced = false;
@@ -279,14 +291,18 @@ export class Leadership {
     }
     const first = follower.acked + 1;
     const entries = log.slice(first, log.end, chunkBytesMax);
-    this.#tell(follower, { ...this.#acceptor.header(), kind: 'accept', ballot: this.ballot, first, chosen, entries });
+    this.#tell(follower, this.#acceptOf(first, entries));
   }
 
-  #send(first: number, entries: readonly Entry[]): void {
+  #acceptOf(first: number, entries: readonly Entry[]): MessageOf<'accept'> {
     const { chosen } = this.#acceptor;
     // All fields are listed because this runs for each entry: a spread costs ten times as much.
     const { cell, epoch, from } = this.#acceptor.header();
-    const message = { kind: 'accept', cell, epoch, from, ballot: this.ballot, first, chosen, entries } as const;
+    return { kind: 'accept', cell, epoch, from, ballot: this.ballot, first, chosen, entries };
+  }
+
+  #send(first: number, entries: readonly Entry[]): void {
+    const message = this.#acceptOf(first, entries);
     const now = this.#context.nowMs();
     for (const follower of this.#followers.values()) {
       if (!follower.isSynced) continue;

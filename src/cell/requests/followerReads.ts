@@ -4,7 +4,9 @@ import type { CellState } from '../../state/index.ts';
 import type { Address } from '../../world/index.ts';
 import type { Applier } from '../applier.ts';
 import type { Heartbeat } from '../consensus/heartbeat.ts';
+import { skewMaxMs } from '../limits.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
+import type { Find } from './localReads.ts';
 
 /** The services of the replica that follower reads need. */
 export interface FollowerReadsHost {
@@ -25,6 +27,7 @@ export class FollowerReads {
   readonly #state: CellState;
   readonly #host: FollowerReadsHost;
   answered = 0;
+  answeredByIndex = 0;
 
   constructor(context: ReplicaContext, state: CellState, host: FollowerReadsHost) {
     this.#context = context;
@@ -45,6 +48,24 @@ export class FollowerReads {
     }
     if (mayAnswer) this.answered += reads.length;
     this.#context.answer(from, { kind: 'nearAnswers', cell, reader, answers });
+  }
+
+  /** Reads the current state. Keys that may have expired by the leader's clock are left to the leader. */
+  reader(): Find {
+    let latestMs: number | undefined;
+    const nowMs = (): number => (latestMs ??= this.#latestLeaderMs());
+    return (command) => {
+      const answer = this.#context.readTime.isOver() ? undefined : this.#state.find(command, nowMs);
+      if (answer !== undefined) this.answeredByIndex++;
+      else if (this.#state.isDamaged) this.#host.damaged();
+      return answer;
+    };
+  }
+
+  /** An upper bound of the leader's log time. There is none while the log is ahead of all clocks (CELL-12). */
+  #latestLeaderMs(): number {
+    const latestMs = this.#host.heartbeat.logNowMs + skewMaxMs;
+    return this.#state.timeMs > latestMs ? Number.MAX_VALUE : latestMs;
   }
 
   #mayAnswer(ageMaxMs: number | undefined): boolean {

@@ -1,4 +1,4 @@
-import { assert, type Bytes, parse, unreachable } from '../../base/index.ts';
+import { assert, type Bytes, bytesEqual, parse, unreachable } from '../../base/index.ts';
 import {
   type Answer,
   appliedBatch,
@@ -14,11 +14,13 @@ import type { AppliedGroup, CellState } from '../../state/index.ts';
 import type { Address } from '../../world/index.ts';
 import { rangeOfConfig } from '../cellConfig.ts';
 import type { Acceptor } from '../consensus/acceptor.ts';
+import { compareBallots } from '../consensus/ballot.ts';
 import type { Leadership } from '../consensus/leadership.ts';
 import { expiryBatchesMax, waitingMs } from '../limits.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
 import type { AdminResult } from './adminRequests.ts';
 import { FollowerReads, type FollowerReadsHost } from './followerReads.ts';
+import { type Find, type ReadableReplica, readIndexCommand } from './localReads.ts';
 import { LockWaits } from './lockWaits.ts';
 import { Overdue } from './overdueTransactions.ts';
 import { ProposalQueue } from './proposalQueue.ts';
@@ -47,7 +49,7 @@ export interface RequestHandlerHost extends Pick<FollowerReadsHost, 'applier' | 
 /**
  * Handles the requests of callers: it accepts writes and reads while this replica leads, and redirects them otherwise.
  */
-export class RequestHandler {
+export class RequestHandler implements ReadableReplica {
   readonly #context: ReplicaContext;
   readonly #acceptor: Acceptor;
   readonly #state: CellState;
@@ -241,6 +243,8 @@ export class RequestHandler {
     const { leadership, expectsToLead, leader } = this.#host;
     if (!expectsToLead) return this.#redirectReads(message, address, leader);
     if (leadership !== undefined && this.#mayReadNow(leadership)) {
+      // The follower needs the chosen index before the answer, to reach the same state.
+      if (reads.length === 1 && bytesEqual(reads[0]!.command, readIndexCommand)) leadership.announceTo(address);
       this.quorumReads.readNow(reads, from, this.#state, () => leadership.lease.isValid());
       this.#context.flushLater();
       return;
@@ -259,6 +263,17 @@ export class RequestHandler {
     if (answer === undefined || !leadership.lease.isValid()) return undefined;
     this.quorumReads.byLease++;
     return answer;
+  }
+
+  isFollowing(leader: Address): boolean {
+    const { accepted, promise } = this.#acceptor;
+    return this.#host.leader === leader && this.#host.applier.mayLead && compareBallots(accepted, promise) === 0;
+  }
+
+  readerAt(leader: Address, index: number): Find | undefined {
+    this.#host.applier.applyChosen();
+    // CELL-26
+    return this.isFollowing(leader) && this.#state.applied.index === index ? this.near.reader() : undefined;
   }
 
   #redirectReads(read: ReadMessage, from: Address, leader: Address): void {

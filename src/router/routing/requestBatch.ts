@@ -1,5 +1,6 @@
 import { type RequestMessage, splitMessage } from '../../command/index.ts';
 import type { Address, World } from '../../world/index.ts';
+import type { ReadIndex } from './readIndex.ts';
 import type { Route } from './route.ts';
 
 /** The services of the router that a batch needs. */
@@ -11,10 +12,12 @@ export interface RequestBatchHost {
 /** Collects calls, and sends them to their cells together at the end of a turn. */
 export class RequestBatch {
   readonly #world: World;
+  readonly #readIndex: ReadIndex;
   readonly #host: RequestBatchHost;
   #fresh = new Map<Route, { writes: number[]; reads: number[] }>();
 
-  constructor(world: World, host: RequestBatchHost) {
+  constructor(world: World, readIndex: ReadIndex, host: RequestBatchHost) {
+    this.#readIndex = readIndex;
     this.#world = world;
     this.#host = host;
   }
@@ -45,6 +48,10 @@ export class RequestBatch {
   #flush(): void {
     const fresh = this.#fresh;
     this.#fresh = new Map();
-    for (const [route, { writes, reads }] of fresh) this.send(route, writes, reads);
+    for (const [route, { writes, reads }] of fresh) {
+      const indexRequest = this.#readIndex.requestFor(route, reads);
+      this.send(route, writes, indexRequest === undefined ? reads : []);
+      if (indexRequest !== undefined) this.#host.send(route.target, indexRequest);
+    }
   }
 }

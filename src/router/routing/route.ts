@@ -31,6 +31,10 @@ export class Route {
   unopened: Pending[] = [];
   readonly writes = new IntMap<Pending>();
   readonly reads = new IntMap<Pending>();
+  /** The numbers of the gets that wait for the leader's index, by the number of that request. */
+  readonly indexBatches = new IntMap<readonly number[]>();
+  /** No such request is sent before this time. */
+  readIndexFromMs = 0;
   readonly orders = new CallOrders();
   /** Writes that another cell must execute, after those that they must follow. */
   readonly moved = new Set<number>();
@@ -71,6 +75,26 @@ export class Route {
     this.reads.delete(id);
     this.reads.set(next, pending);
     return next;
+  }
+
+  /** Lets gets wait for a request for the leader's index. Returns the number of that request. */
+  holdForIndex(ids: readonly number[], nowMs: number): number {
+    for (const id of ids) this.#markSent(this.reads.get(id)!, nowMs);
+    this.indexBatches.set(this.#next, ids);
+    return this.#next++;
+  }
+
+  /** Removes a request for the leader's index, and returns its gets; undefined for the number of another read. */
+  takeIndexBatch(id: number): readonly number[] | undefined {
+    const ids = this.indexBatches.get(id);
+    this.indexBatches.delete(id);
+    return ids;
+  }
+
+  /** Removes requests for the leader's index that were lost, once their gets have ended in another way. */
+  dropEndedIndexBatches(): void {
+    for (const [id, gets] of this.indexBatches)
+      if (!gets.some((get) => this.reads.has(get))) this.indexBatches.delete(id);
   }
 
   /** Switches to another session. Returns the calls that were in flight in the old one, with their numbers. */
@@ -183,10 +207,7 @@ export class Route {
       operations.push({ sequence, after: pending.after, command: pending.command });
       size += pending.command.length;
       untilMs = Math.max(untilMs, pending.deadlineMs);
-      pending.sends++;
-      pending.sentMs = nowMs;
-      pending.sentTo = this.target;
-      pending.version = this.version;
+      this.#markSent(pending, nowMs);
     }
     flush();
     return messages;
@@ -198,12 +219,16 @@ export class Route {
       const pending = this.reads.get(id);
       if (pending === undefined || pending.isMoved) continue;
       reads.push({ id, command: pending.command });
-      pending.sends++;
-      pending.sentMs = nowMs;
-      pending.sentTo = this.target;
-      pending.version = this.version;
+      this.#markSent(pending, nowMs);
     }
     return reads.length === 0 ? undefined : { kind: 'read', cell: this.hint.cell, reader: this.reader, reads };
+  }
+
+  #markSent(pending: Pending, nowMs: number): void {
+    pending.sends++;
+    pending.sentMs = nowMs;
+    pending.sentTo = this.target;
+    pending.version = this.version;
   }
 
   #acknowledgedBelow(nowMs: number): number {

@@ -23,6 +23,7 @@ const countsOfCopies: Readonly<Record<Exclude<CopyFigure, keyof typeof levelsOfC
   elections: 'Elections in which it was a candidate',
   readsByLease: 'Reads that it answered by its lease',
   readsByQuorum: 'Reads that it answered after asking a majority',
+  readsByIndex: 'Gets that it answered as a follower, at the log index of its leader',
   readsNear: 'Reads that it answered with possibly old data, as a follower read',
   leaseRefusals: 'Candidates that it rejected because it had granted a lease',
   snapshotsSent: 'Snapshots that it sent to other members',
