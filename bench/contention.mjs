@@ -4,7 +4,7 @@
  * alternately in one cell and in two. `node bench/contention.mjs [--rounds 5] [--seconds 4] [--clients 12] [--save]`
  * after a build.
  */
-import { appendFileSync, mkdirSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { cpus, release } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -34,15 +34,17 @@ function percentile(values, fraction) {
   return sorted[Math.min(sorted.length - 1, Math.ceil(sorted.length * fraction) - 1)] ?? Number.NaN;
 }
 
-/** Runs the load on two keys for a while. Returns the transactions per second and the read latency. */
+/** Runs the load on two keys for a while. Returns the transactions per second and the latencies. */
 async function measure(peers, [first, second]) {
   const endMs = performance.now() + seconds * 1_000;
-  const reads = [];
+  const [reads, writes] = [[], []];
   let done = 0;
   const write = async (_, i) => {
     const redis = connect(peers.all[i % peers.all.length]);
     while (performance.now() < endMs) {
+      const begunMs = performance.now();
       const replies = await redis.multi().incr(first).incr(second).exec();
+      writes.push(performance.now() - begunMs);
       if (replies.every(([error]) => error === null)) done++;
     }
     redis.disconnect();
@@ -57,7 +59,8 @@ async function measure(peers, [first, second]) {
     redis.disconnect();
   };
   await Promise.all([...Array.from({ length: clients }, write), ...Array.from({ length: readers }, read)]);
-  return { perSecond: done / seconds, done, medianMs: percentile(reads, 0.5), p99Ms: percentile(reads, 0.99) };
+  const [medianMs, p99Ms, writeP99Ms] = [percentile(reads, 0.5), percentile(reads, 0.99), percentile(writes, 0.99)];
+  return { perSecond: done / seconds, done, medianMs, p99Ms, writeP99Ms };
 }
 
 const peers = await Peers.start(3, '.');
@@ -89,14 +92,16 @@ const median = (place, figure) =>
   );
 const rows = [
   ['transactions a second', 'perSecond', 0],
+  ['transaction, p99, ms', 'writeP99Ms', 1],
   ['GET of such a key, median, ms', 'medianMs', 1],
   ['GET of such a key, p99, ms', 'p99Ms', 1],
 ].map(([name, figure, digits]) => {
   const [one, two] = Object.keys(places).map((place) => median(place, figure));
   return `| ${name} | ${one.toFixed(digits)} | ${two.toFixed(digits)} | ${(two / one).toFixed(2)} |`;
 });
-const report = `
-## ${clients} clients that increment the same two keys
+const report = `# Transactions that want the same keys
+
+${clients} clients over three peers increment the same two keys in \`MULTI\`; three more read one of them.
 
 ${new Date().toISOString().slice(0, 10)}, ${cpus().length} cores (${cpus()[0].model}), Linux ${release()}, Node ${process.versions.node}. Medians of ${rounds} rounds of ${seconds} s.
 Command: \`node bench/contention.mjs --rounds ${rounds} --seconds ${seconds} --clients ${clients}\`
@@ -106,10 +111,12 @@ Command: \`node bench/contention.mjs --rounds ${rounds} --seconds ${seconds} --c
 ${rows.join('\n')}
 
 ${wrong === 0 ? 'All sums are right.' : `${wrong} sums are WRONG.`}
+
+**What limits it.** Each peer coordinates its own clients, so a commit group has at most a third of them. It takes a log entry in each cell, while one entry serves all clients in a single cell. Handing the keys to another peer takes three entries in a row. [Alternatives](../../docs/decisions/0069-group-commit.md#alternatives).
 `;
 console.log(report);
 if (options.save) {
   mkdirSync(join(import.meta.dirname, 'results'), { recursive: true });
-  appendFileSync(join(import.meta.dirname, 'results/contention.md'), report);
+  writeFileSync(join(import.meta.dirname, 'results/contention.md'), report);
 }
 process.exitCode = wrong > 0 ? 1 : 0;

@@ -49,7 +49,7 @@ if (tls) {
   await compareTls(results, measurements.get(chosen[0]), { seconds, rounds });
   process.exit(0);
 }
-if (against !== undefined) process.exit(await compareBuilds(against, measurements, { seconds, rounds }));
+if (against !== undefined) process.exit(await compareBuilds(results, against, measurements, { seconds, rounds }));
 // Measurements that leave further stores, many cells or many keys behind run last.
 const inOrder = [...measurements].sort(([, a], [, b]) => (a.leavesMuch ?? 0) - (b.leavesMuch ?? 0));
 requirePackages([...measurements.values()].flatMap(({ beside = [] }) => beside));

@@ -14,11 +14,19 @@ const method =
   'in the other order than before, and each begins when the other has come to rest. "rounds" is the lowest and the highest ratio of a round. A CPU ratio below 1 means less CPU per operation. ' +
   '"others" is the CPU that other processes of the machine took meanwhile: unless it is near 0, small differences mean nothing.';
 
+/** The comparison with the first release has a goal, and its result is stored. */
+const firstRelease = {
+  commit: '0e9e201',
+  ratioMin: 1.05,
+  limits:
+    '**What limits it.** With few callers most of the time goes to system calls, the event loop and waiting for other processes, which both builds pay alike. Each command now also passes the checks for databases, pauses and subscriptions, and is counted for statistics and the history.',
+};
+
 /**
  * Compares this build with the build of another commit on the `jobs` of the measurements, and prints the result.
  * Returns the exit code.
  */
-export async function compareBuilds(commit, measurements, { seconds, rounds }) {
+export async function compareBuilds(results, commit, measurements, { seconds, rounds }) {
   const without = [...measurements].find(([, { jobs }]) => jobs === undefined);
   if (without !== undefined) {
     console.error(`--against does not work for ${without[0]}. Try: npm run bench -- store basics --against ${commit}`);
@@ -27,10 +35,17 @@ export async function compareBuilds(commit, measurements, { seconds, rounds }) {
   const otherBuild = builtCommit(commit);
   const jobs = [...measurements.values()].flatMap((measurement) => measurement.jobs);
   const stores = { selfman: 'this build', 'other build': commit };
-  const { result, spent } = await compared(stores, jobs, { seconds, rounds, otherBuild });
+  const { result, ratios, spent } = await compared(stores, jobs, { seconds, rounds, otherBuild });
   const names = [...measurements.keys()].join(' ');
   const command = `npm run bench -- store ${names} --against ${commit} --seconds ${seconds} --rounds ${rounds}`;
-  console.log(printed({ title: `This build beside ${commit}` }, result, command, spent));
+  const measurement = { title: `This build beside ${commit}` };
+  if (commit === firstRelease.commit && names === 'basics') {
+    const [figure, { ratioMin, limits }] = [Number(geometricMean(ratios).toFixed(3)), firstRelease];
+    result.method += `\n\n${limits}`;
+    result.goals = [{ what: 'geometric mean', figure, goal: `at least ${ratioMin}`, isMet: figure >= ratioMin }];
+    await writeResult(results, 'firstRelease', measurement, result, command, spent);
+  }
+  console.log(printed(measurement, result, command, spent));
   return 0;
 }
 
@@ -38,7 +53,7 @@ export async function compareBuilds(commit, measurements, { seconds, rounds }) {
 const tlsGoals = { put: { 64: 0.85 }, get: { 64: 0.8 }, increment: { 64: 0.85 } };
 
 const tlsLimits =
-  '**What limits it.** Encrypted writes to sockets are the largest cost of the leader. The load generator pays for TLS too, on the same two cores.';
+  '**What limits it.** The cost is that of each read and write, not of the bytes: both pass through OpenSSL, and Node completes an encrypted write in a callback of its own. So the ratio rises with the number of callers that share a write. The load generator pays for TLS too, on the same two cores.';
 
 /** Compares peers with TLS and passwords with those without, and writes the result. */
 export async function compareTls(results, { jobs }, { seconds, rounds }) {
