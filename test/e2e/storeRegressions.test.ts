@@ -22,6 +22,7 @@ const regressions = [
     9700580,
     'a watch of changes in two cells, waiting at one of them, missed those of the other when the cells merged',
   ],
+  ['tv', 352432002, 'a viewer whose neighbours sent no announcements fetched each one later than the last'],
   ['disk', 803, 'a state that proved to be damaged while the log of its ballot was being synced became a checkpoint'],
   ['disk', 3000, 'damage before the trim mark of the journal counted as damage at every start'],
   ['members', 910002, 'two new members had removed their replicas, and only a leader could have invited them again'],

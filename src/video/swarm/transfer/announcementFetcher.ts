@@ -21,6 +21,8 @@ export class AnnouncementFetcher {
   #nextMs = 0;
   /** The last announcement for whose missing predecessors it has asked. */
   #filled: Announcement | undefined;
+  /** The last announcement that had to be fetched after an earlier one. */
+  #fetched: Announcement | undefined;
 
   constructor(world: ViewerHost, host: AnnouncementFetcherHost, mirrors: Mirrors, segments: Segments) {
     this.#world = world;
@@ -38,7 +40,10 @@ export class AnnouncementFetcher {
       const page = body && parse(announcementPage, body);
       const found = page?.ok ? page.value : [];
       this.#nextMs = found.length > 0 ? 0 : this.#world.nowMs() + pauseMs;
+      const timeline = this.#segments.timelines[rendition];
+      const before = timeline?.newest;
       for (const signed of found) this.#host.onAnnouncement(signed);
+      if (before !== undefined && timeline?.newest !== before) this.#fetched = timeline?.newest;
     });
   }
 
@@ -48,7 +53,11 @@ export class AnnouncementFetcher {
     const newest = run.at(-1);
     if (newest === undefined) return this.fetch(rendition, 0);
     const ageMs = this.#world.nowMs() - this.#segments.get(rendition, newest.sequence)!.announcedMs;
-    const graceMs = isPolling ? -announcementLateMs : announcementLateMs * (this.#host.isOwner() ? 1 : 1.5);
+    // The age of a fetched announcement counts from its late arrival. A second grace would add to that delay (TV-4).
+    const graceMs =
+      isPolling || newest === this.#fetched
+        ? -announcementLateMs
+        : announcementLateMs * (this.#host.isOwner() ? 1 : 1.5);
     const lateMs = ageMs - Math.max(segmentMs, newest.durationMs) - graceMs;
     // A stream that has stalled is polled less and less often.
     if (lateMs > 0) this.fetch(rendition, newest.sequence + 1, Math.min(2 * segmentMs, httpRetryMs + lateMs / 4));
