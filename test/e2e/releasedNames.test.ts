@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { builtCommit } from '../../bench/builtCommit.mjs';
 import { run } from './processes.ts';
 
 const root = join(import.meta.dirname, '../..');
-let released: string;
+const commits = ['1c2f2605', '5f65bcea'];
 
 beforeAll(() => {
-  released = builtCommit('1c2f2605');
-}, 240_000);
+  for (const commit of commits) builtCommit(commit);
+}, commits.length * 240_000);
 
 /** The exports of each entry point, with the members of classes. */
 async function exportsOf(checkout: string): Promise<string[]> {
@@ -36,11 +36,20 @@ async function optionsOf(checkout: string, words: readonly string[] = []): Promi
   return names;
 }
 
-test.each([
+describe.each([
   ['exports', exportsOf],
   ['commands and options', optionsOf],
-])('this build has all %s of commit 1c2f2605', async (_, namesOf) => {
-  const [before, now] = await Promise.all([namesOf(released), namesOf(root)]);
-  expect(before.length).toBeGreaterThan(200);
-  expect(before.filter((name) => !now.includes(name))).toEqual([]);
+])('this build has all %s', (_, namesOf) => {
+  let now: string[];
+
+  beforeAll(async () => {
+    now = await namesOf(root);
+  });
+
+  test.concurrent.each(commits)('of commit %s', async (commit) => {
+    const before = await namesOf(builtCommit(commit));
+
+    expect(before.length).toBeGreaterThan(200);
+    expect(before.filter((name) => !now.includes(name))).toEqual([]);
+  });
 });
