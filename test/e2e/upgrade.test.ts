@@ -6,15 +6,17 @@ import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { builtCommit } from '../../bench/builtCommit.mjs';
 import { connect } from '../../src/client/node/index.ts';
+import { version } from '../../src/httpApi/index.ts';
 import { featureLevel } from '../../src/membership/index.ts';
 import { folderFormat } from '../../src/world/real/dataFolder/folder.ts';
 import type { PeerProcess } from './peerProcess.ts';
 import { Processes, pause, portOf, run, until } from './processes.ts';
 
-/** The released commits, and the format that each gives its data folders. */
+/** The released commits, with the feature level of each and the format that it gives its data folders. */
 const releases = [
-  { commit: '0e9e201', format: 1 },
-  { commit: '1c2f2605', format: 3 },
+  { commit: '0e9e201', level: 0, format: 1 },
+  { commit: '1c2f2605', level: 2, format: 3 },
+  { commit: '5f65bcea', level: 4, format: 5 },
 ];
 const program = join(import.meta.dirname, '../../dist/cli/main.js');
 const clients = 6;
@@ -83,12 +85,15 @@ async function upgrade(peer: PeerProcess): Promise<void> {
   peer.checkout = join(import.meta.dirname, '../..');
   await peer.start();
   await run('node', [program, 'status', '--wait', '--http', peer.http]);
+  expect(await peer.status()).toMatchObject({ version });
 }
 
 const formatOf = (peer: PeerProcess): number =>
   JSON.parse(readFileSync(join(peer.data, 'identity.json'), 'utf8')).format;
 
-describe.each(releases)('from commit $commit', ({ commit, format }) => {
+describe.each(releases)('from commit $commit', ({ commit, level, format }) => {
+  /** Scripts, streams, databases and `connect` were released together. */
+  const hasNewCommands = level >= 4;
   let old: string;
   let processes: Processes;
 
@@ -110,7 +115,8 @@ describe.each(releases)('from commit $commit', ({ commit, format }) => {
     const addresses = peers.map(({ redis }) => redis);
     const adders = Array.from({ length: clients }, (_, i) => new Adder(`client${i}`, addresses));
     await until('the released format', async () => peers.every((peer) => formatOf(peer) === format) || undefined);
-    await expect(connect(addresses.join())).rejects.toThrow('the peer is too old for connect(). Upgrade it');
+    if (!hasNewCommands)
+      await expect(connect(addresses.join())).rejects.toThrow('the peer is too old for connect(). Upgrade it');
     const newCommands = ({ redis }) =>
       Promise.all(
         [
@@ -123,7 +129,7 @@ describe.each(releases)('from commit $commit', ({ commit, format }) => {
     for (const peer of peers) {
       expect(peers.map(formatOf)).toEqual([format, format, format]);
       await upgrade(peer);
-      // The client skips the peers that are not upgraded yet.
+      // The client skips the peers that are too old for it.
       const { store, close } = await connect(addresses.toReversed().join());
       const written = await store.transact(async (tx) => {
         for (const key of ['b:peer', 'x:peer']) tx.put(key, peer.name);
@@ -131,7 +137,9 @@ describe.each(releases)('from commit $commit', ({ commit, format }) => {
       expect(written).toEqual({ ok: true, value: undefined });
       await close();
       expect(await run('redis-cli', ['-p', portOf(peer.redis), 'PUBLISH', 'news', 'x'])).toBe('0\n');
-      if (peer === peers[1]) for (const reply of await newCommands(peer)) expect(reply).toContain('when all peers run');
+      if (peer === peers[1] && !hasNewCommands) {
+        for (const reply of await newCommands(peer)) expect(reply).toContain('when all peers run');
+      }
     }
     await until('the new feature level', async () => {
       const reports = await Promise.all(peers.map((peer) => peer.status()));
@@ -152,6 +160,29 @@ describe.each(releases)('from commit $commit', ({ commit, format }) => {
     }
     expect(peers.map(formatOf)).toEqual([folderFormat, folderFormat, folderFormat]);
   }, 240_000);
+
+  if (level === featureLevel) {
+    test('afterwards a peer goes back to the released program, and leads with all its data', async () => {
+      const peer = processes.peers.at(-1)!;
+      const redis = (...words: string[]) => run('redis-cli', ['-p', portOf(peer.redis), ...words]);
+      const count = await redis('SCARD', 'b:set');
+
+      await peer.stop();
+      peer.checkout = old;
+      await peer.start();
+
+      await run('node', [program, 'status', '--wait', '--http', peer.http]);
+      for (const key of ['b:set', 'x:set']) await run('node', [program, 'lead', key, peer.name, '--http', peer.http]);
+
+      expect(await redis('SCARD', 'b:set')).toBe(count);
+      expect(await redis('SCARD', 'x:set')).toBe(count);
+      expect(await redis('XRANGE', 'stream', '-', '+')).toBe('1-1\nf\nv\n');
+      expect(await redis('EVAL', "return redis.call('incr', 'lua')", '0')).toBe('2\n');
+    });
+
+    // Only a program of a lower level is refused.
+    return;
+  }
 
   test('afterwards the released program is refused in words: with its old folder, and as a new peer', async () => {
     const [first, , last] = processes.peers;

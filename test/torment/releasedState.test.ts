@@ -25,6 +25,7 @@ type MakeState = typeof makeState;
 const releases = [
   { commit: '0e9e201', level: 0 },
   { commit: '1c2f2605', level: 2 },
+  { commit: '5f65bcea', level: 4 },
 ];
 
 /** All cells of a system as one build computes them from their logs, over one engine. */
