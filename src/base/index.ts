@@ -1,4 +1,5 @@
 /** Bytes, ordered keys, schemas and codecs, assertions and results. This package imports no other. */
+export { formatAddress, type HostAndPort, isLoopback, isWildcard, parseAddress, splitAddress } from './address.ts';
 export { AssertionError, assert, must, unreachable } from './assert.ts';
 export {
   type Bytes,
@@ -29,7 +30,6 @@ export {
   userEnd,
   userKeyBytesMax,
 } from './key.ts';
-export { isLoopback } from './loopback.ts';
 export { orThrow } from './orThrow.ts';
 export { Random } from './random.ts';
 export { MalformedError, Reader } from './reader.ts';

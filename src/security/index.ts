@@ -19,7 +19,6 @@ export {
   type JoinRequest,
   redeemInvitation,
   serveNewcomer,
-  splitAddress,
   trusting,
   type Welcome,
 } from './joinExchange.ts';

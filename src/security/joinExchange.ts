@@ -1,6 +1,6 @@
 import { sign, verify } from 'node:crypto';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
-import { failure, type Result, success } from '../base/index.ts';
+import { failure, type Result, splitAddress, success } from '../base/index.ts';
 import { type Authorities, clockProblem } from './authorities.ts';
 import { hashOfKey, keyHashIn, publicKeyHashOf, publicKeyOf } from './certificate.ts';
 import { publicKeyIn } from './envelope.ts';
@@ -89,12 +89,6 @@ export async function redeemInvitation(invitation: Invitation, key: string): Pro
 /** The options of a TLS client that trusts one authority, even if an earlier one has signed its certificate. */
 export function trusting(authority: string): ConnectionOptions {
   return { ca: authority, allowPartialTrustChain: true, servername: peersName, minVersion: 'TLSv1.3' };
-}
-
-/** Splits `host:port`. An IPv6 host loses its brackets. */
-export function splitAddress(contact: string): { readonly host: string; readonly port: number } {
-  const at = contact.lastIndexOf(':');
-  return { host: contact.slice(0, at).replace(/^\[|\]$/g, ''), port: Number(contact.slice(at + 1)) };
 }
 
 /** Returns the certificate of the system at an address, as PEM, if its key has this hash. */

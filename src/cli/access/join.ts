@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import { formatAddress, splitAddress } from '../../base/index.ts';
 import { readNote } from '../../peer/folder/index.ts';
 import {
   authorityHashOf,
@@ -49,7 +50,7 @@ export async function join(
   if (note !== undefined && note.systemId !== '') return start(completed(common, isGiven));
   const listen = isGiven('listen')
     ? flags.listen
-    : flags.listen.replace(/^.*:/, ownHost.includes(':') ? `[${ownHost}]:` : `${ownHost}:`);
+    : formatAddress({ host: ownHost, port: splitAddress(flags.listen).port });
   await start(completed({ ...common, name, listen }, isGiven));
 }
 

@@ -1,7 +1,8 @@
+import { isLoopback, splitAddress } from '../../base/index.ts';
 import type { AppReport, CertificateReport } from '../../httpApi/index.ts';
 import { fetchText, type PeerFlags, presentPeers } from '../httpClient.ts';
 
-const usualPorts = ['80', '443'];
+const usualPorts = [80, 443];
 
 /** The reason why an application has no address. */
 export const noIngressText = 'No peer has an open ingress. Check their logs and their option --ingress.';
@@ -23,13 +24,13 @@ export function addressesWith(
 ): readonly string[] {
   const ingress = ingresses.find(({ address }) => address !== '')?.address;
   if (ingress === undefined) return [];
-  const port = ingress.slice(ingress.lastIndexOf(':') + 1);
+  const { host, port } = splitAddress(ingress);
   const local = `http://${name}.localhost:${port}`;
   const service = services.filter(({ domains }) => domains.length > 0).sort((a, b) => a.path.length - b.path.length)[0];
   if (service === undefined) return [local];
   const domain = service.domains[0]!;
-  const scheme = port === '443' || certificates.some((one) => one.domain === domain) ? 'https' : 'http';
+  const scheme = port === 443 || certificates.some((one) => one.domain === domain) ? 'https' : 'http';
   const own = `${scheme}://${domain}${usualPorts.includes(port) ? '' : `:${port}`}${service.path.replace(/\/$/, '')}`;
   // A domain does not lead to an ingress on loopback.
-  return isLocal && /^(127\.|localhost:|\[?::1\b)/.test(ingress) ? [own, local] : [own];
+  return isLocal && isLoopback(host) ? [own, local] : [own];
 }

@@ -1,6 +1,6 @@
+import { splitAddress } from '../../base/index.ts';
 import type { StatusReport } from '../../httpApi/index.ts';
 import { encodeCommand, type RedisReply, ReplyReader } from '../../resp/index.ts';
-import { splitAddress } from '../../security/index.ts';
 import { redisAddresses } from '../data/redisAddresses.ts';
 import { bareReply, formatReply } from '../data/redisReply.ts';
 import { openRedisSocket, type RedisAddress } from '../data/redisSocket.ts';

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
+import { splitAddress } from '../../base/index.ts';
 import { encodeCommand, type RedisReply, ReplyReader } from '../../resp/index.ts';
-import { splitAddress } from '../../security/index.ts';
 import { Exit } from '../exit.ts';
 import { replyMsMax } from '../limits.ts';
 import { usedSystem } from '../peerLogin.ts';

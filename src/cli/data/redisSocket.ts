@@ -1,5 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import { formatAddress } from '../../base/index.ts';
 import type { PeerLogin } from '../../httpApi/client/index.ts';
 import { trusting } from '../../security/index.ts';
 import { connectMsMax } from '../limits.ts';
@@ -12,7 +13,7 @@ export interface RedisAddress {
 
 /** Opens a connection to a Redis port. Where the system has passwords, this machine logs in as its peers do. */
 export async function openRedisSocket(at: RedisAddress): Promise<Socket> {
-  const login = loginFor(`${at.host.includes(':') ? `[${at.host}]` : at.host}:${at.port}`);
+  const login = loginFor(formatAddress(at));
   if (login !== undefined) {
     try {
       return await loggedIn(at, login);

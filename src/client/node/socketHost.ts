@@ -1,5 +1,6 @@
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls, createSecureContext, type SecureContext, TLSSocket } from 'node:tls';
+import { splitAddress } from '../../base/index.ts';
 import type { ClientHost, LinkFailure } from '../remote/index.ts';
 
 /** Keeps an idle connection known to routers with address translation. */
@@ -39,8 +40,7 @@ export function socketHost(isTls: boolean, ca: string | Uint8Array | undefined):
 }
 
 function open(address: string, secureContext: SecureContext | undefined): Socket {
-  const colon = address.lastIndexOf(':');
-  const [host, port] = [address.slice(0, colon).replace(/^\[|\]$/g, ''), Number(address.slice(colon + 1))];
+  const { host, port } = splitAddress(address);
   if (secureContext === undefined) return connectTcp({ host, port });
   return connectTls({ host, port, secureContext, ...(isIP(host) === 0 && { servername: host }) });
 }

@@ -1,9 +1,16 @@
 import { hostname } from 'node:os';
 import { z } from 'zod';
-import { failure, type Result, success } from '../../base/index.ts';
+import {
+  failure,
+  formatAddress,
+  type HostAndPort,
+  isWildcard,
+  parseAddress,
+  type Result,
+  success,
+} from '../../base/index.ts';
 import { memberDeadMsMin } from '../../cell/index.ts';
 import { isNetwork } from '../../runner/index.ts';
-import { formatAddress, type HostAndPort, isWildcard, parseAddress } from '../../world/real/index.ts';
 import { namesLengthMax, scrubHoursMin, seatsMax, splitBytesMin } from './limits.ts';
 import { sentence } from './startup/startupStatus.ts';
 

@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import type { AddressInfo, Server } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
-import { IntMap } from '../../base/index.ts';
+import { formatAddress, IntMap } from '../../base/index.ts';
 import { closeMsMax, drainPollMs, lingerMs } from '../limits.ts';
 import { abortResponse, disableKeepAlive } from './response.ts';
 
@@ -9,7 +9,7 @@ import { abortResponse, disableKeepAlive } from './response.ts';
 export function listen(server: Server, host: string, port: number): Promise<string> {
   return new Promise((resolve, reject) => {
     server.on('error', reject);
-    server.listen(port, host, () => resolve(`${host}:${(server.address() as AddressInfo).port}`));
+    server.listen(port, host, () => resolve(formatAddress({ host, port: (server.address() as AddressInfo).port })));
   });
 }
 

@@ -1,6 +1,7 @@
 import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { buildConnector, Pool } from 'undici';
+import { splitAddress } from '../../base/index.ts';
 import type { Route } from '../../hosting/index.ts';
 import { dialSecured, type PeerCredential } from '../../security/index.ts';
 import { connectMsMax, responseHeaderBytesMax } from '../limits.ts';
@@ -121,8 +122,7 @@ export class PeerLinks {
 
   /** Opens a connection to the relay of another peer. */
   connect(relay: string): Promise<Duplex> {
-    const at = relay.lastIndexOf(':');
-    const tcp = connect({ host: relay.slice(0, at), port: Number(relay.slice(at + 1)), ...tcpOptions });
+    const tcp = connect({ ...splitAddress(relay), ...tcpOptions });
     return new Promise((resolve, reject) => {
       const done = (socket: Socket): void => {
         tcp.setTimeout(0);

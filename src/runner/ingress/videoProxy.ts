@@ -2,6 +2,7 @@ import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:
 import { connect, type Server } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Pool } from 'undici';
+import { splitAddress } from '../../base/index.ts';
 import { videoRequestsMax } from '../limits.ts';
 import type { VideoRoute } from '../messages.ts';
 import { forward, newPool } from './forward.ts';
@@ -105,8 +106,8 @@ export class VideoProxy {
   }
 
   async #connect(): Promise<Duplex> {
-    const [host, port] = this.#target!.address.split(':');
-    if (port === undefined) throw new Error('the video process is starting');
-    return connect({ host: host!, port: Number(port), ...tcpOptions });
+    const { address } = this.#target!;
+    if (address === '') throw new Error('the video process is starting');
+    return connect({ ...splitAddress(address), ...tcpOptions });
   }
 }

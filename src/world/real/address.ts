@@ -1,34 +1,14 @@
 import type { AddressInfo, Server } from 'node:net';
-import { failure, isLoopback, type Result, success } from '../../base/index.ts';
+import {
+  failure,
+  formatAddress,
+  isLoopback,
+  isWildcard,
+  parseAddress,
+  type Result,
+  success,
+} from '../../base/index.ts';
 import type { Address } from '../index.ts';
-
-/** A name or IP address, and a TCP port from 0 to 65535. */
-export interface HostAndPort {
-  readonly host: string;
-  readonly port: number;
-}
-
-/** Parses `host:port`. An IPv6 host is in brackets. */
-export function parseAddress(address: Address): Result<HostAndPort, string> {
-  const match = /^(?:\[([0-9a-fA-F:.]+)\]|([^:[\]]+)):(\d{1,5})$/.exec(address);
-  const port = Number(match?.[3]);
-  if (match === null || port > 65535)
-    return failure(`${address} is not a valid address: write it as host:port, for example 127.0.0.1:7001`);
-  return success({ host: match[1] ?? match[2]!, port });
-}
-
-/** Formats a host and a port as an address. An IPv6 host is put in brackets. */
-export function formatAddress({ host, port }: HostAndPort): Address {
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
-}
-
-/**
- * True for `0.0.0.0` and `::` in any notation. A server that listens there accepts connections on every address of its
- * machine, but clients cannot connect to such an address.
- */
-export function isWildcard(host: string): boolean {
-  return /^(::ffff:)?[0:.]+$/i.test(host);
-}
 
 /**
  * The address at which others reach a server. If the server listens on every address of its machine, this is the host

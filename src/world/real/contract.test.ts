@@ -11,9 +11,10 @@ import {
   type StreamEnd,
   worldContract,
 } from '../../../test/contract/index.ts';
+import { parseAddress } from '../../base/index.ts';
 import { System } from '../../component/index.ts';
 import type { Platform } from '../index.ts';
-import { openPlatform, parseAddress, type RealPlatform } from './index.ts';
+import { openPlatform, type RealPlatform } from './index.ts';
 
 const quiet = { note: () => undefined };
 

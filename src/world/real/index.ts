@@ -1,6 +1,7 @@
 /** The real world: sockets, timers, disks and folders of the platform. */
 
-export { dialled, formatAddress, type HostAndPort, isWildcard, parseAddress } from './address.ts';
+export { formatAddress, type HostAndPort, isWildcard, parseAddress } from '../../base/index.ts';
+export { dialled } from './address.ts';
 export { adoptFolder } from './dataFolder/adoption.ts';
 export { Folder, folderFormat } from './dataFolder/folder.ts';
 /** @internal */

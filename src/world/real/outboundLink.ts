@@ -1,7 +1,6 @@
 import { connect, type Socket } from 'node:net';
-import { type Bytes, withoutOutboundSlab } from '../../base/index.ts';
+import { type Bytes, parseAddress, withoutOutboundSlab } from '../../base/index.ts';
 import { type Address, outboundBytesMax, type WireReport } from '../index.ts';
-import { parseAddress } from './address.ts';
 import {
   connectTimeoutMs,
   gatherMsMax,

@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import type { HostAndPort } from './address.ts';
+import type { HostAndPort } from '../../base/index.ts';
 import { knockTimeoutMs } from './limits.ts';
 
 /** Checks whether an address can be reached now, with a connection that is closed at once. */

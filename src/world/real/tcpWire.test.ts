@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterEach, expect, test } from 'vitest';
-import type { Bytes } from '../../base/index.ts';
+import { type Bytes, parseAddress } from '../../base/index.ts';
 import type { Ref } from '../../component/index.ts';
 import {
   bytes as bytesSchema,
@@ -16,7 +16,6 @@ import {
   type WireReport,
   wireSystem,
 } from '../index.ts';
-import { parseAddress } from './address.ts';
 import { FrameSplitter } from './frameSplitter.ts';
 import { inboundBytesMax, silentMs } from './limits.ts';
 import { openPlatform } from './platform.ts';

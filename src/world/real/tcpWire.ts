@@ -1,6 +1,6 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { type Bytes, failure, type Result, success } from '../../base/index.ts';
+import { type Bytes, failure, type Result, splitAddress, success } from '../../base/index.ts';
 import type { Ref } from '../../component/index.ts';
 import {
   dialSecured,
@@ -96,8 +96,8 @@ export class TcpWire implements Wire {
     server.maxConnections = Math.min(inboundLinksMax, budget?.peers ?? inboundLinksMax);
     const bound = await listenOn(server, address);
     if (!bound.ok) return failure(bound.error);
-    const port = bound.value.slice(bound.value.lastIndexOf(':'));
-    return success(new TcpWire(server, advertise?.replace(/:0$/, port) ?? bound.value, log, security));
+    const { port } = splitAddress(bound.value);
+    return success(new TcpWire(server, advertise?.replace(/:0$/, `:${port}`) ?? bound.value, log, security));
   }
 
   /** Number of frames that were dropped because too many waited. */

@@ -1,8 +1,7 @@
 import { connect, createServer, type Socket } from 'node:net';
 import { afterEach, expect, test, vi } from 'vitest';
-import type { Bytes } from '../../base/index.ts';
+import { type Bytes, parseAddress } from '../../base/index.ts';
 import { FrameWriter, frameStart, noSystemId, type WireReport, wireSystem } from '../index.ts';
-import { parseAddress } from './address.ts';
 import { idleCheckMs, linkIdleMs } from './limits.ts';
 import { TcpWire } from './tcpWire.ts';
 

@@ -1,3 +1,4 @@
+import { splitAddress } from '../../../base/index.ts';
 import type { Client } from '../../client.ts';
 import type { CommandContext } from '../../commandContext.ts';
 import { redisVersion } from '../connectionCommands.ts';
@@ -148,7 +149,7 @@ function serverFacts({ identity, world }: CommandContext, uptimeSeconds: number)
     ['os', identity.platform],
     ['arch_bits', 64],
     ['process_id', identity.processId],
-    ['tcp_port', identity.address.slice(identity.address.lastIndexOf(':') + 1)],
+    ['tcp_port', splitAddress(identity.address).port],
     ['server_time_usec', Math.floor(world.clock.wallMs() * 1000)],
     ['uptime_in_seconds', uptimeSeconds],
     ['uptime_in_days', Math.floor(uptimeSeconds / 86_400)],

@@ -1,8 +1,7 @@
 import { connect } from 'node:net';
-import { attempt, failure, type Result, success } from '../../../base/index.ts';
+import { attempt, failure, type Result, splitAddress, success } from '../../../base/index.ts';
 import { type CommandReply, commandsBytesMax, commandsMax, editScript } from '../../../httpApi/index.ts';
 import { encodeCommand, type RedisReply, ReplyReader } from '../../../resp/index.ts';
-import { splitAddress } from '../../../security/index.ts';
 import type { HttpLogin } from '../http/httpAccess.ts';
 import { commandsMsMax, cutStringBytes, relayedBytesMax } from './limits.ts';
 

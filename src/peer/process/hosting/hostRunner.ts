@@ -1,5 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { formatAddress, splitAddress } from '../../../base/index.ts';
 import {
   type Assignment,
   type InstanceReport,
@@ -105,7 +106,8 @@ export class HostRunner implements Runner {
 
   #advertised(relay: string): string {
     const { advertisedHost } = this.#init;
-    return advertisedHost === undefined ? relay : relay.replace(/^.*:/, `${advertisedHost}:`);
+    if (advertisedHost === undefined || relay === '') return relay;
+    return formatAddress({ host: advertisedHost, port: splitAddress(relay).port });
   }
 
   /** `isNeeded`: the runner starts if it does not run. */

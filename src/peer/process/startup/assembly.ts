@@ -1,10 +1,10 @@
 import { effectiveSettings } from '../../../autopilot/index.ts';
-import { assert } from '../../../base/index.ts';
+import { assert, formatAddress, parseAddress } from '../../../base/index.ts';
 import { type CellPolicy, checkpointBytes, usualReplicas } from '../../../cell/index.ts';
 import { type Fault, System } from '../../../component/index.ts';
 import { Figures } from '../../../gateway/index.ts';
 import { EventualFigures } from '../../../router/index.ts';
-import { type FileBudget, formatAddress, parseAddress } from '../../../world/real/index.ts';
+import type { FileBudget } from '../../../world/real/index.ts';
 import { AppRuntime } from '../hosting/appRuntime.ts';
 import { type HttpServer, serveHttp } from '../http/httpServer.ts';
 import { ownNames } from '../http/ownNames.ts';

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { formatAddress, type HostAndPort, isWildcard } from '../../../world/real/index.ts';
+import { formatAddress, type HostAndPort, isWildcard, splitAddress } from '../../../base/index.ts';
 import type { FolderNote, RememberedOptions } from '../../folder/index.ts';
 import type { CheckedOptions } from '../options.ts';
 
@@ -41,5 +41,5 @@ export function localAddress({ advertise }: CheckedOptions, at: HostAndPort | un
 
 /** The host of an option with the port that its server got. */
 function bound({ host }: HostAndPort, announced: string): string {
-  return formatAddress({ host, port: Number(announced.slice(announced.lastIndexOf(':') + 1)) });
+  return formatAddress({ host, port: splitAddress(announced).port });
 }

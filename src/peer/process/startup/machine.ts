@@ -1,6 +1,7 @@
+import { formatAddress } from '../../../base/index.ts';
 import { checkpointsIn } from '../../../cell/index.ts';
 import type { Log } from '../../../world/index.ts';
-import { type FileBudget, formatAddress, openPlatform, type RealPlatform } from '../../../world/real/index.ts';
+import { type FileBudget, openPlatform, type RealPlatform } from '../../../world/real/index.ts';
 import { readNote } from '../../folder/index.ts';
 import type { CheckedOptions } from '../options.ts';
 import { lostKeys } from '../security/ownKeys.ts';

@@ -1,5 +1,6 @@
 import { connect } from 'node:net';
-import { formatAddress, type HostAndPort, redisProbe } from '../../../world/real/index.ts';
+import { formatAddress, type HostAndPort } from '../../../base/index.ts';
+import { redisProbe } from '../../../world/real/index.ts';
 import { redisPortMs } from '../limits.ts';
 
 /**

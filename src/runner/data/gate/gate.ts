@@ -1,6 +1,7 @@
 import { createServer, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
+import { splitAddress } from '../../../base/index.ts';
 import type { Database } from '../../../hosting/index.ts';
 import { listen } from '../../ingress/listeners.ts';
 import { tcpOptions } from '../../ingress/port.ts';
@@ -46,7 +47,7 @@ export class Gate {
 
   /** The variables with which the programs of PostgreSQL log in as the superuser. */
   async adminLogin(): Promise<Record<'PGHOST' | 'PGPORT' | 'PGUSER' | 'PGPASSWORD', string>> {
-    const PGPORT = (await this.#listen()).split(':')[1]!;
+    const PGPORT = String(splitAddress(await this.#listen()).port);
     return { PGHOST: host, PGPORT, PGUSER: superuser, PGPASSWORD: this.#links.secretFor(this.#purposeOf(superuser)) };
   }
 

@@ -1,4 +1,5 @@
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
+import { splitAddress } from '../../../base/index.ts';
 import { TokenBucket } from '../../stream/index.ts';
 import { stunPerSecond, stunTotalPerSecond } from '../limits.ts';
 import { NetworkLimit, networkOf } from './addresses.ts';
@@ -18,13 +19,12 @@ export class StunServer {
     this.#close();
     this.#address = address;
     if (address === '') return;
-    const at = address.lastIndexOf(':');
-    const host = address.slice(0, at).replace(/^\[|\]$/g, '');
+    const { host, port } = splitAddress(address);
     const socket = createSocket(host.includes(':') ? 'udp6' : 'udp4');
     this.#socket = socket;
     socket.on('message', (datagram, sender) => this.#answer(socket, datagram, sender));
     socket.on('error', () => this.#socket === socket && this.#close());
-    socket.bind(Number(address.slice(at + 1)), host, () => void (this.isListening = this.#socket === socket));
+    socket.bind(port, host, () => void (this.isListening = this.#socket === socket));
   }
 
   #answer(socket: Socket, datagram: Buffer, { address, port }: RemoteInfo): void {
