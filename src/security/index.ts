@@ -23,6 +23,7 @@ export {
   type Welcome,
 } from './joinExchange.ts';
 export { joinKeyIn, keyFileName, keyFileNames, type PeerKeys, readKeys, writeKeys } from './keyFile.ts';
+export { readLine } from './lineSocket.ts';
 export { localLogin, localPassword, localUser } from './localLogin.ts';
 export { parseLogin, textOfLogin } from './loginLine.ts';
 export { type Admission, PeerCredential } from './peerCredential.ts';

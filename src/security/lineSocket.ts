@@ -2,6 +2,8 @@ import type { Socket } from 'node:net';
 
 /** Reads the next line. Undefined if it is too long, on timeout, or if the connection ends. */
 export function readLine(socket: Socket, bytesMax: number, waitMsMax: number): Promise<string | undefined> {
+  if (socket.destroyed) return Promise.resolve(undefined);
+
   return new Promise((resolve) => {
     let text = '';
     const end = (line: string | undefined): void => {

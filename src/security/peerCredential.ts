@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import type { SecureContextOptions, TLSSocket } from 'node:tls';
+import { createSecureContext, type SecureContext, type SecureContextOptions, type TLSSocket } from 'node:tls';
 import { clockProblem, dayOf, listOf } from './authorities.ts';
 import { chainOf, keyHashIn, newCertificate } from './certificate.ts';
 import type { KnownPeers, PeerKeys } from './keyFile.ts';
@@ -50,6 +50,7 @@ export class PeerCredential {
   #obstacle: { readonly text: string; readonly atMs: number } | undefined;
   #madeMs = 0;
   #options: SecureContextOptions = {};
+  #context: SecureContext | undefined;
   /** Called after the admission or the keys have changed, so that other processes of this peer can be updated. */
   onChange: (admission: Admission) => void = () => undefined;
   /** Called when a known peer reports that this one was expelled. */
@@ -73,6 +74,12 @@ export class PeerCredential {
   /** Key, certificate and authorities for new connections. */
   get options(): SecureContextOptions {
     return this.#options;
+  }
+
+  /** The same, parsed once for all connections that this peer dials. */
+  get context(): SecureContext {
+    this.#context ??= createSecureContext(this.#options);
+    return this.#context;
   }
 
   /** The TLS problem that keeps this peer from reaching others, with advice; undefined if none is known. */
@@ -133,6 +140,7 @@ export class PeerCredential {
     // Newcomers check the certificate of the authority before they send anything.
     const cert = newCertificate(authority, key, this.#names, this.#madeMs) + chainOf(authorities, this.#madeMs);
     this.#options = { key, cert, ca: authorities.map(({ certificate }) => certificate), minVersion: 'TLSv1.3' };
+    this.#context = undefined;
     for (const use of this.#users) use(this.#options);
   }
 

@@ -21,7 +21,7 @@ export class SortedConnections {
    * Detects whether a connection begins with TLS. Its bytes stay unread. `done` is not called if it closes without
    * data, or sends none within `waitMsMax`.
    */
-  sort(tcp: Socket, done: (isTls: boolean) => void, waitMsMax = handshakeMsMax): void {
+  sort(tcp: Socket, done: (isTls: boolean, start: Buffer) => void, waitMsMax = handshakeMsMax): void {
     this.#open.add(tcp);
     tcp.once('close', () => this.#open.delete(tcp));
     const end = (): void => void tcp.destroy();
@@ -29,7 +29,7 @@ export class SortedConnections {
     tcp.once('data', (chunk: Buffer) => {
       tcp.off('end', end).off('timeout', end).setTimeout(0).pause();
       tcp.unshift(chunk);
-      done(chunk[0] === tlsBegin);
+      done(chunk[0] === tlsBegin, chunk);
     });
   }
 
@@ -94,7 +94,7 @@ export function dialSecured(
   objected: (reason: string) => void = () => undefined,
 ): void {
   const names = { servername: peersName, ALPNProtocols: [withRefusals] };
-  const socket = connect({ ...credential.options, ...names, socket: tcp, rejectUnauthorized: false });
+  const socket = connect({ ...names, secureContext: credential.context, socket: tcp, rejectUnauthorized: false });
   // The underlying TCP socket reports the error.
   socket.on('error', () => undefined);
   socket.once('secureConnect', () => {

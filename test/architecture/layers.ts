@@ -1,13 +1,14 @@
 /** The layers of packages, the lowest first. A package may import only from lower layers. */
 export const layers: readonly (readonly string[])[] = [
   ['base'],
-  ['component', 'control', 'lua', 'resp'],
+  ['component', 'control', 'lua', 'network/protocol', 'resp'],
   ['world', 'component/testing', 'component/async', 'component/worker'],
   ['overlay/ring', 'security', 'video/stream'],
   [
     'overlay/gossip',
     'overlay/multicast',
     'membership',
+    'network',
     'component/remote',
     'peer/folder',
     'world/real',
@@ -42,6 +43,7 @@ export const environments: Readonly<Record<string, Environment>> = {
   'hosting/document': 'node',
   'world/real': 'node',
   security: 'node',
+  network: 'node',
   resp: 'node',
   'httpApi/client': 'node',
   'backup/writer': 'node',

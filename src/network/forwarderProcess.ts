@@ -1,0 +1,33 @@
+import { type ChildProcess, fork } from 'node:child_process';
+import type { Socket } from 'node:net';
+import { fileURLToPath } from 'node:url';
+import { attempt } from '../base/index.ts';
+import { SocketSender } from './socketHandover.ts';
+
+// The same path leads there from the source, the build and the bundle.
+const program = fileURLToPath(new URL('../../dist/network/forwarderMain.js', import.meta.url));
+
+/** The process that copies the bytes between two other peers, outside the store's thread. It runs only on demand. */
+export class ForwarderProcess {
+  #running: { readonly child: ChildProcess; readonly sender: SocketSender<undefined> } | undefined;
+
+  /** Accepts the preamble of `source`, and connects it to `target`. Both are closed if the process cannot start. */
+  join(source: Socket, target: Socket): void {
+    if (!this.#running?.child.connected) this.#running = attempt(start);
+
+    if (this.#running !== undefined) void this.#running.sender.send([source, target], undefined);
+    else for (const socket of [source, target]) socket.destroy();
+  }
+
+  stop(): void {
+    if (this.#running?.child.connected) this.#running.child.disconnect();
+  }
+}
+
+function start(): { readonly child: ChildProcess; readonly sender: SocketSender<undefined> } {
+  const child = fork(program, [], { stdio: ['ignore', 'ignore', 'inherit', 'ipc'], execArgv: [] });
+  // The peers whose connections fail look for a path again, which starts another process.
+  child.on('error', () => undefined);
+  child.unref();
+  return { child, sender: new SocketSender(child) };
+}

@@ -1,0 +1,7 @@
+/** Streams between peers over the peer port: directly, by dialling back, or through a third peer. */
+export { authenticate, authenticator } from './authentication.ts';
+export { dial, ignoreErrors, joinStreams } from './connection.ts';
+export type { Member } from './members.ts';
+export { PeerNetwork } from './peerNetwork.ts';
+export { type HandoverMessage, SocketReceiver, SocketSender } from './socketHandover.ts';
+export { type PortConnection, type StreamOptions, Streams } from './streams.ts';

@@ -1,0 +1,40 @@
+/** The timeout for a TCP connection. The platform tries twice in this time. */
+export const dialMsMax = 2_500;
+/** The timeout for each later step of opening a channel or a stream, and for a query. */
+export const stepMsMax = 5_000;
+/** The idle time after which TCP keep-alive probes a stream. That also keeps its mapping in a NAT router. */
+export const keepAliveMs = 25_000;
+/** The maximum size of a preamble, of a message on a channel, and of the unsent messages of a channel. */
+export const preambleBytesMax = 128;
+export const channelMessageBytesMax = 512 * 1024;
+export const channelQueueBytesMax = 4 * channelMessageBytesMax;
+/** The random bytes in a ticket and in the id of a channel. */
+export const tokenBytes = 16;
+
+/** Each peer always has channels to this many others. In a larger system it opens further ones on demand. */
+export const neighboursMax = 8;
+/** A channel that was opened on demand stays for this long after the last demand. */
+export const demandMs = 60_000;
+/** A channel that neither side needs is closed after this time. */
+export const unusedMs = 10_000;
+/** The open channels to one peer. There are usually two, and up to four while a path changes. */
+export const channelsPerPeerMax = 16;
+/** A peer that dials others, but is not dialled for this long, opens channels to all members. */
+export const undialledMs = 5_000;
+/** The longest pause between two attempts to open a channel. It grows by one tick with each failure. */
+export const retryMsMax = 2_000;
+/** The number of peers that are asked whether they can forward, and the wait for further offers after the first. */
+export const forwardersAskedMax = 8;
+export const offersMs = 100;
+/** A peer offers to forward over a link of this age. A younger one may lead to a peer that has only just started. */
+export const offeredLinkMs = 1_500;
+/** The interval at which a caller checks whether the first attempt to find a path has ended. */
+export const pathPollMs = 20;
+
+/** The tickets that wait for their connection, the open queries of a channel, and the sockets on their way to a process. */
+export const pendingMax = 4_096;
+/** The streams of one process. */
+export const streamsMax = 100_000;
+/** The forwarder exits after this time without a connection, and this long after its peer. */
+export const forwarderIdleMs = 30_000;
+export const forwarderLingerMs = 4_000;

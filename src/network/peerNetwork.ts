@@ -1,0 +1,205 @@
+import type { Socket } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { PeerCredential } from '../security/index.ts';
+import { refused } from './channel.ts';
+import { Channels } from './channels.ts';
+import { ignoreErrors, readPreamble } from './connection.ts';
+import { Connector } from './connector.ts';
+import { demandMs, neighboursMax, offeredLinkMs, pathPollMs, stepMsMax, undialledMs } from './limits.ts';
+import type { Member, Members } from './members.ts';
+import { PathFinder } from './pathFinder.ts';
+import {
+  channelTickMs,
+  type LinkState,
+  noPaths,
+  type Path,
+  type PathKind,
+  type Paths,
+  PathTable,
+  type Query,
+  type Reply,
+  type Service,
+} from './protocol/index.ts';
+import { type PortConnection, type StreamOptions, Streams } from './streams.ts';
+
+export interface PeerNetworkHost {
+  /** Takes a connection whose preamble asks for a stream. */
+  onStream(service: Service, connection: PortConnection): void;
+  /** Called after a channel was opened or closed, and at each tick. */
+  onPaths(paths: Paths): void;
+  /** Whether another process of this peer has streams on a channel. */
+  isUsedElsewhere(channel: string): boolean;
+}
+
+/** Keeps paths to the other peers, and opens and accepts streams over them. All of them use the peer port. */
+export class PeerNetwork {
+  /** The streams that end in this process. */
+  readonly streams: Streams;
+  readonly #host: PeerNetworkHost;
+  readonly #table = new PathTable();
+  readonly #channels: Channels;
+  readonly #connector: Connector;
+  readonly #finder: PathFinder;
+  readonly #timer = setInterval(() => this.#tick(), channelTickMs).unref();
+  /** When a path to each peer was last needed. */
+  readonly #demands = new Map<string, number>();
+  #members: Members;
+  /** The members that can be dialled, in the circular order of names after this peer. */
+  #ring: readonly Member[] = [];
+  #undialledMs = 0;
+  #isClosed = false;
+
+  constructor(self: string, credential: PeerCredential | undefined, host: PeerNetworkHost) {
+    this.#host = host;
+    this.#members = { systemId: undefined, self, others: new Map() };
+    this.streams = new Streams(credential);
+    this.#channels = new Channels(this.#table, credential, {
+      members: () => this.#members,
+      isUsed: (channel, peer) => this.#isUsed(channel, peer),
+      onDialBack: (peer, ticket) => void this.#dialBack(peer, ticket),
+      onQuery: (query, kind) => this.#answer(query, kind),
+      onChange: () => this.#publish(),
+    });
+    this.#connector = new Connector(this.#table, this.#channels);
+    this.#finder = new PathFinder(this.#table, this.#channels, this.#connector);
+  }
+
+  follow(systemId: string, others: readonly Member[]): void {
+    const { self } = this.#members;
+    this.#members = { systemId, self, others: new Map(others.map((member) => [member.name, member])) };
+
+    const dialled = others.filter(({ isDialled }) => isDialled).sort((a, b) => (a.name < b.name ? -1 : 1));
+    this.#ring = [...dialled.filter(({ name }) => name > self), ...dialled.filter(({ name }) => name < self)];
+    this.#findPaths();
+  }
+
+  /** Keeps a path to a peer for a while, also if it is not a neighbour. */
+  demand(peer: string): void {
+    const member = this.#members.others.get(peer);
+    if (!member?.isDialled) return;
+
+    this.#demands.set(peer, performance.now());
+    if (!this.#finder.isWanted(peer)) this.#finder.search(member);
+  }
+
+  /** Returns the path that a new stream would take; undefined if none works. */
+  pathTo(peer: string): Path | undefined {
+    return this.#table.usable(peer);
+  }
+
+  /** Returns a connection to the port of a peer, for a stream of this process or another one. */
+  async connect(peer: string): Promise<PortConnection> {
+    const path = await this.#awaitPath(peer);
+    if (path === undefined) throw new Error(`there is no path to ${peer}`);
+    return { tcp: await this.#connector.connect(path), channel: path.channel };
+  }
+
+  /** Returns a paused stream to a service of a peer. */
+  async open(peer: string, service: Service, options?: StreamOptions): Promise<Socket> {
+    return this.streams.open(await this.connect(peer), service, options);
+  }
+
+  /** Serves a connection that begins with a preamble. */
+  async accept(tcp: Socket): Promise<void> {
+    const preamble = await readPreamble(ignoreErrors(tcp));
+
+    if (preamble?.kind === 'channel') this.#channels.accept(tcp);
+    else if (preamble?.kind === 'ticket') this.#connector.redeem(preamble.ticket, tcp);
+    else if (preamble && this.#table.has(preamble.channel))
+      this.#host.onStream(preamble.service, { tcp, channel: preamble.channel });
+    else tcp.destroy();
+  }
+
+  /** The state of the links that this peer monitors. */
+  get links(): readonly LinkState[] {
+    const { diallers } = this.#channels;
+    return this.#ring
+      .filter(({ name }) => this.#finder.isWanted(name))
+      .map(({ name }) => ({
+        to: name,
+        path: this.#table.usable(name),
+        dialError: this.#finder.dialErrorOf(name),
+        seenAs: diallers.get(name),
+      }));
+  }
+
+  /** Returns the links of another peer; undefined if it does not answer. */
+  async linksOf(peer: string): Promise<readonly LinkState[] | undefined> {
+    const reply = await this.#channels.query(await this.#awaitPath(peer), { kind: 'links' });
+    return reply.kind === 'links' ? reply.links : undefined;
+  }
+
+  /** Closes the connections that this peer has dialled. The owner of the port closes those that it has accepted. */
+  close(): void {
+    this.#isClosed = true;
+    clearInterval(this.#timer);
+    this.#finder.reconcile([]);
+    this.#connector.close();
+    this.streams.follow(noPaths);
+  }
+
+  #tick(): void {
+    this.#channels.tick();
+    this.#undialledMs = this.#channels.diallers.size === 0 ? this.#undialledMs + channelTickMs : 0;
+    for (const [peer, atMs] of this.#demands) if (performance.now() - atMs > demandMs) this.#demands.delete(peer);
+
+    this.#findPaths();
+    this.#publish();
+  }
+
+  #findPaths(): void {
+    // Others reach a peer that cannot be dialled only over the channels that it opens.
+    const neighbours = this.#undialledMs >= undialledMs ? this.#ring.length : neighboursMax;
+    const isWanted = ({ name }: Member, place: number): boolean =>
+      place < neighbours || this.#demands.has(name) || this.#hasStreams(this.#table.usable(name)?.channel);
+    this.#finder.reconcile(this.#ring.filter(isWanted));
+  }
+
+  #publish(): void {
+    if (this.#isClosed) return;
+
+    const { paths } = this.#table;
+    this.streams.follow(paths);
+    this.#host.onPaths(paths);
+  }
+
+  #hasStreams(channel: string | undefined): boolean {
+    return channel !== undefined && (this.streams.isUsing(channel) || this.#host.isUsedElsewhere(channel));
+  }
+
+  #isUsed(channel: string, peer: string): boolean {
+    const path = this.#table.usable(peer);
+    const isBest = path?.channel === channel && this.#finder.isWanted(peer);
+    // A forwarded path needs the link to its third peer for each new stream.
+    if (isBest && path.via !== undefined) this.demand(path.via);
+    return isBest || this.#hasStreams(channel);
+  }
+
+  /** Waits only for the first search. Afterwards a missing path is a known failure, and the caller may go elsewhere. */
+  async #awaitPath(peer: string): Promise<Path | undefined> {
+    this.demand(peer);
+
+    const endMs = performance.now() + stepMsMax;
+    while (this.#finder.isPending(peer) && performance.now() < endMs) await pause(pathPollMs);
+    return this.#table.usable(peer);
+  }
+
+  /** If the dial fails, the ticket of the other peer expires. */
+  async #dialBack(peer: string, ticket: string): Promise<void> {
+    const member = this.#members.others.get(peer);
+    const tcp = member && (await this.#connector.dialBack(member.address, ticket).catch(() => undefined));
+    if (tcp !== undefined) await this.accept(tcp);
+  }
+
+  async #answer(query: Query, kind: PathKind): Promise<Reply> {
+    if (query.kind === 'links') return { kind: 'links', links: this.links };
+    if (kind === 'forwarded') return refused;
+
+    this.demand(query.peer);
+    if (query.kind === 'forward') return this.#connector.forwardTo(query.peer);
+
+    const link = this.#table.link(query.peer);
+    const isOffered = link !== undefined && this.#table.hasLinkFor(query.peer, offeredLinkMs);
+    return isOffered ? { kind: 'reachable', roundTripMs: link.roundTripMs } : refused;
+  }
+}

@@ -1,0 +1,58 @@
+import {
+  bool,
+  f64,
+  type Infer,
+  list,
+  oneOf,
+  optional,
+  record,
+  text,
+  union,
+  variant,
+  varint,
+} from '../../base/index.ts';
+import { pathKinds } from './pathTable.ts';
+
+/** The state of the link from one peer to another. */
+const linkState = record({
+  to: text,
+  /** Missing if no path works. */
+  path: optional(record({ kind: oneOf(pathKinds), via: optional(text), roundTripMs: f64 })),
+  /** Why the last attempt to dial that peer failed; missing if it succeeded. */
+  dialError: optional(text),
+  /** The IP address from which that peer's connections arrive; missing if none does. */
+  seenAs: optional(text),
+});
+export type LinkState = Infer<typeof linkState>;
+
+const query = union({
+  /** Asks whether the receiver can forward to a peer. The reply is `reachable`. */
+  canReach: variant(1, { peer: text }),
+  /** Asks for a connection to the port of a peer. The reply is `ticket`. */
+  forward: variant(2, { peer: text }),
+  /** The reply is `links`. */
+  links: variant(3, {}),
+});
+export type Query = Infer<typeof query>;
+
+const reply = union({
+  refused: variant(0, {}),
+  reachable: variant(1, { roundTripMs: f64 }),
+  ticket: variant(2, { ticket: text }),
+  links: variant(3, { links: list(linkState) }),
+});
+export type Reply = Infer<typeof reply>;
+
+/** On the wire each message follows its length. `isUsed`: the sender needs the channel to stay open. */
+export const channelMessage = union({
+  /** The first message of the peer that opens the channel. The first `pong` accepts it. */
+  hello: variant(1, { systemId: text, from: text, to: text, channel: text, via: optional(text) }),
+  /** Only the peer that opened the channel pings. It passes on its last measurement. */
+  ping: variant(2, { roundTripMs: f64 }),
+  pong: variant(3, { isUsed: bool }),
+  /** Asks the receiver to dial the sender's port, and to serve that connection as if it had accepted it. */
+  dialBack: variant(4, { ticket: text }),
+  query: variant(5, { id: varint, query }),
+  reply: variant(6, { id: varint, reply }),
+});
+export type ChannelMessage = Infer<typeof channelMessage>;

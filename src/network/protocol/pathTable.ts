@@ -1,0 +1,192 @@
+import { assert } from '../../base/index.ts';
+import {
+  channelTickMs,
+  overtakingHeartbeats,
+  roundTripSamples,
+  silentMs,
+  silentMsMax,
+  silentRoundTrips,
+  steadyMs,
+} from './limits.ts';
+
+/** The ways to open a connection to a peer, the best first. */
+export const pathKinds = ['direct', 'dial-back', 'forwarded'] as const;
+export type PathKind = (typeof pathKinds)[number];
+
+/** `silent`: packets are lost, or the peer is stalled. `closed`: the peer or its forwarder has ended the channel. */
+const pathStates = ['responsive', 'silent', 'closed'] as const;
+
+/** A way to a peer. One channel monitors it. */
+export interface Path {
+  readonly channel: string;
+  readonly peer: string;
+  /** The port of that peer, as it announces it. */
+  readonly address: string;
+  readonly kind: PathKind;
+  /** The third peer of a forwarded path. */
+  readonly via: string | undefined;
+  readonly state: (typeof pathStates)[number];
+  readonly roundTripMs: number;
+}
+
+/** The part of the table that a process with streams needs. */
+export interface Paths {
+  /** The best path to each peer. */
+  readonly best: readonly Path[];
+  /** All channels that are not broken. */
+  readonly channels: readonly string[];
+  /** The forwarded channels that a link between the two peers has replaced. */
+  readonly superseded: readonly string[];
+}
+
+export const noPaths: Paths = { best: [], channels: [], superseded: [] };
+
+type PathIdentity = Omit<Path, 'state' | 'roundTripMs'>;
+
+interface Entry {
+  readonly identity: PathIdentity;
+  isClosed: boolean;
+  /** The time since the last heartbeat. */
+  quietMs: number;
+  /** How long it has been responsive without a break. */
+  responsiveMs: number;
+  /** The last round trips, the newest first. */
+  samples: readonly number[];
+  /** The heartbeats of each other channel to the same peer since this one became silent. */
+  readonly overtakenBy: Map<string, number>;
+}
+
+/** Ranks the paths to other peers by the heartbeats of their channels, and decides when one is broken. */
+export class PathTable {
+  readonly #byChannel = new Map<string, Entry>();
+  /** The oldest first, so that equal paths keep their order. */
+  readonly #byPeer = new Map<string, readonly Entry[]>();
+
+  add(identity: PathIdentity): void {
+    const { channel, peer } = identity;
+    assert(!this.has(channel), 'each channel has its own id');
+
+    const entry = { identity, isClosed: false, quietMs: 0, responsiveMs: 0, samples: [], overtakenBy: new Map() };
+    this.#byChannel.set(channel, entry);
+    this.#byPeer.set(peer, [...this.#entriesOf(peer), entry]);
+  }
+
+  has(channel: string): boolean {
+    return this.#byChannel.has(channel);
+  }
+
+  onHeartbeat(channel: string, roundTripMs: number): void {
+    const entry = this.#byChannel.get(channel);
+    if (entry === undefined) return;
+
+    entry.quietMs = 0;
+    entry.overtakenBy.clear();
+    entry.samples = [roundTripMs, ...entry.samples].slice(0, roundTripSamples);
+
+    for (const { overtakenBy } of this.#entriesOf(entry.identity.peer).filter(isSilent))
+      overtakenBy.set(channel, (overtakenBy.get(channel) ?? 0) + 1);
+  }
+
+  /** The streams of a closed channel stay until it is broken: the runner of a stopped peer completes its responses. */
+  onClose(channel: string): void {
+    const entry = this.#byChannel.get(channel);
+    if (entry !== undefined) entry.isClosed = true;
+  }
+
+  /** Advances the time by one tick. Removes the channels that are broken now, and returns their ids. */
+  tick(): readonly string[] {
+    const entries = [...this.#byChannel.values()];
+    for (const entry of entries) {
+      entry.quietMs += channelTickMs;
+      entry.responsiveMs = this.#stateOf(entry) === 'responsive' ? entry.responsiveMs + channelTickMs : 0;
+    }
+
+    const broken = entries.filter(isBroken);
+    for (const entry of broken) this.#remove(entry);
+    return broken.map(({ identity }) => identity.channel);
+  }
+
+  /** Returns the path for new streams to a peer; undefined if none is responsive. */
+  usable(peer: string): Path | undefined {
+    const best = this.#best(peer);
+    return best?.state === 'responsive' ? best : undefined;
+  }
+
+  /** Returns the usable path if it needs no third peer. Only such a path may be a part of a forwarded one (NET-2). */
+  link(peer: string): Path | undefined {
+    const path = this.usable(peer);
+    return path?.kind === 'forwarded' ? undefined : path;
+  }
+
+  /** Whether a link to the peer has been responsive for this long. */
+  hasLinkFor(peer: string, ms: number): boolean {
+    return this.#entriesOf(peer).some((entry) => isLink(entry) && entry.responsiveMs >= ms);
+  }
+
+  get paths(): Paths {
+    const superseded = [...this.#byChannel.values()].filter(
+      (entry) => !isLink(entry) && this.hasLinkFor(entry.identity.peer, steadyMs),
+    );
+    return {
+      best: [...this.#byPeer.keys()].flatMap((peer) => this.#best(peer) ?? []),
+      channels: [...this.#byChannel.keys()],
+      superseded: superseded.map(({ identity }) => identity.channel),
+    };
+  }
+
+  #best(peer: string): Path | undefined {
+    const paths = this.#entriesOf(peer).map((entry) => ({
+      ...entry.identity,
+      state: this.#stateOf(entry),
+      roundTripMs: roundTripOf(entry),
+    }));
+    return paths.sort(
+      (a, b) =>
+        pathStates.indexOf(a.state) - pathStates.indexOf(b.state) ||
+        pathKinds.indexOf(a.kind) - pathKinds.indexOf(b.kind),
+    )[0];
+  }
+
+  #stateOf(entry: Entry): Path['state'] {
+    const { via } = entry.identity;
+    // The forwarder of a stopped peer runs a little longer, but takes no new streams.
+    const hasForwarder = via === undefined || this.#entriesOf(via).some((one) => isLink(one) && !one.isClosed);
+    if (entry.isClosed || !hasForwarder) return 'closed';
+    return isSilent(entry) ? 'silent' : 'responsive';
+  }
+
+  #entriesOf(peer: string): readonly Entry[] {
+    return this.#byPeer.get(peer) ?? [];
+  }
+
+  #remove(entry: Entry): void {
+    const { channel, peer } = entry.identity;
+    this.#byChannel.delete(channel);
+
+    const others = this.#entriesOf(peer).filter((one) => one !== entry);
+    if (others.length === 0) this.#byPeer.delete(peer);
+    else this.#byPeer.set(peer, others);
+  }
+}
+
+function isLink({ identity }: Entry): boolean {
+  return identity.kind !== 'forwarded';
+}
+
+/** A full queue on a slow line delays heartbeats, so the timeout grows with the last round trip. */
+function isSilent({ quietMs, samples: [lastMs = 0] }: Entry): boolean {
+  return quietMs >= silentMs + silentRoundTrips * lastMs;
+}
+
+/**
+ * NET-3: silence alone may be a stalled peer, whose streams are intact. Such a peer answers on all channels when it
+ * continues. So only repeated heartbeats on another channel prove that the fault is in the path.
+ */
+function isBroken({ quietMs, overtakenBy }: Entry): boolean {
+  return quietMs >= silentMsMax || [...overtakenBy.values()].some((count) => count >= overtakingHeartbeats);
+}
+
+/** In steps of 0.1 ms; 0 before the first measurement. */
+function roundTripOf({ samples }: Entry): number {
+  return samples.length === 0 ? 0 : Math.round(10 * Math.min(...samples)) / 10;
+}

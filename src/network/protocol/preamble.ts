@@ -1,0 +1,44 @@
+/** The first bytes of each preamble. They are neither TLS nor the length of a valid frame of the store. */
+export const preambleStart = 'SELFMAN/1 ';
+
+const services = ['runner', 'http', 'store'] as const;
+
+/** The part of a peer at which a stream ends. */
+export type Service = (typeof services)[number];
+
+/**
+ * The first line of a connection to the peer port. It is not encrypted, because it decides which process does the TLS
+ * handshake.
+ */
+export type Preamble =
+  | { readonly kind: 'channel' }
+  /** `channel`: the id of the channel that monitors the path of this stream. */
+  | { readonly kind: 'stream'; readonly service: Service; readonly channel: string }
+  /** The connection was agreed on over a channel: it is dialled back, or is to be forwarded. */
+  | { readonly kind: 'ticket'; readonly ticket: string };
+
+/** Returns the line without its line feed. */
+export function formatPreamble(preamble: Preamble): string {
+  switch (preamble.kind) {
+    case 'channel':
+      return `${preambleStart}channel`;
+    case 'stream':
+      return `${preambleStart}stream ${preamble.channel} ${preamble.service}`;
+    case 'ticket':
+      return `${preambleStart}ticket ${preamble.ticket}`;
+  }
+}
+
+/** Returns undefined for any line that `formatPreamble` does not write. */
+export function parsePreamble(line: string): Preamble | undefined {
+  if (!line.startsWith(preambleStart)) return undefined;
+
+  const words = line.slice(preambleStart.length).split(' ');
+  const [kind, token = '', name] = words;
+  if (kind === 'channel' && words.length === 1) return { kind };
+  if (!/^[0-9a-f]+$/.test(token)) return undefined;
+  if (kind === 'ticket' && words.length === 2) return { kind, ticket: token };
+
+  const service = services.find((one) => one === name);
+  return kind === 'stream' && words.length === 3 && service ? { kind, service, channel: token } : undefined;
+}
