@@ -40,6 +40,8 @@ export class OutboundLink {
   #socket: Socket | undefined;
   /** The open connection: the socket itself, or its encrypted side. */
   #stream: Socket | undefined;
+  /** Whether that connection leads through a third peer. Its owner monitors it. */
+  #isDetour = false;
   /** Frames that wait to be written, in pieces. */
   #waiting: Bytes[] = [];
   #waitingBytes = 0;
@@ -88,8 +90,28 @@ export class OutboundLink {
     } else for (const piece of pieces) wayBack.write(piece);
     if (this.#stream !== undefined) {
       this.#flushSoon();
-      this.#mindSilence();
+      if (!this.#isDetour) this.#mindSilence();
     } else if (this.#socket === undefined && this.#redial === undefined) this.#dial();
+  }
+
+  /** Replaces the connection by a stream through a third peer. After that has closed, the peer is dialled again. */
+  takeDetour(stream: Socket): void {
+    this.#socket?.destroy();
+    clearTimeout(this.#redial);
+    this.#redial = undefined;
+
+    this.#socket = stream;
+    this.#isDetour = true;
+    stream.once('close', () => {
+      if (this.#socket !== stream) return;
+      this.#socket = undefined;
+      this.#stream = undefined;
+      this.#isDetour = false;
+      // Until the dial succeeds, the peer's own connection carries the frames.
+      this.#isUnreachable = true;
+      if (!this.#isClosed) this.#dial();
+    });
+    this.#open(stream);
   }
 
   /** Whether so many bytes wait to be sent that new messages will be late. */
@@ -104,6 +126,7 @@ export class OutboundLink {
   closeIfIdle(elapsedMs: number): void {
     const stream = this.#stream;
     this.#idleMs += elapsedMs;
+    if (this.#isDetour) return;
     if (stream === undefined || this.#idleMs <= linkIdleMs || !this.#dialsBack || stream.writableLength > 0) return;
     this.#socket = undefined;
     this.#stream = undefined;

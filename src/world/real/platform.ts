@@ -41,6 +41,8 @@ export interface RealPlatform extends Platform {
   readonly clientAddress: Address | undefined;
   /** The scheduler of the peer's component system. A turn handles the events of one round of the event loop. */
   readonly scheduler: Scheduler;
+  /** @internal The peer port, which streams between peers use too. */
+  readonly wire: TcpWire;
   /** Number of frames that were dropped because too many waited for their peer. */
   readonly framesDropped: number;
   /** Writes what was appended, then closes everything. Stop the peer first. */
@@ -98,6 +100,7 @@ export async function openPlatform(options: PlatformOptions): Promise<Result<Rea
     listener: listenerOver(streams.value),
     durability: durabilityOver(storage.value),
     scheduler,
+    wire: wire.value,
     meter: meterOf(options.data, storage.value),
     get framesDropped() {
       return wire.value.dropped;

@@ -2,6 +2,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { type Bytes, failure, type Result, splitAddress, success } from '../../base/index.ts';
 import type { Ref } from '../../component/index.ts';
+import { preambleStart } from '../../network/protocol/index.ts';
 import {
   dialSecured,
   type PeerCredential,
@@ -74,6 +75,10 @@ export class TcpWire implements Wire {
   }, idleCheckMs).unref();
   #reports: Ref<WireReport> | undefined;
   #lastLink = 0;
+  /** Takes the connections that are not for the store. Their first bytes are unread. */
+  onPreamble: (socket: Socket) => void = (socket) => socket.destroy();
+  /** Called each time that the connection to a peer breaks or cannot be made. */
+  onDown: (address: Address) => void = () => undefined;
 
   private constructor(server: Server, address: Address, log: Log, security: WireSecurity | undefined) {
     this.#server = server;
@@ -114,6 +119,18 @@ export class TcpWire implements Wire {
   transmit(to: Address, start: FrameStart, messages: FrameWriter): void {
     const link = this.#outbound.get(to) ?? this.#linkTo(to);
     link.transmit(messages.takePieces(start));
+  }
+
+  /** Sends the frames for a peer over a stream through a third peer, until that stream closes. */
+  sendOver(to: Address, stream: Socket): void {
+    const link = this.#outbound.get(to) ?? this.#linkTo(to);
+    link.takeDetour(stream);
+  }
+
+  /** Reads the other end of such a stream. */
+  readFrom(stream: Socket): void {
+    let from: Address | undefined;
+    this.#read(stream, (frame) => (from ??= addressOfSender(frame)));
   }
 
   #linkTo(to: Address): OutboundLink {
@@ -158,9 +175,15 @@ export class TcpWire implements Wire {
 
   #meet(socket: Socket): void {
     const acceptor = this.#acceptor;
-    if (acceptor === undefined) return this.#accept(socket);
+    const onSorted = (isTls: boolean, start: Buffer): void => {
+      if (start.toString('latin1', 0, preambleStart.length) === preambleStart) this.onPreamble(socket);
+      else if (acceptor === undefined) this.#accept(socket);
+      else if (isTls) acceptor.accept(socket);
+      else this.#refusePlain(socket);
+    };
+
     socket.on('error', () => undefined);
-    this.#connections.sort(socket, (isTls) => (isTls ? acceptor.accept(socket) : this.#refusePlain(socket)));
+    this.#connections.sort(socket, onSorted, acceptor === undefined ? firstFrameMsMax : undefined);
   }
 
   #secured({ credential, newcomer }: WireSecurity): SecureAcceptor {
@@ -272,9 +295,12 @@ export class TcpWire implements Wire {
       this.#report({ kind: 'busy', address: from, lateMs: splitter.largeBytes / handledBytesPerMs });
     });
     socket.on('close', () => this.#inbound.delete(link));
+    // The handshake has paused it.
+    socket.resume();
   }
 
   #report(report: WireReport): void {
+    if (report.kind === 'down') this.onDown(report.address);
     this.#reports?.tell(report);
   }
 }
