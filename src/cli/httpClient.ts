@@ -70,7 +70,7 @@ export function urlOf(address: string): string {
 
 let answering: string | undefined;
 
-/** The `host:port` from which the last successful response came. */
+/** The URL of the peer from which the last successful response came. */
 export function lastAnswering(): string | undefined {
   return answering;
 }
@@ -98,7 +98,7 @@ export async function fetchFirst(
         ...(headers && { headers }),
         signal: AbortSignal.timeout(timeoutMs),
       });
-      if (response.ok) answering = new URL(url).host;
+      if (response.ok) answering = url;
       if (response.status === otherSystemStatus) noteOtherSystem(url);
       else if (method === 'POST' || response.status !== 503) return response;
       else busy = response;

@@ -97,3 +97,5 @@ export const streamPageEntries = 256;
 export const leadMsMax = 45_000;
 /** How long `deploy` waits for the feature level that a file needs. */
 export const featureLevelMsMax = 8_000;
+/** The timeout for reading one log, which may have 10 MB and come over a slow link. */
+export const logMsMax = 30_000;

@@ -59,6 +59,7 @@ export interface Route {
   readonly canaryShare: number;
   /** Other peers with ready instances, and the releases of those. */
   readonly others: readonly {
+    readonly peer: string;
     readonly relay: string;
     readonly releases: readonly number[];
     readonly instances?: readonly Pick<InstanceReport, 'id' | 'release'>[];
@@ -224,9 +225,9 @@ function routesOf(app: App, hosts: readonly Host[]): readonly Route[] {
     .filter(({ kind }) => kind !== 'store')
     .map(({ name: service, path, domains }) => {
       const others = hosts
-        .map(({ relay, instances: all }) => {
+        .map(({ peer, relay, instances: all }) => {
           const instances = readyIn(all, app.name, service).filter(({ release }) => release !== takenBack);
-          return { relay, releases: [...new Set(instances.map(({ release }) => release))], instances };
+          return { peer, relay, releases: [...new Set(instances.map(({ release }) => release))], instances };
         })
         .filter(({ releases }) => releases.length > 0);
       const common = { app: app.name, service, path, domains, release: base, others };

@@ -25,6 +25,15 @@ export {
   peerMetrics,
   type SurgeReport,
 } from './history.ts';
+export {
+  atParameter,
+  hasStreams,
+  type NetworkProblem,
+  type NetworkReport,
+  type PairReport,
+  pathTextOf,
+  roundTripTextOf,
+} from './network.ts';
 export type { CellGroup, Finding, OverviewPeer, OverviewReport, Severity } from './overview.ts';
 export { type PolicyReport, policyBytesMax, type SettingReport } from './policy.ts';
 export { size } from './size.ts';

@@ -11,6 +11,6 @@ export { Overlay, type OverlayInit } from './overlay.ts';
 export { nameOfPeer, processOf, seatName } from './peerNames.ts';
 export { levelWithoutData, PeersWithoutData, withoutDataHint } from './peersWithoutData.ts';
 export { isPresent } from './peerTable.ts';
-export { featureLevel, levelHint, PeerVersions } from './peerVersions.ts';
+export { featureLevel, isAboutVersions, levelHint, PeerVersions } from './peerVersions.ts';
 export { belongingIn } from './persistedPeers.ts';
 export { peersFrom } from './ringOrder.ts';

@@ -23,6 +23,7 @@ import {
   type Fact,
   firstMembers,
   foundingProtocol,
+  isAboutVersions,
   levelWithoutData,
   type Membership,
   Overlay,
@@ -73,6 +74,8 @@ export interface PeerComponentInit {
   readonly gateway: Omit<GatewayInit, 'world' | 'scripts'>;
   /** Runs the instances of applications. Missing: this peer runs none. */
   readonly runner?: Runner | undefined;
+  /** Called after the view or the version of a peer has changed. */
+  readonly onPeers?: (view: View, versions: PeerState['versions']) => void;
   /** Counters of eventual writes, updated by this peer. */
   readonly eventual: EventualFigures;
 }
@@ -150,9 +153,11 @@ class Assembly {
       this.#absences.update(view, init.platform.world.clock.monotonicMs());
       const isKnown = (id: string): boolean => view.peers.some((peer) => peer.id === id);
       for (const facts of [this.#versions, this.#withoutData]) facts.removeStrangers(isKnown);
+      init.onPeers?.(view, this.#versions);
     });
     this.#membership.on.hint((fact) => {
       this.#versions.learn(fact);
+      if (this.#view !== undefined && isAboutVersions(fact)) init.onPeers?.(this.#view, this.#versions);
       this.#withoutData.learn(fact);
       this.#learn(fact);
       this.#readyIfServing();

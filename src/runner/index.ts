@@ -1,7 +1,14 @@
 /** The process beside a peer that runs the instances of applications, and proxies requests to them. */
 
 export { isNetwork } from './ingress/trustedProxies.ts';
-export { hasToken, peerPathPrefix, relayHeader, tokenHeader, viewerPathPrefix } from './ingress/videoProtocol.ts';
+export {
+  hasToken,
+  peerHeader,
+  peerPathPrefix,
+  relayHeader,
+  tokenHeader,
+  viewerPathPrefix,
+} from './ingress/videoProtocol.ts';
 export { Guard } from './instance/guard.ts';
 export { signal } from './instance/processTable.ts';
 export { remove, removedName } from './instance/removal.ts';
@@ -15,9 +22,12 @@ export type {
   DataMessage,
   HostCertificate,
   Output,
+  PathOrder,
   RunnerMessage,
   RunnerSettings,
+  SocketNote,
   StateReport,
+  StreamRequest,
   Task,
   TaskOrder,
   VideoRoute,

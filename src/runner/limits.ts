@@ -37,6 +37,8 @@ export const logCleanupMs = 60_000;
 /** Interval at which the access log is written, and maximum length of a path in it. */
 export const requestLogMs = 250;
 export const pathShownMax = 500;
+/** The minimum time between two exceptions of the ingress in the log. */
+export const faultLogMs = 10_000;
 /** The size of the log tail that is searched for the reason of a failure, and the maximum length of the reason. */
 export const errorTailBytesMax = 4_096;
 export const errorLengthMax = 200;
@@ -68,8 +70,16 @@ export const videoRequestsMax = 5_000;
 /** How long a request waits for an instance that is ready. */
 export const readyMsMax = 10_000;
 export const readyPollMs = 50;
-/** How long another peer may take to accept a connection. */
+/** How long another runner may take to answer on an open stream. */
 export const connectMsMax = 2_000;
+/** How long the peer may take to make a connection for its runner. */
+export const peerConnectMsMax = 10_000;
+/** The interval at which the runner tells its peer which channels have streams. */
+export const streamUseMs = 2_000;
+/** Idle connections to other peers stay longer than those to instances, because a new one takes four round trips. */
+export const peerIdleMsMax = 30_000;
+/** The weight of the newest response in the mean latency of an instance. */
+export const latencyWeight = 0.1;
 /** Idle connections to instances are closed before the instance closes them. */
 export const idleMsMax = 1_000;
 /** The first requests of an instance are not counted in its latency. */

@@ -1,19 +1,21 @@
-import { createServer } from 'node:net';
+import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { idOfAuthority, PeerCredential, readKeys, SecureAcceptor, welcomePeer } from '../security/index.ts';
+import { authenticator } from '../network/index.ts';
+import { idOfAuthority, PeerCredential, readKeys } from '../security/index.ts';
 import { DataTier } from './data/dataTier.ts';
 import { Ingress } from './ingress/ingress.ts';
 import { listen } from './ingress/listeners.ts';
 import { PeerLinks } from './ingress/peerLinks.ts';
-import { tcpOptions } from './ingress/port.ts';
 import { RequestLog } from './ingress/requestLog.ts';
 import { TrustedProxies } from './ingress/trustedProxies.ts';
 import { Machine } from './instance/machine.ts';
 import { closeInheritedFiles } from './isolation/inheritedFiles.ts';
 import { storesName } from './isolation/permissions.ts';
-import { orphanMsMax } from './limits.ts';
-import type { PeerMessage, RunnerMessage, RunnerSettings, Task, TaskOrder } from './messages.ts';
+import { faultLogMs, orphanMsMax } from './limits.ts';
+import type { PathOrder, PeerMessage, RunnerMessage, RunnerSettings, Task, TaskOrder } from './messages.ts';
+import { OlderPeerPort } from './peers/olderPeerPort.ts';
+import { RunnerStreams } from './peers/runnerStreams.ts';
 import { TaskList } from './taskList.ts';
 
 closeInheritedFiles();
@@ -23,9 +25,11 @@ const folder = join(settings.folder, 'run');
 const keys = settings.keys === '' ? undefined : readKeys(settings.keys);
 const credential = keys?.ok && keys.value !== undefined ? new PeerCredential(keys.value, []) : undefined;
 
-let [ingressAddress, relayAddress, problem] = ['', '', ''];
+let ingressAddress = '';
+let problem = '';
 /** The port through which the video process reaches other peers. It is opened with the first stream. */
 let tunnel: { address: string } | undefined;
+let lastFaultMs = Number.NEGATIVE_INFINITY;
 let isReportPending = false;
 let followed: readonly Task[] = [];
 
@@ -34,6 +38,15 @@ let followed: readonly Task[] = [];
  */
 function send(message: RunnerMessage): void {
   if (process.connected) process.send?.(message, () => undefined);
+}
+
+/** Passes an exception to the log of the peer. Each request may repeat it, so the rate is limited. */
+function onFault({ code, stack, message }: NodeJS.ErrnoException): void {
+  const hasClientLeft = code === 'ERR_STREAM_PREMATURE_CLOSE' || code === 'ERR_STREAM_UNABLE_TO_PIPE';
+  if (hasClientLeft || performance.now() - lastFaultMs < faultLogMs) return;
+
+  lastFaultMs = performance.now();
+  send({ kind: 'fault', text: stack ?? message });
 }
 
 /** Changes of one turn are reported together. */
@@ -45,7 +58,7 @@ function scheduleReport(): void {
     send({
       kind: 'report',
       ingress: ingressAddress,
-      relay: relayAddress,
+      relay: olderPeerPort.address,
       problem,
       ...(tunnel && { tunnel: tunnel.address }),
       ...tasks.report,
@@ -77,10 +90,14 @@ const machine = new Machine(
     return new Map(await Promise.all(urls));
   },
 );
-const links = new PeerLinks(credential);
+const streams = new RunnerStreams(credential, { send, serve: servePeer });
+const links = new PeerLinks(streams);
 const data: DataTier = new DataTier({
-  ...{ machine, links, logs: folder, folder: join(settings.folder, '..', storesName) },
-  onReport: (report) => relayAddress !== '' && send({ kind: 'data', data: { ...report, relay: relayAddress } }),
+  machine,
+  dialer: streams,
+  logs: folder,
+  folder: join(settings.folder, '..', storesName),
+  onReport: (report) => send({ kind: 'data', data: { ...report, relay: olderPeerPort.address } }),
 });
 const tasks = new TaskList(folder, machine, (task) => data.claim(task));
 /** The log of an application is removed after a day without requests. */
@@ -91,31 +108,29 @@ const ingress = new Ingress(
   requests,
   new TrustedProxies(settings.trustedProxies),
 );
+ingress.onFault = onFault;
 const { listeners } = ingress;
 
-/** Accepts requests from other peers. In a system with TLS they must authenticate. */
-async function openRelay(): Promise<string> {
-  const relay = ingress.openRelay((handlers) => data.forPeers(handlers));
-  if (credential === undefined) return listeners.open(relay, settings.relayHost, 0);
-  const acceptor = new SecureAcceptor(
-    credential,
-    true,
-    (socket) => {
-      if (credential.objection(socket) !== undefined) return void socket.destroy();
-      welcomePeer(socket);
-      relay.emit('connection', socket);
-    },
-    () => undefined,
-  );
-  const server = createServer(tcpOptions, (tcp) => {
-    tcp.on('error', () => tcp.destroy());
-    acceptor.accept(tcp);
-  });
-  return listeners.open(server, settings.relayHost, 0);
+const relay = ingress.openRelay((handlers) => data.forPeers(handlers));
+const olderPeerPort = new OlderPeerPort(settings.relayHost, {
+  accept: authenticator(credential, servePeer),
+  onChange: scheduleReport,
+  onFault,
+});
+
+function servePeer(stream: Socket): void {
+  listeners.adopt(relay, stream);
+}
+
+function followPaths(order: PathOrder): void {
+  streams.follow(order);
+  links.onPaths();
+
+  if (order.olderPeers.length > 0) olderPeerPort.open();
+  else olderPeerPort.close();
 }
 
 async function begin(): Promise<void> {
-  relayAddress = await openRelay();
   // Plain requests can be redirected only if the standard TLS port is served.
   const isRedirected = settings.ingress.some(({ port }) => port === tlsPort);
   const open = settings.ingress.map(({ host, port }) => listeners.open(ingress.open(isRedirected), host, port));
@@ -143,7 +158,9 @@ function followVideo({ video }: TaskOrder): void {
   );
 }
 
-function follow(order: PeerMessage): void {
+function follow(order: PeerMessage, socket: Socket | undefined): void {
+  if (order.kind === 'socket' || order.kind === 'handover') return streams.sockets.onMessage(order, socket);
+  if (order.kind === 'paths') return followPaths(order);
   if (order.kind === 'order') {
     if (order.routes !== undefined) ingress.follow(order.routes);
     ingress.certificates.follow(order.certificates, order.challenges);
@@ -168,6 +185,7 @@ function follow(order: PeerMessage): void {
  */
 function shutDownGracefully(): void {
   tasks.follow(followed.filter(({ check }) => check !== ''));
+  olderPeerPort.close();
   const databases = data.stopDatabases();
   void listeners
     .close()
@@ -180,7 +198,7 @@ function shutDownGracefully(): void {
     .finally(() => process.exit());
 }
 
-process.on('message', (order) => follow(order as PeerMessage));
+process.on('message', (order, socket) => follow(order as PeerMessage, socket as Socket | undefined));
 process.on('disconnect', shutDownGracefully);
 process.once('exit', () => requests.flush());
 if (!process.connected) process.exit();

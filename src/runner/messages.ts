@@ -1,4 +1,6 @@
 import type { Assignment, DataOrder, MachineData, Route, RunnerReport } from '../hosting/index.ts';
+import type { HandoverMessage } from '../network/index.ts';
+import type { Paths } from '../network/protocol/index.ts';
 import type { Admission } from '../security/index.ts';
 
 /** An assignment with data that only the peer has: the path of the archive, and the values of its secrets. */
@@ -78,8 +80,35 @@ export interface DataReport {
   readonly data: MachineData;
 }
 
+/** The paths to other peers. */
+export interface PathOrder {
+  readonly kind: 'paths';
+  readonly paths: Paths;
+  /** The running peers with a version before 0.5.0. Their runners have ports of their own. */
+  readonly olderPeers: readonly string[];
+}
+
+export type StreamRequest =
+  /** Asks for a connection to the port of a peer that the runner cannot dial. */
+  | { readonly kind: 'connect'; readonly request: number; readonly peer: string }
+  /** The channels that have streams of the runner. */
+  | { readonly kind: 'use'; readonly channels: readonly string[] };
+
+/** Comes with a socket that the peer port has accepted, or answers a `connect`. */
+export type SocketNote =
+  | { readonly kind: 'accepted'; readonly channel: string }
+  | { readonly kind: 'connected'; readonly request: number; readonly channel: string }
+  | { readonly kind: 'unreachable'; readonly request: number };
+
 /** All messages from a peer to its runner. */
-export type PeerMessage = TaskOrder | CommandOrder | ClientEvent | CommandInput | DataMessage;
+export type PeerMessage =
+  | TaskOrder
+  | CommandOrder
+  | ClientEvent
+  | CommandInput
+  | DataMessage
+  | PathOrder
+  | HandoverMessage<SocketNote>;
 
 /** A piece of the output of a command. */
 export interface Output {
@@ -106,7 +135,12 @@ export interface StateReport extends RunnerReport {
   readonly tunnel?: string;
 }
 
-export type RunnerMessage = ({ readonly kind: 'report' } & StateReport) | CommandReport | DataReport;
+export type RunnerMessage =
+  | ({ readonly kind: 'report' } & StateReport)
+  | CommandReport
+  | DataReport
+  | StreamRequest
+  | { readonly kind: 'fault'; readonly text: string };
 
 /** The settings of a runner. They do not change while it runs. */
 export interface RunnerSettings {
@@ -115,7 +149,7 @@ export interface RunnerSettings {
   readonly ingress: readonly { readonly host: string; readonly port: number }[];
   /** Addresses and networks of proxies whose `X-Forwarded-*` headers are trusted. */
   readonly trustedProxies?: readonly string[];
-  /** The host at which it accepts requests from other peers. */
+  /** The host of the peer port. Older peers reach the runner there. */
   readonly relayHost: string;
   /** The folder with the keys of the peer; empty in a system without TLS. */
   readonly keys: string;

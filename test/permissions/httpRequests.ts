@@ -12,6 +12,7 @@ export const httpRequests: Readonly<Record<string, Entry>> = {
   ...Object.fromEntries(page.split(' ').map((path) => [`GET ${path}`, ['read', 'none', '', 200] as const])),
   'GET /status': ['read', 'none', 'all', 200],
   'GET /metrics': ['read', 'none', '', 200],
+  'GET /network': ['read', 'none', '', 200],
   'GET /whoami': ['read', 'none', '', 200],
   'GET /overview': ['read', 'none', '', 200],
   'GET /history': ['read', 'none', '', 200],

@@ -13,6 +13,7 @@ import { text } from 'node:stream/consumers';
 import type { Pool } from 'undici';
 import { afterEach } from 'vitest';
 import type { Route } from '../../src/hosting/index.ts';
+import { authenticate, dial } from '../../src/network/index.ts';
 import type { Backend } from '../../src/runner/ingress/backend.ts';
 import { forward, newPool } from '../../src/runner/ingress/forward.ts';
 import { Ingress } from '../../src/runner/ingress/ingress.ts';
@@ -22,7 +23,8 @@ import type { Timeouts } from '../../src/runner/ingress/port.ts';
 import { RequestLog } from '../../src/runner/ingress/requestLog.ts';
 import { RequestTracker } from '../../src/runner/ingress/requestTracker.ts';
 import { TrustedProxies } from '../../src/runner/ingress/trustedProxies.ts';
-import { newAuthority } from '../../src/security/index.ts';
+import type { PeerDialer } from '../../src/runner/peers/peerDialer.ts';
+import { newAuthority, type PeerCredential } from '../../src/security/index.ts';
 
 export const ends: (() => unknown)[] = [];
 afterEach(async () => {
@@ -75,6 +77,11 @@ export const route: Route = {
   ...{ app: 'shop', service: 'web', path: '/', domains: [], release: 1, canary: 0, canaryShare: 0, others: [] },
 };
 
+/** Reaches other ingresses at their relay ports. */
+export function relayDialer(credential?: PeerCredential): PeerDialer {
+  return { connect: async ({ relay }) => authenticate(await dial(relay), credential), pathTo: () => 'older' };
+}
+
 interface PlaceOptions {
   readonly proxies?: readonly string[];
   readonly isRedirected?: boolean;
@@ -108,7 +115,7 @@ export class Place {
   static async start(
     instances: readonly Instance[],
     routes: readonly Partial<Route>[] | 'unknown' = [route],
-    links = new PeerLinks(undefined),
+    links = new PeerLinks(relayDialer()),
     { proxies = [], isRedirected = false, timeouts }: PlaceOptions = {},
   ): Promise<Place> {
     const place = new Place(instances, links, proxies);

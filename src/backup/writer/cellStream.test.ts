@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { openCell } from './cellStream.ts';
 
 const openedWith = (status: number, text: string) =>
-  openCell('1', '203.0.113.7:8401', async () => new Response(`${text}\n`, { status }));
+  openCell('1', { http: '203.0.113.7:8401' }, async () => new Response(`${text}\n`, { status }));
 
 test('a missing permission ends a backup at once, and a busy peer gives a reason to wait', async () => {
   const refusal = 'User shop may not do this: it needs the role operate.';

@@ -1,6 +1,6 @@
 import { userEnd } from '../../base/index.ts';
-import { refusalIn } from '../../httpApi/client/index.ts';
-import { otherSystemStatus } from '../../httpApi/index.ts';
+import { type PeerFetch, refusalIn } from '../../httpApi/client/index.ts';
+import { otherSystemStatus, type PeerReport } from '../../httpApi/index.ts';
 import { type ArchivedCell, type BackupRecord, PieceReader } from '../index.ts';
 import { pinMsMax } from './limits.ts';
 import { SavingError } from './savingError.ts';
@@ -13,23 +13,21 @@ export interface CellStream {
   close(): void;
 }
 
-/** Sends a request to a peer, with a login if its system needs one. */
-export type PeerFetch = (
-  address: string,
-  request: { readonly signal: AbortSignal; readonly headers?: Record<string, string> },
-) => Promise<Response>;
-
 /** The user lacks a permission, so waiting does not help. */
 class Forbidden extends SavingError {}
 
 /**
- * Pins a cell at its leader, whose HTTP address is `http`. Returns the reason if the cell cannot be read now. Throws a
+ * Pins a cell at its leader. Returns the reason if the cell cannot be read now. Throws a
  * `SavingError` if the user may not read it.
  */
-export async function openCell(cell: string, http: string, ask: PeerFetch): Promise<CellStream | string> {
-  if (http === '') return `cell ${cell} has no leader with an HTTP address that this machine can reach`;
+export async function openCell(
+  cell: string,
+  leader: PeerReport | undefined,
+  ask: PeerFetch,
+): Promise<CellStream | string> {
+  if (!leader?.http) return `cell ${cell} has no leader with an HTTP address that this machine can reach`;
   try {
-    return await pinned(cell, http, ask);
+    return await pinned(cell, leader, ask);
   } catch (error) {
     if (error instanceof Forbidden) throw error;
     const words = asWords(error);
@@ -39,14 +37,14 @@ export async function openCell(cell: string, http: string, ask: PeerFetch): Prom
   }
 }
 
-async function pinned(cell: string, http: string, ask: PeerFetch): Promise<CellStream | string> {
+async function pinned(cell: string, leader: PeerReport, ask: PeerFetch): Promise<CellStream | string> {
   const use = new AbortController();
   const close = (): void => use.abort();
   const late = setTimeout(close, pinMsMax);
-  const address = `http://${http}/backup?cell=${encodeURIComponent(cell)}`;
-  const response = await ask(address, { signal: use.signal }).finally(() => clearTimeout(late));
+  const path = `/backup?cell=${encodeURIComponent(cell)}`;
+  const response = await ask(leader, path, { signal: use.signal }).finally(() => clearTimeout(late));
   if (response.status === otherSystemStatus)
-    return `another system answers at ${http}, the address of the leader of cell ${cell}`;
+    return `another system answers at ${leader.http}, the address of the leader of cell ${cell}`;
   if (!response.ok || response.body === null) {
     const refusal = await refusalIn(response);
     // One peer may also answer 403 for a host name that it does not know.

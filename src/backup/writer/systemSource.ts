@@ -1,18 +1,14 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { reachablePeers } from '../../httpApi/client/index.ts';
+import { type PeerFetch, runningPeer } from '../../httpApi/client/index.ts';
 import { type CellReport, type StatusReport, systemHeader } from '../../httpApi/index.ts';
 import type { BackupRecord } from '../index.ts';
-import { type CellStream, openCell, type PeerFetch } from './cellStream.ts';
+import { type CellStream, openCell } from './cellStream.ts';
 import { cellOpenMsMax, openAgainMs, silentMsMax } from './limits.ts';
 import { SavingError } from './savingError.ts';
 
 /** The peer through which a system is found. */
 export interface SystemEntry {
-  /** The address at which the peer was reached; undefined on its own machine. */
-  readonly http: string | undefined;
   status(): Promise<StatusReport>;
-  /** The `host:port` from which the last status came. */
-  readonly reachedAt?: () => string | undefined;
   readonly fetch: PeerFetch;
   /** Called with the reason if a cell cannot be read for some time. */
   onWait(reason: string): void;
@@ -40,7 +36,7 @@ export async function openRecords(entry: SystemEntry): Promise<CellStream | stri
   return untilOpen(entry, async (report) => {
     const { reservedCell } = report;
     if (reservedCell === undefined) return noCell;
-    return lackOf(reservedCell) ?? (await openerOf(report, entry))(reservedCell);
+    return lackOf(reservedCell) ?? openerOf(report, entry)(reservedCell);
   });
 }
 
@@ -68,7 +64,7 @@ async function openAll(report: StatusReport, entry: SystemEntry): Promise<Source
   const stuck = report.cells.map(lackOf).find((reason) => reason !== undefined);
   if (stuck !== undefined) return stuck;
   const beganMs = performance.now();
-  const open = await openerOf(report, entry);
+  const open = openerOf(report, entry);
   const opened = await Promise.all(report.cells.map(open));
   const cells = opened.filter((one) => typeof one !== 'string');
   const trouble = opened.find((one) => typeof one === 'string') ?? gapOf(cells);
@@ -78,20 +74,10 @@ async function openAll(report: StatusReport, entry: SystemEntry): Promise<Source
 }
 
 /** Opens cells at their leaders. Peers of another system refuse, wherever the addresses lead from this machine. */
-async function openerOf(
-  report: StatusReport,
-  entry: SystemEntry,
-): Promise<(cell: CellReport) => Promise<CellStream | string>> {
-  const addresses = addressesIn({ peers: await reachablePeers(entry.http, report) });
-  const fetch: PeerFetch = (address, { signal }) =>
-    entry.fetch(address, { signal, headers: { [systemHeader]: report.systemId } });
-  return async ({ cell, leader }) => {
-    const announced = addresses.get(leader) ?? '';
-    // A tunnel or a mapped port reaches the peer that sent the report. A load balancer reaches any peer.
-    const direct = leader === report.self.name ? entry.reachedAt?.() : undefined;
-    const opened = direct === undefined || direct === announced ? undefined : await openCell(cell, direct, fetch);
-    return typeof opened === 'object' ? opened : openCell(cell, announced, fetch);
-  };
+function openerOf(report: StatusReport, entry: SystemEntry): (cell: CellReport) => Promise<CellStream | string> {
+  const headers = { [systemHeader]: report.systemId };
+  const fetch: PeerFetch = (peer, path, { signal }) => entry.fetch(peer, path, { signal, headers });
+  return ({ cell, leader }) => openCell(cell, runningPeer(report, leader), fetch);
 }
 
 /** Why a cell is unavailable; undefined if it has a majority of its members. */
@@ -99,15 +85,6 @@ function lackOf({ cell, survivesFailuresNow, repairs }: CellReport): string | un
   if (survivesFailuresNow >= 0) return undefined;
   const reasons = repairs.length === 0 ? '' : ` (${repairs.join(', ')})`;
   return `cell ${cell} has no majority of its members${reasons}`;
-}
-
-/**
- * HTTP addresses of the present peers by name. A dead peer or one that left may share its name with the peer that
- * replaced it.
- */
-export function addressesIn({ peers }: Pick<StatusReport, 'peers'>): ReadonlyMap<string, string> {
-  const there = peers.filter(({ status }) => status !== 'dead' && status !== 'left');
-  return new Map(there.map(({ name, http }) => [name, http]));
 }
 
 /** Passes every record of all cells to `take`. The records of one cell keep their order. */

@@ -8,7 +8,12 @@ test('a user without the permission gets the refusal, not an empty log', async (
   const refusal = 'User shop may not do this: it needs the role operate.';
   const server = createServer(({ url, headers }, response) => {
     if (url === '/status')
-      response.end(JSON.stringify({ peers: [{ name: 'a', status: 'alive', http: headers.host }] }));
+      response.end(
+        JSON.stringify({
+          self: { name: 'a' },
+          peers: [{ name: 'a', version: '0.5.0', status: 'alive', http: headers.host }],
+        }),
+      );
     else response.writeHead(403).end(`${refusal}\n`);
   });
   onTestFinished(() => void server.close());

@@ -1,9 +1,9 @@
 import { LogFollower, type LogWindow, refusalIn } from '../../httpApi/client/index.ts';
-import type { StatusReport } from '../../httpApi/index.ts';
+import type { PeerReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
-import { fetchJson, type PeerFlags, urlOf } from '../httpClient.ts';
-import { responseMsMax } from '../limits.ts';
-import { fetchPeer } from '../peerLogin.ts';
+import type { PeerFlags } from '../httpClient.ts';
+import { logMsMax } from '../limits.ts';
+import { SystemClient } from '../systemClient.ts';
 
 const unitMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
@@ -25,19 +25,29 @@ export function sinceMsOf(text: string, nowMs: number, option = '--since'): numb
 /** The logs of an application on all peers. */
 export class AppLogs extends LogFollower {
   constructor(name: string, part: string | undefined, window: LogWindow, flags: PeerFlags) {
-    const peers = async () => (await fetchJson<StatusReport>('/status', flags)).peers;
-    super(name, part, window, { peers, urlOf, bytesAt });
+    const client = new SystemClient(flags);
+    const silentPeers = new Set<string>();
+
+    super(name, part, window, {
+      peers: async () => (await client.status()).peers,
+      bytesAt: (peer, path) =>
+        bytesAt(client, peer, path).catch((error) => {
+          if (error instanceof Exit) throw error;
+          if (!silentPeers.has(peer.name))
+            console.error(`Peer ${peer.name} does not answer, so its lines are missing. See selfman network.`);
+          silentPeers.add(peer.name);
+          return undefined;
+        }),
+    });
   }
 }
 
-/** Undefined if the peer does not answer, or has no such log any more. Throws an `Exit` if it forbids the request. */
-async function bytesAt(url: string): Promise<Buffer | undefined> {
-  try {
-    const response = await fetchPeer(url, { signal: AbortSignal.timeout(responseMsMax) });
-    if (response.status === 403) throw new Exit(1, await refusalIn(response));
-    return response.ok ? Buffer.from(await response.arrayBuffer()) : undefined;
-  } catch (error) {
-    if (error instanceof Exit) throw error;
-    return undefined;
-  }
+/** Undefined if the peer has no such log any more. Throws if it does not answer, and an `Exit` if it forbids the request. */
+async function bytesAt(client: SystemClient, peer: PeerReport, path: string): Promise<Buffer | undefined> {
+  const response = await client.fetch(peer, path, { signal: AbortSignal.timeout(logMsMax) });
+  if (response.status === 403) throw new Exit(1, await refusalIn(response));
+  if (response.status === 503) throw new Error(await refusalIn(response));
+
+  const bytes = Buffer.from(await response.arrayBuffer());
+  return response.ok ? bytes : undefined;
 }

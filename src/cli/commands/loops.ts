@@ -1,7 +1,10 @@
-import type { AppLoopReport, LoopsReport, StatusReport } from '../../httpApi/index.ts';
+import { refusalIn } from '../../httpApi/client/index.ts';
+import type { AppLoopReport, LoopsReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { printJson, table } from '../format.ts';
 import { candidates, fetchFirst, fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
+import { responseMsMax } from '../limits.ts';
+import { SystemClient } from '../systemClient.ts';
 
 /** Lists the loops of a peer: what each aims for, and whether it may act. */
 export async function loops(flags: PeerFlags & { readonly json?: boolean }): Promise<void> {
@@ -44,15 +47,21 @@ export async function whyNot(words: readonly string[], flags: PeerFlags): Promis
   const [action = '', cell, peer = ''] = words;
   if (!actions.includes(action) || cell === undefined)
     throw new Exit(2, `Use selfman why not ${actions.join('|')} CELL [PEER]. selfman status shows the cells.`);
-  const { cells, peers } = await fetchJson<StatusReport>('/status', flags);
+  const client = new SystemClient(flags);
+  const { self, cells, peers } = await client.status();
   const found = cells.find((one) => one.cell === cell);
   if (found === undefined) throw new Exit(1, `There is no cell ${cell}. selfman status shows the cells.`);
   const deciders = action === 'move' ? found.members : [found.leader];
   const reachable = peers.filter(({ name, status, http }) => deciders.includes(name) && status === 'alive' && http);
-  const targets = reachable.length === 0 ? [flags] : reachable.map(({ http }) => ({ ...flags, http }));
+  const targets = reachable.length === 0 ? peers.filter(({ id }) => id === self.id) : reachable;
   const query = new URLSearchParams({ do: action, cell, peer });
   for (const target of targets) {
-    const { lines } = await fetchJson<{ readonly lines: readonly string[] }>(`/why-not?${query}`, target);
+    const signal = AbortSignal.timeout(responseMsMax);
+    const response = await client.fetch(target, `/why-not?${query}`, { signal }).catch(() => undefined);
+    if (response === undefined) throw new Exit(3, `Peer ${target.name} does not answer. See selfman network.`);
+    if (!response.ok) throw new Exit(response.status === 503 ? 3 : 1, await refusalIn(response));
+
+    const { lines } = (await response.json()) as { readonly lines: readonly string[] };
     for (const line of lines) console.log(line);
   }
 }

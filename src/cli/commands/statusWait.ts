@@ -1,7 +1,9 @@
+import { type PeerFetch, runningPeer } from '../../httpApi/client/index.ts';
 import { allCells, type StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
-import { candidates, fetchFirst, type PeerFlags, unreachable, urlOf } from '../httpClient.ts';
-import { statusPollMs, wholeMsMax, wholeSteadyMs } from '../limits.ts';
+import { candidates, fetchFirst, type PeerFlags, unreachable } from '../httpClient.ts';
+import { responseMsMax, statusPollMs, wholeMsMax, wholeSteadyMs } from '../limits.ts';
+import { fetchThrough } from '../systemClient.ts';
 
 /**
  * Resolves with the status after the system has had all its copies for two seconds: a peer that has just been stopped
@@ -14,7 +16,9 @@ export async function whole(flags: PeerFlags, path: string): Promise<StatusRepor
   for (;;) {
     const report = await statusOf(candidates(flags.http, flags.data), path);
     const missing =
-      report === undefined ? unreachable(candidates(flags.http, flags.data), flags.data) : await lack(report);
+      report === undefined
+        ? unreachable(candidates(flags.http, flags.data), flags.data)
+        : await lack(report, fetchThrough(report, flags));
     const now = performance.now();
     sinceMs = missing === '' ? Math.min(sinceMs, now) : Number.POSITIVE_INFINITY;
     if (report !== undefined && now - sinceMs >= wholeSteadyMs) return report;
@@ -25,7 +29,7 @@ export async function whole(flags: PeerFlags, path: string): Promise<StatusRepor
   }
 }
 
-async function statusOf(urls: readonly string[], path = '/status'): Promise<StatusReport | undefined> {
+async function statusOf(urls: readonly string[], path: string): Promise<StatusReport | undefined> {
   const response = await fetchFirst(urls, path);
   return response?.ok ? ((await response.json()) as StatusReport) : undefined;
 }
@@ -34,10 +38,10 @@ async function statusOf(urls: readonly string[], path = '/status'): Promise<Stat
  * Returns a sentence that says what the system lacks, or an empty string. Asks the leader of each cell, which knows
  * most about its members.
  */
-async function lack(report: StatusReport): Promise<string> {
+async function lack(report: StatusReport, fetch: PeerFetch): Promise<string> {
   if (report.cells.length === 0) return 'the peer does not know any cell yet.';
   const leaders = new Set(allCells(report).map(({ leader }) => leader));
-  const reports = await Promise.all([...leaders].map((name) => reportOfLeader(report, name)));
+  const reports = await Promise.all([...leaders].map((name) => reportOfLeader(report, name, fetch)));
   for (const cell of allCells(report)) {
     const ofLeader = reports.find((one) => one?.self.name === cell.leader);
     const own = ofLeader && allCells(ofLeader).find((one) => one.cell === cell.cell);
@@ -47,9 +51,14 @@ async function lack(report: StatusReport): Promise<string> {
   return '';
 }
 
-function reportOfLeader(report: StatusReport, name: string): Promise<StatusReport | undefined> {
-  const http = report.peers.find((peer) => peer.name === name && peer.status === 'alive')?.http ?? '';
-  return http === '' || name === report.self.name ? Promise.resolve(report) : statusOf([urlOf(http)]);
+/** Undefined if the leader does not answer. */
+async function reportOfLeader(report: StatusReport, name: string, fetch: PeerFetch): Promise<StatusReport | undefined> {
+  const leader = runningPeer(report, name);
+  if (leader?.status !== 'alive' || name === report.self.name) return report;
+
+  return fetch(leader, '/status', { signal: AbortSignal.timeout(responseMsMax) })
+    .then((response) => response.json() as Promise<StatusReport>)
+    .catch(() => undefined);
 }
 
 /** Returns what a cell lacks, worded to follow its name in a sentence, or an empty string. */

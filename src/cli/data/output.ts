@@ -1,11 +1,10 @@
 import { appendFile, fstatSync } from 'node:fs';
 import { FileSink, SavingError, type Sink, type Source, type SystemEntry } from '../../backup/writer/index.ts';
-import type { StatusReport } from '../../httpApi/index.ts';
 import { Exit, ignoreBrokenPipe } from '../exit.ts';
-import { fetchJson, lastAnswering, type PeerFlags } from '../httpClient.ts';
-import { fetchPeer } from '../peerLogin.ts';
+import type { PeerFlags } from '../httpClient.ts';
 import { makeOutputPrivate } from '../privateOutput.ts';
 import { Progress } from '../progress.ts';
+import { SystemClient } from '../systemClient.ts';
 
 /** File descriptor of standard output. */
 const outputNumber = 1;
@@ -57,11 +56,10 @@ function exit(thrown: unknown): never {
 }
 
 function entryOf(flags: PeerFlags): SystemEntry {
+  const { status, fetch } = new SystemClient(flags);
   return {
-    http: flags.http,
-    status: () => fetchJson<StatusReport>('/status', flags),
-    reachedAt: lastAnswering,
-    fetch: fetchPeer,
+    status,
+    fetch,
     onWait: (reason) => console.error(`Waiting for all cells: ${reason}.`),
   };
 }

@@ -56,7 +56,7 @@ function nameOfFile(path: string): string {
 /** All parts of a file go to one peer. */
 async function connect(name: string, flags: PeerFlags): Promise<Put> {
   await (await fetchText('/status', flags)).arrayBuffer();
-  const url = flags.http === undefined ? urlOf(lastAnswering()!) : urlOf(flags.http);
+  const url = flags.http === undefined ? lastAnswering()! : urlOf(flags.http);
   const headers = deployKeyIn(flags.data);
   return async (path, body) => {
     const address = `${url}/tv/${encodeURIComponent(name)}${path}`;

@@ -1,7 +1,8 @@
 /** Requests to peers over HTTP: where this machine reaches them, and why they refuse. */
 
 export { LogFollower, type LogWindow } from './logFollower.ts';
-export { reachablePeers } from './reachablePeers.ts';
+export { type PeerFetch, runningPeer } from './peerFetch.ts';
+export { httpAddressOf, reachablePeers } from './reachablePeers.ts';
 export { refusalIn } from './refusal.ts';
 export { type AllowedHosts, originProblem } from './requestOrigin.ts';
-export { type PeerLogin, type PeerRequest, securedFetch } from './securedFetch.ts';
+export { authorizationOf, type PeerLogin, type PeerRequest, responseTo, securedFetch } from './securedFetch.ts';

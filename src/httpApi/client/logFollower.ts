@@ -1,8 +1,7 @@
 import type { LogReport, PeerReport } from '../index.ts';
 
 interface PeerLog extends LogReport {
-  readonly peer: string;
-  readonly url: string;
+  readonly peer: PeerReport;
 }
 
 /** A line that an instance or a run has printed. `time` is in ISO 8601, in UTC. */
@@ -20,9 +19,8 @@ export interface LogWindow {
 /** The interface by which a follower reaches the peers. */
 export interface LogFollowerHost {
   peers(): Promise<readonly PeerReport[]>;
-  urlOf(address: string): string;
   /** Returns undefined if the peer does not answer, or has no such log any more. */
-  bytesAt(url: string): Promise<Buffer | undefined>;
+  bytesAt(peer: PeerReport, path: string): Promise<Buffer | undefined>;
 }
 
 /** The output of an application's instances and runs, including those that have ended. */
@@ -61,34 +59,35 @@ export class LogFollower {
   }
 
   /** The logs of a peer. `from` is where each one goes on. */
-  async #logsOf({ name: peer, status, http }: PeerReport): Promise<readonly PeerLog[]> {
-    if (status !== 'alive' || !http) return [];
-    const shown = this.#shown.get(peer);
-    const url = `${this.#host.urlOf(http)}/apps/${this.#name}`;
-    const listed = await this.#host.bytesAt(`${url}/logs?lines=${shown === undefined ? this.#window.lines : 0}`);
+  async #logsOf(peer: PeerReport): Promise<readonly PeerLog[]> {
+    if (peer.status !== 'alive' || !peer.http) return [];
+    const shown = this.#shown.get(peer.name);
+    const lines = shown === undefined ? this.#window.lines : 0;
+    const listed = await this.#host.bytesAt(peer, `/apps/${this.#name}/logs?lines=${lines}`);
     if (listed === undefined) return [];
     const all = (JSON.parse(String(listed)) as readonly LogReport[]).filter(({ id }) => this.#isWanted(id));
     const logs = all.map((log) => {
       const start = log.atMs < this.#window.sinceMs ? log.bytes : log.from;
       const from = shown === undefined ? start : (shown.get(log.id) ?? 0);
       // A log that has become too long begins anew.
-      return { ...log, peer, url, from: from > log.bytes ? 0 : from };
+      return { ...log, peer, from: from > log.bytes ? 0 : from };
     });
-    this.#shown.set(peer, new Map(logs.map(({ id, from }) => [id, from])));
+    this.#shown.set(peer.name, new Map(logs.map(({ id, from }) => [id, from])));
     return logs;
   }
 
-  async #linesOf({ peer, url, id, from, bytes, atMs }: PeerLog): Promise<readonly Line[]> {
-    const printed = bytes > from ? await this.#host.bytesAt(`${url}/${id}/log?from=${from}`) : undefined;
+  async #linesOf({ peer, id, from, bytes, atMs }: PeerLog): Promise<readonly Line[]> {
+    const printed =
+      bytes > from ? await this.#host.bytesAt(peer, `/apps/${this.#name}/${id}/log?from=${from}`) : undefined;
     if (printed === undefined) return [];
-    this.#shown.get(peer)!.set(id, from + printed.length);
+    this.#shown.get(peer.name)!.set(id, from + printed.length);
     // The second part of a line that was shown before it was complete has no time.
     let time = new Date(atMs).toISOString();
     const lines = String(printed).replace(/\n$/, '').split('\n');
     return lines.map((line) => {
       const [, began, text = line] = /^(\d{4}-\S+Z) (.*)$/s.exec(line) ?? [];
       time = began ?? time;
-      return { time, text: `${id} ${peer}  ${text}` };
+      return { time, text: `${id} ${peer.name}  ${text}` };
     });
   }
 }

@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { networkInterfaces } from 'node:os';
 import { isLoopback } from '../../base/index.ts';
-import type { PeerReport, StatusReport } from '../index.ts';
+import type { PeerReport } from '../index.ts';
 
 /**
  * The peers with the addresses at which this machine reaches them. A loopback address of a peer on another machine
@@ -12,7 +12,7 @@ import type { PeerReport, StatusReport } from '../index.ts';
  */
 export async function reachablePeers(
   reachedAt: string | undefined,
-  { self, peers }: Pick<StatusReport, 'self' | 'peers'>,
+  { self, peers }: { readonly self: Pick<PeerReport, 'name'>; readonly peers: readonly PeerReport[] },
 ): Promise<PeerReport[]> {
   const isReachedHere = reachedAt === undefined || (await isHere(hostIn(reachedAt)));
   const reached = async (peer: PeerReport): Promise<PeerReport> => {
@@ -24,6 +24,17 @@ export async function reachablePeers(
     return { ...peer, http: away(peer.http), redis: away(peer.redis) };
   };
   return Promise.all(peers.map(reached));
+}
+
+/** Returns the HTTP address of a peer by the same rules. Throws if this machine cannot reach it. */
+export async function httpAddressOf(
+  peer: PeerReport,
+  reachedAt: string | undefined,
+  self: Pick<PeerReport, 'name'>,
+): Promise<string> {
+  const [reached] = await reachablePeers(reachedAt, { self, peers: [peer] });
+  if (!reached?.http) throw new Error(`${peer.name} has no HTTP address that this machine can reach`);
+  return reached.http;
 }
 
 /** Whether a host name or IP address is this machine. */

@@ -169,3 +169,7 @@ export const handOverDataMsMax = 30_000;
 export const runnerSilentMsMax = 3_000;
 /** How often a report that a client watches is made again. */
 export const reportPollMs = 3_000;
+/** How long `GET /network` waits for the links of another peer. Commands wait 3 s for a response. */
+export const linksMsMax = 2_000;
+/** An idle stream to the HTTP interface of another peer is closed before that peer closes it, after 5 s. */
+export const peerHttpIdleMs = 3_000;

@@ -1,5 +1,6 @@
 import { Cells, memberDeadMs as usualDeadMs } from '../../cell/index.ts';
 import { json, Store, textKey } from '../../client/index.ts';
+import type { PeerFetch } from '../../httpApi/client/index.ts';
 import type { StatusReport } from '../../httpApi/index.ts';
 import { type FileBudget, fileBudget, openFileLimit } from '../../world/real/index.ts';
 import { readNote, removeNote, writeNote } from '../folder/index.ts';
@@ -25,13 +26,14 @@ import {
 import { AppLoops } from './loops/appLoops.ts';
 import { AppStores } from './loops/appStores.ts';
 import { LoopAdmin } from './loops/loopAdmin.ts';
+import { peerFetchOf } from './network/peerHttp.ts';
 import type { PeerServices } from './operations/operation.ts';
 import { ignoredOptions, settingsIn } from './optionSettings.ts';
 import { type CheckedOptions, checkOptions, type PeerOptions } from './options.ts';
 import { MaintenanceTerm } from './records/maintenanceTerm.ts';
 import { SystemPolicy } from './records/systemPolicy.ts';
 import { expelledText, isOpen } from './security/ownKeys.ts';
-import { fetchOf, type SecurityHost } from './security/peerSecurity.ts';
+import type { SecurityHost } from './security/peerSecurity.ts';
 import { type PeerParts, startPeer } from './startup/assembly.ts';
 import { folderNote, localAddress } from './startup/folderNote.ts';
 import { reasonAgainst } from './startup/operatingSystem.ts';
@@ -58,6 +60,7 @@ export class Peer {
   readonly #apps: HostedApps;
   readonly #data: HostedData;
   readonly #streams: HostedStreams;
+  readonly #fetch: PeerFetch;
   readonly #startedMs = performance.now();
   /** Resolves when the peer stops, so that nothing waits for work that is no longer done. */
   readonly #stopping: Promise<undefined>;
@@ -73,7 +76,9 @@ export class Peer {
     this.#systemId = (readNote(options.data) ?? { systemId: '' }).systemId;
     this.#policy = new SystemPolicy(root, this.name, settingsIn(options));
     const manager = new MaintenanceTerm(root, this.name);
-    const own = { by: this.name, status: () => this.status(), fetch: fetchOf(security) };
+    const self = { name: this.name, http: localAddress(options, options.http, this.http) };
+    this.#fetch = peerFetchOf(self, parts.network.peers, security?.credential);
+    const own = { by: this.name, status: () => this.status(), fetch: this.#fetch };
     this.#backups = new BackupSchedule(backupHost({ manager, policy: this.#policy, log, ...own }), backupCheckMs);
     this.#backupStatus = new BackupStatus(root.records, this.#policy);
     security?.open({
@@ -138,6 +143,8 @@ export class Peer {
       loops: new LoopAdmin(root.records),
       data: peer.#data,
       monitor: parts.monitor,
+      network: parts.network,
+      fetch: peer.#fetch,
       appStores,
       appLoops: new AppLoops(appStores),
       systemId: () => systemId,
@@ -263,6 +270,7 @@ export class Peer {
     await this.#handOn();
     if (!options.holds) await this.#leaveAtOnce();
     root.stop();
+    this.#parts.network.close();
     await platform.close();
     await http?.close();
     security?.close();

@@ -2,11 +2,13 @@ import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { DataOrder } from '../../hosting/index.ts';
+import type { StreamOptions } from '../../network/index.ts';
 import { releaseHeader } from '../ingress/headers.ts';
-import type { PeerLinks } from '../ingress/peerLinks.ts';
 import type { Handlers } from '../ingress/port.ts';
 import { refuseUpgrade } from '../ingress/upgrade.ts';
 import { connectMsMax, linkPollMs, linkWaitMs } from '../limits.ts';
+import type { PeerDialer } from '../peers/peerDialer.ts';
 
 /** A request for a stream of bytes to a copy on another peer. */
 export interface LinkRequest {
@@ -24,14 +26,15 @@ const pathPattern = /^\/\.data\/(client|admin|folder)\/(\w+)\/(\d+)$/;
 const tokenHeader = 'x-selfman-data';
 const accepted = 'HTTP/1.1 101 Switching Protocols\r\n\r\n';
 
-/** Links for databases and folders, through the relays of peers. Applications reach those too, so each has a token. */
+/** Links for databases and folders, over streams between runners. Without TLS only its token protects a link. */
 export class DataLinks {
-  readonly #links: PeerLinks;
+  readonly #dialer: PeerDialer;
   /** Empty until the first order. */
   key = '';
+  relays: DataOrder['relays'] = {};
 
-  constructor(links: PeerLinks) {
-    this.#links = links;
+  constructor(dialer: PeerDialer) {
+    this.#dialer = dialer;
   }
 
   /** Returns a secret for one purpose, which all peers compute alike. */
@@ -45,8 +48,9 @@ export class DataLinks {
   }
 
   /** Returns a paused link; undefined if the peer cannot be reached or refuses. The caller sends the first bytes. */
-  async dial(relay: string | undefined, { purpose, id, term }: LinkRequest): Promise<Duplex | undefined> {
-    const link = relay ? await this.#links.connect(relay).catch(() => undefined) : undefined;
+  async dial(peer: string, { purpose, id, term }: LinkRequest, options?: StreamOptions): Promise<Duplex | undefined> {
+    const relay = this.relays[peer];
+    const link = relay ? await this.#dialer.connect({ peer, relay }, options).catch(() => undefined) : undefined;
     if (link === undefined) return undefined;
     const path = `/.data/${purpose}/${id}/${term}`;
     const headers = `host: peer\r\nconnection: upgrade\r\nupgrade: data\r\n${tokenHeader}: ${this.secretFor(path)}`;
@@ -89,16 +93,5 @@ export class DataLinks {
       return take(link);
     }
     refuseUpgrade(link, '503 Service Unavailable');
-  }
-}
-
-/** Passes bytes in both directions. When one side closes, the other one still gets what it has sent. */
-export function joinStreams(a: Duplex, b: Duplex): void {
-  for (const [from, to] of [
-    [a, b],
-    [b, a],
-  ] as const) {
-    from.on('error', () => undefined).once('close', () => to.end(() => to.destroy()));
-    from.pipe(to);
   }
 }

@@ -2,11 +2,11 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { dataNameOf, hasOpened, type MachineData } from '../../hosting/index.ts';
-import type { PeerLinks } from '../ingress/peerLinks.ts';
 import type { Handlers } from '../ingress/port.ts';
 import type { Machine } from '../instance/machine.ts';
 import { lastUpdateMsMax, newDatabaseMsMax, readyPollMs } from '../limits.ts';
 import type { DataMessage, Task } from '../messages.ts';
+import type { PeerDialer } from '../peers/peerDialer.ts';
 import type { DataContext } from './dataContext.ts';
 import { DataLinks } from './dataLinks.ts';
 import { type FolderClaim, FolderClaims } from './folders/folderClaims.ts';
@@ -19,7 +19,7 @@ import { removeCopies, spaceOf } from './storeFolder.ts';
 
 export interface DataTierInit {
   readonly machine: Machine;
-  readonly links: PeerLinks;
+  readonly dialer: PeerDialer;
   /** The folders for the copies, and for logs. */
   readonly folder: string;
   readonly logs: string;
@@ -43,10 +43,10 @@ export class DataTier {
   #order: DataMessage | undefined;
   #isReportPending = false;
 
-  constructor({ machine, links, folder, logs, onReport }: DataTierInit) {
+  constructor({ machine, dialer, folder, logs, onReport }: DataTierInit) {
     this.#onReport = onReport;
     this.#context = {
-      ...{ machine, links: new DataLinks(links), stores: folder },
+      ...{ machine, links: new DataLinks(dialer), stores: folder },
       log: (name, chunk) => machine.logIn(join(logs, name)).write(chunk),
       changed: () => this.#scheduleReport(),
     };
@@ -60,6 +60,7 @@ export class DataTier {
     const isNews = order.deleted.length !== this.#order?.deleted.length;
     this.#order = order;
     this.#context.links.key = order.key;
+    this.#context.links.relays = order.relays;
     const sets = [...order.databases, ...order.folders].map(({ record }) => record);
     const own = sets.filter(({ copies }) => copies.includes(order.self)).map(({ id }) => id);
     const surplus = [...order.deleted, ...sets.map(({ id }) => id).filter((id) => !own.includes(id))];
@@ -70,15 +71,15 @@ export class DataTier {
       void this.#context.machine.isAlone.then(() => removeCopies(this.#context.stores, idle, isFirst));
     this.#followDatabases(order, own);
     for (const one of order.folders.filter(({ record: { id } }) => own.includes(id) && !this.#stopping.has(id))) {
-      const folder = this.#folders.get(one.record.id) ?? new KeptFolder(this.#context, this.#claims, one, order);
+      const folder = this.#folders.get(one.record.id) ?? new KeptFolder(this.#context, this.#claims, one, order.self);
       this.#folders.set(one.record.id, folder);
-      folder.follow(one, order);
+      folder.follow(one);
     }
     this.#scheduleReport();
   }
 
   #followDatabases(order: DataMessage, own: readonly string[]): void {
-    const { self, databases, relays, backup } = order;
+    const { self, databases, backup } = order;
     for (const [name, gate] of this.#gates) if (databases.every(({ record }) => record.name !== name)) gate.follow();
     const archived = databases.filter(({ record, spec }) => record.archiver === self && spec && backup);
     for (const [id, archiver] of this.#archivers)
@@ -93,7 +94,7 @@ export class DataTier {
       }
       const local = primary === self ? this.#databases.get(id) : undefined;
       const isFull = local?.state.isFull ?? one.isFull;
-      parts.gate.follow(one.spec && { record: one.record, relay: relays[primary], local, isFull });
+      parts.gate.follow(one.spec && { record: one.record, local, isFull });
       if (!archived.includes(one)) continue;
       const archiver = this.#archivers.get(id) ?? new Archiver(parts, self);
       this.#archivers.set(id, archiver);

@@ -90,12 +90,10 @@ class Exchange implements Dispatcher.DispatchHandler {
     this.#resolve = resolve;
     this.#onResponse = tracker?.begin(!observer?.isLongPoll);
     this.#observer = observer;
-    response.on('close', () => this.#abort());
+    response.on('close', this.#abort);
   }
 
-  #abort(): void {
-    this.#controller?.abort(new Error('the client left'));
-  }
+  readonly #abort = (): void => this.#controller?.abort(new Error('the client left'));
 
   onRequestStart(controller: Dispatcher.DispatchController): void {
     this.#controller = controller;
@@ -149,6 +147,7 @@ class Exchange implements Dispatcher.DispatchHandler {
 
   #end(outcome: Outcome): void {
     this.#controller = undefined;
+    if (outcome !== 'done') this.#response.off('close', this.#abort);
     this.#endStream?.();
     this.#tracker?.end();
     this.#resolve(outcome);

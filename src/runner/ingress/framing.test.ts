@@ -22,7 +22,7 @@ test.each([
   'HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket',
 ])('the response %j becomes 502 after one retry, also through another peer', async (head) => {
   const place = await responding(head);
-  const other = await Place.start([], [{ others: [{ relay: place.relay, releases: [1] }] }]);
+  const other = await Place.start([], [{ others: [{ peer: 'b', relay: place.relay, releases: [1] }] }]);
   for (const { port } of [place, other])
     expect(await ask(port)).toMatchObject({ status: 502, text: 'The application sent an invalid response.\n' });
   expect(place.instances[0]!.tracker.figures).toMatchObject({ requests: 4, failures: 4 });

@@ -15,6 +15,7 @@ import {
   http2To,
   Instance,
   Place,
+  relayDialer,
   route,
   say,
   serve,
@@ -36,7 +37,7 @@ test('the access log has each request once, without its query', async () => {
     else response.writeHead(404).end();
   };
   const place = await serve(half);
-  const first = await Place.start([], [{ others: [{ relay: place.relay, releases: [1] }] }]);
+  const first = await Place.start([], [{ others: [{ peer: 'b', relay: place.relay, releases: [1] }] }]);
   await ask(first.port, { path: '/cart?token=secret', method: 'POST' }, 'a body');
   await expect(ask(first.port, { path: '/half' })).rejects.toThrow();
   const session = await http2To(first);
@@ -84,7 +85,7 @@ test('a request that crashes its instance is retried once, not on every instance
 test('a GET whose connection the only instance closes is sent to it again, also through another peer', async () => {
   let requests = 0;
   const place = await serve((request, response) => (++requests % 2 === 1 ? crash : hello)(request, response));
-  const other = await Place.start([], [{ others: [{ relay: place.relay, releases: [1] }] }]);
+  const other = await Place.start([], [{ others: [{ peer: 'b', relay: place.relay, releases: [1] }] }]);
   for (const { port } of [place, other]) expect(await ask(port)).toMatchObject({ status: 200, text: 'hello' });
   expect((await ask(place.port, { method: 'POST' }, 'order')).status).toBe(502);
   expect(requests).toBe(5);
@@ -186,8 +187,8 @@ test('a websocket whose first peer has died reaches another one', async () => {
   const { relay } = await Place.start([instance]);
   const dead = createServer();
   const others = [
-    { relay: await listen(dead, '127.0.0.1', 0), releases: [1] },
-    { relay, releases: [2] },
+    { peer: 'dead', relay: await listen(dead, '127.0.0.1', 0), releases: [1] },
+    { peer: relay, relay, releases: [2] },
   ];
   dead.close();
   const { port } = await Place.start([], [{ release: 2, others }]);
@@ -229,7 +230,7 @@ test('a page that an instance of a dead peer has begun comes from another peer',
   let arrived = (): void => undefined;
   const dying = await serve(() => arrived());
   const other = await serve(hello);
-  const others = [dying, other].map(({ relay }) => ({ relay, releases: [1] }));
+  const others = [dying, other].map(({ relay }) => ({ peer: relay, relay, releases: [1] }));
   const place = await Place.start([], [{ others }]);
   const arrival = new Promise<void>((resolve) => (arrived = resolve));
   const all = Array.from({ length: 20 }, () => ask(place.port));
@@ -242,32 +243,28 @@ test('a page that an instance of a dead peer has begun comes from another peer',
 /**
  * Starts a peer whose ingress handles connections in this way, and a second one with an instance of the next release.
  */
-async function besidePeer(
-  accept: (tcp: Socket) => void,
-  credential: PeerCredential,
-  waitMsMax: number,
-): Promise<Place> {
+async function besidePeer(accept: (tcp: Socket) => void, credential: PeerCredential): Promise<Place> {
   const sockets: Socket[] = [];
   const peer = createTcpServer((tcp) => {
     sockets.push(tcp.on('error', () => undefined));
     accept(tcp);
   });
-  const others = [{ relay: await listen(peer, '127.0.0.1', 0), releases: [1] }];
+  const others = [{ peer: 'b', relay: await listen(peer, '127.0.0.1', 0), releases: [1] }];
   ends.push(() => {
     credential.close();
     peer.close();
     for (const tcp of sockets) tcp.destroy();
   });
-  const links = new PeerLinks(credential, waitMsMax);
+  const links = new PeerLinks(relayDialer(credential));
   return Place.start([await Instance.start(echo, 2)], [{ release: 2, others }], links);
 }
 const credentialOf = () => new PeerCredential({ authority: newAuthority(Date.now()), key: newKey() }, []);
 const first = { cookie: 'selfman-release=1.2' };
 
 test('a request to a peer that has no power, or closes the connection, soon goes elsewhere', async () => {
-  const silent = await besidePeer(() => undefined, credentialOf(), 50);
+  const silent = await besidePeer(() => undefined, credentialOf());
   expect(await ask(silent.port, { method: 'POST', headers: first }, 'body')).toMatchObject({ text: 'body' });
-  const closing = await besidePeer((tcp) => tcp.end(), credentialOf(), 60_000);
+  const closing = await besidePeer((tcp) => tcp.end(), credentialOf());
   expect(await ask(closing.port, { method: 'POST', headers: first }, 'body')).toMatchObject({ text: 'body' });
 });
 
@@ -285,7 +282,7 @@ test('an open request is retried elsewhere when its peer loses power', async () 
     () => undefined,
   );
   let isAlive = true;
-  const place = await besidePeer((tcp) => (isAlive ? acceptor.accept(tcp) : tcp.destroy()), credential, 60_000);
+  const place = await besidePeer((tcp) => (isAlive ? acceptor.accept(tcp) : tcp.destroy()), credential);
   const response = ask(place.port, { headers: first });
   await arrival;
   isAlive = false;
@@ -305,7 +302,7 @@ test('an ingress without routes responds with 503, and later names no other appl
 
 test('a peer that does not know a route yet leaves the request to another one', async () => {
   const starting = await Place.start([], []);
-  const others = [{ relay: starting.relay, releases: [1] }];
+  const others = [{ peer: 'b', relay: starting.relay, releases: [1] }];
   const { port } = await Place.start([await Instance.start(hello, 2)], [{ release: 2, others }]);
   expect(await ask(port, { headers: first })).toMatchObject({ text: 'hello' });
 });

@@ -50,6 +50,8 @@ export class Ingress {
   readonly certificates = new Certificates();
   readonly listeners = new Listeners();
   readonly video: VideoProxy;
+  /** Gets each exception for which a request was aborted. */
+  onFault: (error: Error) => void = () => undefined;
 
   /** `backends` returns the instances of an application on this peer. */
   constructor(
@@ -62,7 +64,7 @@ export class Ingress {
     this.#links = links;
     this.#log = log;
     this.#proxies = proxies;
-    this.video = new VideoProxy(links, proxies);
+    this.video = new VideoProxy(links.dialer, proxies, (error) => this.onFault(error));
   }
 
   /** Until the first call every request gets 503. */
@@ -147,8 +149,10 @@ export class Ingress {
         if (route === undefined) return isRepeated ? abortResponse(response) : refuse(request, response, isUnknown());
         if (!isRelayed) this.#log.begin(route, request, response);
         const proxied = proxiedOf(request, route, () => isOver(response));
-        // Serving files can throw, for example for an invalid range.
-        this.#pass(proxied, response).catch(() => abortResponse(response));
+        this.#pass(proxied, response).catch((error) => {
+          this.onFault(error);
+          abortResponse(response);
+        });
       },
       upgrade: (request, client, head) => {
         client.on('error', () => client.destroy());
@@ -156,7 +160,10 @@ export class Ingress {
         if (route === undefined)
           return refuseUpgrade(client, isUnknown() ? '404 Not Found' : '503 Service Unavailable');
         const proxied = proxiedOf(request, route, () => client.destroyed);
-        this.#upgrade(proxied, client, head).catch(() => client.destroy());
+        this.#upgrade(proxied, client, head).catch((error) => {
+          this.onFault(error);
+          client.destroy();
+        });
       },
     };
   }
@@ -190,20 +197,38 @@ export class Ingress {
   /** Tries one target after the other until one accepts the request. */
   async #try(proxied: ProxiedRequest, attempt: (choice: Choice) => Promise<Outcome>): Promise<Outcome> {
     const owner = proxied.affinity.session === '' ? undefined : await this.#ownerOf(proxied);
-    const tried: Target[] = [];
+    let tried: Target[] = [];
+    /** Targets on peers that could not be reached. They get another chance, because another path may be found. */
+    const unreached: Target[] = [];
     // Try at most one other instance: a request that crashes its instance must not crash all of them.
     let repeats = proxied.isRelayed || !isRepeatable(proxied.request) ? 0 : 1;
+    let endMs: number | undefined;
+
     for (;;) {
-      const choice = this.#choose(proxied, owner, tried) ?? (await this.#waitForChoice(proxied, owner, tried));
-      if (choice === undefined) return 'again';
+      const choice = this.#choose(proxied, owner, tried);
+      if (choice === undefined) {
+        endMs ??= performance.now() + readyMsMax;
+        // The relaying ingress finds another instance sooner.
+        const isRepeatedElsewhere = proxied.isRelayed && isRepeatable(proxied.request);
+        if (isRepeatedElsewhere || proxied.isLeft() || performance.now() > endMs) return 'again';
+
+        await pause(readyPollMs);
+        tried = tried.filter((one) => !unreached.includes(one));
+        unreached.length = 0;
+        continue;
+      }
+
       let outcome = await attempt(choice);
       // The invalid bytes may be the surplus of an earlier response on that connection.
       if (outcome === 'invalid' && isRepeatable(proxied.request)) outcome = await attempt(choice);
       if (outcome === 'done' || outcome === 'invalid' || (outcome === 'broken' && repeats-- === 0)) return outcome;
       tried.push(choice.target);
+
       // The only instance may just have closed an idle connection.
       const isOnlyOne = outcome === 'broken' && !proxied.isLeft() && this.#choose(proxied, owner, tried) === undefined;
-      if (isOnlyOne && (await attempt(choice)) === 'done') return 'done';
+      if (isOnlyOne) outcome = await attempt(choice);
+      if (outcome === 'done') return outcome;
+      if (outcome === 'again' && isRemote(choice.target)) unreached.push(choice.target);
     }
   }
 
@@ -227,22 +252,6 @@ export class Ingress {
     return isRelayed
       ? chooseHere(Number(String(request.headers[releaseHeader]).split(' ')[2]), candidates)
       : choose(request, route, candidates);
-  }
-
-  async #waitForChoice(
-    proxied: ProxiedRequest,
-    owner: Target | undefined,
-    tried: readonly Target[],
-  ): Promise<Choice | undefined> {
-    // The relaying ingress finds another instance sooner.
-    if (proxied.isRelayed && isRepeatable(proxied.request)) return undefined;
-    const endMs = performance.now() + readyMsMax;
-    while (!proxied.isLeft() && performance.now() <= endMs) {
-      await pause(readyPollMs);
-      const choice = this.#choose(proxied, owner, tried);
-      if (choice !== undefined) return choice;
-    }
-    return undefined;
   }
 }
 

@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import type { AddressInfo, Server } from 'node:net';
+import type { AddressInfo, Server, Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import { formatAddress, IntMap } from '../../base/index.ts';
 import { closeMsMax, drainPollMs, lingerMs } from '../limits.ts';
@@ -23,12 +23,20 @@ interface OpenResponse {
 export class Listeners {
   readonly #servers: Server[] = [];
   readonly #responses = new IntMap<OpenResponse>();
+  #adopted = 0;
   #lastNumber = 0;
   #isClosing = false;
 
   open(server: Server, host: string, port: number): Promise<string> {
     this.#servers.push(server);
     return listen(server, host, port);
+  }
+
+  /** Lets a server handle a connection that it has not accepted itself. */
+  adopt(server: Server, socket: Socket): void {
+    this.#adopted++;
+    socket.once('close', () => this.#adopted--);
+    server.emit('connection', socket);
   }
 
   begin(response: ServerResponse, isRepeated: boolean): void {
@@ -54,7 +62,7 @@ export class Listeners {
     for (const { response, isRepeated } of this.#responses.values()) this.#finishEarly(response, isRepeated);
     let open = this.#servers.length;
     for (const server of this.#servers) server.close(() => open--);
-    while (open > 0 && performance.now() - beganMs < (this.#responses.size > 0 ? closeMsMax : lingerMs))
+    while (open + this.#adopted > 0 && performance.now() - beganMs < (this.#responses.size > 0 ? closeMsMax : lingerMs))
       await pause(drainPollMs);
   }
 }

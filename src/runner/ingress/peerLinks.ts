@@ -1,80 +1,75 @@
-import { connect, type Socket } from 'node:net';
-import type { Duplex } from 'node:stream';
+import type { Socket } from 'node:net';
 import type { buildConnector, Pool } from 'undici';
-import { splitAddress } from '../../base/index.ts';
 import type { Route } from '../../hosting/index.ts';
-import { dialSecured, type PeerCredential } from '../../security/index.ts';
-import { connectMsMax, responseHeaderBytesMax } from '../limits.ts';
+import { connectMsMax, peerIdleMsMax, responseHeaderBytesMax } from '../limits.ts';
+import type { PeerDialer, RemoteRunner } from '../peers/peerDialer.ts';
 import type { Backend } from './backend.ts';
 import { forward, newPool } from './forward.ts';
 import { releaseHeader, sessionHeader } from './headers.ts';
-import { tcpOptions } from './port.ts';
 import { RequestTracker } from './requestTracker.ts';
 import { affinityKeyOf } from './sessionAffinity.ts';
 
 /** An instance on another peer. The ingress there chooses which one. */
 export interface RemoteBackend extends Pick<Backend, 'headers' | 'tracker' | 'serve' | 'connect'> {
-  readonly relay: string;
+  readonly peer: string;
   readonly release: number;
   /** The affinity keys of the ready instances of the release on that peer. */
   affinityKeys: readonly string[];
+  /** Infinite while no path works; 0 for an older peer, whose distance is not measured. */
+  roundTripMs: number;
 }
 
-/** Connections to the ingresses of other peers. In a system with TLS both sides authenticate. */
+/** The HTTP connections to a peer over one path. */
+interface PeerPool {
+  readonly peer: string;
+  readonly pathId: string | undefined;
+  readonly pool: Pool;
+}
+
+/** The instances on other peers, and the connections to the ingresses there. */
 export class PeerLinks {
-  readonly #credential: PeerCredential | undefined;
-  readonly #waitMsMax: number;
-  readonly #pools = new Map<string, Pool>();
+  readonly dialer: PeerDialer;
+  readonly #pools = new Map<string, PeerPool>();
+  /** Pools that take no more requests, and complete their open ones. */
+  readonly #retired = new Set<PeerPool>();
+  /** The relays of the peers that have ready instances. */
+  #relays = new Map<string, string>();
   #targets = new Map<string, readonly RemoteBackend[]>();
 
-  constructor(credential: PeerCredential | undefined, waitMsMax = connectMsMax) {
-    this.#credential = credential;
-    this.#waitMsMax = waitMsMax;
+  constructor(dialer: PeerDialer) {
+    this.dialer = dialer;
   }
 
   follow(routes: readonly Route[]): void {
-    const before = this.#targets;
-    this.#targets = new Map(
-      routes.map((route) => {
-        const name = `${route.app} ${route.service}`;
-        const known = [...(before.get(name) ?? [])];
-        // An instance that is still there keeps its count of requests.
-        const take = (relay: string, release: number): RemoteBackend => {
-          const at = known.findIndex((one) => one.relay === relay && one.release === release);
-          return at < 0 ? this.#backend(relay, `${name} ${release}`, release) : known.splice(at, 1)[0]!;
-        };
-        const targets = route.others.flatMap(({ relay, releases, instances = [] }) =>
-          releases.map((release) => {
-            const own = instances.filter((one) => one.release === release);
-            return Object.assign(take(relay, release), {
-              affinityKeys: own.map(({ id }) => affinityKeyOf(route.app, id)),
-            });
-          }),
-        );
-        return [name, targets];
-      }),
-    );
-    const used = new Set(routes.flatMap(({ others }) => others.map(({ relay }) => relay)));
-    for (const [relay, pool] of this.#pools) {
-      if (used.has(relay)) continue;
-      this.#pools.delete(relay);
-      void pool.close();
-      this.#forget(relay, pool);
+    const before = this.#relays;
+    this.#relays = new Map(routes.flatMap(({ others }) => others.map(({ peer, relay }) => [peer, relay] as const)));
+    this.#targets = new Map(routes.map((route) => [nameOf(route), this.#targetsOf(route)]));
+
+    for (const { peer, pool } of this.#pools.values()) {
+      const relay = before.get(peer);
+      const isGone = relay !== undefined && !this.#relays.has(peer);
+      if (isGone && this.dialer.pathTo(peer) === 'older') this.#probe({ peer, relay }, pool);
+    }
+    this.onPaths();
+  }
+
+  /** Moves new requests to the best paths. */
+  onPaths(): void {
+    for (const targets of this.#targets.values())
+      for (const target of targets) target.roundTripMs = this.#roundTripTo(target.peer);
+
+    for (const one of this.#pools.values())
+      if (!this.#relays.has(one.peer) || one.pathId !== this.#pathIdOf(one.peer)) this.#retire(one);
+
+    // A peer without instances still completes its open requests. One that is silent too has probably lost power.
+    for (const { peer, pool } of this.#retired) {
+      const path = this.dialer.pathTo(peer);
+      if (!this.#relays.has(peer) && path !== 'older' && path?.state === 'silent') void pool.destroy();
     }
   }
 
-  /** A peer without instances still completes its open requests. A dead one does not, and only a probe detects that. */
-  #forget(relay: string, pool: Pool): void {
-    this.connect(relay).then(
-      (socket) => socket.destroy(),
-      ({ code }: NodeJS.ErrnoException) => {
-        if (code !== 'ECONNREFUSED') void pool.destroy();
-      },
-    );
-  }
-
-  to({ app, service }: Route): readonly RemoteBackend[] {
-    return this.#targets.get(`${app} ${service}`) ?? [];
+  to(route: Route): readonly RemoteBackend[] {
+    return this.#targets.get(nameOf(route)) ?? [];
   }
 
   /**
@@ -82,58 +77,102 @@ export class PeerLinks {
    */
   findSession(route: Route, session: string): Promise<RemoteBackend | undefined> {
     const targets = this.to(route);
-    const headers = { [sessionHeader]: `${route.app} ${route.service} ${session}` };
-    const timeouts = { headersTimeout: this.#waitMsMax, bodyTimeout: this.#waitMsMax };
-    const findAt = async (relay: string): Promise<RemoteBackend> => {
-      const { body } = await this.#poolTo(relay).request({ method: 'GET', path: '/', headers, ...timeouts });
+    const headers = { [sessionHeader]: `${nameOf(route)} ${session}` };
+    const timeouts = { headersTimeout: connectMsMax, bodyTimeout: connectMsMax };
+    const findAt = async (peer: string): Promise<RemoteBackend> => {
+      const { body } = await this.#poolTo(peer).request({ method: 'GET', path: '/', headers, ...timeouts });
       const release = Number(await body.text());
-      const found = targets.find((one) => one.relay === relay && one.release === release);
-      if (found === undefined) throw new Error(`${relay} does not have the session`);
+      const found = targets.find((one) => one.peer === peer && one.release === release);
+      if (found === undefined) throw new Error(`${peer} does not have the session`);
       return found;
     };
-    return Promise.any([...new Set(targets.map(({ relay }) => relay))].map(findAt)).catch(() => undefined);
+    return Promise.any([...new Set(targets.map(({ peer }) => peer))].map(findAt)).catch(() => undefined);
   }
 
-  #backend(relay: string, wanted: string, release: number): RemoteBackend {
+  /** An instance that is still there keeps its count of requests. */
+  #targetsOf(route: Route): readonly RemoteBackend[] {
+    const known = this.to(route);
+    return route.others.flatMap(({ peer, releases, instances = [] }) =>
+      releases.map((release) => {
+        const target =
+          known.find((one) => one.peer === peer && one.release === release) ?? this.#newTarget(route, peer, release);
+        const own = instances.filter((one) => one.release === release);
+        target.affinityKeys = own.map(({ id }) => affinityKeyOf(route.app, id));
+        return target;
+      }),
+    );
+  }
+
+  #newTarget(route: Route, peer: string, release: number): RemoteBackend {
     const tracker = new RequestTracker();
-    const releaseHeaders = { [releaseHeader]: wanted };
+    const releaseHeaders = { [releaseHeader]: `${nameOf(route)} ${release}` };
     return {
-      ...{ relay, release, tracker, headers: releaseHeaders, affinityKeys: [] },
+      peer,
+      release,
+      tracker,
+      headers: releaseHeaders,
+      affinityKeys: [],
+      roundTripMs: this.#roundTripTo(peer),
       serve: (request, response, headers, observer) =>
-        forward(this.#poolTo(relay), request, response, { ...headers, ...releaseHeaders }, tracker, observer),
-      connect: () => this.connect(relay),
+        forward(this.#poolTo(peer), request, response, { ...headers, ...releaseHeaders }, tracker, observer),
+      connect: () => this.#connect(peer),
     };
   }
 
-  #poolTo(relay: string): Pool {
-    const known = this.#pools.get(relay);
-    if (known !== undefined) return known;
-    const connector: buildConnector.connector = (_options, done) => {
-      this.connect(relay).then(
-        (socket) => done(null, socket as Socket),
+  #roundTripTo(peer: string): number {
+    const path = this.dialer.pathTo(peer);
+    if (path === 'older') return 0;
+    return path?.state === 'responsive' ? path.roundTripMs : Number.POSITIVE_INFINITY;
+  }
+
+  #pathIdOf(peer: string): string | undefined {
+    const path = this.dialer.pathTo(peer);
+    return path === 'older' ? this.#relays.get(peer) : path?.channel;
+  }
+
+  async #connect(peer: string): Promise<Socket> {
+    const relay = this.#relays.get(peer);
+    if (relay === undefined) throw new Error(`${peer} has no ready instance any more`);
+    return (await this.dialer.connect({ peer, relay })) as Socket;
+  }
+
+  #poolTo(peer: string): Pool {
+    const known = this.#pools.get(peer);
+    if (known !== undefined) return known.pool;
+
+    const connect: buildConnector.connector = (_options, done) => {
+      this.#connect(peer).then(
+        (socket) => done(null, socket),
         (error: Error) => done(error, null),
       );
     };
-    // The other ingress adds headers.
-    const pool = newPool(relay, { connect: connector, maxHeaderSize: 2 * responseHeaderBytesMax });
-    this.#pools.set(relay, pool);
+    const pool = newPool('peer', {
+      connect,
+      // The other ingress adds headers.
+      maxHeaderSize: 2 * responseHeaderBytesMax,
+      keepAliveMaxTimeout: peerIdleMsMax,
+    });
+    this.#pools.set(peer, { peer, pathId: this.#pathIdOf(peer), pool });
     return pool;
   }
 
-  /** Opens a connection to the relay of another peer. */
-  connect(relay: string): Promise<Duplex> {
-    const tcp = connect({ ...splitAddress(relay), ...tcpOptions });
-    return new Promise((resolve, reject) => {
-      const done = (socket: Socket): void => {
-        tcp.setTimeout(0);
-        resolve(socket);
-      };
-      tcp.setTimeout(this.#waitMsMax, () => tcp.destroy(new Error(`${relay} does not answer`)));
-      tcp.on('error', reject).once('close', () => reject(new Error(`${relay} has closed the connection`)));
-      tcp.once('connect', () => {
-        if (this.#credential === undefined) done(tcp);
-        else dialSecured(tcp, this.#credential, done, (reason) => reject(new Error(reason)));
-      });
-    });
+  #retire(one: PeerPool): void {
+    this.#pools.delete(one.peer);
+    this.#retired.add(one);
+    one.pool.close(() => this.#retired.delete(one));
   }
+
+  /** Aborts the open requests to an older peer if it is dead. A machine that refuses the probe is alive. */
+  #probe(runner: RemoteRunner, pool: Pool): void {
+    this.dialer.connect(runner).then(
+      (socket) => socket.destroy(),
+      ({ code }: NodeJS.ErrnoException) => {
+        if (code !== 'ECONNREFUSED') void pool.destroy();
+      },
+    );
+  }
+}
+
+function nameOf({ app, service }: Route): string {
+  return `${app} ${service}`;
 }

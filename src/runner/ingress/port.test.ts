@@ -24,7 +24,7 @@ import { connectionWindowBytes, streamWindowBytes } from '../limits.ts';
 /** Starts an ingress in front of another one, whose instance responds with these bytes. */
 async function relaying(head: string): Promise<Place> {
   const { relay } = await serve((request) => request.socket.end(`${head}\r\n\r\n`));
-  return Place.start([], [{ others: [{ relay, releases: [1] }] }]);
+  return Place.start([], [{ others: [{ peer: relay, relay, releases: [1] }] }]);
 }
 
 const close = ['Host: shop.test', 'Connection: close'];

@@ -31,7 +31,7 @@ async function peers(ids: readonly (readonly string[])[], settings: Partial<Rout
   );
   const all = places.map(({ relay }, i) => {
     const instances = ids[i]!.map((id) => ({ id, release: releaseOf(id) }));
-    return { relay, instances, releases: [...new Set(instances.map(({ release }) => release))] };
+    return { peer: relay, relay, instances, releases: [...new Set(instances.map(({ release }) => release))] };
   });
   for (const place of places)
     place.ingress.follow([{ ...route, ...settings, others: all.filter(({ relay }) => relay !== place.relay) }]);

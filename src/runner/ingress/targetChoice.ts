@@ -23,7 +23,7 @@ export interface Candidates {
 }
 
 export function isRemote(target: Target): target is RemoteBackend {
-  return 'relay' in target;
+  return 'peer' in target;
 }
 
 /**

@@ -1,10 +1,10 @@
 import { type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http';
 import type { Socket } from 'node:net';
 import { type Duplex, pipeline } from 'node:stream';
+import { joinStreams } from '../../network/index.ts';
 import { responseHeaderBytesMax } from '../limits.ts';
 import type { Backend, Outcome } from './backend.ts';
 import { headOf, withoutConnection } from './headers.ts';
-import type { RequestTracker } from './requestTracker.ts';
 
 /** Rejects an upgrade request with a status. */
 export function refuseUpgrade(client: Duplex, status: string): void {
@@ -42,7 +42,9 @@ export async function passUpgrade(
       client.write(headOf(statusOf(response), response.headers));
       client.write(first);
       target.write(head);
-      join(client, target, backend.tracker);
+      const endStream = backend.tracker.stream(() => client.destroy());
+      client.once('close', endStream);
+      joinStreams(client, target);
       resolve('done');
     });
     sent.once('response', (response) => {
@@ -56,19 +58,4 @@ export async function passUpgrade(
 
 function statusOf({ statusCode, statusMessage }: IncomingMessage): string {
   return `${statusCode} ${statusMessage}`;
-}
-
-/** When one side closes, the other one still gets the bytes that it has sent. */
-function join(client: Duplex, target: Duplex, tracker: RequestTracker): void {
-  client.once(
-    'close',
-    tracker.stream(() => client.destroy()),
-  );
-  for (const [from, to] of [
-    [client, target],
-    [target, client],
-  ] as const) {
-    from.on('error', () => undefined).once('close', () => to.end(() => to.destroy()));
-    from.pipe(to);
-  }
 }

@@ -6,7 +6,8 @@ export const viewerPathPrefix = '/.tv/';
 export const peerPathPrefix = '/.tv-peer/';
 /** Carries `VideoRoute.token`. */
 export const tokenHeader = 'x-selfman-video';
-/** Names the relay to which the tunnel forwards a WebSocket. */
+/** Name the runner to which the tunnel forwards a WebSocket. */
+export const peerHeader = 'x-selfman-peer';
 export const relayHeader = 'x-selfman-relay';
 
 export function hasToken({ headers }: IncomingMessage, token: string): boolean {

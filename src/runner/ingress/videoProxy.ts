@@ -5,27 +5,29 @@ import type { Pool } from 'undici';
 import { splitAddress } from '../../base/index.ts';
 import { videoRequestsMax } from '../limits.ts';
 import type { VideoRoute } from '../messages.ts';
+import type { PeerDialer } from '../peers/peerDialer.ts';
 import { forward, newPool } from './forward.ts';
 import { passedHeaders, releaseHeader } from './headers.ts';
-import type { PeerLinks } from './peerLinks.ts';
 import { type Handlers, openPlainPort, tcpOptions } from './port.ts';
 import { RequestTracker } from './requestTracker.ts';
 import { abortResponse, isOver } from './response.ts';
 import type { TrustedProxies } from './trustedProxies.ts';
 import { passUpgrade, refuseUpgrade } from './upgrade.ts';
-import { hasToken, peerPathPrefix, relayHeader, tokenHeader, viewerPathPrefix } from './videoProtocol.ts';
+import { hasToken, peerHeader, peerPathPrefix, relayHeader, tokenHeader, viewerPathPrefix } from './videoProtocol.ts';
 
 const unavailable = { 'retry-after': '1', 'access-control-allow-origin': '*', 'content-type': 'text/plain' };
 
 /** Connects the video process with viewers, and with the video processes of other peers. */
 export class VideoProxy {
-  readonly #links: PeerLinks;
+  readonly #dialer: PeerDialer;
   readonly #proxies: TrustedProxies;
+  readonly #onFault: (error: Error) => void;
   readonly #tracker = new RequestTracker();
   #target: (VideoRoute & { readonly pool: Pool | undefined }) | undefined;
 
-  constructor(links: PeerLinks, proxies: TrustedProxies) {
-    this.#links = links;
+  constructor(dialer: PeerDialer, proxies: TrustedProxies, onFault: (error: Error) => void) {
+    this.#onFault = onFault;
+    this.#dialer = dialer;
     this.#proxies = proxies;
   }
 
@@ -73,8 +75,14 @@ export class VideoProxy {
           client.on('error', () => undefined),
           '403 Forbidden',
         );
-      const { [tokenHeader]: _token, [relayHeader]: relay, ...headers } = passedHeaders(request, undefined);
-      this.#upgrade(request, client, head, headers, async () => this.#links.connect(String(relay)));
+      const {
+        [tokenHeader]: _token,
+        [peerHeader]: peer,
+        [relayHeader]: relay,
+        ...headers
+      } = passedHeaders(request, undefined);
+      const runner = { peer: String(peer), relay: String(relay) };
+      this.#upgrade(request, client, head, headers, () => this.#dialer.connect(runner, { isResumable: true }));
     };
     return openPlainPort({ request: (_request, response) => void response.writeHead(404).end(), upgrade });
   }
@@ -88,7 +96,10 @@ export class VideoProxy {
         if (outcome !== 'done' && !isOver(response))
           response.writeHead(503, unavailable).end('The video process of this peer is starting.\n');
       })
-      .catch(() => abortResponse(response));
+      .catch((error) => {
+        this.#onFault(error);
+        abortResponse(response);
+      });
   }
 
   #upgrade(
@@ -101,7 +112,10 @@ export class VideoProxy {
     client.on('error', () => client.destroy());
     passUpgrade(request, client, head, headers, { connect: open, tracker: this.#tracker }).then(
       (outcome) => outcome !== 'done' && refuseUpgrade(client, '503 Service Unavailable'),
-      () => client.destroy(),
+      (error) => {
+        this.#onFault(error);
+        client.destroy();
+      },
     );
   }
 

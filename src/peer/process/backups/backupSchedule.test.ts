@@ -34,7 +34,16 @@ function begin(settings: Partial<BackupSettings>, status: BackupHost['status'] =
   const tell = async (one: unknown): Promise<void> => void told.push(one);
   const known = { folder, everyMs: 86_400_000, keep: 2, ...settings };
   schedules.push(
-    new BackupSchedule({ settings: async () => known, status, fetch, onSaved: tell, onFailure: tell }, 50),
+    new BackupSchedule(
+      {
+        settings: async () => known,
+        status,
+        fetch: (other, path, request) => fetch(`http://${other.http}${path}`, request),
+        onSaved: tell,
+        onFailure: tell,
+      },
+      50,
+    ),
   );
   return told;
 }

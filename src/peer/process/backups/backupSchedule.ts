@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Settings } from '../../../autopilot/index.ts';
-import { FileSink, type PeerFetch, writeBackup } from '../../../backup/writer/index.ts';
+import { FileSink, writeBackup } from '../../../backup/writer/index.ts';
+import type { PeerFetch } from '../../../httpApi/client/index.ts';
 import type { StatusReport } from '../../../httpApi/index.ts';
 import { backupRestMs, backupWorkMs } from '../limits.ts';
 import { BackupFolder } from './backupFolder.ts';
@@ -103,7 +104,6 @@ export class BackupSchedule {
     const { signal } = this.#stopping;
     const sink = await FileSink.open(file);
     const entry = {
-      http: undefined,
       status: () => {
         signal.throwIfAborted();
         return this.#host.status();

@@ -1,16 +1,15 @@
 import type { Context } from 'hono';
 import { writeBackup } from '../../../backup/writer/index.ts';
 import type { PeerServices } from '../operations/operation.ts';
-import { fetchOf } from '../security/peerSecurity.ts';
 
 /**
  * Returns a backup of the whole system while it is written. A failure breaks the response, so that an incomplete file
  * does not look complete. `onEnd` is called in either case.
  */
-export function downloadBackup({ status, security }: PeerServices, { req }: Context, onEnd: () => void): Response {
+export function downloadBackup({ status, fetch }: PeerServices, { req }: Context, onEnd: () => void): Response {
   const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>();
   const writer = writable.getWriter();
-  const entry = { http: undefined, status: () => status.get(), fetch: fetchOf(security), onWait: () => undefined };
+  const entry = { status: () => status.get(), fetch, onWait: () => undefined };
   // The body of a response to HEAD is never read.
   if (req.raw.method === 'HEAD') void readable.cancel();
   void writeBackup(entry, { write: (bytes) => writer.write(bytes.slice()) }, () => undefined)

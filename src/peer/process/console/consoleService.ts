@@ -47,9 +47,9 @@ export class ConsoleService {
         await monitor.history.read(app, nowMs, { rangeMs: minutes * 60_000, endMs: nowMs - ago * 60_000 }),
       );
     }
-    const [other] = await peersNamed(await this.#peer.status.get(), [name]);
+    const [other] = peersNamed(await this.#peer.status.get(), [name]);
     const query = new URLSearchParams({ minutes: String(minutes), ago: String(ago), ...(app && { app }) });
-    const body = other && (await readFromPeer(this.#peer, `http://${other.http}/history?${query}`));
+    const body = other && (await readFromPeer(this.#peer, other, `/history?${query}`));
     if (body === undefined)
       return reply(
         `The history of peer ${name} is not available. That peer must run this version and be reachable.`,

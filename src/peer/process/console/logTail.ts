@@ -14,11 +14,7 @@ export function tailLog(peer: PeerServices, app: string, part: string | undefine
     if (polls++ % pollsPerPeerSearch === 0 || hosts.length === 0) hosts = await hostsOf(peer, app, hosts);
     return hosts;
   };
-  const host = {
-    peers,
-    urlOf: (address: string) => `http://${address}`,
-    bytesAt: (url: string) => readFromPeer(peer, url),
-  };
+  const host = { peers, bytesAt: (other: PeerReport, path: string) => readFromPeer(peer, other, path) };
   const follower = new LogFollower(app, part, { lines: tailLinesMax, sinceMs: 0 }, host);
   let total = 0;
   return polledEvents(async () => {

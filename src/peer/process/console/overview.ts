@@ -78,13 +78,15 @@ export class Overview {
   async #surgesOfOthers(report: StatusReport, peers: readonly OverviewPeer[]): Promise<Finding[]> {
     const others = peers.filter(({ name, status }) => status === 'alive' && name !== report.self.name);
     const busiest = others.sort((a, b) => (b.load?.cpu ?? 0) - (a.load?.cpu ?? 0)).slice(0, surgePeersMax);
-    const reached = await peersNamed(
+    const reached = peersNamed(
       report,
       busiest.map(({ name }) => name),
     );
-    const found = reached.map(async ({ name, http }) => {
-      const body = await readFromPeer(this.#peer, `http://${http}/surges`);
-      return attempt(() => (JSON.parse(String(body)) as SurgeReport[]).map((surge) => surgeFinding(name, surge))) ?? [];
+    const found = reached.map(async (other) => {
+      const body = await readFromPeer(this.#peer, other, '/surges');
+      return (
+        attempt(() => (JSON.parse(String(body)) as SurgeReport[]).map((surge) => surgeFinding(other.name, surge))) ?? []
+      );
     });
     return (await Promise.all(found)).flat();
   }

@@ -23,6 +23,7 @@ import {
 import type { Log } from '../../../world/index.ts';
 import { RunnerData } from '../data/runnerData.ts';
 import { filesAgainMs } from '../limits.ts';
+import { RunnerSockets } from '../network/runnerSockets.ts';
 import type { AppStore } from './appStore.ts';
 import { InstanceLogs } from './instanceLogs.ts';
 import { ReleaseArchives } from './releaseArchives.ts';
@@ -53,6 +54,7 @@ export class HostRunner implements Runner {
   readonly #archives: ReleaseArchives;
   readonly logs: InstanceLogs;
   readonly data = new RunnerData();
+  readonly sockets = new RunnerSockets();
   readonly #fetching = new Map<string, Promise<void>>();
   #store: AppStore | undefined;
   #log: Log | undefined;
@@ -131,6 +133,7 @@ export class HostRunner implements Runner {
     this.#withhold(assignments.filter((one) => !this.#tasks.has(nameOf(one)) && !this.#canOpen(one)));
     this.#running().follow({ kind: 'order', ...tasks, routes, ...this.#secured, video: this.#video });
     this.#removeUnused(order);
+    for (const { others } of routes) for (const { peer } of others) this.sockets.network?.demand(peer);
   }
 
   /** An instance whose files are still being fetched follows later. */
@@ -229,7 +232,8 @@ export class HostRunner implements Runner {
     const warn = (problem: string): void =>
       this.#log?.note('warn', 'applications', () => `this peer does not serve applications: ${problem}`);
     if (this.#process !== undefined) return this.#process;
-    this.#process = new RunnerProcess(this.#init.settings, () => this.#changed(), warn);
+    this.#process = new RunnerProcess(this.#init.settings, this.sockets, () => this.#changed(), warn);
+    this.#process.onFault = (text) => this.#log?.note('error', 'ingress', () => text);
     this.#process.onData = (report) =>
       this.data.onReport(report && { ...report, relay: this.#advertised(report.relay) });
     return this.#process;

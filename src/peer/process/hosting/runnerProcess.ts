@@ -13,6 +13,7 @@ import type {
   TaskOrder,
 } from '../../../runner/index.ts';
 import { runnerRestartMs } from '../limits.ts';
+import type { RunnerSockets } from '../network/runnerSockets.ts';
 
 const program = fileURLToPath(new URL('../../../runner/main.js', import.meta.url));
 const nothing: StateReport = {
@@ -31,6 +32,7 @@ export interface Client {
 /** The process that runs the instances of this peer. It is started again if it ends. */
 export class RunnerProcess {
   readonly #settings: RunnerSettings;
+  readonly #sockets: RunnerSockets;
   readonly #changed: () => void;
   readonly #warn: (problem: string) => void;
   readonly #commands = new Map<string, (report: CommandReport) => void>();
@@ -45,11 +47,14 @@ export class RunnerProcess {
   #hasFailed = false;
   /** Gets each report about databases and folders, and undefined when the process ends. */
   onData: (report: MachineData | undefined) => void = () => undefined;
+  /** Gets the stack of an exception that the runner has survived. */
+  onFault: (text: string) => void = () => undefined;
 
   /** `warn` gets a sentence when applications cannot be served at this peer. */
-  constructor(settings: RunnerSettings, changed: () => void, warn: (problem: string) => void) {
+  constructor(settings: RunnerSettings, sockets: RunnerSockets, changed: () => void, warn: (problem: string) => void) {
     this.#warn = warn;
     this.#settings = settings;
+    this.#sockets = sockets;
     this.#changed = changed;
     this.#process = this.#start();
   }
@@ -119,6 +124,8 @@ export class RunnerProcess {
     const child = fork(program, words, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'], execArgv: [] });
     child.on('message', (message: RunnerMessage) => {
       if (message.kind === 'command') return this.#commands.get(message.id)?.(message);
+      if (message.kind === 'connect' || message.kind === 'use') return this.#sockets.onRequest(message);
+      if (message.kind === 'fault') return this.onFault(message.text);
       if (message.kind === 'data') return this.onData(message.data);
       if (message.problem !== this.#report.problem && message.problem !== '') this.#warn(message.problem);
       this.#report = message;
@@ -127,6 +134,7 @@ export class RunnerProcess {
     // Without a pid the process has not started, because the machine lacks the resources for another one.
     child.on('error', () => child.pid === undefined && this.#ended('it cannot begin'));
     child.once('exit', (code, signal) => this.#ended(signal ?? `exit code ${code}`));
+    this.#sockets.attach(child);
     if (child.connected) child.send(this.#order);
     return child;
   }

@@ -7,6 +7,7 @@ import type { LoginReport } from '../../../httpApi/index.ts';
 import { localUser } from '../../../security/index.ts';
 import type { Operation } from '../operations/operation.ts';
 import type { PeerSecurity } from '../security/peerSecurity.ts';
+import { isFromPeer } from './httpServer.ts';
 import { keyOfText } from './keyText.ts';
 
 type Accessed = Context<{ Variables: { rights: Rights | undefined } }>;
@@ -66,7 +67,9 @@ export function accessControl(
     const missing = missingPermission(rights, permission);
     if (missing !== undefined) return context.text(`User ${login.name} may not do this: ${missing}.\n`, 403);
     (context as unknown as Accessed).set('rights', rights);
-    if (isRead(context.req.method) ? isAuditedRead && login.name !== localUser : !isUnaudited)
+    // The peer that forwards a read has recorded it, with the address of the client.
+    const isOfClient = login.name !== localUser && !isFromPeer((context.env as HttpBindings).incoming.socket);
+    if (isRead(context.req.method) ? isAuditedRead && isOfClient : !isUnaudited)
       directory.report({ user: login.name, host: hostOf(context), what: auditTextOf(context) });
     if (!mayEndLogin) endWhenRevoked(context, rechecks, () => isAllowed(directory, login, permission));
     return next();

@@ -10,6 +10,7 @@ import { parseInput } from '../operations/parameters.ts';
 import { operations } from '../operations/table.ts';
 import { bodyLimit } from './bodyLimit.ts';
 import { accessControl } from './httpAccess.ts';
+import { requestForwarding } from './requestForwarding.ts';
 
 const byRoute = new Map<string, Operation>(operations.map((operation) => [operation.route, operation]));
 
@@ -31,6 +32,7 @@ export function routes(peer: PeerServices, own: AllowedHosts): Hono {
   app.use(systemCheck(peer));
   for (const operation of operations) {
     const [method = '', path = ''] = operation.route.split(' ');
+    if (operation.isForwardable) app.on(method, path, requestForwarding(peer));
     if (operation.needsDeployKey) app.on(method, path, deployKeyCheck(peer));
     if (operation.bodyBytesMax !== undefined) app.on(method, path, bodyLimit({ maxSize: operation.bodyBytesMax }));
     app.on(method, path, async (context) => {

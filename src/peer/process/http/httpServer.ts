@@ -13,11 +13,20 @@ const notLoaded =
 const needsTls =
   'HTTP/1.1 400 Bad Request\r\ncontent-type: text/plain\r\nconnection: close\r\n\r\nThis port needs TLS: use https://\n';
 
+const peerStreams = new WeakSet<Socket>();
+
+/** Whether a connection is a stream from another peer. */
+export function isFromPeer(socket: Socket): boolean {
+  return peerStreams.has(socket);
+}
+
 export interface HttpServer {
   /** `host:port` at which others reach it, with the actual port. */
   readonly address: string;
   /** Loads the request handler, unless a request has already done so. */
   load(): Promise<unknown>;
+  /** Serves a stream from another peer. Its requests need a login like all others. */
+  readonly servePeer: (stream: Socket) => void;
   close(): Promise<void>;
 }
 
@@ -66,6 +75,10 @@ export async function serveHttp(
   return success({
     address: dialled(listening.value, peer),
     load,
+    servePeer: (stream) => {
+      peerStreams.add(stream);
+      server.emit('connection', stream);
+    },
     close: () => close(server, acceptor, secured?.port),
   });
 }

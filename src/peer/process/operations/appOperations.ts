@@ -108,6 +108,7 @@ export const appOperations: readonly Operation[] = [
   }),
   operation({
     route: 'GET /apps/:name/logs',
+    isForwardable: true,
     role: 'operate',
     input: { lines: optional('NUMBER') },
     summary:
@@ -117,6 +118,7 @@ export const appOperations: readonly Operation[] = [
   }),
   operation({
     route: 'GET /apps/:name/:id/log',
+    isForwardable: true,
     role: 'operate',
     input: { from: optional('BYTES') },
     summary: 'The output of an instance or a run on this peer',

@@ -37,6 +37,7 @@ export const dataOperations: readonly Operation[] = [
   }),
   operation({
     route: 'GET /backup',
+    isForwardable: true,
     role: 'operate',
     keys: 'all',
     isAuditedRead: true,

@@ -98,6 +98,7 @@ export const loopOperations: readonly Operation[] = [
   }),
   operation({
     route: 'GET /why-not',
+    isForwardable: true,
     role: 'read',
     keys: 'all',
     input: { do: textOrEmpty('ACTION'), cell: textOrEmpty('CELL'), peer: optional('PEER') },

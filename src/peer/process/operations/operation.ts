@@ -3,6 +3,7 @@ import type { Result } from '../../../base/index.ts';
 import type { Store } from '../../../client/index.ts';
 import type { System } from '../../../component/index.ts';
 import type { Permission } from '../../../gateway/index.ts';
+import type { PeerFetch } from '../../../httpApi/client/index.ts';
 import type { HostedData } from '../data/hostedData.ts';
 import type { HostedApps } from '../hosting/hostedApps.ts';
 import type { LeaveOutcome } from '../leaveOutcome.ts';
@@ -10,6 +11,7 @@ import type { AppLoops } from '../loops/appLoops.ts';
 import type { AppStores } from '../loops/appStores.ts';
 import type { LoopAdmin } from '../loops/loopAdmin.ts';
 import type { Monitor } from '../monitor/monitor.ts';
+import type { NetworkService } from '../network/networkService.ts';
 import type { SystemPolicy } from '../records/systemPolicy.ts';
 import type { Root } from '../root.ts';
 import type { PeerSecurity } from '../security/peerSecurity.ts';
@@ -31,6 +33,8 @@ export interface PeerServices {
   readonly data: HostedData;
   readonly streams: HostedStreams;
   readonly monitor: Monitor;
+  readonly network: NetworkService;
+  readonly fetch: PeerFetch;
   /** Missing in a system without TLS and passwords. */
   readonly security: PeerSecurity | undefined;
   /** Returns an empty text until the peer has joined a system. */
@@ -54,6 +58,8 @@ export interface Operation<Input = unknown> {
   readonly isUnaudited?: true;
   /** Puts a GET into the audit trail, unless it has the login of a peer, which scheduled backups use too. */
   readonly isAuditedRead?: true;
+  /** With `at=PEER` that peer answers this GET. */
+  readonly isForwardable?: true;
   /** This POST does not change the status report, so the cached one stays. */
   readonly keepsStatus?: true;
   /** The request may end the login of its user, who still gets the response. */

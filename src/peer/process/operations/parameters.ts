@@ -1,4 +1,5 @@
 import { failure, type Key, type Result, success } from '../../../base/index.ts';
+import { atParameter } from '../../../httpApi/index.ts';
 import { keyBytesMax } from '../../../state/index.ts';
 import { keyOfText } from '../http/keyText.ts';
 import type { Operation } from './operation.ts';
@@ -67,6 +68,7 @@ export function parseInput(operation: Operation, query: (name: string) => string
 /** Returns a request such as `POST /apps/NAME/run?command=COMMAND`. Optional parameters follow in brackets if wanted. */
 export function usageOf(operation: Operation, { withOptional = false } = {}): string {
   const all = parametersOf(operation);
+  if (operation.isForwardable) all.push([atParameter, optional('PEER')]);
   const shown = [
     ...all.filter(([, one]) => !one.isOptional),
     ...all.filter(([, one]) => one.isOptional && withOptional),

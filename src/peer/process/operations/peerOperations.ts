@@ -47,6 +47,7 @@ export const peerOperations: readonly Operation[] = [
   }),
   operation({
     route: 'GET /status',
+    isForwardable: true,
     role: 'read',
     input: { all: flag },
     summary:
@@ -58,6 +59,7 @@ export const peerOperations: readonly Operation[] = [
   }),
   operation({
     route: 'GET /metrics',
+    isForwardable: true,
     role: 'read',
     summary: 'The same for Prometheus',
     async run({ status, apps, streams, data, monitor }) {
@@ -72,6 +74,12 @@ export const peerOperations: readonly Operation[] = [
       );
       return new Response(text, { headers: { 'content-type': type } });
     },
+  }),
+  operation({
+    route: 'GET /network',
+    role: 'read',
+    summary: 'JSON: the [path](../operate/network.md) and the round trip between each two peers, and blocked ports',
+    run: async ({ network }) => Response.json(await network.report()),
   }),
   operation({
     route: 'GET /components',

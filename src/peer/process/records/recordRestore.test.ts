@@ -52,7 +52,11 @@ function decision(number: number, by: string): SystemRecord {
 async function savedRecords(peer: Peer): Promise<{ head: string; records: readonly SystemRecord[] }> {
   const chunks: Uint8Array[] = [];
   const write = async (bytes: Uint8Array): Promise<void> => void chunks.push(bytes);
-  const entry = { http: undefined, status: () => peer.status(), fetch, onWait: () => undefined };
+  const entry = {
+    status: () => peer.status(),
+    fetch: (other, path, request) => fetch(`http://${other.http}${path}`, request),
+    onWait: () => undefined,
+  };
   await writeBackup(entry, { write }, () => undefined);
   const reader = new PieceReader();
   for (const chunk of chunks.slice(1)) reader.add(chunk);

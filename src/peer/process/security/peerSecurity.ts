@@ -2,10 +2,8 @@ import { createHmac } from 'node:crypto';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
-import type { PeerFetch } from '../../../backup/writer/index.ts';
 import { assert, failure, type Result, success } from '../../../base/index.ts';
 import { hostOf, type UserDirectory } from '../../../gateway/index.ts';
-import { securedFetch } from '../../../httpApi/client/index.ts';
 import type { RotationReport } from '../../../httpApi/index.ts';
 import {
   authoritiesOf,
@@ -14,7 +12,6 @@ import {
   type JoinRequest,
   keyFileName,
   listOf,
-  localLogin,
   localPassword,
   newKey,
   PeerCredential,
@@ -236,13 +233,4 @@ export class PeerSecurity {
     if (redeemed.ok) await this.#services.register.reconcile();
     return redeemed;
   }
-}
-
-/** How a peer sends requests to the HTTP interfaces of others. */
-export function fetchOf(security: PeerSecurity | undefined): PeerFetch {
-  if (security === undefined) return fetch;
-  return (address, request) => {
-    const { keys } = security.credential;
-    return securedFetch(new URL(address), localLogin(keys), request);
-  };
 }

@@ -11,6 +11,7 @@ import { ownNames } from '../http/ownNames.ts';
 import { expectationMs } from '../limits.ts';
 import { makeLog } from '../log.ts';
 import { Monitor } from '../monitor/monitor.ts';
+import { NetworkService } from '../network/networkService.ts';
 import type { PeerServices } from '../operations/operation.ts';
 import { settingsIn } from '../optionSettings.ts';
 import type { CheckedOptions } from '../options.ts';
@@ -40,6 +41,7 @@ export interface PeerParts extends Foundation {
   readonly system: System;
   readonly root: Root;
   readonly http: HttpServer | undefined;
+  readonly network: NetworkService;
 }
 
 type CreatePeer = (parts: PeerParts) => { readonly peer: Peer; readonly services: PeerServices };
@@ -84,17 +86,13 @@ async function assemble(create: CreatePeer, foundation: Foundation): Promise<Pee
   const runtime = new AppRuntime(options, security?.credential);
   const meters = metersOf(foundation, runtime);
   // Nothing is awaited between listening and `create`, so no request arrives before `services` exists.
-  const http =
-    options.http &&
-    (await serveHttp(
-      options.http,
-      platform.address,
-      ownNames(options),
-      () => services,
-      security?.credential,
-      budget.http,
-    ));
-  if (http !== undefined && !http.ok) throw new StartError(http.error);
+  const http = await openHttp(foundation, () => services);
+  const network = new NetworkService({
+    platform,
+    credential: security?.credential,
+    runner: runtime.runner?.sockets,
+    serveHttp: http?.servePeer,
+  });
   const system = new System({
     scheduler: platform.scheduler,
     onFault: (fault) => platform.world.log.note('error', 'fault', () => describe(fault)),
@@ -105,6 +103,7 @@ async function assemble(create: CreatePeer, foundation: Foundation): Promise<Pee
     users: security?.directory,
     runner: runtime.runner,
     stores: runtime.stores,
+    onPeers: (view, versions) => network.follow(view, versions),
     ...{ figures: meters.figures, eventual: meters.eventual, clientsMax: budget.clients },
     policy: policyOf(options),
     loopOptions: settingsIn(options),
@@ -112,7 +111,7 @@ async function assemble(create: CreatePeer, foundation: Foundation): Promise<Pee
     beginsTogether: options.beginWith !== undefined,
     isNew: options.new || options.listen.port === 0,
     holds: options.holds,
-    http: http?.value.address ?? '',
+    http: http?.address ?? '',
     zone: options.zone,
     host: options.host,
     joined: (isFounding) => {
@@ -129,15 +128,34 @@ async function assemble(create: CreatePeer, foundation: Foundation): Promise<Pee
     },
     endReason: (endReason) => startupStatus.end(endReason),
   });
-  const { peer, services } = create({ ...foundation, ...meters, runtime, system, root, http: http?.value });
+  const { peer, services } = create({ ...foundation, ...meters, runtime, system, root, http, network });
   // A peer that restarts without a majority never gets ready, and must report that.
   meters.monitor.start(services);
   await untilReady(peer, foundation);
   const advice = joinWarning(await peer.status(), options.join.map(formatAddress));
   if (advice !== undefined) startupStatus.progress(advice);
-  void http?.value.load();
+  void http?.load();
   startupStatus.isComplete = true;
   return peer;
+}
+
+/** Returns undefined if the peer has no HTTP interface. */
+async function openHttp(
+  { options, platform, security, budget }: Foundation,
+  services: () => PeerServices,
+): Promise<HttpServer | undefined> {
+  if (options.http === undefined) return undefined;
+
+  const http = await serveHttp(
+    options.http,
+    platform.address,
+    ownNames(options),
+    services,
+    security?.credential,
+    budget.http,
+  );
+  if (!http.ok) throw new StartError(http.error);
+  return http.value;
 }
 
 function metersOf(

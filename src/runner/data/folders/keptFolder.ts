@@ -4,7 +4,7 @@ import { cp, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type DataOrder, type FolderOrder, type FolderState, partsOfDataName } from '../../../hosting/index.ts';
+import { type FolderOrder, type FolderState, partsOfDataName } from '../../../hosting/index.ts';
 import type { Owner } from '../../instance/machine.ts';
 import type { ProcessGroup } from '../../instance/processGroup.ts';
 import { remove } from '../../instance/removal.ts';
@@ -30,7 +30,7 @@ export class KeptFolder {
   readonly #senders = new Map<string, CopyLink>();
   readonly #ended: Promise<void>;
   #order: FolderOrder;
-  #peers: Pick<DataOrder, 'self' | 'relays'>;
+  readonly #self: string;
   #isolation: Owner['isolation'] = 'any';
   /** The term and the isolation for which the folder is prepared; empty while it is not. */
   #prepared = '';
@@ -46,12 +46,12 @@ export class KeptFolder {
   #problem = '';
   #isOver = false;
 
-  constructor(context: DataContext, claims: FolderClaims, order: FolderOrder, peers: DataOrder) {
+  constructor(context: DataContext, claims: FolderClaims, order: FolderOrder, self: string) {
     this.name = order.record.name;
     this.#context = context;
     this.#claims = claims;
     this.#order = order;
-    this.#peers = peers;
+    this.#self = self;
     this.#folder = new StoreFolder(context.stores, order.record);
     this.#files = join(this.#folder.own, filesName);
     this.onRelease();
@@ -71,9 +71,9 @@ export class KeptFolder {
     };
   }
 
-  follow(order: FolderOrder, peers: DataOrder): void {
+  follow(order: FolderOrder): void {
     const isNews = JSON.stringify(order) !== JSON.stringify(this.#order);
-    [this.#order, this.#peers] = [order, peers];
+    this.#order = order;
     if (isNews) this.#alarm.ring();
   }
 
@@ -119,7 +119,7 @@ export class KeptFolder {
   }
 
   get #isPrimary(): boolean {
-    return this.#order.record.primary === this.#peers.self;
+    return this.#order.record.primary === this.#self;
   }
 
   get #isInUse(): boolean {
@@ -222,7 +222,7 @@ export class KeptFolder {
     for (const peer of wanted.filter((one) => !this.#senders.has(one))) {
       const request = { purpose: 'folder', id: record.id, term: record.term } as const;
       const sender = new CopyLink({
-        dial: () => this.#context.links.dial(this.#peers.relays[peer], request),
+        dial: () => this.#context.links.dial(peer, request, { isResumable: true }),
         startSender: (link, onStatus) => this.#start(['send', this.#folder.own, this.#markFile], onStatus, link),
         changed: this.#context.changed,
       });

@@ -3,11 +3,12 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { splitAddress } from '../../../base/index.ts';
 import type { Database } from '../../../hosting/index.ts';
+import { joinStreams, type StreamOptions } from '../../../network/index.ts';
 import { listen } from '../../ingress/listeners.ts';
 import { tcpOptions } from '../../ingress/port.ts';
 import { gateSessionsMax, gateWaitMs, heldSessionMsMax, linkPollMs, linkRetryMs, loginMsMax } from '../../limits.ts';
-import { type DataLinks, joinStreams, type LinkRequest } from '../dataLinks.ts';
-import { roleOf, superuser } from '../postgres/settings.ts';
+import type { DataLinks, LinkRequest } from '../dataLinks.ts';
+import { isStandbyName, roleOf, superuser } from '../postgres/settings.ts';
 import { type Greeting, readGreeting, refuse } from './gateLogin.ts';
 import { noPrimary, Session, type Upstream } from './session.ts';
 import { int32, message, requestCodes, startupMessage } from './wireMessages.ts';
@@ -15,7 +16,6 @@ import { int32, message, requestCodes, startupMessage } from './wireMessages.ts'
 /** The way to the primary of a database. */
 export interface GateRoute {
   readonly record: Database;
-  readonly relay: string | undefined;
   /** The copy on this machine, if that is the primary. */
   readonly local: { connect(request: LinkRequest): Duplex | undefined } | undefined;
   /** The disk of the primary is nearly full. */
@@ -95,7 +95,9 @@ export class Gate {
     if (![role, superuser].includes(user) || !this.#links.isSecretFor(this.#purposeOf(user), password))
       return refuse(client, '28P01', 'password authentication failed. Use the address in DATABASE_URL');
     const startup = startupMessage(version, parameters);
-    if (user === superuser) return this.#joinAdmin(client, startup);
+    // A standby continues where it was. A base backup would start again.
+    const isResumable = isStandbyName(parameters.get('application_name') ?? '');
+    if (user === superuser) return this.#joinAdmin(client, startup, { isResumable });
     if (parameters.has('replication')) return refuse(client, '42501', 'applications may not use replication');
     if ((parameters.get('database') || user) !== role)
       return refuse(client, '3D000', `the only database here is ${role}`);
@@ -117,8 +119,8 @@ export class Gate {
     await session.begin();
   }
 
-  async #joinAdmin(client: Socket, startup: Buffer): Promise<void> {
-    const upstream = await this.#dial('admin', gateWaitMs, () => client.destroyed);
+  async #joinAdmin(client: Socket, startup: Buffer, options: StreamOptions): Promise<void> {
+    const upstream = await this.#dial('admin', gateWaitMs, () => client.destroyed, options);
     if (upstream === undefined) return void client.end(noPrimary, () => client.destroy());
     const { link, term } = upstream;
     this.#adminLinks.set(link, term);
@@ -139,7 +141,12 @@ export class Gate {
   }
 
   /** Waits for a primary. The time of a planned move does not count. */
-  async #dial(purpose: LinkRequest['purpose'], waitMs: number, hasLeft: () => boolean): Promise<Upstream | undefined> {
+  async #dial(
+    purpose: LinkRequest['purpose'],
+    waitMs: number,
+    hasLeft: () => boolean,
+    options?: StreamOptions,
+  ): Promise<Upstream | undefined> {
     const beganMs = performance.now();
     let endMs = beganMs + waitMs;
     do {
@@ -151,7 +158,9 @@ export class Gate {
       }
       const { id, term } = route.record;
       const request = { purpose, id, term };
-      const link = route.local ? route.local.connect(request)?.pause() : await this.#dialUntilNextTerm(route, request);
+      const link = route.local
+        ? route.local.connect(request)?.pause()
+        : await this.#dialUntilNextTerm(route, request, options);
       if (link !== undefined) return { link, term };
       if (this.#route?.record.term === term) await pause(route.local ? linkPollMs : linkRetryMs);
     } while (performance.now() < endMs && !hasLeft());
@@ -159,10 +168,14 @@ export class Gate {
   }
 
   /** A former primary may never answer. */
-  async #dialUntilNextTerm({ relay }: GateRoute, request: LinkRequest): Promise<Duplex | undefined> {
+  async #dialUntilNextTerm(
+    { record }: GateRoute,
+    request: LinkRequest,
+    options?: StreamOptions,
+  ): Promise<Duplex | undefined> {
     const isCurrent = (): boolean => this.#route?.record.term === request.term;
     let isDone = false;
-    const dialled = this.#links.dial(relay, request).finally(() => void (isDone = true));
+    const dialled = this.#links.dial(record.primary, request, options).finally(() => void (isDone = true));
     while (!isDone && isCurrent()) await Promise.race([dialled, pause(linkPollMs)]);
     const link = isDone ? await dialled : undefined;
     if (isCurrent()) return link;

@@ -8,6 +8,7 @@ import {
   drainSessionsMs,
   namesOf,
 } from '../../../hosting/index.ts';
+import { joinStreams } from '../../../network/index.ts';
 import {
   busyServerPollMs,
   dataRetryMs,
@@ -20,7 +21,7 @@ import {
   standbyReplyMsMax,
 } from '../../limits.ts';
 import { Alarm } from '../dataContext.ts';
-import { joinStreams, type LinkRequest } from '../dataLinks.ts';
+import type { LinkRequest } from '../dataLinks.ts';
 import { renameDurably, replaceFile, StoreFolder, spaceOf } from '../storeFolder.ts';
 import {
   copyDirectory,

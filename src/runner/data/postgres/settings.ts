@@ -21,6 +21,10 @@ export function standbyNameOf(peer: string): string {
   return peer === '' ? 'nobody' : `s${createHash('sha256').update(peer).digest('hex').slice(0, 20)}`;
 }
 
+export function isStandbyName(name: string): boolean {
+  return /^s[0-9a-f]{20}$/.test(name);
+}
+
 /** Returns the value of `synchronous_standby_names`: each commit waits for all of these peers. */
 export function synchronousNames(peers: readonly string[]): string {
   return peers.length === 0 ? '' : `FIRST ${peers.length} (${peers.map(standbyNameOf).join(', ')})`;

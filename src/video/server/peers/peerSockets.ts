@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { WebSocket, WebSocketServer } from 'ws';
 import type { Bytes } from '../../../base/index.ts';
-import { peerPathPrefix, relayHeader, tokenHeader } from '../../../runner/index.ts';
+import { peerHeader, peerPathPrefix, relayHeader, tokenHeader } from '../../../runner/index.ts';
 import { dialMsMax, peerMessageBytesMax, peerQueueBytesMax } from '../limits.ts';
 import type { VideoOrder } from '../messages.ts';
 import { closeWhenDead } from '../sockets.ts';
@@ -41,7 +41,7 @@ export class PeerSockets {
     const relay = this.#relays.get(peer) ?? '';
     const address = peer === this.self ? this.#own : relay && this.#tunnel;
     if (address === '') return undefined;
-    const headers = { [tokenHeader]: this.#token, [relayHeader]: relay };
+    const headers = { [tokenHeader]: this.#token, [peerHeader]: peer, [relayHeader]: relay };
     const url = `ws://${address}${peerPathPrefix}${path}`;
     const socket = new WebSocket(url, { ...options, headers, handshakeTimeout: dialMsMax });
     // `close` follows each error.
