@@ -110,6 +110,14 @@ program
   .action(async (options) => (await import('./commands/status.ts')).status(options));
 
 program
+  .command('network')
+  .description('Show the path and the round trip between each two peers, and the rules that open blocked ports.')
+  .option('--json', 'print the pairs and the problems as JSON')
+  .addOption(anyHttp)
+  .addOption(dataOfPeers)
+  .action(async (options) => (await import('./commands/network.ts')).network(options));
+
+program
   .command('ring')
   .description(
     'Show the ring as a peer sees it: peers in order of position, their shares of the ring, and their cells.',

@@ -17,11 +17,13 @@ import { linkTo, useRoute, type ViewProps } from './parts/route.ts';
 import { isLoggedOut, useShared } from './parts/shared.ts';
 import { CellsView } from './system/cellsView.ts';
 import { LoopsView } from './system/loopsView.ts';
+import { NetworkView } from './system/networkView.ts';
 
 const views: readonly (readonly [path: string, title: string, view: FunctionComponent<ViewProps>])[] = [
   ['', 'Overview', OverviewView],
   ['metrics', 'Metrics', MetricsView],
   ['cells', 'Peers and cells', CellsView],
+  ['network', 'Network', NetworkView],
   ['loops', 'Loops', LoopsView],
   ['apps', 'Applications', AppsView],
   ['streams', 'Streams', StreamsView],
