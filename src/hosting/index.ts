@@ -54,6 +54,7 @@ export {
 } from './data/dataRecords.ts';
 export { withHolder } from './data/folderRules.ts';
 export { dataLevel, dataPeersKnownMs, deletedKeptMs, drainSessionsMs, roomBytesMin, surveyMs } from './data/limits.ts';
+export type { DataMember } from './data/situation.ts';
 export { Hosting } from './hosting.ts';
 export {
   type AppPlacements,
@@ -78,6 +79,7 @@ export {
   partsMax,
   releaseBytesMax,
   releasesKept,
+  sameDistanceMs,
   startMsDefault,
   startMsMost,
   stopMsDefault,

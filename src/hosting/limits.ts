@@ -128,3 +128,5 @@ export const policyMs = 10_000;
 export const figuresMs = 10_000;
 /** The feature level from which all peers scale by a backlog. */
 export const backlogLevel = 3;
+/** Round trips that differ by no more than this count as the same distance. */
+export const sameDistanceMs = 5;

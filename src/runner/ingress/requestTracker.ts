@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { bucketOf, latencyBuckets, type Traffic } from '../../hosting/index.ts';
-import { drainMsMax, drainPollMs, lingerMs, streamsMs, warmRequests } from '../limits.ts';
+import { drainMsMax, drainPollMs, latencyWeight, lingerMs, streamsMs, warmRequests } from '../limits.ts';
 
 /** Counts the requests to one instance, and tracks those in flight. */
 export class RequestTracker {
@@ -12,6 +12,8 @@ export class RequestTracker {
   #lastMs = 0;
   /** The number of requests without a complete response. */
   inFlight = 0;
+  /** The moving average of the time until a response begins. */
+  latencyMs = 0;
 
   /** Records the start of a request. Call the result when the response begins, and `end` when it is complete. */
   begin(isTimed = true): (isFailure: boolean) => void {
@@ -25,7 +27,10 @@ export class RequestTracker {
       if (isFailure) this.#failures++;
       // The first requests of an instance are slower than all later ones.
       if (!isWarm || !isTimed) return;
-      const bucket = bucketOf(performance.now() - beganMs);
+
+      const tookMs = performance.now() - beganMs;
+      this.latencyMs += latencyWeight * (tookMs - this.latencyMs);
+      const bucket = bucketOf(tookMs);
       this.#latencies[bucket]!++;
       if (wasIdle) this.#idleLatencies[bucket]!++;
     };

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import type { Route } from '../../hosting/index.ts';
+import { type Route, sameDistanceMs } from '../../hosting/index.ts';
 import type { Backend } from './backend.ts';
 import { chooseRelease, type ReleaseChoice } from './canaryRouting.ts';
 import type { RemoteBackend } from './peerLinks.ts';
@@ -27,8 +27,8 @@ export function isRemote(target: Target): target is RemoteBackend {
 }
 
 /**
- * Load balancing for a client: chooses the release, then the instance that the client is tied to, or else one with
- * little load.
+ * Load balancing for a client: chooses the release, then the instance that the client is tied to, or else a nearby
+ * one with little load.
  */
 export function choose(request: IncomingMessage, route: Route, candidates: Candidates): Choice | undefined {
   const { here, others, affinity, owner } = candidates;
@@ -59,19 +59,48 @@ function fixedRelease(release: number): ReleaseChoice {
 function pick(lists: readonly (readonly Target[])[], affinity: Affinity): Target | undefined {
   const all = lists.find((list) => list.length > 0);
   if (all === undefined) return undefined;
-  if (!affinity.isSticky) return nearOrLighter(all);
-  const keysOf = (one: Target): readonly string[] => (isRemote(one) ? one.affinityKeys : [one.affinityKey]);
+
   const tied = affinity.key === '' ? undefined : all.find((one) => keysOf(one).includes(affinity.key));
-  // A sticky client brings all its later requests, so each instance gets the same chance, local or remote.
+  if (tied !== undefined) return tied;
+
+  const balance = affinity.isSticky ? lighterInstance : localOrLighter;
+  const nearMs = Math.min(...all.map(roundTripOf)) + sameDistanceMs;
+  const distant = all.filter((one) => roundTripOf(one) > nearMs);
+  if (distant.length === 0) return balance(all);
+
+  const near = balance(all.filter((one) => roundTripOf(one) <= nearMs));
+  const far = balance(distant);
+  return savedMs(near, far) > roundTripOf(far) - roundTripOf(near) ? far : near;
+}
+
+/**
+ * Estimates how much less a request would wait at a distant target. The requests there count twice, because this
+ * ingress does not see those of the clients nearby.
+ */
+function savedMs({ tracker: near }: Target, { tracker: far }: Target): number {
+  const msPerRequest = near.latencyMs / (near.inFlight + 1);
+  return msPerRequest * (near.inFlight - 2 * (far.inFlight + 1));
+}
+
+function roundTripOf(target: Target): number {
+  return isRemote(target) ? target.roundTripMs : 0;
+}
+
+function keysOf(target: Target): readonly string[] {
+  return isRemote(target) ? target.affinityKeys : [target.affinityKey];
+}
+
+/** A sticky client brings all its later requests, so each instance gets the same chance, local or remote. */
+function lighterInstance(all: readonly Target[]): Target {
   const slots = all.flatMap((one) => Array.from({ length: Math.max(1, keysOf(one).length) }, () => one));
-  return tied ?? lighter(slots, (one) => one.tracker.inFlight / Math.max(1, keysOf(one).length));
+  return lighter(slots, (one) => one.tracker.inFlight / Math.max(1, keysOf(one).length));
 }
 
 /** Picks the less loaded of two random backends, and a local one if its load is no higher. */
-function nearOrLighter(all: readonly Target[]): Target {
+function localOrLighter(all: readonly Target[]): Target {
   const best = lighter(all, ({ tracker }) => tracker.inFlight);
-  const near = all.filter((one) => !isRemote(one) && one.tracker.inFlight <= best.tracker.inFlight);
-  return near.length > 0 ? randomOf(near) : best;
+  const local = all.filter((one) => !isRemote(one) && one.tracker.inFlight <= best.tracker.inFlight);
+  return local.length > 0 ? randomOf(local) : best;
 }
 
 function lighter(all: readonly Target[], loadOf: (one: Target) => number): Target {
