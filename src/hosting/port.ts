@@ -1,6 +1,6 @@
 import type { LoopReport } from '../autopilot/index.ts';
 import { event, port, type Ref } from '../component/index.ts';
-import type { DataMember } from './data/dataPeer.ts';
+import type { DataMember } from './data/situation.ts';
 import type { JobStatus } from './jobs/jobStatus.ts';
 
 /** The current traffic of a service, over all peers. */

@@ -7,7 +7,6 @@ import {
   systemRecords,
   type Versioned,
 } from '../../records/index.ts';
-import type { Host } from '../instance.ts';
 import { policyMs } from '../limits.ts';
 import { ReportBoard } from '../reportBoard.ts';
 import { type DataOrder, type DataSpec, partsOfDataName } from './dataOrder.ts';
@@ -33,10 +32,7 @@ import {
   staleReportMs,
 } from './limits.ts';
 import { decideAsPrimary } from './primaryRules.ts';
-import { type DataHost, Durations, isStaying, type Situation, type Step } from './situation.ts';
-
-/** A peer that is alive. */
-export type DataMember = Pick<Host, 'peer' | 'zone' | 'machine'>;
+import { type DataHost, type DataMember, Durations, isStaying, type Situation, type Step } from './situation.ts';
 
 export interface DataPeerHost {
   readonly name: string;

@@ -28,6 +28,9 @@ export const drainSessionsMs = 10_000;
 export const moveMsMax = 30_000;
 /** Another standby is named after the named one was silent for this long. */
 export const standbySilentMs = 1_000;
+/** A standby replaces the named one after it was better for this long. Its round trip must be below this share. */
+export const betterStandbyMs = 5_000;
+export const nearerStandbyShare = 0.8;
 /** How long a primary waits for a standby before it continues alone: usually, and in a new database. */
 export const aloneAfterMs = 5_000;
 export const firstStandbyMsMax = 30_000;

@@ -1,7 +1,15 @@
 import { placeCopies } from './copyPlacement.ts';
 import { type Database, type DatabaseState, hasOpened, withPrimary } from './dataRecords.ts';
-import { aloneAfterMs, firstStandbyMsMax, moveMsMax, roomBytesMin, standbySilentMs } from './limits.ts';
+import {
+  aloneAfterMs,
+  betterStandbyMs,
+  firstStandbyMsMax,
+  moveMsMax,
+  roomBytesMin,
+  standbySilentMs,
+} from './limits.ts';
 import { isStaying, type Situation, type Step } from './situation.ts';
+import { bestStandby } from './standbyChoice.ts';
 
 /** A database, as its running primary sees it. */
 interface Primary {
@@ -22,7 +30,13 @@ export function decideAsPrimary(database: Database, version: number, situation: 
   const followers = database.copies.filter((peer) => isFollowing(peer, database, own, situation));
   const primary = { database, own, followers, situation };
   const naming = database.next === '' ? replaceStandby(primary) : confirmStandby(primary, version);
-  return naming ?? beginMove(primary) ?? placeStandbys(primary) ?? chooseArchiver(database, situation);
+  return (
+    naming ??
+    beginMove(primary) ??
+    improveStandby(primary) ??
+    placeStandbys(primary) ??
+    chooseArchiver(database, situation)
+  );
 }
 
 /** The primary has the files of its lineage. */
@@ -63,7 +77,10 @@ function replaceStandby({ database, own, followers, situation }: Primary): Step<
   const isLost = sync === '' || isSilent || hosts.get(sync)?.isLeaving === true;
   if (followers.includes(preferred) && sync !== preferred) return { record: { ...database, next: preferred } };
   if (!isLost) return undefined;
-  const next = followers.find((peer) => peer !== sync);
+  const next = bestStandby(
+    followers.filter((peer) => peer !== sync),
+    situation,
+  );
   if (next !== undefined) return { record: { ...database, next } };
   if (database.isAlone || self.isLeaving) return undefined;
   const isNew = !hasOpened(database);
@@ -76,6 +93,16 @@ function replaceStandby({ database, own, followers, situation }: Primary): Step<
   if (!isLate && copies.some(isComing)) return undefined;
   const note = { change: 'alone', peer: primary, reason: 'no standby follows it' } as const;
   return { record: { ...database, sync: '', isAlone: true }, note };
+}
+
+/** Begins to name a standby that is nearer, or in another failure domain. The first one is named for being ready first. */
+function improveStandby({ database, followers, situation }: Primary): Step<Database> | undefined {
+  const { sync, next, preferred } = database;
+  if (!situation.mayHeal || next !== '' || preferred !== '' || !followers.includes(sync)) return undefined;
+
+  const best = bestStandby([sync, ...followers], situation) ?? sync;
+  const isDue = situation.hasLasted(`better ${best}`, best !== sync, betterStandbyMs);
+  return isDue ? { record: { ...database, next: best } } : undefined;
 }
 
 function beginMove({ database, followers, situation }: Primary): Step<Database> | undefined {

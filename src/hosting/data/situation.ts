@@ -2,8 +2,14 @@ import type { DataChange } from '../../autopilot/index.ts';
 import type { Host } from '../instance.ts';
 import type { DataPeerReport } from './dataRecords.ts';
 
-/** A peer that is alive, with a recent report and its failure domains. */
-export type DataHost = DataPeerReport & Pick<Host, 'zone' | 'machine'>;
+/** A peer that is alive, with its failure domains. */
+export interface DataMember extends Pick<Host, 'peer' | 'zone' | 'machine'> {
+  /** From the peer that decides; undefined if it is not known. */
+  readonly roundTripMs?: number | undefined;
+}
+
+/** A member with a recent report. */
+export type DataHost = DataPeerReport & DataMember;
 
 /** The input of a peer's decision about one database or folder. */
 export interface Situation {

@@ -88,7 +88,10 @@ export class Peer {
       onExpelled: () => parts.startupStatus.tell(expelledText(this.data), true),
     });
     runtime.redis = localAddress(options, options.redis, this.redis).replace(/^(0\.0\.0\.0|\[::\]):/, '127.0.0.1:');
-    this.#data = new HostedData({ name: this.name, root, runtime, policy: this.#policy }, parts.startupStatus.joined);
+    this.#data = new HostedData(
+      { name: this.name, root, runtime, policy: this.#policy, network: parts.network.peers },
+      parts.startupStatus.joined,
+    );
     this.#apps = new HostedApps(runtime, root, manager, log, this.#data);
     this.#streams = new HostedStreams({ name: this.name, options, runtime, root, log }, parts.startupStatus.joined);
     this.#stopping = new Promise((resolve) => {

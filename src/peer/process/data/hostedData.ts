@@ -2,6 +2,7 @@ import { createHmac } from 'node:crypto';
 import type { LoopReport } from '../../../autopilot/index.ts';
 import { DataPeer } from '../../../hosting/index.ts';
 import type { DataReport } from '../../../httpApi/index.ts';
+import type { PeerNetwork } from '../../../network/index.ts';
 import type { AppRuntime } from '../hosting/appRuntime.ts';
 import { handOverDataMsMax, policyMsMax, reportMsMax } from '../limits.ts';
 import { recordClientOf } from '../records/recordStore.ts';
@@ -15,6 +16,7 @@ export interface HostedDataInit {
   readonly root: Root;
   readonly runtime: AppRuntime;
   readonly policy: SystemPolicy;
+  readonly network: Pick<PeerNetwork, 'pathTo'>;
 }
 
 /** The databases and kept folders, as one peer runs them and shows them to operators. */
@@ -26,7 +28,7 @@ export class HostedData {
   #state: 'joining' | 'idle' | 'running' | 'due' | 'over' = 'joining';
 
   /** `joined` resolves when the peer belongs to a system. */
-  constructor({ name, root, runtime, policy }: HostedDataInit, joined: Promise<unknown>) {
+  constructor({ name, root, runtime, policy, network }: HostedDataInit, joined: Promise<unknown>) {
     const { runner } = runtime;
     this.admin = new DataAdmin({
       root,
@@ -45,7 +47,10 @@ export class HostedData {
     this.#peer = new DataPeer({
       ...{ name, records: recordClientOf(root.recordBridge), nowMs: () => performance.now(), wallMs: Date.now },
       newId: newDataId,
-      readMembers: (done) => void root.request(root.apps.members, {}).then(done),
+      readMembers: async (done) => {
+        const members = await root.request(root.apps.members, {});
+        done(members.map((member) => ({ ...member, roundTripMs: network.pathTo(member.peer)?.roundTripMs })));
+      },
       specs: () => runner.data.specs,
       follow: (order, isNeeded) => {
         const key = createHmac('sha256', runtime.deployKey).update('data tier').digest('hex');

@@ -1,0 +1,63 @@
+import { expect, test } from 'vitest';
+import { betterStandbyMs } from './limits.ts';
+import { decideAsPrimary } from './primaryRules.ts';
+import { Durations } from './situation.ts';
+
+const database = {
+  id: 'x',
+  term: 1,
+  lineage: 'l',
+  origin: '',
+  primary: 'a',
+  copies: ['a', 'b', 'c'],
+  next: '',
+  preferred: '',
+  archiver: '',
+};
+
+/** The standby that primary a begins to name after the situation has lasted for some time. */
+function named(sync, peers, forMs = 0) {
+  const hostOf = (peer) => {
+    const role = peer === 'a' ? 'primary' : 'standby';
+    const state = { role, term: 1, lineage: 'l', timeline: 1, standbys: ['b', 'c'], figures: { bytes: 0 } };
+    return {
+      peer,
+      zone: '',
+      machine: peer,
+      isLeaving: false,
+      freeBytes: 2 ** 40,
+      databases: { x: state },
+      ...peers[peer],
+    };
+  };
+  const hosts = new Map(database.copies.map((peer) => [peer, hostOf(peer)]));
+  const durations = new Durations();
+  const situation = { self: hosts.get('a'), hosts, mayHeal: true, hasLasted: durations.hasLasted.bind(durations) };
+
+  return [0, forMs].map((nowMs) => {
+    durations.beginPass(nowMs, true);
+    return decideAsPrimary({ ...database, sync }, 1, situation)?.record.next;
+  })[1];
+}
+
+test('the nearest standby is named, and replaces a distant one after a while', () => {
+  const peers = { b: { roundTripMs: 80 }, c: { roundTripMs: 2 } };
+  expect(named('', peers)).toBe('c');
+  expect(named('b', peers)).toBeUndefined();
+  expect(named('b', peers, betterStandbyMs)).toBe('c');
+});
+
+test('another zone counts more than the distance', () => {
+  const peers = { a: { zone: 'east' }, b: { zone: 'east', roundTripMs: 1 }, c: { zone: 'west', roundTripMs: 80 } };
+  expect(named('', peers)).toBe('c');
+  expect(named('c', peers, betterStandbyMs)).toBeUndefined();
+});
+
+test.each([
+  [3, 0.2],
+  [80, 70],
+  [undefined, 1],
+  [80, undefined],
+])('a standby at %s ms is not replaced by one at %s ms', (b, c) => {
+  expect(named('b', { b: { roundTripMs: b }, c: { roundTripMs: c } }, betterStandbyMs)).toBeUndefined();
+});

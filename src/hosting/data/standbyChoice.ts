@@ -1,0 +1,24 @@
+import { sameDistanceMs } from '../limits.ts';
+import { nearerStandbyShare } from './limits.ts';
+import type { DataMember, Situation } from './situation.ts';
+
+/**
+ * Returns the standby for which commits should wait: one in another zone than the primary, else on another machine,
+ * and of those the nearest. An earlier candidate stays unless a later one is clearly better.
+ */
+export function bestStandby(candidates: readonly string[], { self, hosts }: Situation): string | undefined {
+  let best: DataMember | undefined;
+  for (const candidate of candidates.flatMap((peer) => hosts.get(peer) ?? []))
+    if (best === undefined || isBetter(candidate, best, self)) best = candidate;
+  return best?.peer;
+}
+
+function isBetter(candidate: DataMember, current: DataMember, primary: DataMember): boolean {
+  for (const domain of ['zone', 'machine'] as const) {
+    const isShared = (standby: DataMember): boolean => primary[domain] !== '' && standby[domain] === primary[domain];
+    if (isShared(candidate) !== isShared(current)) return isShared(current);
+  }
+
+  if (candidate.roundTripMs === undefined || current.roundTripMs === undefined) return false;
+  return candidate.roundTripMs + sameDistanceMs < nearerStandbyShare * current.roundTripMs;
+}
