@@ -173,3 +173,5 @@ export const reportPollMs = 3_000;
 export const linksMsMax = 2_000;
 /** An idle stream to the HTTP interface of another peer is closed before that peer closes it, after 5 s. */
 export const peerHttpIdleMs = 3_000;
+/** How long the first deploy of a database waits for a peer that has PostgreSQL. */
+export const surveyMsMax = 300_000;

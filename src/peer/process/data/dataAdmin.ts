@@ -21,7 +21,7 @@ import {
 } from '../../../hosting/index.ts';
 import type { DataReport } from '../../../httpApi/index.ts';
 import { systemRecords } from '../../../records/index.ts';
-import { levelMsMax } from '../limits.ts';
+import { levelMsMax, surveyMsMax } from '../limits.ts';
 import { unreachable } from '../records/recordStore.ts';
 import type { Root } from '../root.ts';
 import { poll } from '../timeLimit.ts';
@@ -75,7 +75,10 @@ export class DataAdmin {
       !known.some(({ kind, name }) => kind === 'database' && name === dataNameOf(app, service));
     if (!services.some(({ engine, name }) => engine !== undefined && isNew(name))) return success('');
     const hosts = await this.#survey();
-    if (hosts.length === 0) return failure('no peer has reported whether it has PostgreSQL. Try again');
+    if (hosts.length === 0)
+      return failure(
+        `no peer has reported within ${surveyMsMax / 60_000} minutes whether it has PostgreSQL. Check selfman status and the logs of the peers`,
+      );
     const lacking = hosts.filter(({ majors }) => majors.length === 0).map(({ peer }) => peer);
     const able = hosts.filter(({ majors }) => majors.length > 0);
     const advice = `PostgreSQL 13 or later is missing on ${lacking.join(', ')}. Install it there (${packages})`;
@@ -85,8 +88,18 @@ export class DataAdmin {
     return success(lacking.length === 0 || able.length > 2 ? '' : `${advice}, so that the database gets more copies.`);
   }
 
-  /** Peers report only while there is data, or a survey. */
+  /** Waits for all peers, or for a while if one with PostgreSQL has reported. On a busy machine a runner starts slowly. */
   async #survey(): Promise<readonly DataPeerReport[]> {
+    const endMs = performance.now() + surveyMsMax;
+    for (;;) {
+      const hosts = await this.#surveyOnce();
+      const isComplete = hosts.length >= (await this.#host.members()).length;
+      if (isComplete || hosts.some(({ majors }) => majors.length > 0) || performance.now() > endMs) return hosts;
+    }
+  }
+
+  /** Peers report only while there is data, or a survey. */
+  async #surveyOnce(): Promise<readonly DataPeerReport[]> {
     const survey = { kind: 'survey' } as const;
     await this.#host.root.records.put(systemRecords.data.at(idOfRecord(survey)), survey, { expiresAfterMs: surveyMs });
     this.#host.changed();
