@@ -21,6 +21,8 @@ export interface JoinRequest {
    * can be read from a certificate. Version 0.3.0 sends no proof.
    */
   readonly isProven: boolean;
+  /** The newcomer's own IP address, if it arrives from another one. Versions before 0.5.0 do not send it. */
+  readonly privateHost?: string | undefined;
 }
 
 /** The reply that a newcomer got, and the local address from which it reached the system. */
@@ -32,6 +34,8 @@ interface Joined extends Welcome {
 export interface Welcome extends Authorities {
   /** Addresses of peers. */
   readonly contacts: readonly string[];
+  /** The peers with the same private address as the newcomer, behind other routers or on its machine. */
+  readonly atSameHost?: readonly { readonly name: string; readonly port: number }[];
 }
 
 type Reply = { readonly welcome: Welcome } | { readonly refusal: string };
@@ -51,9 +55,11 @@ export async function serveNewcomer(
 /** Returns undefined if the line or its proof is invalid. */
 function requestIn(line: string | undefined, socket: TLSSocket): JoinRequest | undefined {
   try {
-    const { id, secret, key, publicKey, proof } = JSON.parse(line ?? '') as Record<string, unknown>;
+    const { id, secret, key, publicKey, proof, ownHost } = JSON.parse(line ?? '') as Record<string, unknown>;
     if (![id, secret, key].every((text) => typeof text === 'string' && /^[0-9a-f]{1,64}$/.test(text))) return undefined;
-    const request = { id, secret, key, isProven: proof !== undefined } as JoinRequest;
+    const isBehindNat = typeof ownHost === 'string' && ownHost !== socket.remoteAddress?.replace(/^::ffff:/, '');
+    const privateHost = isBehindNat ? ownHost : undefined;
+    const request = { id, secret, key, isProven: proof !== undefined, privateHost } as JoinRequest;
     if (!request.isProven) return request;
     const isOwn = hashOfKey(Buffer.from(String(publicKey), 'base64')).toString('hex') === key;
     const signature = Buffer.from(String(proof), 'base64');
@@ -111,7 +117,14 @@ async function ask(at: ConnectionOptions, { id, secret }: Invitation, key: strin
   if (!opened.ok) return failure(`The system did not prove its identity: ${clockProblem(Date.now()) ?? opened.error}`);
   const ownHost = opened.value.localAddress ?? '127.0.0.1';
   const proof = sign('sha256', challengeOf(opened.value), key).toString('base64');
-  const request = { id, secret, key: publicKeyHashOf(key), publicKey: publicKeyOf(key).toString('base64'), proof };
+  const request = {
+    id,
+    secret,
+    key: publicKeyHashOf(key),
+    publicKey: publicKeyOf(key).toString('base64'),
+    proof,
+    ownHost,
+  };
   opened.value.write(`${JSON.stringify(request)}\n`);
   const line = await readLine(opened.value, joinBytesMax, joinReplyMsMax);
   opened.value.destroy();

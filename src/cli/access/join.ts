@@ -42,15 +42,18 @@ export async function join(
   const key = keys?.key ?? joinKeyIn(data);
   const found = await redeemInvitation(invitation.value, key);
   if (!found.ok) throw new Exit(1, `${found.error}.`);
-  const { contacts: peers, ownHost, ...authorities } = found.value;
+  const { contacts: peers, ownHost, atSameHost = [], ...authorities } = found.value;
   writeKeys(data, { ...authorities, key });
   console.log(`Peer ${note?.name ?? name} joins the system. The system has proved its identity.`);
   const common = { ...flags, data, join: peers.join(',') };
   // A peer that has lost its keys keeps its name and its addresses.
   if (note !== undefined && note.systemId !== '') return start(completed(common, isGiven));
-  const listen = isGiven('listen')
-    ? flags.listen
-    : formatAddress({ host: ownHost, port: splitAddress(flags.listen).port });
+
+  // Peers are addressed by host and port, and two home networks may hand out the same private address.
+  let { port } = splitAddress(flags.listen);
+  while (atSameHost.some((other) => other.port === port && other.name !== name)) port++;
+
+  const listen = isGiven('listen') ? flags.listen : formatAddress({ host: ownHost, port });
   await start(completed({ ...common, name, listen }, isGiven));
 }
 

@@ -84,6 +84,7 @@ export class Peer {
     security?.open({
       ...{ name: this.name, address: this.address, log, records: root.records },
       contacts: () => this.#contacts(),
+      status: () => this.status(),
       membership: () => this.#membership(),
       onExpelled: () => parts.startupStatus.tell(expelledText(this.data), true),
     });

@@ -2,9 +2,9 @@ import { createHmac } from 'node:crypto';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
-import { assert, failure, type Result, success } from '../../../base/index.ts';
+import { assert, failure, type Result, splitAddress, success } from '../../../base/index.ts';
 import { hostOf, type UserDirectory } from '../../../gateway/index.ts';
-import type { RotationReport } from '../../../httpApi/index.ts';
+import type { RotationReport, StatusReport } from '../../../httpApi/index.ts';
 import {
   authoritiesOf,
   type Credential,
@@ -47,6 +47,7 @@ export interface SecurityHost {
   readonly records: RecordStore;
   /** The peers that a newcomer can call. */
   contacts(): Promise<readonly string[]>;
+  status(): Promise<StatusReport>;
   /** The feature level of the system, and the names of the peers that run. */
   membership(): Promise<{ readonly level: number; readonly alive: readonly string[] }>;
   onExpelled(): void;
@@ -229,8 +230,16 @@ export class PeerSecurity {
     if (this.#services === undefined) return failure('The peer is starting. Run the same command again');
     const redeemed = await this.#services.invitations.redeem(request);
     this.directory.report({ user: '', host, what: redeemed.ok ? 'invitation used' : 'invitation refused' });
+    if (!redeemed.ok) return redeemed;
+
     // The newcomer connects at once.
-    if (redeemed.ok) await this.#services.register.reconcile();
-    return redeemed;
+    await this.#services.register.reconcile();
+
+    const { peers } = await this.#services.host.status();
+    const atSameHost = peers.flatMap(({ name, address, status }) => {
+      const at = splitAddress(address);
+      return at.host === request.privateHost && status !== 'left' ? [{ name, port: at.port }] : [];
+    });
+    return success({ ...redeemed.value, atSameHost });
   }
 }
