@@ -1,0 +1,76 @@
+import { expect, test } from 'vitest';
+import { channelTickMs, silentMs, silentMsMax, steadyMs } from './limits.ts';
+import { PathTable } from './pathTable.ts';
+
+/** A table with a channel to c, and one of each given kind to b, which is named after its kind. */
+function tableWith(...kinds) {
+  const table = new PathTable();
+  table.add({ channel: 'c', peer: 'c', kind: 'direct' });
+  for (const kind of kinds) table.add({ channel: kind, peer: 'b', kind, via: kind === 'forwarded' ? 'c' : undefined });
+  return table;
+}
+
+/** Lets time pass in which only these channels to b answer. Returns the channels that broke. */
+function pass(table, ms, ...answering) {
+  return Array.from({ length: ms / channelTickMs }).flatMap(() => {
+    for (const channel of ['c', ...answering]) table.onHeartbeat(channel, 0);
+    return table.tick();
+  });
+}
+
+test('new streams take the best kind of path that answers', () => {
+  const table = tableWith('forwarded', 'dial-back', 'direct');
+  expect(table.usable('b').kind).toBe('direct');
+
+  pass(table, silentMs, 'dial-back', 'forwarded');
+  expect(table.usable('b').kind).toBe('dial-back');
+
+  pass(table, silentMs, 'forwarded');
+  expect(table.usable('b').kind).toBe('forwarded');
+  expect(table.link('b')).toBeUndefined();
+});
+
+test('a silent path is broken once another one keeps answering (NET-3)', () => {
+  const table = tableWith('direct', 'forwarded');
+  expect(pass(table, silentMs, 'forwarded')).toEqual([]);
+  expect(pass(table, 2 * channelTickMs, 'forwarded')).toEqual(['direct']);
+});
+
+test('a stalled peer keeps its streams, in whatever order its channels answer again (NET-3)', () => {
+  const table = tableWith('direct', 'dial-back');
+  expect(pass(table, silentMsMax / 2)).toEqual([]);
+  expect(table.usable('b')).toBeUndefined();
+
+  expect(pass(table, channelTickMs, 'dial-back')).toEqual([]);
+  expect(pass(table, silentMsMax, 'dial-back', 'direct')).toEqual([]);
+});
+
+test('the paths to a peer that stays silent break in the end', () => {
+  expect(pass(tableWith('direct'), silentMsMax)).toEqual(['direct']);
+});
+
+test('a full queue lengthens the timeout, but not the distance', () => {
+  const table = tableWith('direct');
+  table.onHeartbeat('direct', 20);
+  table.onHeartbeat('direct', 2_000);
+
+  pass(table, 2 * silentMs);
+  expect(table.usable('b').roundTripMs).toBe(20);
+});
+
+test('a forwarded path is superseded only by a link that has been steady', () => {
+  const table = tableWith('forwarded', 'direct');
+  pass(table, steadyMs - channelTickMs, 'direct', 'forwarded');
+  expect(table.paths.superseded).toEqual([]);
+
+  pass(table, channelTickMs, 'direct', 'forwarded');
+  expect(table.paths.superseded).toEqual(['forwarded']);
+});
+
+test('a path through a peer that has stopped keeps its streams and takes no new ones', () => {
+  const table = tableWith('forwarded');
+  table.onClose('c');
+
+  expect(table.usable('b')).toBeUndefined();
+  expect(table.paths.channels).toContain('forwarded');
+});
