@@ -1,5 +1,6 @@
 import { clientMutants } from './clientMutants.ts';
 import { folderMutants } from './dataMutants.ts';
+import { networkMutants } from './networkMutants.ts';
 import { pubsubMutants } from './pubsubMutants.ts';
 import { videoMutants } from './videoMutants.ts';
 import type { Mutation } from './workshop.ts';
@@ -17,6 +18,7 @@ export const storyMutants: readonly StoryMutant[] = [
   ...clientMutants,
   ...pubsubMutants,
   ...folderMutants,
+  ...networkMutants,
   {
     name: 'serve before caught up',
     about: 'A new leader answers reads before what it took over is applied (CELL-8).',

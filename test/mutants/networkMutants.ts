@@ -1,0 +1,29 @@
+import type { StoryMutant } from './storyMutants.ts';
+
+/** Defects for the invariants of docs/internals/network.md. */
+export const networkMutants: readonly StoryMutant[] = [
+  {
+    name: 'serve a stream without a certificate',
+    about: 'Any client that has overheard a preamble gets a stream (NET-1).',
+    file: 'network/authentication.ts',
+    find: 'credential.objection(socket) !== undefined',
+    replace: 'credential.objection(socket) !== undefined && socket.authorized',
+    story: 'network/peerNetwork.test.ts',
+  },
+  {
+    name: 'forward over a forwarded path',
+    about: 'A path may have a second third peer (NET-2).',
+    file: 'network/protocol/pathTable.ts',
+    find: "return path?.kind === 'forwarded' ? undefined : path;",
+    replace: 'return path;',
+    story: 'network/protocol/pathTable.test.ts',
+  },
+  {
+    name: 'break a path at the first other heartbeat',
+    about: 'A peer that continues after a stall loses its streams (NET-3).',
+    file: 'network/protocol/pathTable.ts',
+    find: 'count >= overtakingHeartbeats',
+    replace: 'count >= overtakingHeartbeats - 1',
+    story: 'network/protocol/pathTable.test.ts',
+  },
+];
