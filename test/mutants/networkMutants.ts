@@ -8,7 +8,7 @@ export const networkMutants: readonly StoryMutant[] = [
     file: 'network/authentication.ts',
     find: 'credential.objection(socket) !== undefined',
     replace: 'credential.objection(socket) !== undefined && socket.authorized',
-    story: 'network/peerNetwork.test.ts',
+    story: 'network/authentication.test.ts',
   },
   {
     name: 'forward over a forwarded path',
