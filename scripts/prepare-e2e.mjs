@@ -28,6 +28,9 @@ const needed = [
   { file: '/usr/lib/postgresql/*/bin/initdb', debian: 'postgresql' },
   { file: '/usr/bin/python3', debian: 'python3' },
   { file: '/usr/lib/python3/dist-packages/redis', debian: 'python3-redis' },
+  { file: '/usr/lib/python3/dist-packages/psycopg2', debian: 'python3-psycopg2' },
+  { file: '/usr/lib/python3/dist-packages/django', debian: 'python3-django' },
+  { file: '/usr/bin/gunicorn', debian: 'gunicorn' },
 ];
 
 function isInstalled({ program, file }) {

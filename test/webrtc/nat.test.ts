@@ -3,9 +3,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { canConnect } from '../../src/simulator/video/simulatedConnection.ts';
 import { VideoPeers } from '../e2e/video/videoPeers.ts';
+import { routerTypes } from '../testBed/natRouter.ts';
 import { launch, PlayerPage } from './browsers.ts';
 import { requireOffline } from './offline.ts';
-import { Homes, routerTypes } from './routers.ts';
+import { Homes } from './routers.ts';
 
 let peers: VideoPeers;
 let homes: Homes;

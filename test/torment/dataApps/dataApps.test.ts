@@ -20,10 +20,6 @@ const names = ['drizzle', 'django', 'sqlite'] as const;
 type Name = (typeof names)[number];
 const acknowledged: Record<Name, string[]> = { drizzle: [], django: [], sqlite: [] };
 const debianFiles = {
-  postgresql: '/usr/lib/postgresql',
-  'python3-django': '/usr/lib/python3/dist-packages/django',
-  'python3-psycopg2': '/usr/lib/python3/dist-packages/psycopg2',
-  gunicorn: '/usr/bin/gunicorn',
   make: '/usr/bin/make',
   'g++': '/usr/bin/g++',
 };

@@ -1,0 +1,129 @@
+import type { ChildProcess } from 'node:child_process';
+import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { isIPv6 } from 'node:net';
+import { join } from 'node:path';
+import type { DataReport, StatusReport } from '../../src/httpApi/index.ts';
+import { until } from '../e2e/processes.ts';
+import { readme } from './checkout.ts';
+import { killProcessesIn } from './namespaceProcesses.ts';
+import { configure } from './namespaceShell.ts';
+import type { Site } from './network.ts';
+import type { Tarball } from './tarball.ts';
+import { Terminal } from './terminal.ts';
+
+const waitMsMax = 90_000;
+
+/** A machine with one peer of the same name. On every machine the data folder is `./a`, as in the README. */
+export class Machine extends Terminal {
+  readonly name: string;
+  readonly address: string;
+  /** A terminal from which clients reach this machine. */
+  readonly clients: Terminal;
+  /** The output of all runs of the peer. */
+  log = '';
+  #peer: ChildProcess | undefined;
+
+  constructor(site: Site, folder: string) {
+    super(site.namespace, join(folder, site.name));
+
+    this.name = site.name;
+    this.address = site.address;
+    this.clients = new Terminal(site.clientNamespace, join(folder, 'clients'));
+  }
+
+  /** The address as it is written in a URL. */
+  get host(): string {
+    return isIPv6(this.address) ? `[${this.address}]` : this.address;
+  }
+
+  get isPeerRunning(): boolean {
+    return this.#peer?.exitCode === null && this.#peer.signalCode === null;
+  }
+
+  /** Puts the shared installation on the path. One from `install` takes precedence. */
+  link(program: string): void {
+    mkdirSync(join(this.home, 'bin'));
+    symlinkSync(program, join(this.home, 'bin/selfman'));
+  }
+
+  /** Installs a tarball by the line of the README. */
+  async install({ path, npmrc }: Tarball): Promise<void> {
+    const line = readme('npm install -g');
+    cpSync(path, join(this.home, line.split(' ').at(-1)!));
+    writeFileSync(join(this.home, '.npmrc'), `${npmrc}prefix=${this.home}/global\n`);
+
+    await this.run(line);
+  }
+
+  /** Starts the peer with an ingress at port 80, and waits until it is ready. */
+  async startPeer(line = 'selfman start --data ./a'): Promise<void> {
+    const logStart = this.log.length;
+    const ingress = isIPv6(this.address) ? '[::]:80' : '0.0.0.0:80';
+
+    const peer = this.spawn(`env SELFMAN_LOG=info ${line} --ingress '${ingress}'`);
+    for (const stream of [peer.stdout, peer.stderr]) stream.on('data', (chunk) => (this.log += chunk));
+    this.#peer = peer;
+
+    const isReady = async () => {
+      if (!this.isPeerRunning) throw new Error(`Peer ${this.name} has ended: ${this.log.slice(logStart)}`);
+
+      return this.log.includes('is ready', logStart) || undefined;
+    };
+    await until(`the start of peer ${this.name}`, isReady, waitMsMax);
+  }
+
+  async stopPeer(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
+    this.#peer?.kill(signal);
+
+    await until(`the end of peer ${this.name}`, async () => !this.isPeerRunning || undefined, waitMsMax);
+  }
+
+  /** One step of a rolling upgrade. */
+  async upgrade(tarball: Tarball): Promise<void> {
+    await this.stopPeer();
+    await this.install(tarball);
+    await this.startPeer();
+    await this.selfman('status --wait');
+  }
+
+  /** Ends all processes, and lets no packet out. Unlike a real power loss, it keeps writes that are not synced. */
+  async powerOff(): Promise<void> {
+    const rules = `table inet power {
+      chain input { type filter hook input priority -1; iifname eth0 drop; }
+      chain output { type filter hook output priority -1; oifname eth0 drop; }
+    }`;
+    configure(this.namespace, [`nft '${rules}'`]);
+
+    await killProcessesIn(this.namespace);
+    await this.stopPeer('SIGKILL');
+  }
+
+  /** Connects the machine again, and starts its peer. */
+  async powerOn(): Promise<void> {
+    configure(this.namespace, ['nft delete table inet power']);
+
+    await this.startPeer();
+  }
+
+  /** Runs a command at the peer of this machine. */
+  selfman(words: string, limitMs = waitMsMax): Promise<string> {
+    return this.run(`env SELFMAN_DATA=./a selfman ${words}`, limitMs);
+  }
+
+  async status(): Promise<StatusReport> {
+    return JSON.parse(await this.selfman('status --json'));
+  }
+
+  /** Returns the reports of all databases and kept folders. */
+  async data(): Promise<DataReport[]> {
+    return JSON.parse(await this.selfman('apps data --json'));
+  }
+
+  /** Sends a client's request to the ingress, as a POST if it has a body. Throws unless it succeeds. */
+  request(app: string, path: string, body?: string, limitMs = 10_000): Promise<string> {
+    const options = `--silent --show-error --fail-with-body --globoff --max-time ${limitMs / 1_000}`;
+    const data = body === undefined ? '' : `--data '${body}'`;
+
+    return this.clients.run(`curl ${options} -H 'Host: ${app}.localhost' ${data} 'http://${this.host}${path}'`);
+  }
+}
