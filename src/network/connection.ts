@@ -84,7 +84,8 @@ export async function readPreamble(socket: Socket): Promise<Preamble | undefined
 export function joinStreams(a: Duplex, b: Duplex): void {
   const pass = (from: Duplex, to: Duplex): void => {
     ignoreErrors(from).once('close', () => to.end(() => to.destroy()));
-    from.pipe(to);
+    if (from.destroyed) to.destroy();
+    else from.pipe(to);
   };
   pass(a, b);
   pass(b, a);

@@ -28,6 +28,11 @@ export async function passUpgrade(
     refuseUpgrade(client, '404 Not Found');
     return 'done';
   }
+  if (client.destroyed) {
+    target.destroy();
+    return 'done';
+  }
+
   const { method = 'GET', url = '/' } = incoming;
   const all = { ...headers, upgrade: incoming.headers.upgrade, connection: 'Upgrade' };
   const options = { method, path: url, headers: all, maxHeaderSize: responseHeaderBytesMax };
