@@ -74,6 +74,9 @@ export const readyPollMs = 50;
 export const connectMsMax = 2_000;
 /** How long the peer may take to make a connection for its runner. */
 export const peerConnectMsMax = 10_000;
+/** The streams to one peer that are being opened at once, and those that wait for their turn. */
+export const handshakesMax = 48;
+export const waitingStreamsMax = 20_000;
 /** The interval at which the runner tells its peer which channels have streams. */
 export const streamUseMs = 2_000;
 /** Idle connections to other peers stay longer than those to instances, because a new one takes four round trips. */

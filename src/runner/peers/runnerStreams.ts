@@ -12,6 +12,7 @@ import type { Path } from '../../network/protocol/index.ts';
 import type { PeerCredential } from '../../security/index.ts';
 import { peerConnectMsMax, streamUseMs } from '../limits.ts';
 import type { PathOrder, SocketNote, StreamRequest } from '../messages.ts';
+import { HandshakeQueue } from './handshakeQueue.ts';
 import type { PeerDialer, RemoteRunner } from './peerDialer.ts';
 
 export interface RunnerStreamsHost {
@@ -30,6 +31,7 @@ export class RunnerStreams implements PeerDialer {
   readonly #accept: (connection: PortConnection) => void;
   /** The callbacks of the connections that the peer is making. */
   readonly #requests = new Map<number, (connection: PortConnection | undefined) => void>();
+  readonly #handshakes = new Map<string, HandshakeQueue>();
   #paths = new Map<string, Path | 'older'>();
   #lastRequest = 0;
   #reportedUse: readonly string[] = [];
@@ -52,13 +54,28 @@ export class RunnerStreams implements PeerDialer {
     return this.#paths.get(peer);
   }
 
-  async connect({ peer, relay }: RemoteRunner, options?: StreamOptions): Promise<Duplex> {
+  connect(runner: RemoteRunner, options?: StreamOptions): Promise<Duplex> {
+    const queue = this.#handshakes.get(runner.peer) ?? new HandshakeQueue();
+    this.#handshakes.set(runner.peer, queue);
+
+    return queue
+      .run(() => this.#open(runner, options))
+      .finally(() => {
+        if (queue.isIdle) this.#handshakes.delete(runner.peer);
+      });
+  }
+
+  async #open({ peer, relay }: RemoteRunner, options?: StreamOptions): Promise<Duplex> {
     const path = this.pathTo(peer);
     if (path === 'older') return authenticate(await dial(relay), this.#credential);
 
     // The usual case does not wait for the store's thread, and still works after the peer has exited.
     const isDirect = path?.kind === 'direct' && path.state === 'responsive';
-    const connection = isDirect ? { tcp: await dial(path.address), channel: path.channel } : await this.#request(peer);
+    const tcp = isDirect ? await dial(path.address).catch(() => undefined) : undefined;
+    if (isDirect && tcp !== undefined) return this.#streams.open({ tcp, channel: path.channel }, 'runner', options);
+
+    // After a failed dial the peer tries too, and so learns that it needs another path.
+    const connection = process.connected ? await this.#request(peer) : undefined;
     if (connection === undefined) throw new Error(`there is no path to ${peer}`);
     return this.#streams.open(connection, 'runner', options);
   }
