@@ -1,9 +1,10 @@
 import type { Socket } from 'node:net';
+import { emptyBytes } from '../base/index.ts';
 import type { PeerCredential } from '../security/index.ts';
 import { authenticate, authenticator } from './authentication.ts';
 import { Channel, refused } from './channel.ts';
 import { acceptPreamble, introduce, newToken } from './connection.ts';
-import { channelsPerPeerMax, unusedMs } from './limits.ts';
+import { channelsPerPeerMax, paddingBytes, pingsPerPadding, unusedMs } from './limits.ts';
 import type { Member, Members } from './members.ts';
 import {
   type ChannelMessage,
@@ -25,6 +26,8 @@ export interface ChannelsHost {
   onQuery(query: Query, kind: PathKind): Promise<Reply>;
   /** A channel was opened or closed. */
   onChange(): void;
+  /** A direct channel has broken in silence, so other connections to that port are probably dead too. */
+  onLinkBroken(peer: string): void;
 }
 
 interface OpenChannel extends Pick<Path, 'peer' | 'kind'> {
@@ -38,10 +41,13 @@ interface Heartbeat {
   /** When the unanswered ping was sent; undefined in the pause after a pong. */
   sentMs: number | undefined;
   pausedMs: number;
+  pings: number;
   roundTripMs: number;
   /** How long neither side has needed the channel. */
   unusedMs: number;
 }
+
+const fullPadding = new Uint8Array(paddingBytes);
 
 /** The open channels of a peer: their handshakes and their heartbeats, which it enters into the table of paths. */
 export class Channels {
@@ -69,8 +75,8 @@ export class Channels {
     const { systemId = '', self } = this.#host.members();
     const id = newToken();
     const kind = via === undefined ? 'direct' : 'forwarded';
-    const heartbeat = { sentMs: performance.now(), pausedMs: 0, roundTripMs: 0, unusedMs: 0 };
-    channel.send({ kind: 'hello', systemId, from: self, to: peer, channel: id, via });
+    const heartbeat = { sentMs: performance.now(), pausedMs: 0, pings: 0, roundTripMs: 0, unusedMs: 0 };
+    channel.send({ kind: 'hello', systemId, from: self, to: peer, channel: id, via, padding: fullPadding });
 
     await channel.first((pong) => {
       this.#table.add({ channel: id, peer, address, kind, via });
@@ -103,7 +109,11 @@ export class Channels {
   }
 
   tick(): void {
-    for (const id of this.#table.tick()) this.#open.get(id)?.channel.close();
+    for (const id of this.#table.tick()) {
+      const broken = this.#open.get(id);
+      broken?.channel.close();
+      if (broken?.kind === 'direct') this.#host.onLinkBroken(broken.peer);
+    }
 
     const { others } = this.#host.members();
     for (const { id, peer, channel, heartbeat } of this.#open.values()) {
@@ -115,7 +125,9 @@ export class Channels {
       if (heartbeat.unusedMs >= unusedMs) channel.close();
       else if (heartbeat.pausedMs >= pingMs) {
         heartbeat.sentMs = performance.now();
-        channel.send({ kind: 'ping', roundTripMs: heartbeat.roundTripMs });
+        const padding = ++heartbeat.pings % pingsPerPadding === 0 ? fullPadding : emptyBytes;
+        const isBlocked = this.#table.isBlockedHere(id);
+        channel.send({ kind: 'ping', roundTripMs: heartbeat.roundTripMs, isBlocked, padding });
       }
     }
   }
@@ -132,7 +144,7 @@ export class Channels {
     if (address === undefined || !isForThisPeer || !hasRoom || this.#table.has(id)) return channel.close();
 
     const kind = via === undefined ? 'dial-back' : 'forwarded';
-    channel.send({ kind: 'pong', isUsed: true });
+    channel.send({ kind: 'pong', isUsed: true, isBlocked: false, padding: hello.padding });
     this.#table.add({ channel: id, peer, address, kind, via });
     this.#add({ id, peer, kind, channel, heartbeat: undefined });
     this.#host.onChange();
@@ -153,15 +165,20 @@ export class Channels {
   #onMessage({ id, peer, kind, channel, heartbeat }: OpenChannel, message: ChannelMessage): void {
     switch (message.kind) {
       case 'ping':
-        this.#table.onHeartbeat(id, message.roundTripMs);
-        return channel.send({ kind: 'pong', isUsed: this.#host.isUsed(id, peer) });
+        this.#table.onHeartbeat(id, message.roundTripMs, message.isBlocked);
+        return channel.send({
+          kind: 'pong',
+          isUsed: this.#host.isUsed(id, peer),
+          isBlocked: this.#table.isBlockedHere(id),
+          padding: message.padding,
+        });
       case 'pong':
         if (heartbeat?.sentMs === undefined) return channel.close();
         heartbeat.roundTripMs = performance.now() - heartbeat.sentMs;
         heartbeat.sentMs = undefined;
         heartbeat.pausedMs = 0;
         if (message.isUsed) heartbeat.unusedMs = 0;
-        return this.#table.onHeartbeat(id, heartbeat.roundTripMs);
+        return this.#table.onHeartbeat(id, heartbeat.roundTripMs, message.isBlocked);
       case 'dialBack':
         return this.#host.onDialBack(peer, message.ticket);
       case 'query':

@@ -5,6 +5,7 @@ import type { Channels } from './channels.ts';
 import { dial, introduce, newToken, writePreamble } from './connection.ts';
 import { ForwarderProcess } from './forwarderProcess.ts';
 import { pendingMax, stepMsMax } from './limits.ts';
+import type { Member } from './members.ts';
 import type { Path, PathTable, Reply } from './protocol/index.ts';
 
 /** Makes connections to the ports of other peers over any kind of path, and helps other peers to make theirs. */
@@ -26,7 +27,7 @@ export class Connector {
   connect(path: Path): Promise<Socket> {
     switch (path.kind) {
       case 'direct':
-        return this.dial(path.address);
+        return this.dial(path.peer, path.address);
       case 'dial-back':
         return this.#askToDialBack(path);
       case 'forwarded':
@@ -34,12 +35,22 @@ export class Connector {
     }
   }
 
-  async dial(address: string): Promise<Socket> {
+  /** Dials the port of a peer, and enters the outcome into the table. */
+  async dial(peer: string, address: string): Promise<Socket> {
     if (this.#isClosed) throw new Error('this peer has stopped');
-    return dial(address, (socket) => {
+
+    const track = (socket: Socket): void => {
       this.#dialled.add(socket);
       socket.once('close', () => this.#dialled.delete(socket));
-    });
+    };
+    try {
+      const socket = await dial(address, track);
+      this.#table.onDial(peer, false);
+      return socket;
+    } catch (error) {
+      this.#table.onDial(peer, true);
+      throw error;
+    }
   }
 
   async connectThrough(via: string, peer: string): Promise<Socket> {
@@ -61,8 +72,8 @@ export class Connector {
   }
 
   /** Dials a peer that cannot dial this one. That peer then sends a preamble. */
-  async dialBack(address: string, ticket: string): Promise<Socket> {
-    const socket = await this.dial(address);
+  async dialBack({ name, address }: Member, ticket: string): Promise<Socket> {
+    const socket = await this.dial(name, address);
     writePreamble(socket, { kind: 'ticket', ticket });
     return socket;
   }

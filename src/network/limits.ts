@@ -21,6 +21,11 @@ export const unusedMs = 10_000;
 export const channelsPerPeerMax = 16;
 /** A peer that dials others, but is not dialled for this long, opens channels to all members. */
 export const undialledMs = 5_000;
+/** The interval at which the port of a direct path is dialled, because a new firewall spares open connections. */
+export const dialCheckMs = 10_000;
+/** The hello and one in this many pings have padding, so that a link that drops large packets counts as broken. */
+export const pingsPerPadding = 5;
+export const paddingBytes = 1_500;
 /** The longest pause between two attempts to open a channel. It grows by one tick with each failure. */
 export const retryMsMax = 2_000;
 /** The number of peers that are asked whether they can forward, and the wait for further offers after the first. */

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Channels } from './channels.ts';
 import type { Connector } from './connector.ts';
-import { forwardersAskedMax, offersMs, retryMsMax } from './limits.ts';
+import { dialCheckMs, forwardersAskedMax, offersMs, retryMsMax } from './limits.ts';
 import type { Member } from './members.ts';
 import { channelTickMs, type Path, type PathTable } from './protocol/index.ts';
 
@@ -40,6 +40,8 @@ interface Search {
   readonly direct: Attempts;
   readonly forwarded: Attempts;
   hadPath: boolean;
+  /** When the port was last dialled only to check it. */
+  checkedMs: number;
 }
 
 /** Opens the channels to the wanted peers: always a direct one, and a forwarded one while no other works. */
@@ -64,12 +66,18 @@ export class PathFinder {
 
   search(member: Member): void {
     const { name, address } = member;
-    const search = this.#searches.get(name) ?? { direct: new Attempts(), forwarded: new Attempts(), hadPath: false };
+    const search = this.#searches.get(name) ?? {
+      direct: new Attempts(),
+      forwarded: new Attempts(),
+      hadPath: false,
+      checkedMs: performance.now(),
+    };
     this.#searches.set(name, search);
 
     const path = this.#table.usable(name);
-    if (path?.kind === 'direct') search.direct.reset();
-    else void search.direct.runIfDue(async () => this.#channels.open(await this.#connector.dial(address), member));
+    if (path?.kind === 'direct') this.#checkPort(member, search);
+    else
+      void search.direct.runIfDue(async () => this.#channels.open(await this.#connector.dial(name, address), member));
 
     if (path !== undefined) {
       search.hadPath = true;
@@ -92,6 +100,17 @@ export class PathFinder {
 
   dialErrorOf(peer: string): string | undefined {
     return this.#searches.get(peer)?.direct.error;
+  }
+
+  #checkPort({ name, address }: Member, search: Search): void {
+    search.direct.reset();
+    if (performance.now() - search.checkedMs < dialCheckMs) return;
+
+    search.checkedMs = performance.now();
+    void search.direct.runIfDue(async () => {
+      const socket = await this.#connector.dial(name, address);
+      socket.destroy();
+    });
   }
 
   async #openForwarded(member: Member): Promise<void> {

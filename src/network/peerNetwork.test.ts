@@ -39,7 +39,12 @@ async function listen(accept) {
 
 /** A peer that echoes the bytes of each stream. */
 async function startPeer(name, credential) {
-  const host = { onStream: (_service, one) => accept(one), onPaths: () => undefined, isUsedElsewhere: () => false };
+  const host = {
+    onStream: (_service, one) => accept(one),
+    onPaths: () => undefined,
+    onLinkBroken: () => undefined,
+    isUsedElsewhere: () => false,
+  };
   const network = new PeerNetwork(name, credential, host);
   ends.push(() => network.close());
 
@@ -105,7 +110,7 @@ async function channelTo(peer, credential, hello) {
   await introduce(tcp, { kind: 'channel' });
 
   const channel = new Channel(await authenticate(tcp, credential));
-  channel.send({ kind: 'hello', systemId, to: peer.name, channel: newToken(), ...hello });
+  channel.send({ kind: 'hello', systemId, to: peer.name, channel: newToken(), padding: new Uint8Array(), ...hello });
   await channel.first(() => undefined);
   return channel;
 }

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { PeerCredential } from '../security/index.ts';
 import { refused } from './channel.ts';
-import { Channels } from './channels.ts';
+import { Channels, type ChannelsHost } from './channels.ts';
 import { ignoreErrors, readPreamble } from './connection.ts';
 import { Connector } from './connector.ts';
 import { demandMs, neighboursMax, offeredLinkMs, pathPollMs, stepMsMax, undialledMs } from './limits.ts';
@@ -22,7 +22,7 @@ import {
 } from './protocol/index.ts';
 import { type PortConnection, type StreamOptions, Streams } from './streams.ts';
 
-export interface PeerNetworkHost {
+export interface PeerNetworkHost extends Pick<ChannelsHost, 'onLinkBroken'> {
   /** Takes a connection whose preamble asks for a stream. */
   onStream(service: Service, connection: PortConnection): void;
   /** Called after a channel was opened or closed, and at each tick. */
@@ -58,6 +58,7 @@ export class PeerNetwork {
       isUsed: (channel, peer) => this.#isUsed(channel, peer),
       onDialBack: (peer, ticket) => void this.#dialBack(peer, ticket),
       onQuery: (query, kind) => this.#answer(query, kind),
+      onLinkBroken: (peer) => host.onLinkBroken(peer),
       onChange: () => this.#publish(),
     });
     this.#connector = new Connector(this.#table, this.#channels);
@@ -187,7 +188,7 @@ export class PeerNetwork {
   /** If the dial fails, the ticket of the other peer expires. */
   async #dialBack(peer: string, ticket: string): Promise<void> {
     const member = this.#members.others.get(peer);
-    const tcp = member && (await this.#connector.dialBack(member.address, ticket).catch(() => undefined));
+    const tcp = member && (await this.#connector.dialBack(member, ticket).catch(() => undefined));
     if (tcp !== undefined) await this.accept(tcp);
   }
 

@@ -86,9 +86,9 @@ export class Network {
     for (const { namespace } of this.sites) closeFirewall(namespace);
   }
 
-  /** Drops all packets from one machine to another. */
-  cutOneWay(from: string, to: string): void {
-    configure(this.hub, [`nft add rule inet hub cuts ${this.#match(from, to)} drop`]);
+  /** Drops all packets from one machine to another, or those that match an expression of nftables. */
+  cutOneWay(from: string, to: string, packets = ''): void {
+    configure(this.hub, [`nft add rule inet hub cuts ${this.#match(from, to)} ${packets} drop`]);
   }
 
   cut(one: string, other: string): void {

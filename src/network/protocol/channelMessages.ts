@@ -1,5 +1,6 @@
 import {
   bool,
+  bytes,
   f64,
   type Infer,
   list,
@@ -43,13 +44,16 @@ const reply = union({
 });
 export type Reply = Infer<typeof reply>;
 
-/** On the wire each message follows its length. `isUsed`: the sender needs the channel to stay open. */
+/**
+ * On the wire each message follows its length. `isUsed`: the sender needs the channel to stay open. `isBlocked`: it
+ * cannot make new connections on this path. `padding` makes a packet of full size, and the pong repeats it.
+ */
 export const channelMessage = union({
   /** The first message of the peer that opens the channel. The first `pong` accepts it. */
-  hello: variant(1, { systemId: text, from: text, to: text, channel: text, via: optional(text) }),
+  hello: variant(1, { systemId: text, from: text, to: text, channel: text, via: optional(text), padding: bytes }),
   /** Only the peer that opened the channel pings. It passes on its last measurement. */
-  ping: variant(2, { roundTripMs: f64 }),
-  pong: variant(3, { isUsed: bool }),
+  ping: variant(2, { roundTripMs: f64, isBlocked: bool, padding: bytes }),
+  pong: variant(3, { isUsed: bool, isBlocked: bool, padding: bytes }),
   /** Asks the receiver to dial the sender's port, and to serve that connection as if it had accepted it. */
   dialBack: variant(4, { ticket: text }),
   query: variant(5, { id: varint, query }),

@@ -74,3 +74,17 @@ test('a path through a peer that has stopped keeps its streams and takes no new 
   expect(table.usable('b')).toBeUndefined();
   expect(table.paths.channels).toContain('forwarded');
 });
+
+test('a path whose port refuses new connections keeps its streams, and is avoided by both peers', () => {
+  const table = tableWith('direct', 'dial-back');
+  table.onDial('b', true);
+  expect(pass(table, silentMsMax, 'direct', 'dial-back')).toEqual([]);
+  expect(table.usable('b').kind).toBe('dial-back');
+  expect(table.isBlockedHere('direct')).toBe(true);
+
+  table.onHeartbeat('dial-back', 0, true);
+  expect(table.usable('b')).toBeUndefined();
+
+  table.onDial('b', false);
+  expect(table.usable('b').kind).toBe('direct');
+});

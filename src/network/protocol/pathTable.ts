@@ -13,8 +13,11 @@ import {
 export const pathKinds = ['direct', 'dial-back', 'forwarded'] as const;
 export type PathKind = (typeof pathKinds)[number];
 
-/** `silent`: packets are lost, or the peer is stalled. `closed`: the peer or its forwarder has ended the channel. */
-const pathStates = ['responsive', 'silent', 'closed'] as const;
+/**
+ * `blocked`: open connections work, but new ones fail, as after a firewall was turned on. `silent`: packets are lost,
+ * or the peer is stalled. `closed`: the peer has ended the channel.
+ */
+const pathStates = ['responsive', 'blocked', 'silent', 'closed'] as const;
 
 /** A way to a peer. One channel monitors it. */
 export interface Path {
@@ -46,6 +49,10 @@ type PathIdentity = Omit<Path, 'state' | 'roundTripMs'>;
 interface Entry {
   readonly identity: PathIdentity;
   isClosed: boolean;
+  /** The last dial on this direct path failed. */
+  hasDialFailed: boolean;
+  /** The other peer reports that it cannot make its part of a new connection. */
+  isBlockedThere: boolean;
   /** The time since the last heartbeat. */
   quietMs: number;
   /** How long it has been responsive without a break. */
@@ -66,7 +73,16 @@ export class PathTable {
     const { channel, peer } = identity;
     assert(!this.has(channel), 'each channel has its own id');
 
-    const entry = { identity, isClosed: false, quietMs: 0, responsiveMs: 0, samples: [], overtakenBy: new Map() };
+    const entry = {
+      identity,
+      isClosed: false,
+      hasDialFailed: false,
+      isBlockedThere: false,
+      quietMs: 0,
+      responsiveMs: 0,
+      samples: [],
+      overtakenBy: new Map(),
+    };
     this.#byChannel.set(channel, entry);
     this.#byPeer.set(peer, [...this.#entriesOf(peer), entry]);
   }
@@ -75,16 +91,31 @@ export class PathTable {
     return this.#byChannel.has(channel);
   }
 
-  onHeartbeat(channel: string, roundTripMs: number): void {
+  onHeartbeat(channel: string, roundTripMs: number, isBlockedThere: boolean): void {
     const entry = this.#byChannel.get(channel);
     if (entry === undefined) return;
 
+    entry.isBlockedThere = isBlockedThere;
     entry.quietMs = 0;
     entry.overtakenBy.clear();
     entry.samples = [roundTripMs, ...entry.samples].slice(0, roundTripSamples);
 
     for (const { overtakenBy } of this.#entriesOf(entry.identity.peer).filter(isSilent))
       overtakenBy.set(channel, (overtakenBy.get(channel) ?? 0) + 1);
+  }
+
+  onDial(peer: string, hasFailed: boolean): void {
+    for (const entry of this.#entriesOf(peer)) if (entry.identity.kind === 'direct') entry.hasDialFailed = hasFailed;
+  }
+
+  /** Whether this peer cannot make its part of a new connection: the dial, or the half that leads to the third peer. */
+  isBlockedHere(channel: string): boolean {
+    const entry = this.#byChannel.get(channel);
+    const via = entry?.identity.via;
+    if (via === undefined) return entry?.hasDialFailed ?? false;
+
+    // The forwarder of a peer that has stopped or stalls still passes heartbeats.
+    return !this.#entriesOf(via).some((one) => isLink(one) && this.#stateOf(one) === 'responsive');
   }
 
   /** The streams of a closed channel stay until it is broken: the runner of a stopped peer completes its responses. */
@@ -148,11 +179,9 @@ export class PathTable {
   }
 
   #stateOf(entry: Entry): Path['state'] {
-    const { via } = entry.identity;
-    // The forwarder of a stopped peer runs a little longer, but takes no new streams.
-    const hasForwarder = via === undefined || this.#entriesOf(via).some((one) => isLink(one) && !one.isClosed);
-    if (entry.isClosed || !hasForwarder) return 'closed';
-    return isSilent(entry) ? 'silent' : 'responsive';
+    if (entry.isClosed) return 'closed';
+    if (isSilent(entry)) return 'silent';
+    return entry.isBlockedThere || this.isBlockedHere(entry.identity.channel) ? 'blocked' : 'responsive';
   }
 
   #entriesOf(peer: string): readonly Entry[] {

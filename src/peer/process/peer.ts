@@ -209,6 +209,7 @@ export class Peer {
       },
       ...{ figures, eventual, platform, security },
       events: system.eventsHandled,
+      networkWarnings: this.#parts.network.warnings,
       troubles: startupStatus.current,
       backups: this.#backupStatus.report,
     });

@@ -103,15 +103,26 @@ export class OutboundLink {
     this.#socket = stream;
     this.#isDetour = true;
     stream.once('close', () => {
-      if (this.#socket !== stream) return;
-      this.#socket = undefined;
-      this.#stream = undefined;
-      this.#isDetour = false;
-      // Until the dial succeeds, the peer's own connection carries the frames.
-      this.#isUnreachable = true;
-      if (!this.#isClosed) this.#dial();
+      if (this.#socket === stream) this.#dialAnew();
     });
     this.#open(stream);
+  }
+
+  /** Gives up the dialled connection. Its silence goes unnoticed here while the peer sends on a connection of its own. */
+  reconnect(): void {
+    if (this.#stream === undefined || this.#isDetour) return;
+
+    this.#socket?.destroy();
+    this.#dialAnew();
+  }
+
+  /** Until the dial succeeds, the peer's own connection carries the frames. */
+  #dialAnew(): void {
+    this.#socket = undefined;
+    this.#stream = undefined;
+    this.#isDetour = false;
+    this.#isUnreachable = true;
+    if (!this.#isClosed) this.#dial();
   }
 
   /** Whether so many bytes wait to be sent that new messages will be late. */

@@ -127,6 +127,11 @@ export class TcpWire implements Wire {
     link.takeDetour(stream);
   }
 
+  /** Replaces the connection to a peer, because it is known to be dead. */
+  reconnect(to: Address): void {
+    this.#outbound.get(to)?.reconnect();
+  }
+
   /** Reads the other end of such a stream. */
   readFrom(stream: Socket): void {
     let from: Address | undefined;

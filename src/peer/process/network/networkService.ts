@@ -46,6 +46,9 @@ export class NetworkService {
         else accept(connection);
       },
       onPaths: (paths) => this.#onPaths(paths),
+      onLinkBroken: (peer) => {
+        for (const { name, address } of this.#members) if (name === peer) wire.reconnect(address);
+      },
       isUsedElsewhere: (channel) => runner?.isUsing(channel) ?? false,
     });
     const acceptors = {
@@ -77,6 +80,15 @@ export class NetworkService {
     });
     const peers = await Promise.all(surveyed);
     return networkReport(peers.map((peer) => (peer.name === self ? { ...peer, links: this.peers.links } : peer)));
+  }
+
+  /** Sentences for the status, whose count of tolerated failures assumes that all peers reach each other. */
+  get warnings(): readonly string[] {
+    return this.peers.links.flatMap(({ to, path }) =>
+      path?.via === undefined
+        ? []
+        : `Traffic to peer ${to} goes through ${path.via}, so the system may survive fewer failures than its cells do. See selfman network.`,
+    );
   }
 
   close(): void {

@@ -27,6 +27,7 @@ interface Sources {
   readonly eventual: EventualFigures;
   readonly platform: RealPlatform;
   readonly events: number;
+  readonly networkWarnings: readonly string[];
   readonly troubles: readonly string[];
   readonly security: Pick<PeerSecurity, 'credential' | 'isExpelled'> | undefined;
   readonly backups: BackupReport | undefined;
@@ -54,6 +55,7 @@ export function statusReport(sources: Sources): StatusReport {
     self.uptimeMs > recordCellMsMax
       ? noRecordCellKnown
       : undefined,
+    ...sources.networkWarnings,
     backups && backupWarning(backups),
     security && expiryWarning(security.credential.keys.authority, Date.now()),
   ];
