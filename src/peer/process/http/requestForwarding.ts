@@ -12,7 +12,8 @@ export function requestForwarding(peer: PeerServices): MiddlewareHandler {
     const status = await peer.status.get();
     if (name === status.self.name) return next();
     const target = runningPeer(status, name);
-    if (target === undefined) return reply(`There is no running peer ${name}. selfman status lists the peers.`, 404);
+    if (target === undefined)
+      return reply(`There is no running peer named "${name}". selfman status lists the peers.`, 404);
 
     const url = new URL(req.url);
     url.searchParams.delete(atParameter);
