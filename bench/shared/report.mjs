@@ -1,4 +1,6 @@
+import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import * as vega from 'vega';
 import { compile } from 'vega-lite';
 
@@ -12,11 +14,19 @@ const table = (columns, rows) =>
 const cell = (value) => (typeof value === 'number' ? Number(value.toPrecision(4)).toLocaleString('en') : String(value));
 const goalRows = (goals) => goals.map(({ what, figure, goal, isMet }) => [what, figure, goal, isMet ? 'yes' : 'NO']);
 
+/** Names the code that was measured, and the machine. */
+function provenance() {
+  const git = (...words) => execFileSync('git', words, { cwd: import.meta.dirname, encoding: 'utf8' }).trim();
+  const changes = git('status', '--porcelain', '--', ':/src') === '' ? '' : ' with local changes';
+
+  return `Commit ${git('rev-parse', '--short=8', 'HEAD')}${changes}, ${availableParallelism()} cores, Node ${process.versions.node}.`;
+}
+
 /** The whole result as text. */
 export function printed(experiment, { method, columns, rows, goals }, command, seconds) {
   const parts = [`# ${experiment.title}`, method, table(columns, rows)];
   if (goals.length > 0) parts.push(table(['what', 'ours', 'goal', 'met'], goalRows(goals)));
-  parts.push(`\`${command}\`, ${seconds} s.`);
+  parts.push(`\`${command}\`, ${seconds} s. ${provenance()}`);
   return `${parts.join('\n\n')}\n`;
 }
 
