@@ -1,19 +1,19 @@
 import { expect } from 'vitest';
+import { encodeCommands, type RedisReply, ReplyReader, stringIn } from '../src/resp/index.ts';
 import type { SimulatedSystem } from '../src/simulator/simulatedSystem.ts';
-import { encodeRequests, RespReader, type RespReply } from '../src/simulator/workloads/respReader.ts';
 
 /** A line is split at spaces, an array is taken as it is. */
 type Request = string | readonly (string | number)[];
 
-function plain(reply: RespReply): unknown {
+function plain(reply: RedisReply): unknown {
   if (reply.kind === 'list') return reply.items.map(plain);
   if (reply.kind === 'nil') return null;
-  return reply.kind === 'integer' ? reply.value : reply.kind === 'error' ? `-${reply.text}` : reply.text;
+  return reply.kind === 'integer' ? Number(reply.text) : reply.kind === 'error' ? `-${reply.text}` : stringIn(reply);
 }
 
 /** A Redis client of a simulated peer. Replies are plain values, and errors begin with a minus. */
 export function simulatedRedis(system: SimulatedSystem, peer = 0) {
-  const [reader, replies] = [new RespReader(), [] as unknown[]];
+  const [reader, replies] = [new ReplyReader(), [] as unknown[]];
   const connection = system.universe.connect(system.hosts[peer]!, {
     data: (bytes) => {
       reader.add(bytes);
@@ -23,7 +23,7 @@ export function simulatedRedis(system: SimulatedSystem, peer = 0) {
   });
   const send = (...requests: Request[]): void => {
     connection.send(
-      encodeRequests(requests.map((one) => (typeof one === 'string' ? one.split(' ') : one.map(String)))),
+      encodeCommands(requests.map((one) => (typeof one === 'string' ? one.split(' ') : one.map(String)))),
     );
   };
   const take = (count: number): unknown[] => {

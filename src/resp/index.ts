@@ -1,4 +1,4 @@
 /** The client's side of the Redis protocol, version 2: commands and their replies. */
 
-export { encodeCommand } from './commandEncoding.ts';
-export { foreignReply, type RedisReply, ReplyReader } from './replyReader.ts';
+export { encodeCommands } from './commandEncoding.ts';
+export { foreignReply, type RedisReply, ReplyReader, stringIn } from './replyReader.ts';

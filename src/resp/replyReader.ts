@@ -1,71 +1,103 @@
+import { type Bytes, textOfBytes } from '../base/index.ts';
+
 /** A reply of the Redis protocol, version 2. */
 export type RedisReply =
   | { readonly kind: 'text' | 'error' | 'integer'; readonly text: string }
-  | { readonly kind: 'bulk'; readonly bytes: Buffer }
+  | { readonly kind: 'bulk'; readonly bytes: Bytes }
   | { readonly kind: 'nil' }
   | { readonly kind: 'list'; readonly items: readonly RedisReply[] };
 
-/** How the error begins that stands for a line of another protocol. */
+/** The start of the error that stands for a line of another protocol. */
 export const foreignReply = 'not a reply of the Redis protocol';
 
-/** Collects chunks and parses complete replies. */
+const lineFeed = 0x0a;
+const lineEndBytes = 2;
+
+/** Returns the text of a simple string or a bulk string; undefined for other replies. */
+export function stringIn(reply: RedisReply | undefined): string | undefined {
+  if (reply?.kind === 'bulk') return textOfBytes(reply.bytes);
+  return reply?.kind === 'text' ? reply.text : undefined;
+}
+
+interface OpenList {
+  readonly kind: 'openList';
+  readonly length: number;
+  readonly items: RedisReply[];
+}
+
+/** Parses replies from a stream that may be split anywhere. It continues where the last chunk ended. */
 export class ReplyReader {
-  #bytes: Buffer = Buffer.alloc(0);
+  /** The unread bytes lie from `#at` to `#end`. Earlier ones are never overwritten, because replies refer to them. */
+  #buffer = new Uint8Array(0);
+  #at = 0;
+  #end = 0;
+  /** The lists that wait for further items, the innermost last. */
+  readonly #lists: OpenList[] = [];
 
-  add(chunk: Buffer): void {
-    this.#bytes = Buffer.concat([this.#bytes, chunk]);
+  add(chunk: Bytes): void {
+    if (this.#end + chunk.length > this.#buffer.length) {
+      // Doubling keeps the copies of a long string linear in its length.
+      const unread = this.#buffer.subarray(this.#at, this.#end);
+      this.#buffer = new Uint8Array(2 * unread.length + chunk.length);
+      this.#buffer.set(unread);
+      this.#at = 0;
+      this.#end = unread.length;
+    }
+
+    this.#buffer.set(chunk, this.#end);
+    this.#end += chunk.length;
   }
 
-  /** The next reply, or undefined if it is not complete yet. */
+  /** Returns the next reply; undefined if it is not complete yet. */
   take(): RedisReply | undefined {
-    const found = read(this.#bytes, 0);
-    if (found === undefined) return undefined;
-    this.#bytes = this.#bytes.subarray(found.end);
-    return found.reply;
+    for (;;) {
+      const value = this.#closeList() ?? this.#readValue();
+      if (value === undefined) return undefined;
+
+      const list = this.#lists.at(-1);
+      if (value.kind === 'openList') this.#lists.push(value);
+      else if (list === undefined) return value;
+      else list.items.push(value);
+    }
+  }
+
+  #closeList(): RedisReply | undefined {
+    const list = this.#lists.at(-1);
+    if (list === undefined || list.items.length < list.length) return undefined;
+
+    this.#lists.pop();
+    return { kind: 'list', items: list.items };
+  }
+
+  /** Consumes nothing if the line or its string is incomplete. */
+  #readValue(): RedisReply | OpenList | undefined {
+    const unread = this.#buffer.subarray(this.#at, this.#end);
+    const lineBytes = unread.indexOf(lineFeed) + 1;
+    if (lineBytes === 0) return undefined;
+
+    const type = String.fromCharCode(unread[0]!);
+    const text = textOfBytes(unread.subarray(1, Math.max(1, lineBytes - lineEndBytes)));
+    if (type !== '$' || !isLength(text)) {
+      this.#at += lineBytes;
+      return valueOfLine(type, text);
+    }
+
+    const end = lineBytes + Number(text);
+    if (unread.length < end + lineEndBytes) return undefined;
+    this.#at += end + lineEndBytes;
+    return { kind: 'bulk', bytes: unread.subarray(lineBytes, end) };
   }
 }
 
-interface Found {
-  readonly reply: RedisReply;
-  readonly end: number;
+function valueOfLine(type: string, text: string): RedisReply | OpenList {
+  if (type === '+') return { kind: 'text', text };
+  if (type === '-') return { kind: 'error', text };
+  if (type === ':') return { kind: 'integer', text };
+  if (type === '*' && isLength(text)) return { kind: 'openList', length: Number(text), items: [] };
+  if ((type === '*' || type === '$') && text === '-1') return { kind: 'nil' };
+  return { kind: 'error', text: `${foreignReply}: ${text}` };
 }
 
-function read(bytes: Buffer, at: number): Found | undefined {
-  const stop = bytes.indexOf('\r\n', at);
-  if (stop < 0) return undefined;
-  const text = bytes.toString('utf8', at + 1, stop);
-  const end = stop + 2;
-  switch (String.fromCharCode(bytes[at]!)) {
-    case '+':
-      return { reply: { kind: 'text', text }, end };
-    case '-':
-      return { reply: { kind: 'error', text }, end };
-    case ':':
-      return { reply: { kind: 'integer', text }, end };
-    case '$':
-      return readBulk(bytes, Number(text), end);
-    case '*':
-      return readList(bytes, Number(text), end);
-    default:
-      return { reply: { kind: 'error', text: `${foreignReply}: ${text}` }, end };
-  }
-}
-
-function readBulk(bytes: Buffer, length: number, at: number): Found | undefined {
-  if (length < 0) return { reply: { kind: 'nil' }, end: at };
-  if (bytes.length < at + length + 2) return undefined;
-  return { reply: { kind: 'bulk', bytes: bytes.subarray(at, at + length) }, end: at + length + 2 };
-}
-
-function readList(bytes: Buffer, count: number, at: number): Found | undefined {
-  if (count < 0) return { reply: { kind: 'nil' }, end: at };
-  const items: RedisReply[] = [];
-  let end = at;
-  for (let i = 0; i < count; i++) {
-    const found = read(bytes, end);
-    if (found === undefined) return undefined;
-    items.push(found.reply);
-    end = found.end;
-  }
-  return { reply: { kind: 'list', items }, end };
+function isLength(text: string): boolean {
+  return /^\d+$/.test(text);
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { bytesOfText } from '../base/index.ts';
+import { type RedisReply, ReplyReader } from '../resp/index.ts';
 import { SimulatedSystem } from './simulatedSystem.ts';
-import { RespReader, type RespReply } from './workloads/respReader.ts';
 
 const clients = 12;
 const additions = 40;
@@ -22,14 +22,14 @@ const narrow = {
 interface Tally {
   readonly done: Set<string>;
   readonly refused: Set<string>;
-  readonly odd: RespReply[];
+  readonly odd: RedisReply[];
 }
 
 /** Adds members to one set, one after the other. */
 function addAll(subject: SimulatedSystem, client: number, tally: Tally): void {
   const { universe } = subject;
   const host = subject.hosts[client % subject.hosts.length]!;
-  const reader = new RespReader();
+  const reader = new ReplyReader();
   let at = 0;
   const member = (): string => `${client}:${at}`;
   const next = (): void => {

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { answerOf, ask, problems, put, servingSystem } from '../../test/rigs/servingSystem.ts';
 import { bytesOfText } from '../base/index.ts';
 import type { Answer, Command, SimpleCommand } from '../command/index.ts';
+import { type RedisReply, ReplyReader } from '../resp/index.ts';
 import type { Reply } from '../router/index.ts';
 import type { SimulatedSystem } from './simulatedSystem.ts';
-import { RespReader, type RespReply } from './workloads/respReader.ts';
 
 const seed = 1;
 const leaseMs = 15_000;
@@ -76,8 +76,8 @@ test('a transaction on reserved keys of several cells is atomic, and other clien
 test('a Redis client is told who holds a key, also for the commands queued behind, and can continue', () => {
   const subject = servingSystem(seed);
   reserve(subject, 'k', 'Ada');
-  const replies: (RespReply | 'lost')[] = [];
-  const reader = new RespReader();
+  const replies: (RedisReply | 'lost')[] = [];
+  const reader = new ReplyReader();
   const connection = subject.universe.connect(subject.hosts[0]!, {
     opened: () => connection.send(bytesOfText('SET k stolen\r\nSET k2 behind\r\n')),
     data: (bytes) => {

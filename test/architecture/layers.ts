@@ -44,7 +44,6 @@ export const environments: Readonly<Record<string, Environment>> = {
   'world/real': 'node',
   security: 'node',
   network: 'node',
-  resp: 'node',
   'httpApi/client': 'node',
   'backup/writer': 'node',
   'peer/folder': 'node',

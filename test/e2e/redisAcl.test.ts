@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { connect, type Socket } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type RedisReply, ReplyReader } from '../../src/resp/index.ts';
+import { type RedisReply, ReplyReader, stringIn } from '../../src/resp/index.ts';
 import { freePort, until } from './processes.ts';
 import { SecuredPeers } from './securedPeers.ts';
 
@@ -84,7 +84,7 @@ function spelled(reply: RedisReply | undefined): string {
   if (reply.kind === 'list' && reply.items.every(({ kind }) => kind === 'bulk'))
     return `[${reply.items.map(spelled).sort().join(', ')}]`;
   if (reply.kind === 'list') return `[${reply.items.map(spelled).join(', ')}]`;
-  if (reply.kind === 'bulk') return JSON.stringify(reply.bytes.toString());
+  if (reply.kind === 'bulk') return JSON.stringify(stringIn(reply));
   return 'text' in reply ? `${reply.kind} ${reply.text}` : reply.kind;
 }
 

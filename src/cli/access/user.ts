@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { type Role, roles, rulesOfRole } from '../../gateway/index.ts';
 import { passwordBytes, type StatusReport, setUserCommand, userInLine } from '../../httpApi/index.ts';
-import type { RedisReply } from '../../resp/index.ts';
+import { type RedisReply, stringIn } from '../../resp/index.ts';
 import { textOfLogin } from '../../security/index.ts';
 import { redisAddresses } from '../data/redisAddresses.ts';
 import { RedisConnection, type Words } from '../data/redisConnection.ts';
@@ -49,8 +49,7 @@ export async function removeUser(name: string, flags: PeerFlags): Promise<void> 
 export async function listUsers(flags: PeerFlags & { readonly json?: boolean }): Promise<void> {
   const report = await fetchJson<StatusReport>('/status', flags);
   const [, reply] = await sendCommand(report, flags, ['ACL', 'LIST']);
-  const lines =
-    reply.kind === 'list' ? reply.items.flatMap((one) => (one.kind === 'bulk' ? one.bytes.toString() : [])) : [];
+  const lines = reply.kind === 'list' ? reply.items.flatMap((one) => stringIn(one) ?? []) : [];
   const users = lines.map(userInLine);
   if (flags.json) printJson(users);
   else for (const { name, rules } of users) console.log([name, ...rules].join(' '));

@@ -1,6 +1,6 @@
 import { amountIn } from '../../backup/index.ts';
 import { drain, openSource } from '../../backup/writer/index.ts';
-import { encodeCommand } from '../../resp/index.ts';
+import { encodeCommands } from '../../resp/index.ts';
 import { jsonLineOf, type Row } from '../data/jsonLine.ts';
 import { save } from '../data/output.ts';
 import { rowsIn } from '../data/pieceRows.ts';
@@ -41,6 +41,6 @@ function commandSpeller(): (row: Row) => Buffer {
     const { database = 0 } = row;
     const selection = database === selected ? [] : [['SELECT', String(database)]];
     selected = database;
-    return Buffer.concat([...selection, ...commandsOfRow(row)].map(encodeCommand));
+    return Buffer.from(encodeCommands([...selection, ...commandsOfRow(row)]));
   };
 }

@@ -1,6 +1,6 @@
 import { splitAddress } from '../../base/index.ts';
 import type { StatusReport } from '../../httpApi/index.ts';
-import { encodeCommand, type RedisReply, ReplyReader } from '../../resp/index.ts';
+import { encodeCommands, type RedisReply, ReplyReader } from '../../resp/index.ts';
 import { redisAddresses } from '../data/redisAddresses.ts';
 import { bareReply, formatReply } from '../data/redisReply.ts';
 import { openRedisSocket, type RedisAddress } from '../data/redisSocket.ts';
@@ -72,6 +72,6 @@ async function roundTrip(words: readonly string[], host: string, port: number): 
       resolve(reply);
     });
     socket.on('end', () => fail(`${address} closed the connection without a reply. ${advice}`));
-    socket.write(encodeCommand(words));
+    socket.write(encodeCommands([words]));
   });
 }

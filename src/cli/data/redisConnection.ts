@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { splitAddress } from '../../base/index.ts';
-import { encodeCommand, type RedisReply, ReplyReader } from '../../resp/index.ts';
+import { encodeCommands, type RedisReply, ReplyReader, stringIn } from '../../resp/index.ts';
 import { Exit } from '../exit.ts';
 import { replyMsMax } from '../limits.ts';
 import { usedSystem } from '../peerLogin.ts';
@@ -63,7 +63,7 @@ export class RedisConnection {
 async function openPeer(address: string): Promise<Socket> {
   const socket = await openRedisSocket(splitAddress(address));
   const [reply] = await exchange(socket, [['INFO', 'selfman']]);
-  const info = reply?.kind === 'bulk' ? reply.bytes.toString() : '';
+  const info = stringIn(reply) ?? '';
   // Peers before version 0.4.0 do not name their system. With TLS the peer has proved it, and the user may lack INFO.
   const system = /^selfman_system:(\w*)/m.exec(info)?.[1];
   const isPeer = info.includes('selfman_peer:') || socket instanceof TLSSocket;
@@ -98,7 +98,7 @@ export function exchange(socket: Socket, commands: readonly Words[]): Promise<re
       if (replies.length >= commands.length) settle(() => resolve(replies));
     });
     socket.cork();
-    for (const words of commands) socket.write(encodeCommand(words));
+    socket.write(encodeCommands(commands));
     socket.uncork();
   });
 }

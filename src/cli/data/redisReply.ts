@@ -1,4 +1,4 @@
-import type { RedisReply } from '../../resp/index.ts';
+import { type RedisReply, stringIn } from '../../resp/index.ts';
 
 const lineEnd = Buffer.from('\n');
 
@@ -8,7 +8,7 @@ export function bareReply(reply: RedisReply): Buffer {
     case 'nil':
       return Buffer.alloc(0);
     case 'bulk':
-      return reply.bytes;
+      return Buffer.from(reply.bytes);
     case 'list':
       return Buffer.concat(reply.items.flatMap((item, i) => [i === 0 ? Buffer.alloc(0) : lineEnd, bareReply(item)]));
     default:
@@ -44,7 +44,7 @@ function formatList(items: readonly RedisReply[], indent: string): string {
   return lines.join(`\n${indent}`);
 }
 
-function quote(bytes: Buffer): string {
+function quote(bytes: Uint8Array): string {
   let text = '"';
   for (const byte of bytes) {
     const character = String.fromCharCode(byte);
@@ -60,6 +60,6 @@ function quote(bytes: Buffer): string {
 
 /** The number of keys by database in a reply of INFO. Empty databases are missing. */
 export function keyCountsIn(info: RedisReply | undefined): ReadonlyMap<number, number> {
-  const lines = (info?.kind === 'bulk' ? info.bytes.toString() : '').matchAll(/^db(\d+):keys=(\d+)/gm);
+  const lines = (stringIn(info) ?? '').matchAll(/^db(\d+):keys=(\d+)/gm);
   return new Map(Array.from(lines, ([, database, keys]) => [Number(database), Number(keys)]));
 }

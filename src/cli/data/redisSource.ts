@@ -1,6 +1,7 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { unescape as decoded } from 'node:querystring';
 import { connect as connectTls } from 'node:tls';
+import { textOfBytes } from '../../base/index.ts';
 import { type BasicCollectionKind, bytesOfScore, databaseCount, prefixOfDatabase } from '../../command/index.ts';
 import { foreignReply, type RedisReply } from '../../resp/index.ts';
 import { keyBytesMax, streamNameBytesMax, validateNamed, valueBytesMax } from '../../state/index.ts';
@@ -183,7 +184,8 @@ export class RedisSource {
       bytes += lengths[i]!;
       if (bytes < commandBytesGoal && i < heads.length - 1) continue;
       const values = await this.#ask(batch.map(({ key }) => ['GET', key]));
-      for (const [j, value] of values.entries()) if (value.kind === 'bulk') yield { ...batch[j]!, value: value.bytes };
+      for (const [j, value] of values.entries())
+        if (value.kind === 'bulk') yield { ...batch[j]!, value: Buffer.from(value.bytes) };
       [batch, bytes] = [[], 0];
     }
   }
@@ -312,12 +314,14 @@ function loginIn(address: string, { username, password }: URL): readonly string[
 }
 
 function textOf(reply: RedisReply | undefined): string {
-  if (reply?.kind === 'bulk') return reply.bytes.toString();
+  if (reply?.kind === 'bulk') return textOfBytes(reply.bytes);
   return reply !== undefined && 'text' in reply ? reply.text : '';
 }
 
 function bytesIn(reply: RedisReply | undefined): Buffer[] {
-  return reply?.kind === 'list' ? reply.items.flatMap((item) => (item.kind === 'bulk' ? [item.bytes] : [])) : [];
+  return reply?.kind === 'list'
+    ? reply.items.flatMap((item) => (item.kind === 'bulk' ? [Buffer.from(item.bytes)] : []))
+    : [];
 }
 
 /** The next cursor, which is 0 at the end, and the items of a step of a scan. */

@@ -1,10 +1,10 @@
 import type { Random } from '../../base/index.ts';
-import type { RespReply } from './respReader.ts';
+import type { RedisReply } from '../../resp/index.ts';
 
 /** A command to send, and the callback for its reply. */
 export interface LedgerCommand {
   readonly words: readonly string[];
-  readonly meet: (reply: RespReply | 'lost') => void;
+  readonly meet: (reply: RedisReply | 'lost') => void;
 }
 
 /**
@@ -44,10 +44,10 @@ export class Ledger {
     return { words: ['STRLEN', key], meet: (reply) => this.#told(key, reply, 0) };
   }
 
-  #told(key: string, reply: RespReply | 'lost', growth: number): void {
+  #told(key: string, reply: RedisReply | 'lost', growth: number): void {
     if (reply === 'lost' || reply.kind === 'error') return;
     const before = this.#lengths.get(key) ?? 0;
-    const length = reply.kind === 'integer' ? reply.value : Number.NaN;
+    const length = reply.kind === 'integer' ? Number(reply.text) : Number.NaN;
     if (!(length >= before + growth)) {
       this.#violations.push(`order of a pipeline: ${key} was ${before} long, and then ${JSON.stringify(reply)}`);
     }

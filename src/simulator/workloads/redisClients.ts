@@ -1,8 +1,8 @@
 import type { Random } from '../../base/index.ts';
+import { encodeCommands, type RedisReply, ReplyReader, stringIn } from '../../resp/index.ts';
 import type { SimulatedClient, SimulatedHost, Universe } from '../../world/simulated/index.ts';
 import type { Act, History, Operation, Seen } from '../checks/history.ts';
 import { AppendOrder, type Ledger, type LedgerCommand } from './appendOrder.ts';
-import { encodeRequests, RespReader, type RespReply } from './respReader.ts';
 
 const clients = 4;
 const keys = 6;
@@ -17,7 +17,7 @@ interface Home {
 }
 
 /** Handles the next reply on a connection. */
-type Expectation = (reply: RespReply | 'lost') => void;
+type Expectation = (reply: RedisReply | 'lost') => void;
 
 /** A client's connection to one peer, until it breaks. */
 interface Line {
@@ -59,7 +59,7 @@ export class RedisClients {
   #connect(client: number): void {
     const { universe, hosts } = this.#home;
     if (!this.#isRunning) return;
-    const reader = new RespReader();
+    const reader = new ReplyReader();
     const expected: Expectation[] = [];
     const ledger = this.#appendOrder.open();
     const connection = universe.connect(this.#random.pick(hosts), {
@@ -75,7 +75,7 @@ export class RedisClients {
     });
   }
 
-  #meet(expected: Expectation[], reply: RespReply): void {
+  #meet(expected: Expectation[], reply: RedisReply): void {
     const expectation = expected.shift();
     if (expectation === undefined) this.#odd.push(`unexpected reply: ${JSON.stringify(reply)}`);
     else expectation(reply);
@@ -116,7 +116,7 @@ export class RedisClients {
   #sendInParts(connection: SimulatedClient, commands: readonly (readonly string[])[]): void {
     if (!connection.isOpen) return;
     const part = this.#random.between(1, commands.length);
-    connection.send(encodeRequests(commands.slice(0, part)));
+    connection.send(encodeCommands(commands.slice(0, part)));
     if (part === commands.length) return;
     const pause = this.#random.fraction() * partsPauseMs;
     this.#home.universe.after(pause, () => this.#sendInParts(connection, commands.slice(part)));
@@ -147,7 +147,7 @@ export class RedisClients {
       }
       then();
     });
-    connection.send(encodeRequests([['MULTI'], ['INCR', 'n0'], ['INCR', 'n1'], ['EXEC']]));
+    connection.send(encodeCommands([['MULTI'], ['INCR', 'n0'], ['INCR', 'n1'], ['EXEC']]));
   }
 
   /** An increment by a read and a conditional write: the classic use of WATCH. */
@@ -164,20 +164,20 @@ export class RedisClients {
       isWatched = reply !== 'lost' && reply.kind === 'text';
     };
     expected.push(watched, (read) => {
-      const isRead = read !== 'lost' && (read.kind === 'text' || read.kind === 'nil');
+      const isRead = read !== 'lost' && (read.kind === 'bulk' || read.kind === 'nil');
       if (!isWatched || !isRead || !connection.isOpen) return giveUp();
-      const next = Number(read.kind === 'nil' ? '0' : read.text) + 1;
+      const next = Number(stringIn(read) ?? '0') + 1;
       expected.push(ignore, ignore, (reply) => {
         if (reply === 'lost') this.#settle(operation, reply);
-        else if (reply.kind === 'list') this.#settle(operation, { kind: 'integer', value: next });
+        else if (reply.kind === 'list') this.#settle(operation, { kind: 'integer', text: String(next) });
         else if (reply.kind === 'error' && reply.text.startsWith('UNKNOWN')) this.#settle(operation, reply);
         else this.#history.forget(operation);
         then();
       });
-      connection.send(encodeRequests([['MULTI'], ['SET', key, String(next)], ['EXEC']]));
+      connection.send(encodeCommands([['MULTI'], ['SET', key, String(next)], ['EXEC']]));
     });
     connection.send(
-      encodeRequests([
+      encodeCommands([
         ['WATCH', key],
         ['GET', key],
       ]),
@@ -194,7 +194,7 @@ export class RedisClients {
     return { key, act: { kind: 'delete' } };
   }
 
-  #settle(operation: Operation, reply: RespReply | 'lost'): void {
+  #settle(operation: Operation, reply: RedisReply | 'lost'): void {
     if (reply === 'lost' || (reply.kind === 'error' && reply.text.startsWith('UNKNOWN'))) {
       if (operation.act.kind === 'get') this.#history.forget(operation);
       return;
@@ -211,11 +211,11 @@ export class RedisClients {
   }
 }
 
-function seenIn(act: Act, reply: RespReply): Seen | undefined {
-  if (reply.kind === 'integer') return { kind: 'number', value: reply.value };
+function seenIn(act: Act, reply: RedisReply): Seen | undefined {
+  if (reply.kind === 'integer') return { kind: 'number', value: Number(reply.text) };
   if (act.kind === 'put' || act.kind === 'putExpiring') return { kind: 'done', isDone: reply.kind === 'text' };
   if (reply.kind === 'nil') return { kind: 'value', value: undefined };
-  return reply.kind === 'text' ? { kind: 'value', value: reply.text } : undefined;
+  return reply.kind === 'bulk' ? { kind: 'value', value: stringIn(reply) } : undefined;
 }
 
 function wordsFor(key: string, act: Act): string[] {

@@ -1,11 +1,11 @@
 import { type Key, Random } from '../../base/index.ts';
 import { prefixOfDatabase } from '../../command/index.ts';
+import { encodeCommands, type RedisReply, ReplyReader, stringIn } from '../../resp/index.ts';
 import type { SimulatedClient } from '../../world/simulated/index.ts';
 import { shortened } from '../checks/history.ts';
 import { strictlySerializable } from '../checks/serializability.ts';
 import type { SimulatedSystem } from '../simulatedSystem.ts';
 import type { Exchange } from '../trials/exchange.ts';
-import { encodeRequests, RespReader, type RespReply } from './respReader.ts';
 
 const clients = 4;
 const pauseMs = 120;
@@ -120,8 +120,8 @@ export class ScriptClients {
 
   #connect(client: number, begin: (send: Send) => void, onRefused?: () => void): void {
     const { universe, hosts } = this.#system;
-    const [reader, host] = [new RespReader(), this.#random.pick(hosts)];
-    const expected: ((reply: RespReply | undefined) => void)[] = [];
+    const [reader, host] = [new ReplyReader(), this.#random.pick(hosts)];
+    const expected: ((reply: RedisReply | undefined) => void)[] = [];
     let isOpened = false;
     const send: Send = (call, requests, then) => {
       if (!connection.isOpen) return;
@@ -133,7 +133,7 @@ export class ScriptClients {
         if (exchange.answer !== undefined) exchange.returnedMs = universe.nowMs;
         then(exchange.answer);
       });
-      connection.send(encodeRequests(requests));
+      connection.send(encodeCommands(requests));
     };
     const connection: SimulatedClient = universe.connect(host, {
       opened: () => {
@@ -175,11 +175,13 @@ export class ScriptClients {
     return [call, random.chance(0.15) ? [['MULTI'], request, ['EXEC']] : [request]];
   }
 
-  #answerIn(reply: RespReply): Answer | undefined {
+  #answerIn(reply: RedisReply): Answer | undefined {
     if (reply.kind === 'list' && reply.items[0]?.kind === 'list') return this.#answerIn(reply.items[0]);
-    if (reply.kind === 'list' && reply.items.every((item) => item.kind === 'text'))
-      return reply.items.map(({ text }) => text);
-    if (reply.kind === 'text' || reply.kind === 'nil') return [reply.kind === 'text' ? reply.text : ''];
+    if (reply.kind === 'nil') return [''];
+
+    const strings = (reply.kind === 'list' ? reply.items : [reply]).map(stringIn);
+    if (strings.every((one) => one !== undefined)) return strings;
+
     const text = reply.kind === 'error' ? reply.text : JSON.stringify(reply);
     if (text.startsWith('UNKNOWN')) return undefined;
     if (!/^(BUSY|CLUSTERDOWN|TRYAGAIN|RESERVED|EXECABORT)|stack overflow|nested calls|all peers run/.test(text))

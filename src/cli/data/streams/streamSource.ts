@@ -60,7 +60,7 @@ function fieldsOf(reply: RedisReply | undefined): ReadonlyMap<string, RedisReply
 }
 
 function bytesOf(reply: RedisReply | undefined): Buffer {
-  return reply?.kind === 'bulk' ? reply.bytes : Buffer.alloc(0);
+  return reply?.kind === 'bulk' ? Buffer.from(reply.bytes) : Buffer.alloc(0);
 }
 
 function numberIn(reply: RedisReply | undefined): number | undefined {

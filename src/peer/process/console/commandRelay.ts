@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import { attempt, failure, type Result, splitAddress, success } from '../../../base/index.ts';
 import { type CommandReply, commandsBytesMax, commandsMax, editScript } from '../../../httpApi/index.ts';
-import { encodeCommand, type RedisReply, ReplyReader } from '../../../resp/index.ts';
+import { encodeCommands, type RedisReply, ReplyReader } from '../../../resp/index.ts';
 import type { HttpLogin } from '../http/httpAccess.ts';
 import { commandsMsMax, cutStringBytes, relayedBytesMax } from './limits.ts';
 
@@ -49,14 +49,13 @@ export function relayCommands(
   login: HttpLogin | undefined,
   commands: readonly Command[],
 ): Promise<Result<readonly CommandReply[], string>> {
-  const requests = commands.map((words) => encodeCommand(words.map((word) => Buffer.from(word, 'latin1'))));
-  if (login !== undefined) requests.unshift(encodeCommand(['AUTH', login.name, login.password]));
+  const requests = commands.map((words) => words.map((word) => Buffer.from(word, 'latin1')));
+  if (login !== undefined) requests.unshift(['AUTH', login.name, login.password].map((word) => Buffer.from(word)));
   const mayChange = commands.some(([name]) => !reads.has(name!.toUpperCase()));
   return new Promise((resolve) => {
     const socket = connect(splitAddress(address));
     const reader = new ReplyReader();
     const replies: RedisReply[] = [];
-    const chunks: Buffer[] = [];
     let bytes = 0;
     const finish = (result: Result<readonly CommandReply[], string>): void => {
       clearTimeout(timer);
@@ -67,26 +66,20 @@ export function relayCommands(
       finish(failure(`${reason}.${mayChange ? ' Changes may have been made.' : ''}`));
     const timer = setTimeout(() => fail('The store did not reply in time'), commandsMsMax).unref();
     socket.on('error', (error) => fail(`The Redis port does not answer: ${error.message}`));
-    const parse = (): void => {
-      if (chunks.length === 0) return;
-      reader.add(Buffer.concat(chunks.splice(0)));
-      for (let reply = reader.take(); reply !== undefined; reply = reader.take()) replies.push(reply);
-      if (replies.length < requests.length) return;
-      const json = fitted(replies.slice(-commands.length), bytes);
-      if (json === undefined) fail(tooLarge);
-      else finish(success(json));
-    };
-    socket.on('close', () => {
-      parse();
-      fail('The Redis port closed the connection');
-    });
+    socket.on('close', () => fail('The Redis port closed the connection'));
     socket.on('data', (chunk) => {
       bytes += chunk.length;
       if (bytes > relayedBytesMax) return fail(tooLarge);
-      // The reader copies and parses an incomplete reply again for each addition.
-      if (chunks.push(chunk) === 1) setImmediate(parse);
+
+      reader.add(chunk);
+      for (let reply = reader.take(); reply !== undefined; reply = reader.take()) replies.push(reply);
+      if (replies.length < requests.length) return;
+
+      const json = fitted(replies.slice(-commands.length), bytes);
+      if (json === undefined) fail(tooLarge);
+      else finish(success(json));
     });
-    socket.write(Buffer.concat(requests));
+    socket.write(encodeCommands(requests));
   });
 }
 
@@ -99,7 +92,7 @@ function fitted(replies: readonly RedisReply[], bytes: number): CommandReply[] |
       case 'nil':
         return null;
       case 'bulk': {
-        const start = reply.bytes.toString('latin1', 0, stringBytesMax);
+        const start = Buffer.from(reply.bytes.subarray(0, stringBytesMax)).toString('latin1');
         left -= reply.bytes.length - start.length;
         return start.length < reply.bytes.length ? { start } : start;
       }
