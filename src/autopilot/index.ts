@@ -6,13 +6,15 @@
 export type { DataChange } from './action.ts';
 export { Autopilot } from './autopilot.ts';
 export { size } from './figures.ts';
-export { Governor, ordersIn, type Rules } from './governor.ts';
+export { ordersIn } from './governor.ts';
 export { hourId, type Minute, minutesIn } from './history/minute.ts';
 export { type Replayed, replay } from './history/replay.ts';
 export { isLoopName, type LoopName, loopNames } from './loop.ts';
+export { type LoopAction, LoopControl, type LoopControlHost } from './loopControl.ts';
 export { slownessOf } from './loops/rules.ts';
 export { autopilotProtocol } from './messages.ts';
 export type { PeerLoad } from './peerLoads.ts';
+export { jobsOf } from './policy/axisJobs.ts';
 export {
   type EffectiveSettings,
   effectiveSettings,

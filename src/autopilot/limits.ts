@@ -110,3 +110,6 @@ export const returnMs = 600_000;
 export const minuteMs = 60_000;
 export const cellsPerMinute = 500;
 export const minutesKeptMs = 25 * 3_600_000;
+/** The interval at which the loops of hosting read the policy, and at which they repeat the same advice. */
+export const hostingPolicyMs = 10_000;
+export const hostingAdviceMs = 3_600_000;

@@ -1,27 +1,29 @@
 import type { Action, ActionKind } from './action.ts';
-import type { Axis, axes } from './policy/settings.ts';
+import type { Authority, Axis, axes } from './policy/settings.ts';
 import { type Figures, type Held, held, type Reason } from './reasons.ts';
 import type { Snapshot } from './snapshot.ts';
 
-/** The loops that an operator can hold. */
-export const loopNames = [
-  'lead',
-  'member',
-  'split',
-  'merge',
-  'copies',
-  'disk',
-  'slowPeer',
-  'login',
-  'turns',
-  'supervisor',
-  'instances',
-  'scale',
-  'data',
-  'streams',
-  'seeding',
-  'admission',
-] as const;
+/** The loops that an operator can hold, each with its job in the words of the policy's help. */
+export const loopJobs = {
+  lead: 'balancing leaders',
+  member: 'moving copies of cells',
+  split: 'splitting cells',
+  merge: 'merging cells',
+  copies: 'choosing the number of copies',
+  disk: 'relieving full disks',
+  slowPeer: 'moving leaders off slow disks',
+  login: 'delaying wrong passwords',
+  turns: 'letting users take turns',
+  supervisor: 'damping loops that oscillate',
+  instances: 'replacing lost instances',
+  scale: 'autoscaling',
+  data: 'failover and new copies of databases and kept folders',
+  streams: 'failover of video streams',
+  seeding: 'choosing how many viewers the peers feed',
+  admission: 'limiting video to the egress budget',
+} as const;
+export const loopNames = Object.keys(loopJobs) as readonly (keyof typeof loopJobs)[];
+
 /**
  * `repair`: leaders replace the members of their cells by themselves. `release`: an application gets a new release. These
  * are never held.
@@ -105,15 +107,20 @@ export function reasonsAgainst<A extends Action>(loop: Loop<A>, snapshot: Snapsh
 /** In a system that an earlier version created, these loops would change an operator's manual layout. */
 const inheritedLoops: ReadonlySet<LoopName> = new Set(['split', 'merge', 'copies']);
 
-/** Returns why the policy or an operator keeps a loop from acting; undefined if it may act. */
+/** Returns why the policy or `selfman hold` keeps a loop from acting; undefined if neither does. */
+export function operatorRestraintOf(authority: Authority, isHeld: boolean): 'off' | 'held' | 'advises' | undefined {
+  if (authority === 'off') return 'off';
+  if (isHeld) return 'held';
+  return authority === 'advise' ? 'advises' : undefined;
+}
+
+/** Returns why a loop of the store may not act; undefined if it may. */
 export function restraintOf(
   { name, axis }: Pick<Loop, 'name' | 'axis'>,
   { settings, memory }: Snapshot,
 ): Held | undefined {
-  const authority = settings.authority[axis];
-  if (authority === 'off') return held('off');
-  if (memory.held.has(name)) return held('held');
-  if (authority === 'advise') return held('advises');
+  const restraint = operatorRestraintOf(settings.authority[axis], memory.held.has(name));
+  if (restraint !== undefined) return held(restraint);
   if (memory.isInherited && inheritedLoops.has(name)) return held('inherited');
   return memory.demoted.has(name) ? held('demoted') : undefined;
 }

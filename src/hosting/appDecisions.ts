@@ -1,4 +1,4 @@
-import type { DecisionLog } from '../autopilot/index.ts';
+import type { DecisionLog, LoopAction, LoopControl } from '../autopilot/index.ts';
 import { baseOf, countOf, isRollingOut, memoryOf, releaseOf, requestedOf, type Service, wantedOf } from './app.ts';
 import type { Change } from './appController.ts';
 import type { Host } from './instance.ts';
@@ -9,34 +9,38 @@ import type { BacklogChoice } from './scaling/backlog.ts';
 import type { Choice } from './scaling/scaler.ts';
 
 /** Records why a change was made, where `selfman why` finds it. `level`: the feature level of the system. */
-export function noteChange(log: DecisionLog, change: Change, hosts: readonly Host[], level: number): void {
-  noteInstances(log, change);
-  noteLosses(log, change, hosts);
-  noteRelease(log, change);
-  noteLimits(log, change);
-  if (level >= jobDecisionLevel) noteStuckJobs(log, change);
+export function noteChange(control: LoopControl, change: Change, hosts: readonly Host[], level: number): void {
+  for (const action of loopActionsIn(change, hosts)) control.record(action);
+  noteRelease(control.log, change);
+  noteLimits(control, change);
+  if (level >= jobDecisionLevel) noteStuckJobs(control, change);
+}
+
+/** Returns the parts of a change that the policy can forbid. */
+export function loopActionsIn(change: Change, hosts: readonly Host[]): readonly LoopAction[] {
+  return [...scalingsIn(change), ...replacementsIn(change, hosts)];
 }
 
 /** A stuck job is recorded when 1, 2, 4, 8 and so on of its runs have been left out. */
-function noteStuckJobs(log: DecisionLog, { before, app, placed }: Change): void {
+function noteStuckJobs(control: LoopControl, { before, app, placed }: Change): void {
   for (const { name: job, stuck, succeededAtMs } of jobStatusesOf(app, placed)) {
     if (stuck === undefined || !Number.isInteger(Math.log2(stuck.skipped))) continue;
     if (before.placed.runs.some(({ id, skipped }) => id === stuck.id && skipped === stuck.skipped)) continue;
     const lastSuccess = succeededAtMs === undefined ? '' : minuteText(succeededAtMs);
     const action = { kind: 'skip', app: app.name, job, run: stuck.id, lastSuccess } as const;
     const evidence = { skipped: stuck.skipped };
-    log.begin({ name: 'instances', axis: 'heal' }, { action, evidence, expected: {} }, 'done', () => undefined);
+    control.record({ loop: 'instances', action, evidence });
   }
 }
 
-function noteInstances(log: DecisionLog, { before, app, choices }: Change): void {
+function* scalingsIn({ before, app, choices }: Change): Iterable<LoopAction> {
   for (const [name, choice] of choices) {
     const service = releaseOf(app, app.live)?.services.find((one) => one.name === name);
     if (service === undefined) continue;
     const numbers = { before: wantedOf(before.app, service), after: wantedOf(app, service) };
     const action = { kind: 'instances', app: app.name, service: name, ...numbers } as const;
     const evidence = { ...evidenceOf(choice, service), most: countOf(app, service).max };
-    log.begin({ name: 'scale', axis: 'tune' }, { action, evidence, expected: {} }, 'done', () => undefined);
+    yield { loop: 'scale', action, evidence };
   }
 }
 
@@ -46,7 +50,7 @@ function evidenceOf(choice: Choice | BacklogChoice, { goalMs, backlog }: Service
   return { requestsPerSecond, latencyMs, usage, goalMs };
 }
 
-function noteLosses(log: DecisionLog, { before, app, placed }: Change, hosts: readonly Host[]): void {
+function* replacementsIn({ before, app, placed }: Change, hosts: readonly Host[]): Iterable<LoopAction> {
   const lost = before.placed.instances.filter(
     (one) => hosts.every(({ peer }) => peer !== one.peer) && !placed.instances.some(({ id }) => id === one.id),
   );
@@ -54,7 +58,7 @@ function noteLosses(log: DecisionLog, { before, app, placed }: Change, hosts: re
     const instances = lost.filter((one) => one.peer === peer).map(({ id }) => id);
     const action = { kind: 'replace', app: app.name, instances, peer } as const;
     const evidence = { instances: instances.length };
-    log.begin({ name: 'instances', axis: 'heal' }, { action, evidence, expected: {} }, 'done', () => undefined);
+    yield { loop: 'instances', action, evidence };
   }
 }
 
@@ -74,7 +78,7 @@ function noteRelease(log: DecisionLog, { before, app }: Change): void {
 /**
  * Records that the policy allows less than is requested, when a release has begun to serve and when the policy changes.
  */
-function noteLimits(log: DecisionLog, { before, app }: Change): void {
+function noteLimits(control: LoopControl, { before, app }: Change): void {
   const isSeen = app.allowed === before.app.allowed && app.rollout?.phase === before.app.rollout?.phase;
   const { allowed } = app;
   if (isSeen || allowed === undefined || isRollingOut(app)) return;
@@ -85,12 +89,7 @@ function noteLimits(log: DecisionLog, { before, app }: Change): void {
     requested: number,
   ): void => {
     const action = { kind: 'limit', app: app.name, service, resource, allowed: most } as const;
-    log.begin(
-      { name: 'instances', axis: 'heal' },
-      { action, evidence: { asked: requested }, expected: {} },
-      'done',
-      () => undefined,
-    );
+    control.record({ loop: 'instances', action, evidence: { asked: requested } });
   };
   for (const service of releaseOf(app, baseOf(app))?.services ?? []) {
     const { max } = requestedOf(app, service);

@@ -1,4 +1,4 @@
-import { DecisionLog, Governor, type LoopReport, type Rules } from '../autopilot/index.ts';
+import { LoopControl } from '../autopilot/index.ts';
 import { type CellReport, CellStatus, isReservedCell, ledRecordCell } from '../cell/index.ts';
 import { type Context, component, type Ref } from '../component/index.ts';
 import { Membership, nameOfPeer, type PeerId, type View } from '../membership/index.ts';
@@ -6,7 +6,7 @@ import { RecordClient, type WriteOutcome } from '../records/index.ts';
 import { type Reply, StorePort } from '../router/index.ts';
 import type { World } from '../world/index.ts';
 import { AppController, type Change, type ReconcileInput } from './appController.ts';
-import { noteChange } from './appDecisions.ts';
+import { loopActionsIn, noteChange } from './appDecisions.ts';
 import { AppRecords, type Stored, type StoredApp } from './appRecords.ts';
 import type { Host, HostReport } from './instance.ts';
 import { jobStatusesOf } from './jobs/jobStatus.ts';
@@ -19,7 +19,6 @@ import {
   leaveAloneMs,
   leaveMsMax,
   onceStopMs,
-  policyMs,
   reconcileMs,
   reportMs,
   stateLevel,
@@ -41,6 +40,8 @@ export interface HostingInit {
   readonly level: () => number;
 }
 
+const appLoops = ['instances', 'scale'] as const;
+
 const ports = {
   provides: { apps: Apps },
   requires: { membership: Membership, status: CellStatus, records: StorePort, access: StorePort },
@@ -59,8 +60,7 @@ class HostingPeer {
   readonly #name: string;
   readonly #bootId: string;
   readonly #records: AppRecords;
-  readonly #log: DecisionLog;
-  readonly #governor: Governor;
+  readonly #control: LoopControl;
   readonly #runs: OwnRuns;
   readonly #reports = new PeerReports();
   readonly #shared: SharedFigures;
@@ -72,10 +72,11 @@ class HostingPeer {
   /** This peer has a copy of the records, so it may become the manager and needs the history of the traffic. */
   #isCandidate = false;
   #controller: AppController | undefined;
+  /** A second controller, whose changes are not written. */
+  #adviser: AppController | undefined;
   #view: View | undefined;
   #stored: Stored = { apps: [], hosts: [], hasFigures: false };
   #readMs = Number.NEGATIVE_INFINITY;
-  #governedMs = Number.NEGATIVE_INFINITY;
   #reportedFailures = 0;
   #passes = 0;
   #actions = { instances: 0, scale: 0 };
@@ -93,9 +94,13 @@ class HostingPeer {
     const calls = new RecordClient((call) => records.emit.call({ ...call, reply: replies }));
     this.#records = new AppRecords(calls, this.#name);
     this.#runs = new OwnRuns({ peer: this.#name, bootId: this.#bootId }, this.#records, () => this.#reconcile());
-    this.#log = new DecisionLog(calls, this.#name, () => init.world.clock.wallMs());
     this.#shared = new SharedFigures(calls);
-    this.#governor = new Governor(calls, {});
+    this.#control = new LoopControl({
+      name: this.#name,
+      records: calls,
+      nowMs: () => this.#nowMs,
+      wallMs: () => this.#wallMs,
+    });
     membership.on.view((view) => void (this.#view = view));
     const changed = context.ref(() => this.#reconcile());
     init.runner.watch(() => changed.tell());
@@ -117,7 +122,7 @@ class HostingPeer {
       reply.tell(this.#placedApps.flatMap(({ app, placed }) => jobStatusesOf(app, placed))),
     );
     context.provides.apps.on.loops(({ reply }) =>
-      reply.tell(appLoops(this.#governor.rules, this.#passes, this.#actions)),
+      reply.tell(appLoops.map((loop) => this.#control.reportOf(loop, this.#passes, this.#actions[loop]))),
     );
     context.onStart(() => {
       // After a restart of this component the view was already published.
@@ -168,16 +173,10 @@ class HostingPeer {
         if (this.#isDue) this.#reconcile();
       };
       if (stored === undefined || stored.apps.length === 0) return end();
-      this.#followPolicy();
+      // Every peer reads the policy: it shows its loops, and it may become the manager.
+      this.#control.followPolicy(() => this.#reconcile());
       this.#ports.requires.status.emit.ask({ reply: this.#ports.ref((cells) => this.#manage(cells, end)) });
     });
-  }
-
-  /** Every peer reads the policy: it shows its loops, and it may become the manager. */
-  #followPolicy(): void {
-    if (this.#nowMs - this.#governedMs <= policyMs) return;
-    this.#governedMs = this.#nowMs;
-    this.#governor.read(() => this.#reconcile());
   }
 
   /** Returns the peers that are alive, with their reports. */
@@ -274,14 +273,15 @@ class HostingPeer {
     this.#isDue ||= this.#isCandidate && !this.#stored.hasFigures;
     if (led === undefined || this.#view === undefined || !this.#stored.hasFigures) {
       this.#controller = undefined;
+      this.#adviser = undefined;
       return done();
     }
     this.#shared.publish(this.#nowMs, () => this.#figures());
-    // The defaults may allow more than the policy does.
-    if (!this.#governor.isInformed) return done();
+    if (!this.#control.isInformed) return done();
     const wallMs = this.#wallMs;
     this.#controller ??= new AppController(wallMs, this.#traffic);
-    const changes = this.#controller.reconcile({
+    const { instancesMax, instanceBytesMax } = this.#control.settings;
+    const input: ReconcileInput = {
       nowMs: wallMs,
       apps: this.#placedApps,
       hosts: this.#hosts(),
@@ -291,8 +291,13 @@ class HostingPeer {
         this.#placedApps.map(({ app }) => app),
         this.#nowMs,
       ),
-      ...allowed(this.#governor.rules),
-    });
+      allowed: { instances: instancesMax, memoryBytes: instanceBytesMax },
+      mayPlace: this.#control.mayAct('instances'),
+      mayScale: this.#control.mayAct('scale'),
+    };
+    this.#advise(input);
+
+    const changes = this.#controller.reconcile(input);
     const gone = this.#stored.apps.filter(({ app }) => app === undefined);
     this.#passes++;
     if (changes.length + gone.length === 0) return done();
@@ -302,8 +307,18 @@ class HostingPeer {
     });
   }
 
+  /** Records the decisions that the loops would take if they did not only advise. */
+  #advise(input: ReconcileInput): void {
+    const mayPlace = this.#control.isAdvising('instances');
+    const mayScale = this.#control.isAdvising('scale');
+    this.#adviser = mayPlace || mayScale ? (this.#adviser ?? new AppController(input.nowMs, this.#traffic)) : undefined;
+
+    for (const change of this.#adviser?.reconcile({ ...input, mayPlace, mayScale }) ?? [])
+      for (const action of loopActionsIn(change, input.hosts)) this.#control.advise(action);
+  }
+
   #note(change: Change, level: number): void {
-    noteChange(this.#log, change, this.#hosts(), level);
+    noteChange(this.#control, change, this.#hosts(), level);
     if (change.choices.size > 0) this.#actions.scale++;
     if (change.placed !== change.before.placed) this.#actions.instances++;
   }
@@ -325,36 +340,5 @@ class HostingPeer {
   }
 }
 
-/** Returns the reports of the loops for applications, to be shown with the other loops. */
-function appLoops(
-  { settings: { authority }, held }: Rules,
-  passes: number,
-  actions: Readonly<Record<'instances' | 'scale', number>>,
-): readonly LoopReport[] {
-  const loops = [
-    {
-      name: 'instances',
-      axis: 'heal',
-      senses: 'which instances run where',
-      goal: 'each service has all its instances',
-    },
-    { name: 'scale', axis: 'tune', senses: 'requests and their latency', goal: 'answers are as fast as services want' },
-  ] as const;
-  return loops.map((loop) => {
-    const may = authority[loop.axis];
-    const restraint = may === 'off' ? 'off' : held.has(loop.name) ? 'held' : may === 'advise' ? 'advises' : '';
-    return { ...loop, restraint, looks: passes, actions: actions[loop.name], held: {} };
-  });
-}
-
 /** Passes run at irregular times, so a report that is due a moment later is sent now. */
 const almost = 0.8;
-
-function allowed({ settings, held }: Rules): Pick<ReconcileInput, 'allowed' | 'mayPlace' | 'mayScale'> {
-  const { authority, instancesMax: instances, instanceBytesMax: memoryBytes } = settings;
-  return {
-    allowed: { instances, memoryBytes },
-    mayPlace: authority.heal === 'act' && !held.has('instances'),
-    mayScale: authority.tune === 'act' && !held.has('scale'),
-  };
-}

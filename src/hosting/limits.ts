@@ -122,8 +122,6 @@ export const runLateMsMax = 3_600_000;
 export const leaveMsMax = 60_000;
 /** The same without the store: the other peers may have stopped before. */
 export const leaveAloneMs = 5_000;
-/** How often the manager reads the policy. */
-export const policyMs = 10_000;
 /** The window of the rates that operators see. */
 export const figuresMs = 10_000;
 /** The feature level from which all peers scale by a backlog. */

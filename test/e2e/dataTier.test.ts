@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { readdirSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { connect as connectTcp } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -95,6 +95,31 @@ test.each(['primary', 'standby'])('no acknowledged commit is lost with the machi
 test('a paused primary acknowledges nothing after another one has taken over', async () => {
   expect(await pausePrimary(apps, 0)).toMatchObject({ acknowledged: 0, missing: 0 });
   expect(await apps.selfman(['why', 'shop'])).toMatch(/leads the database db, because \w does not answer any more/);
+});
+
+test('with loops.heal: advise the policy names what stops, and a failover is only proposed', async () => {
+  const setHeal = (authority: string) => {
+    const file = join(apps.folder, 'policy.yaml');
+    writeFileSync(file, `loops.heal: ${authority}\n`);
+    return apps.selfman(['policy', 'set', file]);
+  };
+  const { primary, standby } = await apps.untilWhole();
+  const atStandby = (...words: string[]) => apps.selfman(words, { at: apps.peer(standby) });
+  const patience = { timeout: 60_000 };
+
+  expect(await setHeal('advise')).toMatch(/these stop: .*failover and new copies of databases/);
+  await expect.poll(() => atStandby('loops'), patience).toMatch(/^data +heal +advises/m);
+
+  apps.pause(apps.peer(primary), true);
+  await expect
+    .poll(() => atStandby('why', 'shop'), patience)
+    .toMatch(new RegExp(`${standby} leads the database db.*Advice only`));
+  apps.resume(apps.peer(primary));
+  expect(await apps.untilWhole()).toMatchObject({ primary });
+
+  await setHeal('act');
+  for (const at of apps.running)
+    await expect.poll(() => apps.selfman(['loops'], { at }), patience).toMatch(/^data +heal +acts/m);
 });
 
 test('a dropped table is restored, and a time without a backup changes nothing', async () => {

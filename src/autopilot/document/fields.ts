@@ -1,5 +1,5 @@
 import { memberDeadMsMin } from '../../cell/index.ts';
-import { authorities, defaultSettings, type SettingPath } from '../index.ts';
+import { authorities, defaultSettings, jobsOf, type SettingPath } from '../index.ts';
 import {
   commandsLeast,
   commandsMost,
@@ -107,25 +107,25 @@ export const fields: Readonly<Record<SettingPath, Field>> = {
   'authority.configure': {
     name: 'loops.configure',
     notation: authority,
-    about: 'where the copies of cells are',
+    about: jobsOf('configure'),
     alsoCalled: ['configuration'],
   },
   'authority.heal': {
     name: 'loops.heal',
     notation: authority,
-    about: 'the number of copies, and cells that a slow disk leads; dead members are always replaced',
+    about: jobsOf('heal'),
     alsoCalled: ['repair'],
   },
   'authority.tune': {
     name: 'loops.tune',
     notation: authority,
-    about: 'which peers lead, and splits and merges of cells',
+    about: jobsOf('tune'),
     alsoCalled: ['optimize'],
   },
   'authority.protect': {
     name: 'loops.protect',
     notation: authority,
-    about: 'full disks, whose peers give copies away; wrong passwords; users who keep others waiting',
+    about: jobsOf('protect'),
     alsoCalled: ['protection'],
   },
   scrubEveryMs: {

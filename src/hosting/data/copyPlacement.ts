@@ -1,6 +1,6 @@
 import type { DataSet } from './dataRecords.ts';
 import { copiesWanted, replaceCopyMs, roomBytesMin } from './limits.ts';
-import { type DataHost, isStaying, type Situation, type Step } from './situation.ts';
+import { type DataHost, ifAllowed, isStaying, type Situation, type Step } from './situation.ts';
 
 /** The copies of a database or a folder, as its primary sees them. */
 export interface CopyHealth {
@@ -15,22 +15,25 @@ export interface CopyHealth {
 
 /** Adds a missing copy, or removes a surplus one when enough others keep up. */
 export function placeCopies<T extends DataSet>(set: T, health: CopyHealth, situation: Situation): Step<T> | undefined {
-  const { hosts, mayHeal, hasLasted } = situation;
+  const { hosts, hasLasted } = situation;
   const usable = set.copies.filter((peer) => isStaying(peer, situation) && !health.isFailing(hosts.get(peer)!));
   const lost = set.copies.filter((peer) => hasLasted(`lost ${peer}`, !usable.includes(peer), replaceCopyMs));
-  if (!mayHeal) return undefined;
+
   if (usable.length < 2 || set.copies.length - lost.length < copiesWanted) {
     const able = [...hosts.values()].filter((host) => hasRoomFor(host, health.bytes) && health.canHold(host));
     const peer = bestHost(able, set.copies, situation);
     const reason = `only ${usable.length} of ${copiesWanted} copies were available`;
     if (peer === undefined) return undefined;
-    return { record: { ...set, copies: [...set.copies, peer] }, note: { change: 'copy', peer, reason } };
+    return ifAllowed(
+      { record: { ...set, copies: [...set.copies, peer] }, note: { change: 'copy', peer, reason } },
+      situation,
+    );
   }
   const removable = set.copies.filter((peer) => !health.pinned.includes(peer));
   const surplus = removable.find((peer) => !health.healthy.includes(peer)) ?? removable[0];
   if (surplus === undefined || health.healthy.filter((peer) => peer !== surplus).length < copiesWanted)
     return undefined;
-  return { record: { ...set, copies: set.copies.filter((peer) => peer !== surplus) } };
+  return ifAllowed({ record: { ...set, copies: set.copies.filter((peer) => peer !== surplus) } }, situation);
 }
 
 export function hasRoomFor({ isLeaving, freeBytes }: DataHost, bytes: number): boolean {

@@ -1,19 +1,12 @@
-import { DecisionLog, Governor, type LoopReport } from '../../autopilot/index.ts';
-import {
-  putOf,
-  type RecordClient,
-  RecordFamily,
-  RecordMirror,
-  systemRecords,
-  type Versioned,
-} from '../../records/index.ts';
-import { policyMs } from '../limits.ts';
+import { type LoopAction, LoopControl, type LoopControlHost, type LoopReport } from '../../autopilot/index.ts';
+import { putOf, RecordFamily, RecordMirror, systemRecords, type Versioned } from '../../records/index.ts';
 import { ReportBoard } from '../reportBoard.ts';
 import { type DataOrder, type DataSpec, partsOfDataName } from './dataOrder.ts';
 import {
   type Database,
   type DataPeerReport,
   type DataRecord,
+  type DataSet,
   type Folder,
   idOfRecord,
   type MachineData,
@@ -32,14 +25,17 @@ import {
   staleReportMs,
 } from './limits.ts';
 import { decideAsPrimary } from './primaryRules.ts';
-import { type DataHost, type DataMember, Durations, isStaying, type Situation, type Step } from './situation.ts';
+import {
+  type DataHost,
+  type DataMember,
+  Durations,
+  isStaying,
+  type Note,
+  type Situation,
+  type Step,
+} from './situation.ts';
 
-export interface DataPeerHost {
-  readonly name: string;
-  readonly records: RecordClient;
-  /** A monotonic clock, and the time since 1970. */
-  nowMs(): number;
-  wallMs(): number;
+export interface DataPeerHost extends LoopControlHost {
   newId(): string;
   readMembers(done: (members: readonly DataMember[]) => void): void;
   specs(): readonly DataSpec[];
@@ -57,25 +53,16 @@ const { data, dataStates } = systemRecords;
 const reportPrefix = 'peer/';
 const reports = new RecordFamily(data.prefix + reportPrefix, dataStates.codec);
 
-const loop = {
-  name: 'data',
-  axis: 'heal',
-  senses: 'the copies of databases and kept folders',
-  goal: 'each database and folder has a primary and three copies',
-} as const;
-
 /** Follows the records of databases and folders, reports this peer's copies, and takes its decisions. */
 export class DataPeer {
   readonly #host: DataPeerHost;
-  readonly #governor: Governor;
-  readonly #log: DecisionLog;
+  readonly #control: LoopControl;
   readonly #sets: RecordMirror<DataRecord>;
   readonly #survey: RecordMirror<DataRecord>;
   readonly #board: ReportBoard<DataPeerReport>;
   readonly #durations = new Durations();
   readonly #relays = new Map<string, string>();
   #readMs = Number.NEGATIVE_INFINITY;
-  #governedMs = Number.NEGATIVE_INFINITY;
   #hosts: ReadonlyMap<string, DataHost> = new Map();
   #passes = 0;
   #actions = 0;
@@ -89,8 +76,7 @@ export class DataPeer {
     this.#sets = new RecordMirror(host.records, data.before(reportPrefix));
     this.#survey = new RecordMirror(host.records, data.at(idOfRecord({ kind: 'survey' })));
     this.#board = new ReportBoard(host.records, { reports, states: dataStates, withoutFigures });
-    this.#governor = new Governor(host.records, {});
-    this.#log = new DecisionLog(host.records, host.name, host.wallMs);
+    this.#control = new LoopControl(host);
   }
 
   get sets(): readonly (Database | Folder)[] {
@@ -98,7 +84,7 @@ export class DataPeer {
   }
 
   get loop(): LoopReport {
-    return { ...loop, restraint: this.#restraint, looks: this.#passes, actions: this.#actions, held: {} };
+    return this.#control.reportOf('data', this.#passes, this.#actions);
   }
 
   /** The pause before the next pass. */
@@ -140,7 +126,7 @@ export class DataPeer {
         if (reported === undefined) return done(false);
         const [all, specs] = [[...stored, ...reported.values()], this.#host.specs()];
         this.#follow(all, specs, true);
-        this.#followPolicy();
+        this.#control.followPolicy();
         this.#host.readMembers((members) => this.#commit(this.#decide(all, specs, members, hasFigures), done));
       });
     });
@@ -171,7 +157,7 @@ export class DataPeer {
       return [{ record, version, spec, bytes: state?.figures.bytes ?? 0, isFull: state?.isFull ?? false }];
     });
     return {
-      ...{ self: this.#host.name, databases, backup: this.#governor.rules.settings.backup },
+      ...{ self: this.#host.name, databases, backup: this.#control.settings.backup },
       folders: this.sets.flatMap((record) => (record.kind === 'folder' ? { record, spec: specOf(record, specs) } : [])),
       deleted: this.records.flatMap((one) => (one.kind === 'deleted' ? one.id : [])),
       relays: Object.fromEntries(this.#relays),
@@ -192,7 +178,13 @@ export class DataPeer {
     if (self === undefined) return [];
     this.#passes++;
     const situationFor = (scope: string): Situation => ({
-      ...{ self, hosts, mayHeal: this.#restraint === '', newId: () => this.#host.newId() },
+      self,
+      hosts,
+      newId: () => this.#host.newId(),
+      mayHeal: (set, note) => {
+        if (hasFigures && note !== undefined) this.#control.advise(actionOf(set, note));
+        return this.#control.mayAct('data');
+      },
       hasLasted: (key, holds, ms) => this.#durations.hasLasted(`${scope} ${key}`, holds, ms),
     });
     const changes = stored.flatMap(({ value: set, version }) => {
@@ -249,33 +241,21 @@ export class DataPeer {
         hasChanged ||= outcome === 'done';
         if (outcome === 'done' && note !== undefined) {
           this.#actions++;
-          const action = { kind: 'data', ...partsOfDataName(set.name), ...note } as const;
-          this.#log.begin(loop, { action, evidence: { term: set.term }, expected: {} }, 'done', () => undefined);
+          this.#control.record(actionOf(set, note));
         }
         if (--open === 0) done(hasChanged);
       });
     }
-  }
-
-  get #restraint(): LoopReport['restraint'] {
-    const { settings, held } = this.#governor.rules;
-    const may = settings.authority[loop.axis];
-    // The defaults may allow more than the policy does.
-    if (may === 'off' || !this.#governor.isInformed) return 'off';
-    return held.has(loop.name) ? 'held' : may === 'advise' ? 'advises' : '';
-  }
-
-  #followPolicy(): void {
-    const nowMs = this.#host.nowMs();
-    if (this.#governor.isInformed && nowMs - this.#governedMs <= policyMs) return;
-    this.#governedMs = nowMs;
-    this.#governor.read(() => undefined);
   }
 }
 
 /** The text of a report without the numbers that change all the time. */
 export function textWithoutFigures(report: MachineData): string {
   return JSON.stringify(withoutFigures(report));
+}
+
+function actionOf({ name, term }: DataSet, note: Note): LoopAction {
+  return { loop: 'data', action: { kind: 'data', ...partsOfDataName(name), ...note }, evidence: { term } };
 }
 
 function isSet(record: DataRecord): record is Database | Folder {

@@ -1,7 +1,7 @@
 import { bestHost, firstCopies, hasRoomFor } from './copyPlacement.ts';
 import { type Database, withPrimary } from './dataRecords.ts';
 import { moveMsMax, primaryAbsentMs, primaryDownMs } from './limits.ts';
-import type { Situation, Step } from './situation.ts';
+import { ifAllowed, type Situation, type Step } from './situation.ts';
 
 /** Returns the record of a new database, with the highest version of PostgreSQL that most peers have. */
 export function newDatabase(name: string, situation: Situation): Database | undefined {
@@ -26,18 +26,21 @@ export function newDatabase(name: string, situation: Situation): Database | unde
 /** The decision of a copy that is not the primary: only the named standby takes over (PG-2). */
 export function decideAsStandby(database: Database, situation: Situation): Step<Database> | undefined {
   const { id, primary, sync, lineage } = database;
-  const { self, mayHeal } = situation;
+  const { self } = situation;
   const reason = failureOf(database, situation);
-  if (reason === undefined || !mayHeal || self.isLeaving) return undefined;
+  if (reason === undefined || self.isLeaving) return undefined;
   const own = self.databases[id];
   const note = { change: 'lead', peer: self.peer, reason } as const;
   // There is no data yet that could be lost.
   if (database.origin === 'new' && !situation.hosts.has(primary))
-    return { record: { ...withPrimary(database, self.peer), lineage: situation.newId() }, note };
+    return ifAllowed({ record: { ...withPrimary(database, self.peer), lineage: situation.newId() }, note }, situation);
   if (sync === self.peer && own?.lineage === lineage && own.role === 'standby')
-    return { record: withPrimary(database, self.peer), note };
+    return ifAllowed({ record: withPrimary(database, self.peer), note }, situation);
   if (sync !== '' || database.isWaiting || situation.hosts.has(primary)) return undefined;
-  return { record: { ...database, isWaiting: true }, note: { change: 'wait', peer: primary, reason } };
+  return ifAllowed(
+    { record: { ...database, isWaiting: true }, note: { change: 'wait', peer: primary, reason } },
+    situation,
+  );
 }
 
 /** Returns why the primary counts as failed; undefined if it does not. */

@@ -26,7 +26,12 @@ function hostOf(peer, { claim, version = 0, isLeaving = false, ...state }) {
 function decide(self, record, peers, forMs = 0) {
   const hosts = new Map(Object.entries(peers).map(([peer, state]) => [peer, hostOf(peer, state)]));
   const durations = new Durations();
-  const situation = { self: hosts.get(self), hosts, mayHeal: true, hasLasted: durations.hasLasted.bind(durations) };
+  const situation = {
+    self: hosts.get(self),
+    hosts,
+    mayHeal: () => true,
+    hasLasted: durations.hasLasted.bind(durations),
+  };
   return [0, forMs].map((nowMs) => {
     durations.beginPass(nowMs, true);
     return decideFolder({ ...folder, ...record }, situation)?.record;

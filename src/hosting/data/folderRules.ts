@@ -1,7 +1,7 @@
 import { firstCopies, hasRoomFor, placeCopies } from './copyPlacement.ts';
 import type { Folder, FolderState } from './dataRecords.ts';
 import { holderAbsentMs, outdatedCopyMs, replaceCopyMs } from './limits.ts';
-import { isStaying, type Situation, type Step } from './situation.ts';
+import { ifAllowed, isStaying, type Situation, type Step } from './situation.ts';
 
 /** Returns the record of a new folder, on the peer whose instance waits for it. */
 export function newFolder(name: string, situation: Situation): Folder | undefined {
@@ -71,7 +71,7 @@ function updateCurrent(folder: Folder, { linked }: FolderState, { hasLasted }: S
 /** KEEP-3: after a crash the newest of the current copies continues. */
 function takeOver(folder: Folder, situation: Situation): Step<Folder> | undefined {
   const { id, primary, term } = folder;
-  const { self, hosts, hasLasted, mayHeal } = situation;
+  const { self, hosts, hasLasted } = situation;
   const state = hosts.get(primary)?.folders[id];
   const isWiped = !folder.isNew && state?.term === term && !state.hasData;
   const isClaimed = claimantOf(folder, situation) !== undefined;
@@ -84,9 +84,10 @@ function takeOver(folder: Folder, situation: Situation): Step<Folder> | undefine
     return isMine && hosts.get(primary)?.claims[folder.name] === undefined
       ? { record: withHolder(folder, self.peer) }
       : undefined;
-  if (!(isLost || isWiped) || !mayHeal) return undefined;
+  if (!isLost && !isWiped) return undefined;
   const versionOf = (peer: string): number => hosts.get(peer)!.folders[id]!.figures.version;
   const able = folder.current.filter((peer) => isStaying(peer, situation) && hosts.get(peer)!.folders[id]?.hasData);
   const [newest, ...current] = able.sort((a, b) => versionOf(b) - versionOf(a));
-  return newest === self.peer ? { record: { ...withHolder(folder, self.peer), current }, note } : undefined;
+  if (newest !== self.peer) return undefined;
+  return ifAllowed({ record: { ...withHolder(folder, self.peer), current }, note }, situation);
 }

@@ -32,7 +32,12 @@ function named(sync, peers, forMs = 0) {
   };
   const hosts = new Map(database.copies.map((peer) => [peer, hostOf(peer)]));
   const durations = new Durations();
-  const situation = { self: hosts.get('a'), hosts, mayHeal: true, hasLasted: durations.hasLasted.bind(durations) };
+  const situation = {
+    self: hosts.get('a'),
+    hosts,
+    mayHeal: () => true,
+    hasLasted: durations.hasLasted.bind(durations),
+  };
 
   return [0, forMs].map((nowMs) => {
     durations.beginPass(nowMs, true);

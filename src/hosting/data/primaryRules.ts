@@ -98,11 +98,12 @@ function replaceStandby({ database, own, followers, situation }: Primary): Step<
 /** Begins to name a standby that is nearer, or in another failure domain. The first one is named for being ready first. */
 function improveStandby({ database, followers, situation }: Primary): Step<Database> | undefined {
   const { sync, next, preferred } = database;
-  if (!situation.mayHeal || next !== '' || preferred !== '' || !followers.includes(sync)) return undefined;
+  if (next !== '' || preferred !== '' || !followers.includes(sync)) return undefined;
 
   const best = bestStandby([sync, ...followers], situation) ?? sync;
   const isDue = situation.hasLasted(`better ${best}`, best !== sync, betterStandbyMs);
-  return isDue ? { record: { ...database, next: best } } : undefined;
+  const advice = { change: 'standby', peer: best, reason: `it is better placed than ${sync}` } as const;
+  return isDue && situation.mayHeal(database, advice) ? { record: { ...database, next: best } } : undefined;
 }
 
 function beginMove({ database, followers, situation }: Primary): Step<Database> | undefined {
@@ -112,13 +113,15 @@ function beginMove({ database, followers, situation }: Primary): Step<Database> 
   return isDue ? { record: { ...database, isMoving: true } } : undefined;
 }
 
-function reasonToMove({ sync, preferred }: Database, { self, hosts, mayHeal }: Situation): string | undefined {
+function reasonToMove(database: Database, { self, hosts, mayHeal }: Situation): string | undefined {
+  const { sync, preferred } = database;
   if (self.isLeaving) return `${self.peer} stops`;
   if (preferred === sync) return 'an operator chose it';
   const hasMoreRoom = (hosts.get(sync)?.freeBytes ?? 0) > 2 * roomBytesMin;
-  return mayHeal && self.freeBytes < roomBytesMin && hasMoreRoom
-    ? `the disk of ${self.peer} is nearly full`
-    : undefined;
+  if (self.freeBytes >= roomBytesMin || !hasMoreRoom) return undefined;
+
+  const reason = `the disk of ${self.peer} is nearly full`;
+  return mayHeal(database, { change: 'lead', peer: sync, reason }) ? reason : undefined;
 }
 
 /** The named standby takes over after the primary has shut down (PG-2). */

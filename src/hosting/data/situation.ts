@@ -1,6 +1,6 @@
 import type { DataChange } from '../../autopilot/index.ts';
 import type { Host } from '../instance.ts';
-import type { DataPeerReport } from './dataRecords.ts';
+import type { DataPeerReport, DataSet } from './dataRecords.ts';
 
 /** A peer that is alive, with its failure domains. */
 export interface DataMember extends Pick<Host, 'peer' | 'zone' | 'machine'> {
@@ -16,17 +16,29 @@ export interface Situation {
   readonly self: DataHost;
   /** By name, including this peer. */
   readonly hosts: ReadonlyMap<string, DataHost>;
-  /** Whether the policy and operators allow failovers and new copies. */
-  readonly mayHeal: boolean;
+  /** Whether the policy and operators allow a repair that is due. If the loop only advises, the note is recorded. */
+  mayHeal(set: DataSet, note?: Note): boolean;
   /** Whether a condition holds, and has held in each pass for this long. `key` names the condition. */
   hasLasted(key: string, holds: boolean, ms: number): boolean;
   newId(): string;
 }
 
-/** A new value of a record. `note` goes to the log of decisions. */
+/** An entry for the log of decisions. */
+export interface Note {
+  readonly change: DataChange;
+  readonly peer: string;
+  readonly reason: string;
+}
+
+/** A new value of a record. */
 export interface Step<T> {
   readonly record: T;
-  readonly note?: { readonly change: DataChange; readonly peer: string; readonly reason: string };
+  readonly note?: Note;
+}
+
+/** Returns the step of a repair; undefined if it is not allowed. */
+export function ifAllowed<T extends DataSet>(step: Step<T>, situation: Situation): Step<T> | undefined {
+  return situation.mayHeal(step.record, step.note) ? step : undefined;
 }
 
 /** Whether a peer is alive and does not stop. */

@@ -1,32 +1,12 @@
-import type { Decision } from '../../autopilot/index.ts';
+import type { LoopAction } from '../../autopilot/index.ts';
 import { egressShareCalm, egressShareMax, lateShareMax, originSlotsMax, quietStreamMs, stepMs } from './limits.ts';
 import { audienceOf, type PlacedStream, type StreamPlacement, type VideoPeer } from './stream.ts';
 
-export const streamLoops = [
-  {
-    name: 'streams',
-    axis: 'heal',
-    senses: 'which peers ingest, coordinate and store streams',
-    goal: 'each stream has its ingest, coordinator and copies',
-  },
-  {
-    name: 'seeding',
-    axis: 'tune',
-    senses: 'pieces that reach viewers late',
-    goal: 'peers feed as few viewers as deliver in time',
-  },
-  {
-    name: 'admission',
-    axis: 'protect',
-    senses: 'the bytes that peers send to viewers',
-    goal: 'each peer stays within its egress budget',
-  },
-] as const;
-
-export type StreamLoopName = (typeof streamLoops)[number]['name'];
+export const streamLoops = ['streams', 'seeding', 'admission'] as const;
+export type StreamLoopName = (typeof streamLoops)[number];
 
 /** The reason of a change, for the decision log. */
-export interface StreamDecision extends Pick<Decision, 'action' | 'evidence'> {
+export interface StreamDecision extends LoopAction {
   readonly loop: StreamLoopName;
 }
 

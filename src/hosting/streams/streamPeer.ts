@@ -1,15 +1,7 @@
-import { DecisionLog, Governor, type LoopReport } from '../../autopilot/index.ts';
+import { LoopControl, type LoopControlHost, type LoopReport } from '../../autopilot/index.ts';
 import type { Command } from '../../command/index.ts';
 import type { View } from '../../membership/index.ts';
-import {
-  ManagerTerm,
-  putOf,
-  type RecordClient,
-  RecordMirror,
-  systemRecords,
-  type Versioned,
-} from '../../records/index.ts';
-import { policyMs } from '../limits.ts';
+import { ManagerTerm, putOf, RecordMirror, systemRecords, type Versioned } from '../../records/index.ts';
 import { isAlive, PeerReports } from '../peerReports.ts';
 import { ReportBoard } from '../reportBoard.ts';
 import { countersWantedMs, idleStreamTickMs, streamReportMs, streamTickMs, streamTickMsPerPeer } from './limits.ts';
@@ -22,7 +14,7 @@ import {
   type VideoPeer,
   withoutCounters,
 } from './stream.ts';
-import { type StreamChange, StreamController } from './streamController.ts';
+import { type StreamChange, StreamController, type StreamInput } from './streamController.ts';
 import { type StreamLoopName, streamLoops } from './streamLoops.ts';
 
 const { streams, streamPlacements, videoPeers, videoStates, streamManager } = systemRecords;
@@ -35,12 +27,7 @@ export interface Standing {
   readonly isManager: boolean;
 }
 
-export interface StreamPeerHost {
-  readonly name: string;
-  readonly records: RecordClient;
-  /** A monotonic clock, and the time since 1970. */
-  nowMs(): number;
-  wallMs(): number;
+export interface StreamPeerHost extends LoopControlHost {
   readStanding(done: (standing: Standing) => void): void;
   /** Passes the desired state to the video process. */
   follow(snapshot: StreamSnapshot): void;
@@ -57,8 +44,7 @@ interface Stored {
 export class StreamPeer {
   readonly #host: StreamPeerHost;
   readonly #term: ManagerTerm;
-  readonly #governor: Governor;
-  readonly #log: DecisionLog;
+  readonly #control: LoopControl;
   readonly #streams: RecordMirror<Stream>;
   readonly #placements: RecordMirror<StreamPlacement>;
   readonly #board: ReportBoard<VideoPeer>;
@@ -67,7 +53,8 @@ export class StreamPeer {
   /** When each peer with a role was first missed. */
   #absences = new Map<string, number>();
   #controller: StreamController | undefined;
-  #governedMs = Number.NEGATIVE_INFINITY;
+  /** A second controller, whose changes are not written. */
+  #adviser: StreamController | undefined;
   #isManager = false;
   #countersUntilMs = Number.NEGATIVE_INFINITY;
   #passes = 0;
@@ -86,15 +73,11 @@ export class StreamPeer {
       states: videoStates,
       withoutFigures: withoutCounters,
     });
-    this.#governor = new Governor(host.records, {});
-    this.#log = new DecisionLog(host.records, host.name, host.wallMs);
+    this.#control = new LoopControl(host);
   }
 
   get loops(): readonly LoopReport[] {
-    return streamLoops.map((loop) => {
-      const [restraint, actions] = [this.#restraintOf(loop.name), this.#actions[loop.name]];
-      return { ...loop, restraint, looks: this.#passes, actions, held: {} };
-    });
+    return streamLoops.map((loop) => this.#control.reportOf(loop, this.#passes, this.#actions[loop]));
   }
 
   /** The pause before the next pass. */
@@ -119,7 +102,7 @@ export class StreamPeer {
         return done();
       }
       this.#report();
-      this.#followPolicy();
+      this.#control.followPolicy();
       this.#placements.read((placements) =>
         placements === undefined ? done() : this.#readReports({ streams: found, placements }, done),
       );
@@ -155,17 +138,19 @@ export class StreamPeer {
       .flatMap(({ placement: { ingest, coordinator, copies } }) => [ingest, coordinator, ...copies])
       .filter((name) => peers.every(({ peer }) => peer !== name));
     this.#absences = new Map(missed.map((name) => [name, this.#absences.get(name) ?? nowMs]));
-    // The defaults may allow more than the policy does.
-    this.#controller =
-      isManager && this.#governor.isInformed ? (this.#controller ?? new StreamController()) : undefined;
+
+    this.#controller = isManager && this.#control.isInformed ? (this.#controller ?? new StreamController()) : undefined;
     if (this.#controller === undefined) return done();
     this.#passes++;
-    const changes = this.#controller.reconcile({
+    const input: StreamInput = {
       ...{ ...this.snapshot, nowMs, isComplete: this.isComplete },
       absentMs: (peer) => nowMs - (this.#absences.get(peer) ?? nowMs),
       machineOf: (peer) => `${alive.get(peer)?.zone} ${alive.get(peer)?.host}`,
-      mayAct: (loop) => this.#restraintOf(loop) === '',
-    });
+      mayAct: (loop) => this.#control.mayAct(loop),
+    };
+    this.#advise(input);
+
+    const changes = this.#controller.reconcile(input);
     if (changes.length === 0) done();
     else this.#write(changes, stored, done);
   }
@@ -183,26 +168,22 @@ export class StreamPeer {
       if (fence === undefined) return done();
       this.#host.records.commit([fence, ...checks], commands, (outcome) => {
         if (outcome === 'done')
-          for (const { loop, ...reason } of changes.flatMap(({ decisions }) => decisions)) {
-            this.#actions[loop]++;
-            this.#log.begin(loopNamed(loop), { ...reason, expected: {} }, 'done', () => undefined);
+          for (const decision of changes.flatMap(({ decisions }) => decisions)) {
+            this.#actions[decision.loop]++;
+            this.#control.record(decision);
           }
         done();
       });
     });
   }
 
-  #restraintOf(loop: StreamLoopName): '' | 'off' | 'held' | 'advises' {
-    const { settings, held } = this.#governor.rules;
-    const may = settings.authority[loopNamed(loop).axis];
-    return may === 'off' ? 'off' : held.has(loop) ? 'held' : may === 'advise' ? 'advises' : '';
-  }
+  /** Records the decisions that the loops would take if they did not only advise. */
+  #advise(input: StreamInput): void {
+    const isAdvising = (loop: StreamLoopName): boolean => this.#control.isAdvising(loop);
+    this.#adviser = streamLoops.some(isAdvising) ? (this.#adviser ?? new StreamController()) : undefined;
 
-  #followPolicy(): void {
-    const nowMs = this.#host.nowMs();
-    if (this.#governor.isInformed && nowMs - this.#governedMs <= policyMs) return;
-    this.#governedMs = nowMs;
-    this.#governor.read(() => undefined);
+    for (const { decisions } of this.#adviser?.reconcile({ ...input, mayAct: isAdvising }) ?? [])
+      for (const decision of decisions) this.#control.advise(decision);
   }
 
   /** Reports each change of state at once, and the counters from time to time. */
@@ -210,8 +191,4 @@ export class StreamPeer {
     const report = this.#host.report();
     if (report !== undefined) this.#board.write(report, this.#host.nowMs(), streamReportMs);
   }
-}
-
-function loopNamed(name: StreamLoopName): (typeof streamLoops)[number] {
-  return streamLoops.find((loop) => loop.name === name)!;
 }

@@ -5,7 +5,14 @@ import {
   template,
   textOfProblem,
 } from '../../../autopilot/document/index.ts';
-import { effectiveSettings, type GivenSettings, replay, textOfProposal } from '../../../autopilot/index.ts';
+import {
+  axes,
+  effectiveSettings,
+  type GivenSettings,
+  jobsOf,
+  replay,
+  textOfProposal,
+} from '../../../autopilot/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
 import { type PolicyReport, policyBytesMax } from '../../../httpApi/index.ts';
 import { policyMsMax } from '../limits.ts';
@@ -85,7 +92,14 @@ function textOfChange({ before, now }: PolicyChange): string {
 
 function listOfChanges(before: GivenSettings = {}, after: GivenSettings): string {
   const changes = changesBetween(before, after);
-  return changes.length === 0 ? 'No setting changes.' : changes.join('\n');
+  if (changes.length === 0) return 'No setting changes.';
+
+  const stops = axes.flatMap((axis) => {
+    const authority = after.authority?.[axis] ?? 'act';
+    if (authority === 'act' || authority === before.authority?.[axis]) return [];
+    return `With loops.${axis}: ${authority}, these stop: ${jobsOf(axis)}.`;
+  });
+  return [...changes, ...stops].join('\n');
 }
 
 function unavailable(reason: string): Response {

@@ -1,0 +1,27 @@
+/** The loops of applications, their data and video. Package `hosting` takes their decisions. */
+export const hostingLoops = {
+  instances: { axis: 'heal', senses: 'which instances run where', goal: 'each service has all its instances' },
+  scale: { axis: 'tune', senses: 'requests and their latency', goal: 'answers are as fast as services want' },
+  data: {
+    axis: 'heal',
+    senses: 'the copies of databases and kept folders',
+    goal: 'each database and folder has a primary and three copies',
+  },
+  streams: {
+    axis: 'heal',
+    senses: 'which peers ingest, coordinate and store streams',
+    goal: 'each stream has its ingest, coordinator and copies',
+  },
+  seeding: {
+    axis: 'tune',
+    senses: 'pieces that reach viewers late',
+    goal: 'peers feed as few viewers as deliver in time',
+  },
+  admission: {
+    axis: 'protect',
+    senses: 'the bytes that peers send to viewers',
+    goal: 'each peer stays within its egress budget',
+  },
+} as const;
+
+export type HostingLoopName = keyof typeof hostingLoops;
