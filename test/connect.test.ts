@@ -72,7 +72,8 @@ test('the line of user add works with the certificate of the system, within the 
 test('a pattern confines a user to a subspace of tuple keys', async () => {
   await addUser('tuples', '~\x02shop\x00*');
   const { store } = await open(urlOf('tuples'));
-  const [own, other] = [store.as(tupleKey(['shop']), json()), store.as(tupleKey(['shops']), json())];
+  const own = store.as(tupleKey(['shop']), json());
+  const other = store.as(tupleKey(['shops']), json());
   must(await own.put(['a', 1], 'x'));
   expect(must(await own.range({})).entries).toMatchObject([{ key: ['a', 1] }]);
   must(await own.watch()).close();

@@ -83,7 +83,8 @@ test.each([
 });
 
 test('an edit of a large binary string keeps its bytes and its expiry', async () => {
-  const [old, value] = ['\0\xff'.repeat(2 ** 17), '\xfe\x01'.repeat(2 ** 17)];
+  const old = '\0\xff'.repeat(2 ** 17);
+  const value = '\xfe\x01'.repeat(2 ** 17);
   await run(['SET', 'bits', old, 'EX', '1000']);
   await writeIfUnchanged(run, { key: 'bits', type: 'string', name: '' }, old, value);
   const [stored, ttl] = await run(['GET', 'bits'], ['PTTL', 'bits']);

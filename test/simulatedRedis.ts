@@ -13,7 +13,8 @@ function plain(reply: RedisReply): unknown {
 
 /** A Redis client of a simulated peer. Replies are plain values, and errors begin with a minus. */
 export function simulatedRedis(system: SimulatedSystem, peer = 0) {
-  const [reader, replies] = [new ReplyReader(), [] as unknown[]];
+  const reader = new ReplyReader();
+  const replies: unknown[] = [];
   const connection = system.universe.connect(system.hosts[peer]!, {
     data: (bytes) => {
       reader.add(bytes);

@@ -25,7 +25,8 @@ export function effectOf(
     const { isSlow, sync } = slownessOf(snapshot.peers)(successor);
     return { state: isSlow ? 'noEffect' : 'helped', after: { sync }, isUseless: false };
   }
-  const [before, wanted] = [evidence['own'], expected['own']];
+  const before = evidence['own'];
+  const wanted = expected['own'];
   if (before === undefined || wanted === undefined) return undefined;
   const own = relevant(snapshot.own);
   const change = before - own;

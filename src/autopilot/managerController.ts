@@ -33,7 +33,8 @@ export class ManagerController {
   #readDecisions(): void {
     const { decisions } = systemRecords;
     const limits = { rowsMax: decisionsRead, bytesMax: 4 * 1024 * 1024, isDown: true, withValues: true };
-    const [from, to] = [decisions.numbered(0).key, decisions.numbered(Number.MAX_SAFE_INTEGER).key];
+    const from = decisions.numbered(0).key;
+    const to = decisions.numbered(Number.MAX_SAFE_INTEGER).key;
     this.#records.call({ kind: 'range', from, to, ...limits }, (answer) => {
       if (answer?.kind !== 'rows') return;
       const sinceMs = this.#wallMs() - 3_600_000;

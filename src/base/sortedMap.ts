@@ -129,7 +129,8 @@ export function lowerBound(keys: readonly Key[], key: Key): number {
 
 /** Binary search: the number of leading items for which `isBefore` holds. It must hold for no later item. */
 export function partitionPoint<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
-  let [low, high] = [0, items.length];
+  let low = 0;
+  let high = items.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (isBefore(items[middle]!)) low = middle + 1;

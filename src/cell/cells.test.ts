@@ -67,7 +67,8 @@ test('a write whose caller has given up is not logged', () => {
   rig.universe.runFor(1_000);
   client.timeoutMs = 0;
   rig.universe.runFor(500);
-  const [before, applied] = [client.acknowledged.length, rig.leader!.applied];
+  const before = client.acknowledged.length;
+  const applied = rig.leader!.applied;
   rig.universe.runFor(1_000);
   expect([client.acknowledged.length, rig.leader!.applied]).toEqual([before, applied]);
   client.timeoutMs = 5_000;

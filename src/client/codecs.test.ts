@@ -57,7 +57,9 @@ test('a value that its codec cannot decode gives an error that names its key, an
     Array(3).fill(unreadable),
   );
   expect(await store.transact((tx) => tx.range({}))).toMatchObject(unreadable);
-  const [scanned, copied, told]: unknown[][] = [[], [], []];
+  const scanned: unknown[] = [];
+  const copied: unknown[] = [];
+  const told: unknown[] = [];
   for await (const entry of store.scan()) scanned!.push(entry);
   for await (const entry of store.snapshot()) copied!.push(entry);
   for await (const change of watch.value) if (told!.push(change) === 3) break;

@@ -197,7 +197,8 @@ function keyFootprint(read: readonly string[], written: readonly string[]): Deri
     return ({ key }: Untyped) => ({ reads: [key], ranges: none, writes: none, clears: false });
   if (written.join() === 'key' && read.length === 0)
     return ({ key }: Untyped) => ({ reads: none, ranges: none, writes: [key], clears: false });
-  const [readsOf, writesOf] = [keyReader(read), keyReader(written)];
+  const readsOf = keyReader(read);
+  const writesOf = keyReader(written);
   return (command) => ({ reads: readsOf(command), ranges: none, writes: writesOf(command), clears: false });
 }
 

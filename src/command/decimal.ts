@@ -19,7 +19,8 @@ const spelling = /^([+-]?)(\d*)(?:\.(\d*))?(?:e([+-]?\d{1,4}))?$/i;
  * digit is rounded. Only rounding to the even digit lets a number and its negative add up to 0.
  */
 export function addDecimals(a: string, b: string, halves: Halves = 'even'): string | undefined | 'tooLarge' {
-  const [one, other] = [parse(a), parse(b)];
+  const one = parse(a);
+  const other = parse(b);
   if (one === undefined || other === undefined) return undefined;
   const behind = Math.max(one.behind, other.behind);
   if ([one, other].some((each) => behind - each.behind > digitsMax)) return 'tooLarge';

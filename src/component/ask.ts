@@ -28,7 +28,9 @@ export const correlation: Schema<Correlation> = {
     text.write(writer, home ?? borderOf(writer)?.home ?? '');
   },
   read: (reader) => {
-    const [asker, number, home] = [varint.read(reader), varint.read(reader), text.read(reader)];
+    const asker = varint.read(reader);
+    const number = varint.read(reader);
+    const home = text.read(reader);
     return home === '' || home === borderOf(reader)?.home ? { asker, number } : { asker, number, home };
   },
 };

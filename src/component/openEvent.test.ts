@@ -38,7 +38,9 @@ function make({ depth = 0, select }: { depth?: number; select?: ConnectOptions<t
   const Writer = component('writer', {
     requires: { mail: Mail },
     setup: ({ requires: { mail } }) => {
-      const [ping, urgent, pong] = [mail.emit.send.of(Ping), mail.emit.send.of(Urgent), mail.emit.send.of(Pong)];
+      const ping = mail.emit.send.of(Ping);
+      const urgent = mail.emit.send.of(Urgent);
+      const pong = mail.emit.send.of(Pong);
       sends.push({
         message: () => mail.emit.send({ to: 1 }),
         ping: (nonce) => ping({ to: 1, nonce }),

@@ -385,7 +385,8 @@ export class System {
 
   /** Also runs between turns, when a wake-up may already be scheduled. */
   #runTurnEndEarly(): void {
-    const [isAwake, isRunning] = [this.#isAwake, this.#isRunning];
+    const isAwake = this.#isAwake;
+    const isRunning = this.#isRunning;
     this.#isRunning = true;
     this.#runTurnEnd();
     this.#isRunning = isRunning;

@@ -179,7 +179,8 @@ class Row {
 
   set(): void {
     const { mark } = this.#someStage.stage!.attributes;
-    const [before, value] = [mark.get(), this.random.below(10)];
+    const before = mark.get();
+    const value = this.random.below(10);
     const then: Then = (isDone) => {
       if (mark.get() !== (isDone ? value : before)) this.surprises.push(`${mark.path} is ${mark.get()}`);
       this.tally.set++;
@@ -230,7 +231,8 @@ class Row {
   /** Takes a stage out: it comes to rest first, and its two channels become one. */
   takeOut(): void {
     const at = 1 + this.random.below(this.places.length - 2);
-    const [place, next] = [this.places[at]!, this.places[at + 1]!];
+    const place = this.places[at]!;
+    const next = this.places[at + 1]!;
     if (this.#isChanging || this.places.length < 4) return;
     this.#isChanging = true;
     const make = (tx: Change): void => {

@@ -163,7 +163,8 @@ describe('transactions', () => {
 
   test('EXEC does nothing if a watched key changed', () => {
     const gateway = new TestGateway();
-    const [one, other] = [gateway.connect(), gateway.connect()];
+    const one = gateway.connect();
+    const other = gateway.connect();
     one.send('WATCH k\r\nMULTI\r\nSET k mine\r\n');
     expect(one.replies()).toBe('+OK\r\n+OK\r\n+QUEUED\r\n');
     other.send('SET k theirs\r\n');

@@ -35,12 +35,10 @@ test('a command that has waited too long gets BUSY and never reaches the store',
 
 test('CLIENT REPLY suppresses consecutive refusals like other replies', () => {
   const gateway = openGateway();
-  const [first, second, skipping, silent] = [
-    gateway.connect(),
-    gateway.connect(),
-    gateway.connect(),
-    gateway.connect(),
-  ];
+  const first = gateway.connect();
+  const second = gateway.connect();
+  const skipping = gateway.connect();
+  const silent = gateway.connect();
   for (const client of [first, second]) client.send('GET k\r\n');
   skipping.send('CLIENT REPLY SKIP\r\nGET a\r\nGET b\r\nGET c\r\n');
   silent.send('CLIENT REPLY OFF\r\nGET a\r\nGET b\r\n');
@@ -51,7 +49,8 @@ test('CLIENT REPLY suppresses consecutive refusals like other replies', () => {
 
 test('in a burst commands wait, and are executed in order when there is capacity', () => {
   const gateway = openGateway();
-  const [first, second] = [gateway.connect(), gateway.connect()];
+  const first = gateway.connect();
+  const second = gateway.connect();
   first.send('APPEND k a\r\nAPPEND k b\r\nAPPEND k c\r\nGET k\r\n');
   second.send('APPEND l x\r\nGET l\r\n');
   while (gateway.heldCalls > 0) gateway.release(0);
@@ -61,7 +60,9 @@ test('in a burst commands wait, and are executed in order when there is capacity
 
 test('in a lasting overload the excess is refused at once, and clients with few commands are served', () => {
   const gateway = openGateway();
-  const [greedy, other, modest] = [gateway.connect(), gateway.connect(), gateway.connect()];
+  const greedy = gateway.connect();
+  const other = gateway.connect();
+  const modest = gateway.connect();
   const flood = 'INCR greedy\r\n'.repeat(20);
   for (let i = 0; i < 100; i++) {
     for (const one of [greedy, other]) one.send(flood);
@@ -132,7 +133,8 @@ test('a transaction is refused as a whole, however large the overload', () => {
 
 test('a refused transaction has no effect, and its connection works on', () => {
   const gateway = openGateway();
-  const [first, second] = [gateway.connect(), gateway.connect()];
+  const first = gateway.connect();
+  const second = gateway.connect();
   first.send('GET a\r\nGET b\r\n');
   second.send('MULTI\r\nSET a 1\r\nSET b 2\r\nEXEC\r\nPING\r\n');
   gateway.pass(admissionPolicy.burstWaitMs + admissionPolicy.standingMs);
@@ -145,7 +147,9 @@ test('a refused transaction has no effect, and its connection works on', () => {
 
 test('a client that disconnects while it waits is removed from the queue', () => {
   const gateway = openGateway();
-  const [first, gone, last] = [gateway.connect(), gateway.connect(), gateway.connect()];
+  const first = gateway.connect();
+  const gone = gateway.connect();
+  const last = gateway.connect();
   first.send('GET a\r\nGET b\r\n');
   gone.send('SET gone 1\r\n');
   last.send('SET last 1\r\n');
@@ -159,7 +163,9 @@ test('a client that disconnects while it waits is removed from the queue', () =>
 
 test('a command that waited for an earlier one of its client is not refused as BUSY', () => {
   const gateway = openGateway();
-  const [client, other, third] = [gateway.connect(), gateway.connect(), gateway.connect()];
+  const client = gateway.connect();
+  const other = gateway.connect();
+  const third = gateway.connect();
   other.send('SET a 1\r\n');
   third.send('SET b 1\r\n');
   client.send('BLPOP queue 10\r\nGET a\r\n');

@@ -133,9 +133,9 @@ export interface App {
 }
 
 export function newApp(name: string): App {
-  const [none, nobody] = [{}, []];
+  const none = {};
   return {
-    ...{ name, isStopped: false, restarts: 0, live: 0, rollout: null, releases: nobody },
+    ...{ name, isStopped: false, restarts: 0, live: 0, rollout: null, releases: [] },
     ...{ overrides: none, chosen: none, secrets: none },
   };
 }

@@ -70,7 +70,8 @@ export class AppRecords {
     if (fence === undefined) return done('outdated');
     const { term } = fence;
     assert(before.placed.term <= term, () => `HOST-1: term ${term} decides after ${before.placed.term}`);
-    const [appRecord, placedRecord] = [systemRecords.apps.at(before.name), systemRecords.placements.at(before.name)];
+    const appRecord = systemRecords.apps.at(before.name);
+    const placedRecord = systemRecords.placements.at(before.name);
     const checks = [
       { record: appRecord, version: before.versions.app },
       { record: placedRecord, version: before.versions.placed },
@@ -107,7 +108,8 @@ function storedApps(
   placed: ReadonlyMap<string, Versioned<AppPlacements>>,
 ): readonly StoredApp[] {
   return [...new Set([...apps.keys(), ...placed.keys()])].map((name) => {
-    const [app, own] = [apps.get(name), placed.get(name)];
+    const app = apps.get(name);
+    const own = placed.get(name);
     const versions = { app: app?.version ?? 0, placed: own?.version ?? 0 };
     return { name, app: app?.value, placed: own?.value ?? noPlacements, versions };
   });

@@ -212,7 +212,8 @@ export function runOf(app: App, release: Release, { id, command }: Pick<Run, 'id
 
 /** `hosts`: the other peers with instances of the application. */
 function routesOf(app: App, hosts: readonly Host[]): readonly Route[] {
-  const [base, { rollout }] = [baseOf(app), app];
+  const base = baseOf(app);
+  const { rollout } = app;
   const canary = rollout?.phase === 'judging' ? rollout.to : 0;
   // Its instances are reported as ready until they end.
   const takenBack = rollout?.phase === 'back' ? rollout.to : 0;

@@ -38,7 +38,8 @@ interface Part {
  */
 export function place(snapshot: AppSnapshot): AppPlacements {
   const { app, placed } = snapshot;
-  const [base, canary] = [baseOf(app), canaryOf(app)];
+  const base = baseOf(app);
+  const canary = canaryOf(app);
   const names = new Set([
     ...placed.instances.map(({ service }) => service),
     ...[base, canary].flatMap((number) => releaseOf(app, number)?.services.map(({ name }) => name) ?? []),
@@ -46,7 +47,8 @@ export function place(snapshot: AppSnapshot): AppPlacements {
   const plan = new PlacementPlan(snapshot);
   for (const name of names) {
     const own = placed.instances.filter(({ service }) => service === name);
-    const [tried, others] = [own.filter(isOf(canary)), own.filter(({ release }) => release !== canary || canary === 0)];
+    const tried = own.filter(isOf(canary));
+    const others = own.filter(({ release }) => release !== canary || canary === 0);
     plan.keep(placeService(partOf(app, base, name), others, plan));
     if (canary !== 0) plan.keep(placeCanary(partOf(app, canary, name), tried, plan));
   }

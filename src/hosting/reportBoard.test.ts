@@ -19,7 +19,8 @@ function twoPeers() {
     const answer = (isRead(command) ? store.read(command) : store.run(command)) as Answer;
     records.onReply({ kind: 'done', tag, answer });
   });
-  const [writer, reader] = [new AppRecords(records, 'a').reports, new AppRecords(records, 'b').reports];
+  const writer = new AppRecords(records, 'a').reports;
+  const reader = new AppRecords(records, 'b').reports;
   return {
     wait: (ms: number) => {
       store.timeMs += ms;

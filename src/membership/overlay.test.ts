@@ -170,7 +170,8 @@ describe('liveness', () => {
 
   test('if a link is cut in one direction, indirect probes still reach the peer', () => {
     const cluster = three(8);
-    const [a, b] = [cluster.universe.hosts.get('a')!, cluster.universe.hosts.get('b')!];
+    const a = cluster.universe.hosts.get('a')!;
+    const b = cluster.universe.hosts.get('b')!;
     cluster.universe.network.cutOneWay(a, b);
     cluster.universe.runFor(20_000);
     expect(cluster.opinion('c')).toEqual(allAlive);

@@ -67,11 +67,10 @@ test('tables with the same information have the same digests and voters, in what
     peer('c', { generation: 3, revision: 4 }),
     peer('b', { generation: 9, revision: 2 }),
   ];
-  const [one, two] = [new Digests(), new Digests()];
-  const [left, right] = [
-    new PeerTable(peer('a', { generation: 1 }), one),
-    new PeerTable(peer('a', { generation: 1 }), two),
-  ];
+  const one = new Digests();
+  const two = new Digests();
+  const left = new PeerTable(peer('a', { generation: 1 }), one);
+  const right = new PeerTable(peer('a', { generation: 1 }), two);
   for (const info of infos) left.accept(info);
   for (const info of infos.toReversed()) right.accept(info);
   expect(two.digests).toEqual(one.digests);
@@ -83,7 +82,8 @@ test('a full table drops peers that left or were removed to make room, and does 
     peer(`gone${i}`, { generation: 100 + i, ...(i < 3 ? { status: 'left' } : { status: 'dead', cut: i }) }),
   );
   const alive = Array.from({ length: peersMax - 4 }, (_, i) => peer(`p${i}`, { generation: 1000 + i }));
-  const [one, two] = [new Digests(), new Digests()];
+  const one = new Digests();
+  const two = new Digests();
   const [left, right] = [one, two].map((digests) => new PeerTable(peer('a', { generation: 1 }), digests));
   for (const info of [...gone, ...alive]) expect(left!.accept(info) || info.status === 'left').toBe(true);
   for (const info of [...alive, ...gone.toReversed()]) right!.accept(info);

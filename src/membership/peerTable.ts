@@ -305,7 +305,8 @@ function isElector({ status, cut }: PeerInfo): boolean {
  * No others are dropped.
  */
 function isForgottenBefore(one: Entry, other: Entry): boolean {
-  const [age, otherAge] = [ageOf(one.info), ageOf(other.info)];
+  const age = ageOf(one.info);
+  const otherAge = ageOf(other.info);
   return age === otherAge ? age < Number.POSITIVE_INFINITY && one.hash < other.hash : age < otherAge;
 }
 

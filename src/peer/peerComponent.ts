@@ -314,7 +314,8 @@ class Assembly {
 
   #report(reply: Ref<PeerState>): void {
     const tell = (replicas: readonly CellReport[]): void => {
-      const [view, cells] = [this.#view, this.#cells.hints];
+      const view = this.#view;
+      const cells = this.#cells.hints;
       const facts = { versions: this.#versions, absences: this.#absences, withoutData: this.#withoutData };
       reply.tell({ view, replicas, cells, replicaTarget: this.#replicaTarget, ...facts });
     };

@@ -97,13 +97,15 @@ test('of two mirrors that are read together, the second is not older than the fi
 });
 
 test('a mirror that was not read during an outage does not keep writes that the recovery has lost', () => {
-  const [before, after] = [rig(), rig()];
+  const before = rig();
+  const after = rig();
   let store: LoggedState | undefined = before.store;
   const records: RecordClient = new RecordClient(({ command, tag }) => {
     if (store === undefined) records.onReply({ kind: 'refused', tag, reason: 'timeout' });
     else records.onReply({ kind: 'done', tag, answer: store.read(command) as Answer });
   });
-  const [first, second] = [new RecordMirror(records, deployKey), new RecordMirror(records, family)];
+  const first = new RecordMirror(records, deployKey);
+  const second = new RecordMirror(records, family);
   before.put('lost', 'a');
   second.read(() => undefined);
   store = undefined;

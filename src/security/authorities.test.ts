@@ -15,7 +15,8 @@ import { retiredAuthoritiesMax } from './limits.ts';
 
 const nowMs = Date.UTC(2026, 11, 1);
 const yearMs = 365 * 86_400_000;
-const [current, old] = [newAuthority(nowMs), newAuthority(nowMs)];
+const current = newAuthority(nowMs);
+const old = newAuthority(nowMs);
 
 test('a saved key is read with its earlier ones, also with the line ends of Windows or indented', () => {
   const both = { authority: current, retired: [old] };

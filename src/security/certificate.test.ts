@@ -21,7 +21,8 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 test('a certificate has the names of its peer, its key, and the signature of the authority', () => {
-  const [read, ca] = [new X509Certificate(certificate), new X509Certificate(authority.certificate)];
+  const read = new X509Certificate(certificate);
+  const ca = new X509Certificate(authority.certificate);
   for (const name of ['1f.selfman', 'node-a']) expect(read.checkHost(name)).toBe(name);
   for (const ip of ['10.0.0.7', '2001:db8::7', '::ffff:10.0.0.8']) expect(read.checkIP(ip)).toBe(ip);
   expect(read.checkHost('node-b')).toBeUndefined();

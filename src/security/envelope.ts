@@ -10,7 +10,8 @@ import {
 } from 'node:crypto';
 
 const cipher = 'aes-256-gcm';
-const [keyBytes, ivBytes] = [32, 12];
+const keyBytes = 32;
+const ivBytes = 12;
 
 /**
  * Encrypts a text for the holder of one private key (ECIES: a one-time P-256 key, HKDF, AES-GCM). `publicKey` is DER in

@@ -16,12 +16,14 @@ export interface Invitation {
 
 const prefix = 'sm1-';
 export const authorityHashBytes = 20;
-const [idBytes, secretBytes] = [5, 16];
+const idBytes = 5;
+const secretBytes = 16;
 
 const incomplete = 'The line is incomplete or has a typing error. Copy all of it';
 
 export function newInvitation(authorityHash: Uint8Array, contacts: readonly string[]): Invitation {
-  const [id, secret] = [randomBytes(idBytes).toString('hex'), randomBytes(secretBytes).toString('hex')];
+  const id = randomBytes(idBytes).toString('hex');
+  const secret = randomBytes(secretBytes).toString('hex');
   return { authorityHash: authorityHash.subarray(0, authorityHashBytes), id, secret, contacts };
 }
 
@@ -41,7 +43,8 @@ export function parseInvitation(text: string): Result<Invitation, string> {
   const bytes = checked(word, authorityHashBytes + idBytes + secretBytes, contacts);
   if (bytes === undefined) return failure(incomplete);
   const hex = Buffer.from(bytes).toString('hex');
-  const [idAt, secretAt] = [2 * authorityHashBytes, 2 * (authorityHashBytes + idBytes)];
+  const idAt = 2 * authorityHashBytes;
+  const secretAt = 2 * (authorityHashBytes + idBytes);
   return success({
     authorityHash: bytes.subarray(0, authorityHashBytes),
     id: hex.slice(idAt, secretAt),

@@ -53,7 +53,8 @@ test('a newcomer gets the keys of the system that its invitation names, also whe
 });
 
 test('no request is sent to a system with another key or a forged chain', async () => {
-  const [own, other] = [newAuthority(Date.now()), newAuthority(Date.now())];
+  const own = newAuthority(Date.now());
+  const other = newAuthority(Date.now());
   const foreign = await peer(other);
   expect(await redeemInvitation(newInvitation(hashOf(own), [foreign.at]), welcomed)).toMatchObject({
     error: expect.stringMatching(/^Another system answers at .*\. Nothing was sent/),

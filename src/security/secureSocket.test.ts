@@ -103,7 +103,9 @@ test('a peer whose clock is far off is refused, and the reason names both clocks
 });
 
 test('a peer that was removed is cut off at once and let in no more, and so is any key that is not known', async () => {
-  const [own, removed, other] = [credential(), credential(), credential()];
+  const own = credential();
+  const removed = credential();
+  const other = credential();
   const port = await listen(own);
   const socket = await new Promise<TLSSocket>(
     (resolve) => void dial(port).then((tcp) => dialSecured(tcp, removed, resolve)),
@@ -142,7 +144,9 @@ test('a client that stalls in the handshake is disconnected', async () => {
 
 test('after a new authority the old one admits known keys only, and a peer that missed the change still gets in', async () => {
   const next = newAuthority(nowMs);
-  const [own, missedIt, forger] = [credential(), credential(), credential()];
+  const own = credential();
+  const missedIt = credential();
+  const forger = credential();
   const admission = { present: [hashOf(own), hashOf(missedIt)], expelled: [], isClosed: false };
   own.update({ ...own.keys, authority: next, retired: [authority] }, admission);
   const port = await listen(own);
@@ -155,7 +159,8 @@ test('after a new authority the old one admits known keys only, and a peer that 
 
 test('a forger who shows the certificate of the new authority behind its own is refused', async () => {
   const next = newAuthority(nowMs);
-  const [own, forger] = [credential(), credential()];
+  const own = credential();
+  const forger = credential();
   own.update({ ...own.keys, authority: next, retired: [authority] }, { present: [], expelled: [], isClosed: false });
   Object.assign(forger.options, { cert: `${forger.options.cert}${next.certificate}` });
   expect(await say(await listen(own), forger)).not.toBe('HELLO');
@@ -164,7 +169,8 @@ test('a forger who shows the certificate of the new authority behind its own is 
 test('a restarted peer accepts no new key until it has read the records, but calls such a peer', async () => {
   const restarted = new PeerCredential({ authority, key: newKey(), peers: { present: ['aa'], expelled: [] } }, []);
   ends.push(() => restarted.close());
-  const [port, newcomer] = [await listen(restarted), credential()];
+  const port = await listen(restarted);
+  const newcomer = credential();
   expect(await say(port, newcomer)).not.toBe('HELLO');
   expect(await say(await listen(newcomer), restarted)).toBe('HELLO');
   restarted.update(restarted.keys, { present: ['aa'], expelled: [], isClosed: false });

@@ -27,7 +27,8 @@ test.each([
   ['BLPOP q 0', 'RPUSH p x\r\nRENAME p q\r\nLLEN q', ':1 +OK :0', 'q x'],
 ])('TX-26: a client in %s gets its element before another peer sees it in %j', (blocking, pipeline, replies, taken) => {
   const system = servingSystem(1);
-  const [blocked, other] = [clientOf(system, 1), clientOf(system, 2)];
+  const blocked = clientOf(system, 1);
+  const other = clientOf(system, 2);
   expect(blocked(blocking)).toBe('');
   expect([other(pipeline), blocked('')]).toEqual([replies, taken]);
   expect(problems(system)).toEqual([]);
@@ -35,7 +36,8 @@ test.each([
 
 test('a client keeps its priority for longer than one registration lasts', () => {
   const system = servingSystem(2);
-  const [blocked, other] = [clientOf(system, 1), clientOf(system, 2)];
+  const blocked = clientOf(system, 1);
+  const other = clientOf(system, 2);
   blocked('BLPOP q 0', 70_000);
   expect([other('RPUSH q x\r\nLPOP q'), blocked('')]).toEqual([':1 $-1', 'q x']);
 });
@@ -52,7 +54,8 @@ test('a client moves its element to another cell without a delay', () => {
   const system = servingSystem(5);
   ask(system, { kind: 'border', at: 'm' });
   system.universe.runFor(1_000);
-  const [blocked, other] = [clientOf(system, 1), clientOf(system, 2)];
+  const blocked = clientOf(system, 1);
+  const other = clientOf(system, 2);
   blocked('BLMOVE q done LEFT LEFT 0');
   expect([other('RPUSH q x'), blocked(''), other('LLEN done')]).toEqual([':1', 'x', ':1']);
 });

@@ -27,7 +27,8 @@ const roll = (version: number) =>
       });
     },
   });
-const [first, second] = [roll(1), roll(2)];
+const first = roll(1);
+const second = roll(2);
 
 /** The bug: it does not load the old state. */
 const forgetful = component('roll', {

@@ -171,7 +171,8 @@ function words(row: Row, text: string, { x, name, charactersMax, isLeft }: Place
 /** Clients come after the peers, and p10 after p9. */
 function byPlace(a: string, b: string): number {
   const isClient = (name: string): number => Number(name.startsWith('client-'));
-  const [numberA, numberB] = [/\d*$/.exec(a)![0], /\d*$/.exec(b)![0]];
+  const numberA = /\d*$/.exec(a)![0];
+  const numberB = /\d*$/.exec(b)![0];
   const areAlike = a.slice(0, a.length - numberA.length) === b.slice(0, b.length - numberB.length);
   return isClient(a) - isClient(b) || (areAlike ? Number(numberA) - Number(numberB) : 0) || (a < b ? -1 : 1);
 }

@@ -60,7 +60,8 @@ test('transactions with possibly large answers go separately, because a cell ans
   const subject = system(5);
   const before = votesOf(subject);
   const previous = (n: string): Command => {
-    const [a, z] = [put(`a${n}`, n), put(`z${n}`, n)];
+    const a = put(`a${n}`, n);
+    const z = put(`z${n}`, n);
     return { kind: 'transaction', checks: [], ranges: [], commands: [{ ...a, returnPrevious: true } as never, z] };
   };
   const answers = askAll(subject, [

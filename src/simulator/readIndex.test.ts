@@ -93,7 +93,8 @@ const increments = {
 
 test.each([1, 2, 3, 5])('no get goes back in time under cuts, splits, merges and transactions (seed %i)', (seed) => {
   const { subject } = system(seed);
-  const [random, { network }] = [new Random(seed), subject.universe];
+  const random = new Random(seed);
+  const { network } = subject.universe;
   ask(subject, increments);
   /** The highest count that any caller was told. Both keys always have the same one. */
   let known = 1;
@@ -106,7 +107,9 @@ test.each([1, 2, 3, 5])('no get goes back in time under cuts, splits, merges and
       subject.ask(increments, 5_000, (reply) => {
         known = Math.max(known, answerOf(reply).answers?.[0].value ?? 0);
       });
-    const [least, key, via] = [known, random.pick(['a', 'z']), random.pick(subject.hosts).name];
+    const least = known;
+    const key = random.pick(['a', 'z']);
+    const via = random.pick(subject.hosts).name;
     const check = (reply): void => {
       const count = Number(shown(reply));
       if (count < least) stale.push(`${key} at ${via}: ${count} after ${least}`);

@@ -29,7 +29,8 @@ const numberAt = {
   valueEnd: 7,
 } as const;
 const referenceAt = { kind: 0, key: 1, cause: 2, bytes: 3 } as const;
-const [numbersEach, referencesEach] = [8, 4];
+const numbersEach = 8;
+const referencesEach = 4;
 const capacityMin = 4;
 
 /**
@@ -112,7 +113,9 @@ export class ChangeRing {
 
   rowAt(at: number): ChangeRow {
     const { index, offset } = this.positionAt(at);
-    const [kind, key, version] = [this.kindAt(at), this.keyAt(at), this.#number(at, numberAt.version)];
+    const kind = this.kindAt(at);
+    const key = this.keyAt(at);
+    const version = this.#number(at, numberAt.version);
     const bytes = kind === 'put' || kind === 'lock' ? (this.#reference(at, referenceAt.bytes) as Bytes) : undefined;
     const value = bytes?.subarray(this.#number(at, numberAt.valueAt), this.#number(at, numberAt.valueEnd));
     const expiry = this.#number(at, numberAt.expiresAtMs);

@@ -127,7 +127,8 @@ class Model {
   }
 
   #move({ key, to, member }: Only<'moveMember'>): string {
-    const [from, target] = [this.held.get(key), this.held.get(to)];
+    const from = this.held.get(key);
+    const target = this.held.get(to);
     if (from === undefined) return 'integer 0';
     if (from.kind !== 'set' || (target !== undefined && target.kind !== 'set')) return other;
     if (!from.elements.has(member)) return 'integer 0';

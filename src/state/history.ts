@@ -208,7 +208,8 @@ export class History {
 
   /** The index of the first change that is not before a position. */
   #find(place: ChangePosition): number {
-    let [low, high] = [0, this.#changes.length];
+    let low = 0;
+    let high = this.#changes.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (isBefore(this.#changes.positionAt(middle), place)) low = middle + 1;
@@ -228,7 +229,8 @@ export class History {
   }
 
   #namesAt(at: number): Cause {
-    const [kind, cause] = [this.#changes.kindAt(at), this.#changes.causeAt(at)];
+    const kind = this.#changes.kindAt(at);
+    const cause = this.#changes.causeAt(at);
     if (kind === 'expire') return 'xexpired';
     if (kind !== 'delete') return this.#changes.isNewAt(at) ? `nnew ${cause}` : cause;
     // A pop that empties a list is reported before the deletion. An expiry in the past is a deletion alone.

@@ -366,7 +366,8 @@ class State implements CellState {
    */
   #loadCourse(index: number): boolean {
     const rows = [stageSuffix, aheadSuffix].map((suffix) => this.#storage.get(metaPrefix(this.#cell) + suffix));
-    const [now, ahead] = [stageIn(rows[0]), numberIn(rows[1])];
+    const now = stageIn(rows[0]);
+    const ahead = numberIn(rows[1]);
     const level = numberIn(this.#storage.get(levelKey(this.#cell)));
     this.#data.level = level === 'damaged' ? 0 : level;
     this.#stage = now === 'damaged' ? undefined : now;

@@ -331,12 +331,15 @@ export class StateData {
 
   /** Runs a trial at a later log time that other replicas do not run, so nothing of it may remain (SCRIPT-2). */
   speculate<T>(atMs: number, run: () => T): T {
-    const [{ timeMs, version }, { added }] = [this, this.#expiries];
+    const { timeMs, version } = this;
+    const { added } = this.#expiries;
     this.timeMs = Math.max(timeMs, atMs);
     this.beginTrial();
     const result = run();
     this.endTrial();
-    [this.timeMs, this.version, this.#expiries.added] = [timeMs, version, added];
+    this.timeMs = timeMs;
+    this.version = version;
+    this.#expiries.added = added;
     return result;
   }
 

@@ -8,7 +8,8 @@ import { validateGrowth, validateNamed } from './validation.ts';
 test('a value that another key cannot hold is refused before it is removed, also if that key is in another cell', () => {
   const cell = new LoggedState();
   // A zero byte takes two bytes in the row of an element.
-  const [long, heavy] = ['k'.repeat(1025), '\0'.repeat(1000)];
+  const long = 'k'.repeat(1025);
+  const heavy = '\0'.repeat(1000);
   const push = { kind: 'push', values: [bytesOfText('a')], atEnd: true, whenPresent: false } as const;
   cell.run({ kind: 'collectionEdit', key: 'list', of: 'list', does: push });
   const move = { kind: 'moveElement', key: 'list', to: heavy, fromEnd: false, toEnd: false } as const;
@@ -17,7 +18,8 @@ test('a value that another key cannot hold is refused before it is removed, also
   const renaming = planMultiCell({ kind: 'rename', key: 'a', to: long, whenAbsent: false })!;
   expect(renaming.answer([found, { kind: 'integer', value: 0 }], 1)).toMatchObject({ kind: 'error' });
   const elements = { kind: 'elements', elements: [{ name: '', value: found.value }], next: undefined } as const;
-  const [versions, size] = [{ kind: 'versions', versions: [1, 0] } as const, { kind: 'integer', value: 0 } as const];
+  const versions = { kind: 'versions', versions: [1, 0] } as const;
+  const size = { kind: 'integer', value: 0 } as const;
   expect(planMultiCell(move)!.answer([versions, elements, size], 1)).toMatchObject({ kind: 'error' });
 });
 

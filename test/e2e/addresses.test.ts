@@ -43,7 +43,8 @@ test('a peer behind a mapped port joins with --advertise, and starts again by it
     '--ingress',
     '127.0.0.1:0',
   );
-  const [inner, outer] = [`127.0.0.2:${peers.port}`, `127.0.0.3:${await freePort()}`];
+  const inner = `127.0.0.2:${peers.port}`;
+  const outer = `127.0.0.3:${await freePort()}`;
   await forward(outer, inner);
   await peers.begin(
     'b',

@@ -190,7 +190,8 @@ test('collections are saved and exported with all that is in them, in as many pa
   await client.zadd('ranks', 'inf', Buffer.from([0xff]));
   const ranks = await client.zrangeBuffer('ranks', '0', '-1', 'WITHSCORES');
   const keys = await client.dbsize();
-  const [saved, exported] = [inFolder('sets.backup'), inFolder('sets.jsonl')];
+  const saved = inFolder('sets.backup');
+  const exported = inFolder('sets.jsonl');
   expect((await selfman('backup', saved)).said).toContain(`Saved ${keys} keys`);
   expect((await selfman('export', exported)).said).toContain(`Exported ${keys} keys`);
   for (const words of [
@@ -242,7 +243,8 @@ test('a policy begins regular backups, and keys and policy come back from one of
   const client = new Redis({ port: Number(portOf(processes.peers[1]!.redis)) });
   await client.flushall();
   await client.set('a', 'b');
-  const [folder, document] = [inFolder('regular'), inFolder('policy.yaml')];
+  const folder = inFolder('regular');
+  const document = inFolder('policy.yaml');
   mkdirSync(folder);
   const first = `scrub: 5 h\nbackup:\n  folder: ${folder}\n  keep: 3\n`;
   writeFileSync(document, first);

@@ -23,7 +23,8 @@ function connect(peer: number): Redis {
 }
 
 test('who waits at one peer is woken by what another one is given, soon', async () => {
-  const [taker, giver] = [connect(0), connect(2)];
+  const taker = connect(0);
+  const giver = connect(2);
   const waitsMs: number[] = [];
   for (let i = 0; i < 20; i++) {
     const taken = taker.blpop('queue', 0);

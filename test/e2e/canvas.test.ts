@@ -68,7 +68,8 @@ async function roles() {
 
 test('a drag shows its holder and its movement, keeps others out, and ends with its connection', async () => {
   const { others } = await roles();
-  [ada, bob] = [await open('<b>Ada</b>', others[0]!, 1_100), await open('Bob', others[1]!, 400)];
+  ada = await open('<b>Ada</b>', others[0]!, 1_100);
+  bob = await open('Bob', others[1]!, 400);
   await choose(ada, 'Box');
   await press(ada, [100, 100], [300, 300]);
   await ada.mouse.up();
@@ -124,7 +125,8 @@ test('two browsers draw while the leader is killed, and every line is stored', a
   expect(await shapesOf(ada)).toEqual(await shapesOf(bob));
 
   const { store, close } = await connect(apps.processes.peers.map(({ redis }) => redis).join());
-  const [tuples, prefix] = [tupleKey(['main', 'shape']), 'selfman:store:canvas.data:'];
+  const tuples = tupleKey(['main', 'shape']);
+  const prefix = 'selfman:store:canvas.data:';
   const keys = { encode: (key: string) => key, decode: (key: string) => key };
   const { entries } = must(await store.as(keys, json()).range({ prefix: prefix + tuples.encode([]) }));
   await close();

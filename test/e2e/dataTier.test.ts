@@ -78,7 +78,8 @@ test('a statement can be cancelled, but a commit that waits for its standby is n
 test('a session keeps its settings and statements in a planned move, and one with a lock is closed', async () => {
   const { standby } = await apps.untilWhole();
   const url = await apps.urlAt(apps.running[0]);
-  const [moved, locked] = [await connect(url), await connect(url)];
+  const moved = await connect(url);
+  const locked = await connect(url);
   const statement = { name: 'zone', text: "select current_setting('timezone') || $1::int as zone", values: [1] };
   await moved.query("set timezone = 'Asia/Tokyo'");
   await Promise.all([moved.query(statement), locked.query('select pg_advisory_lock(1)')]);

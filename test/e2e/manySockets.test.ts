@@ -64,7 +64,8 @@ async function places(): Promise<readonly Place[]> {
 /** Returns the peers that are not between their correct neighbours. */
 function misplaced(all: readonly Place[]): readonly Place[] {
   return all.filter(({ predecessor, successor }, i) => {
-    const [before, behind] = [all.at(i - 1)!, all[(i + 1) % all.length]!];
+    const before = all.at(i - 1)!;
+    const behind = all[(i + 1) % all.length]!;
     return predecessor?.id !== before.self.id || successor?.id !== behind.self.id;
   });
 }

@@ -19,7 +19,8 @@ const others: ChildProcess[] = [];
 const clients: Redis[] = [];
 
 beforeAll(async () => {
-  [one, another] = [await Processes.start(1), await Processes.start(1)];
+  one = await Processes.start(1);
+  another = await Processes.start(1);
   first = one.peers[0]!;
   await Promise.all([one.untilWhole(), another.untilWhole()]);
   redisPort = await freePort();
@@ -41,8 +42,10 @@ afterAll(async () => {
 });
 
 async function startEtcd(data: string): Promise<number> {
-  const [port, peerPort] = [await freePort(), await freePort()];
-  const [clientUrl, peerUrl] = [`http://127.0.0.1:${port}`, `http://127.0.0.1:${peerPort}`];
+  const port = await freePort();
+  const peerPort = await freePort();
+  const clientUrl = `http://127.0.0.1:${port}`;
+  const peerUrl = `http://127.0.0.1:${peerPort}`;
   const words = ['--data-dir', data, '--listen-client-urls', clientUrl, '--advertise-client-urls', clientUrl];
   words.push('--listen-peer-urls', peerUrl, '--initial-advertise-peer-urls', peerUrl);
   const env = { ...process.env, ETCD_UNSUPPORTED_ARCH: process.arch };
@@ -103,7 +106,8 @@ async function expectFilled(client: Redis): Promise<void> {
 }
 
 test('all that Redis holds arrives, and goes back', async () => {
-  const [ours, theirs] = [clientOf(portOf(first.redis)), clientOf(redisPort)];
+  const ours = clientOf(portOf(first.redis));
+  const theirs = clientOf(redisPort);
   await fill(theirs);
   await runBlock('fromRedis');
   await expectFilled(ours);

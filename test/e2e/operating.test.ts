@@ -95,7 +95,8 @@ test('selfman page serves only browsers that have opened its secret address', as
   const { origin } = new URL(address);
   for (const path of ['/status', '/?secret=00']) expect((await fetch(origin + path)).status).toBe(403);
   const entered = await fetch(address, { redirect: 'manual' });
-  const [cookie, location] = [entered.headers.get('set-cookie')!, entered.headers.get('location')!];
+  const cookie = entered.headers.get('set-cookie')!;
+  const location = entered.headers.get('location')!;
   expect(cookie).toContain(`Path=${location}; HttpOnly`);
   const status = await fetch(`${origin}${location}status`, { headers: { cookie: cookie.split(';')[0]! } });
   expect(await status.json()).toMatchObject({ self: { name: 'a' } });

@@ -53,7 +53,8 @@ const hyperloglogs: Family = (random) => {
 
 const places: Family = (random) => {
   const { one, int, maybe, some, either } = toolsOf(random);
-  const [key, member] = [() => one('a|x'), () => `m${int(0, 150)}`];
+  const key = () => one('a|x');
+  const member = () => `m${int(0, 150)}`;
   const point = (): string => {
     const [longitude, latitude] = random.pick([
       [13, 52],

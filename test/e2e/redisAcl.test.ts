@@ -280,9 +280,11 @@ function trials(): string {
 }
 
 test.each(Object.keys(scripts))('every answer about %s is that of Redis', async (name) => {
-  const [ours, others] = [new Clients(peers.port + 1), new Clients(theirs)];
+  const ours = new Clients(peers.port + 1);
+  const others = new Clients(theirs);
   for (const clients of [ours, others]) await clients.say('root', `AUTH root ${rootPassword}`);
-  const [told, expected]: [string[], string[]] = [[], []];
+  const told: string[] = [];
+  const expected: string[] = [];
   for (const line of scripts[name]!.trim().split('\n')) {
     const [who = '', ...words] = line.trim().split(' ');
     const commandText = words.join(' ');

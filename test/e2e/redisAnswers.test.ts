@@ -46,7 +46,8 @@ test.each(scripts)('every answer about %s in several cells is that of Redis', (_
 
 async function compare({ lines, unordered }: CollectionScript): Promise<void> {
   await Promise.all([ours.flushall(), theirs.flushall()]);
-  const [told, expected]: [string[], string[]] = [[], []];
+  const told: string[] = [];
+  const expected: string[] = [];
   for (const line of lines) {
     const words = line.split(' ').map((word) => (word === "''" ? '' : word));
     const [mine, other] = await Promise.all([reply(ours, words), reply(theirs, words)]);

@@ -164,7 +164,8 @@ describe('node-redis', () => {
 });
 
 test('a peer that is stopped hands on first what it has answered', async () => {
-  const [stopped, other] = [processes.peers[1]!, processes.peers[2]!];
+  const stopped = processes.peers[1]!;
+  const other = processes.peers[2]!;
   const client = new Redis({ host: '127.0.0.1', port: Number(portOf(stopped.redis)), retryStrategy: () => null });
   client.on('error', () => {});
   await client.call('SELFMAN', 'EVENTUAL', 'ON');

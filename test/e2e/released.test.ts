@@ -129,7 +129,8 @@ test.each(casesIn('requests.txt'))('$what', async ({ code, pattern, what }) => {
 test('selfman watch and GET /watch tell of a change', async () => {
   const watching = spawned('watch', 'watched', '--data', join(folder, 'data'));
   const events = (await fetch(`${url}/watch?prefix=watched`)).body!.getReader();
-  let [lines, told] = ['', ''];
+  let lines = '';
+  let told = '';
   watching.stdout!.on('data', (chunk) => {
     lines += chunk;
   });

@@ -48,7 +48,8 @@ function cpuSeconds(pid: number): number {
 
 /** Returns the share of a core that the first peer uses while a client logs in once a second. */
 async function shareWithLogins(seconds: number): Promise<number> {
-  const [before, sinceMs] = [cpuSeconds(peers.processOf('a')), performance.now()];
+  const before = cpuSeconds(peers.processOf('a'));
+  const sinceMs = performance.now();
   for (let i = 0; i < seconds; i++) {
     const client = logIn();
     expect(await client.set('k', 'kept')).toBe('OK');
@@ -137,10 +138,8 @@ async function connected(credential: PeerCredential): Promise<Socket | undefined
 
 test('who stole the folder of a removed peer is refused, with its key and with new ones', async () => {
   const { authority, key } = JSON.parse(readFileSync(join(folder, 'c/c/keys.json'), 'utf8'));
-  const [thief, forger] = [
-    new PeerCredential({ authority, key }, []),
-    new PeerCredential({ authority, key: newKey() }, []),
-  ];
+  const thief = new PeerCredential({ authority, key }, []);
+  const forger = new PeerCredential({ authority, key: newKey() }, []);
   const connections = [await connected(thief), await connected(forger)];
   await peers.selfman('a', 'expel', 'c');
   const areClosed = async () => connections.every((one) => one?.resume().destroyed) || undefined;

@@ -12,7 +12,8 @@ import { SecuredPeers } from './securedPeers.ts';
 const peers = new SecuredPeers();
 const { port, folder } = peers;
 const names = ['a', 'b', 'c', 'd', 'e', 'f'];
-const [oldKey, newKey] = [join(folder, 'old.pem'), join(folder, 'new.pem')];
+const oldKey = join(folder, 'old.pem');
+const newKey = join(folder, 'new.pem');
 const secret = 'the first secret';
 let password = '';
 

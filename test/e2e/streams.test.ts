@@ -81,7 +81,8 @@ test('the typed client refuses a stream', async () => {
 test('blocked readers get an entry that is added after their leader has died', async () => {
   const leader = await processes.leader();
   const [first, second] = processes.peers.filter((peer) => peer !== leader) as [PeerProcess, PeerProcess];
-  const [writer, observer] = [clientOf(second), clientOf(first)];
+  const writer = clientOf(second);
+  const observer = clientOf(first);
   await writer.xgroup('CREATE', 'a', 'g', '$', 'MKSTREAM');
   const reads = [
     clientOf(first).xread('BLOCK', 0, 'STREAMS', 'z', 'a', '$', '$'),

@@ -26,7 +26,8 @@ class ProgramWriter {
   }
 
   private block(depth: number): string {
-    const [names, declared] = [this.names, this.declared];
+    const names = this.names;
+    const declared = this.declared;
     this.declared = [];
     const statements = Array.from({ length: this.random.between(1, 2) }, () => {
       this.names = [...this.names, ...this.declared];

@@ -19,7 +19,8 @@ function queueOf(setting: Setting, part: string, processor: Processor, options: 
 }
 
 async function steadyJobs(setting: Setting): Promise<void> {
-  const [processed, announced] = [new Set<number>(), new Set<string>()];
+  const processed = new Set<number>();
+  const announced = new Set<string>();
   const queue = queueOf(setting, 'steady', async ({ data }) => void processed.add(data.index), { concurrency: 4 });
   const events = new QueueEvents(queue.name, { connection: ioredisAt(setting, 0), lastEventId: '0' });
   events.on('error', setting.onError).on('completed', ({ jobId }) => announced.add(jobId));

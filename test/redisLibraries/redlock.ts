@@ -3,7 +3,8 @@ import { expect } from 'vitest';
 import { ioredisAt, type Setting } from './setting.ts';
 
 export async function redlock(setting: Setting): Promise<void> {
-  const [resource, counter] = [`${setting.name}-lock`, `${setting.name}-locked`];
+  const resource = `${setting.name}-lock`;
+  const counter = `${setting.name}-locked`;
   const clients = [ioredisAt(setting, 0), ioredisAt(setting, 1)];
   const increments = clients.map((client) => {
     const locks = new Redlock([client], { retryCount: -1, retryDelay: 20, retryJitter: 20 });

@@ -21,7 +21,8 @@ export async function socketIo(setting: Setting): Promise<void> {
 }
 
 async function serverAt(setting: Setting, peer: 0 | 1): Promise<{ server: Server; url: string }> {
-  const [publisher, subscriber] = [ioredisAt(setting, peer), ioredisAt(setting, peer)];
+  const publisher = ioredisAt(setting, peer);
+  const subscriber = ioredisAt(setting, peer);
   const http = createServer().listen(0, '127.0.0.1');
   const adapter = createAdapter(publisher, subscriber, { key: setting.name, requestsTimeout: 30_000 });
   const server = new Server(http, { adapter });

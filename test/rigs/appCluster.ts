@@ -125,7 +125,10 @@ export class AppCluster {
       alive: new Set([...hosts.map(({ peer }) => peer), ...this.#silent]),
       ...may,
     });
-    for (const { app, placed } of changes) [this.app, this.placed] = [app, placed];
+    for (const { app, placed } of changes) {
+      this.app = app;
+      this.placed = placed;
+    }
     this.changes.push(...changes);
     for (const [peer, runner] of this.#runners) {
       for (const run of this.placed.runs) {

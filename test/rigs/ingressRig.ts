@@ -48,7 +48,10 @@ export class Instance implements Backend {
   readonly #pool: Pool;
 
   private constructor(server: Server, port: number, release: number, app: string) {
-    [this.server, this.#port, this.release, this.app] = [server, port, release, app];
+    this.server = server;
+    this.#port = port;
+    this.release = release;
+    this.app = app;
     this.#pool = newPool(`127.0.0.1:${port}`);
     ends.push(() => this.stop());
   }
@@ -122,7 +125,8 @@ export class Place {
     if (routes !== 'unknown') place.ingress.follow(routes.map((one) => ({ ...route, ...one })));
     const servers = [place.ingress.open(isRedirected, timeouts), place.ingress.openRelay()];
     const [outer, relay] = await Promise.all(servers.map((one) => place.ingress.listeners.open(one, '127.0.0.1', 0)));
-    [place.port, place.relay] = [portOf(outer!), relay!];
+    place.port = portOf(outer!);
+    place.relay = relay!;
     ends.push(() => servers.map((one) => one.close()));
     return place;
   }

@@ -42,7 +42,8 @@ function say(text: string): void {
 async function whileLoaded(act: () => Promise<unknown>) {
   const ports = (await apps.app('site'))!.ingresses.map(({ address }) => address.split(':')[1]);
   const page = await browser.newPage();
-  const [seen, broken] = [new Set<string>(), [] as string[]];
+  const seen = new Set<string>();
+  const broken: string[] = [];
   page.on('pageerror', (error) => broken.push(String(error)));
   page.on('response', (response) => {
     if (response.status() >= 400 && !response.url().endsWith('favicon.ico'))

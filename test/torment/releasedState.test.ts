@@ -85,7 +85,8 @@ class Replay {
 
   #unite({ cell, position, upper: name }: AppliedEntry & { kind: 'unite' }): void {
     this.checkpoint();
-    const [lower, upper] = [this.#cells.get(cell)!, this.#cells.get(name)!];
+    const lower = this.#cells.get(cell)!;
+    const upper = this.#cells.get(name)!;
     lower.state.examine(upper.state);
     const { past, clear, rows } = lower.state.unite(position, upper.state);
     const own = stateRanges(name, upper.range).filter(({ from }) => !isLaidOutByKey(from));
@@ -117,7 +118,8 @@ describe.each(releases)('at feature level $level this build computes what $commi
       runSeed(scenario, seed, { ...program, onApplied: (entry) => entries.push(entry) });
       expect(Math.max(0, ...entries.map((entry) => (entry.kind === 'raise' ? entry.level : 0)))).toBe(level);
       expect(entries.length).toBeGreaterThan(100);
-      const [released, current] = [new Replay(makeReleased), new Replay(makeState)];
+      const released = new Replay(makeReleased);
+      const current = new Replay(makeState);
       entries.forEach((entry, i) => {
         expect(current.follow(entry)).toEqual(released.follow(entry));
         if (i % checkpointEvery === 0) expect(current.checkpoint()).toEqual(released.checkpoint());

@@ -75,7 +75,8 @@ test('a loop moves after SIGTERM, SIGKILL and a pause, and the paused holder com
   for (const signal of ['SIGTERM', 'SIGKILL', 'SIGSTOP'] as const) {
     await delay(5_000);
     const { token, by } = (await log()).at(-1);
-    const [pid, sentMs] = [processOf(by), Date.now()];
+    const pid = processOf(by);
+    const sentMs = Date.now();
     process.kill(pid, signal);
     await expect.poll(async () => (await log()).at(-1).token, wait).toBeGreaterThan(token);
     gaps[signal] = (await log()).find((one) => one.token > token).atMs - sentMs;
@@ -189,6 +190,7 @@ test('the phase and the working operations follow peers that are killed and star
       const working = Object.entries({ write, read, stale }).filter(([, { ok }]) => ok);
       seen.push([current, ...working.map(([name]) => name)].join(' '));
     }
-  const [solid, liquid] = ['solid write read stale', 'liquid stale'];
+  const solid = 'solid write read stale';
+  const liquid = 'liquid stale';
   expect(seen).toEqual([solid, liquid, 'gaseous', liquid, solid, solid]);
 }, 200_000);

@@ -16,7 +16,9 @@ const changes = [
   ['POST', '/tv/talk/start'],
   ['DELETE', '/tv/talk'],
 ] as const;
-let [clip, ca, page] = ['', '', ''];
+let clip = '';
+let ca = '';
+let page = '';
 
 beforeAll(async () => {
   await peers.begin(

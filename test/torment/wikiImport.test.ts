@@ -7,7 +7,8 @@ import { program } from '../e2e/hostedApps.ts';
 import type { PeerProcess } from '../e2e/peerProcess.ts';
 import { until } from '../e2e/processes.ts';
 
-const [pageCount, revisionCount] = [20, 25];
+const pageCount = 20;
+const revisionCount = 25;
 const waitMs = 60_000;
 
 let wiki: DeployedWiki;

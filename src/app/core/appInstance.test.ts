@@ -57,7 +57,8 @@ test('a loop moves within 12 s after its holder has died, and within 2 s after i
   for (const { instance, after } of processes.values()) instance.runLoop('count', counter(after));
   pass(3_000);
   const gapAfter = (end: (process) => void): number => {
-    const [{ by, number }, endedMs] = [history().at(-1), system.nowMs];
+    const { by, number } = history().at(-1);
+    const endedMs = system.nowMs;
     end(processes.get(by));
     pass(13_000);
     return history().find((one) => one.number > number && one.by !== by).atMs - endedMs;
@@ -217,7 +218,8 @@ function release({ start, pass }, definition): string | undefined {
 }
 
 test('a component keeps its state through a release and a rollback, and a failing conversion does not start', () => {
-  const [app, seen] = [setUp(), []];
+  const app = setUp();
+  const seen = [];
   const { v1, next, define } = versions(seen);
   const v2 = next(
     (count) => ({ count }),
@@ -233,7 +235,8 @@ test('a component keeps its state through a release and a rollback, and a failin
 });
 
 test('without a way down the old release runs, but leaves the component and its state alone', () => {
-  const [app, seen] = [setUp(), []];
+  const app = setUp();
+  const seen = [];
   const { v1, next } = versions(seen);
   const v2 = next((count) => ({ count }));
   expect([v1, v2, v1, v2].map((definition) => release(app, definition))).toEqual(Array(4).fill(undefined));
@@ -242,7 +245,8 @@ test('without a way down the old release runs, but leaves the component and its 
 });
 
 test('a component that fails starts again from its kept state, and a state above the limit is reported', () => {
-  const [app, seen] = [setUp(), []];
+  const app = setUp();
+  const seen = [];
   const { instance } = app.start('a');
   const faulty = component('faulty', {
     setup: (context) => {
@@ -267,7 +271,8 @@ test('a component that fails starts again from its kept state, and a state above
 });
 
 test('a query finds loops and components, and an attribute that it sets is checked and outlives the instance', () => {
-  const [app, seen] = [setUp(), []];
+  const app = setUp();
+  const seen = [];
   const { instance, after } = app.start('a');
   const attributes = { step: attribute(wholeNumber(), 3) };
   instance.runLoop('l', counter(after, { rules: { ...counter(after).rules, attributes } }));

@@ -114,7 +114,8 @@ export class ComponentRunner implements Runner {
 
   #applyAttributes(view: RecordView): void {
     for (const name of Object.keys(this.#program.definition.attributes)) {
-      const [attribute, value] = [this.#running?.handle.attributes[name], view.attributeOf(this.#name, name)];
+      const attribute = this.#running?.handle.attributes[name];
+      const value = view.attributeOf(this.#name, name);
       if (attribute === undefined || value === undefined || this.#attributes.get(name) === JSON.stringify(value))
         continue;
       this.#attributes.set(name, JSON.stringify(value));
@@ -150,7 +151,9 @@ export class ComponentRunner implements Runner {
   /** Commits what is due. After a failure, the next read of the records calls this again. */
   #commit(): void {
     if (this.#isCommitting) return;
-    const [unsaved, note, record] = [this.#unsaved, this.#note, this.#owner.current()?.record];
+    const unsaved = this.#unsaved;
+    const note = this.#note;
+    const record = this.#owner.current()?.record;
     if (record === undefined || (unsaved === undefined && note === undefined)) return this.#onSaved?.();
     const number = record.decisions + (note === undefined ? 0 : 1);
     const entry = {

@@ -28,7 +28,8 @@ export function isRequest(value: unknown): value is InspectionRequest {
 export function inspect(id: string, holder: string, request: InspectionRequest, systems: readonly System[]) {
   const writes: SimpleCommand[] = [];
   const nodes: NodeReport[] = [];
-  let [found, error] = [0, undefined as string | undefined];
+  let found = 0;
+  let error: string | undefined;
   for (const system of systems) {
     const selected = select(system, request);
     if (!selected.ok) error = selected.error;

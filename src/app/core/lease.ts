@@ -42,7 +42,10 @@ export class Lease {
       if (this.#isEnded) return;
       const isRenewed = answer?.kind === 'ok';
       if (isRenewed) this.#renewedMs = sentMs;
-      if (answer?.kind === 'notDone') [this.id, this.#renewedMs] = [this.#newId(), undefined];
+      if (answer?.kind === 'notDone') {
+        this.id = this.#newId();
+        this.#renewedMs = undefined;
+      }
       const everyMs = this.#leaseMs / renewalsPerLease;
       this.#cancel = this.#host.after(isRenewed ? everyMs : everyMs / 10, () => this.renew());
       done(isRenewed);

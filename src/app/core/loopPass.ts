@@ -148,7 +148,9 @@ export class LoopPasses {
   }
 
   #step({ state, kind, reason }: Plan, pass: Pass, writes: Step['writes']): Step {
-    const [before, { output }, name] = [pass.state.output, state, this.#name];
+    const before = pass.state.output;
+    const { output } = state;
+    const name = this.#name;
     const change = output === before ? `stays ${output}` : `${before} -> ${output}`;
     const text = printable(`${name}: ${change}${reason && `, ${reason}`}`);
     const number = pass.decisions + 1;

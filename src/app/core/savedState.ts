@@ -93,7 +93,8 @@ function formFor(definition: AnyDefinition, value: unknown): Result<Packed<unkno
     known.some(({ name, version }) => name === one.definition && version === one.version),
   );
   if (form !== undefined) return success(form);
-  const [written, wanted] = [`${forms[0].definition} ${forms[0].version}`, `${definition.name} ${definition.version}`];
+  const written = `${forms[0].definition} ${forms[0].version}`;
+  const wanted = `${definition.name} ${definition.version}`;
   const isRollback = versions.includes(definition.version) && forms[0].definition === definition.name;
   const text = isRollback ? `${written} has no way down to ${wanted}` : `no upgrade leads from ${written} to ${wanted}`;
   return failure({ text, isRollback });

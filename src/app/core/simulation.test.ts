@@ -3,7 +3,8 @@ import { attribute, wholeNumber } from '../../component/index.ts';
 import type { LoopRules } from './definition.ts';
 import { simulateLoops } from './simulation.ts';
 
-const [secondMs, hourMs] = [1_000, 3_600_000];
+const secondMs = 1_000;
+const hourMs = 3_600_000;
 /** Its output is what it measures. */
 const follower: LoopRules = {
   everyMs: secondMs,
@@ -93,7 +94,8 @@ test.each([1, 2, 3])(
   'with a noisy sensor, damping cuts the changes of a day to less than a fifth (seed %i)',
   (seed) => {
     const dayWith = (damping: LoopRules['damping']) => {
-      let [moisture, driest] = [35, 35];
+      let moisture = 35;
+      let driest = 35;
       const decide = (reading, valve) => (reading < 30 ? 'open' : reading > 40 ? 'closed' : valve);
       const valve = { ...follower, everyMs: 5 * secondMs, initial: 'closed', safe: 'closed', decide, damping };
       const { length } = simulateLoops({

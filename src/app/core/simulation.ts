@@ -30,12 +30,13 @@ export interface LoopSimulation {
 /** Runs loops in virtual time, with the damping and the fallbacks of a real instance. Returns all their decisions. */
 export function simulateLoops({ loops, durationMs, seed = 1, advance, measure }: LoopSimulation): LoopDecision[] {
   const source = new Random(seed);
-  const [values, random] = [new Map<string, unknown>(), () => source.fraction()];
+  const values = new Map<string, unknown>();
+  const random = () => source.fraction();
   const running = Object.entries(loops).map(([name, rules]) => {
     return { name, rules, passes: new LoopPasses(name, rules), state: initialState(rules), decisions: 0, dueMs: 0 };
   });
   const decisions: LoopDecision[] = [];
-  for (let [beforeMs, atMs] = [0, 0]; atMs < durationMs; ) {
+  for (let beforeMs = 0, atMs = 0; atMs < durationMs; ) {
     const context = { atMs, values, random };
     advance?.(atMs - beforeMs, context);
     for (const loop of running) {
@@ -57,7 +58,8 @@ export function simulateLoops({ loops, durationMs, seed = 1, advance, measure }:
       decisions.push({ ...step.decision, by: 'simulation' });
       for (const write of step.writes) apply(values, write);
     }
-    [beforeMs, atMs] = [atMs, Math.min(...running.map(({ dueMs }) => dueMs))];
+    beforeMs = atMs;
+    atMs = Math.min(...running.map(({ dueMs }) => dueMs));
   }
   return decisions;
 }

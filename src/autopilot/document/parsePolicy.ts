@@ -121,7 +121,8 @@ class PolicyReader {
     const cellBytesMax = Number(this.#values.get('cellBytesMax') ?? defaultSettings.cellBytesMax);
     const most = mergeBytesLimit({ cellBytesMax });
     if (isInvalid || mergeBytes === undefined || Number(mergeBytes) <= most) return;
-    const [merge, split] = [fields.mergeBytesMax, fields.cellBytesMax];
+    const merge = fields.mergeBytesMax;
+    const split = fields.cellBytesMax;
     const said = `${merge.notation.print(mergeBytes)} is more than half of ${split.name}, ${split.notation.print(cellBytesMax)}`;
     this.#report(
       this.#places.get(merge.name)!,

@@ -21,7 +21,8 @@ export function settingsReport({ values, sources }: EffectiveSettings): readonly
 /** The settings that differ between two policies, such as `goals.cpu: 70% (default) -> 60%`. */
 export function changesBetween(before: GivenSettings, after: GivenSettings): readonly string[] {
   const defaults = flatten(defaultSettings);
-  const [old, next] = [flatten(before), flatten(after)];
+  const old = flatten(before);
+  const next = flatten(after);
   return Object.entries(fields).flatMap(([key, { name }]) => {
     const path = key as SettingPath;
     if (old.get(path) === next.get(path)) return [];

@@ -45,7 +45,8 @@ function distanceWithin(a: string, b: string): number | undefined {
   if (Math.abs(a.length - b.length) > most) return undefined;
   const rows = [Array.from({ length: b.length + 1 }, (_, i) => i)];
   for (let i = 1; i <= a.length; i++) {
-    const [above = [], row] = [rows[i - 1], [i]];
+    const above = rows[i - 1] ?? [];
+    const row = [i];
     for (let j = 1; j <= b.length; j++) {
       const replaced = above[j - 1]! + (a[i - 1] === b[j - 1] ? 0 : 1);
       const isSwapped = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];

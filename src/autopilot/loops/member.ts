@@ -104,7 +104,8 @@ const ifTargetStaysLower: Rule<Move> = (snapshot, { cell, to }) =>
 
 const ifWorthTheCopy: Rule<Move> = (snapshot, { cell, to }) => {
   const { bytes, load } = cellIn(snapshot, cell)!;
-  const [gain, copied] = [loadOf(snapshot, load), bytes / copyBytesPerMs];
+  const gain = loadOf(snapshot, load);
+  const copied = bytes / copyBytesPerMs;
   const isWorthIt = hasFewer(snapshot, to) || gain * gainMs >= gainShareMin * copied;
   return isWorthIt ? undefined : held('costly', { copied, gain });
 };

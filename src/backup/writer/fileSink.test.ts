@@ -15,7 +15,8 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 test('if two commands write a file with the same name, the first to finish gets it and the other fails', async () => {
   const path = join(folder, 'monday');
-  const [first, second] = [await FileSink.open(path), await FileSink.open(path)];
+  const first = await FileSink.open(path);
+  const second = await FileSink.open(path);
   await first.write(Buffer.from('first'));
   await second.write(Buffer.from('second, and longer'));
   await first.finish();

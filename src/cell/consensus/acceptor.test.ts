@@ -157,10 +157,8 @@ test.each(Array.from({ length: 30 }, (_, i) => i))('a replay restores the state,
 test('a checkpoint newer than the end of the journal does not claim a log that its ballot never accepted', () => {
   const disk = new TestDisk();
   const acceptor = disk.open();
-  const [first, second] = [
-    { n: 1, member: 'b' },
-    { n: 2, member: 'c' },
-  ];
+  const first = { n: 1, member: 'b' };
+  const second = { n: 2, member: 'c' };
   acceptor.promiseTo(first, () => {});
   acceptor.sync(first, 1, [batch(1)], () => {});
   acceptor.accept([batch(2)], () => {});

@@ -96,7 +96,8 @@ test('every replacement improves the spread, the number of members stays odd, an
       const isSame = members.every(({ id }) => config.members.some((member) => member.id === id));
       if (isSame && members.length === config.members.length) break;
       expect(compareSpreads(next, spread)).toBeGreaterThanOrEqual(members.length > config.members.length ? 0 : 1);
-      [config, spread] = [{ ...config, members }, next];
+      config = { ...config, members };
+      spread = next;
     }
     const could = spreadOf(all);
     const size = config.members.length;

@@ -75,7 +75,8 @@ export function betterSpread<T extends PlacedPeer>(members: readonly T[], fresh:
     if (newcomer === undefined) return undefined;
     const spread = spreadOf([...others, newcomer]);
     if (compareSpreads(spread, most) <= 0) continue;
-    [best, most] = [[...others, newcomer], spread];
+    best = [...others, newcomer];
+    most = spread;
   }
   return best;
 }

@@ -54,7 +54,8 @@ function settledMembers({
   const ids = new Set(members.map(({ id }) => id));
   const alive = peers.filter(({ id, status }) => ids.has(id) && status === 'alive' && !lost.has(id));
   if (members.length !== replicas || alive.length !== replicas) return undefined;
-  const [has, could] = [spreadOf(alive), spreads.get(peers) ?? spreadOf(peers)];
+  const has = spreadOf(alive);
+  const could = spreads.get(peers) ?? spreadOf(peers);
   spreads.set(peers, could);
   const isBest = (domain: keyof Spread): boolean => has[domain] === Math.min(replicas, could[domain]);
   return isBest('zones') && isBest('hosts') && isBest('programs') ? alive : undefined;

@@ -5,7 +5,8 @@ import type { SimpleCommand } from '../../command/index.ts';
 
 test('many keys that expire together are removed soon after', () => {
   const subject = servingSystem(1);
-  const [keys, ttlMs] = [20_000, 10_000];
+  const keys = 20_000;
+  const ttlMs = 10_000;
   const put = (i: number): SimpleCommand => ({
     kind: 'put',
     key: `k${i}`,

@@ -61,7 +61,8 @@ export function supersedes(
 
 /** Returns the number of cells that begin at or before the key. */
 export function countUpTo(sorted: Sorted<object>, key: Key): number {
-  let [low, high] = [0, sorted.length];
+  let low = 0;
+  let high = sorted.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (sorted[middle]!.hint.from <= key) low = middle + 1;

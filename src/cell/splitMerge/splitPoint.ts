@@ -67,7 +67,8 @@ export class SplitPoint {
 /** Whether the load passed from one side of a key to the other while the sample was taken. */
 function isPassing(demand: readonly Range[], key: Key): boolean {
   const half = demand.length >>> 1;
-  const [earlier, later] = [sharesAt(demand.slice(0, half), key), sharesAt(demand.slice(half), key)];
+  const earlier = sharesAt(demand.slice(0, half), key);
+  const later = sharesAt(demand.slice(half), key);
   return Math.abs(earlier.below - later.below) > demandDriftMax;
 }
 

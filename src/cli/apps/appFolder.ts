@@ -83,7 +83,8 @@ function planIn(folder: string, places: PlanFiles): { readonly file: AppFile; re
   if (problem !== undefined) throw new Exit(2, `${problem} Nothing was deployed.`);
   const { path, isThere } = appFileIn(folder);
   if (isThere) {
-    const [source, text] = [basename(path), textIn(path)];
+    const source = basename(path);
+    const text = textIn(path);
     const parsed = parseAppFile(text);
     if (!parsed.ok) throw new Exit(2, problemsIn(source, text, parsed.error));
     return { file: withBuild(parsed.value, places), source };

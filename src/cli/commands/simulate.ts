@@ -114,7 +114,8 @@ async function runOverWorkers(tallies: readonly Tally[], seed: number, seeds: nu
   const count = (report: RunReport): void => {
     tallies.find(({ scenario }) => scenario.name === report.scenario)!.count(report);
     if (jobs.length > 1) printFailure(report);
-    const [runs, failed] = [sumOf(tallies, ({ runs }) => runs), sumOf(tallies, ({ failed }) => failed.length)];
+    const runs = sumOf(tallies, ({ runs }) => runs);
+    const failed = sumOf(tallies, ({ failed }) => failed.length);
     showProgress(runs, jobs.length, failed);
   };
   if (jobs.length === 1) return count(runJob(jobs[0]!));

@@ -48,7 +48,8 @@ function remembered(flags: StartFlags, isGiven: (name: string) => boolean): Star
     throw new Exit(2, `There is no peer in ${flags.data} yet. Give the new one a name with --name.`);
   const { name, address, redis, http, ingress = '' } = note;
   const before = { ...(note.options ?? { listen: address, redis, http }), ingress };
-  const [oldHost, newHost] = [hostOf(before.listen), hostOf(isGiven('listen') ? flags.listen : before.listen)];
+  const oldHost = hostOf(before.listen);
+  const newHost = hostOf(isGiven('listen') ? flags.listen : before.listen);
   // The machine has a new address: servers that listened at the old one move with it.
   const moved = (list: string): string =>
     list

@@ -82,7 +82,8 @@ function elementOf(one: unknown, of: CollectionKind, encoding: 'base64' | 'utf8'
   if (of === 'stream') return elementOfJson(one, (value) => bytesOfJson(value, encoding));
   const pair: unknown[] = of === 'set' ? [one, ''] : of === 'list' ? ['', one] : Array.isArray(one) ? one : [];
   if (pair.length !== 2) return undefined;
-  const [name, value] = [bytesOfJson(pair[0], encoding), bytesOfJson(pair[1], encoding)];
+  const name = bytesOfJson(pair[0], encoding);
+  const value = bytesOfJson(pair[1], encoding);
   const given = of === 'sortedSet' ? scoreBytes(pair[1]) : value;
   return name === undefined || given === undefined ? undefined : { name, value: given };
 }

@@ -149,7 +149,8 @@ function spelled(name: string, bytes: Buffer): Readonly<Record<string, string>> 
 }
 
 function bytesOf(named: Readonly<Record<string, unknown>>, name: string, bytesMax: number): Result<Buffer, string> {
-  const [given, base64] = [named[name], named[`${name}64`]];
+  const given = named[name];
+  const base64 = named[`${name}64`];
   if ((given === undefined) === (base64 === undefined)) return failure(`it needs either ${name} or ${name}64`);
   if (base64 !== undefined && !isBase64(base64)) return failure(`${name}64 is not valid base64`);
   if (name === 'key' && given !== undefined && typeof given !== 'string') return failure('key must be a string');

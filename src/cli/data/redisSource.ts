@@ -133,7 +133,8 @@ export class RedisSource {
   /** Finds the databases that have keys, and names those that cannot be copied. */
   async #survey(): Promise<void> {
     const [reply] = await this.#send([['INFO']]);
-    const [info, counts] = [textOf(reply), [...keyCountsIn(reply)]];
+    const info = textOf(reply);
+    const counts = [...keyCountsIn(reply)];
     const isRead = (database: number): boolean =>
       this.#only === undefined ? database < databaseCount : database === this.#only;
     if (/^# Keyspace/m.test(info)) this.#counts = new Map(counts.filter(([database]) => isRead(database)));
@@ -158,7 +159,8 @@ export class RedisSource {
     const collections: AsyncGenerator<Row>[] = [];
     const bytesMax = keyBytesMax - prefixOfDatabase(this.#database).length;
     for (const [i, key] of keys.entries()) {
-      const [type, leftMs] = [textOf(facts[2 * i]), Number(textOf(facts[2 * i + 1]))];
+      const type = textOf(facts[2 * i]);
+      const leftMs = Number(textOf(facts[2 * i + 1]));
       const head = { key, database: this.#database, expiresAtMs: leftMs >= 0 ? nowMs + leftMs : undefined };
       const kind = kindOfType[type];
       if (type === 'none') continue;
@@ -186,12 +188,15 @@ export class RedisSource {
       const values = await this.#ask(batch.map(({ key }) => ['GET', key]));
       for (const [j, value] of values.entries())
         if (value.kind === 'bulk') yield { ...batch[j]!, value: Buffer.from(value.bytes) };
-      [batch, bytes] = [[], 0];
+      batch = [];
+      bytes = 0;
     }
   }
 
   async *#rowsOfCollection(head: Head, of: BasicCollectionKind): AsyncGenerator<Row> {
-    let [at, tooLarge, expiring] = [0, 0, 0];
+    let at = 0;
+    let tooLarge = 0;
+    let expiring = 0;
     for await (const page of this.#pagesOf(head.key, of)) {
       const key = storedKeyOf(head);
       const elements = page.filter(
@@ -209,7 +214,8 @@ export class RedisSource {
   }
 
   async *#rowsOfStream(head: Head): AsyncGenerator<Row> {
-    let [at, tooLarge] = [0, 0];
+    let at = 0;
+    let tooLarge = 0;
     for await (const page of streamPages(head.key, async (command) => (await this.#ask([command]))[0])) {
       const elements = page
         .filter(
@@ -228,7 +234,7 @@ export class RedisSource {
 
   /** Pages grow or shrink to about 1 MiB. */
   async *#pagesOf(key: Buffer, of: BasicCollectionKind): AsyncGenerator<Elements> {
-    for (let [cursor, count] = ['0', 16]; ; ) {
+    for (let cursor = '0', count = 16; ; ) {
       const request =
         of === 'list'
           ? ['LRANGE', key, cursor, String(Number(cursor) + count - 1)]
@@ -239,7 +245,8 @@ export class RedisSource {
       yield elements;
       if (next === '0') return;
       const fitting = Math.floor((commandBytesGoal * elements.length) / bytesOfElements({ key: 'x', elements }));
-      [cursor, count] = [next, Math.max(1, Math.min(scanElementsMax, 4 * count, fitting || count))];
+      cursor = next;
+      count = Math.max(1, Math.min(scanElementsMax, 4 * count, fitting || count));
     }
   }
 

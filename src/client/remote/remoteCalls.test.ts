@@ -17,7 +17,8 @@ test('a peer that goes silent is left: the read is sent again, and the write is 
   const { calls, silent, begin, call } = simulatedClient(system, names);
   expect(answerOf(call(increment))).toEqual({ kind: 'integer', value: 1 });
   silent.add(names[0]!);
-  const [write, read] = [begin(increment), begin(get)];
+  const write = begin(increment);
+  const read = begin(get);
   const beganMs = system.nowMs;
   const lost = write();
   expect(lost.kind).toBe('unknown');

@@ -100,7 +100,8 @@ export class RemoteCalls implements LinkHost<RemoteCall> {
     const { maxStalenessMs, commit } = options;
     const isEventual = Boolean(options.isEventual);
     const fields = { kind: 'call', tag, timeoutMs, maxStalenessMs, isEventual, commit, command: encoded } as const;
-    const [isWrite, isPoll] = [!isRead(command), command.kind === 'changes'];
+    const isWrite = !isRead(command);
+    const isPoll = command.kind === 'changes';
     const call: RemoteCall = {
       tag,
       request: encode(clientRequest, fields),

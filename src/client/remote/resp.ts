@@ -7,7 +7,12 @@ export type RespFrame =
   | { readonly kind: 'status' | 'error'; readonly text: string }
   | { readonly kind: 'foreign' };
 
-const [plus, minus, dollar, zero, carriageReturn, lineFeed] = [0x2b, 0x2d, 0x24, 0x30, 0x0d, 0x0a];
+const plus = 0x2b;
+const minus = 0x2d;
+const dollar = 0x24;
+const zero = 0x30;
+const carriageReturn = 0x0d;
+const lineFeed = 0x0a;
 const foreign: RespFrame = { kind: 'foreign' };
 const callHead = bytesOfText('*3\r\n$7\r\nSELFMAN\r\n$4\r\nCALL\r\n');
 
@@ -53,7 +58,8 @@ export class RespFrames {
 
   /** Returns the next reply, or undefined until it is complete. Nothing can be read after a `foreign` one. */
   take(): RespFrame | undefined {
-    const [bytes, at] = [this.#bytes, this.#at];
+    const bytes = this.#bytes;
+    const at = this.#at;
     if (at === bytes.length) {
       this.#bytes = emptyBytes;
       this.#at = 0;

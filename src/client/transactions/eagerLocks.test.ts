@@ -33,7 +33,8 @@ test('a body that takes a minute is committed, and other writers see who has res
     { locks: 'eager', holder: 'Ada' },
   );
   await bridge.sleep(5_000);
-  const [read, written] = [await numberAt(store, 'page'), await store.put('page', 100)];
+  const read = await numberAt(store, 'page');
+  const written = await store.put('page', 100);
   expect(read).toBe(1);
   expect(written).toMatchObject({ ok: false, error: { kind: 'reserved', message: expect.stringContaining('Ada') } });
   expect(await editing).toEqual({ ok: true, value: undefined });

@@ -62,7 +62,8 @@ export class SetChanges {
   commands(): SimpleCommand[] {
     return [...this.#changes].flatMap(([key, names]) => {
       const said = (isThere: boolean): Key[] => [...names].filter(([, one]) => one === isThere).map(([name]) => name);
-      const [added, removed] = [said(true), said(false)];
+      const added = said(true);
+      const removed = said(false);
       return [
         ...(added.length > 0 ? [additionOf(key, added)] : []),
         ...(removed.length > 0 ? [removalOf(key, removed)] : []),

@@ -7,7 +7,8 @@ const idAt = (n: bigint) => (n < 0n || n >> 128n > 0n ? undefined : idOf(n >> 64
 
 test('ids survive their text, and compare and count as numbers of 128 bits', () => {
   const property = fc.property(part, part, part, part, (ms, sequence, otherMs, otherSequence) => {
-    const [id, n] = [idOf(ms, sequence), (ms << 64n) + sequence];
+    const id = idOf(ms, sequence);
+    const n = (ms << 64n) + sequence;
     expect(textOfId(id)).toBe(`${ms}-${sequence}`);
     expect(parseId(textOfId(id))).toBe(id);
     expect([idBefore(id), idAfter(id)]).toEqual([idAt(n - 1n), idAt(n + 1n)]);

@@ -36,7 +36,8 @@ export function textOfId(id: StreamId): string {
 export function parseId(text: string, missingSequence = 0n): StreamId | undefined {
   const match = /^\+?(\d{1,64})(?:-\+?(\d{1,64}))?$/.exec(text);
   if (match === null) return undefined;
-  const [ms, sequence] = [BigInt(match[1]!), match[2] === undefined ? missingSequence : BigInt(match[2])];
+  const ms = BigInt(match[1]!);
+  const sequence = match[2] === undefined ? missingSequence : BigInt(match[2]);
   return ms > idPartMax || sequence > idPartMax ? undefined : idOf(ms, sequence);
 }
 

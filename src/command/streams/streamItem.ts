@@ -29,7 +29,8 @@ export type StreamItem =
 
 /** Decodes a row that is not part of an index. */
 export function itemOfElement({ name, value }: Element): StreamItem {
-  const [prefix, rest] = [name[0], name.slice(1)];
+  const prefix = name[0];
+  const rest = name.slice(1);
   if (prefix === prefixes.entry) return { kind: 'entry', id: rest, fields: streamRecordOf(entryFields, value) };
   if (prefix === prefixes.header) return { kind: 'header', ...streamRecordOf(streamHeader, value) };
   if (prefix === prefixes.group) return { kind: 'group', group: rest, ...streamRecordOf(groupRecord, value) };

@@ -101,7 +101,8 @@ describe('a suspended component', () => {
   test('that is resumed 300 times under load neither loses, duplicates nor reorders events', () => {
     const { rig, adder, add, heard, put } = make();
     const random = new Random(7);
-    let [now, added] = [adder, 0];
+    let now = adder;
+    let added = 0;
     for (let i = 0; i < 300; i++) {
       const outcomes: Outcome[] = [];
       const load = (): void => {

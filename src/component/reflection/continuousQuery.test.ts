@@ -36,7 +36,9 @@ function place(name: string, version: number) {
     },
   });
 }
-const [Pool, Worker, NewWorker] = [place('pool', 1), place('worker', 1), place('worker', 2)];
+const Pool = place('pool', 1);
+const Worker = place('worker', 1);
+const NewWorker = place('worker', 2);
 
 const paths = [
   '//worker',

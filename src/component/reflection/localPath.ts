@@ -30,13 +30,15 @@ const announced = [
 /** Converts a path to that form; undefined if a result may depend on siblings, channels or queue lengths. */
 export function localPathOf(path: Path): LocalPath | undefined {
   if (path.kind === 'steps') return localSteps(path.steps);
-  const [left, right] = [localPathOf(path.left), localPathOf(path.right)];
+  const left = localPathOf(path.left);
+  const right = localPathOf(path.right);
   if (left === undefined || right === undefined) return undefined;
   const { kind } = path;
   return {
     readsAncestors: left.readsAncestors || right.readsAncestors,
     answersOf: (line) => {
-      const [some, others] = [left.answersOf(line), right.answersOf(line)];
+      const some = left.answersOf(line);
+      const others = right.answersOf(line);
       if (kind === '|') return [...new Set([...some, ...others])];
       return some.filter((node) => others.includes(node) === (kind === '&'));
     },

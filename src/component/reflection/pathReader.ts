@@ -42,7 +42,8 @@ export class PathReader {
   }
 
   get afterNext(): Token {
-    const [token, end] = [this.#token, this.#end];
+    const token = this.#token;
+    const end = this.#end;
     this.#token = this.#read();
     const after = this.#token;
     this.#token = token;

@@ -70,10 +70,8 @@ test('an answer reaches its asker, even if askers on two peers have the same num
   expect(heard.sort()).toEqual(
     [0, 1, 2, 3, 4, 5, 6, 7].flatMap((i) => [`here ${i}: number ${i}`, `there ${i}: number ${i + 100}`]).sort(),
   );
-  const [mine, theirs] = [
-    correlations.filter(({ home }) => home === undefined),
-    correlations.filter(({ home }) => home !== undefined),
-  ];
+  const mine = correlations.filter(({ home }) => home === undefined);
+  const theirs = correlations.filter(({ home }) => home !== undefined);
   expect([mine.length, theirs.length]).toEqual([8, 8]);
   expect(mine.some((one) => theirs.some(({ asker, number }) => asker === one.asker && number === one.number))).toBe(
     true,

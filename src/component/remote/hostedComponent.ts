@@ -59,7 +59,8 @@ function surroundings(
     setup: (context: Context<Ports, Ports>) => {
       const landing = ({ side, port }: EventCodec) =>
         side === 'provides' ? context.requires[port]! : context.provides[port]!;
-      const [leaves, comes] = [crossingsOf(definition, 'says'), crossingsOf(definition, 'hears')];
+      const leaves = crossingsOf(definition, 'says');
+      const comes = crossingsOf(definition, 'hears');
       moored(new RemoteEndpoint(context, { leaves, comes, landing, control }));
     },
   });

@@ -25,7 +25,8 @@ export function remote<P extends Ports, R extends Ports, I, S>(
   { host: remoteComponents, to, init: initSchema }: RemoteOptions<I>,
 ): Definition<P, R, I, S> {
   const placed = definition as unknown as AnyDefinition;
-  const [leaves, comes] = [crossingsOf(placed, 'hears'), crossingsOf(placed, 'says')];
+  const leaves = crossingsOf(placed, 'hears');
+  const comes = crossingsOf(placed, 'says');
   const setup: AnyDefinition['setup'] = (context, init) => {
     const remoteEndpoint = new RemoteEndpoint(context, {
       leaves,

@@ -28,7 +28,8 @@ function counter(version: number) {
     },
   });
 }
-const [Counter, TenCounter] = [counter(1), counter(2)];
+const Counter = counter(1);
+const TenCounter = counter(2);
 
 const names = ['b', 'c', 'd'];
 const often: Supervision = { on: 'restart', restartsMax: 1000, withinMs: 600_000 };

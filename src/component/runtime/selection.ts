@@ -18,7 +18,8 @@ export function selectionOf(
 ): Selection {
   const { requests, indications } = signatureOf(type);
   const { event, field, value } = select;
-  const [request, indication] = [requests.slots.get(event), indications.slots.get(event)];
+  const request = requests.slots.get(event);
+  const indication = indications.slots.get(event);
   assert(
     request === undefined || indication === undefined,
     () => `${where()} selects ${event}, which ${type.name} has both as a request and as an indication`,

@@ -5,7 +5,8 @@ export function deepMatch(a: unknown, b: unknown): boolean {
   if (Object.getPrototypeOf(a) !== Object.getPrototypeOf(b)) return false;
   if (a instanceof Set) return holdLike([...a], [...(b as Set<unknown>)]);
   if (a instanceof Map) return holdLike([...a], [...(b as Map<unknown, unknown>)]);
-  const [mine, others] = [Object.entries(a), b as Readonly<Record<string, unknown>>];
+  const mine = Object.entries(a);
+  const others = b as Readonly<Record<string, unknown>>;
   if (mine.length !== Object.keys(b).length) return false;
   if (mine.length === 0) return isData(a) || saysLike(a, b);
   return mine.every(([key, value]) => Object.hasOwn(b, key) && deepMatch(value, others[key]));

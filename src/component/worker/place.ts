@@ -26,7 +26,8 @@ export function place<P extends Ports, R extends Ports, I, S>(
 ): Definition<P, R, I, S> {
   if (placement.in === 'here') return definition;
   const placed = definition as unknown as AnyDefinition;
-  const [hears, says] = [crossingsOf(placed, 'hears'), crossingsOf(placed, 'says')];
+  const hears = crossingsOf(placed, 'hears');
+  const says = crossingsOf(placed, 'says');
   const setup: AnyDefinition['setup'] = (context, init) => {
     const { module, export: name } = placement;
     const order = { module: module.href, name, init };

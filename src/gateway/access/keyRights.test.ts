@@ -66,7 +66,8 @@ test.each([1, 2, 3, 4])('no command reads or changes a key that its user may not
 test('a user may use only its channels, and is disconnected when it loses one that it listens to', () => {
   const users = new UserDirectory(hash, { ...newUser('selfman'), ...all, passwords: [hash('root')] });
   const gateway = new TestGateway(undefined, users).upgrade();
-  const [admin, app] = [gateway.connect(), gateway.connect()];
+  const admin = gateway.connect();
+  const app = gateway.connect();
   said(admin, 'AUTH selfman root');
   said(admin, 'ACL SETUSER app on nopass &news:* +@all');
   said(app, 'AUTH app any');

@@ -62,7 +62,8 @@ export class Rights {
 
   /** As in Redis, a pattern must be one of the user's patterns literally. */
   mayUseTopic(topic: Topic): boolean {
-    const [{ channels }, name] = [this.user, nameOf(topic)];
+    const { channels } = this.user;
+    const name = nameOf(topic);
     if (channels.includes('*')) return true;
     return kindOf(topic) === 'pattern' ? channels.includes(name) : this.#channels.some((glob) => glob.matches(name));
   }

@@ -20,7 +20,8 @@ test('a store sees its own keys alone: others are neither read, counted nor dele
   const gateway = new TestGateway(undefined, undefined, stores);
   const everybody = gateway.connect();
   said(everybody, 'MSET a 1 b 2');
-  const [data, cache] = [storeClient(gateway), storeClient(gateway, 'shop.cache')];
+  const data = storeClient(gateway);
+  const cache = storeClient(gateway, 'shop.cache');
   expect(said(data, 'MSET a 7 c 8')).toBe('+OK\r\n');
   expect(said(cache, 'SET a 9')).toBe('+OK\r\n');
   expect(['GET a', 'GET b', 'DBSIZE', 'KEYS *'].map((line) => said(data, line))).toEqual([
@@ -36,7 +37,8 @@ test('a store sees its own keys alone: others are neither read, counted nor dele
 
 test('a client that waits for an element gets one of its own store', () => {
   const gateway = new TestGateway(undefined, undefined, stores);
-  const [data, cache] = [storeClient(gateway), storeClient(gateway, 'shop.cache')];
+  const data = storeClient(gateway);
+  const cache = storeClient(gateway, 'shop.cache');
   data.send('BLPOP queue 0\r\n');
   cache.send('RPUSH queue other\r\n');
   gateway.pass(2_000);
@@ -58,7 +60,8 @@ const skipped = new Set(
 );
 
 test.each([1, 2, 3, 4])('every command answers a store as it answers a client that has all keys (seed %i)', (seed) => {
-  const [shared, own] = [new TestGateway(undefined, undefined, stores).upgrade(), new TestGateway().upgrade()];
+  const shared = new TestGateway(undefined, undefined, stores).upgrade();
+  const own = new TestGateway().upgrade();
   const everybody = shared.connect();
   for (const line of ['SET a other', 'RPUSH list other', 'SADD set other', 'HSET hash f other', 'ZADD sorted 9 other'])
     said(everybody, line);

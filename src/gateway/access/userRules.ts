@@ -27,7 +27,8 @@ export function withRules(user: User, rules: readonly string[], context: RuleCon
 }
 
 function withRule(user: User, rule: string, context: RuleContext): User | string {
-  const [sign, rest] = [rule.charAt(0), rule.slice(1)];
+  const sign = rule.charAt(0);
+  const rest = rule.slice(1);
   switch (sign) {
     case '>':
       return withPassword(user, context.hash(rest));

@@ -126,7 +126,8 @@ test('rules for Redis commands apply to the calls that do the same', () => {
 
 test.each(['shop', 'shop.data'])('no request of %s, valid or damaged, shows or changes a key of others', (user) => {
   const { login } = setUp();
-  const [client, root] = [login(user), login('root')];
+  const client = login(user);
+  const root = login('root');
   const anyRequest = fc.oneof(
     anyCommand,
     anyCollectionCommand,
@@ -148,7 +149,8 @@ test.each(['shop', 'shop.data'])('no request of %s, valid or damaged, shows or c
 
 test("a store's user sees its keys without their prefix, and a key that is too long with it writes nothing", () => {
   const { login } = setUp();
-  const [data, cache] = [login('shop.data'), login('shop.cache')];
+  const data = login('shop.data');
+  const cache = login('shop.cache');
   call(data, put('a', '1'));
   call(cache, put('b', '2'));
   expect(call(data, { ...page, ...fullRange }).answer.rows).toMatchObject([{ key: 'a' }]);

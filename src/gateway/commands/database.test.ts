@@ -44,7 +44,8 @@ test('each database has its own keys, count and cells, and database 0 keeps keys
   const system = servingSystem(1);
   const highest = '\xff'.repeat(12);
   ask(system, put(highest, 'old'));
-  const [a, b] = [simulatedRedis(system, 0), simulatedRedis(system, 1)];
+  const a = simulatedRedis(system, 0);
+  const b = simulatedRedis(system, 1);
   expect(a.pipeline('SET k 0', 'SELECT 3', 'GET k', 'SET k 3', 'SADD s x', 'DBSIZE')).toEqual([
     'OK',
     'OK',
@@ -89,7 +90,8 @@ test('each database has its own keys, count and cells, and database 0 keeps keys
 
 test('MOVE, COPY, SWAPDB, transactions and scripts work across databases', () => {
   const system = servingSystem(2);
-  const [a, b] = [simulatedRedis(system, 0), simulatedRedis(system, 2)];
+  const a = simulatedRedis(system, 0);
+  const b = simulatedRedis(system, 2);
   expect(a.pipeline('ZADD z 1 m', 'EXPIRE z 100', 'MOVE z 1', 'MOVE z 1', 'SET k v', 'COPY k k DB 1')).toEqual([
     1,
     1,

@@ -68,7 +68,8 @@ export function refuseUnselected(name: string, { refusedDatabase }: Client): Fai
 }
 
 function planMove(request: Request, client: Client, context: CommandContext): Plan {
-  const [key, database] = [request.key(1), databaseAt(request, 2, context)];
+  const key = request.key(1);
+  const database = databaseAt(request, 2, context);
   if (typeof database !== 'number') return database;
   if (database === client.nextDatabase) return sameObjects;
   const to = client.prefixOf(database) + key;
@@ -88,7 +89,8 @@ function planMove(request: Request, client: Client, context: CommandContext): Pl
 function planSwap(request: Request, client: Client, context: CommandContext): Plan {
   if (numberAt(request, 1) === undefined) return fail('ERR invalid first DB index');
   if (numberAt(request, 2) === undefined) return fail('ERR invalid second DB index');
-  const [first, second] = [databaseAt(request, 1, context), databaseAt(request, 2, context)];
+  const first = databaseAt(request, 1, context);
+  const second = databaseAt(request, 2, context);
   if (typeof first !== 'number') return first;
   if (typeof second !== 'number') return second;
   if (first === second) return sayOk;
@@ -114,8 +116,10 @@ function swap(store: ProcedureStore, prefixes: readonly [string, string]): void 
   }
   if (![...keys].every(store.mayUse)) store.abort(noKey.error);
   for (const key of keys) {
-    const [a, b] = [prefixes[0] + key, prefixes[1] + key];
-    const [fromA, fromB] = [writeOf(store, a, b), writeOf(store, b, a)];
+    const a = prefixes[0] + key;
+    const b = prefixes[1] + key;
+    const fromA = writeOf(store, a, b);
+    const fromB = writeOf(store, b, a);
     for (const answer of [fromA, fromB].map((write) => store.executeRaw(write)))
       if (answer.kind === 'error') store.abort(`ERR ${answer.text}. Nothing was changed`);
   }

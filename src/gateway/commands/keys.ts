@@ -66,7 +66,8 @@ function planExists(request: Request): Plan {
 
 /** COPY source destination [DB database] [REPLACE]. */
 function planCopy(request: Request, client: Client, context: CommandContext): Plan {
-  let [replaces, database] = [false, client.nextDatabase];
+  let replaces = false;
+  let database = client.nextDatabase;
   for (let i = 3; i < request.count; i++) {
     const option = request.word(i);
     if (option === 'replace') replaces = true;
@@ -77,7 +78,8 @@ function planCopy(request: Request, client: Client, context: CommandContext): Pl
       database = named;
     }
   }
-  const [key, to] = [request.key(1), request.key(2)];
+  const key = request.key(1);
+  const to = request.key(2);
   if (database === client.nextDatabase)
     return key === to ? sameObjects : ask({ kind: 'copy', key, to, replaces }, renderAnswer);
   const command = { kind: 'copy', key: client.prefix + key, to: client.prefixOf(database) + to, replaces } as const;

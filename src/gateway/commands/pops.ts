@@ -179,13 +179,15 @@ function manyOf(
 }
 
 function planMove(request: Request): Plan {
-  const [from, to] = [request.word(3), request.word(4)];
+  const from = request.word(3);
+  const to = request.word(4);
   const isEnd = (word: string): boolean => word === 'left' || word === 'right';
   return isEnd(from) && isEnd(to) ? move(request, from === 'right', to === 'right') : syntaxError;
 }
 
 function move(request: Request, fromEnd: boolean, toEnd: boolean): Plan {
-  const [key, to] = [request.key(1), request.key(2)];
+  const key = request.key(1);
+  const to = request.key(2);
   return { kind: 'ask', command: { kind: 'moveElement', key, to, fromEnd, toEnd }, renderReply: renderAnswer };
 }
 
@@ -212,7 +214,9 @@ function planPositions(request: Request): Plan {
     if (name !== 'rank' && value < 0) return fail(`ERR ${name.toUpperCase()} can't be negative`);
     options.set(name, value);
   }
-  const [rank = 1, count, lengthMax = 0] = [options.get('rank'), options.get('count'), options.get('maxlen')];
+  const rank = options.get('rank') ?? 1;
+  const count = options.get('count');
+  const lengthMax = options.get('maxlen') ?? 0;
   const countMax = count === undefined ? 1 : count === 0 ? undefined : Math.min(count, Number.MAX_SAFE_INTEGER);
   const at = {
     kind: 'positions',

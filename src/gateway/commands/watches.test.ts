@@ -11,7 +11,8 @@ const done = '*1\r\n+OK\r\n';
 /** The reply to EXEC for a client that watches the missing key `x`, after other clients ran these commands. */
 function execAfter(...lines: string[]): string {
   const gateway = new TestGateway();
-  const [one, other] = [gateway.connect(), gateway.connect()];
+  const one = gateway.connect();
+  const other = gateway.connect();
   one.send('WATCH x\r\n');
   for (const line of lines) other.send(`${line}\r\n`);
   one.send('MULTI\r\nSET copy 1\r\n');
@@ -22,7 +23,8 @@ function execAfter(...lines: string[]): string {
 
 test('EXEC does nothing if a watched missing key was written and deleted again', () => {
   const gateway = new TestGateway();
-  const [one, other] = [gateway.connect(), gateway.connect()];
+  const one = gateway.connect();
+  const other = gateway.connect();
   one.send('WATCH x\r\n');
   other.send('SET x 1\r\n');
   one.send('GET x\r\n');
@@ -47,7 +49,8 @@ test('EXEC does nothing if the history of changes since WATCH is no longer compl
 
 test('a key that is watched twice is watched from the first time on', () => {
   const gateway = new TestGateway();
-  const [one, other] = [gateway.connect(), gateway.connect()];
+  const one = gateway.connect();
+  const other = gateway.connect();
   one.send('WATCH x\r\n');
   other.send('SET x 1\r\nDEL x\r\n');
   one.send('WATCH x\r\nMULTI\r\nSET copy 1\r\n');

@@ -16,7 +16,10 @@ const nothing = '*-1\r\n';
 
 test('the client that has waited longest is served first, and each element goes to one client', () => {
   const gateway = new TestGateway();
-  const [first, second, third, giver] = [gateway.connect(), gateway.connect(), gateway.connect(), gateway.connect()];
+  const first = gateway.connect();
+  const second = gateway.connect();
+  const third = gateway.connect();
+  const giver = gateway.connect();
   for (const client of [first, second, third]) client.send('BLPOP queue 0\r\n');
   gateway.pass(whileMs);
   giver.send('RPUSH queue a b\r\n');
@@ -33,7 +36,8 @@ test('the client that has waited longest is served first, and each element goes 
 
 test('a client that has ended its side of the stream stops waiting and takes nothing', () => {
   const gateway = new TestGateway();
-  const [client, late] = [gateway.connect(), gateway.connect()];
+  const client = gateway.connect();
+  const late = gateway.connect();
   client.send('BLPOP queue 0\r\n');
   gateway.pass(whileMs);
   gateway.end(1);
@@ -47,7 +51,8 @@ test('a client that has ended its side of the stream stops waiting and takes not
 
 test('a client that ends its side while it takes an element does not block others', () => {
   const gateway = new TestGateway();
-  const [client, next] = [gateway.connect(), gateway.connect()];
+  const client = gateway.connect();
+  const next = gateway.connect();
   client.send('BLPOP queue 0\r\n');
   next.send('BLPOP queue 0\r\n');
   gateway.pass(whileMs);
@@ -87,7 +92,8 @@ test('BLMOVE and BRPOPLPUSH reply nil as other blocking commands after a timeout
 
 test('a client that has disconnected is skipped and takes nothing', () => {
   const gateway = new TestGateway();
-  const [gone, stays] = [gateway.connect(), gateway.connect()];
+  const gone = gateway.connect();
+  const stays = gateway.connect();
   gone.send('BLPOP queue 0\r\n');
   stays.send('BLPOP queue 0\r\n');
   gateway.pass(whileMs);
@@ -99,7 +105,8 @@ test('a client that has disconnected is skipped and takes nothing', () => {
 
 test('a client that waits for several keys takes from one of them, once', () => {
   const gateway = new TestGateway();
-  const [client, giver] = [gateway.connect(), gateway.connect()];
+  const client = gateway.connect();
+  const giver = gateway.connect();
   client.send('BLPOP a b 0\r\n');
   gateway.pass(whileMs);
   giver.send('MULTI\r\nRPUSH b 1\r\nRPUSH a 2\r\nEXEC\r\n');
@@ -110,7 +117,8 @@ test('a client that waits for several keys takes from one of them, once', () => 
 
 test('a waiting client ignores a key that now holds another type', () => {
   const gateway = new TestGateway();
-  const [client, giver] = [gateway.connect(), gateway.connect()];
+  const client = gateway.connect();
+  const giver = gateway.connect();
   client.send('BZPOPMIN k 0\r\n');
   gateway.pass(whileMs);
   giver.send('SET k text\r\n');
@@ -122,7 +130,8 @@ test('a waiting client ignores a key that now holds another type', () => {
 
 test('a client whose element cannot be moved gets an error, and the element goes to the next client', () => {
   const gateway = new TestGateway();
-  const [mover, taker] = [gateway.connect(), gateway.connect()];
+  const mover = gateway.connect();
+  const taker = gateway.connect();
   answer(gateway, 'SET text x');
   mover.send('BLMOVE queue text LEFT LEFT 0\r\n');
   taker.send('BLPOP text queue 0\r\nBLPOP other queue 0\r\n');
@@ -137,7 +146,8 @@ test('a client whose element cannot be moved gets an error, and the element goes
 
 test('an element moves through a list for which another client waits', () => {
   const gateway = new TestGateway();
-  const [mover, taker] = [gateway.connect(), gateway.connect()];
+  const mover = gateway.connect();
+  const taker = gateway.connect();
   mover.send('BLMOVE from to LEFT LEFT 0\r\n');
   taker.send('BRPOP to 0\r\n');
   gateway.pass(whileMs);

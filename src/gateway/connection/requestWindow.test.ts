@@ -13,7 +13,10 @@ interface Load {
 /** Lets clients send 3,000 commands as fast as their windows allow. */
 function run({ clients, size, workMs, roundTripMs }: Load): { slowestMs: number; allMs: number } {
   const inFlight: (Answered & { readonly window: RequestWindow })[] = [];
-  let [left, freeMs, slowestMs, nowMs] = [3_000, 0, 0, 0];
+  let left = 3_000;
+  let freeMs = 0;
+  let slowestMs = 0;
+  let nowMs = 0;
   const fill = (window: RequestWindow): void => {
     for (; left > 0 && window.hasRoom; left--) {
       window.enter(size);

@@ -16,7 +16,8 @@ export class Request {
   static of(words: readonly Key[]): Request {
     let length = 0;
     for (const word of words) length += word.length;
-    const [bytes, spans] = [allocate(length), [] as number[]];
+    const bytes = allocate(length);
+    const spans: number[] = [];
     let at = 0;
     for (const word of words) {
       spans.push(at, at + word.length);

@@ -71,7 +71,8 @@ class Cluster {
   }
 
   subscribe(name, topics) {
-    const [client, broker] = [new Client(0, '', 0), this.brokers.get(name)];
+    const client = new Client(0, '', 0);
+    const broker = this.brokers.get(name);
     this.inboxes.set(client, []);
     for (const topic of topics) broker.subscriptions.add(client, topic);
     this.wait((done) => broker.whenKnown(done));
@@ -147,11 +148,14 @@ test.each([0, 5_000])('PUB-2 holds after a restart that the others learn of afte
 test.each(Array.from({ length: 60 }, (_, i) => i))('PUB-2 and PUB-3 hold with faults (seed %i)', (seed) => {
   const cluster = new Cluster(seed);
   const { random, brokers, inboxes } = cluster;
-  const [names, topics] = [[...brokers.keys()], ['x', 'y', 'z'].map(channel)];
+  const names = [...brokers.keys()];
+  const topics = ['x', 'y', 'z'].map(channel);
   let subscribers = [];
   cluster.isFaulty = true;
   for (let step = 0; step < 150; step++) {
-    const [name, topic, draw] = [random.pick(names), random.pick(topics), random.fraction()];
+    const name = random.pick(names);
+    const topic = random.pick(topics);
+    const draw = random.fraction();
     if (draw < 0.2) subscribers.push({ name, topic, client: cluster.subscribe(name, [topic]) });
     else if (draw < 0.9) brokers.get(name).publish(topic, bytesOfText(`${name} ${step}`), () => {});
     else {

@@ -83,7 +83,8 @@ export class Broker {
       remote.info = info;
       remotes.set(info.address, remote);
     }
-    [this.#remotes, this.#generation] = [remotes, generation];
+    this.#remotes = remotes;
+    this.#generation = generation;
     if (this.#version > 0) this.#flushLater();
   }
 
@@ -213,7 +214,8 @@ export class Broker {
   }
 
   #askAll(messageOf: (id: number) => PubsubMessage, done: (results: readonly Result[]) => void): void {
-    const [remotes, results] = [this.#running, [] as Result[]];
+    const remotes = this.#running;
+    const results: Result[] = [];
     if (remotes.length === 0) done(results);
     for (const remote of remotes)
       this.#ask(remote, messageOf, (result) => results.push(result) === remotes.length && done(results));
@@ -235,7 +237,8 @@ export class Broker {
 
   #sendOutbox(remote: Remote): void {
     const messages = remote.outbox;
-    [remote.outbox, remote.outboxBytes] = [[], 0];
+    remote.outbox = [];
+    remote.outboxBytes = 0;
     this.#ask(
       remote,
       (id) => ({ kind: 'publish', generation: this.#generation, id, feed: remote.topics.feed, messages }),

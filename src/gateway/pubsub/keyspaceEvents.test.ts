@@ -8,7 +8,8 @@ import { UserDirectory } from '../access/userDirectory.ts';
 
 test('a subscriber hears of writes through any peer, in any cell and database, by their names in Redis', () => {
   const system = servingSystem(1);
-  const [writer, subscriber] = [simulatedRedis(system, 1), simulatedRedis(system, 2)];
+  const writer = simulatedRedis(system, 1);
+  const subscriber = simulatedRedis(system, 2);
   subscriber.call('PSUBSCRIBE __keyevent@*');
   expect(writer.pipeline('CONFIG SET notify-keyspace-events EA', 'CONFIG GET notify*')[1][1]).toBe('AE');
   const heard = (count) => subscriber.take(count).map(([, , channel, key]) => `${channel.slice(11)} ${key}`);
@@ -31,7 +32,8 @@ test('a subscriber hears of writes through any peer, in any cell and database, b
 
 test('a new consumer is reported once, whichever command creates it', () => {
   const system = servingSystem(1);
-  const [writer, subscriber] = [simulatedRedis(system, 1), simulatedRedis(system, 2)];
+  const writer = simulatedRedis(system, 1);
+  const subscriber = simulatedRedis(system, 2);
   subscriber.call('SUBSCRIBE __keyspace@0__:s');
   writer.pipeline('CONFIG SET notify-keyspace-events Kt', 'XGROUP CREATE s g 0 MKSTREAM', 'XADD s 1 f v');
   for (const command of ['XGROUP CREATECONSUMER s g a', 'XREADGROUP GROUP g b STREAMS s >', 'XCLAIM s g c 0 1'])
@@ -46,7 +48,9 @@ test('a user hears only of its own keys, and a store of those in it', () => {
   const all = { isOn: true, commands: ['+@all'], keys: ['*'], channels: ['*'], passwords: [hash('root')] };
   const users = new UserDirectory(hash, { ...newUser('selfman'), ...all });
   const gateway = new TestGateway(undefined, users, { accepts: (user) => user === 'shop.data' }).upgrade();
-  const [admin, app, store] = [gateway.connect(), gateway.connect(), gateway.connect()];
+  const admin = gateway.connect();
+  const app = gateway.connect();
+  const store = gateway.connect();
   admin.send(
     'AUTH selfman root\r\nACL SETUSER app on nopass ~app:* &* +@all\r\nCONFIG SET notify-keyspace-events E$\r\n',
   );

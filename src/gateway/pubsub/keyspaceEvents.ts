@@ -68,7 +68,8 @@ export class KeyspaceEvents {
   }
 
   onSetting(flags: string): void {
-    [this.flags, this.#isSettingKnown] = [flags, true];
+    this.flags = flags;
+    this.#isSettingKnown = true;
     this.#update();
   }
 

@@ -76,7 +76,8 @@ function confirm(reply: ReplyWriter, type: string, confirmations: readonly Confi
 
 function subscribeTo(kind: TopicKind): CommandEntry['plan'] {
   return (request, client, { broker, clientRegistry, keyspaceEvents }) => {
-    const [type, names] = [request.word(0), request.keys(1)];
+    const type = request.word(0);
+    const names = request.keys(1);
     if (isTooLong(names)) return longName;
     const topics = names.map((name) => topicOf(kind, client.space, name));
     const start = (done: (result: readonly Confirmation[] | string) => void): void => {
@@ -99,7 +100,8 @@ function subscribeTo(kind: TopicKind): CommandEntry['plan'] {
 
 function unsubscribeFrom(kind: TopicKind): CommandEntry['plan'] {
   return (request, client, { broker }) => {
-    const [type, given] = [request.word(0), request.keys(1)];
+    const type = request.word(0);
+    const given = request.keys(1);
     const start = (done: (result: readonly Confirmation[]) => void): void => {
       const own = client.subscriptions[kind];
       const confirmations = (given.length > 0 ? given : [...own.keys()]).map((name) => {
@@ -117,7 +119,8 @@ function publishTo(kind: TopicKind): CommandEntry['plan'] {
   return (request, { space }, { broker }) => {
     const name = request.key(1);
     if (isTooLong([name])) return longName;
-    const [channel, payload] = [topicOf(kind, space, name), request.copy(2)];
+    const channel = topicOf(kind, space, name);
+    const payload = request.copy(2);
     const plan = deferred<number>(
       (done) => broker.publish(channel, payload, done),
       (reply, receivers) => reply.integer(receivers),

@@ -35,7 +35,8 @@ export class TopicFeed {
   /** Returns the next batch, unless one is in flight or the other peer has this version already. */
   next(version: number, nowMs: number): MessageOf<'changes'> | undefined {
     if (this.inFlight !== undefined || this.confirmedVersion === version) return undefined;
-    const [added, removed]: [Topic[], Topic[]] = [[], []];
+    const added: Topic[] = [];
+    const removed: Topic[] = [];
     for (const topic of this.#changed) {
       if (added.length + removed.length === feedTopicsMax) break;
       this.#changed.delete(topic);
@@ -76,7 +77,11 @@ export class RemoteTopics {
   /** Returns the number of the last changes of that feed which were applied. */
   apply({ feed, sequence, added, removed, isComplete }: MessageOf<'changes'>): number {
     const isNewer = feed.generation !== this.feed.generation || feed.number > this.feed.number;
-    if (isNewer && sequence === 1) [this.feed, this.#topics, this.#applied] = [feed, new TopicSet(), 0];
+    if (isNewer && sequence === 1) {
+      this.feed = feed;
+      this.#topics = new TopicSet();
+      this.#applied = 0;
+    }
     if (!isSameFeed(feed, this.feed)) return 0;
     if (sequence !== this.#applied + 1) return this.#applied;
     for (const topic of added) this.#topics.add(topic);

@@ -28,13 +28,15 @@ function run(steps: Steps, context: CommandContext, done: Done, answer?: Answer)
 
 /** Above the limit a script stays in the cache of this peer alone, like one of EVAL. */
 export function storeScript({ script, source, space }: CachedScript, context: CommandContext, done: Done): void {
-  const [key, counter] = [keyOf(space, script.sha), keyOf(space, '')];
+  const key = keyOf(space, script.sha);
+  const counter = keyOf(space, '');
   function* steps(): Steps {
     const known = yield { kind: 'exists', keys: [key] };
     if (known.kind === 'integer' && known.value === 1) return;
     const used = yield { kind: 'get', key: counter };
     if (used.kind === 'value' && Number(textOfBytes(used.value)) >= loadedScriptBytesMax) return;
-    const [when, expiry] = [{ kind: 'always' }, { kind: 'never' }] as const;
+    const when = { kind: 'always' } as const;
+    const expiry = { kind: 'never' } as const;
     const commands = [
       { kind: 'put', key, value: bytesOfKey(source), when, expiry, returnPrevious: false },
       { kind: 'increment', key: counter, by: Math.max(source.length, loadedScriptBytesMin) },

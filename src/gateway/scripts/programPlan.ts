@@ -42,7 +42,8 @@ export function planProgram(options: ProgramOptions, client: Client, context: Co
   const { parts, checks, ownKeys, part, render, afterCommit } = options;
   const { user, space, protocol } = client;
   const rules = space === '' && context.users !== undefined ? rulesOf(rightsOf(client, context.users)!) : undefined;
-  const [steps, seed] = [parts.map(({ step }) => step), context.world.entropy.u32()];
+  const steps = parts.map(({ step }) => step);
+  const seed = context.world.entropy.u32();
   const named = parts.length === 1 ? parts[0]!.keys : parts.flatMap(({ keys }) => keys);
   const kind = parts.every((one) => one.isRead) ? 'readScript' : 'script';
   const keys = named.length > 0 ? named : [client.prefix];

@@ -58,7 +58,8 @@ function twoCells(seed: number) {
 }
 
 test('random commands have the same effects in a script, in one cell or several, as directly', () => {
-  const [{ system, client }, random] = [twoCells(1), new Random(1)];
+  const { system, client } = twoCells(1);
+  const random = new Random(1);
   const run = (prefix: string, lines: readonly string[], named?: readonly string[]): unknown[] => {
     const own = lines.map((line) => line.replaceAll('@', prefix));
     const calls = own.map((line) => JSON.stringify(line.split(' ')));

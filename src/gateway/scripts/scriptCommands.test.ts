@@ -30,7 +30,8 @@ test('scripts of many clients on one key see each other, in the order of each pi
 
 test('a script that one peer has loaded runs at all, until one flushes it', () => {
   const system = servingSystem(2);
-  const [a, b] = [simulatedRedis(system, 1), simulatedRedis(system, 2)];
+  const a = simulatedRedis(system, 1);
+  const b = simulatedRedis(system, 2);
   const sha = a.call(['SCRIPT', 'LOAD', increment]);
   expect(b.pipeline('MULTI', `EVALSHA ${sha} 1 n`, 'INCR n', 'EXEC', `SCRIPT EXISTS ${sha} x`).slice(3)).toEqual([
     [1, 2],
@@ -42,7 +43,8 @@ test('a script that one peer has loaded runs at all, until one flushes it', () =
 
 test('a script publishes once, after its commit, and not if a watched key has changed', () => {
   const system = servingSystem(3);
-  const [subscriber, client] = [simulatedRedis(system, 1), simulatedRedis(system, 2)];
+  const subscriber = simulatedRedis(system, 1);
+  const client = simulatedRedis(system, 2);
   subscriber.call('SUBSCRIBE c');
   const publish = (text) => ['EVAL', "redis.call('set', 'k', 1) return redis.call('publish', 'c', ARGV[1])", 0, text];
   expect(client.pipeline('WATCH k', 'SET k 0', 'MULTI', publish('lost'), 'EXEC', publish('sent')).slice(4)).toEqual([
@@ -85,7 +87,8 @@ test('a script that reaches a limit changes nothing, and one that fails keeps it
 test('a script has the permissions of its user', () => {
   const all = { isOn: true, commands: ['+@all'], keys: ['*'], channels: ['*'], passwords: [hash('root')] };
   const gateway = new TestGateway(undefined, new UserDirectory(hash, { ...newUser('selfman'), ...all })).upgrade();
-  const [admin, app] = [gateway.connect(), gateway.connect()];
+  const admin = gateway.connect();
+  const app = gateway.connect();
   for (const line of ['AUTH selfman root', 'SET other 1', 'ACL SETUSER app on nopass ~app:* &app +@all -del'])
     said(admin, line);
   said(app, 'AUTH app any');
@@ -119,7 +122,9 @@ test('a script has the permissions of its user', () => {
 
 test('the scripts of a store, and the keys that they reach, are private to it', () => {
   const gateway = new TestGateway(undefined, undefined, { accepts: () => true }).upgrade();
-  const [everybody, shop, blog] = [gateway.connect(), gateway.connect(), gateway.connect()];
+  const everybody = gateway.connect();
+  const shop = gateway.connect();
+  const blog = gateway.connect();
   said(everybody, 'SET n 50');
   said(shop, 'AUTH shop.data x');
   said(blog, 'AUTH blog.data x');

@@ -53,7 +53,8 @@ export function dataSpecsOf(app: App): readonly DataSpec[] {
   const coming = app.rollout === null || app.rollout.phase === 'back' ? 0 : app.rollout.to;
   const specs = new Map<string, DataSpec>();
   for (const service of [app.live, coming].flatMap((number) => releaseOf(app, number)?.services ?? [])) {
-    const [kind, name] = [dataKindOf(service), dataNameOf(app.name, service.name)];
+    const kind = dataKindOf(service);
+    const name = dataNameOf(app.name, service.name);
     if (kind !== undefined)
       specs.set(`${kind} ${name}`, { kind, name, memoryBytes: memoryOf(app, service), isolation: service.isolation });
   }

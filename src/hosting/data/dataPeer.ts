@@ -124,7 +124,8 @@ export class DataPeer {
       const hasFigures = this.#mayDecide(stored.map(({ value }) => value).filter(isSet));
       this.#board.read(hasFigures, (reported) => {
         if (reported === undefined) return done(false);
-        const [all, specs] = [[...stored, ...reported.values()], this.#host.specs()];
+        const all = [...stored, ...reported.values()];
+        const specs = this.#host.specs();
         this.#follow(all, specs, true);
         this.#control.followPolicy();
         this.#host.readMembers((members) => this.#commit(this.#decide(all, specs, members, hasFigures), done));
@@ -174,7 +175,8 @@ export class DataPeer {
     this.#durations.beginPass(nowMs, nowMs - this.#readMs < blindMsMax);
     this.#readMs = nowMs;
     this.#hosts = this.#hostsIn(stored, members, hasFigures);
-    const [hosts, self] = [this.#hosts, this.#hosts.get(this.#host.name)];
+    const hosts = this.#hosts;
+    const self = this.#hosts.get(this.#host.name);
     if (self === undefined) return [];
     this.#passes++;
     const situationFor = (scope: string): Situation => ({
@@ -233,7 +235,8 @@ export class DataPeer {
 
   /** Each write checks the version that was read, so a decision from outdated records has no effect. */
   #commit(writes: readonly Write[], done: (hasChanged: boolean) => void): void {
-    let [open, hasChanged] = [writes.length, false];
+    let open = writes.length;
+    let hasChanged = false;
     if (open === 0) return done(false);
     for (const { record: set, version, note } of writes) {
       const record = data.at(idOfRecord(set));

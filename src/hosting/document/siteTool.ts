@@ -90,7 +90,8 @@ function nextExportIn(files: PlanFiles): string | undefined {
 export function siteToolIn(files: PlanFiles): SiteTool | undefined {
   const all = packageIn(files);
   if (all.scripts?.['build'] === undefined) return undefined;
-  const [angular, next] = [angularOutputIn(files), nextExportIn(files)];
+  const angular = angularOutputIn(files);
+  const next = nextExportIn(files);
   if (angular !== undefined) return { command: 'ng', folder: angular.folder, fallback: 'index.html' };
   if (next !== undefined) return { command: 'next', folder: next };
   const packages = packagesOf(all);

@@ -95,7 +95,8 @@ function isDue({ values: [minutes, hours, days, ofMonths, ofWeek], isEitherDay }
   const weekday = (Math.floor(atMs / dayMs) + 4) % 7;
   const isTime = minutes!.has(Math.floor(atMs / minuteMs) % 60) && hours!.has(Math.floor(atMs / 3_600_000) % 24);
   if (!isTime || !ofMonths!.has(month)) return false;
-  const [isDay, isWeekday] = [days!.has(day), ofWeek!.has(weekday)];
+  const isDay = days!.has(day);
+  const isWeekday = ofWeek!.has(weekday);
   return isEitherDay ? isDay || isWeekday : isDay && isWeekday;
 }
 
@@ -118,6 +119,7 @@ export function dateOf(atMs: number): { readonly year: number; readonly month: n
 export function minuteText(atMs: number): string {
   const two = (value: number): string => String(value).padStart(2, '0');
   const { year, month, day } = dateOf(atMs);
-  const [hour, minute] = [Math.floor(atMs / 3_600_000) % 24, Math.floor(atMs / minuteMs) % 60];
+  const hour = Math.floor(atMs / 3_600_000) % 24;
+  const minute = Math.floor(atMs / minuteMs) % 60;
   return `${year}-${two(month)}-${two(day)}T${two(hour)}:${two(minute)}Z`;
 }

@@ -34,7 +34,8 @@ export function faultOf({ next, old }: Pick<Comparison, 'next' | 'old'>, isLast 
 /** Whether its responses take much longer than those of the old release. */
 export function isSlower({ next, old }: Pick<Comparison, 'next' | 'old'>): boolean {
   if (countIn(next.latencies) < slowRequestsMin || countIn(old.latencies) === 0) return false;
-  const [ownMs, oldMs] = [quantile(next.latencies, 0.9), quantile(old.latencies, 0.9)];
+  const ownMs = quantile(next.latencies, 0.9);
+  const oldMs = quantile(old.latencies, 0.9);
   return ownMs > slowerFactor * oldMs && ownMs > oldMs + slowerMsMin;
 }
 

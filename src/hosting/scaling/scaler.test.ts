@@ -20,10 +20,12 @@ function counted(perSecond: number, seconds: number, instances: number, idleMs =
 /** The number of instances each minute, under a load that changes each minute. */
 function follow(loads: readonly number[], idleMs?: number): number[] {
   const scaler = new Scaler(0);
-  let [running, nowMs] = [2, 0];
+  let running = 2;
+  let nowMs = 0;
   return loads.map((load) => {
     for (let i = 0; i < 12; i++, nowMs += 5_000) {
-      const [recent, last] = [counted(load, 30, running, idleMs), counted(load, 5, running, idleMs)];
+      const recent = counted(load, 30, running, idleMs);
+      const last = counted(load, 5, running, idleMs);
       running = scaler.choose({ nowMs, running, count: { min: 2, max: 30 }, goalMs, recent, last }).instances;
     }
     return running;

@@ -15,7 +15,8 @@ test('other peers see the traffic that the manager publishes, and zeros after th
     const answer = (isRead(command) ? store.read(command) : store.run(command)) as Answer;
     records.onReply({ kind: 'done', tag, answer });
   });
-  const [manager, other] = [new SharedFigures(records), new SharedFigures(records)];
+  const manager = new SharedFigures(records);
+  const other = new SharedFigures(records);
   const seen: unknown[] = [];
   const read = () => other.read([idle('web'), idle('api')], (figures) => seen.push(figures));
 

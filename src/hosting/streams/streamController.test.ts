@@ -67,7 +67,9 @@ class Manager {
   }
 }
 
-const [a, b, c] = [peerOf('a'), peerOf('b'), peerOf('c')];
+const a = peerOf('a');
+const b = peerOf('b');
+const c = peerOf('c');
 
 test('the ingest goes to a peer with ffmpeg and the coordinator to another, once the peers are known', () => {
   const manager = new Manager();

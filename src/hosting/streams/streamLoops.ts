@@ -49,7 +49,8 @@ export function seedingStep(
   const { pieces = 0, latePieces = 0, sites = 0 } = audience ?? {};
   const late = pieces === 0 ? 0 : latePieces / pieces;
   const direction = pace.direction(nowMs, late > lateShareMax, audience !== undefined && late <= lateShareMax);
-  const [before, after] = [placement.originSlots, placement.originSlots + direction];
+  const before = placement.originSlots;
+  const after = placement.originSlots + direction;
   if (direction === 0 || after < 1 || (direction > 0 && after > Math.min(originSlotsMax, sites))) return undefined;
   const action = { kind: 'seed', stream: stream.name, before, after } as const;
   const decision = { loop: 'seeding', action, evidence: { late, most: lateShareMax } } as const;
@@ -73,7 +74,8 @@ export function admissionStep(
   const { renditions } = peer.streams[stream.id]!;
   const level = placement.droppedRenditions + Number(placement.isFull) + direction;
   if (level < 0 || level > renditions) return undefined;
-  const [isFull, droppedRenditions] = [level === renditions, Math.min(level, renditions - 1)];
+  const isFull = level === renditions;
+  const droppedRenditions = Math.min(level, renditions - 1);
   const offered = isFull ? 0 : renditions - level;
   const action = { kind: 'admit', stream: stream.name, peer: peer.peer, offered, renditions } as const;
   const decision = { loop: 'admission', action, evidence: { used, tightens: Number(direction > 0) } } as const;

@@ -333,7 +333,8 @@ export class Generator {
   }
 
   private binary({ operator, left, right, line }: Binary): string {
-    const [a, b] = [this.value(left), this.value(right)];
+    const a = this.value(left);
+    const b = this.value(right);
     if (operator === 'and') return `(isTrue(t=${a})?${b}:t)`;
     if (operator === 'or') return `(isTrue(t=${a})?t:${b})`;
     if ((operator === '==' || operator === '~=') && (isShortConstant(left) || isShortConstant(right))) {

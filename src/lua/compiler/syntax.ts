@@ -90,7 +90,8 @@ export type Block = readonly Statement[];
 
 /** Returns the variable of a statement `v = v .. x`. */
 export function appendedVariable({ targets, values }: Assignment): Variable | undefined {
-  const [target, value] = [targets[0]!, values[0]!];
+  const target = targets[0]!;
+  const value = values[0]!;
   if (targets.length > 1 || values.length > 1 || target.kind !== 'local') return undefined;
   if (value.kind !== 'binary' || value.operator !== '..' || value.left.kind !== 'local') return undefined;
   return value.left.variable === target.variable ? target.variable : undefined;

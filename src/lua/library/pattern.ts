@@ -67,7 +67,8 @@ export class Matcher {
   /** Returns a capture of the last match. Without captures, the first one is the whole match. */
   capture(at: number, start: number, end: number): Value {
     if (at >= this.count) return at === 0 ? this.slice(start, end) : fail('invalid capture index');
-    const [from, length] = [this.starts[at]!, this.lengths[at]!];
+    const from = this.starts[at]!;
+    const length = this.lengths[at]!;
     if (length === unfinished) fail('unfinished capture');
     return length === positionOnly ? from + 1 : this.slice(from, from + length);
   }
@@ -102,10 +103,14 @@ export class Matcher {
       if (char === ')') return this.close(s, p + 1);
       if (char === '$' && p + 1 === pattern.length) return s === subject.length ? s : -1;
       const escaped = char === '%' ? pattern.charAt(p + 1) : '';
-      if (escaped === 'b') [s, p] = [this.balanced(s, p + 2), p + 4];
-      else if (escaped === 'f') [s, p] = this.frontier(s, p + 2);
-      else if (escaped >= '0' && escaped <= '9') [s, p] = [this.repeated(s, Number(escaped) - 1), p + 2];
-      else {
+      if (escaped === 'b') {
+        s = this.balanced(s, p + 2);
+        p = p + 4;
+      } else if (escaped === 'f') [s, p] = this.frontier(s, p + 2);
+      else if (escaped >= '0' && escaped <= '9') {
+        s = this.repeated(s, Number(escaped) - 1);
+        p = p + 2;
+      } else {
         const end = this.itemEnd(p);
         const suffix = pattern[end];
         if (suffix === '*' || suffix === '+') return this.longest(s, p, end, suffix === '+' ? 1 : 0);
@@ -215,7 +220,8 @@ export class Matcher {
 
   private repeated(s: number, at: number): number {
     if (at < 0 || at >= this.count || this.lengths[at] === unfinished) fail('invalid capture index');
-    const [from, length] = [this.starts[at]!, this.lengths[at]!];
+    const from = this.starts[at]!;
+    const length = this.lengths[at]!;
     if (length === positionOnly || s + length > this.subject.length) return -1;
     charge(4 + (length >> 3));
     return this.subject.slice(s, s + length) === this.subject.slice(from, from + length) ? s + length : -1;

@@ -107,7 +107,8 @@ function scalarReply(table: Table, protocol: 2 | 3): Resp | undefined {
   if (typeof big === 'string') return { kind: protocol === 3 ? 'bigNumber' : 'bulk', text: replyLine(big) };
   const verbatim = table.get('verbatim_string');
   if (!(verbatim instanceof Table)) return undefined;
-  const [format, text] = [verbatim.get('format'), verbatim.get('string')];
+  const format = verbatim.get('format');
+  const text = verbatim.get('string');
   if (typeof format !== 'string' || typeof text !== 'string') return undefined;
   allocate(text.length);
   return protocol === 3

@@ -95,7 +95,8 @@ function findPlain(text: string, needle: string, from: number): number {
 }
 
 function search(args: Arguments, isFind: boolean): Results {
-  const [text, pattern] = [textAt(args, 0), textAt(args, 1)];
+  const text = textAt(args, 0);
+  const pattern = textAt(args, 1);
   const from = Math.min(Math.max(positionAt(args, 2, text.length, 1) - 1, 0), text.length);
   charge(pattern.length);
   if (isFind && (isTrue(args[3]) || !specials.test(untilZero(pattern)))) {

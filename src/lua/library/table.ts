@@ -122,7 +122,8 @@ function maxn(...args: Value[]): number {
 }
 
 function foreach(...args: Value[]): Results {
-  const [table, visit] = [tableAt(args, 0), functionAt(args, 1)];
+  const table = tableAt(args, 0);
+  const visit = functionAt(args, 1);
   for (let at = table.seek(0); at >= 0; at = table.seek(at + 1)) {
     const result = first(call(nativeSite, visit, table.keyAt(at), table.valueAt(at)));
     if (result !== undefined) return result;
@@ -131,7 +132,8 @@ function foreach(...args: Value[]): Results {
 }
 
 function foreachi(...args: Value[]): Results {
-  const [table, visit] = [tableAt(args, 0), functionAt(args, 1)];
+  const table = tableAt(args, 0);
+  const visit = functionAt(args, 1);
   for (let at = 1, end = table.length(); at <= end; at++) {
     const result = first(call(nativeSite, visit, at, table.get(at)));
     if (result !== undefined) return result;

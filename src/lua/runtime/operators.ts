@@ -204,7 +204,8 @@ export function isEqual(a: Value, b: Value, site: Site): boolean {
 }
 
 function failOnOrder(a: Value, b: Value, site: Site): never {
-  const [x, y] = [typeName(a), typeName(b)];
+  const x = typeName(a);
+  const y = typeName(b);
   fail(x === y ? `attempt to compare two ${x} values` : `attempt to compare ${x} with ${y}`, site);
 }
 

@@ -28,14 +28,16 @@ test('a withdrawn finding stays withdrawn, in whatever order and however often t
 });
 
 test('a report is new only once', () => {
-  const [observer, other] = [reports(), reports()];
+  const observer = reports();
+  const other = reports();
   observer.say(subject, 1, 0, isGone);
   expect(other.merge(observer.report(subject)!)).toBe(true);
   expect(other.merge(observer.report(subject)!)).toBe(false);
 });
 
 test('two observers that report at the same time both count', () => {
-  const [one, two] = [reports(), reports()];
+  const one = reports();
+  const two = reports();
   one.say(subject, 1, 0, isSilent);
   two.say(subject, 1, 1, isGone);
   one.merge(two.report(subject)!);
@@ -66,8 +68,10 @@ test('a new revision of the subject clears the findings, and old reports are ign
 });
 
 test('MEM-7: equal reports have equal digests, and removed reports leave no trace in them', () => {
-  const [one, two] = [new Digests(), new Digests()];
-  const [left, right] = [new Reports(one), new Reports(two)];
+  const one = new Digests();
+  const two = new Digests();
+  const left = new Reports(one);
+  const right = new Reports(two);
   left.say(subject, 1, 0, isSilent);
   left.say(subject, 1, 2, isGone);
   right.merge(left.report(subject)!);

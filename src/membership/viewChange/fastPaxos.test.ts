@@ -8,7 +8,8 @@ const fast = { round: 0, coordinator: 0 };
 
 describe('votes', () => {
   test('MEM-5: votes that were passed on twice count once', () => {
-    const [one, two] = [new Tallies(9), new Tallies(9)];
+    const one = new Tallies(9);
+    const two = new Tallies(9);
     one.vote([4], 0);
     two.vote([4], 8);
     for (const tally of one.all) expect(two.add(tally)).toBe(true);

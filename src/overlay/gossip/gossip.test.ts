@@ -72,7 +72,7 @@ test('a peer that joins during an epoch takes part from the next one on', () => 
   cluster.grow(50);
   report(cluster, () => 10);
   cluster.universe.runFor(45_000);
-  const [late] = [cluster.add([cluster.all[0]!.self])];
+  const late = cluster.add([cluster.all[0]!.self]);
   cluster.universe.runFor(10_000);
   expect(late.estimates).toEqual([]);
   report(cluster, () => 10);
@@ -104,7 +104,8 @@ test('peers find their neighbours on the ring, starting with one contact each', 
 test('coordinates predict round trips that were never measured', () => {
   const places = Array.from({ length: 60 }, (_, i) => ({ x: (i % 10) * 20, y: Math.floor(i / 10) * 20 }));
   const wayMs = (a: number, b: number): number => {
-    const [from, to] = [places[a]!, places[b]!];
+    const from = places[a]!;
+    const to = places[b]!;
     return (Math.hypot(from.x - to.x, from.y - to.y) + 10) / 2;
   };
   const cluster = new GossipCluster(7, { latency: (from, to) => wayMs(from.index, to.index) });

@@ -61,7 +61,9 @@ function pushed(own: Coordinate, other: Coordinate, pushMs: number, entropy: Ent
  * never separate.
  */
 function direction(own: Coordinate, other: Coordinate, entropy: Entropy): readonly [number, number, number] {
-  const [dx, dy, dz] = [own.x - other.x, own.y - other.y, own.z - other.z];
+  const dx = own.x - other.x;
+  const dy = own.y - other.y;
+  const dz = own.z - other.z;
   if (dx !== 0 || dy !== 0 || dz !== 0) return [dx, dy, dz];
   const angle = 2 * Math.PI * entropy.fraction();
   const up = 2 * entropy.fraction() - 1;

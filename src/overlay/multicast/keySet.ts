@@ -10,7 +10,8 @@ export const allKeys: KeySet = [fullRange];
 /** The keys of the ring clockwise from `after` (excluded) to `upTo` (included); all keys if both are equal. */
 export function arc(after: Key, upTo: Key): KeySet {
   if (after === upTo) return allKeys;
-  const [from, to] = [keyAfter(after), keyAfter(upTo)];
+  const from = keyAfter(after);
+  const to = keyAfter(upTo);
   if (after < upTo) return [{ from, to }];
   return [
     { from: lowestKey, to },

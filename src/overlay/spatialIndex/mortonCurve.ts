@@ -147,7 +147,8 @@ function overlapOf(
 /** Whether a point lies in a box. */
 export function boxCovers({ from, to }: Corners, point: readonly number[]): boolean {
   return point.every((at, i) => {
-    const [low, high] = [from[i]!, to[i]!];
+    const low = from[i]!;
+    const high = to[i]!;
     return low <= high ? low <= at && at <= high : at >= low || at <= high;
   });
 }

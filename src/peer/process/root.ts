@@ -73,7 +73,8 @@ export function machineRoot(system: System, init: RootInit): Root {
       );
       context.connect(peer.provides.access, users.requires.access);
       context.connect(peer.provides.records, records.requires.access);
-      const [loops, apps] = [context.attach(peer.provides.loops).emit, context.attach(peer.provides.apps).emit];
+      const loops = context.attach(peer.provides.loops).emit;
+      const apps = context.attach(peer.provides.apps).emit;
       const { on, emit: lifecycle } = context.attach(peer.provides.lifecycle);
       on.joined(({ isFounding }) => init.joined(isFounding));
       on.ready(init.ready);
@@ -116,7 +117,8 @@ function peerInit(init: RootInit): PeerComponentInit {
     platform: `${process.platform} ${release()} ${process.arch}`,
     processId: process.pid,
     usage: () => {
-      const [{ heapUsed, external, rss }, { user, system }] = [process.memoryUsage(), process.cpuUsage()];
+      const { heapUsed, external, rss } = process.memoryUsage();
+      const { user, system } = process.cpuUsage();
       return {
         heapBytes: heapUsed + external,
         residentBytes: rss,

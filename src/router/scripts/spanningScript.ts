@@ -96,7 +96,8 @@ export class SpanningScript {
 
   #reserveAll(keys: readonly Key[]): void {
     this.#release();
-    [this.#holder, this.#reserved] = [this.#host.newId(), keys];
+    this.#holder = this.#host.newId();
+    this.#reserved = keys;
     this.#reserve(keys);
   }
 
@@ -107,7 +108,8 @@ export class SpanningScript {
       keys.map((key) => ({ ...this.#renewal(key), ...own })),
       (answers) => {
         const obstacles = answers.map((answer) => (answer.kind === 'reserved' ? answer.obstacle : undefined));
-        const [all, refused] = [this.#reserved, keys.filter((_, i) => obstacles[i] !== undefined)];
+        const all = this.#reserved;
+        const refused = keys.filter((_, i) => obstacles[i] !== undefined);
         if (refused.length === 0) return this.begin(all);
         if (obstacles.every((one) => one === undefined || one.sinceMs > this.#sinceMs))
           return this.#pause(() => this.#reserve(refused));

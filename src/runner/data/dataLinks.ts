@@ -43,7 +43,8 @@ export class DataLinks {
   }
 
   isSecretFor(purpose: string, given: string): boolean {
-    const [a, b] = [Buffer.from(given), Buffer.from(this.secretFor(purpose))];
+    const a = Buffer.from(given);
+    const b = Buffer.from(this.secretFor(purpose));
     return this.key !== '' && a.length === b.length && timingSafeEqual(a, b);
   }
 

@@ -108,7 +108,8 @@ class Exchange implements Dispatcher.DispatchHandler {
     this.#onResponse?.(status >= 500);
     const response = this.#response;
     const headers = withoutConnection(upstream, isLength);
-    const [ofRelease, ofInstance] = [response.getHeader('set-cookie'), this.#observer?.cookieFor(upstream)];
+    const ofRelease = response.getHeader('set-cookie');
+    const ofInstance = this.#observer?.cookieFor(upstream);
     if (ofRelease !== undefined || ofInstance !== undefined)
       headers['set-cookie'] = [ofRelease, upstream['set-cookie'], ofInstance].flatMap((one) => one ?? []).map(String);
     // Last, because Node recodes a `Content-Disposition` that follows the length. Some frameworks send the length of a

@@ -66,7 +66,8 @@ test('one damaged certificate does not keep the others from being served', async
 });
 
 test('a request that one instance refuses reaches the next one with its whole body', async () => {
-  const [gone, second] = [await Instance.start(hello, 1), await Instance.start(echo, 2)];
+  const gone = await Instance.start(hello, 1);
+  const second = await Instance.start(echo, 2);
   const place = await Place.start([gone, second], [{ release: 2 }]);
   await gone.stop();
   const body = Buffer.alloc(300_000, 'all of it ');

@@ -119,7 +119,8 @@ export class Ingress {
 
   /** Returns the redirect target for `www.` of a domain, or for a request without TLS. */
   #redirectOf(request: IncomingMessage, isRedirected: boolean): string | undefined {
-    const [host, url = ''] = [hostOf(request), request.url];
+    const host = hostOf(request);
+    const url = request.url ?? '';
     const domain = this.#table.domainBehindWww(host);
     if (domain === undefined && !isRedirected) return undefined;
     const name = domain ?? hostNameOf(host);

@@ -92,7 +92,8 @@ test('a connection that never completes its request head is closed, with and wit
   const at = { port, host: '127.0.0.1' };
   const tls = (protocol: string) =>
     connectTls({ ...at, servername: 'shop.test', rejectUnauthorized: false, ALPNProtocols: [protocol] });
-  const [half, preface] = ['GET / HTTP/1.1\r\nHost: shop', 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'];
+  const half = 'GET / HTTP/1.1\r\nHost: shop';
+  const preface = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
   const attempts = [
     [connect(at), half],
     [connect(at), 'PR'],

@@ -104,7 +104,8 @@ function localOrLighter(all: readonly Target[]): Target {
 }
 
 function lighter(all: readonly Target[], loadOf: (one: Target) => number): Target {
-  const [a, b] = [randomOf(all), randomOf(all)];
+  const a = randomOf(all);
+  const b = randomOf(all);
   return loadOf(b) < loadOf(a) ? b : a;
 }
 

@@ -11,6 +11,7 @@ export const peerHeader = 'x-selfman-peer';
 export const relayHeader = 'x-selfman-relay';
 
 export function hasToken({ headers }: IncomingMessage, token: string): boolean {
-  const [given, expected] = [Buffer.from(String(headers[tokenHeader])), Buffer.from(token)];
+  const given = Buffer.from(String(headers[tokenHeader]));
+  const expected = Buffer.from(token);
   return given.length === expected.length && timingSafeEqual(given, expected);
 }

@@ -32,7 +32,9 @@ export async function runHealthChecks(
   onResult: (isReady: boolean, problem: string, host: string) => void,
 ): Promise<string> {
   const beganMs = performance.now();
-  let [wasReady, failures, respondedMs] = [false, 0, beganMs];
+  let wasReady = false;
+  let failures = 0;
+  let respondedMs = beganMs;
   const start = new StartupCheck(path, port, group, startMsMax);
   let hosts = loopbackHosts;
   while (!group.hasEnded) {

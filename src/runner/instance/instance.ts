@@ -47,7 +47,9 @@ export abstract class Instance {
   }
 
   protected setState(state: InstanceState, problem = '', sinceMs = Date.now()): void {
-    [this.state, this.problem, this.sinceMs] = [state, problem, sinceMs];
+    this.state = state;
+    this.problem = problem;
+    this.sinceMs = sinceMs;
     this.machine.changed();
   }
 }

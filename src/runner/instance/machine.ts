@@ -108,7 +108,8 @@ export class Machine implements ReleaseFoldersHost {
 
   /** Creates the folder `home` in `folder`, which only this task can reach. Returns its path. */
   makeHome(task: Task, folder: string, isBuilding = false): string {
-    const [home, uid] = [join(folder, 'home'), this.uidOf(task)];
+    const home = join(folder, 'home');
+    const uid = this.uidOf(task);
     if (!existsSync(home)) {
       mkdirSync(home, { recursive: true, mode: privateDirectoryMode });
       const files = registryFiles.filter(([, source]) => isBuilding && existsSync(source));

@@ -34,7 +34,8 @@ function claim(path: string, mode: number, gid = ownGid): void {
 
 /** Creates the directories for applications, and restricts those that an earlier version left open to other users. */
 export function restrictAppsFolder(folder: string): void {
-  const [releases, run] = [join(folder, 'releases'), join(folder, 'run')];
+  const releases = join(folder, 'releases');
+  const run = join(folder, 'run');
   for (const path of [folder, releases, run]) makePassage(path);
   makePrivate(join(folder, 'npm'));
   for (const path of pathsIn(releases)) closeToOthers(path);

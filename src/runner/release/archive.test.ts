@@ -8,7 +8,8 @@ import { pack, unpack } from './archive.ts';
 test('unpacked files are private and lose special mode bits, and packed ones are readable for older peers', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'selfman-archive-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const [file, release] = [join(folder, 'files.tgz'), join(folder, 'release')];
+  const file = join(folder, 'files.tgz');
+  const release = join(folder, 'release');
   mkdirSync(join(folder, 'bin'));
   for (const name of ['bin/id', 'text']) writeFileSync(join(folder, name), 'content');
   chmodSync(join(folder, 'bin/id'), 0o6777);

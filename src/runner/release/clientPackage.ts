@@ -32,7 +32,8 @@ export function installClientPackage(apps: string): string {
 function copyPublic(source: string, target: string): void {
   makePublic(target);
   for (const entry of readdirSync(source, { withFileTypes: true })) {
-    const [from, to] = [join(source, entry.name), join(target, entry.name)];
+    const from = join(source, entry.name);
+    const to = join(target, entry.name);
     if (entry.isDirectory()) {
       copyPublic(from, to);
       continue;

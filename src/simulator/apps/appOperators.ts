@@ -156,7 +156,8 @@ export class AppOperators implements AppMachines {
 
   /** A decision made during a manager's term must carry that term (HOST-1). */
   #checkTerm(name: string, { term }: { readonly term: number }, { term: decidedIn, instances }: AppPlacements): void {
-    const [before, decision] = [this.#decisions.get(name), JSON.stringify(instances)];
+    const before = this.#decisions.get(name);
+    const decision = JSON.stringify(instances);
     this.#decisions.set(name, { term, decision });
     if (before?.term === term && before.decision !== decision && decidedIn !== term)
       this.#violations.push(`HOST-1: the manager of term ${decidedIn} decided about ${name} in term ${term}`);
@@ -169,7 +170,8 @@ export class AppOperators implements AppMachines {
     this.#ask({ kind: 'getMany', keys }, (answer) => {
       const [manager, ...others] = answer?.kind === 'many' ? answer.answers : [];
       for (const [i, name] of names.entries()) {
-        const [placed, app] = [others[2 * i], others[2 * i + 1]];
+        const placed = others[2 * i];
+        const app = others[2 * i + 1];
         if (app?.kind === 'value') this.#apps.set(name, parsed(app.value));
         if (manager?.kind === 'value' && placed?.kind === 'value')
           this.#checkTerm(name, parsed(manager.value), parsed(placed.value));

@@ -89,7 +89,8 @@ export class LargeSystem implements AppMachines {
   /** Measures the messages and the rows of the store that peers read while nothing happens. */
   measureIdle(forMs: number): IdleLoad {
     const { universe } = this.subject;
-    const [frames, rows] = [universe.network.framesSent, this.#rows];
+    const frames = universe.network.framesSent;
+    const rows = this.#rows;
     universe.runFor(forMs);
     const peerSeconds = (this.#running.length * forMs) / 1_000;
     return { frames: (universe.network.framesSent - frames) / peerSeconds, rows: (this.#rows - rows) / peerSeconds };
@@ -176,7 +177,8 @@ export class LargeSystem implements AppMachines {
     const cell = this.subject.leaders().find(({ from }) => from === at);
     if (cell === undefined) return again();
     const members = membersOf(cell);
-    const [to, from] = [wanted.find((name) => !members.includes(name)), members.find((name) => !wanted.includes(name))];
+    const to = wanted.find((name) => !members.includes(name));
+    const from = members.find((name) => !wanted.includes(name));
     if (to === undefined || from === undefined) return done();
     this.subject.ask(
       { kind: 'arrange', at, wish: { kind: 'move', from, to } },

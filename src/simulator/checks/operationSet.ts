@@ -17,7 +17,8 @@ export class OperationSet {
   #beyond = 0;
 
   constructor(isOptional: readonly boolean[]) {
-    let [must, may] = [0, 0];
+    let must = 0;
+    let may = 0;
     this.#isOptional = isOptional;
     this.#numbers = isOptional.map((one) => (one ? may++ : must++));
     this.#isTaken = new Uint8Array(must);

@@ -99,7 +99,8 @@ export class DataMachine implements PostgresHost {
   #send({ command, timeoutMs, tag }: Omit<Call, 'reply'>, records: RecordClient): void {
     const { random } = this;
     const delayOf = (): number => (random.chance(0.004) ? random.below(2 * timeoutMs) : random.between(1, 30));
-    const [thereMs, backMs] = [delayOf(), delayOf()];
+    const thereMs = delayOf();
+    const backMs = delayOf();
     let answer: Answer | undefined;
     if (this.hasStore) this.#network.universe.after(thereMs, () => void (answer = this.#network.execute(command)));
     const giveUp = (): void => records.onReply({ kind: 'refused', tag, reason: 'timeout' });

@@ -83,8 +83,14 @@ export class PostgresModel {
 
   /** The server ends, and starts again with the next step. */
   stop(role: 'stopped' | 'failed' = 'stopped'): void {
-    [this.#role, this.#leadsIn, this.#names, this.#flushed, this.#waiting] = [role, 0, [''], new Map(), []];
-    [this.#confirmed, this.#isOpen, this.#receives] = [0, false, 0];
+    this.#role = role;
+    this.#leadsIn = 0;
+    this.#names = [''];
+    this.#flushed = new Map();
+    this.#waiting = [];
+    this.#confirmed = 0;
+    this.#isOpen = false;
+    this.#receives = 0;
     this.#mark = this.#reloadMs = this.#trappedMs = undefined;
   }
 
@@ -126,8 +132,11 @@ export class PostgresModel {
 
   #standBy(record: Database): void {
     const { name, random } = this.#host;
-    const [disk, primary, atMs] = [this.#host.disk!, this.#primaryOf(record), this.#host.nowMs()];
-    [this.#role, this.#receives] = ['standby', primary === undefined ? 0 : disk.timeline];
+    const disk = this.#host.disk!;
+    const primary = this.#primaryOf(record);
+    const atMs = this.#host.nowMs();
+    this.#role = 'standby';
+    this.#receives = primary === undefined ? 0 : disk.timeline;
     if (primary === undefined) return;
     const { log, timeline } = primary.disk;
     if (disk.log.at(-1) === log[disk.log.length - 1]) {
@@ -150,7 +159,8 @@ export class PostgresModel {
     else disk.log.push(this.#host.newEntry());
     disk.timeline += Number(disk.promotedIn !== record.term);
     disk.promotedIn = this.#leadsIn = record.term;
-    [this.#role, this.#trappedMs] = ['primary', undefined];
+    this.#role = 'primary';
+    this.#trappedMs = undefined;
   }
 
   #lead({ record, version }: DatabaseOrder): void {
@@ -161,10 +171,16 @@ export class PostgresModel {
     const names = namesOf(record);
     if (JSON.stringify(names) !== JSON.stringify(this.#names)) {
       this.#reloadMs ??= host.nowMs() + host.random.below(reloadMsMax);
-      if (host.nowMs() >= this.#reloadMs) [this.#names, this.#reloadMs] = [names, undefined];
+      if (host.nowMs() >= this.#reloadMs) {
+        this.#names = names;
+        this.#reloadMs = undefined;
+      }
     } else if (names.length === 0) this.#isOpen = true;
     else if (this.#mark?.version !== version) this.#mark = { version, position: log.length };
-    else if (hasFlushed(names[0]!, this.#mark.position)) [this.#confirmed, this.#isOpen] = [version, true];
+    else if (hasFlushed(names[0]!, this.#mark.position)) {
+      this.#confirmed = version;
+      this.#isOpen = true;
+    }
     if (this.#isOpen && this.#waiting.length < 8) this.#waiting.push(log.push(host.newEntry()));
     while (this.#waiting.length > 0 && this.#names.every((peer) => hasFlushed(peer, this.#waiting[0]!)))
       host.onAcknowledged(this.#leadsIn, log, this.#waiting.shift()!);

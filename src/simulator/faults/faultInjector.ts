@@ -152,7 +152,8 @@ function inflictOnAll(faultTarget: FaultTarget, fault: Exclude<Fault, { peer: st
 
 function split(faultTarget: FaultTarget, fault: Extract<Fault, { kind: 'partition' | 'bridge' }>): Undo {
   const { network } = faultTarget.universe;
-  const [left, right] = [hostsOf(faultTarget, fault.left), hostsOf(faultTarget, fault.right)];
+  const left = hostsOf(faultTarget, fault.left);
+  const right = hostsOf(faultTarget, fault.right);
   if (fault.kind === 'partition') {
     network.partition([left, right]);
   } else {

@@ -64,7 +64,8 @@ test('a partitioned ring becomes one ring again by itself', () => {
   const run = new InteractiveRings({ seed: 7, peers: 10, rings: 1, links: 'all', faults: 'mine' });
   run.advanceTo(8_000);
   const names = run.snapshot().peers.map(({ name }) => name);
-  const [left, right] = [names.slice(0, 5), names.slice(5)];
+  const left = names.slice(0, 5);
+  const right = names.slice(5);
   for (const peer of left) run.perform({ kind: 'cut', peer, from: right });
   run.advanceTo(40_000);
   expect(run.snapshot().rings).toHaveLength(2);

@@ -151,7 +151,8 @@ export class InteractiveRings implements InteractiveRun<RingScene, RingIntervent
   }
 
   #introduce(name: string, to: string): string | undefined {
-    const [one, other] = [this.#find(name), this.#find(to)];
+    const one = this.#find(name);
+    const other = this.#find(to);
     if (one === undefined || other === undefined) return `${one === undefined ? name : to} does not run.`;
     if (one === other) return 'A peer cannot be introduced to itself.';
     if (!this.#subject.canTalk(one.host, other.host)) return `${name} and ${to} cannot talk to each other.`;

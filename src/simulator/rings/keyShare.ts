@@ -20,7 +20,8 @@ export function coverageOf(
 ): { readonly twice: number; readonly never: number } {
   const ends = [...new Set(keyShares.flatMap(({ behind, upTo }) => [behind, upTo]))].sort((a, b) => a - b);
   if (ends.length === 0) return { twice: 0, never: 1 };
-  let [twice, never] = [0, 0];
+  let twice = 0;
+  let never = 0;
   for (const [i, end] of ends.entries()) {
     const before = ends[i - 1] ?? ends.at(-1)!;
     const holders = keyShares.filter((one) => isWithin(one, end)).length;

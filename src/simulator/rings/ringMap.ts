@@ -93,7 +93,8 @@ function mapped(ring: readonly Follower[], open: Next, followers: readonly Follo
 }
 
 function hangingOf(one: Follower, next: Next, core: ReadonlySet<Follower>): Hanging {
-  let [root, depth] = [next.get(one)!, 1];
+  let root = next.get(one)!;
+  let depth = 1;
   for (; !core.has(root); depth++) root = next.get(root)!;
   const { name, place } = next.get(one)!;
   return { name: one.name, by: place === one.successor ? name : undefined, root: root.name, depth };

@@ -76,7 +76,8 @@ test('a client without an answer waits for as long as its patience lasts', () =>
 test('swarm testing leaves out other kinds of faults in each seed, and draws the rest by weight', () => {
   const weights = { crash: 8, stall: 1, partition: 1 } as const;
   const sets = new Set<string>();
-  let [crashes, draws] = [0, 0];
+  let crashes = 0;
+  let draws = 0;
   for (let seed = 1; seed <= 50; seed++) {
     const random = new Random(seed);
     const draw = drawFaults(weights, random);

@@ -45,7 +45,8 @@ export function zipf(count: number, skew = 1): Distribution {
   for (let i = 1; i <= count; i++) sums.push((sum += i ** -skew));
   return (random) => {
     const draw = random.fraction() * sum;
-    let [low, high] = [0, count - 1];
+    let low = 0;
+    let high = count - 1;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (sums[middle]! <= draw) low = middle + 1;

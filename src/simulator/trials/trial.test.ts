@@ -32,7 +32,8 @@ const holder = component('holder', {
   setup: (context, { platform, peers, show }: ProgramInit<View>) => {
     const network = context.attach(context.create(platform.transport({ cellar })).provides.cellar);
     const open = new Map<number, Ref<Answer>>();
-    let [value, round] = ['', platform.world.entropy.u32()];
+    let value = '';
+    let round = platform.world.entropy.u32();
     show({ value });
     context.provides.service.on.ask(({ call, reply }) => {
       open.set(++round, reply);

@@ -64,7 +64,8 @@ export function explore<Call, Answer, View>(
 ): Exploration<Call, Answer> {
   const failures: TrialReport<Call, Answer>[] = [];
   const coverage: Record<string, number> = {};
-  let [simulatedMs, done] = [0, 0];
+  let simulatedMs = 0;
+  let done = 0;
   for (; done < seeds && failures.length < failuresMax; done++) {
     const report = simulate(trial, seed + done);
     const violations = [

@@ -6,7 +6,8 @@ const hashedBytes = 64;
 
 function digest(bytes: Bytes, seed: number, length: number): Bytes {
   const result = new Uint8Array(length);
-  const [low, high] = [checksum(bytes, seed), checksum(bytes.subarray(bytes.length >> 1), ~seed)];
+  const low = checksum(bytes, seed);
+  const high = checksum(bytes.subarray(bytes.length >> 1), ~seed);
   for (let i = 0; i < 4; i++) {
     result[i] = low >>> (8 * i);
     result[i + 4] = high >>> (8 * i);

@@ -73,7 +73,8 @@ export class SimulatedConnection implements Connection {
   accept(answer: string): void {
     const other = this.#switchboard.connections.get(answer);
     if (other === undefined || this.#self.side !== other.#self.side) return;
-    const [here, there] = [this.#self.site, other.#self.site];
+    const here = this.#self.site;
+    const there = other.#self.site;
     if (here !== there && !(this.#usesStun && canConnect(here.access, there.access))) return;
     if (here !== there) this.#switchboard.remoteOpened++;
     const handshakeMs = handshakeRoundTrips * this.#lineTo(other).roundTripMs(other.#lineTo(this));

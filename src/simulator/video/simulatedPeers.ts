@@ -168,7 +168,8 @@ export class SimulatedPeers {
       const bytes = new Uint8Array(Math.round((bandwidth * segmentMs * (0.95 + this.#random.fraction() / 10)) / 8_000));
       for (let at = 0; at < bytes.length; at += pieceBytes)
         for (let i = 0; i < 8; i++) bytes[at + i] = this.#random.below(256);
-      const [epoch, init] = [this.#epoch, Uint8Array.of(rendition)];
+      const epoch = this.#epoch;
+      const init = Uint8Array.of(rendition);
       const entry = { rendition, epoch, sequence, discontinuity: epoch - 1, startMs: 0, durationMs: segmentMs, init };
       const announcement = announce(cheapCryptography, this.#secretKey, entry, bytes);
       this.#timelines[rendition]!.add(announcement);

@@ -91,7 +91,8 @@ export class VideoRun {
   }
 
   #inject(): void {
-    const [random, audience] = [this.#random, this.#audience];
+    const random = this.#random;
+    const audience = this.#audience;
     const some = audience.watching.filter(() => random.chance(0.2));
     const alive = audience.peers.peers.filter(({ isAlive }) => isAlive);
     const faults = {

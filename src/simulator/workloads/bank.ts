@@ -60,7 +60,8 @@ export class Bank extends Actor {
   /** Transfers money now as the step says, if all accounts can be read. */
   perform({ from, to, amount }: TransferStep): void {
     this.#readAccounts((accounts) => {
-      const [payer, payee] = [accounts?.[from], accounts?.[to]];
+      const payer = accounts?.[from];
+      const payee = accounts?.[to];
       if (payer !== undefined && payee !== undefined) this.#transfer(payer, payee, amount, () => undefined);
     });
   }

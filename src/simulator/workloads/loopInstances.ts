@@ -73,7 +73,8 @@ export class LoopInstances extends Actor {
       const history = this.#historyOf(name);
       const at = history.findIndex((record, i) => i > 0 && problemOf(history[i - 1]!, record) !== undefined);
       if (at < 0) return [];
-      const [before, after] = [history[at - 1]!, history[at]!];
+      const before = history[at - 1]!;
+      const after = history[at]!;
       return `${problemOf(before, after)}: ${name} went from ${JSON.stringify(before)} to ${JSON.stringify(after)}`;
     });
   }
@@ -151,7 +152,8 @@ export class LoopInstances extends Actor {
       const found = answerIn(reply);
       const record = found?.kind === 'value' ? componentRecordIn(jsonIn(found.value)) : undefined;
       if (found?.kind !== 'value' || record === undefined || record.isHeld === isHeld) return;
-      const [checks, commands] = [[{ key, version: found.version }], [putJson(key, { ...record, isHeld })]];
+      const checks = [{ key, version: found.version }];
+      const commands = [putJson(key, { ...record, isHeld })];
       this.subject.ask({ kind: 'transaction', checks, ranges: [], commands }, timeoutMs, () => {});
     });
   }

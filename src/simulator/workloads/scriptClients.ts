@@ -120,7 +120,8 @@ export class ScriptClients {
 
   #connect(client: number, begin: (send: Send) => void, onRefused?: () => void): void {
     const { universe, hosts } = this.#system;
-    const [reader, host] = [new ReplyReader(), this.#random.pick(hosts)];
+    const reader = new ReplyReader();
+    const host = this.#random.pick(hosts);
     const expected: ((reply: RedisReply | undefined) => void)[] = [];
     let isOpened = false;
     const send: Send = (call, requests, then) => {

@@ -152,7 +152,8 @@ export function combineInto(data: StateData, { keys, how, to }: CommandOf<'combi
 }
 
 export function moveMember(data: StateData, { key, to, member }: CommandOf<'moveMember'>): SimpleAnswer {
-  const [from, target] = [Collection.of(data, key, 'set'), Collection.of(data, to, 'set')];
+  const from = Collection.of(data, key, 'set');
+  const target = Collection.of(data, to, 'set');
   if (from === undefined || (target === undefined && from.count > 0)) return wrongType;
   const row = rowOfName(member);
   if (target === undefined || from.get(row) === undefined) return { kind: 'integer', value: 0 };

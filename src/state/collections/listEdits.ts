@@ -57,7 +57,8 @@ export function positionsIn(
   const { value, rank, countMax = Number.POSITIVE_INFINITY, lengthMax } = query;
   const isDown = rank < 0;
   const places: PlainAnswer[] = [];
-  let [walked, met] = [0, 0];
+  let walked = 0;
+  let met = 0;
   for (const [, one] of list.rows({ from: '', to: undefined }, isDown)) {
     if (places.length >= countMax || (lengthMax > 0 && walked >= lengthMax)) break;
     const place = isDown ? list.count - 1 - walked : walked;

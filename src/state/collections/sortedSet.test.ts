@@ -154,7 +154,8 @@ test('every command for a sorted set has the same effect as on a sorted map, whe
         );
         expect(read({ kind: 'selected', selection: all })).toBe(model.read({ kind: 'selected', selection: all }));
         // Answers without a defined order are compared in any order.
-        const [mine, theirs] = [read(at as CollectionQuery), model.read(at as CollectionQuery)];
+        const mine = read(at as CollectionQuery);
+        const theirs = model.read(at as CollectionQuery);
         if (at.kind === 'elements') expect(mine.split(',').sort()).toEqual(theirs.split(',').sort());
         else expect(mine).toBe(theirs);
         expect(state.state.size.keys).toBe(model.scores.size === 0 ? 0 : 1);

@@ -138,7 +138,8 @@ function memberOf(row: Key): Member {
 }
 
 function rangeOfScores({ from, withoutFrom, to, withoutTo }: Span & { readonly kind: 'scores' }): Range {
-  const [lowest, highest] = [prefixRange(spelledScore(from)), prefixRange(spelledScore(to))];
+  const lowest = prefixRange(spelledScore(from));
+  const highest = prefixRange(spelledScore(to));
   return { from: withoutFrom ? behind(lowest) : lowest.from, to: withoutTo ? highest.from : highest.to };
 }
 

@@ -155,7 +155,8 @@ export class EntryDraft {
     if (this.#runner === undefined) return this.#effectsOf(request);
     if (!coversKeys(request, this.#range)) return { ...this.#effectsOf(request), stop: 'apart' };
     if (request.keys.some((key) => this.#isAwaited((keys) => keys.has(key)))) return undefined;
-    const [checks, commands] = [new Map<Key, number>(), [] as SimpleCommand[]];
+    const checks = new Map<Key, number>();
+    const commands: SimpleCommand[] = [];
     const execute = (one: SimpleCommand): SimpleAnswer => this.#execute(one, checks, commands);
     this.#data.beginOperation();
     const end = runUntilStop<Stop>(this.#runner, request, { nowMs: this.#data.timeMs, execute });

@@ -98,7 +98,8 @@ export class RemoteRun {
   }
 
   run(runner: ScriptRunner): RunEnd {
-    [this.#touched, this.#missing] = [new Set(), new Map()];
+    this.#touched = new Set();
+    this.#missing = new Map();
     const data = new StateData(this.#reader(), '', fullRange);
     Object.assign(data, { timeMs: this.#nowMs, version: this.#newestVersion, level: levelWithScripts });
     data.beginOperation();

@@ -30,7 +30,8 @@ export class DeletedRanges {
 
   /** There is no key from `from` (included) to `to` (excluded). */
   found(from: Key, to: Key | undefined): void {
-    let [begin, end] = [from, to ?? endOfKeys];
+    let begin = from;
+    let end = to ?? endOfKeys;
     if (begin >= end) return;
     for (;;) {
       const [other] = this.#ends.entriesDown('', `${end}\0`);

@@ -94,7 +94,8 @@ test('a merged cell holds the collections of both cells, whatever was on disk', 
         cell.run(command);
         if (isSettled) cell.checkpoint();
       }
-      const [below, above] = [collectionKeys.filter((key) => key < at), collectionKeys.filter((key) => key >= at)];
+      const below = collectionKeys.filter((key) => key < at);
+      const above = collectionKeys.filter((key) => key >= at);
       const held = [...collectionsIn(lower, below), ...collectionsIn(upper, above)];
       lower.absorb(upper);
       expect(collectionsIn(lower)).toEqual(held);

@@ -20,7 +20,8 @@ export function claim(data: StateData, stream: Stream, group: Group, does: Claim
   group.touch(consumer, nowMs, false);
   const entries: StreamEntry[] = [];
   for (const id of does.ids) {
-    const [fields, old] = [stream.fieldsOf(id), group.pendingOf(id)];
+    const fields = stream.fieldsOf(id);
+    const old = group.pendingOf(id);
     if (fields === undefined) group.release(id);
     else if (old === undefined ? does.isForced : nowMs - old.deliveredMs >= does.idleMsMin) {
       const deliveries = does.deliveries ?? (old?.deliveries ?? 1) + (withFields ? 1 : 0);
@@ -55,7 +56,8 @@ function findIdle(
   does: ClaimNext,
 ): (SimpleAnswer & { kind: 'claimed' }) | undefined {
   const countMax = Math.min(does.countMax, deliveredEntriesMax);
-  const [entries, deleted]: [StreamEntry[], StreamId[]] = [[], []];
+  const entries: StreamEntry[] = [];
+  const deleted: StreamId[] = [];
   const result = (next: StreamId) => ({ kind: 'claimed', next, entries, deleted }) as const;
   let attemptsLeft = countMax * claimAttemptsPerEntry;
   for (const { id, deliveredMs } of limited(group.pending(does.first), attemptsLeft + 1)) {

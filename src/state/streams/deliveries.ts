@@ -82,7 +82,8 @@ function deliver(data: StateData, source: StreamSource, command: ReadGroup, coun
   const result = resultOf(data, found, lowestId);
   const { entries } = result;
   if (entries.length === 0 && command.isRetry) return result;
-  const [{ consumer, needsAck }, nowMs] = [command, Math.floor(data.timeMs)];
+  const { consumer, needsAck } = command;
+  const nowMs = Math.floor(data.timeMs);
   group.touch(consumer, nowMs, isNew && needsAck && entries.length > 0);
   if (isNew) advance(stream, group, entries);
   for (const { id, fields } of entries) {

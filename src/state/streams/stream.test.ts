@@ -110,7 +110,8 @@ test('entries, pending entries and their counters follow a model, across checkpo
   const step = fc.tuple(kinds, fc.integer({ min: 1, max: 8 }), fc.constantFrom('', 'a', 'ab'), fc.boolean());
   const numbers = (items: readonly { id: string }[]) => items.map((item) => Number(msOfId(item.id)));
   const property = fc.property(fc.array(step, { minLength: 30, maxLength: 60 }), (steps) => {
-    const [cell, model] = [new LoggedState().raise(levelWithScripts), new Model()];
+    const cell = new LoggedState().raise(levelWithScripts);
+    const model = new Model();
     cell.run(createGroup);
     for (const [kind, n, consumer, isSaved] of steps) {
       cell.run(model.step(kind, n, consumer));

@@ -283,7 +283,9 @@ const none: readonly never[] = [];
 /** The rest of a committed record. Every field is named, because spreading costs ten times as much. */
 function committed({ name, sinceMs }: TransactionRecord, version: number): TransactionRecord {
   const state = 'committed';
-  const [sharedKeys, sharedRanges, ownKeys] = [none, none, none];
+  const sharedKeys = none;
+  const sharedRanges = none;
+  const ownKeys = none;
   return { name, state, version, sinceMs, sharedKeys, sharedRanges, ownKeys, writes: none, elements: none };
 }
 

@@ -19,7 +19,8 @@ export async function probeNat(peer: RTCPeerConnection): Promise<NatClass> {
 export function natClassOf(sdp: string): NatClass {
   const lines = [...sdp.matchAll(/^a=candidate:\S+ 1 udp \d+ ([^\s:]+) (\d+) typ (host|srflx)/gim)];
   const endpoints = (type: string) => new Set(lines.filter((one) => one[3] === type).map(([, a, p]) => `${a}:${p}`));
-  const [local, reflexive] = [endpoints('host'), endpoints('srflx')];
+  const local = endpoints('host');
+  const reflexive = endpoints('srflx');
   if (reflexive.size === 0) return local.size === 0 ? 'unknown' : 'blocked';
   if ([...reflexive].some((endpoint) => local.has(endpoint))) return 'open';
   return reflexive.size > 1 && reflexive.size > local.size ? 'varying' : 'stable';

@@ -21,7 +21,8 @@ export function auction<Bidder>(offers: ReadonlyMap<Bidder, readonly Offer<Bidde
   const waiting = [...offers.keys()];
   for (let bidder = waiting.pop(); bidder !== undefined; bidder = waiting.pop()) {
     let best: Lot<Bidder> | undefined;
-    let [bestProfit, secondProfit] = [0, 0];
+    let bestProfit = 0;
+    let secondProfit = 0;
     for (const { lots, value } of offers.get(bidder)!) {
       for (const lot of lots) {
         const profit = value - lot.price;

@@ -26,7 +26,8 @@ function rig(share = 'all') {
 
 test('under churn every stripe reaches every viewer without a cycle, within the slots of the parents (TV-5)', () => {
   const { hub, parents, report, rounds } = rig();
-  const [random, slots] = [new Random(2), new Map()];
+  const random = new Random(2);
+  const slots = new Map();
   for (let step = 0; step < 300; step++) {
     const viewer = `v${random.below(60)}`;
     slots.set(viewer, random.pick([0, 3, 6, 16]));

@@ -12,7 +12,8 @@ const publicKey = new Uint8Array(32).fill(2);
 function rig() {
   const random = new Random(1);
   const info = { publicKey: hexOf(secretKey), renditions: [{ bandwidth: 664_000 }] };
-  const [nowMs, randomHex] = [() => 0, (digits) => random.hex(digits)];
+  const nowMs = () => 0;
+  const randomHex = (digits) => random.hex(digits);
   const hub = new Hub({ cryptography, secretKey, info: () => info, nowMs, randomHex, toCoordinator: () => undefined });
   const connect = (network, first = { kind: 'hello', publicKey }) => {
     const socket = { messages: [], isClosed: false };

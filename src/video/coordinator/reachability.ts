@@ -36,6 +36,7 @@ function classOf({ report: { nat }, isPermissive }: Member): number {
 }
 
 function pairOf(a: Member, b: Member): number {
-  const [i, j] = [classOf(a), classOf(b)];
+  const i = classOf(a);
+  const j = classOf(b);
   return Math.min(i, j) * classCount + Math.max(i, j);
 }

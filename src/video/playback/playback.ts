@@ -97,7 +97,8 @@ export class Playback {
   /** Starts at the target latency, also after falling out of the playlist. Undefined: nothing new is announced. */
   #nextLive(latencyMs: number): number | undefined {
     const playlist = this.viewer.playlist(this.#options.rendition);
-    const [first, newest] = [playlist[0]?.sequence, playlist.at(-1)?.sequence];
+    const first = playlist[0]?.sequence;
+    const newest = playlist.at(-1)?.sequence;
     if (first === undefined || newest === undefined) return undefined;
     if (this.#next === undefined || this.#next < first - 1) {
       const count = Math.min(playlist.length, Math.ceil(latencyMs / segmentMs));
@@ -115,13 +116,16 @@ export class Playback {
   #append(segment: Segment | undefined): void {
     this.#cancel = undefined;
     if (segment === undefined) return this.#advanceIn(waitMs);
-    const [nowMs, stallMs] = [this.#world.nowMs(), this.#presentStallMs()];
+    const nowMs = this.#world.nowMs();
+    const stallMs = this.#presentStallMs();
     if (stallMs > 0) this.stalls++;
     this.#stalledMs += stallMs;
     this.#longestStallMs = Math.max(this.#longestStallMs, stallMs);
     this.startupMs ??= nowMs - this.#createdMs;
-    const [startMs, durationMs] = [Math.max(nowMs, this.#emptyMs ?? 0), segment.announcement.durationMs - this.#skipMs];
-    const [{ isLive }, latencyMs] = [this.#options.info, this.viewer.latency.targetMs];
+    const startMs = Math.max(nowMs, this.#emptyMs ?? 0);
+    const durationMs = segment.announcement.durationMs - this.#skipMs;
+    const { isLive } = this.#options.info;
+    const latencyMs = this.viewer.latency.targetMs;
     const rate = isLive ? playbackRateFor(startMs - this.#endOf(segment) + durationMs, latencyMs) : 1;
     this.#emptyMs = startMs + durationMs / rate;
     this.#skipMs = 0;

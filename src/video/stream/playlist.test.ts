@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { type Announcement, masterPlaylist, mediaPlaylist } from './index.ts';
 
 function segment(sequence: number, discontinuity: number, durationMs = 2_000): Announcement {
-  const [init, hash] = [Uint8Array.of(discontinuity), Uint8Array.of(sequence)];
+  const init = Uint8Array.of(discontinuity);
+  const hash = Uint8Array.of(sequence);
   return { sequence, discontinuity, durationMs, init, hash, startMs: sequence } as Announcement;
 }
 

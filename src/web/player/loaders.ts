@@ -49,7 +49,8 @@ export function loaderOf<Context extends LoaderContext | FragmentLoaderContext>(
     }
 
     #end(context: Context, loaded: Loaded): void {
-      const [callbacks, { stats }] = [this.#callbacks, this];
+      const callbacks = this.#callbacks;
+      const { stats } = this;
       this.#callbacks = undefined;
       if (loaded === undefined)
         return callbacks?.onError({ code: 503, text: 'No peer has delivered it' }, context, null, stats);

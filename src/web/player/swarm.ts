@@ -150,7 +150,8 @@ export class Swarm {
   }
 
   async #open(): Promise<Loaded> {
-    let [url, found] = [this.#url, await fetchInfo(this.#url)];
+    let url = this.#url;
+    let found = await fetchInfo(this.#url);
     // The peer that has served the page may be gone.
     for (const mirror of this.info?.mirrors ?? []) {
       if (found.ok || (found.error.status > 0 && found.error.status < 500)) break;

@@ -18,7 +18,8 @@ const player = new Player<Scene, Intervention>(begin(), (playback, trailMs) => {
 
 function begin(): Playback<Scene, Intervention> {
   table.clear();
-  const [seed, peers] = [urlOptions.number('seed', 1), urlOptions.number('peers', 5)];
+  const seed = urlOptions.number('seed', 1);
+  const peers = urlOptions.number('peers', 5);
   return new Playback(new InteractiveStore({ seed, peers }));
 }
 

@@ -52,7 +52,8 @@ export class PeerTable {
       button('Cut off', () => this.#perform({ kind: 'cut', peer: name, from: this.#othersThan(name) })),
       button('Leave', () => this.#perform({ kind: 'leave', peer: name })),
     ];
-    const [state, misses] = [make('td', ''), make('td', '')];
+    const state = make('td', '');
+    const misses = make('td', '');
     const made = make('tr', '', make('td', name), state, misses, make('td', '', crash, ...others));
     const row = { row: made, state, misses, crash, others };
     made.dataset['peer'] = name;

@@ -30,10 +30,13 @@ function successorArrow(peer: WatchedPeer, places: ReadonlyMap<string, Point>): 
   const from = places.get(peer.name)!;
   const to = peer.isUp && peer.successor !== undefined ? places.get(peer.successor) : undefined;
   if (to === undefined) return [];
-  const [start, end] = [Math.atan2(from.y, from.x) + 0.1, Math.atan2(to.y, to.x) - 0.12];
+  const start = Math.atan2(from.y, from.x) + 0.1;
+  const end = Math.atan2(to.y, to.x) - 0.12;
   const turn = (((end - start) % (2 * Math.PI)) + 2 * Math.PI) % (2 * Math.PI);
-  const [x1, y1] = [Math.cos(start) * radius, Math.sin(start) * radius];
-  const [x2, y2] = [Math.cos(end) * radius, Math.sin(end) * radius];
+  const x1 = Math.cos(start) * radius;
+  const y1 = Math.sin(start) * radius;
+  const x2 = Math.cos(end) * radius;
+  const y2 = Math.sin(end) * radius;
   const d = `M${x1.toFixed(2)} ${y1.toFixed(2)}A${radius} ${radius} 0 ${turn > Math.PI ? 1 : 0} 1 ${x2.toFixed(2)} ${y2.toFixed(2)}`;
   return [shape('path', { class: 'successor', d, 'data-from': peer.name, 'data-to': peer.successor! })];
 }

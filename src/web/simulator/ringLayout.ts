@@ -38,7 +38,8 @@ export function layOut({ peers, rings }: RingScene, width: number, height: numbe
     names.reduce((found, name) => (ages.get(name)! < ages.get(found)! ? name : found));
   const largest = Math.max(0, ...rings.map(({ names }) => names.length));
   const isSmall = ({ names }: MappedRing): boolean => names.length <= 2 && largest >= 6;
-  const [small, big] = [rings.filter(isSmall), rings.filter((ring) => !isSmall(ring))];
+  const small = rings.filter(isSmall);
+  const big = rings.filter((ring) => !isSmall(ring));
   const homeless = peers.filter(({ name }) => !rings.some(({ names }) => names.includes(name)));
   const shelved = small.length + homeless.length;
   const area = { width, height: shelved > 0 ? height - shelfPx : height };
@@ -95,7 +96,8 @@ function spotsOf(circle: Circle): (readonly [string, Spot])[] {
     const orbit = orbits.get(name) ?? 0;
     const distance = circle.radius + orbit * circle.orbitPx;
     const angle = (i / names.length) * 2 * Math.PI - Math.PI / 2;
-    const [x, y] = [circle.x + Math.cos(angle) * distance, circle.y + Math.sin(angle) * distance];
+    const x = circle.x + Math.cos(angle) * distance;
+    const y = circle.y + Math.sin(angle) * distance;
     return [name, { x, y, circle, orbit }];
   });
 }

@@ -40,11 +40,13 @@ export class RingPicture {
   /** The peer at a point of the page; undefined if there is none. */
   peerAt(clientX: number, clientY: number): string | undefined {
     const { left, top } = this.#svg.getBoundingClientRect();
-    let [nearest, leastPx]: [string | undefined, number] = [undefined, pointerPx];
+    let nearest: string | undefined;
+    let leastPx = pointerPx;
     for (const [name, { x, y }] of this.#places) {
       const px = Math.hypot(x + left - clientX, y + top - clientY);
       if (!isPeer(name) || px >= leastPx) continue;
-      [nearest, leastPx] = [name, px];
+      nearest = name;
+      leastPx = px;
     }
     return nearest;
   }
@@ -110,10 +112,12 @@ function drawCircle({ key, ring, isSmall }: Circle, { scene, places, layout }: S
 /** The line to a peer's successor: along the circle, or straight from a branch. */
 function successorLine({ name, isUp, successor }: RingPeerScene, sheet: Sheet): Element[] {
   const { layout, places } = sheet;
-  const [spot, goal] = [layout.spots.get(name), successor === undefined ? undefined : layout.spots.get(successor)];
+  const spot = layout.spots.get(name);
+  const goal = successor === undefined ? undefined : layout.spots.get(successor);
   const isThere = sheet.scene.peers.some((peer) => peer.name === successor && peer.isUp);
   if (!isUp || !isThere || name === successor || !spot?.circle || !goal) return [];
-  const [from, to] = [places.get(name)!, places.get(successor!)!];
+  const from = places.get(name)!;
+  const to = places.get(successor!)!;
   const attributes = { 'data-from': name, 'data-to': successor! };
   if (spot.orbit > 0) return [hangingLine(from, to, layout.markRadius, attributes)];
   const { d, lengthPx } = arc(from, to, places.get(middleOf(spot.circle.key))!, layout.markRadius);
@@ -122,9 +126,12 @@ function successorLine({ name, isUp, successor }: RingPeerScene, sheet: Sheet): 
 
 function hangingLine(from: Point, to: Point, radius: number, attributes: Readonly<Record<string, string>>): Element {
   const length = Math.max(1, Math.hypot(to.x - from.x, to.y - from.y));
-  const [dx, dy] = [(to.x - from.x) / length, (to.y - from.y) / length];
-  const [x1, y1] = [from.x + dx * radius, from.y + dy * radius];
-  const [x2, y2] = [to.x - dx * (radius + 3), to.y - dy * (radius + 3)];
+  const dx = (to.x - from.x) / length;
+  const dy = (to.y - from.y) / length;
+  const x1 = from.x + dx * radius;
+  const y1 = from.y + dy * radius;
+  const x2 = to.x - dx * (radius + 3);
+  const y2 = to.y - dy * (radius + 3);
   return shape('line', { class: 'hangs', x1, y1, x2, y2, ...attributes });
 }
 
@@ -149,7 +156,8 @@ function arc(
 function barriers({ name, cutFrom, apart }: RingPeerScene, { places }: Sheet): Element[] {
   const lines = (others: readonly string[], kind: string): Element[] =>
     others.flatMap((other) => {
-      const [from, to] = [places.get(name), places.get(other)];
+      const from = places.get(name);
+      const to = places.get(other);
       if (from === undefined || to === undefined) return [];
       return [shape('line', { class: kind, x1: from.x, y1: from.y, x2: to.x, y2: to.y, 'data-to': other })];
     });
@@ -157,10 +165,12 @@ function barriers({ name, cutFrom, apart }: RingPeerScene, { places }: Sheet): E
 }
 
 export function drawMessage(message: Message, places: ReadonlyMap<string, Point>, shownMs: number, r = 2.5): Element[] {
-  const [from, to] = [places.get(message.from), places.get(message.to)];
+  const from = places.get(message.from);
+  const to = places.get(message.to);
   if (from === undefined || to === undefined) return [];
   const way = Math.min(1, (shownMs - message.sentMs) / Math.max(0.001, message.heardMs - message.sentMs));
-  const [x, y] = [from.x + (to.x - from.x) * way, from.y + (to.y - from.y) * way];
+  const x = from.x + (to.x - from.x) * way;
+  const y = from.y + (to.y - from.y) * way;
   return [
     shape('line', { class: 'way', x1: from.x, y1: from.y, x2: x, y2: y }),
     shape('circle', { class: 'message', cx: x, cy: y, r }),

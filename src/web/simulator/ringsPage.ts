@@ -37,8 +37,10 @@ function begin(): Playback<RingScene, RingIntervention> {
   table.clear();
   selected = undefined;
   hovered = undefined;
-  const [seed, peers] = [urlOptions.number('seed', 1), urlOptions.number('peers', 16)];
-  const [rings, links] = [urlOptions.number('rings', 2), urlOptions.choice('links', ringLinks)];
+  const seed = urlOptions.number('seed', 1);
+  const peers = urlOptions.number('peers', 16);
+  const rings = urlOptions.number('rings', 2);
+  const links = urlOptions.choice('links', ringLinks);
   const faults = urlOptions.choice('faults', ringFaults);
   element('quieten').hidden = faults === 'mine';
   return new Playback(new InteractiveRings({ seed, peers, rings: Math.min(rings, peers), links, faults }));

@@ -15,7 +15,8 @@ import type { Address } from '../index.ts';
  * of its peer with the port of the server.
  */
 export function dialled(server: Address, peer: Address): Address {
-  const [own, known] = [parseAddress(server), parseAddress(peer)];
+  const own = parseAddress(server);
+  const known = parseAddress(peer);
   if (!own.ok || !known.ok || !isWildcard(own.value.host)) return server;
   return formatAddress({ host: known.value.host, port: own.value.port });
 }

@@ -200,7 +200,8 @@ export class OutboundLink {
     const now = performance.now();
     this.#unansweredSinceMs ??= now;
     if (this.#isKnocking || now - this.#unansweredSinceMs < silentMs) return;
-    const [parsed, socket] = [parseAddress(this.#address), this.#socket];
+    const parsed = parseAddress(this.#address);
+    const socket = this.#socket;
     if (!parsed.ok) return;
     this.#isKnocking = true;
     probeReachable(parsed.value, (isReached) => {

@@ -44,7 +44,8 @@ const received = (reports: readonly WireReport[]) =>
 const until = (holds: () => boolean) => expect.poll(holds, { interval: 2 }).toBe(true);
 
 test('peers of a secured system exchange small and large frames', async () => {
-  const [a, b] = [await wire(), await wire()];
+  const a = await wire();
+  const b = await wire();
   for (let i = 0; i < 100; i++) transmit(a.wire, b.wire.address, i);
   transmit(a.wire, b.wire.address, 5_000_000);
   transmit(b.wire, a.wire.address, 10);
@@ -53,7 +54,8 @@ test('peers of a secured system exchange small and large frames', async () => {
 });
 
 test('who listens between two peers hears nothing of what they say', async () => {
-  const [a, b] = [await wire(), await wire()];
+  const a = await wire();
+  const b = await wire();
   const heard: Buffer[] = [];
   const between = createServer((near) => {
     const far = connect(Number(b.wire.address.split(':')[1]), '127.0.0.1');

@@ -26,7 +26,10 @@ export function fairShares(flows: readonly Flow[], bandwidthOf: (host: string) =
     for (const link of links) {
       if (link.open.size === 0) continue;
       const share = link.left / link.open.size;
-      if (share < growth) [full, growth] = [link, share];
+      if (share < growth) {
+        full = link;
+        growth = share;
+      }
     }
     for (const index of open) shares[index]! += growth;
     if (full === undefined) return shares; // Their links are unlimited.

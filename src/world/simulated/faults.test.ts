@@ -65,7 +65,8 @@ const textsOf = (subject: Subject) => subject.storage.recover().records.map(({ b
 
 test('loss and duplication have the configured frequency', () => {
   const universe = new Universe({ seed: 1, network: { lossProbability: 0.1, duplicateProbability: 0.2 } });
-  const [a, b] = [new Subject(universe, 'a'), new Subject(universe, 'b')];
+  const a = new Subject(universe, 'a');
+  const b = new Subject(universe, 'b');
   for (let i = 0; i < 2000; i++) {
     a.send(b, i);
     universe.runFor(0.1);
@@ -98,7 +99,8 @@ test('only the bridge hears both sides of a partition', () => {
 
 test('a restarted peer is told that a path is closed, whatever was reported while it was dead', () => {
   const universe = new Universe({ seed: 13, network: { apart: () => true } });
-  const [a, b] = [new Subject(universe, 'a'), new Subject(universe, 'b')];
+  const a = new Subject(universe, 'a');
+  const b = new Subject(universe, 'b');
   a.send(b, 1);
   universe.runFor(100);
   a.host.crash();
@@ -112,7 +114,8 @@ test('a restarted peer is told that a path is closed, whatever was reported whil
 
 test('a clog delays one direction', () => {
   const universe = new Universe({ seed: 3 });
-  const [a, b] = [new Subject(universe, 'a'), new Subject(universe, 'b')];
+  const a = new Subject(universe, 'a');
+  const b = new Subject(universe, 'b');
   universe.network.clog(a.host, b.host, 500);
   a.send(b, 1);
   b.send(a, 1);
@@ -205,7 +208,8 @@ test('clocks drift, jump, and stop while the host is suspended; timers follow th
   const universe = new Universe({ seed: 8 });
   const a = new Subject(universe, 'a');
   const { clock, timer } = a.host.currentRun!.platform.world;
-  const [wall, monotonic] = [clock.wallMs(), clock.monotonicMs()];
+  const wall = clock.wallMs();
+  const monotonic = clock.monotonicMs();
   a.host.clock.setDrift(100);
   universe.runFor(1000);
   expect(clock.monotonicMs() - monotonic).toBeCloseTo(1100, 3);

@@ -49,10 +49,8 @@ function post(names: readonly string[], network: Partial<NetworkConditions>) {
 }
 
 describe('latency', () => {
-  const [here, there] = [
-    { name: 'a', index: 0 },
-    { name: 'b', index: 1 },
-  ];
+  const here = { name: 'a', index: 0 };
+  const there = { name: 'b', index: 1 };
   const draws = (latency: Latency): number[] => {
     const random = new Random(3);
     return Array.from({ length: 10_000 }, () => latency(here, there, random)).sort((a, b) => a - b);

@@ -38,7 +38,8 @@ export type Reach = 'direct' | 'punched' | 'foretold' | 'none';
 /** The result is the same for (a, b) and (b, a). Outsiders know a NAT's mapping only if it is endpoint-independent. */
 export function reachBetween(a: Access, b: Access): Reach {
   if (a === 'open' || b === 'open') return 'direct';
-  const [aIsKnown, bIsKnown] = [a.mapping === 'endpoint', b.mapping === 'endpoint'];
+  const aIsKnown = a.mapping === 'endpoint';
+  const bIsKnown = b.mapping === 'endpoint';
   if (aIsKnown && bIsKnown) return 'punched';
   if (aIsKnown) return reachKnown(a, b);
   if (bIsKnown) return reachKnown(b, a);

@@ -88,7 +88,8 @@ test('peers export every metric that the rules and the dashboard use', async () 
   const { errors } = await outcomeOf('promtool', ['check', 'metrics'], { input: own });
   expect(errors.split('\n').filter((line) => line !== '' && !line.includes('time_ahead_ms'))).toEqual([]);
 
-  const [app, service] = ['shop', 'web'];
+  const app = 'shop';
+  const service = 'web';
   const traffic = [{ app, service, release: 1, requests: 1, failures: 0, cpuMs: 1, latencies: [], idleLatencies: [] }];
   const { text: ofApps } = await metricsOf(
     { ...(await peer.status())!, backups: { isOverdue: false } },

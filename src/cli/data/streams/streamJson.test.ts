@@ -7,11 +7,9 @@ import { elementOf } from './streamRow.ts';
 test('every item of a stream survives a line of JSON, whatever its bytes', () => {
   const bytes = fc.uint8Array({ maxLength: 3 });
   const property = fc.property(fc.bigInt(1n, idPartMax), bytes, bytes, fc.nat(), (ms, first, second, count) => {
-    const [id, group, consumer] = [
-      idOf(ms, 1n),
-      Buffer.from(first).toString('latin1'),
-      Buffer.from(second).toString('latin1'),
-    ];
+    const id = idOf(ms, 1n);
+    const group = Buffer.from(first).toString('latin1');
+    const consumer = Buffer.from(second).toString('latin1');
     const items: StreamItem[] = [
       { kind: 'entry', id, fields: [first, second] },
       { kind: 'header', lastId: id, maxDeletedId: id, entriesAdded: count },

@@ -21,7 +21,8 @@ export async function* streamPages(key: Buffer, ask: Ask): AsyncGenerator<Stream
   yield [{ kind: 'header', lastId, entriesAdded, maxDeletedId: idIn(info.get('max-deleted-entry-id')) }];
   const nameOf = (fields: ReadonlyMap<string, RedisReply>): Buffer => bytesOf(fields.get('name'));
   for (const fields of groups) {
-    const [name, group] = [nameOf(fields), nameOf(fields).toString('latin1')];
+    const name = nameOf(fields);
+    const group = nameOf(fields).toString('latin1');
     yield [
       {
         kind: 'group',

@@ -26,7 +26,8 @@ const invalidType = fail(
 
 /** BITFIELD and BITFIELD_RO. */
 export function planBitfield(request: Request): Plan {
-  const [key, operations] = [request.key(1), parseOperations(request)];
+  const key = request.key(1);
+  const operations = parseOperations(request);
   if (!Array.isArray(operations)) return operations;
   const isRead = operations.every(({ kind }) => kind === 'get');
   if (!isRead && request.word(0) === 'bitfield_ro') return fail('ERR BITFIELD_RO only supports the GET subcommand');
@@ -47,7 +48,7 @@ export function planBitfield(request: Request): Plan {
 
 function parseOperations(request: Request): Operation[] | Failure {
   const operations: Operation[] = [];
-  for (let [at, overflow] = [2, 'wrap']; at < request.count; ) {
+  for (let at = 2, overflow = 'wrap'; at < request.count; ) {
     const kind = request.word(at);
     const next = at + (kind === 'overflow' ? 2 : kind === 'get' ? 3 : 4);
     if (next > request.count) return syntaxError;
@@ -70,7 +71,8 @@ function parseOperations(request: Request): Operation[] | Failure {
 /** A type such as `i16` and an offset. */
 function fieldAt(request: Request, index: number): Field | Failure {
   const type = request.view(index);
-  const [isSigned, isUnsigned] = [type[0] === 0x69, type[0] === 0x75];
+  const isSigned = type[0] === 0x69;
+  const isUnsigned = type[0] === 0x75;
   const width = Number(parseInteger(type.subarray(1)) ?? 0);
   if (!(isSigned || isUnsigned) || width < 1 || width > (isSigned ? 64 : 63)) return invalidType;
   const offset = bitOffsetAt(request, index + 1, width);
@@ -80,7 +82,8 @@ function fieldAt(request: Request, index: number): Field | Failure {
 /** Returns the reply to an operation; undefined after an overflow with FAIL. */
 function apply(patch: StringPatch, operation: Operation): bigint | undefined {
   const { kind, offset, width, isSigned, operand } = operation;
-  const [first, last] = [Math.floor(offset / 8), Math.floor((offset + width - 1) / 8)];
+  const first = Math.floor(offset / 8);
+  const last = Math.floor((offset + width - 1) / 8);
   const shift = BigInt((last + 1) * 8 - offset - width);
   let word = 0n;
   for (let at = first; at <= last; at++) word = (word << 8n) | BigInt(patch.get(at));

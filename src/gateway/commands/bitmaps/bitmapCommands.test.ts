@@ -4,13 +4,19 @@ import { TestGateway } from '../../../../test/rigs/testGateway.ts';
 import { Random } from '../../../base/index.ts';
 
 test('random bits and ranges agree with a text of zeros and ones', () => {
-  const [say, random, bits] = [talkTo(new TestGateway().upgrade()), new Random(1), Array<number>(64).fill(0)];
+  const say = talkTo(new TestGateway().upgrade());
+  const random = new Random(1);
+  const bits = Array<number>(64).fill(0);
   say('SETBIT k 63 0');
   for (let i = 0; i < 100; i++) {
-    const [at, bit, from, width] = [random.below(64), random.below(2), random.below(40), 1 + random.below(24)];
+    const at = random.below(64);
+    const bit = random.below(2);
+    const from = random.below(40);
+    const width = 1 + random.below(24);
     expect(say(`SETBIT k ${at} ${bit}`, `GETBIT k ${at}`)).toBe(`:${bits[at]} :${bit}`);
     bits[at] = bit;
-    const [part, range] = [bits.slice(from, from + width), `${from} ${from + width - 1} BIT`];
+    const part = bits.slice(from, from + width);
+    const range = `${from} ${from + width - 1} BIT`;
     expect(say(`BITCOUNT k ${range}`)).toBe(`:${part.filter(Boolean).length}`);
     expect(say(`BITPOS k ${bit} ${range}`)).toBe(`:${part.includes(bit) ? from + part.indexOf(bit) : -1}`);
     expect(say(`BITFIELD_RO k GET u${width} ${from}`)).toBe(`*1 :${Number.parseInt(part.join(''), 2)}`);

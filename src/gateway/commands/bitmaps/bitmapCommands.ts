@@ -31,10 +31,13 @@ function planGetBit(request: Request): Plan {
 }
 
 function planSetBit(request: Request): Plan {
-  const [key, offset, bit] = [request.key(1), bitOffsetAt(request, 2), numberAt(request, 3)];
+  const key = request.key(1);
+  const offset = bitOffsetAt(request, 2);
+  const bit = numberAt(request, 3);
   if (offset === undefined) return invalidOffset;
   if (bit !== 0 && bit !== 1) return fail('ERR bit is not an integer or out of range');
-  const [at, mask] = [offset >>> 3, 0x80 >>> (offset & 7)];
+  const at = offset >>> 3;
+  const mask = 0x80 >>> (offset & 7);
   return procedure('write', [key], (store, reply) => {
     const part = executeOrRefuse(store, { kind: 'part', key, first: at, last: at });
     const found = part.kind === 'value' ? part.value[0] : undefined;
@@ -57,7 +60,8 @@ function rangeAt(request: Request, index: number): BitRange | Failure {
 }
 
 function planCount(request: Request): Plan {
-  const [key, range] = [request.key(1), request.count === 3 ? syntaxError : rangeAt(request, 2)];
+  const key = request.key(1);
+  const range = request.count === 3 ? syntaxError : rangeAt(request, 2);
   return procedure('read', [key], (store, reply) => {
     const value = stringAt(store, key);
     if (value === undefined) return reply.integer(0);
@@ -68,7 +72,10 @@ function planCount(request: Request): Plan {
 }
 
 function planFind(request: Request): Plan {
-  const [key, bit, range, hasEnd] = [request.key(1), numberAt(request, 2), rangeAt(request, 3), request.count > 4];
+  const key = request.key(1);
+  const bit = numberAt(request, 2);
+  const range = rangeAt(request, 3);
+  const hasEnd = request.count > 4;
   if (bit === undefined) return notAnInteger;
   if (bit !== 0 && bit !== 1) return fail('ERR The bit argument must be 1 or 0.');
   return procedure('read', [key], (store, reply) => {
@@ -106,7 +113,9 @@ function exclusiveOr(result: Bytes, source: Bytes): void {
 }
 
 function planCombine(request: Request): Plan {
-  const [name, to, keys] = [request.word(1), request.key(2), request.keys(3)];
+  const name = request.word(1);
+  const to = request.key(2);
+  const keys = request.keys(3);
   const combine = operators.get(name);
   if (combine === undefined) return syntaxError;
   if (name === 'not' && keys.length > 1) return fail('ERR BITOP NOT must be called with a single source key.');

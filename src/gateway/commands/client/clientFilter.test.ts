@@ -15,7 +15,9 @@ function idsIn(list: string): string[] {
 
 test('CLIENT LIST returns the selected clients', () => {
   const gateway = new TestGateway();
-  const [client] = [gateway.connect(), gateway.connect(), gateway.connect()];
+  const client = gateway.connect();
+  gateway.connect();
+  gateway.connect();
   const lists = each(
     client,
     'CLIENT LIST',
@@ -34,7 +36,9 @@ test('CLIENT LIST returns the selected clients', () => {
 
 test('CLIENT KILL closes the clients that match all filters, and the calling one only with SKIPME no', () => {
   const gateway = new TestGateway();
-  const [client, other, third] = [gateway.connect(), gateway.connect(), gateway.connect()];
+  const client = gateway.connect();
+  const other = gateway.connect();
+  const third = gateway.connect();
   expect(
     each(client, 'CLIENT KILL ID 2 ADDR 127.0.0.1:40003', 'CLIENT KILL ID 2 TYPE normal', 'CLIENT KILL ID 1'),
   ).toEqual([':0\r\n', ':1\r\n', ':0\r\n']);
@@ -54,7 +58,8 @@ test('CLIENT KILL closes the clients that match all filters, and the calling one
 
 test('CLIENT UNBLOCK unblocks another client', () => {
   const gateway = new TestGateway();
-  const [client, waiter] = [gateway.connect(), gateway.connect()];
+  const client = gateway.connect();
+  const waiter = gateway.connect();
   waiter.send('BLPOP queue 0\r\n');
   client.send('INFO clients\r\n');
   expect(client.replies()).toContain('blocked_clients:1\r\n');
@@ -71,7 +76,9 @@ test('CLIENT UNBLOCK unblocks another client', () => {
 
 test('a client that gets an element while it is being unblocked keeps it', () => {
   const gateway = new TestGateway();
-  const [client, waiter, giver] = [gateway.connect(), gateway.connect(), gateway.connect()];
+  const client = gateway.connect();
+  const waiter = gateway.connect();
+  const giver = gateway.connect();
   waiter.send('BLPOP queue 0\r\n');
   gateway.pass(1_000);
   gateway.isHolding = true;

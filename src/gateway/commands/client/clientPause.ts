@@ -51,7 +51,8 @@ export class ClientPause {
 
 /** PAUSE milliseconds [WRITE | ALL], at all peers. */
 export function planPause(request: Request, _client: Client, context: CommandContext): Plan {
-  const [forMs, mode] = [numberAt(request, 2), request.count === 3 ? 'all' : request.word(3)];
+  const forMs = numberAt(request, 2);
+  const mode = request.count === 3 ? 'all' : request.word(3);
   if (request.count > 4) return syntaxError;
   if (mode !== 'all' && mode !== 'write') return fail('ERR CLIENT PAUSE mode must be WRITE or ALL');
   if (forMs === undefined || forMs > pauseMsMax) return fail('ERR timeout is not an integer or out of range');

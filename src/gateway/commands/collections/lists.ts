@@ -43,13 +43,15 @@ export const listCommands: readonly CommandEntry[] = [
     return read(request, { kind: 'slice', first: index, last: index }, renderOne);
   }),
   entry('lrange', 4, 'readonly', '1.0.0', 'Returns a range of elements of a list.', (request) => {
-    const [first, last] = [numberAt(request, 2), numberAt(request, 3)];
+    const first = numberAt(request, 2);
+    const last = numberAt(request, 3);
     if (first === undefined || last === undefined) return notAnInteger;
     return read(request, { kind: 'slice', first, last }, renderValues);
   }),
   entry('lset', 4, 'write denyoom', '1.0.0', 'Sets the value of an element of a list by its index.', planSet),
   entry('ltrim', 4, 'write', '1.0.0', 'Removes the elements outside of a range from a list.', (request) => {
-    const [first, last] = [numberAt(request, 2), numberAt(request, 3)];
+    const first = numberAt(request, 2);
+    const last = numberAt(request, 3);
     if (first === undefined || last === undefined) return notAnInteger;
     return edit(request, { kind: 'trim', first, last });
   }),

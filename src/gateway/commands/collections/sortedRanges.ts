@@ -139,7 +139,8 @@ function optionsOf(request: Request, from: number, fixed: Fixed, mayHaveScores: 
     const by = options.by === undefined ? kinds.get(option) : undefined;
     if (option === 'withscores' && mayHaveScores) options.withScores = true;
     else if (option === 'limit' && i + 2 < request.count) {
-      const [offset, count] = [numberAt(request, i + 1), numberAt(request, i + 2)];
+      const offset = numberAt(request, i + 1);
+      const count = numberAt(request, i + 2);
       if (offset === undefined || count === undefined) return notAnInteger;
       options.limit = { offset, count };
       i += 2;
@@ -171,20 +172,24 @@ function pageOf(limit: Options['limit']): Pick<Selection, 'skip' | 'countMax'> {
 function spanAt(request: Request, first: number, by: By, isDown: boolean): Span | Failure {
   const [low, high] = isDown ? [first + 1, first] : [first, first + 1];
   if (by === 'places') {
-    const [from, to] = [numberAt(request, first), numberAt(request, first + 1)];
+    const from = numberAt(request, first);
+    const to = numberAt(request, first + 1);
     return from === undefined || to === undefined ? notAnInteger : { kind: 'places', first: from, last: to };
   }
   if (by === 'names') return namesAt(request, low, high);
-  const [from, to] = [boundAt(request, low), boundAt(request, high)];
+  const from = boundAt(request, low);
+  const to = boundAt(request, high);
   if (from === undefined || to === undefined) return notARange;
   return { kind: 'scores', from: from.score, withoutFrom: from.isOut, to: to.score, withoutTo: to.isOut };
 }
 
 function namesAt(request: Request, low: number, high: number): Span | Failure {
-  const [from, to] = [nameAt(request, low), nameAt(request, high)];
+  const from = nameAt(request, low);
+  const to = nameAt(request, high);
   if (from === undefined || to === undefined) return notAnItem;
   if (from === 'highest' || to === 'lowest') return nothing;
-  const [lowest, highest] = [from === 'lowest' ? undefined : from, to === 'highest' ? undefined : to];
+  const lowest = from === 'lowest' ? undefined : from;
+  const highest = to === 'highest' ? undefined : to;
   return {
     kind: 'names',
     from: lowest?.name,

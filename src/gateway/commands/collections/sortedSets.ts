@@ -73,7 +73,8 @@ function planAdd(request: Request): Plan {
   while (at < request.count && addOptions.has(request.word(at))) given.add(request.word(at++));
   const isEven = at < request.count && (request.count - at) % 2 === 0;
   if (!isEven) return syntaxError;
-  const [increments, isAbsent] = [given.has('incr'), given.has('nx')];
+  const increments = given.has('incr');
+  const isAbsent = given.has('nx');
   if (isAbsent && given.has('xx')) return fail('ERR XX and NX options at the same time are not compatible');
   if ([isAbsent, given.has('gt'), given.has('lt')].filter(Boolean).length > 1) {
     return fail('ERR GT, LT, and/or NX options at the same time are not compatible');

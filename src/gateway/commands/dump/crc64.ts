@@ -2,11 +2,13 @@ import type { Bytes } from '../../../base/index.ts';
 
 /** The Jones polynomial with its bits reversed. */
 const polynomial = 0x95ac9329ac4bc9b5n;
-const [lows, highs] = [new Int32Array(256), new Int32Array(256)];
+const lows = new Int32Array(256);
+const highs = new Int32Array(256);
 for (let byte = 0; byte < 256; byte++) {
   let rest = BigInt(byte);
   for (let bit = 0; bit < 8; bit++) rest = (rest >> 1n) ^ (rest & 1n ? polynomial : 0n);
-  [lows[byte], highs[byte]] = [Number(rest & 0xffff_ffffn), Number(rest >> 32n)];
+  lows[byte] = Number(rest & 0xffff_ffffn);
+  highs[byte] = Number(rest >> 32n);
 }
 
 /** The checksum of a payload, as a signed number. */

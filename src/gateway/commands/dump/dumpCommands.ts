@@ -41,7 +41,8 @@ function planDump(request: Request): Plan {
 function planRestore(request: Request): Plan {
   const options = optionsOf(request);
   if ('error' in options) return options;
-  const [key, ttlMs] = [request.key(1), timeAt(request, 2, { unitMs: 1, isAbsolute: true })];
+  const key = request.key(1);
+  const ttlMs = timeAt(request, 2, { unitMs: 1, isAbsolute: true });
   const given = { ...options, key, ttlMs, payload: request.copy(3) };
   return { kind: 'procedure', keys: [key], isRead: false, run: (store, reply) => restore(given, store, reply) };
 }

@@ -40,7 +40,8 @@ export function readZiplist(outer: RdbReader): Packed[] {
 
 export function readIntset(outer: RdbReader): Packed[] {
   const reader = new RdbReader(outer.string(), outer.budget);
-  const [size, count] = [reader.unsigned(4), reader.unsigned(4)];
+  const size = reader.unsigned(4);
+  const count = reader.unsigned(4);
   check(size === 2 || size === 4 || size === 8);
   outer.budget.spend(count, 0);
   const items = Array.from({ length: count }, () => reader.signed(size));

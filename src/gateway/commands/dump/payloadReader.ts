@@ -51,7 +51,8 @@ export function valueOfPayload(payload: Bytes): Result<Value, string> {
     return failure('ERR DUMP payload version or checksum are wrong');
   try {
     const reader = new RdbReader(payload.subarray(0, end));
-    const [type, isValkey] = [reader.byte(), version >= valkeyVersions.first];
+    const type = reader.byte();
+    const isValkey = version >= valkeyVersions.first;
     const read = isValkey && type > valkeyVersions.sharedTypeMax ? undefined : readers[type];
     return read === undefined ? failure(unsupported(type, isValkey)) : success(read(reader));
   } catch (thrown) {

@@ -37,9 +37,13 @@ export function readStream(reader: RdbReader, revision: number): StreamValue {
 function readNode(reader: RdbReader): Entry[] {
   const base = keyOfBytes(reader.string());
   check(base.length === lowestId.length);
-  const [ms, sequence] = [msOfId(base), sequenceOfId(base)];
+  const ms = msOfId(base);
+  const sequence = sequenceOfId(base);
   const items = new Items(readListpack(reader));
-  const [liveCount, , names] = [items.count(), items.count(), items.strings(items.count())];
+  const liveCount = items.count();
+  // The number of deleted entries.
+  items.count();
+  const names = items.strings(items.count());
   const nameBytes = names.reduce((sum, name) => sum + name.length, 0);
   check(items.count() === 0);
   const entries: Entry[] = [];
@@ -73,7 +77,8 @@ function readGroup(reader: RdbReader, revision: number): Group {
   };
   const consumers = distinct(
     reader.repeat(() => {
-      const [name, seenMs] = [readName(reader), readTime(reader) ?? 0];
+      const name = readName(reader);
+      const seenMs = readTime(reader) ?? 0;
       const activeMs = revision >= 3 ? readTime(reader) : seenMs;
       reader.repeat(() => assign(name));
       return [name, { seenMs, activeMs }];

@@ -39,9 +39,11 @@ export interface Group {
 
 /** The stream in the rows of a `contents` answer, which are in order. */
 export function streamOfRows(rows: readonly Element[]): StreamValue {
-  const [entries, groups] = [[] as Entry[], new Map<Key, Group>()];
+  const entries: Entry[] = [];
+  const groups = new Map<Key, Group>();
   for (const { name, value } of rows) {
-    const [prefix, rest] = [name[0], name.slice(1)];
+    const prefix = name[0];
+    const rest = name.slice(1);
     if (prefix === prefixes.entry) entries.push({ id: rest, fields: streamRecordOf(entryFields, value) });
     if (prefix === prefixes.group)
       groups.set(rest, { ...streamRecordOf(groupRecord, value), consumers: new Map(), pending: new Map() });
@@ -66,7 +68,8 @@ export function rowsOfStream(stream: StreamValue): Element[] {
 }
 
 function rowsOfGroup(name: Key, group: Group): Element[] {
-  const [scope, owned] = [delimited(name), idsByConsumer(group)];
+  const scope = delimited(name);
+  const owned = idsByConsumer(group);
   const record = { ...group, pendingCount: group.pending.size, consumerCount: group.consumers.size };
   const rows = [{ name: prefixes.group + name, value: encode(groupRecord, record) }];
   for (const [consumer, times] of group.consumers) {

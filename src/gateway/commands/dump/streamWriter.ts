@@ -27,7 +27,8 @@ export function writeStream(writer: Writer, stream: StreamValue, onProgress: () 
 
 function itemsOfNode(entries: readonly Entry[]): Packed[] {
   const base = entries[0]!;
-  const [ms, sequence] = [msOfId(base.id), sequenceOfId(base.id)];
+  const ms = msOfId(base.id);
+  const sequence = sequenceOfId(base.id);
   const names = base.fields.filter((_, i) => i % 2 === 0);
   const bodies = entries.flatMap(({ id, fields }) => {
     const isSame = fields.length === base.fields.length && names.every((name, i) => bytesEqual(name, fields[2 * i]!));

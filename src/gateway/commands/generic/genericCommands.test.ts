@@ -10,7 +10,8 @@ function withPatterns(...keys: string[]) {
   const users = new UserDirectory((password) => password, { ...newUser('selfman'), ...open, keys: ['*'] });
   users.learn('app', { ...newUser('app'), ...open, keys });
   const gateway = new TestGateway(undefined, users).upgrade();
-  const [admin, app] = [talkTo(gateway), talkTo(gateway)];
+  const admin = talkTo(gateway);
+  const app = talkTo(gateway);
   expect([admin('AUTH selfman any'), app('AUTH app any')]).toEqual(['+OK', '+OK']);
   return { admin, app };
 }

@@ -5,8 +5,10 @@ import { planRandomKey } from './randomKey.ts';
 import { planSort } from './sort.ts';
 import { planWait, planWaitForDisks } from './wait.ts';
 
-const [entry, keyless] = [entriesOf('generic'), entriesOf('generic', noKeys)];
-const [string, server] = [entriesOf('string'), entriesOf('server')];
+const entry = entriesOf('generic');
+const keyless = entriesOf('generic', noKeys);
+const string = entriesOf('string');
+const server = entriesOf('server');
 
 export const genericCommands: readonly CommandEntry[] = [
   entry('sort', -2, 'write denyoom movablekeys', '1.0.0', 'Returns or stores a collection in order.', planSort),

@@ -20,10 +20,12 @@ interface Match {
 
 /** LCS key key [LEN] [IDX] [MINMATCHLEN n] [WITHMATCHLEN] */
 export function planLcs(request: Request): Plan {
-  const [keys, options] = [[request.key(1), request.key(2)] as const, parseOptions(request)];
+  const keys = [request.key(1), request.key(2)] as const;
+  const options = parseOptions(request);
   if ('error' in options) return options;
   return procedure('read', keys, (store, reply) => {
-    const [first, second] = [textAt(store, keys[0]), textAt(store, keys[1])];
+    const first = textAt(store, keys[0]);
+    const second = textAt(store, keys[1]);
     const matches = matchesOf(store, first, second);
     const length = matches.reduce((sum, match) => sum + match.length, 0);
     if (options.flags.has('len')) return reply.integer(length);
@@ -56,9 +58,10 @@ function textAt(store: ProcedureStore, key: Key): Bytes {
 
 /** The parts of a longest common subsequence, from the end. Among several it chooses the one that Redis does. */
 function matchesOf(store: ProcedureStore, first: Bytes, second: Bytes): Match[] {
-  const [lengths, width] = [lengthTable(store, first, second), second.length + 1];
+  const lengths = lengthTable(store, first, second);
+  const width = second.length + 1;
   const matches: Match[] = [];
-  for (let [i, j] = [first.length, second.length]; i > 0 && j > 0; ) {
+  for (let i = first.length, j = second.length; i > 0 && j > 0; ) {
     if (first[i - 1] === second[j - 1]) {
       const open = matches.at(-1);
       const continues = open?.inFirst === i && open.inSecond === j;
@@ -87,7 +90,8 @@ function lengthTable(store: ProcedureStore, first: Bytes, second: Bytes): Uint16
 }
 
 function sayMatches(reply: ReplyWriter, matches: readonly Match[], total: number, { flags, lengthMin }: Options): void {
-  const [shown, hasLengths] = [matches.filter(({ length }) => length >= lengthMin), flags.has('withmatchlen')];
+  const shown = matches.filter(({ length }) => length >= lengthMin);
+  const hasLengths = flags.has('withmatchlen');
   reply.map(2);
   reply.bulkKey('matches');
   reply.array(shown.length);

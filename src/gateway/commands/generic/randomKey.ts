@@ -16,7 +16,8 @@ import { keysOf } from '../wholeSpace.ts';
 type Reads<T> = Generator<Command, T, Answer>;
 
 export function planRandomKey(_request: Request, client: Client, { users, world }: CommandContext): Plan {
-  const [random, mayUse] = [client.random ?? new Random(world.entropy.u32()), usableKeys(client, users)];
+  const random = client.random ?? new Random(world.entropy.u32());
+  const mayUse = usableKeys(client, users);
   const patterns = users === undefined ? ['*'] : (rightsOf(client, users)?.user.keys ?? []);
   const prefixes = random.shuffle([...new Set(patterns.map((pattern) => Glob.of(pattern)?.prefix ?? ''))]);
   const say = (reply: ReplyWriter, keys: readonly Key[]): void =>
@@ -52,7 +53,8 @@ function keysIn(answer: Answer): Key[] {
  * chooses a random value for the first byte in which the keys that are left differ.
  */
 function* sampleOf(whole: Range, random: Random): Reads<Key[]> {
-  let [range, keys] = [whole, keysIn(yield keysOf(whole, randomKeyPageRows))];
+  let range = whole;
+  let keys = keysIn(yield keysOf(whole, randomKeyPageRows));
   for (let step = 0; step < randomKeyStepsMax && keys.length >= randomKeyPageRows; step++) {
     const first = keys[0]!;
     const [last = first] = keysIn(yield { ...keysOf(range, 1), isDown: true } as Command);
@@ -60,14 +62,16 @@ function* sampleOf(whole: Range, random: Random): Reads<Key[]> {
     while (shared < first.length && first[shared] === last[shared]) shared++;
     if (shared >= last.length) break;
     // -1 stands for the key that ends there.
-    const [low, high] = [shared < first.length ? first.charCodeAt(shared) : -1, last.charCodeAt(shared)];
+    const low = shared < first.length ? first.charCodeAt(shared) : -1;
+    const high = last.charCodeAt(shared);
     const byte = low + random.below(Math.max(1, high - low + 1));
     if (byte < 0) return [first];
     const from = first.slice(0, shared) + String.fromCharCode(byte);
     const page = keysIn(yield keysOf({ from, to: range.to }, randomKeyPageRows));
     if (page.length === 0) break;
     const prefix = page[0]!.slice(0, shared + 1);
-    [range, keys] = [prefixRange(prefix), page.filter((key) => key.startsWith(prefix))];
+    range = prefixRange(prefix);
+    keys = page.filter((key) => key.startsWith(prefix));
   }
   return keys;
 }

@@ -20,7 +20,8 @@ interface Row {
 
 /** SORT and SORT_RO. */
 export function planSort(request: Request): Plan {
-  const [key, options] = [request.key(1), parseSortOptions(request)];
+  const key = request.key(1);
+  const options = parseSortOptions(request);
   if ('error' in options) return options;
   const { to } = options;
   if (to === undefined) {

@@ -20,7 +20,8 @@ export interface SortOptions {
 export function parseSortOptions(request: Request): SortOptions | Failure {
   const options: SortOptions = { isDown: false, isAlpha: false, isSorted: true, skip: 0, count: Infinity, gets: [] };
   for (let at = 2; at < request.count; at++) {
-    const [word, left] = [request.word(at), request.count - at - 1];
+    const word = request.word(at);
+    const left = request.count - at - 1;
     if (word === 'asc' || word === 'desc') options.isDown = word === 'desc';
     else if (word === 'alpha') options.isAlpha = true;
     else if (word === 'get' && left >= 1) options.gets.push(request.key(++at));
@@ -29,7 +30,8 @@ export function parseSortOptions(request: Request): SortOptions | Failure {
       options.by = request.key(++at);
       options.isSorted &&= options.by.includes('*');
     } else if (word === 'limit' && left >= 2) {
-      const [skip, count] = [numberAt(request, ++at), numberAt(request, ++at)];
+      const skip = numberAt(request, ++at);
+      const count = numberAt(request, ++at);
       if (skip === undefined || count === undefined) return notAnInteger;
       options.skip = Math.max(0, skip);
       options.count = count < 0 ? Infinity : count;

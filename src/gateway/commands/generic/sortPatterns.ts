@@ -25,7 +25,8 @@ export class SortPatterns {
     if (star < 0) return elements.map((element) => this.#counted(pattern === '#' ? element : undefined));
     const arrow = pattern.indexOf('->', star);
     const field = arrow < 0 ? '' : pattern.slice(arrow + 2);
-    const [before, after] = [pattern.slice(0, star), pattern.slice(star + 1, field === '' ? undefined : arrow)];
+    const before = pattern.slice(0, star);
+    const after = pattern.slice(star + 1, field === '' ? undefined : arrow);
     const values: (Key | undefined)[] = [];
     for (let at = 0; at < elements.length; at += sortedBatchKeys) {
       const keys = elements.slice(at, at + sortedBatchKeys).map((element) => before + element + after);

@@ -15,7 +15,8 @@ export function planWait(request: Request, client: Client, context: CommandConte
 
 /** WAITAOF local replicas timeout. The first copy counts as the local one. */
 export function planWaitForDisks(request: Request, client: Client, context: CommandContext): Plan {
-  const [local, replicas] = [numberAt(request, 1), numberAt(request, 2)];
+  const local = numberAt(request, 1);
+  const replicas = numberAt(request, 2);
   if (local === undefined) return notAnInteger;
   if (local !== 0 && local !== 1) return fail('ERR value is out of range, value must between 0 and 1');
   if (replicas === undefined || replicas < 0) return fail('ERR value is out of range, must be positive');

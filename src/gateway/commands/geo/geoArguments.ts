@@ -19,7 +19,8 @@ export interface Area {
 
 /** `longitude latitude`. */
 export function pointAt(request: Request, index: number): Point | Failure {
-  const [longitude, latitude] = [scoreAt(request, index), scoreAt(request, index + 1)];
+  const longitude = scoreAt(request, index);
+  const latitude = scoreAt(request, index + 1);
   if (longitude === undefined || latitude === undefined) return notAFloat;
   if (Math.abs(longitude) <= longitudeMax && Math.abs(latitude) <= latitudeMax) return { longitude, latitude };
   const texts = [longitude, latitude].map((one) => (Number.isFinite(one) ? one.toFixed(6) : textOfScore(one)));
@@ -33,7 +34,8 @@ export function unitAt(request: Request, index: number): number | Failure {
 
 /** `radius unit`. */
 export function circleAt(request: Request, index: number): Area | Failure {
-  const [radius, unitMeters] = [scoreAt(request, index), unitAt(request, index + 1)];
+  const radius = scoreAt(request, index);
+  const unitMeters = unitAt(request, index + 1);
   if (radius === undefined) return fail('ERR need numeric radius');
   if (radius < 0) return fail('ERR radius cannot be negative');
   if (typeof unitMeters !== 'number') return unitMeters;
@@ -42,11 +44,9 @@ export function circleAt(request: Request, index: number): Area | Failure {
 
 /** `width height unit`. */
 export function boxAt(request: Request, index: number): Area | Failure {
-  const [width, height, unitMeters] = [
-    scoreAt(request, index),
-    scoreAt(request, index + 1),
-    unitAt(request, index + 2),
-  ];
+  const width = scoreAt(request, index);
+  const height = scoreAt(request, index + 1);
+  const unitMeters = unitAt(request, index + 2);
   if (width === undefined) return fail('ERR need numeric width');
   if (height === undefined) return fail('ERR need numeric height');
   if (width < 0 || height < 0) return fail('ERR height or width cannot be negative');

@@ -6,7 +6,8 @@ import { pointOfScore, scoreOfPoint, scoresOf } from './geohash.ts';
 import { coveringTiles, distanceBetween, distanceWithin, partsInReach } from './shape.ts';
 
 test('a search finds the same members as a look at each, also across the date line', () => {
-  const [say, random] = [talkTo(new TestGateway().upgrade()), new Random(1)];
+  const say = talkTo(new TestGateway().upgrade());
+  const random = new Random(1);
   const point = () => ({
     longitude: ((355 + 10 * random.fraction()) % 360) - 180,
     latitude: 60 + 9 * random.fraction(),
@@ -16,7 +17,8 @@ test('a search finds the same members as a look at each, also across the date li
   const points = Array.from({ length: 400 }, (_, i) => (i % 2 === 0 ? crowded : point()));
   say(`GEOADD k ${points.map(({ longitude, latitude }, i) => `${longitude} ${latitude} m${i}`).join(' ')}`);
   for (let i = 0; i < 20; i++) {
-    const [center, radius] = [point(), random.below(600_000)];
+    const center = point();
+    const radius = random.below(600_000);
     const near = points.flatMap((one, j) =>
       distanceBetween(center, pointOfScore(scoreOfPoint(one))) <= radius ? [`m${j}`] : [],
     );
@@ -29,7 +31,9 @@ test('the parts of tiles that a shape cannot reach hold none of its points', () 
   const random = new Random(2);
   const point = () => ({ longitude: 360 * random.fraction() - 180, latitude: 170 * random.fraction() - 85 });
   for (let i = 0; i < 200; i++) {
-    const [center, width, height] = [point(), random.below(9e6), random.below(9e6)];
+    const center = point();
+    const width = random.below(9e6);
+    const height = random.below(9e6);
     const shape =
       i % 2 === 0 ? ({ kind: 'box', width, height } as const) : ({ kind: 'circle', radius: width } as const);
     const tiles = coveringTiles(shape, center);
@@ -55,7 +59,8 @@ test('scores, hashes and distances are those of Redis', () => {
 });
 
 test('a destination that cannot hold a member keeps its value', () => {
-  const [say, to] = [talkTo(new TestGateway().upgrade()), 't'.repeat(1_000)];
+  const say = talkTo(new TestGateway().upgrade());
+  const to = 't'.repeat(1_000);
   say(`GEOADD k 0 0 ${'m'.repeat(1_000)}`, `SET ${to} old`);
   expect(say(`GEORADIUS k 0 0 1 km STORE ${to}`, `GET ${to}`)).toMatch(/^-ERR .* old$/);
 });

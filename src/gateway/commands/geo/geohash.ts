@@ -36,7 +36,8 @@ export function edgesOf({ column, row, depth }: Tile): Record<'west' | 'east' | 
 /** The scores [from, to) of the points in a tile. The bits of a score alternate between column and row. */
 export function scoresOf({ column, row, depth }: Tile): { readonly from: number; readonly to: number } {
   const interleave = (shift: number): number => 2 * spread(column >>> shift) + spread(row >>> shift);
-  const [code, size] = [interleave(16) * 2 ** 32 + interleave(0), 4 ** (fullDepth - depth)];
+  const code = interleave(16) * 2 ** 32 + interleave(0);
+  const size = 4 ** (fullDepth - depth);
   return { from: code * size, to: (code + 1) * size };
 }
 
@@ -47,7 +48,8 @@ export function scoreOfPoint(point: Point): number {
 /** The center of the tile of a score. Any number gives a point on the map. */
 export function pointOfScore(score: number): Point {
   const whole = Math.trunc(score);
-  const [high, low] = [Math.floor(whole / 2 ** 32) >>> 0, whole >>> 0];
+  const high = Math.floor(whole / 2 ** 32) >>> 0;
+  const low = whole >>> 0;
   const indexAt = (shift: number): number => gather(high >>> shift) * 2 ** 16 + gather(low >>> shift);
   const { west, east, south, north } = edgesOf({ column: indexAt(1), row: indexAt(0), depth: fullDepth });
   return { longitude: Math.min(longitudeMax, (west + east) / 2), latitude: Math.min(latitudeMax, (south + north) / 2) };

@@ -56,7 +56,8 @@ function find(store: ProcedureStore, search: Search): Match[] {
 }
 
 function collect(read: Read, search: Search, size: number, countMax: number): Match[] {
-  const [center, { shape, unitMeters }] = [centerOf(read, search), search.area];
+  const center = centerOf(read, search);
+  const { shape, unitMeters } = search.area;
   const matches: Match[] = [];
   // Smaller tiles cost more reads, and save members.
   const times = size > geoPageRowsMax ? 2 : 0;
@@ -81,7 +82,7 @@ function centerOf(read: Read, { center }: Search): Point {
 /** Reads page by page, so that a search can end early. `skip` counts the members that were read at the score `from`. */
 function* membersIn(read: Read, tile: Tile): Generator<Member> {
   let { from, to } = scoresOf(tile);
-  for (let [skip, countMax] = [0, geoFirstPageRows]; ; countMax = Math.min(2 * countMax, geoPageRowsMax)) {
+  for (let skip = 0, countMax = geoFirstPageRows; ; countMax = Math.min(2 * countMax, geoPageRowsMax)) {
     const span = { kind: 'scores', from, withoutFrom: false, to, withoutTo: true } as const;
     const page = read({ kind: 'selected', selection: { span, isDown: false, skip, countMax } });
     if (page.kind !== 'elements') return;

@@ -59,7 +59,8 @@ function parseCircle(request: Request, draft: Draft): number | Failure {
 
 /** Undefined if the word is no option about the result. */
 function parseOption(request: Request, at: number, name: string, draft: Draft): number | Failure | undefined {
-  const [word, hasValue] = [request.word(at), at + 1 < request.count];
+  const word = request.word(at);
+  const hasValue = at + 1 < request.count;
   if (word === 'withdist' || word === 'withhash' || word === 'withcoord' || word === 'any') draft.flags.add(word);
   else if (word === 'asc' || word === 'desc') draft.order = word;
   else if (word === 'storedist' && name === 'geosearchstore') draft.storesDistance = true;
@@ -77,7 +78,8 @@ function parseOption(request: Request, at: number, name: string, draft: Draft): 
 
 /** The center or the shape of GEOSEARCH. */
 function parsePlace(request: Request, at: number, name: string, draft: Draft): number | Failure {
-  const [word, left] = [name.startsWith('geosearch') ? request.word(at) : '', request.count - at - 1];
+  const word = name.startsWith('geosearch') ? request.word(at) : '';
+  const left = request.count - at - 1;
   if (word === 'frommember' && left >= 1 && typeof draft.center !== 'object') {
     draft.center = request.key(at + 1);
     return at + 2;

@@ -25,7 +25,8 @@ const neighbors = [
 
 /** The distance on a sphere in meters, by the haversine formula. */
 export function distanceBetween(a: Point, b: Point): number {
-  const [first, second] = [a.latitude * radiansPerDegree, b.latitude * radiansPerDegree];
+  const first = a.latitude * radiansPerDegree;
+  const second = b.latitude * radiansPerDegree;
   const across = Math.sin((b.longitude * radiansPerDegree - a.longitude * radiansPerDegree) / 2);
   if (across === 0) return earthRadius * Math.abs(second - first);
   const along = Math.sin((second - first) / 2);
@@ -47,7 +48,8 @@ export function distanceWithin(shape: Shape, center: Point, point: Point): numbe
 export function coveringTiles(shape: Shape, center: Point): Tile[] {
   const bounds = boundsOf(shape, center);
   let tile = tileOf(center, depthFor(shape, center));
-  const [above, below] = [edgesOf(moved(tile, 1, 1)), edgesOf(moved(tile, -1, -1))];
+  const above = edgesOf(moved(tile, 1, 1));
+  const below = edgesOf(moved(tile, -1, -1));
   const isTooSmall =
     above.north < bounds.north || above.east < bounds.east || below.south > bounds.south || below.west > bounds.west;
   if (isTooSmall && tile.depth > 1) tile = tileOf(center, tile.depth - 1);

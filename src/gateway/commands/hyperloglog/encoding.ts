@@ -8,8 +8,11 @@ import { type Registers, registerCount } from './registers.ts';
 // Sparse: runs. `00llllll` and `01llllll llllllll` are l + 1 zeros; `1vvvvvll` is l + 1 registers of value v + 1.
 
 const magic = 'HYLL';
-const [encodingAt, countAt, headerBytes] = [4, 8, 16];
-const [dense, sparse] = [0, 1];
+const encodingAt = 4;
+const countAt = 8;
+const headerBytes = 16;
+const dense = 0;
+const sparse = 1;
 const denseBytes = headerBytes + (registerCount * 6) / 8;
 const sparseValueMax = 32;
 
@@ -34,7 +37,7 @@ export function cachedCountOf(value: Bytes): bigint | undefined {
 /** Raises registers to those of a value with a valid header. Returns false if the value is corrupt. */
 export function mergeInto(registers: Registers, value: Bytes): boolean {
   if (!isDense(value)) return mergeSparse(registers, value);
-  for (let [index, at] = [0, headerBytes]; at < denseBytes; at += 3) {
+  for (let index = 0, at = headerBytes; at < denseBytes; at += 3) {
     let four = value[at]! | (value[at + 1]! << 8) | (value[at + 2]! << 16);
     for (const end = index + 4; index < end; index++, four >>>= 6)
       registers[index] = Math.max(registers[index]!, four & 63);
@@ -43,13 +46,15 @@ export function mergeInto(registers: Registers, value: Bytes): boolean {
 }
 
 function mergeSparse(registers: Registers, value: Bytes): boolean {
-  let [index, at] = [0, headerBytes];
+  let index = 0;
+  let at = headerBytes;
   while (at < value.length && index < registerCount) {
     const code = value[at++]!;
     if (code < 0x40) index += code + 1;
     else if (code < 0x80) index += (code & 0x3f) * 256 + (value[at++] ?? 0) + 1;
     else {
-      const [rank, end] = [((code >>> 2) & 0x1f) + 1, index + (code & 3) + 1];
+      const rank = ((code >>> 2) & 0x1f) + 1;
+      const end = index + (code & 3) + 1;
       if (end > registerCount) return false;
       for (; index < end; index++) registers[index] = Math.max(registers[index]!, rank);
     }
@@ -82,7 +87,8 @@ function encodeSparse(registers: Registers): Bytes | undefined {
   const value = new Uint8Array(sparseBytesMax);
   let at = headerBytes;
   for (let index = 0; index < registerCount; ) {
-    const [rank, first] = [registers[index]!, index];
+    const rank = registers[index]!;
+    const first = index;
     const end = rank === 0 ? registerCount : Math.min(registerCount, first + 4);
     while (index < end && registers[index] === rank) index++;
     const more = index - first - 1;

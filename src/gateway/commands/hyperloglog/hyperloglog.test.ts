@@ -8,7 +8,8 @@ import { registerCount } from './registers.ts';
 test('random registers survive their encoding, and a sparse value of another length is corrupt', () => {
   const random = new Random(1);
   for (let i = 0; i < 100; i++) {
-    const [registers, decoded] = [new Uint8Array(registerCount), new Uint8Array(registerCount)];
+    const registers = new Uint8Array(registerCount);
+    const decoded = new Uint8Array(registerCount);
     for (let runs = random.below(1_500), highest = random.pick([2, 32, 51]); runs > 0; runs--) {
       const at = random.below(registerCount);
       registers.fill(1 + random.below(highest), at, at + random.below(7));

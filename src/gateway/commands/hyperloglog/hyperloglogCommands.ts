@@ -82,7 +82,8 @@ function planCount(request: Request): Plan {
 }
 
 function planMerge(request: Request): Plan {
-  const [to, keys] = [request.key(1), request.keys(1)];
+  const to = request.key(1);
+  const keys = request.keys(1);
   return procedure('write', keys, (store, reply) => {
     const registers = new Uint8Array(registerCount);
     let hasDense = false;
@@ -98,13 +99,15 @@ function planMerge(request: Request): Plan {
 }
 
 function planDebug(request: Request): Plan {
-  const [action, key] = [request.word(1), request.key(2)];
+  const action = request.word(1);
+  const key = request.key(2);
   if (!['encoding', 'getreg', 'todense'].includes(action))
     return fail(`ERR Unknown PFDEBUG subcommand '${request.key(1).slice(0, argumentTextMax)}'`);
   return procedure(action === 'encoding' ? 'read' : 'write', [key], (store, reply) => {
     const value = valueAt(store, key);
     if (value === undefined) return reply.error('ERR The specified key does not exist');
-    const [wasDense, registers] = [isDense(value), action === 'encoding' ? undefined : registersOf(value)];
+    const wasDense = isDense(value);
+    const registers = action === 'encoding' ? undefined : registersOf(value);
     if (registers === undefined) return reply.simple(wasDense ? 'dense' : 'sparse');
     if (!wasDense) write(store, key, value, encodeRegisters(registers, value, true));
     if (action === 'todense') return reply.integer(wasDense ? 0 : 1);
@@ -115,7 +118,8 @@ function planDebug(request: Request): Plan {
 
 /** Much shorter than the test of Redis, because the other clients of the peer wait meanwhile. */
 function planSelfTest(): Plan {
-  const [registers, count] = [new Uint8Array(registerCount), 1_000];
+  const registers = new Uint8Array(registerCount);
+  const count = 1_000;
   for (let i = 0; i < count; i++) addElement(registers, bytesOfKey(String(i)));
   const isKept = (mustBeDense: boolean): boolean =>
     bytesEqual(registersOf(encodeRegisters(registers, emptyValue, mustBeDense)), registers);

@@ -1,6 +1,7 @@
 import type { Bytes } from '../../../base/index.ts';
 
-const [factorHigh, factorLow] = [0xc6a4a793, 0x5bd1e995];
+const factorHigh = 0xc6a4a793;
+const factorLow = 0x5bd1e995;
 const seed = 0xadc83b19;
 
 /** A 64-bit integer as two halves, because a bigint would be many times slower. */

@@ -12,7 +12,8 @@ export type Registers = Uint8Array;
 /** Adds an element, and returns whether a register changed. Its rank is 1 plus the trailing zeros of its hash. */
 export function addElement(registers: Registers, element: Bytes): boolean {
   const { high, low } = murmurHash(element);
-  const [index, rest] = [low & (registerCount - 1), low >>> indexBits];
+  const index = low & (registerCount - 1);
+  const rest = low >>> indexBits;
   const rank = 1 + (rest !== 0 ? trailingZeros(rest) : 32 - indexBits + trailingZeros(high));
   if (rank <= registers[index]!) return false;
   registers[index] = rank;
@@ -36,7 +37,7 @@ export function estimate(registers: Registers): number {
 /** The correction for the share of registers that are empty. */
 function sigma(share: number): number {
   if (share === 1) return Infinity;
-  for (let [sum, power, weight] = [share, share * share, 1]; ; power *= power, weight *= 2) {
+  for (let sum = share, power = share * share, weight = 1; ; power *= power, weight *= 2) {
     const next = sum + power * weight;
     if (next === sum) return sum;
     sum = next;
@@ -46,7 +47,7 @@ function sigma(share: number): number {
 /** The correction for the share of registers that are not saturated. */
 function tau(share: number): number {
   if (share === 0 || share === 1) return 0;
-  for (let [sum, root, weight] = [1 - share, Math.sqrt(share), 0.5]; ; root = Math.sqrt(root), weight /= 2) {
+  for (let sum = 1 - share, root = Math.sqrt(share), weight = 0.5; ; root = Math.sqrt(root), weight /= 2) {
     const next = sum - (1 - root) ** 2 * weight;
     if (next === sum) return sum / 3;
     sum = next;

@@ -117,7 +117,8 @@ function setFailure(name: string, reason: string): Plan {
 function planEventsSetting(flags: string, { level, askRecords, broker }: CommandContext): Plan {
   if (level() < levelWithScripts) return flags === '' ? sayOk : { kind: 'postponed', level: levelWithScripts };
   const { key } = systemRecords.keyspaceEvents;
-  const [when, expiry] = [{ kind: 'always' }, { kind: 'never' }] as const;
+  const when = { kind: 'always' } as const;
+  const expiry = { kind: 'never' } as const;
   const plan = deferred<boolean>(
     (done) =>
       askRecords({ kind: 'put', key, value: bytesOfText(flags), when, expiry, returnPrevious: false }, (reply) => {

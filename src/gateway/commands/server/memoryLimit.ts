@@ -29,8 +29,10 @@ export class MemoryLimit {
 
   get isExceeded(): boolean {
     if (this.bytesMax === 0) return false;
-    if (this.#nowMs() - this.#checkedMs >= memoryCheckMs)
-      [this.#heapBytes, this.#checkedMs] = [this.#usage?.().heapBytes ?? 0, this.#nowMs()];
+    if (this.#nowMs() - this.#checkedMs >= memoryCheckMs) {
+      this.#heapBytes = this.#usage?.().heapBytes ?? 0;
+      this.#checkedMs = this.#nowMs();
+    }
     return this.#heapBytes > this.bytesMax;
   }
 }

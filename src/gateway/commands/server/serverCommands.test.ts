@@ -42,7 +42,8 @@ test('INFO counts the calls and errors of each command, and the hits of GET', ()
 
 test('CLIENT PAUSE holds writes until its time has passed or it is ended, and keeps the order of a client', () => {
   const gateway = new TestGateway();
-  const [admin, client] = [gateway.connect(), gateway.connect()];
+  const admin = gateway.connect();
+  const client = gateway.connect();
   admin.send('CLIENT PAUSE 500 WRITE\r\n');
   client.send('GET a\r\nSET a 1\r\nGET a\r\n');
   gateway.pass(400);

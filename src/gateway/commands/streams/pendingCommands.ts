@@ -39,7 +39,8 @@ export const pendingCommands: readonly CommandEntry[] = [
 
 /** XPENDING key group [[IDLE ms] start end count [consumer]] */
 function planPending(request: Request): Plan {
-  const [key, group] = [request.key(1), request.key(2)];
+  const key = request.key(1);
+  const group = request.key(2);
   if (request.count === 3) return planQuery(key, { kind: 'group', group }, withGroupError(request, renderSummary));
   if (request.count < 6 || request.count > 9) return syntaxError;
   const at = request.word(3) === 'idle' ? 5 : 3;
@@ -48,7 +49,8 @@ function planPending(request: Request): Plan {
   if (request.count < at + 3) return syntaxError;
   const count = counterAt(request, at + 2);
   if (count === undefined) return notAnInteger;
-  const [first, last] = [boundAt(request, at, 'start'), boundAt(request, at + 1, 'end')];
+  const first = boundAt(request, at, 'start');
+  const last = boundAt(request, at + 1, 'end');
   if (typeof first !== 'string') return first;
   if (typeof last !== 'string') return last;
   const consumer = at + 3 < request.count ? request.key(at + 3) : undefined;
@@ -117,7 +119,8 @@ function planAutoClaim(request: Request): Plan {
   if (idleMsMin === undefined) return fail('ERR Invalid min-idle-time argument for XAUTOCLAIM');
   const first = boundAt(request, 5, 'start');
   if (typeof first !== 'string') return first;
-  let [countMax, withFields] = [claimedEntriesUsual, true];
+  let countMax = claimedEntriesUsual;
+  let withFields = true;
   for (let i = 6; i < request.count; i++) {
     const word = request.word(i);
     if (word === 'justid') withFields = false;

@@ -30,7 +30,8 @@ test('an entry wakes all readers that have not seen it', () => {
 
 test('a reader keeps waiting while its key is deleted or has another type, until its timeout', () => {
   const { gateway, send, heard, run } = start();
-  const [patient, hasty] = [send('XREAD BLOCK 0 STREAMS s $'), send('XREAD BLOCK 60000 STREAMS s $')];
+  const patient = send('XREAD BLOCK 0 STREAMS s $');
+  const hasty = send('XREAD BLOCK 60000 STREAMS s $');
   run('MULTI; XADD s 1 f v; DEL s; EXEC; SET s x');
   gateway.pass(60_000);
   run('DEL s; XADD s 2 f v');

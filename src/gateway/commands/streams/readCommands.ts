@@ -73,7 +73,8 @@ function planRead(request: Request, isGroup: boolean): Plan {
 function optionsOf(request: Request, isGroup: boolean): Options | Failure {
   const options: Options = { keysAt: 0, countMax: streamCounterMax, needsAck: true };
   for (let i = 1; i < request.count; i++) {
-    const [word, left] = [request.word(i), request.count - i - 1];
+    const word = request.word(i);
+    const left = request.count - i - 1;
     if (word === 'streams' && left > 0) return left % 2 === 0 ? { ...options, keysAt: i + 1 } : unbalanced(isGroup);
     if (word === 'block' && left > 0) {
       const waitMs = timeoutAt(request, ++i);

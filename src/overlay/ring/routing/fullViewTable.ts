@@ -118,7 +118,8 @@ export class FullViewTable {
   }
 
   #indexFrom(key: Key): number {
-    let [low, high] = [0, this.#ids.length];
+    let low = 0;
+    let high = this.#ids.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (this.#ids[middle]! < key) low = middle + 1;

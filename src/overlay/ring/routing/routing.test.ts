@@ -65,7 +65,8 @@ test('an answer that cannot be sent directly returns the way that the question w
   cluster.grow(60);
   cluster.universe.runFor(20_000);
   const order = cluster.inOrder();
-  const [asker, holder] = [order[5]!, order[40]!];
+  const asker = order[5]!;
+  const holder = order[40]!;
   cluster.universe.network.cut(asker.host, holder.host);
   let found: Found | undefined;
   cluster.find(asker, holder.self.id, (answer) => {
@@ -80,7 +81,8 @@ test('a peer that is asked by mistake on the way to a key says so', () => {
   cluster.grow(30);
   cluster.universe.runFor(20_000);
   const order = cluster.inOrder();
-  const [asker, liar] = [order[5]!, order[6]!];
+  const asker = order[5]!;
+  const liar = order[6]!;
   const heard: RingMessage[] = [];
   liar.lie = (message) => {
     heard.push(message);

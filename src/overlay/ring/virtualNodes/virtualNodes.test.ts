@@ -131,7 +131,8 @@ test('a new virtual node avoids a link that broke before, although the break is 
 
 test("a virtual node that lost all others returns to the ring of its peer's other ones (RING-13)", () => {
   const made = new VirtualNodeCluster();
-  const [one, other] = [made.add(), made.add()];
+  const one = made.add();
+  const other = made.add();
   for (const holder of [one, other, one]) made.take(holder);
   made.universe.runFor(5_000);
   const { holdersOf, freshKey } = bound(made);
@@ -142,7 +143,8 @@ test("a virtual node that lost all others returns to the ring of its peer's othe
 
 test('a virtual node whose only contact is gone meets the new one of that peer, even in another ring (RING-11)', () => {
   const made = new VirtualNodeCluster();
-  const [one, other] = [made.add(), made.add()];
+  const one = made.add();
+  const other = made.add();
   for (const holder of [one, other]) made.take(holder);
   made.universe.runFor(5_000);
   const { universe, holdersOf, freshKey } = bound(made);

@@ -61,7 +61,8 @@ export const VirtualNodePeer = component('seats', {
 /** The keys of a position as ranges that do not wrap; none if it holds no keys. */
 export function rangesOf({ self, predecessor }: Place): readonly Range[] {
   if (predecessor === undefined) return [];
-  const [from, to] = [keyAfter(predecessor.id), keyAfter(self.id)];
+  const from = keyAfter(predecessor.id);
+  const to = keyAfter(self.id);
   if (predecessor.id < self.id) return [{ from, to }];
   return [
     { from: lowestKey, to },

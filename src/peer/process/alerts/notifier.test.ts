@@ -27,7 +27,10 @@ beforeAll(async () => {
 });
 afterAll(() => void server.close());
 beforeEach(() => {
-  [received, failures, firing, status] = [[], [], [], 200];
+  received = [];
+  failures = [];
+  firing = [];
+  status = 200;
 });
 
 /** Returns a function that passes an observation to a new notifier, and resolves with the calls that it caused. */

@@ -4,7 +4,8 @@ import { cellGroupsMax } from './limits.ts';
 
 /** Returns the peers that are not hidden, sorted by name. `loads`: by the ids of peers. */
 export function overviewPeers({ peers, cells }: StatusReport, loads: ReadonlyMap<string, PeerLoad>): OverviewPeer[] {
-  const [copies, leads] = [new Map<string, number>(), new Map<string, number>()];
+  const copies = new Map<string, number>();
+  const leads = new Map<string, number>();
   for (const { members, leader } of cells) {
     for (const name of members) copies.set(name, (copies.get(name) ?? 0) + 1);
     leads.set(leader, (leads.get(leader) ?? 0) + 1);

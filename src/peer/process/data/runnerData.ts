@@ -41,7 +41,8 @@ export class RunnerData {
   /** `report`: undefined after the runner has ended. */
   onReport(report: MachineData | undefined): void {
     const isNews = (report && textWithoutFigures(report)) !== (this.#report && textWithoutFigures(this.#report));
-    [this.#report, this.#unansweredMs] = [report, undefined];
+    this.#report = report;
+    this.#unansweredMs = undefined;
     if (isNews) this.onChange();
   }
 }

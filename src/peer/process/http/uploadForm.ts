@@ -11,7 +11,8 @@ export interface UploadForm {
 
 /** Reads a form piece by piece: the peer serves others meanwhile. Undefined if the body is none, or breaks off. */
 export async function uploadFormIn({ headers, body }: Request): Promise<UploadForm | undefined> {
-  const [fields, files] = [new Map<string, string>(), new Map<string, Buffer>()];
+  const fields = new Map<string, string>();
+  const files = new Map<string, Buffer>();
   if (body === null) return undefined;
   try {
     const form = busboy({ headers: Object.fromEntries(headers) });

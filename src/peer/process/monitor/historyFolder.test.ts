@@ -17,7 +17,8 @@ import { HistoryFolder } from './historyFolder.ts';
 import { pointsMax } from './limits.ts';
 import type { Sample } from './sample.ts';
 
-const [minuteMs, dayMs] = [60_000, 86_400_000];
+const minuteMs = 60_000;
+const dayMs = 86_400_000;
 /** Midnight, when the file of a day begins again at its first slot. */
 const startMs = Date.UTC(2026, 0, 10);
 let parent: string;

@@ -56,7 +56,9 @@ export class MetricHistory {
 
   #combine(rows: readonly (Row | undefined)[]): Row {
     return this.#metrics.map((metric, i) => {
-      let [count, sum, peak] = [0, 0, 0];
+      let count = 0;
+      let sum = 0;
+      let peak = 0;
       for (const row of rows) {
         const value = row?.[i] ?? Number.NaN;
         if (Number.isNaN(value)) continue;

@@ -31,7 +31,9 @@ export function sampleBetween(before: Totals, now: Totals): Sample {
 
 function appSample(app: string, before: Totals, now: Totals, seconds: number): Record<AppMetric, number> {
   const latencies = new Array<number>(latencyBuckets).fill(0);
-  let [cpuMs, requests, failures] = [0, 0, 0];
+  let cpuMs = 0;
+  let requests = 0;
+  let failures = 0;
   for (const traffic of now.traffic.filter((one) => one.app === app)) {
     const earlier = before.traffic.find((one) => isContinuedBy(one, traffic));
     cpuMs += traffic.cpuMs - (earlier?.cpuMs ?? 0);

@@ -22,7 +22,8 @@ test('records are written in transactions and listed by id, and users do not see
 });
 
 test('the writes of a former manager fail, and its own tasks share a term', async () => {
-  const [a, b] = [new MaintenanceTerm(root, 'a'), new MaintenanceTerm(root, 'b')];
+  const a = new MaintenanceTerm(root, 'a');
+  const b = new MaintenanceTerm(root, 'b');
   const [first, second] = await Promise.all([a.acquire(), a.acquire()]);
   await a.acquire();
   orThrow(await first!.put(challenges.at('x'), 'a'));

@@ -51,7 +51,8 @@ test.each(Array.from({ length: 12 }, (_, i) => i + 1))(
     const { id, secret } = invitation.value;
     const { network } = system.universe;
     for (let at = 0; at < 5; at++) {
-      const [a, b] = [system.universe.random.pick(system.hosts), system.universe.random.pick(system.hosts)];
+      const a = system.universe.random.pick(system.hosts);
+      const b = system.universe.random.pick(system.hosts);
       if (a !== b) system.after(at * 40, () => network.cut(a, b));
       system.after(at * 400 + 3_000, () => network.heal());
     }

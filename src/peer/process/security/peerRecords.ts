@@ -40,7 +40,8 @@ export const invitedPeer: PeerRecord = { name: '', login: '' };
 
 /** Returns a function that reads the records about peers. After its first call it fetches only their changes. */
 export function peerReader(records: RecordStore): () => Promise<Result<PeerSnapshot, string>> {
-  const [authority, peers] = [records.mirror(systemRecords.authority), records.mirror(systemRecords.peers)];
+  const authority = records.mirror(systemRecords.authority);
+  const peers = records.mirror(systemRecords.peers);
   return () =>
     new Promise((done) =>
       authority.readWith(peers, (found) => {

@@ -46,7 +46,8 @@ test('a learner reports the leader from the hint', () => {
 });
 
 test('a candidate or a former leader reports no leader, and failures are counted by voters, not by peers that are alive', () => {
-  const [view, hint] = [viewOf('c a b'), hintOf('a b c', 'c')];
+  const view = viewOf('c a b');
+  const hint = hintOf('a b c', 'c');
   const candidate = { role: 'candidate', leader: 'c#1', voters: ['c#1'] } as const;
   expect(told(view, hint, candidate)).toMatchObject({ leader: '', survivesFailuresNow: -1 });
   expect(told(view, hint, { ...candidate, role: 'damaged', leader: '' }).leader).toBe('');

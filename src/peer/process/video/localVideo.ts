@@ -38,7 +38,8 @@ export class LocalVideo {
 
   /** Undefined until other peers can reach the video process. */
   get report(): VideoPeer | undefined {
-    const [own, { ingress, relay, tunnel }] = [this.process?.report, this.#runner.report];
+    const own = this.process?.report;
+    const { ingress, relay, tunnel } = this.#runner.report;
     if (own === undefined || relay === '' || !tunnel) return undefined;
     const { address: _address, hasStun, ...state } = own;
     const { url, stunUrl } = publicAddressOf({ ingress, relay, publicUrl: this.#init.options.publicUrl });

@@ -52,7 +52,9 @@ export class CopyLink {
   async #run(link: Duplex): Promise<void> {
     this.#group = this.#host.startSender(link, ({ mark = this.mark, ageMs, bytes = this.bytes, problem = '' }) => {
       const isNews = (mark || undefined) !== this.mark || problem !== this.problem;
-      [this.mark, this.bytes, this.problem] = [mark || undefined, bytes, problem];
+      this.mark = mark || undefined;
+      this.bytes = bytes;
+      this.problem = problem;
       if (ageMs !== undefined) this.syncedMs = performance.now() - ageMs;
       if (isNews) this.#host.changed();
     });

@@ -191,12 +191,15 @@ export class KeptFolder {
 
   /** Finishes an update that a crash or the new term has interrupted. */
   async #prepare(): Promise<void> {
-    const [wanted, { term }] = [this.#wanted, this.#order.record];
+    const wanted = this.#wanted;
+    const { term } = this.#order.record;
     await this.#folder.prepare(this.#uid);
     const recovery = this.#start(['recover', this.#folder.own], this.#onStatus);
     const { code, text } = await recovery.ended;
     if (code !== 0) throw new Error(this.#problem || `the copier ended with ${text}`);
-    [this.#prepared, this.#term, this.#writtenMark] = [wanted, term, ''];
+    this.#prepared = wanted;
+    this.#term = term;
+    this.#writtenMark = '';
     this.#settled.clear();
     this.#context.changed();
   }

@@ -33,7 +33,8 @@ export function makeLink(place: string, files: string, name: string): void {
   const stats = lstatSync(place, { throwIfNoEntry: false });
   const target = stats?.isSymbolicLink() ? readlinkSync(place) : '';
   if (target === files) return;
-  const [stores, owner] = [join(target, '../../..'), basename(dirname(dirname(target)))];
+  const stores = join(target, '../../..');
+  const owner = basename(dirname(dirname(target)));
   // Without isolation, applications with the same files share the folder of their release.
   if (stores === join(files, '../../..') && !owner.startsWith(`${name}.`))
     throw new Error(

@@ -91,7 +91,8 @@ export class Gate {
   }
 
   async #logIn({ version, parameters, password }: Greeting & { kind: 'login' }, client: Socket): Promise<void> {
-    const [user = '', role] = [parameters.get('user'), roleOf(this.#name)];
+    const user = parameters.get('user') ?? '';
+    const role = roleOf(this.#name);
     if (![role, superuser].includes(user) || !this.#links.isSecretFor(this.#purposeOf(user), password))
       return refuse(client, '28P01', 'password authentication failed. Use the address in DATABASE_URL');
     const startup = startupMessage(version, parameters);

@@ -148,8 +148,10 @@ export class Session {
   readonly #onReply = (type: string, body: Buffer, start: number, end: number): void => {
     // The cancellation may have ended the wait for the standby. The client can turn off the warning about that.
     this.#isUnconfirmed ||= this.#isCancelled && (type === 'C' || type === 'Z');
-    if (type === 'Z') [this.#pending, this.#isInTransaction] = [this.#pending - 1, body[0] !== 0x49];
-    else if (type === 'K') this.clientKey = this.serverKey = body;
+    if (type === 'Z') {
+      this.#pending = this.#pending - 1;
+      this.#isInTransaction = body[0] !== 0x49;
+    } else if (type === 'K') this.clientKey = this.serverKey = body;
     // PostgreSQL would now report a commit as done that only one machine has.
     else if (type === 'N') this.#isUnconfirmed ||= fieldOf(body, 'M').startsWith(unconfirmedCommit);
     else if (type === 'E') {

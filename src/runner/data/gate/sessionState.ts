@@ -51,7 +51,8 @@ export async function saveSession(server: Duplex): Promise<readonly Buffer[] | u
 export function exchange(server: Duplex, request: Buffer): Promise<Replies | undefined> {
   return new Promise((resolve) => {
     const scanner = new MessageScanner(() => sessionStateBytesMax);
-    const [rows, seen] = [[] as (readonly Buffer[])[], { bytes: 0, key: undefined as Buffer | undefined }];
+    const rows: (readonly Buffer[])[] = [];
+    const seen = { bytes: 0, key: undefined as Buffer | undefined };
     const end = (replies?: Replies): void => {
       clearTimeout(timeout);
       server.pause().off('data', onData).off('close', fail);

@@ -51,7 +51,8 @@ export class Archiver {
     const job = JSON.stringify([record.lineage, settings]);
     if (job === this.#job) return;
     this.stop();
-    [this.#job, this.#work] = [job, new AbortController()];
+    this.#job = job;
+    this.#work = new AbortController();
     void this.#supervise(record, settings, this.#work.signal);
   }
 
@@ -84,7 +85,8 @@ export class Archiver {
 
   /** Continues the newest chain if it is that of this peer, also across failovers. Two peers never write the same files. */
   async #chainIn(folder: string, { lineage }: Database): Promise<string> {
-    const [prefix, chains] = [`${lineage}-${standbyNameOf(this.#self)}-`, await chainsIn(folder)];
+    const prefix = `${lineage}-${standbyNameOf(this.#self)}-`;
+    const chains = await chainsIn(folder);
     if (!this.#isChainBroken && basename(chains[0] ?? '').startsWith(prefix)) return chains[0]!;
     const used = new Set((await baseBackupsIn(folder)).map(({ chain }) => chain));
     // A chain without a base backup cannot be restored.

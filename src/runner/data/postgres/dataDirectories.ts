@@ -39,7 +39,8 @@ export async function copyDirectory(
   }: { readonly lineage: string; readonly bytes: number; readonly login: Record<string, string> },
   signal: AbortSignal,
 ): Promise<void> {
-  const [draft, path] = [home.pathOf(draftName), home.pathOf(lineage)];
+  const draft = home.pathOf(draftName);
+  const path = home.pathOf(lineage);
   await remove(draft);
   await home.folder.prepare(home.uid);
   if (spaceOf(home.folder.base).free < bytes + diskReserveBytes) throw new Error('the disk has no room for a copy');

@@ -108,11 +108,14 @@ export class DatabaseCopy {
 
   follow(order: DatabaseOrder, { backup }: DataOrder): void {
     const before = this.#order;
-    [this.#order, this.#orderedMs] = [order, performance.now()];
+    this.#order = order;
+    this.#orderedMs = performance.now();
     const { record, spec } = order;
     if (record.term !== before.record.term || (spec === undefined) !== (before.spec === undefined)) {
       this.#work.abort();
-      [this.#work, this.#failures, this.#mustCopy] = [new AbortController(), 0, false];
+      this.#work = new AbortController();
+      this.#failures = 0;
+      this.#mustCopy = false;
       for (const link of this.#links.keys()) link.destroy();
       this.#alarm.ring();
     } else if (order.version !== before.version) this.#alarm.ring();
@@ -168,7 +171,8 @@ export class DatabaseCopy {
     await this.#end('kill');
     if (signal.aborted) return 0;
     if (message !== this.#problem) this.#parts.context.log(this.#order.record.name, Buffer.from(`${message}\n`));
-    [this.#idleRole, this.#problem] = ['failed', message];
+    this.#idleRole = 'failed';
+    this.#problem = message;
     return Math.min(dataRetryMsMax, dataRetryMs * 2 ** this.#failures++);
   }
 
@@ -233,7 +237,8 @@ export class DatabaseCopy {
 
   async #makeDirectory(home: PostgresHome, { record, bytes }: DatabaseOrder, signal: AbortSignal): Promise<void> {
     const { lineage, origin, primary } = record;
-    [this.#idleRole, this.#mustCopy] = ['copying', false];
+    this.#idleRole = 'copying';
+    this.#mustCopy = false;
     this.#parts.context.changed();
     if (primary !== this.#self) {
       await this.#parts.gate.whenReachable(signal);
@@ -290,7 +295,8 @@ export class DatabaseCopy {
   }
 
   #onHealthy({ home, lineage }: Running, { sync }: Database): void {
-    [this.#failures, this.#problem] = [0, ''];
+    this.#failures = 0;
+    this.#problem = '';
     if (sync === '' || performance.now() - this.#tidiedMs < logCleanupMs) return;
     this.#tidiedMs = performance.now();
     tidyDirectories(home, lineage);
@@ -302,6 +308,7 @@ export class DatabaseCopy {
     for (const [link, isClient] of this.#links) if (isClient && how === 'kill') link.destroy();
     await running.server[how]();
     touchDirectory(running.home, running.lineage);
-    [this.#running, this.#idleRole] = [undefined, 'starting'];
+    this.#running = undefined;
+    this.#idleRole = 'starting';
   }
 }

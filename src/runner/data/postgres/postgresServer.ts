@@ -84,8 +84,10 @@ export class PostgresServer {
   /** Returns the rows of a query as the superuser; undefined if the server does not answer. */
   async query<Row>(text: string): Promise<readonly Row[] | undefined> {
     try {
-      if (this.#client === undefined)
-        [this.#client, this.#acceptedMs] = [await this.#login(queryMsMax), performance.now()];
+      if (this.#client === undefined) {
+        this.#client = await this.#login(queryMsMax);
+        this.#acceptedMs = performance.now();
+      }
       const { rows } = await this.#client.query(text);
       this.#answeredMs = performance.now();
       this.#probeIfDue();

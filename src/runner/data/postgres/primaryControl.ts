@@ -69,7 +69,9 @@ export class PrimaryControl {
     // A process that has missed one change could act on older names after the next one.
     if (this.#isInEffect && synchronousNames(names) !== synchronousNames(this.#names)) {
       if (this.#names.length === 0 && this.#barrier === 'none') this.#barrier = 'needed';
-      [this.#names, this.#isInEffect, this.#mark] = [names, false, undefined];
+      this.#names = names;
+      this.#isInEffect = false;
+      this.#mark = undefined;
     }
     const readOnly = { default_transaction_read_only: isFull ? 'on' : 'off' };
     await this.#server.configure({ synchronous_standby_names: synchronousNames(this.#names), ...readOnly });
@@ -114,14 +116,16 @@ export class PrimaryControl {
   }
 
   #standbysIn({ record }: DatabaseOrder, { senders, position }: Status): Pick<DatabaseState, 'standbys' | 'figures'> {
-    const [before, nowMs] = [this.#replies, performance.now()];
+    const before = this.#replies;
+    const nowMs = performance.now();
     this.#replies = new Map(
       senders.map(({ pid, repliedAt: at }) => [
         pid,
         before.get(pid)?.at === at ? before.get(pid)! : { at, seenMs: nowMs },
       ]),
     );
-    const [standbys, lag] = [[] as string[], {} as Record<string, number>];
+    const standbys: string[] = [];
+    const lag: Record<string, number> = {};
     for (const peer of record.copies) {
       const sender = senders.find(({ name }) => name === standbyNameOf(peer));
       if (sender === undefined || sender.flushed === null) continue;

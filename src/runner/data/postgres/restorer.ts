@@ -41,7 +41,9 @@ export class Restorer {
     const restore = order?.record.restore?.outcome === undefined ? order?.record.restore : undefined;
     if (restore?.lineage === this.#lineage || (restore !== undefined && backup === undefined)) return;
     this.#work.abort();
-    [this.#work, this.#lineage, this.outcome] = [new AbortController(), restore?.lineage, undefined];
+    this.#work = new AbortController();
+    this.#lineage = restore?.lineage;
+    this.outcome = undefined;
     if (restore === undefined) return;
     const { signal } = this.#work;
     this.#ended = this.#ended.then(async () => {
@@ -67,7 +69,8 @@ export class Restorer {
     if (spaceOf(home.folder.base).free < order.bytes + 2 * diskReserveBytes)
       throw new Error('the disk has no room for a second copy');
     // The database's user cannot change the files here while the peer writes them.
-    const [unpacked, draft] = [join(home.folder.base, 'unpacked'), home.pathOf('restoring')];
+    const unpacked = join(home.folder.base, 'unpacked');
+    const draft = home.pathOf('restoring');
     await Promise.all([remove(unpacked), remove(draft)]);
     try {
       await unpackBackup(base, unpacked);

@@ -83,7 +83,10 @@ async function store(
 ): Promise<FileSource> {
   const announcements = ladder.map((): Bytes[] => []);
   let renditions: readonly Rendition[] = [];
-  let [sequence, durationMs, bytes, indexBytes] = [0, 0, 0, 0];
+  let sequence = 0;
+  let durationMs = 0;
+  let bytes = 0;
+  let indexBytes = 0;
   for await (const fragments of alignedFragments(run.outputs)) {
     const set = signedSet(secretKey, ladder, fragments, { epoch: 0, sequence, discontinuity: 0, startMs: 0 });
     for (const [rendition, { announcement, init, content }] of set.segments.entries()) {

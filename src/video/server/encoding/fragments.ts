@@ -38,7 +38,8 @@ export async function* fragmentsOf(chunks: AsyncIterable<Buffer>): AsyncGenerato
 
 async function* boxesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   let parts: Buffer[] = [];
-  let [length, needed] = [0, headerBytes];
+  let length = 0;
+  let needed = headerBytes;
   for await (const chunk of chunks) {
     parts.push(chunk);
     length += chunk.length;

@@ -28,7 +28,9 @@ test.each([
 });
 
 test('a required attribute that is unknown gets the error 420, and known or optional ones are ignored', () => {
-  const [changeRequest, username, software] = [0x0003, 0x0006, 0x8022];
+  const changeRequest = 0x0003;
+  const username = 0x0006;
+  const software = 0x8022;
   expect(errorResponse(requestWith([]), [username, software])).toBeUndefined();
   expect(errorResponse(requestWith([]), [software, changeRequest, changeRequest])?.toString('hex')).toBe(
     `01110010${header}0009000400000414000a000200030000`,

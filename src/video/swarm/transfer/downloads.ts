@@ -91,7 +91,8 @@ export class Downloads {
 
   /** Returns a function that cancels the download. */
   add(download: Download): () => void {
-    const [startMs, jitter] = [this.#world.nowMs(), this.#world.fraction()];
+    const startMs = this.#world.nowMs();
+    const jitter = this.#world.fraction();
     const isDueAtOnce = download.dueMs() - startMs < downloadTickMs;
     const progress = {
       startMs,
@@ -213,12 +214,16 @@ export class Downloads {
   /** Returns a neighbour that has the segment: one of the same site if possible, and not the one asked last. */
   #holderOf({ rendition, sequence }: Download, { pulledFrom }: Progress): Link | undefined {
     const nowMs = this.#world.nowMs();
-    let [best, bestScore]: [Link | undefined, number] = [undefined, -1];
+    let best: Link | undefined;
+    let bestScore = -1;
     for (const link of this.#host.sharing()?.links?.open ?? []) {
       const { has, slowUntilMs, isLocal } = link;
       if (has.rendition !== rendition || slowUntilMs > nowMs || !runsInclude(has.runs, sequence)) continue;
       const score = (link === pulledFrom ? 0 : 2) + (isLocal ? 1 : 0) + this.#world.fraction();
-      if (score > bestScore) [best, bestScore] = [link, score];
+      if (score > bestScore) {
+        best = link;
+        bestScore = score;
+      }
     }
     return best;
   }
@@ -231,7 +236,8 @@ export class Downloads {
     for (const index of indexes) fetching.add(index);
     for (const [first, end] of adjacentRuns(indexes)) {
       const range = { from: first * pieceBytes, to: Math.min(size, end * pieceBytes) };
-      const [mirror, startMs] = [this.#mirrors.current, this.#world.nowMs()];
+      const mirror = this.#mirrors.current;
+      const startMs = this.#world.nowMs();
       this.#mirrors.fetch({ path: streamPaths.segment(hash), range }, (body: Bytes | undefined) => {
         // All pieces of a response arrive at once.
         if (body?.length === size) segment.setTransfer(startMs, this.#world.nowMs());

@@ -19,8 +19,10 @@ const charts: readonly ChartSpec[] = [
   ['cpu', 'Processor, share of a core', percent],
   ['memoryBytes', 'Memory', size],
 ];
-const [loopsMs, decisionsMs] = [10_000, 30_000];
-const [markedMax, listed] = [100, 8];
+const loopsMs = 10_000;
+const decisionsMs = 30_000;
+const markedMax = 100;
+const listed = 8;
 
 export function AppDetails({ app, login, overview, query }: ViewProps & { readonly app: AppReport }): JSX.Element {
   const { name } = app;

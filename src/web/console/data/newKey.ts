@@ -24,7 +24,8 @@ export function newKeyButton(database: string, prefix: string): JSX.Element {
       fields: inputFields(collection?.inputs ?? ['Value']),
     });
     if (values === undefined) return;
-    const [key, bytes] = [unescaped(name), values.map(bytesOfText)];
+    const key = unescaped(name);
+    const bytes = values.map(bytesOfText);
     await perform(async () => {
       const [existing] = await runCommands(database, ['EXISTS', key]);
       const [reply] =

@@ -5,7 +5,8 @@ import type { RunCommands } from './commands.ts';
 
 const keysPerPage = 50;
 /** The scans that look for the first key of a page, and the keys that each further one reads. */
-const [scansMax, keysPerSearch] = [40, 250];
+const scansMax = 40;
+const keysPerSearch = 250;
 /** The sizes of a page of elements. The next one is tried if a page is too large. */
 const pageSizes = [50, 8, 1];
 /** Longer strings are shown in part, and cannot be edited. */

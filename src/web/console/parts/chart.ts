@@ -22,7 +22,9 @@ export interface ChartProps {
 }
 
 /** The space left and right of the plot. `.marks` in the style sheet has the same. */
-const [axisWidth, rightPadding, height] = [64, 16, 170];
+const axisWidth = 64;
+const rightPadding = 16;
+const height = 170;
 const byteSteps = Array.from({ length: 50 }, (_, i) => 2 ** i);
 
 const darkScheme = matchMedia('(prefers-color-scheme: dark)');

@@ -55,7 +55,8 @@ export function pathWith(path: string, query: Readonly<Record<string, string | n
  */
 export function useLoaded<T>(key: string | undefined, load: () => Promise<T>, everyMs?: number): Loaded<T> {
   const [state, setState] = useState<Loaded<T> & { readonly key?: string }>({});
-  const [changeCount, isActive] = [useShared(changes), useIsActive()];
+  const changeCount = useShared(changes);
+  const isActive = useIsActive();
   useEffect(() => {
     if (key === undefined || !isActive) return;
     let timer: number | undefined;

@@ -39,6 +39,7 @@ document.addEventListener('visibilitychange', () => isVisible.set(!document.hidd
 
 /** Whether the page makes requests. A hidden page makes none. */
 export function useIsActive(): boolean {
-  const [isShown, isRefused] = [useShared(isVisible), useShared(isLoggedOut)];
+  const isShown = useShared(isVisible);
+  const isRefused = useShared(isLoggedOut);
   return isShown && !isRefused;
 }

@@ -9,7 +9,8 @@ import { holdButton } from './holdButton.ts';
 type Loop = LoopsReport['loops'][number];
 
 const refreshMs = 10_000;
-const [listed, listedMax] = [20, 1_000];
+const listed = 20;
+const listedMax = 1_000;
 
 export function LoopsView({ login, query }: ViewProps): JSX.Element {
   const { subject, loop, all } = query;

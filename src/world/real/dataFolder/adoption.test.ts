@@ -7,7 +7,8 @@ import { Folder } from './folder.ts';
 
 test('a folder whose files have new inodes opens again as the same peer after its adoption', () => {
   const parent = mkdtempSync(join(tmpdir(), 'selfman-adopt-'));
-  const [original, moved] = [join(parent, 'original'), join(parent, 'moved')];
+  const original = join(parent, 'original');
+  const moved = join(parent, 'moved');
   const first = Folder.open(original, 'a');
   if (!first.ok) throw new Error(first.error);
   first.value.close();

@@ -16,7 +16,8 @@ function send(own: string, markFile: string): never {
   const sender = new Sender(new FileTree(join(own, filesName)), new StandardLink());
   const readMark = (): string => readFileSync(markFile, 'utf8');
   for (let covered: string | undefined; ; ) {
-    const [mark, beganMs] = [readMark(), performance.now()];
+    const mark = readMark();
+    const beganMs = performance.now();
     const { isComplete, isStuck, bytes, problem } = sender.round(mark !== covered);
     if (isComplete) covered = mark;
     printStatus({

@@ -44,7 +44,8 @@ const noBytes = Buffer.alloc(0);
 
 /** A message is two lengths, JSON and bytes. */
 export function encodeMessage(value: unknown, bytes: Buffer = noBytes): Buffer {
-  const [head, json] = [Buffer.alloc(8), Buffer.from(JSON.stringify(value))];
+  const head = Buffer.alloc(8);
+  const json = Buffer.from(JSON.stringify(value));
   head.writeUInt32BE(json.length);
   head.writeUInt32BE(bytes.length, 4);
   return Buffer.concat([head, json, bytes]);
@@ -54,7 +55,8 @@ export function encodeMessage(value: unknown, bytes: Buffer = noBytes): Buffer {
 export function readMessage<T>(descriptor: number): { readonly value: T; readonly bytes: Buffer } | undefined {
   const head = readExactly(descriptor, 8);
   if (head === undefined) return undefined;
-  const [jsonLength, length] = [head.readUInt32BE(), head.readUInt32BE() + head.readUInt32BE(4)];
+  const jsonLength = head.readUInt32BE();
+  const length = head.readUInt32BE() + head.readUInt32BE(4);
   if (length > messageBytesMax) throw new Error(`a message has ${length} bytes`);
   const body = readExactly(descriptor, length);
   return body && { value: JSON.parse(body.toString('utf8', 0, jsonLength)), bytes: body.subarray(jsonLength) };
@@ -103,6 +105,7 @@ export class StandardLink implements Link {
 
   #flush(): void {
     writeAll(1, Buffer.concat(this.#held));
-    [this.#held, this.#heldBytes] = [[], 0];
+    this.#held = [];
+    this.#heldBytes = 0;
   }
 }

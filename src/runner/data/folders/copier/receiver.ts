@@ -34,7 +34,9 @@ import {
 
 /** Names in the folder of a copy: the files, an update that arrives, one that is complete, and the last version. */
 export const filesName = 'files';
-const [draftName, updateName, versionName] = ['update.new', 'update', 'version'];
+const draftName = 'update.new';
+const updateName = 'update';
+const versionName = 'version';
 
 /** Updates a copy. It takes all of an update or nothing, also across a crash (KEEP-4). */
 export class Receiver {

@@ -36,7 +36,8 @@ export class RemoteCopy {
 
   /** Sends the parts of a file that differ. Returns their hashes, if they are worth keeping. */
   writeFile(path: string, descriptor: number, size: number): Known['hashes'] {
-    const [before, hashes] = [this.known.get(path)?.hashes ?? [], [] as string[]];
+    const before = this.known.get(path)?.hashes ?? [];
+    const hashes: string[] = [];
     for (const [offset, bytes] of partsOf(descriptor, 0, size)) {
       if (size > partBytes) hashes.push(hashOf(bytes));
       if (size <= partBytes || hashes.at(-1) !== before[hashes.length - 1]) this.write(path, offset, bytes);
@@ -73,7 +74,8 @@ export class RemoteCopy {
       else this.known.set(path, known);
     }
     this.#hasChanges ||= isValid;
-    [this.#staged, this.#hasStagedWrites] = [new Map(), false];
+    this.#staged = new Map();
+    this.#hasStagedWrites = false;
     return isValid;
   }
 

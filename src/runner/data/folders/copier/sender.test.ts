@@ -61,7 +61,8 @@ function contentsOf(root: string) {
 }
 
 test.each([1, 2, 3])('the copy follows random changes of files, folders and links (seed %i)', (seed) => {
-  const [pair, random] = [new Pair(), new Random(seed)];
+  const pair = new Pair();
+  const random = new Random(seed);
   const pathOf = () => Buffer.from(join(pair.source, random.pick(['a', 'b', 'a/b', 'a/b/c', 'b/\xff'])), 'latin1');
   const bytes = () => Buffer.alloc(random.pick([0, 9, partBytes, 2 * partBytes + 1]), random.below(3));
   const changes = [
@@ -135,7 +136,8 @@ const modes = ['journal_mode = wal', 'journal_mode = delete'].flatMap((mode) =>
 );
 
 test.each(modes)('a database that changes while it is read is never broken in the copy (KEEP-5): %s', (mode) => {
-  const [pair, random] = [new Pair(), new Random(1)];
+  const pair = new Pair();
+  const random = new Random(1);
   const database = new DatabaseSync(join(pair.source, 'a.db'));
   onTestFinished(() => database.close());
   database.exec(`${mode}; pragma synchronous = off; pragma wal_autocheckpoint = 20;

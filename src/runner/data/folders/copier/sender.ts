@@ -46,7 +46,8 @@ export class Sender {
 
   /** Adds the files that it could not send to `skipped`. */
   #sendTree(skipped: string[]): void {
-    const [copy, beganMs] = [this.#copy, performance.now()];
+    const copy = this.#copy;
+    const beganMs = performance.now();
     this.#unreadable = '';
     const found = this.#tree.scan(this.#onUnreadable);
     this.#scanDueMs = beganMs + (performance.now() - beganMs) / scanShareMax;

@@ -75,7 +75,8 @@ export class SqliteFile {
 
   /** Returns false if a pass is needed. */
   #sendNewCommits(): boolean {
-    const [sent, stamp] = [this.#sent, this.#tree.find(this.#path)?.stamp];
+    const sent = this.#sent;
+    const stamp = this.#tree.find(this.#path)?.stamp;
     if (sent === undefined || !stamp?.startsWith(`${sent.inode} `)) return false;
     return this.#withLog((descriptor) => {
       if (sent.log === undefined) return logStartOf(descriptor) === undefined && stamp === sent.stamp;
@@ -89,7 +90,8 @@ export class SqliteFile {
   }
 
   #pass(mustLock: boolean): boolean {
-    const [path, copy] = [this.#path, this.#copy];
+    const path = this.#path;
+    const copy = this.#copy;
     this.close();
     copy.prepare(path);
     const descriptor = (this.#descriptor = this.#tree.open(path));

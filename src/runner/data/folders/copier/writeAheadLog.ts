@@ -29,7 +29,8 @@ export function logStartOf(descriptor: number | undefined): LogEnd | undefined {
 export function lastCommitOf(descriptor: number, from: LogEnd): LogEnd {
   const { header } = from;
   const frameBytes = frameHeaderBytes + header.readUInt32BE(8);
-  let [committed, { offset, sums }] = [from, from];
+  let committed = from;
+  let { offset, sums } = from;
   for (;;) {
     const frame = bytesAt(descriptor, offset, frameBytes);
     if (frame.length < frameBytes || !frame.subarray(8, 16).equals(header.subarray(16, 24))) return committed;
