@@ -25,13 +25,11 @@ test.each([
     'package.json': '{}',
     'package-lock.json': JSON.stringify({ packages: { '': {}, ...locked } }),
     'node_modules/.package-lock.json': JSON.stringify({ packages: Object.fromEntries(installed) }),
-    ...{
-      'scripts/bundle.mjs': '',
-      'scripts/client-package.mjs': '',
-      'scripts/strip-examples.mjs': '',
-      'examples/overlay/main.mts': '',
-      'src/main.ts': '',
-    },
+    'scripts/bundle.mjs': '',
+    'scripts/client-package.mjs': '',
+    'scripts/strip-examples.mjs': '',
+    'examples/overlay/main.mts': '',
+    'src/main.ts': '',
     ...Object.fromEntries(installed.map(([path]) => [`${path}/package.json`, '{}'])),
   };
   for (const [path, text] of Object.entries(files)) {

@@ -11,7 +11,9 @@ test('locks, routing and prefixes follow from the uses of the fields', () => {
   expect(derived.range(command)).toEqual({ from: 'c', to: 'p\0' });
   expect(derived.withPrefix(command, 'x:')).toEqual({
     ...command,
-    ...{ key: 'x:m', others: [{ key: 'x:c' }, { key: 'x:p' }], target: 'x:z' },
+    key: 'x:m',
+    others: [{ key: 'x:c' }, { key: 'x:p' }],
+    target: 'x:z',
   });
 });
 

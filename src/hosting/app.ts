@@ -135,8 +135,15 @@ export interface App {
 export function newApp(name: string): App {
   const none = {};
   return {
-    ...{ name, isStopped: false, restarts: 0, live: 0, rollout: null, releases: [] },
-    ...{ overrides: none, chosen: none, secrets: none },
+    name,
+    isStopped: false,
+    restarts: 0,
+    live: 0,
+    rollout: null,
+    releases: [],
+    overrides: none,
+    chosen: none,
+    secrets: none,
   };
 }
 

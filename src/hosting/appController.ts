@@ -135,7 +135,10 @@ export class AppController {
 
   #snapshotOf({ app, placed }: PlacedApp, { nowMs, hosts }: ReconcileInput): AppSnapshot {
     return {
-      ...{ nowMs, app, placed, hosts },
+      nowMs,
+      app,
+      placed,
+      hosts,
       goneMs: (peer) => nowMs - (this.#seenMs.get(peer) ?? this.#beganMs),
       hasFailed: (service, release, peer) => this.#failedMs.has(`${app.name} ${service} ${release} ${peer}`),
       mayBalance: nowMs - this.#balancedMs >= balanceMs,

@@ -177,8 +177,19 @@ function standbyOf(
 function assignmentOf(app: App, release: Release, service: Service, id: string): Assignment {
   const { kind, command, folder, fallback, path, check, stopMs, startMs, isolation } = service;
   return {
-    ...{ app: app.name, id, service: service.name, release: release.number, files: release.files },
-    ...{ kind: kind === 'files' ? kind : 'program', command, folder, fallback, path, stopMs, startMs, isolation },
+    app: app.name,
+    id,
+    service: service.name,
+    release: release.number,
+    files: release.files,
+    kind: kind === 'files' ? kind : 'program',
+    command,
+    folder,
+    fallback,
+    path,
+    stopMs,
+    startMs,
+    isolation,
     memoryBytes: memoryOf(app, service),
     check: isWorker(release, service) ? '' : check,
     ...surroundings(release, service),
@@ -204,9 +215,22 @@ export function runOf(app: App, release: Release, { id, command }: Pick<Run, 'id
   const databases = release.services.filter(({ engine }) => engine !== undefined).map(({ name }) => name);
   const like = job ?? { ...base, uses: [...new Set([...base.uses, ...databases])] };
   return {
-    ...{ app: app.name, id, service: '', release: release.number, files: release.files, kind: 'run', command },
-    ...{ folder: '', fallback: '', path: '', check: '', memoryBytes: memoryOf(app, like), stopMs: first?.stopMs ?? 0 },
-    ...{ ...surroundings(release, like), isolation: first?.isolation ?? 'any', isOnce: true },
+    app: app.name,
+    id,
+    service: '',
+    release: release.number,
+    files: release.files,
+    kind: 'run',
+    command,
+    folder: '',
+    fallback: '',
+    path: '',
+    check: '',
+    memoryBytes: memoryOf(app, like),
+    stopMs: first?.stopMs ?? 0,
+    ...surroundings(release, like),
+    isolation: first?.isolation ?? 'any',
+    isOnce: true,
   };
 }
 

@@ -8,8 +8,15 @@ import type { HostReport } from './instance.ts';
 import { reportKeptMs, reportMs } from './limits.ts';
 
 const report: HostReport = {
-  ...{ peer: 'a', life: '1', ingress: 'a:80', relay: 'a:81', isLeaving: false },
-  ...{ freeBytes: 7, hasRoom: true, instances: [], traffic: [] },
+  peer: 'a',
+  life: '1',
+  ingress: 'a:80',
+  relay: 'a:81',
+  isLeaving: false,
+  freeBytes: 7,
+  hasRoom: true,
+  instances: [],
+  traffic: [],
 };
 
 /** A peer that reports, and one that reads. */

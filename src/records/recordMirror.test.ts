@@ -21,7 +21,10 @@ function rig() {
   });
   const mirror = new RecordMirror(records, family);
   return {
-    ...{ store, seen, records, mirror },
+    store,
+    seen,
+    records,
+    mirror,
     put: (id: string, value: string) => store.run(putOf(family.at(id), value)),
     forget: () => store.state.history.forget(store.index),
     read: () => entriesOf((done) => mirror.read(done)),

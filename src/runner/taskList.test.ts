@@ -44,19 +44,28 @@ afterEach(async () => {
 function task(id: string, command: string, more: Partial<Task> = {}): Task {
   const archive = join(data, 'apps/releases/one.tgz');
   return {
-    ...{ app: 'shop', id, service: id.split('.')[0]!, release: 1, files: '', kind: 'program', command, archive },
-    ...{
-      folder: '',
-      fallback: '',
-      path: '',
-      check: '',
-      environment: {},
-      secrets: {},
-      stores: {},
-      uses: [],
-      buildIn: '',
-    },
-    ...{ memoryBytes: 2 ** 28, stopMs: 5_000, isolation: 'any', isOnce: true, ...more },
+    app: 'shop',
+    id,
+    service: id.split('.')[0]!,
+    release: 1,
+    files: '',
+    kind: 'program',
+    command,
+    archive,
+    folder: '',
+    fallback: '',
+    path: '',
+    check: '',
+    environment: {},
+    secrets: {},
+    stores: {},
+    uses: [],
+    buildIn: '',
+    memoryBytes: 2 ** 28,
+    stopMs: 5_000,
+    isolation: 'any',
+    isOnce: true,
+    ...more,
   };
 }
 

@@ -34,7 +34,10 @@ describe.each(['jail', 'user'] as const)('with isolation %s', (isolation) => {
       devDependencies: { hooks: 'file:hooks.tgz' },
     };
     return rig.write({
-      ...{ 'library.tgz': library, 'hooks.tgz': hooks, 'server.js': '', 'source/a.txt': '' },
+      'library.tgz': library,
+      'hooks.tgz': hooks,
+      'server.js': '',
+      'source/a.txt': '',
       'package.json': JSON.stringify({ ...dependencies, workspaces: ['part'], scripts }),
       'part/package.json': JSON.stringify({ name: 'part', scripts: { prepare: 'hooks && echo prepared > made' } }),
     });
@@ -64,7 +67,8 @@ describe.each(['jail', 'user'] as const)('with isolation %s', (isolation) => {
       'core.tgz': tarball({ name: 'core' }, {}),
       'plugin.tgz': tarball({ name: 'plugin', peerDependencies: { core: '^2.0.0' } }, {}),
       'package.json': JSON.stringify({ dependencies: { core: 'file:core.tgz', plugin: 'file:plugin.tgz' } }),
-      ...{ 'yarn.lock': '# yarn lockfile v1\n', 'server.js': '' },
+      'yarn.lock': '# yarn lockfile v1\n',
+      'server.js': '',
     });
     expect(await rig.run(await rig.release(folder), 'ls node_modules')).toContain('core\nplugin\n');
   });

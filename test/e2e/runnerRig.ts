@@ -77,9 +77,25 @@ export class RunnerRig {
   /** Returns an instance that takes no requests. */
   instance(files: string, command: string, more: Partial<Assignment> = {}): Assignment {
     return {
-      ...{ app: 'shop', id: 'work.1', service: 'work', release: 1, files, kind: 'program', command, isOnce: false },
-      ...{ folder: '', fallback: '', path: '', check: '', environment: {}, secrets: {}, uses: [] },
-      ...{ memoryBytes: 2 ** 29, stopMs: 20_000, isolation: this.#isolation === 'none' ? 'none' : 'any', ...more },
+      app: 'shop',
+      id: 'work.1',
+      service: 'work',
+      release: 1,
+      files,
+      kind: 'program',
+      command,
+      isOnce: false,
+      folder: '',
+      fallback: '',
+      path: '',
+      check: '',
+      environment: {},
+      secrets: {},
+      uses: [],
+      memoryBytes: 2 ** 29,
+      stopMs: 20_000,
+      isolation: this.#isolation === 'none' ? 'none' : 'any',
+      ...more,
     };
   }
 

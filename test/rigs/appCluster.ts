@@ -15,9 +15,22 @@ import { type Behaviour, SimulatedRunner } from '../../src/simulator/apps/simula
 import { Stage } from '../../src/simulator/apps/stage.ts';
 
 export const web: Service = {
-  ...{ name: 'web', kind: 'program', command: 'node server.js', folder: '', path: '/', domains: [] },
-  ...{ instances: { min: 2, max: 2 }, goalMs: 0, check: '/', uses: [], environment: {}, secrets: [] },
-  ...{ memoryBytes: 2 ** 20, stopMs: 1_000, isolation: 'any', fallback: '' },
+  name: 'web',
+  kind: 'program',
+  command: 'node server.js',
+  folder: '',
+  path: '/',
+  domains: [],
+  instances: { min: 2, max: 2 },
+  goalMs: 0,
+  check: '/',
+  uses: [],
+  environment: {},
+  secrets: [],
+  memoryBytes: 2 ** 20,
+  stopMs: 1_000,
+  isolation: 'any',
+  fallback: '',
 };
 
 const secondMs = 1_000;
@@ -107,8 +120,13 @@ export class AppCluster {
 
   get hosts(): readonly Host[] {
     return [...this.#runners].map(([peer, runner]) => ({
-      ...{ peer, life: '', zone: '', machine: '', isLeaving: this.#leaving.has(peer) },
-      ...{ ...runner.report, traffic: peer === 'a' ? this.traffic : [] },
+      peer,
+      life: '',
+      zone: '',
+      machine: '',
+      isLeaving: this.#leaving.has(peer),
+      ...runner.report,
+      traffic: peer === 'a' ? this.traffic : [],
     }));
   }
 

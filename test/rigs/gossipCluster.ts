@@ -75,8 +75,13 @@ export class GossipCluster {
     const isFirst = this.all.length === 0;
     const host = this.universe.addHost(`p${this.all.length}`, (run) => this.#boot(run, gossiper, known, isFirst));
     const gossiper: Gossiper = {
-      ...{ host, self: { id, address: host.address }, sample: [], estimates: [] },
-      ...{ located: undefined, arrived: undefined, report: undefined },
+      host,
+      self: { id, address: host.address },
+      sample: [],
+      estimates: [],
+      located: undefined,
+      arrived: undefined,
+      report: undefined,
     };
     this.all.push(gossiper);
     host.start();
@@ -98,8 +103,10 @@ export class GossipCluster {
     const root = component('root', {
       setup: ({ create, connect }) => {
         const protocols = {
-          ...{ sampling: samplingProtocol, averages: averageProtocol },
-          ...{ distances: distanceProtocol, approaches: approachProtocol },
+          sampling: samplingProtocol,
+          averages: averageProtocol,
+          distances: distanceProtocol,
+          approaches: approachProtocol,
         };
         const { provides: wire } = create(platform.transport(protocols));
         const sampler = create(Sampler, { world, self, everyMs: 1_000 });

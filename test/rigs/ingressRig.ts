@@ -77,7 +77,14 @@ export class Instance implements Backend {
 }
 
 export const route: Route = {
-  ...{ app: 'shop', service: 'web', path: '/', domains: [], release: 1, canary: 0, canaryShare: 0, others: [] },
+  app: 'shop',
+  service: 'web',
+  path: '/',
+  domains: [],
+  release: 1,
+  canary: 0,
+  canaryShare: 0,
+  others: [],
 };
 
 /** Reaches other ingresses at their relay ports. */

@@ -40,11 +40,9 @@ describe.each(['jail', 'user'] as const)('with isolation %s', (isolation) => {
     'a project for %s with husky and patch-package gets its locked versions, its patch and its install scripts',
     async (_name, lock, start) => {
       const manifest = {
-        ...{
-          name: 'shop',
-          version: '1.0.0',
-          scripts: { start: 'node main.js', prepare: 'husky', postinstall: 'patch-package' },
-        },
+        name: 'shop',
+        version: '1.0.0',
+        scripts: { start: 'node main.js', prepare: 'husky', postinstall: 'patch-package' },
         dependencies: { ms: '2.1.2', native: 'file:native.tgz' },
         devDependencies: { husky: '^9.1.7', 'patch-package': '^8.0.0' },
       };

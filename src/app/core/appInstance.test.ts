@@ -192,7 +192,9 @@ test.each(['pump.1', '7', '203.0.113.7'])('an attribute that is set for the name
 function versions(seen: unknown[]) {
   const define = (version: number, initial, add, more = {}) =>
     component('meter', {
-      ...{ version, attributes: { step: attribute(wholeNumber({ max: 9 }), 1) }, ...more },
+      version,
+      attributes: { step: attribute(wholeNumber({ max: 9 }), 1) },
+      ...more,
       setup: (context) => {
         let kept = initial;
         context.onStart(() => {

@@ -69,7 +69,10 @@ const fields: Readonly<Record<string, Check>> = {
   initial: anOutput,
   safe: optional(anOutput),
   damping: optional([isObject, 'an object']),
-  ...{ measure: aFunction, decide: aFunction, act: aFunction, effect: optional(aFunction) },
+  measure: aFunction,
+  decide: aFunction,
+  act: aFunction,
+  effect: optional(aFunction),
 };
 const dampingFields: Readonly<Record<string, Check>> = {
   samples: optional(between(1, samplesMax)),

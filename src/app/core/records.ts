@@ -112,8 +112,13 @@ function matches<T>(value: unknown, checks: Checks<T>): value is T {
 }
 
 const loopChecks: Checks<LoopState> = {
-  ...{ output: isOutput, previous: isOutput, isApplied: isFlag, problem: isText },
-  ...{ changedMs: isAmount, cooldownMs: isAmount, advisesUntilMs: isAmount },
+  output: isOutput,
+  previous: isOutput,
+  isApplied: isFlag,
+  problem: isText,
+  changedMs: isAmount,
+  cooldownMs: isAmount,
+  advisesUntilMs: isAmount,
   reversalsMs: (value) => Array.isArray(value) && value.every(isAmount),
 };
 

@@ -99,7 +99,9 @@ test.each([1, 2, 3])(
       const decide = (reading, valve) => (reading < 30 ? 'open' : reading > 40 ? 'closed' : valve);
       const valve = { ...follower, everyMs: 5 * secondMs, initial: 'closed', safe: 'closed', decide, damping };
       const { length } = simulateLoops({
-        ...{ loops: { valve }, durationMs: 24 * hourMs, seed },
+        loops: { valve },
+        durationMs: 24 * hourMs,
+        seed,
         advance: (elapsedMs, { values }) => {
           moisture += ((values.get('output') === 'open' ? 1 : -0.1) * elapsedMs) / 60_000;
           driest = Math.min(driest, moisture);

@@ -121,13 +121,14 @@ export class RemoteCalls implements LinkHost<RemoteCall> {
     if (this.#isClosed) return done(undefined);
     const tag = ++this.#lastTag;
     this.#begin({
-      ...{
-        tag,
-        request: encode(clientRequest, { kind: 'phase', tag }),
-        timeoutMs: gaseousAfterMs,
-        beganMs: this.#nowMs,
-      },
-      ...{ isPoll: false, isWrite: false, isRepeatable: true, needsLeader: false },
+      tag,
+      request: encode(clientRequest, { kind: 'phase', tag }),
+      timeoutMs: gaseousAfterMs,
+      beganMs: this.#nowMs,
+      isPoll: false,
+      isWrite: false,
+      isRepeatable: true,
+      needsLeader: false,
       done: (reply) => done(reply.kind === 'phase' ? reply : undefined),
     });
   }

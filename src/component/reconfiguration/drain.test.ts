@@ -74,8 +74,16 @@ describe('a drained component', () => {
     expect(sums).toEqual([1, 3, 3, 6]);
     expect(rig.system.chronicle).toEqual([
       {
-        ...{ number: 1, by: '', atMs: 0, outcome: 'done', reason: undefined, pauseMs: 0, drainedMs: 0 },
-        ...{ steps: ['replace root/office, office 1, by office 2'], heldEvents: 3, carriedEvents: 0 },
+        number: 1,
+        by: '',
+        atMs: 0,
+        outcome: 'done',
+        reason: undefined,
+        pauseMs: 0,
+        drainedMs: 0,
+        steps: ['replace root/office, office 1, by office 2'],
+        heldEvents: 3,
+        carriedEvents: 0,
       },
     ]);
   });
@@ -84,7 +92,9 @@ describe('a drained component', () => {
     const { rig, sums, stopped, outcomes, done, children, office, emit } = make();
     emit.add(1);
     rig.system.reconfigure((tx) => tx.replace(office, Office(2), { init: stopped }), {
-      ...{ drain: [office], by: 'a test', done },
+      drain: [office],
+      by: 'a test',
+      done,
       check: (planned) => {
         const [clerk] = planned.path("//office[version='2']/clerk*[count(channel::*) = 2]");
         return clerk === undefined ? undefined : `${clerk.path} is not wanted`;
@@ -96,7 +106,10 @@ describe('a drained component', () => {
     expect(outcomes).toEqual([{ ok: false, error: 'root/office/clerk2 is not wanted' }]);
     expect([sums, stopped, children()]).toEqual([[1, 3], [], ['clerk1']]);
     expect(rig.system.chronicle[0]).toMatchObject({
-      ...{ by: 'a test', outcome: 'refused', reason: 'root/office/clerk2 is not wanted', heldEvents: 2 },
+      by: 'a test',
+      outcome: 'refused',
+      reason: 'root/office/clerk2 is not wanted',
+      heldEvents: 2,
     });
     rig.system.reconfigure((tx) => tx.replace(office, Office(3), { init: stopped }), { drain: [office], done });
     expect([outcomes[1]?.ok, children()]).toEqual([true, ['clerk3']]);

@@ -99,7 +99,10 @@ test('an idle component is packed, sent as text, and continues in another system
 test('if packing or unpacking fails, the error says why and nothing changes', () => {
   const { here, there, counter, roots, outcomes, done } = make();
   const packed: Packed<{ total: number }> = {
-    ...{ definition: 'counter', version: '3', attributes: { step: 1, other: 2 }, state: { total: 1 } },
+    definition: 'counter',
+    version: '3',
+    attributes: { step: 1, other: 2 },
+    state: { total: 1 },
   };
   const unpackInto = (version: string, step: number): void =>
     there.system.reconfigure((tx) => tx.unpack(roots[1]!, CounterV2, { ...packed, version, attributes: { step } }), {

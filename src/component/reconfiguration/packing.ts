@@ -23,7 +23,9 @@ export function pack(one: Instance): Packed<unknown> {
     () => `${one.path} returned no state from its set-up: it cannot be packed`,
   );
   return {
-    ...{ definition: name, version, state: carried.dump() },
+    definition: name,
+    version,
+    state: carried.dump(),
     attributes: Object.fromEntries(Object.keys(attributes).map((key) => [key, attributeValue(one, key)])),
   };
 }

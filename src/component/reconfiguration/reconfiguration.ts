@@ -130,8 +130,15 @@ export function reconfigure(
   const { steps, carriedEvents } = tx;
   const pauseMs = system.nowMs() - startedMs;
   system.reconfigurationLogs.add({
-    ...{ by: options.by ?? '', atMs: system.nowMs(), outcome: outcomeOf(reason, options), reason, steps },
-    ...{ pauseMs, drainedMs: (drain?.lastedMs ?? pauseMs) - pauseMs, heldEvents, carriedEvents },
+    by: options.by ?? '',
+    atMs: system.nowMs(),
+    outcome: outcomeOf(reason, options),
+    reason,
+    steps,
+    pauseMs,
+    drainedMs: (drain?.lastedMs ?? pauseMs) - pauseMs,
+    heldEvents,
+    carriedEvents,
   });
   options.done?.(reason === undefined ? success({ steps, pauseMs }) : failure(reason));
 }

@@ -54,11 +54,17 @@ const CounterV2 = component('counter', {
 
 const request: Schema<SiteRequest> = record({
   kind: oneOf(['change', 'look', 'undo']),
-  ...{ site: text, number: varint, definition: text, from: text, to: text },
+  site: text,
+  number: varint,
+  definition: text,
+  from: text,
+  to: text,
 });
 const answer: Schema<SiteAnswer> = record({
   kind: oneOf(['change', 'look', 'undo']),
-  ...{ site: text, number: varint, reason: text },
+  site: text,
+  number: varint,
+  reason: text,
 });
 const letters = protocol(
   'rollout',
@@ -122,7 +128,9 @@ class Fleet {
       setup: (context) => {
         const transport = context.create(platform.transport({ letters }));
         const site = context.create(RolloutTarget, {
-          ...{ name, system, catalogue: [CounterV1, CounterV2] },
+          name,
+          system,
+          catalogue: [CounterV1, CounterV2],
           check: (graph) => this.#check(name, graph),
         });
         const receiver = context.create(Endpoint);
@@ -215,7 +223,10 @@ describe('a rollout target', () => {
     const { emit } = rig.root((context) => {
       context.create(CounterV1);
       const site = context.create(RolloutTarget, {
-        ...{ name: 'a', system: rig.system, catalogue: [CounterV1], check: () => undefined },
+        name: 'a',
+        system: rig.system,
+        catalogue: [CounterV1],
+        check: () => undefined,
       });
       const attached = context.attach(site.provides.sites);
       attached.on.answered((answer) => told.push(answer));

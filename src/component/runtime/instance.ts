@@ -369,7 +369,11 @@ export class Instance {
   get setupResult(): SetupResult {
     const { definition, init, state, generation, attributes, runtimePorts } = this;
     return {
-      ...{ definition, init, state, generation, attributes },
+      definition,
+      init,
+      state,
+      generation,
+      attributes,
       startHooks: this.#startHooks,
       stopHooks: this.#stopHooks,
       endHooks: this.#endHooks,

@@ -18,7 +18,9 @@ export interface StoreUsers extends IdSigner {
 /** The rights of a store's user: all commands on its own keys, and none that concern the system. */
 export const storeRights = new Rights({
   ...newUser('store'),
-  ...{ isOn: true, keys: ['*'], channels: ['*'] },
+  isOn: true,
+  keys: ['*'],
+  channels: ['*'],
   commands: [
     '+@all',
     '-@admin',

@@ -23,8 +23,11 @@ const start = { index: 2, offset: 0 };
 
 function setUp(admission = admissionPolicy) {
   const userOf = (name: string, keys: string, commands: readonly string[]) => ({
-    ...{ ...newUser(name), isOn: true, isOpen: true },
-    ...{ keys: [keys], commands },
+    ...newUser(name),
+    isOn: true,
+    isOpen: true,
+    keys: [keys],
+    commands,
   });
   const users = new UserDirectory(hash, userOf('root', '*', ['+@all']), signer);
   const shop = userOf('shop', 'shop:*', rulesOfRole.write);

@@ -61,7 +61,12 @@ test('a key that is watched twice is watched from the first time on', () => {
 
 const expiry = { kind: 'never' } as const;
 const put: Command = {
-  ...{ kind: 'put', key: 'x', value: bytesOfText('1'), when: { kind: 'always' }, expiry, returnPrevious: false },
+  kind: 'put',
+  key: 'x',
+  value: bytesOfText('1'),
+  when: { kind: 'always' },
+  expiry,
+  returnPrevious: false,
 };
 const remove: Command = { kind: 'delete', keys: ['x'] };
 

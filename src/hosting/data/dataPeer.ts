@@ -158,7 +158,9 @@ export class DataPeer {
       return [{ record, version, spec, bytes: state?.figures.bytes ?? 0, isFull: state?.isFull ?? false }];
     });
     return {
-      ...{ self: this.#host.name, databases, backup: this.#control.settings.backup },
+      self: this.#host.name,
+      databases,
+      backup: this.#control.settings.backup,
       folders: this.sets.flatMap((record) => (record.kind === 'folder' ? { record, spec: specOf(record, specs) } : [])),
       deleted: this.records.flatMap((one) => (one.kind === 'deleted' ? one.id : [])),
       relays: Object.fromEntries(this.#relays),

@@ -8,7 +8,8 @@ export function newDatabase(name: string, situation: Situation): Database | unde
   const hosts = [...situation.hosts.values()].filter((host) => hasRoomFor(host, 0));
   const builds = hosts.flatMap(({ majors, architecture }) =>
     majors.map((major) => ({
-      ...{ major, architecture },
+      major,
+      architecture,
       able: hosts.filter((host) => host.architecture === architecture && host.majors.includes(major)),
     })),
   );
@@ -17,9 +18,23 @@ export function newDatabase(name: string, situation: Situation): Database | unde
   const { major, architecture, able } = build;
   const primary = bestHost(able, [], situation)!;
   return {
-    ...{ kind: 'database', name, id: situation.newId(), major, architecture, term: 1, primary },
-    ...{ copies: firstCopies(primary, able, situation), lineage: situation.newId(), origin: 'new' },
-    ...{ sync: '', next: '', isAlone: false, isMoving: false, isWaiting: false, preferred: '', archiver: '' },
+    kind: 'database',
+    name,
+    id: situation.newId(),
+    major,
+    architecture,
+    term: 1,
+    primary,
+    copies: firstCopies(primary, able, situation),
+    lineage: situation.newId(),
+    origin: 'new',
+    sync: '',
+    next: '',
+    isAlone: false,
+    isMoving: false,
+    isWaiting: false,
+    preferred: '',
+    archiver: '',
   };
 }
 

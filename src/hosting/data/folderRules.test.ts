@@ -4,8 +4,15 @@ import { Durations } from './situation.ts';
 
 const name = 'shop.web';
 const folder = {
-  ...{ kind: 'folder', name, id: 'x', term: 1, primary: 'a', copies: ['a', 'b', 'c'] },
-  ...{ isNew: false, openFor: '', current: ['b', 'c'] },
+  kind: 'folder',
+  name,
+  id: 'x',
+  term: 1,
+  primary: 'a',
+  copies: ['a', 'b', 'c'],
+  isNew: false,
+  openFor: '',
+  current: ['b', 'c'],
 };
 
 function hostOf(peer, { claim, version = 0, isLeaving = false, ...state }) {

@@ -9,8 +9,15 @@ export function newFolder(name: string, situation: Situation): Folder | undefine
   if (self.claims[name] === undefined) return undefined;
   const able = [...hosts.values()].filter((host) => hasRoomFor(host, 0));
   return {
-    ...{ kind: 'folder', name, id: situation.newId(), term: 1, primary: self.peer },
-    ...{ copies: firstCopies(self.peer, able, situation), isNew: true, openFor: '', current: [] },
+    kind: 'folder',
+    name,
+    id: situation.newId(),
+    term: 1,
+    primary: self.peer,
+    copies: firstCopies(self.peer, able, situation),
+    isNew: true,
+    openFor: '',
+    current: [],
   };
 }
 

@@ -292,9 +292,22 @@ function routesOf({ path, domains }: Service): readonly string[] {
 /** A service with all defaults. */
 export function newService(name: string): Service {
   return {
-    ...{ name, kind: 'program', command: '', folder: '', path: '', domains: [], instances: { min: 2, max: 2 } },
-    ...{ goalMs: 0, check: '/', uses: [], environment: {}, secrets: [], memoryBytes: memoryBytesDefault },
-    ...{ stopMs: stopMsDefault, isolation: 'any', fallback: '' },
+    name,
+    kind: 'program',
+    command: '',
+    folder: '',
+    path: '',
+    domains: [],
+    instances: { min: 2, max: 2 },
+    goalMs: 0,
+    check: '/',
+    uses: [],
+    environment: {},
+    secrets: [],
+    memoryBytes: memoryBytesDefault,
+    stopMs: stopMsDefault,
+    isolation: 'any',
+    fallback: '',
   } as Service;
 }
 
@@ -342,7 +355,13 @@ function readGoal(text: string, service: Open<Service>): string | undefined {
 function readJob(reading: Reading, name: string, group: Value): void {
   const { document } = reading;
   const job: Open<Job> = {
-    ...{ name, command: '', schedule: '', uses: [], environment: {}, secrets: [], memoryBytes: memoryBytesDefault },
+    name,
+    command: '',
+    schedule: '',
+    uses: [],
+    environment: {},
+    secrets: [],
+    memoryBytes: memoryBytesDefault,
   };
   document.readFields(
     group,

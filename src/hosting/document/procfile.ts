@@ -22,7 +22,8 @@ export function parseProcfile(text: string): Result<AppPlan, readonly Problem[]>
   const services = [...commands]
     .filter(([name]) => name !== 'release')
     .map(([name, command]) => ({
-      ...{ ...newService(name), command },
+      ...newService(name),
+      command,
       ...(name === 'web' ? { path: '/' } : { instances: { min: 1, max: 1 } }),
     }));
   if (problems.length > 0) return failure(problems.slice(0, problemsMax));

@@ -27,7 +27,9 @@ export function jobStatusesOf(app: App, { runs }: AppPlacements): readonly JobSt
     const success = own.findLast(({ state }) => state === 'done');
     const { id = '', atMs: sinceMs = 0, skipped = 0 } = own.find((run) => !hasEnded(run)) ?? {};
     return {
-      ...{ app: app.name, name, hasFailed: (own.findLast(hasEnded)?.state ?? 'done') !== 'done' },
+      app: app.name,
+      name,
+      hasFailed: (own.findLast(hasEnded)?.state ?? 'done') !== 'done',
       ...(success !== undefined && { succeededAtMs: success.atMs }),
       ...(skipped > 0 && { stuck: { id, sinceMs, skipped } }),
     };

@@ -5,7 +5,12 @@ import { jobStatusesOf } from './jobStatus.ts';
 import { lastDue, minuteText, parseSchedule } from './schedule.ts';
 
 const nightly: Job = {
-  ...{ name: 'nightly', command: 'node report.js', schedule: '*/5 * * * *', uses: [], environment: {}, secrets: [] },
+  name: 'nightly',
+  command: 'node report.js',
+  schedule: '*/5 * * * *',
+  uses: [],
+  environment: {},
+  secrets: [],
   memoryBytes: 0,
 };
 

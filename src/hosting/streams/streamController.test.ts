@@ -22,8 +22,16 @@ function peerOf(
   const idle = { originBytes: 0, originBytesPerSecond: 0, mediaBytesPerSecond: 0, sockets: 0 };
   const own = { renditions: 2, epoch: 0, isListening: false, hasCopy: false, problem: '', ...state };
   return {
-    ...{ peer, bootId: peer, relay: '', url: '', stunUrl: '', ffmpegProblem: '', freeBytes: 1_000 },
-    ...{ budgetBytesPerSecond: 100, streams: { 1: { ...own, counters: { ...idle, ...counters } } }, ...more },
+    peer,
+    bootId: peer,
+    relay: '',
+    url: '',
+    stunUrl: '',
+    ffmpegProblem: '',
+    freeBytes: 1_000,
+    budgetBytesPerSecond: 100,
+    streams: { 1: { ...own, counters: { ...idle, ...counters } } },
+    ...more,
   };
 }
 
@@ -57,8 +65,13 @@ class Manager {
       const { nowMs, stream, placement, isComplete } = this;
       for (const { peer } of peers) this.#seenMs.set(peer, nowMs);
       const [change] = this.#controller.reconcile({
-        ...{ nowMs, peers, isComplete, streams: [{ stream, placement }], machineOf: (peer) => peer[0]! },
-        ...{ absentMs: (peer) => nowMs - (this.#seenMs.get(peer) ?? nowMs), mayAct: (loop) => loop !== this.held },
+        nowMs,
+        peers,
+        isComplete,
+        streams: [{ stream, placement }],
+        machineOf: (peer) => peer[0]!,
+        absentMs: (peer) => nowMs - (this.#seenMs.get(peer) ?? nowMs),
+        mayAct: (loop) => loop !== this.held,
       });
       this.placement = change?.placement ?? placement;
       this.reasons.push(...(change?.decisions ?? []).map(textOfProposal));

@@ -143,7 +143,9 @@ export class StreamPeer {
     if (this.#controller === undefined) return done();
     this.#passes++;
     const input: StreamInput = {
-      ...{ ...this.snapshot, nowMs, isComplete: this.isComplete },
+      ...this.snapshot,
+      nowMs,
+      isComplete: this.isComplete,
       absentMs: (peer) => nowMs - (this.#absences.get(peer) ?? nowMs),
       machineOf: (peer) => `${alive.get(peer)?.zone} ${alive.get(peer)?.host}`,
       mayAct: (loop) => this.#control.mayAct(loop),

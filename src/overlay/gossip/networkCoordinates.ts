@@ -76,8 +76,11 @@ class Survey {
     const partner = this.#partners[Math.floor(this.#world.entropy.fraction() * this.#partners.length)];
     if (partner === undefined) return;
     this.#measure = {
-      ...{ with: partner.address, sequence: 0, sentMs: 0 },
-      ...{ left: pingsPerMeasure, leastMs: Number.POSITIVE_INFINITY },
+      with: partner.address,
+      sequence: 0,
+      sentMs: 0,
+      left: pingsPerMeasure,
+      leastMs: Number.POSITIVE_INFINITY,
     };
     this.#ping(this.#measure);
   }

@@ -82,7 +82,10 @@ export class Peer {
     this.#backups = new BackupSchedule(backupHost({ manager, policy: this.#policy, log, ...own }), backupCheckMs);
     this.#backupStatus = new BackupStatus(root.records, this.#policy);
     security?.open({
-      ...{ name: this.name, address: this.address, log, records: root.records },
+      name: this.name,
+      address: this.address,
+      log,
+      records: root.records,
       contacts: () => this.#contacts(),
       status: () => this.status(),
       membership: () => this.#membership(),
@@ -142,7 +145,13 @@ export class Peer {
     });
     const appStores = new AppStores(peer.store, root.records);
     const services = {
-      ...{ root, system, security, store: peer.store, policy: peer.#policy, apps: peer.#apps, streams: peer.#streams },
+      root,
+      system,
+      security,
+      store: peer.store,
+      policy: peer.#policy,
+      apps: peer.#apps,
+      streams: peer.#streams,
       status: new CachedReport(() => peer.status()),
       loops: new LoopAdmin(root.records),
       data: peer.#data,
@@ -207,7 +216,10 @@ export class Peer {
         isInsecure: isOpen(options) && security === undefined,
         memberDeadMs: policy?.memberDeadMs.get() ?? options.memberDeadMs ?? usualDeadMs,
       },
-      ...{ figures, eventual, platform, security },
+      figures,
+      eventual,
+      platform,
+      security,
       events: system.eventsHandled,
       networkWarnings: this.#parts.network.warnings,
       troubles: startupStatus.current,

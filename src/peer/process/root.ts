@@ -83,7 +83,12 @@ export function machineRoot(system: System, init: RootInit): Root {
       // A component emits only in its own handlers.
       const tasks = context.ref<() => void>((task) => task());
       root = {
-        ...{ bridge, recordBridge, records: new RecordStore(recordBridge), lifecycle, loops, apps },
+        bridge,
+        recordBridge,
+        records: new RecordStore(recordBridge),
+        lifecycle,
+        loops,
+        apps,
         request: (emit, fields) =>
           new Promise((done) => tasks.tell(() => emit({ ...fields, reply: context.ref(done) } as never))),
         send: (emit) => tasks.tell(emit),

@@ -46,7 +46,9 @@ export class DataTier {
   constructor({ machine, dialer, folder, logs, onReport }: DataTierInit) {
     this.#onReport = onReport;
     this.#context = {
-      ...{ machine, links: new DataLinks(dialer), stores: folder },
+      machine,
+      links: new DataLinks(dialer),
+      stores: folder,
       log: (name, chunk) => machine.logIn(join(logs, name)).write(chunk),
       changed: () => this.#scheduleReport(),
     };
@@ -163,9 +165,11 @@ export class DataTier {
       for (const [id, archiver] of this.#archivers) databases[id] = archiver.addTo(databases[id]);
       this.#onReport({
         freeBytes: spaceOf(existsSync(stores) ? stores : dirname(stores)).free,
-        ...{ majors: this.#installations.majors, architecture: `${process.platform} ${process.arch}` },
+        majors: this.#installations.majors,
+        architecture: `${process.platform} ${process.arch}`,
         hasBackupFolder: backup !== undefined && existsSync(backup.folder),
-        ...{ databases, claims: this.#claims.tokens },
+        databases,
+        claims: this.#claims.tokens,
         folders: Object.fromEntries([...this.#folders].map(([id, { state }]) => [id, state])),
       });
     });

@@ -4,9 +4,13 @@ import { ask, certificate, Instance, Place, route } from '../../../test/rigs/ing
 import { isNetwork, TrustedProxies } from './trustedProxies.ts';
 
 const headers = {
-  ...{ 'x-forwarded-for': '203.0.113.1, 203.0.113.7:4711, 203.0.113.200', 'x-forwarded-proto': 'https' },
-  ...{ 'x-forwarded-host': 'shop.example.org', 'x-forwarded-port': '443', 'x-real-ip': '203.0.113.1' },
-  ...{ x_real_ip: '203.0.113.1', forwarded: 'for=203.0.113.1' },
+  'x-forwarded-for': '203.0.113.1, 203.0.113.7:4711, 203.0.113.200',
+  'x-forwarded-proto': 'https',
+  'x-forwarded-host': 'shop.example.org',
+  'x-forwarded-port': '443',
+  'x-real-ip': '203.0.113.1',
+  x_real_ip: '203.0.113.1',
+  forwarded: 'for=203.0.113.1',
 };
 
 async function behind(proxies: readonly string[]): Promise<Place> {

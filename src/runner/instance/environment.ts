@@ -30,12 +30,17 @@ export function environmentOf(task: Task, { port, release, home, services }: Sur
   const database = services.get(task.uses.find(({ isDatabase }) => isDatabase)?.service ?? '');
   const heapMb = Math.floor((0.75 * task.memoryBytes) / 1_048_576);
   return {
-    ...{ ...baseEnvironment(release, home), LANG: 'C.UTF-8', TZ: 'UTC' },
+    ...baseEnvironment(release, home),
+    LANG: 'C.UTF-8',
+    TZ: 'UTC',
     // Otherwise Python buffers its output until it exits.
     PYTHONUNBUFFERED: '1',
-    ...{ NODE_ENV: 'production', NODE_OPTIONS: `--max-old-space-size=${heapMb}` },
+    NODE_ENV: 'production',
+    NODE_OPTIONS: `--max-old-space-size=${heapMb}`,
     ...(port !== 0 && { PORT: String(port), HOST: '127.0.0.1' }),
-    ...{ APP_NAME: task.app, APP_INSTANCE: task.id, APP_RELEASE: String(task.release) },
+    APP_NAME: task.app,
+    APP_INSTANCE: task.id,
+    APP_RELEASE: String(task.release),
     ...(task.service !== '' && { APP_SERVICE: task.service }),
     ...Object.fromEntries(urls),
     ...(database && { DATABASE_URL: database, ...(task.kind === 'run' && libpqVariables(new URL(database))) }),

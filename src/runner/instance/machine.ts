@@ -166,7 +166,12 @@ export class Machine implements ReleaseFoldersHost {
     const packages = isBuilding ? this.#cacheOf(task) : undefined;
     const authorities = join(home, authoritiesName);
     const { env: launchEnv, ...launch } = this.#launcher.launch({
-      ...{ app, isolation, command, shell, memoryGroup, isNobody },
+      app,
+      isolation,
+      command,
+      shell,
+      memoryGroup,
+      isNobody,
       places: { release, own: home, provided: this.provided, readOnly, kept, ...(packages && { packages }) },
       env: {
         ...(isolation === 'user' && { USER: app }),

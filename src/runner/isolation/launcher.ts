@@ -125,11 +125,11 @@ export class Launcher {
       const paths = Object.fromEntries(others.map((path, i) => [`OTHER${i}`, path]));
       const checks = Object.keys(paths).map((name) => `[ ! -r "$${name}" ] && `);
       const { words, uid, env } = this.launch({
-        ...{ app: probeApp, isolation, places: { release: place, own: place } },
-        ...{
-          command: `cd "$PLACE" && ${checks.join('')}"$NODE" -v`,
-          env: { ...paths, PLACE: place, NODE: process.execPath },
-        },
+        app: probeApp,
+        isolation,
+        places: { release: place, own: place },
+        command: `cd "$PLACE" && ${checks.join('')}"$NODE" -v`,
+        env: { ...paths, PLACE: place, NODE: process.execPath },
       });
       const options = { timeout: probeMsMax, env, ...(uid !== undefined && { uid, gid: uid }) };
       const { status, stderr, error } = spawnSync(words[0]!, words.slice(1), options);

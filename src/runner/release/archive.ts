@@ -35,7 +35,10 @@ export async function pack(folder: string, bytesMax: number): Promise<Uint8Array
   const { create } = await import('tar');
   const archive = create(
     {
-      ...{ cwd: folder, gzip: true, portable: true, filter: (path) => !leftOut.test(path) },
+      cwd: folder,
+      gzip: true,
+      portable: true,
+      filter: (path) => !leftOut.test(path),
       // Peers of version 0.3 keep the modes, and run the program as another user.
       onWriteEntry: ({ stat }) => {
         if (stat !== undefined) stat.mode |= isExecutable(stat.mode) ? 0o755 : 0o644;

@@ -35,9 +35,22 @@ const behaviour = { startMs: 1_500, stopMs: 1_000, runMs: 14_000 };
 const faulty = 'faulty';
 
 export const program: Service = {
-  ...{ name: 'web', kind: 'program', command: 'good', folder: '', path: '/', domains: [] },
-  ...{ instances: { min: 2, max: 2 }, goalMs: 0, check: '/', uses: [], environment: {}, secrets: [] },
-  ...{ memoryBytes: 2 ** 28, stopMs: 1_000, isolation: 'any', fallback: '' },
+  name: 'web',
+  kind: 'program',
+  command: 'good',
+  folder: '',
+  path: '/',
+  domains: [],
+  instances: { min: 2, max: 2 },
+  goalMs: 0,
+  check: '/',
+  uses: [],
+  environment: {},
+  secrets: [],
+  memoryBytes: 2 ** 28,
+  stopMs: 1_000,
+  isolation: 'any',
+  fallback: '',
 };
 
 /**

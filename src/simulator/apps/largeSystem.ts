@@ -48,14 +48,22 @@ export class LargeSystem implements AppMachines {
     this.#random = new Random(seed);
     const onRead = (result: Bytes): void => void (this.#rows += rowsIn(result));
     this.subject = new SimulatedSystem({
-      ...{ seed, peers: size.peers, reads: 'lease', machines: this, onRead },
+      seed,
+      peers: size.peers,
+      reads: 'lease',
+      machines: this,
+      onRead,
       loops: { copies: 3 },
     });
   }
 
   begin(host: SimulatedHost): Runner {
     const runner = new SimulatedRunner({
-      ...{ peer: host.name, stage: this.#stage, behaviour, hasRoom: () => true, nowMs: () => this.subject.nowMs },
+      peer: host.name,
+      stage: this.#stage,
+      behaviour,
+      hasRoom: () => true,
+      nowMs: () => this.subject.nowMs,
       after: (delayMs, run) => this.subject.after(delayMs, run),
     });
     this.#runners.set(host.name, runner);

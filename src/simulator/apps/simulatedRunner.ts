@@ -53,7 +53,15 @@ export class SimulatedRunner implements Runner {
     const { peer } = this.#init;
     const instances = [...this.#instances.values()].map(
       ({ task: { app, id, service, release }, state, sinceMs, restarts, problem }): InstanceReport => ({
-        ...{ app, id, service, release, state, sinceMs, restarts, problem, isolation: 'jail' },
+        app,
+        id,
+        service,
+        release,
+        state,
+        sinceMs,
+        restarts,
+        problem,
+        isolation: 'jail',
       }),
     );
     return {

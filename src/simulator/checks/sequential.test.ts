@@ -23,7 +23,12 @@ function judge(lines: readonly Line[], check = queue): readonly string[] {
   return check.judge(
     lines.map(
       ([invokedMs, returnedMs = Number.POSITIVE_INFINITY, call, answer], i): Exchange<Call, Answer> => ({
-        ...{ client: i, via: 'a', invokedMs, returnedMs, call, answer },
+        client: i,
+        via: 'a',
+        invokedMs,
+        returnedMs,
+        call,
+        answer,
       }),
     ),
   );

@@ -8,7 +8,13 @@ type Status = 'alive' | 'suspected' | 'dead' | 'leaving' | 'left';
 function witness(name: string, self: string, statuses: Readonly<Record<string, Status>>) {
   const addresses = { address: '', redis: '', http: '', zone: '', host: '' };
   const peers = Object.entries(statuses).map(([id, status]) => ({
-    ...{ id, status, name: id.split('#')[0]!, seat: '', revision: 1, generation: 1, cut: 0 },
+    id,
+    status,
+    name: id.split('#')[0]!,
+    seat: '',
+    revision: 1,
+    generation: 1,
+    cut: 0,
     ...addresses,
   }));
   const state: PeerState = {

@@ -47,8 +47,13 @@ export class DataMachine implements PostgresHost {
     const records: RecordClient = new RecordClient((call) => this.#send(call, records));
     let id: string | undefined;
     const peer = new DataPeer({
-      ...{ name: this.name, records, nowMs: () => this.nowMs(), wallMs: () => this.nowMs() },
-      ...{ newId: () => this.random.hex(8), specs: () => specs, report: () => this.#report(id, server) },
+      name: this.name,
+      records,
+      nowMs: () => this.nowMs(),
+      wallMs: () => this.nowMs(),
+      newId: () => this.random.hex(8),
+      specs: () => specs,
+      report: () => this.#report(id, server),
       readMembers: (done) => done(this.#members),
       follow: ({ databases: [order] }) => {
         id = order?.record.id;
@@ -90,8 +95,14 @@ export class DataMachine implements PostgresHost {
 
   #report(id: string | undefined, { state }: PostgresModel): MachineData {
     return {
-      ...{ relay: this.name, freeBytes: this.isFull ? 0 : 2 ** 40, majors: [17], architecture: '' },
-      ...{ hasBackupFolder: false, databases: id && state ? { [id]: state } : {}, folders: {}, claims: {} },
+      relay: this.name,
+      freeBytes: this.isFull ? 0 : 2 ** 40,
+      majors: [17],
+      architecture: '',
+      hasBackupFolder: false,
+      databases: id && state ? { [id]: state } : {},
+      folders: {},
+      claims: {},
     };
   }
 

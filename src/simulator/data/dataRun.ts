@@ -63,9 +63,16 @@ export class DataRun implements DataNetwork {
   report(): RunReport {
     const { nowMs: simulatedMs, isStopped, trace } = this.universe;
     return {
-      ...{ scenario: this.#name, seed: this.#seed, violations: isStopped ? [] : [...this.#violations].slice(0, 1) },
-      ...{ seen: [...this.#seen], operations: this.#commits, faults: this.#faults, simulatedMs, isStopped },
-      ...{ traceHash: trace.hash, trace: trace.lines() },
+      scenario: this.#name,
+      seed: this.#seed,
+      violations: isStopped ? [] : [...this.#violations].slice(0, 1),
+      seen: [...this.#seen],
+      operations: this.#commits,
+      faults: this.#faults,
+      simulatedMs,
+      isStopped,
+      traceHash: trace.hash,
+      trace: trace.lines(),
     };
   }
 
@@ -134,9 +141,13 @@ export class DataRun implements DataNetwork {
     const crash = (victims: readonly DataMachine[]) => () =>
       during((isOn) => victims.map((victim) => (isOn ? (victim.boot = undefined) : victim.start())));
     const faults = {
-      ...{ crash: crash([one]), blackout: crash(machines), 'crash of PostgreSQL': () => one.boot?.server.stop() },
-      ...{ 'cut from all': cut(others, true), 'cut from the store': cut([], true) },
-      ...{ 'cut from the copies': cut(others, false), 'cut from one copy': cut([random.pick(others)], false) },
+      crash: crash([one]),
+      blackout: crash(machines),
+      'crash of PostgreSQL': () => one.boot?.server.stop(),
+      'cut from all': cut(others, true),
+      'cut from the store': cut([], true),
+      'cut from the copies': cut(others, false),
+      'cut from one copy': cut([random.pick(others)], false),
       pause: () => during((isOn) => void (one.isPaused = isOn)),
       'full disk': () => during((isOn) => void (one.isFull = isOn)),
       'store without a majority': () => during((isOn) => void (this.#outages += isOn ? 1 : -1)),

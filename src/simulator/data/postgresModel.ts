@@ -62,16 +62,16 @@ export class PostgresModel {
     const { lineage, term } = this.#order.record;
     const nowMs = this.#host.nowMs();
     return {
-      ...{ lineage: disk?.lineage === lineage ? lineage : '', term, role: this.#role },
+      lineage: disk?.lineage === lineage ? lineage : '',
+      term,
+      role: this.#role,
       timeline: this.#role === 'primary' ? disk!.timeline : this.#receives,
       standbys: [...this.#flushed].flatMap(([peer, { atMs }]) => (nowMs - atMs < silentMs ? [peer] : [])),
-      ...{
-        confirmed: this.#confirmed,
-        isOpen: this.#isOpen,
-        isFull: false,
-        problem: '',
-        figures: { bytes: 0, lag: {} },
-      },
+      confirmed: this.#confirmed,
+      isOpen: this.#isOpen,
+      isFull: false,
+      problem: '',
+      figures: { bytes: 0, lag: {} },
     };
   }
 

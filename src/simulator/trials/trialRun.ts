@@ -127,8 +127,12 @@ export class TrialRun<Call, Answer, View> {
     const { universe } = this.#subject;
     const { client, call, via } = step;
     const exchange: Open<Call, Answer> = {
-      ...{ client, call, via, invokedMs: universe.nowMs },
-      ...{ returnedMs: Number.POSITIVE_INFINITY, answer: undefined },
+      client,
+      call,
+      via,
+      invokedMs: universe.nowMs,
+      returnedMs: Number.POSITIVE_INFINITY,
+      answer: undefined,
     };
     const isSent = this.#subject.ask(via, call, (answer) => {
       universe.note(`client-${client}`, 'told', () => `${JSON.stringify(call)}: ${JSON.stringify(answer)}`);

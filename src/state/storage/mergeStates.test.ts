@@ -250,8 +250,13 @@ test('a transaction of one of the cells and a third one is not changed', () => {
   const participants = [{ from: 'z', to: 'z\0' }];
   const name = { id: 't', beganMs: startMs, participants };
   upper.run({
-    ...{ kind: 'prepare', name, pieces: participants, checks: [], ranges: [] },
-    ...{ commands: [put('z', 'new')], how: { waits: false, steps: [] } },
+    kind: 'prepare',
+    name,
+    pieces: participants,
+    checks: [],
+    ranges: [],
+    commands: [put('z', 'new')],
+    how: { waits: false, steps: [] },
   });
   lower.absorb(upper);
   expect(lower.state.transactions.undecided).toBe(1);

@@ -44,7 +44,10 @@ function uniteKnown(
   if (a.state === b.state) {
     const { state } = a;
     return {
-      ...{ name: a.name, state, version: Math.max(a.version, b.version), sinceMs: Math.min(a.sinceMs, b.sinceMs) },
+      name: a.name,
+      state,
+      version: Math.max(a.version, b.version),
+      sinceMs: Math.min(a.sinceMs, b.sinceMs),
       sharedKeys: [...a.sharedKeys, ...b.sharedKeys],
       sharedRanges: [...a.sharedRanges, ...b.sharedRanges],
       ownKeys: [...a.ownKeys, ...b.ownKeys],

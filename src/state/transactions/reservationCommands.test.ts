@@ -100,13 +100,13 @@ test('a part of a transaction is voted for if its reservations are held, and oth
   const participants = [fullRange];
   const prepare = (id: string, ...commands: SimpleCommand[]): Answer =>
     cell.run({
-      ...{
-        kind: 'prepare',
-        name: { id, beganMs: startMs, participants },
-        pieces: participants,
-        how: { waits: false, steps: [] },
-      },
-      ...{ checks: [], ranges: [], commands },
+      kind: 'prepare',
+      name: { id, beganMs: startMs, participants },
+      pieces: participants,
+      how: { waits: false, steps: [] },
+      checks: [],
+      ranges: [],
+      commands,
     });
   expect(prepare('1', put('a', 'stolen'))).toMatchObject({ vote: 'busy' });
   expect(prepare('2', renew('a', 'eve'), put('c', 'x'))).toMatchObject({ vote: 'no' });

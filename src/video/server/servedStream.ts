@@ -55,8 +55,12 @@ export class ServedStream {
       source.kind === 'file'
         ? new StoredFile({ ...services, id, index: source.index, folder: join(services.media, id) })
         : new LiveMedia({
-            ...{ ...services, id, source, heights: stream.heights },
-            ...{ secretKey: bytesOfHex(stream.secretKey), publicKey: bytesOfHex(stream.publicKey) },
+            ...services,
+            id,
+            source,
+            heights: stream.heights,
+            secretKey: bytesOfHex(stream.secretKey),
+            publicKey: bytesOfHex(stream.publicKey),
             onSegment: (announcement, bytes) => this.coordination.hub.publish(announcement, bytes),
           });
   }
@@ -96,7 +100,8 @@ export class ServedStream {
     const mirrors = [...new Set(urls)].filter((url) => isUsable(url) && url !== this.#peers[at]?.url);
     const offered = Math.max(1, info.renditions.length - this.#placed.placement.droppedRenditions);
     return {
-      ...{ ...info, renditions: info.renditions.slice(0, offered) },
+      ...info,
+      renditions: info.renditions.slice(0, offered),
       mirrors: mirrors.slice(0, mirrorsMax).map((url) => `${url}${viewerPathPrefix}${this.name}/`),
       stunUrls: [...new Set(this.#peers.map(({ stunUrl }) => stunUrl))].filter(isUsable).slice(0, 2),
     };

@@ -41,8 +41,12 @@ export class VideoServer {
     prepareFolders(settings.apps);
     removeLeftovers(settings.apps);
     this.#services = {
-      ...{ peer: settings.peer, bootId: randomBytes(8).toString('hex'), media: videoFolders(settings.apps).media },
-      ...{ ffmpeg: new Ffmpeg(settings), cache: new SegmentCache(), peers: new PeerSockets(settings.peer, token) },
+      peer: settings.peer,
+      bootId: randomBytes(8).toString('hex'),
+      media: videoFolders(settings.apps).media,
+      ffmpeg: new Ffmpeg(settings),
+      cache: new SegmentCache(),
+      peers: new PeerSockets(settings.peer, token),
       budget: new EgressBudget(settings.budgetBytesPerSecond),
     };
     const find = (name: string): ServedStream | undefined =>
@@ -64,8 +68,12 @@ export class VideoServer {
   get report(): VideoReport {
     const { bootId, ffmpeg, media } = this.#services;
     return {
-      ...{ bootId, address: this.#address, hasStun: this.#stun.isListening, ffmpegProblem: ffmpeg.problem },
-      ...{ freeBytes: freeBytesIn(media), budgetBytesPerSecond: this.#settings.budgetBytesPerSecond },
+      bootId,
+      address: this.#address,
+      hasStun: this.#stun.isListening,
+      ffmpegProblem: ffmpeg.problem,
+      freeBytes: freeBytesIn(media),
+      budgetBytesPerSecond: this.#settings.budgetBytesPerSecond,
       streams: Object.fromEntries([...this.#streams].map(([id, stream]) => [id, stream.state])),
     };
   }

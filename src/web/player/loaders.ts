@@ -20,7 +20,12 @@ export function loaderOf<Context extends LoaderContext | FragmentLoaderContext>(
   return class implements Loader<Context> {
     context: Context | null = null;
     readonly stats: LoaderStats = {
-      ...{ aborted: false, loaded: 0, retry: 0, total: 0, chunkCount: 0, bwEstimate: 0 },
+      aborted: false,
+      loaded: 0,
+      retry: 0,
+      total: 0,
+      chunkCount: 0,
+      bwEstimate: 0,
       loading: { start: 0, first: 0, end: 0 },
       parsing: { start: 0, end: 0 },
       buffering: { start: 0, first: 0, end: 0 },

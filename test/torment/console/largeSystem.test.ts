@@ -47,7 +47,9 @@ test('the picture of 100 peers fits on one screen', async () => {
   const real = (await (await fetch(`${url}overview`)).json()) as OverviewReport;
   const peers = Array.from({ length: 100 }, (_, i) => ({
     ...real.peers[0]!,
-    ...{ id: `${i}`, name: i === 0 ? 'a' : `peer-${i}`, status: i === 41 ? 'dead' : 'alive' },
+    id: `${i}`,
+    name: i === 0 ? 'a' : `peer-${i}`,
+    status: i === 41 ? 'dead' : 'alive',
     load: i === 41 ? undefined : { cpu: ((i * 37) % 60) / 100, diskUsed: 0.2, syncMs: 1 },
   }));
   const ui = await ConsolePage.open(browser, url);

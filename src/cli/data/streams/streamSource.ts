@@ -35,8 +35,12 @@ export async function* streamPages(key: Buffer, ask: Ask): AsyncGenerator<Stream
     yield consumers.map((one) => ({ kind: 'consumer', group, consumer: nameOf(one).toString('latin1') }));
     for await (const page of pagesOf((from) => ['XPENDING', key, name, from, '+', String(scanElementsMax)], ask))
       yield page.map(([id, consumer, idleMs, deliveries]) => ({
-        ...{ kind: 'pending', group, id: idIn(id), consumer: bytesOf(consumer).toString('latin1') },
-        ...{ deliveredMs: Math.max(0, Date.now() - (numberIn(idleMs) ?? 0)), deliveries: numberIn(deliveries) ?? 1 },
+        kind: 'pending',
+        group,
+        id: idIn(id),
+        consumer: bytesOf(consumer).toString('latin1'),
+        deliveredMs: Math.max(0, Date.now() - (numberIn(idleMs) ?? 0)),
+        deliveries: numberIn(deliveries) ?? 1,
       }));
   }
 }

@@ -85,8 +85,17 @@ function planClaim(request: Request): Plan {
   if (idleMsMin === undefined) return fail('ERR Invalid min-idle-time argument for XCLAIM');
   const ids = leadingIds(request, 5);
   let claim: Claim = {
-    ...{ kind: 'claim', group: request.key(2), consumer: request.key(3), idleMsMin, withFields: true, ids },
-    ...{ idleMs: 0, deliveredMs: undefined, deliveries: undefined, isForced: false, lastId: lowestId },
+    kind: 'claim',
+    group: request.key(2),
+    consumer: request.key(3),
+    idleMsMin,
+    withFields: true,
+    ids,
+    idleMs: 0,
+    deliveredMs: undefined,
+    deliveries: undefined,
+    isForced: false,
+    lastId: lowestId,
   };
   for (let i = 5 + ids.length; i < request.count; i++) {
     const word = request.word(i);

@@ -110,7 +110,11 @@ class VirtualNodeHub {
     const self = { id, address: `${address}/${name}` };
     let ways: VirtualNodeRefs | undefined;
     const init: VirtualNodeInit = {
-      ...{ world, self, contact, periods, show },
+      world,
+      self,
+      contact,
+      periods,
+      show,
       send: ref((outgoing) => this.#send(self.address, outgoing)),
       moved: ref((place) => {
         provides.seats.emit.holds({ seat: self, ranges: rangesOf(place) });

@@ -4,7 +4,10 @@ import { appConditions, certificateConditions } from './conditions.ts';
 
 test('a release that was rolled back and a database without a primary need a person, unless the application is stopped', () => {
   const app = {
-    ...{ name: 'shop', release: 1, isStopped: false, rollout: { to: 2, phase: 'back', reason: 'it exited' } },
+    name: 'shop',
+    release: 1,
+    isStopped: false,
+    rollout: { to: 2, phase: 'back', reason: 'it exited' },
     services: [{ name: 'db', data: { kind: 'database', state: 'unavailable', problem: 'its primary is dead' } }],
   } as unknown as AppReport;
   expect(appConditions(app).map(({ text }) => text)).toEqual([

@@ -54,7 +54,11 @@ export class Overview {
     ].sort((a, b) => Number(b.severity === 'bad') - Number(a.severity === 'bad'));
     const more = findings.length - findingsMax;
     return {
-      ...{ self: report.self.name, version: report.version, health: healthOf(report), peers, backups: report.backups },
+      self: report.self.name,
+      version: report.version,
+      health: healthOf(report),
+      peers,
+      backups: report.backups,
       findings:
         more > 0 ? [...findings.slice(0, findingsMax), { severity: 'warn', text: `And ${more} more.` }] : findings,
       cellGroups: cellGroupsOf(report.cells),

@@ -16,7 +16,12 @@ export function overviewPeers({ peers, cells }: StatusReport, loads: ReadonlyMap
     .map(({ id, name, status, zone, isExpelled }) => {
       const load = status === 'alive' ? loads.get(id) : undefined;
       return {
-        ...{ id, name, status, zone, copies: copies.get(name) ?? 0, leads: leads.get(name) ?? 0 },
+        id,
+        name,
+        status,
+        zone,
+        copies: copies.get(name) ?? 0,
+        leads: leads.get(name) ?? 0,
         ...(isExpelled && { isExpelled }),
         ...(load && { load: { cpu: load.fast, diskUsed: load.diskUsed, syncMs: load.syncMs } }),
       };

@@ -200,7 +200,8 @@ export class DataAdmin {
       hosts: new Map(
         all.flatMap((one) => (one.kind === 'peer' && members.includes(one.peer) ? [[one.peer, one]] : [])),
       ),
-      ...{ specs: [...apps.value.values()].flatMap(dataSpecsOf), backupFolder },
+      specs: [...apps.value.values()].flatMap(dataSpecsOf),
+      backupFolder,
     };
   }
 }

@@ -63,7 +63,11 @@ function databaseDetails(database: Database, { hosts, backupFolder }: DataSnapsh
   const progress = outcome === undefined ? 'running' : outcome.problem === '' ? 'done' : 'failed';
   return {
     state: outage !== '' ? 'unavailable' : sync === '' ? 'exposed' : 'ok',
-    ...{ problem: problems.find(Boolean) || '', standby: sync, bytes: own?.figures.bytes ?? 0, major, copies },
+    problem: problems.find(Boolean) || '',
+    standby: sync,
+    bytes: own?.figures.bytes ?? 0,
+    major,
+    copies,
     ...(backup?.atMs && { backupAtMs: backup.atMs }),
     ...(restore && { restore: { id: restore.lineage, peer: restore.peer, state: progress, problem: '', ...outcome } }),
   };
@@ -104,6 +108,9 @@ function folderDetails({ id, name, primary, copies: all, current }: Folder, { ho
   ];
   return {
     state: !hosts.has(primary) ? 'unavailable' : isExposed ? 'exposed' : 'ok',
-    ...{ problem: problems.find(Boolean) || '', standby: '', bytes: own?.figures.bytes ?? 0, copies },
+    problem: problems.find(Boolean) || '',
+    standby: '',
+    bytes: own?.figures.bytes ?? 0,
+    copies,
   };
 }

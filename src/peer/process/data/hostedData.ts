@@ -45,7 +45,10 @@ export class HostedData {
     });
     if (runner === undefined) return;
     this.#peer = new DataPeer({
-      ...{ name, records: recordClientOf(root.recordBridge), nowMs: () => performance.now(), wallMs: Date.now },
+      name,
+      records: recordClientOf(root.recordBridge),
+      nowMs: () => performance.now(),
+      wallMs: Date.now,
       newId: newDataId,
       readMembers: async (done) => {
         const members = await root.request(root.apps.members, {});

@@ -8,7 +8,14 @@ import { AppStore } from './appStore.ts';
 import { SecretSeal } from './secretSeal.ts';
 
 const host: HostReport = {
-  ...{ peer: 'a', life: '', ingress: '', relay: '', isLeaving: false, hasRoom: true, instances: [], traffic: [] },
+  peer: 'a',
+  life: '',
+  ingress: '',
+  relay: '',
+  isLeaving: false,
+  hasRoom: true,
+  instances: [],
+  traffic: [],
   freeBytes: 5 * 2 ** 30,
 };
 

@@ -29,7 +29,10 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
     const placed = placements.get(name) ?? noPlacements;
     const statuses = jobStatusesOf(app, placed);
     return {
-      ...{ name, isStopped, release: live, deployedAtMs: release?.atMs ?? 0 },
+      name,
+      isStopped,
+      release: live,
+      deployedAtMs: release?.atMs ?? 0,
       ...(rollout !== null && {
         rollout: { to: rollout.to, phase: rollout.phase, tookMs: tookMs(rollout), reason: rollout.reason },
       }),

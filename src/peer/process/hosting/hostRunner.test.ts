@@ -42,9 +42,24 @@ function fetched(number: number): void {
 
 function worker(command: string): Assignment {
   return {
-    ...{ app: 'shop', id: 'work.1', service: 'work', release: 1, files: releaseOf(1), kind: 'program', command },
-    ...{ folder: '', fallback: '', path: '', check: '', environment: {}, secrets: {}, uses: [] },
-    ...{ memoryBytes: 2 ** 28, stopMs: 5_000, isolation: 'any', isOnce: true },
+    app: 'shop',
+    id: 'work.1',
+    service: 'work',
+    release: 1,
+    files: releaseOf(1),
+    kind: 'program',
+    command,
+    folder: '',
+    fallback: '',
+    path: '',
+    check: '',
+    environment: {},
+    secrets: {},
+    uses: [],
+    memoryBytes: 2 ** 28,
+    stopMs: 5_000,
+    isolation: 'any',
+    isOnce: true,
   };
 }
 

@@ -32,7 +32,13 @@ import { type Client, RunnerProcess } from './runnerProcess.ts';
 import { foreignSecret, type SecretSeal } from './secretSeal.ts';
 
 const idle: StateReport = {
-  ...{ ingress: '', relay: '', problem: '', freeBytes: 0, hasRoom: false, instances: [], traffic: [] },
+  ingress: '',
+  relay: '',
+  problem: '',
+  freeBytes: 0,
+  hasRoom: false,
+  instances: [],
+  traffic: [],
 };
 
 /** The TLS fields of each order. */
@@ -217,8 +223,20 @@ export class HostRunner implements Runner {
     const id = `build-${Math.random().toString(36).slice(2)}`;
     const nothing = { app, service: '', release: 0, files: '', folder: '', fallback: '', path: '', check: '' };
     const task: Task = {
-      ...{ ...nothing, id, kind: 'run', command, archive: '', buildIn: folder, uses: [], stores: {}, secrets: {} },
-      ...{ environment: {}, memoryBytes: 8 * memoryBytesDefault, stopMs: 0, isolation: 'any', isOnce: true },
+      ...nothing,
+      id,
+      kind: 'run',
+      command,
+      archive: '',
+      buildIn: folder,
+      uses: [],
+      stores: {},
+      secrets: {},
+      environment: {},
+      memoryBytes: 8 * memoryBytesDefault,
+      stopMs: 0,
+      isolation: 'any',
+      isOnce: true,
     };
     return this.#running().run(task, client);
   }
@@ -246,7 +264,9 @@ export class HostRunner implements Runner {
     );
     const stores = uses.filter(({ isStore }) => isStore);
     return {
-      ...{ ...assignment, archive, buildIn: '' },
+      ...assignment,
+      archive,
+      buildIn: '',
       secrets: Object.fromEntries(secrets),
       stores: Object.fromEntries(stores.map(({ service }) => [service, this.#init.storeUrl(app, service)])),
     };

@@ -17,7 +17,13 @@ import type { RunnerSockets } from '../network/runnerSockets.ts';
 
 const program = fileURLToPath(new URL('../../../runner/main.js', import.meta.url));
 const nothing: StateReport = {
-  ...{ ingress: '', relay: '', problem: '', freeBytes: 0, hasRoom: false, instances: [], traffic: [] },
+  ingress: '',
+  relay: '',
+  problem: '',
+  freeBytes: 0,
+  hasRoom: false,
+  instances: [],
+  traffic: [],
 };
 
 /** The receiver of a command's output. */

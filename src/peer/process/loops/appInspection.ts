@@ -24,8 +24,11 @@ const responseSchema = z.object({
     z.object({
       kind: z.enum(['system', 'component', 'port', 'channel', 'attribute']),
       path: text,
-      ...{ type: text.exactOptional(), state: text.exactOptional(), waiting: z.number().exactOptional() },
-      ...{ value: z.unknown().exactOptional(), attributes: z.record(text, z.unknown()).exactOptional() },
+      type: text.exactOptional(),
+      state: text.exactOptional(),
+      waiting: z.number().exactOptional(),
+      value: z.unknown().exactOptional(),
+      attributes: z.record(text, z.unknown()).exactOptional(),
     }),
   ),
 });

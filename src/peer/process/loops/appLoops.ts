@@ -97,7 +97,11 @@ function reportOf(
   ] as const;
   const [restraint = ''] = restraints.find(([, applies]) => applies) ?? [];
   return {
-    ...{ name, type: printable(record.type), token: record.token, decisions: record.decisions, restraint },
+    name,
+    type: printable(record.type),
+    token: record.token,
+    decisions: record.decisions,
+    restraint,
     holder: isAlive ? printable(instanceOf(record.holder)) : '',
     output: typeof output === 'string' ? printable(output) : output,
     leftMs: restraint === 'advises' ? advisesUntilMs - nowMs : restraint === 'cooldown' ? cooldownMs : 0,

@@ -67,7 +67,12 @@ export class Monitor {
     const { traffic = [], memory = [] } = runtime.runner?.report ?? {};
     return {
       ...meter.read(),
-      ...{ commands, errors, clients, traffic, appMemory: memory, clientBytes: bytesIn + bytesOut },
+      commands,
+      errors,
+      clients,
+      traffic,
+      appMemory: memory,
+      clientBytes: bytesIn + bytesOut,
       atMs: performance.now(),
       memoryBytes: residentBytes(),
       latencies: [...this.#latencies.subarray(0, latencyBuckets)],

@@ -6,12 +6,31 @@ import type { Totals } from './totals.ts';
 const histogram = (ms: number, count: number): number[] =>
   Array.from({ length: latencyBuckets }, (_, i) => (i === bucketOf(ms) ? count : 0));
 const traffic = (release: number, requests: number) => ({
-  ...{ app: 'shop', service: 'web', release, requests, failures: 0, cpuMs: requests },
-  ...{ latencies: histogram(20, requests), idleLatencies: [] },
+  app: 'shop',
+  service: 'web',
+  release,
+  requests,
+  failures: 0,
+  cpuMs: requests,
+  latencies: histogram(20, requests),
+  idleLatencies: [],
 });
 const start: Totals = {
-  ...{ atMs: 0, busyMs: 0, cores: 1, diskBytes: 100, diskUsedBytes: 25, syncMs: 0, commands: 0, errors: 0, clients: 1 },
-  ...{ clientBytes: 0, memoryBytes: 1, latencies: histogram(900, 50), latencySumMs: 0, traffic: [], appMemory: [] },
+  atMs: 0,
+  busyMs: 0,
+  cores: 1,
+  diskBytes: 100,
+  diskUsedBytes: 25,
+  syncMs: 0,
+  commands: 0,
+  errors: 0,
+  clients: 1,
+  clientBytes: 0,
+  memoryBytes: 1,
+  latencies: histogram(900, 50),
+  latencySumMs: 0,
+  traffic: [],
+  appMemory: [],
 };
 
 test('rates and percentiles are those of the interval alone', () => {

@@ -117,7 +117,10 @@ export class PeerSecurity {
     directory.watch((event) => trail.note(event));
     credential.onExpelled = () => this.#onExpelled(host);
     const register = new PeerRegister(records, {
-      ...{ credential, name, login: directory.hash(localPassword(credential.keys)), seats: this.#seats },
+      credential,
+      name,
+      login: directory.hash(localPassword(credential.keys)),
+      seats: this.#seats,
       save: (keys) => this.#save(keys, host.log),
       onLogins: (logins) => directory.learnOwn(logins),
       onJoined: () => directory.report({ user: '', host: hostOf(host.address), what: `peer ${name} joined` }),

@@ -25,11 +25,14 @@ export function folderNote(
     ...(videoMbps && { videoMbps }),
   };
   return {
-    ...{ name, processId: process.pid, address },
+    name,
+    processId: process.pid,
+    address,
     redis: localAddress(options, options.redis, redis),
     http: localAddress(options, options.http, http),
     ...(hosts && { ingress: ingress.map(formatAddress).join(',') }),
-    ...{ isSecured, options: remembered },
+    isSecured,
+    options: remembered,
   };
 }
 

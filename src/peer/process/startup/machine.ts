@@ -22,7 +22,11 @@ export async function openMachine(options: CheckedOptions, budget: FileBudget, l
   if (!found.ok) throw new StartError(sentence(found.error), true);
   const security = found.value;
   const opened = await openPlatform({
-    ...{ data, name, log, budget, security: security?.wire },
+    data,
+    name,
+    log,
+    budget,
+    security: security?.wire,
     listen: formatAddress(listen),
     advertise: advertise && formatAddress(advertise),
     ...(redis && { clients: formatAddress(redis) }),

@@ -5,8 +5,10 @@ import type { StreamCounters } from '../../../hosting/index.ts';
 export function addStreamMetrics(registry: Registry, streams: ReadonlyMap<string, StreamCounters>): void {
   if (streams.size === 0) return;
   const options = (name: string, help: string) => ({
-    ...{ name: `selfman_video_${name}`, help },
-    ...{ labelNames: ['stream'], registers: [registry] },
+    name: `selfman_video_${name}`,
+    help,
+    labelNames: ['stream'],
+    registers: [registry],
   });
   const bytes = new Counter(
     options('origin_bytes_total', 'Bytes of HTTP bodies and WebSocket messages sent to viewers'),

@@ -24,7 +24,10 @@ export class HostedStreams {
     const video = runtime.runner && new LocalVideo(init, runtime.runner);
     this.#video = video;
     this.#peer = new StreamPeer({
-      ...{ name, records: recordClientOf(root.recordBridge), nowMs: () => performance.now(), wallMs: Date.now },
+      name,
+      records: recordClientOf(root.recordBridge),
+      nowMs: () => performance.now(),
+      wallMs: Date.now,
       readStanding: (done) => void standingOf(root).then(done),
       follow: (snapshot) => video?.follow(snapshot),
       report: () => video?.report,

@@ -15,13 +15,23 @@ export function streamReport(placed: PlacedStream, peers: readonly VideoPeer[], 
     .sort((a, b) => Number(b.peer === self) - Number(a.peer === self))
     .map(({ peer, url }) => ({ peer, url: url + viewerPathPrefix + name }));
   return {
-    ...{ name, ...stateOf(placed, peers), source: source.kind, share },
+    name,
+    ...stateOf(placed, peers),
+    source: source.kind,
+    share,
     durationMs: source.kind === 'file' ? source.durationMs : 0,
-    ...{ ingest, coordinator, epoch, copies: holdersOf(placed.stream, peers) },
-    ...{ viewers: audience?.viewers ?? null, sites: audience?.sites ?? null },
+    ingest,
+    coordinator,
+    epoch,
+    copies: holdersOf(placed.stream, peers),
+    viewers: audience?.viewers ?? null,
+    sites: audience?.sites ?? null,
     originBytes: counters.reduce((sum, one) => sum + one.originBytes, 0),
     originCopies: mediaRate === 0 ? null : originRate / mediaRate,
-    ...{ originSlots, droppedRenditions, isFull, urls },
+    originSlots,
+    droppedRenditions,
+    isFull,
+    urls,
   };
 }
 

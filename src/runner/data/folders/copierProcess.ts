@@ -46,7 +46,11 @@ export function startCopier(machine: Machine, { owner, folder, words, link, onSt
 function statusIn(line: string): Status {
   const value: Record<string, unknown> = attempt(() => JSON.parse(line)) ?? { problem: line };
   const types: Record<keyof Status, string> = {
-    ...{ version: 'number', bytes: 'number', ageMs: 'number', mark: 'string', problem: 'string' },
+    version: 'number',
+    bytes: 'number',
+    ageMs: 'number',
+    mark: 'string',
+    problem: 'string',
   };
   return Object.fromEntries(
     Object.entries(types).flatMap(([name, type]) => (typeof value[name] === type ? [[name, value[name]]] : [])),

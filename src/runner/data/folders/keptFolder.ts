@@ -64,7 +64,9 @@ export class KeptFolder {
     this.#bytes = linked[0]?.[1].bytes ?? this.#bytes;
     const lag = Object.fromEntries(linked.map(([peer, one]) => [peer, Math.round(performance.now() - one.syncedMs)]));
     return {
-      ...{ term: this.#term, hasData: existsSync(this.#files), linked: linked.map(([peer]) => peer) },
+      term: this.#term,
+      hasData: existsSync(this.#files),
+      linked: linked.map(([peer]) => peer),
       settled: this.#isInUse ? [] : this.#settledCopies,
       problem: this.#problem || (senders.find(([, { problem }]) => problem !== '')?.[1].problem ?? ''),
       figures: { bytes: this.#bytes, version: this.#version, lag },

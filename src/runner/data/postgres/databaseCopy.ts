@@ -42,8 +42,16 @@ const divergedPattern =
   /forked off current database|not a child of this server|not in this server's history|has already been removed|system identifier differs|of the primary is behind|ahead of the WAL flush position/;
 
 export const noCopy: DatabaseState = {
-  ...{ lineage: '', term: 0, role: 'stopped', timeline: 0, standbys: [], confirmed: 0, isOpen: false, isFull: false },
-  ...{ problem: '', figures: { bytes: 0, lag: {} } },
+  lineage: '',
+  term: 0,
+  role: 'stopped',
+  timeline: 0,
+  standbys: [],
+  confirmed: 0,
+  isOpen: false,
+  isFull: false,
+  problem: '',
+  figures: { bytes: 0, lag: {} },
 };
 
 /** A server with the record for which it was started or promoted. */
@@ -99,7 +107,10 @@ export class DatabaseCopy {
     const control = isUp && running.leadsIn === term ? running.control : undefined;
     const isStandby = isUp && running.leadsIn === 0;
     return {
-      ...{ ...noCopy, term, lineage: hasDirectory(this.#folder.own, lineage) ? lineage : '', problem: this.#problem },
+      ...noCopy,
+      term,
+      lineage: hasDirectory(this.#folder.own, lineage) ? lineage : '',
+      problem: this.#problem,
       role: control ? 'primary' : isStandby ? 'standby' : this.#running ? 'starting' : this.#idleRole,
       ...(isStandby ? { timeline: running.timeline } : control?.state),
       ...(this.#restorer.outcome && { restored: this.#restorer.outcome }),

@@ -133,9 +133,13 @@ export class PostgresServer {
     const socket = this.connect();
     // The library would connect the socket itself.
     const client = new Client({
-      ...{ user: superuser, database: 'postgres', ssl: false, stream: () => Object.assign(socket, { connect() {} }) },
+      user: superuser,
+      database: 'postgres',
+      ssl: false,
+      stream: () => Object.assign(socket, { connect() {} }),
       options: '-c synchronous_commit=local -c default_transaction_read_only=off',
-      ...{ connectionTimeoutMillis: queryMsMax, query_timeout: timeoutMs },
+      connectionTimeoutMillis: queryMsMax,
+      query_timeout: timeoutMs,
     });
     client.on('error', () => socket.destroy());
     await client.connect().catch((error: Error) => {

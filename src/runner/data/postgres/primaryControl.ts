@@ -46,7 +46,12 @@ export class PrimaryControl {
   #measuredMs = Number.NEGATIVE_INFINITY;
   #bytes = 0;
   state: Pick<DatabaseState, 'timeline' | 'standbys' | 'confirmed' | 'isOpen' | 'isFull' | 'figures'> = {
-    ...{ timeline: 0, standbys: [], confirmed: 0, isOpen: false, isFull: false, figures: { bytes: 0, lag: {} } },
+    timeline: 0,
+    standbys: [],
+    confirmed: 0,
+    isOpen: false,
+    isFull: false,
+    figures: { bytes: 0, lag: {} },
   };
   /** When the named standby last replied. */
   syncSeenMs = Number.NEGATIVE_INFINITY;

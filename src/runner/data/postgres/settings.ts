@@ -36,15 +36,28 @@ export function commonSettings(memoryBytes: number, diskBytes: number): Settings
   const keptBytes = Math.min(keptLogBytesMax, diskBytes * keptLogShareMax);
   return {
     // The path of a socket is limited to about 100 bytes, so it is given relative to the data.
-    ...{ listen_addresses: '', unix_socket_directories: '..', ident_file: '/dev/null' },
-    ...{ max_connections: connectionsMax, shared_buffers: megabytes(memoryBytes / 4, 8) },
-    ...{ wal_keep_size: megabytes(keptBytes, 32), max_slot_wal_keep_size: megabytes(keptBytes, 32) },
-    ...{ max_wal_size: megabytes(keptBytes / 3, 32), min_wal_size: '32MB', checkpoint_warning: 0 },
-    ...{ wal_receiver_status_interval: '1s', wal_retrieve_retry_interval: '100ms' },
-    ...{ wal_sender_timeout: '20s', wal_receiver_timeout: '20s' },
+    listen_addresses: '',
+    unix_socket_directories: '..',
+    ident_file: '/dev/null',
+    max_connections: connectionsMax,
+    shared_buffers: megabytes(memoryBytes / 4, 8),
+    wal_keep_size: megabytes(keptBytes, 32),
+    max_slot_wal_keep_size: megabytes(keptBytes, 32),
+    max_wal_size: megabytes(keptBytes / 3, 32),
+    min_wal_size: '32MB',
+    checkpoint_warning: 0,
+    wal_receiver_status_interval: '1s',
+    wal_retrieve_retry_interval: '100ms',
+    wal_sender_timeout: '20s',
+    wal_receiver_timeout: '20s',
     // PG-6 needs to see each restart. The gate and the standbys read messages, so those are in English.
-    ...{ restart_after_crash: 'off', lc_messages: 'C', log_line_prefix: '', log_checkpoints: 'off' },
-    ...{ timezone: 'UTC', log_timezone: 'UTC', default_text_search_config: 'pg_catalog.english' },
+    restart_after_crash: 'off',
+    lc_messages: 'C',
+    log_line_prefix: '',
+    log_checkpoints: 'off',
+    timezone: 'UTC',
+    log_timezone: 'UTC',
+    default_text_search_config: 'pg_catalog.english',
   };
 }
 

@@ -58,12 +58,18 @@ export class Ffmpeg {
     const home = mkdtempSync(join(homes, 'ffmpeg-'));
     const all = [program, '-nostdin', '-hide_banner', '-loglevel', 'error', ...words];
     const launch = this.#isolating.launch({
-      ...{ app, isolation: this.#isolating.isolation, command: `exec ${all.map(shellWord).join(' ')}`, env: {} },
+      app,
+      isolation: this.#isolating.isolation,
+      command: `exec ${all.map(shellWord).join(' ')}`,
+      env: {},
       places: { release: dirname(program), own: home },
     });
     const { uid, env, mark } = launch;
     const child = spawn(launch.words[0]!, launch.words.slice(1), {
-      ...{ cwd: '/', env, detached: true, ...(uid !== undefined && { uid, gid: uid }) },
+      cwd: '/',
+      env,
+      detached: true,
+      ...(uid !== undefined && { uid, gid: uid }),
       stdio: [inputs[0] ?? 'ignore', 'pipe', 'pipe', ...Array<'pipe'>(outputs).fill('pipe'), ...inputs.slice(1)],
     });
     const ended = endOf(child).finally(() => void remove(home));

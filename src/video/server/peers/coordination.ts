@@ -29,7 +29,10 @@ export class Coordination {
     this.#self = peers.self;
     this.#info = info;
     this.hub = new Hub({
-      ...{ cryptography: nodeCryptography, secretKey: bytesOfHex(secretKey), info, nowMs: () => performance.now() },
+      cryptography: nodeCryptography,
+      secretKey: bytesOfHex(secretKey),
+      info,
+      nowMs: () => performance.now(),
       randomHex: (digits) => randomBytes(digits).toString('hex').slice(0, digits),
       toCoordinator: (event) => sendToPeer(this.#link.socket, encode(hubEvent, event)),
     });

@@ -39,7 +39,10 @@ export interface CollectionType {
 
 export const collectionTypes: Readonly<Record<string, CollectionType>> = {
   hash: {
-    ...{ columns: ['Field', 'Value'], inputs: ['Field', 'Value'], length: 'HLEN', first: '0' },
+    columns: ['Field', 'Value'],
+    inputs: ['Field', 'Value'],
+    length: 'HLEN',
+    first: '0',
     read: (key, cursor, count) => ['HSCAN', key, cursor, 'COUNT', String(count)],
     parse: (reply) => scanned(reply, 2),
     add: (key, values) => ['HSET', key, ...values],
@@ -47,7 +50,10 @@ export const collectionTypes: Readonly<Record<string, CollectionType>> = {
     remove: (key, [field]) => ['HDEL', key, field],
   },
   list: {
-    ...{ columns: ['Index', 'Value'], inputs: ['Value'], length: 'LLEN', first: '0' },
+    columns: ['Index', 'Value'],
+    inputs: ['Value'],
+    length: 'LLEN',
+    first: '0',
     read: (key, cursor, count) => ['LRANGE', key, cursor, String(Number(cursor) + count - 1)],
     parse: (reply, page) =>
       ranked(
@@ -60,14 +66,20 @@ export const collectionTypes: Readonly<Record<string, CollectionType>> = {
     remove: (key, [, value]) => (typeof value === 'string' ? ['LREM', key, '1', value] : undefined),
   },
   set: {
-    ...{ columns: ['Member'], inputs: ['Member'], length: 'SCARD', first: '0' },
+    columns: ['Member'],
+    inputs: ['Member'],
+    length: 'SCARD',
+    first: '0',
     read: (key, cursor, count) => ['SSCAN', key, cursor, 'COUNT', String(count)],
     parse: (reply) => scanned(reply, 1),
     add: (key, values) => ['SADD', key, ...values],
     remove: (key, [member]) => ['SREM', key, member],
   },
   zset: {
-    ...{ columns: ['Member', 'Score'], inputs: ['Member', 'Score'], length: 'ZCARD', first: '0' },
+    columns: ['Member', 'Score'],
+    inputs: ['Member', 'Score'],
+    length: 'ZCARD',
+    first: '0',
     read: (key, cursor, count) => ['ZRANGE', key, cursor, String(Number(cursor) + count - 1), 'WITHSCORES'],
     parse: (reply, page) => ranked(elementsOf(reply as Word[], 2), page),
     add: (key, [member, score]) => ['ZADD', key, score!, member!],
@@ -75,7 +87,10 @@ export const collectionTypes: Readonly<Record<string, CollectionType>> = {
     remove: (key, [member]) => ['ZREM', key, member],
   },
   stream: {
-    ...{ columns: ['ID', 'Fields'], inputs: ['Field', 'Value'], length: 'XLEN', first: '+' },
+    columns: ['ID', 'Fields'],
+    inputs: ['Field', 'Value'],
+    length: 'XLEN',
+    first: '+',
     read: (key, cursor, count) => ['XREVRANGE', key, cursor, '-', 'COUNT', String(count)],
     parse(reply, { cursor, count, length }) {
       const elements = (reply as [string, Word[]][]).map(([id, fields]): Element => {

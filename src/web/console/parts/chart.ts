@@ -95,7 +95,10 @@ function optionsOf(width: number, current: () => ChartProps, onCursor: (index: n
     return { stroke, width: 1.6, points: { show: false, filter: isolatedPoints, size: 4, fill: stroke } };
   };
   return {
-    ...{ width, height, padding: [8, rightPadding, 0, 0], legend: { show: false } },
+    width,
+    height,
+    padding: [8, rightPadding, 0, 0],
+    legend: { show: false },
     cursor: { y: false, drag: { x: false, y: false } },
     scales: { y: { range: (_, _min, max) => [0, max > 0 ? max * 1.1 : 1] } },
     axes: [

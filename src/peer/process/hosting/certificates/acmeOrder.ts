@@ -62,7 +62,10 @@ export async function orderCertificate(
     const client = new Client({ directoryUrl: account.directory, accountKey: account.key, ...polling });
     const [key, csr] = await crypto.createCsr({ commonName: domain, altNames: [domain] });
     const order = client.auto({
-      ...{ csr, email: account.email, termsOfServiceAgreed: true, challengePriority: ['http-01'] },
+      csr,
+      email: account.email,
+      termsOfServiceAgreed: true,
+      challengePriority: ['http-01'],
       // The name may lead to the peers only from outside.
       skipChallengeVerification: true,
       challengeCreateFn: (_authorization, { token }, response) => publish(token, response),
