@@ -33,7 +33,10 @@ export class OpenCalls {
    */
   begin(command: Command, done: (reply: Reply) => void): number | undefined {
     const tag = ++this.#lastTag;
-    if (this.#isOver) return void done({ kind: 'refused', tag, reason: 'this peer has stopped' });
+    if (this.#isOver) {
+      done({ kind: 'refused', tag, reason: 'this peer has stopped' });
+      return undefined;
+    }
     const isWrite = !isRead(command);
     if (isWrite) this.#writes++;
     this.#calls.set(tag, { isWrite, done });

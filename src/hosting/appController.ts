@@ -170,7 +170,10 @@ export class AppController {
   #chooseForBacklog(app: App, service: Service, { nowMs, backlogs }: ReconcileInput): BacklogChoice | undefined {
     const name = `${app.name} ${service.name}`;
     const backlog = backlogs?.get(name);
-    if (service.backlog === undefined || backlog === undefined) return void this.#backlogScalers.delete(name);
+    if (service.backlog === undefined || backlog === undefined) {
+      this.#backlogScalers.delete(name);
+      return undefined;
+    }
     const scaler = this.#backlogScalers.get(name) ?? new BacklogScaler(nowMs, wantedOf(app, service));
     this.#backlogScalers.set(name, scaler);
     return { instances: scaler.choose(nowMs, backlog, service.backlog.perInstance, countOf(app, service)), backlog };

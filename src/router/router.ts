@@ -354,7 +354,10 @@ class RouterImpl {
     const { call, isRead: read, deadlineMs, version, isPart } = pending;
     pending.isMoved = true;
     if (pending.isForwarded) return;
-    if (!read && route.writes.has(pending.after)) return void route.moved.add(sequence);
+    if (!read && route.writes.has(pending.after)) {
+      route.moved.add(sequence);
+      return;
+    }
     pending.isForwarded = true;
     route.moved.delete(sequence);
     const then = (reply: Reply): void => {

@@ -46,7 +46,10 @@ export async function serveNewcomer(
   redeem: (request: JoinRequest) => Promise<Result<Welcome, string>>,
 ): Promise<void> {
   const request = requestIn(await readLine(socket, joinBytesMax, handshakeMsMax), socket);
-  if (request === undefined) return void socket.destroy();
+  if (request === undefined) {
+    socket.destroy();
+    return;
+  }
   const found = await redeem(request);
   const reply: Reply = found.ok ? { welcome: found.value } : { refusal: found.error };
   socket.end(`${JSON.stringify(reply)}\n`, () => socket.destroy());

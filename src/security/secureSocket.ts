@@ -78,7 +78,10 @@ export function welcomePeer(socket: TLSSocket): void {
 /** Closes the connection of a peer that is not admitted, and tells it why if it can act on that. */
 export function refusePeer(socket: TLSSocket, objection: string): void {
   const refusal = refusalNames.find((name) => refusals[name] === objection);
-  if (refusal === undefined || socket.alpnProtocol !== withRefusals) return void socket.destroy();
+  if (refusal === undefined || socket.alpnProtocol !== withRefusals) {
+    socket.destroy();
+    return;
+  }
   socket.setTimeout(handshakeMsMax, () => socket.destroy());
   socket.end(Buffer.of(refusalBytes[refusal]), () => socket.destroy());
 }
@@ -108,7 +111,8 @@ export function dialSecured(
     const refusal = refusalNames.find((name) => refusalBytes[name] === chunk[0]);
     if (refusal !== undefined) {
       credential.onRefused(socket, refusal);
-      return void tcp.destroy(new Error('it refuses this peer'));
+      tcp.destroy(new Error('it refuses this peer'));
+      return;
     }
     socket.pause();
     if (chunk.length > 1) socket.unshift(chunk.subarray(1));

@@ -58,8 +58,10 @@ export class AppInstance {
   runComponent(name: string, program: ComponentProgram, done: (problem?: string) => void): void {
     if (this.#state !== 'open') return done();
     this.#host.call({ kind: 'get', key: stateKey(name) }, (answer) => {
-      if (answer === undefined)
-        return void this.#host.after(this.#timing.pollMs, () => this.runComponent(name, program, done));
+      if (answer === undefined) {
+        this.#host.after(this.#timing.pollMs, () => this.runComponent(name, program, done));
+        return;
+      }
       const problem = answer.kind === 'value' ? dryRun(this.#host, name, program, answer.value) : undefined;
       if (problem === undefined) this.#offer(name, program);
       done(problem);
@@ -101,7 +103,10 @@ export class AppInstance {
   }
 
   #read(): void {
-    if (this.#reading !== 'no') return void (this.#reading = 'again');
+    if (this.#reading !== 'no') {
+      this.#reading = 'again';
+      return;
+    }
     this.#reading = 'once';
     this.#reader.read(this.#view, (view) => {
       if (this.#state === 'closed') return;

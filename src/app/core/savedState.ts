@@ -80,7 +80,10 @@ export function restore(
 /** Tries to load the saved state into a component that never starts. Returns why this release must not run. */
 export function dryRun(host: AppHost, name: string, program: ComponentProgram, saved: Bytes): string | undefined {
   const restored = restore(new System({ scheduler: schedulerOf(host) }), name, program, saved);
-  if (restored.ok) return void restored.value.kill();
+  if (restored.ok) {
+    restored.value.kill();
+    return undefined;
+  }
   return restored.error.isRollback ? undefined : restored.error.text;
 }
 

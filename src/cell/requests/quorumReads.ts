@@ -206,7 +206,10 @@ export class QuorumReads {
     if (result === 'needs time') return this.#postpone(read);
     if (result === 'needs change') return this.#host.watch(read.id, read.command, read.from);
     const answer = result === 'needs leader' ? this.#host.grant(read.command) : result;
-    if (answer === 'under way') return void this.#next.push(read);
+    if (answer === 'under way') {
+      this.#next.push(read);
+      return;
+    }
     // A caller without an answer repeats its request.
     if (answer === 'ask again') return;
     this.byQuorum++;

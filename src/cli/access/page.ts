@@ -80,7 +80,10 @@ async function pass(
 ): Promise<void> {
   const { method = 'GET', url: target = '/' } = request;
   const path = target.startsWith(`${access.path}/`) ? target.slice(access.path.length) : target;
-  if (!path.startsWith('/')) return void response.writeHead(400).end();
+  if (!path.startsWith('/')) {
+    response.writeHead(400).end();
+    return;
+  }
   const gone = new AbortController();
   response.once('close', () => gone.abort());
   try {

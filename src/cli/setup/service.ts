@@ -24,7 +24,10 @@ export async function service(words: readonly string[], { data, install }: Servi
   checkStartOptions(words);
   const peer = onlyPeerIn(data);
   const text = unitOf(peer, words);
-  if (!install) return void process.stdout.write(text);
+  if (!install) {
+    process.stdout.write(text);
+    return;
+  }
   if (process.getuid?.() !== 0)
     throw new Exit(1, `Only root can write to ${unitFolder}. Run the same command with sudo.`);
   if (!existsSync('/run/systemd/system'))

@@ -26,7 +26,10 @@ export class SharedPolls {
     this.#count++;
     const name = `${timeoutMs} ${keyOfBytes(encode(commandSchema, command))}`;
     const others = this.#waiting.get(name);
-    if (others !== undefined) return void others.push(onReply);
+    if (others !== undefined) {
+      others.push(onReply);
+      return;
+    }
     const all = [onReply];
     this.#waiting.set(name, all);
     this.#call(command, timeoutMs, (reply) => {

@@ -415,7 +415,10 @@ export class Connection {
 
   #rejectLate(parsedCommand: ParsedCommand): void {
     const call = callOf(parsedCommand);
-    if (call === undefined) return void this.#rejectBusy(1);
+    if (call === undefined) {
+      this.#rejectBusy(1);
+      return;
+    }
     this.#commandContext.figures.busy++;
     this.#failCall(call, { kind: 'refused', tag: 0, reason: busyText });
   }

@@ -95,7 +95,10 @@ export class KeyspaceEvents {
   /** A peer may have missed the announcement of a change. */
   #check(): void {
     if (this.#isChecking) return;
-    if (this.#topics.size === 0) return void (this.#isSettingKnown = false);
+    if (this.#topics.size === 0) {
+      this.#isSettingKnown = false;
+      return;
+    }
     this.#isChecking = true;
     this.refresh(() =>
       this.#host.after(eventSettingCheckMs, () => {

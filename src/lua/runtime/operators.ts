@@ -99,11 +99,17 @@ export function setIndex(object: Value, key: Value, value: Value, site: Site): v
   for (let link = 0, current = object; link < metatableLinksMax; link++) {
     if (!(current instanceof Table)) failOnType('index', current, link === 0 ? site.left : '', site);
     const handler = current.metatable?.get('__newindex');
-    if (handler === undefined || current.get(key) !== undefined) return void rawSet(current, key, value, site);
+    if (handler === undefined || current.get(key) !== undefined) {
+      rawSet(current, key, value, site);
+      return;
+    }
     charge(6);
     checkWritable(current, site);
     checkKey(key, site);
-    if (typeof handler === 'function') return void call(site, handler, current, key, value);
+    if (typeof handler === 'function') {
+      call(site, handler, current, key, value);
+      return;
+    }
     current = handler;
   }
   fail('loop in settable', site);

@@ -65,7 +65,8 @@ class Post {
   #hand({ from, to, message }: Letter): void {
     const peer = this.peers[to]!;
     if (message.kind === 'average') {
-      return void this.#letters.push({ from: to, to: from, message: peer.answer(String(from), message) });
+      this.#letters.push({ from: to, to: from, message: peer.answer(String(from), message) });
+      return;
     }
     if (message.kind === 'averaged') peer.answered(message);
     else peer.refused(message);

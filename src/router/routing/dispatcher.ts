@@ -130,7 +130,10 @@ export class Dispatcher {
   }
 
   #go(pending: Pending, destination: Destination): void {
-    if (destination === 'none yet') return void this.#homeless.push(pending);
+    if (destination === 'none yet') {
+      this.#homeless.push(pending);
+      return;
+    }
     if (destination === 'many cells') return this.#spread(pending);
     const route = must(this.#routes.get(destination.cell), 'a call is for a cell without a route');
     // A cell with a full disk still serves reads and deletes. Other writes that were sent before may still be executed.

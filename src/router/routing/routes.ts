@@ -61,7 +61,10 @@ export class Routes {
 
   add(hint: CellHint, version: number, session: string): void {
     const absorber = absorberIn(this.#routes, hint);
-    if (absorber !== undefined) return void this.#absorbers.set(hint.cell, absorber.hint.cell);
+    if (absorber !== undefined) {
+      this.#absorbers.set(hint.cell, absorber.hint.cell);
+      return;
+    }
     const route = new Route(hint, version, session);
     this.#routes.splice(countUpTo(this.#routes, hint.from), 0, route);
     this.#named.set(hint.cell, route);

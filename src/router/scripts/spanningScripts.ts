@@ -38,8 +38,10 @@ export class SpanningScripts {
 
   #offer(script: SpanningScript): void {
     const { keys } = script.request;
-    if (this.#running >= scriptsRunningMax || keys.some((key) => this.#taken.has(key)))
-      return void this.#waiting.push(script);
+    if (this.#running >= scriptsRunningMax || keys.some((key) => this.#taken.has(key))) {
+      this.#waiting.push(script);
+      return;
+    }
     this.#running++;
     for (const key of keys) this.#taken.add(key);
     script.begin();

@@ -114,8 +114,14 @@ export class Commit {
 
   #take(part: Part, reply: Reply): void {
     if (hasMoved(reply)) return this.#divideAgain(part);
-    if (reply.kind === 'unknown') return void this.#failures.push({ kind: 'unknown', operation: reply.operation });
-    if (reply.kind === 'refused') return void this.#failures.push(reply);
+    if (reply.kind === 'unknown') {
+      this.#failures.push({ kind: 'unknown', operation: reply.operation });
+      return;
+    }
+    if (reply.kind === 'refused') {
+      this.#failures.push(reply);
+      return;
+    }
     const { answer } = reply;
     if (answer.kind === 'voted' && answer.vote === 'yes') {
       assert(answer.answers.length === part.commands.length, 'TX-9: a vote of yes was cast under another name');
@@ -134,7 +140,10 @@ export class Commit {
     const last = part.pieces.at(-1);
     const spans = first && last ? this.#host.spans({ from: first.from, to: last.to }) : undefined;
     const parts = spans === undefined ? undefined : divide(part, spans);
-    if (parts === undefined || parts.length < 2) return void this.#failures.push({ kind: 'busy' });
+    if (parts === undefined || parts.length < 2) {
+      this.#failures.push({ kind: 'busy' });
+      return;
+    }
     if (this.#options.isOrdered) this.#later.unshift(...parts);
     else for (const one of parts) this.#prepare(one);
   }

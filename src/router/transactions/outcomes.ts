@@ -52,7 +52,10 @@ export class Outcomes {
 
   finish(name: TransactionName, then: (outcome: Outcome) => void = () => undefined): void {
     const waiting = this.#finishing.get(name.id);
-    if (waiting !== undefined) return void waiting.push(then);
+    if (waiting !== undefined) {
+      waiting.push(then);
+      return;
+    }
     this.#finishing.set(name.id, [then]);
     const deadlineMs = this.#host.nowMs + finishPatienceMs;
     const inquire = (pieces: readonly Range[]) => ({ kind: 'inquire', name, pieces }) as const;

@@ -18,7 +18,10 @@ export function oneAtATime(listener: RequestListener): RequestListener {
     if (response.socket !== null) return handle(request, response);
     const { socket } = request;
     const count = (waiting.get(socket) ?? 0) + 1;
-    if (count > pipelinedMax) return void socket.destroy();
+    if (count > pipelinedMax) {
+      socket.destroy();
+      return;
+    }
     waiting.set(socket, count);
     response.once('socket', () => {
       waiting.set(socket, waiting.get(socket)! - 1);

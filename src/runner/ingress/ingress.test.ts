@@ -133,7 +133,10 @@ test('an upload that its client aborts is aborted at the instance too, and is no
 
 test('in HTTP/2 a body needs no length, and a truncated response is an error', async () => {
   const place = await serve((request, response) => {
-    if (request.method === 'POST') return void request.pipe(response);
+    if (request.method === 'POST') {
+      request.pipe(response);
+      return;
+    }
     response.write('half', () => request.socket.destroy());
   });
   const session = await http2To(place);
@@ -209,7 +212,10 @@ test('graceful shutdown completes open and arriving requests, and leaves no conn
   let finish = (): void => undefined;
   let arrived = (): void => undefined;
   const place = await serve((request, response) => {
-    if (request.url !== '/slow') return void response.end('hello');
+    if (request.url !== '/slow') {
+      response.end('hello');
+      return;
+    }
     finish = () => response.end('slow');
     arrived();
   });

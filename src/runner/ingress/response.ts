@@ -33,7 +33,10 @@ export function isValidStatus(response: ServerResponse, status: number): boolean
 
 /** Sends the status and the headers at once. Header values are bytes, and are not recoded. */
 export function sendHead(response: ServerResponse, status: number, headers: IncomingHttpHeaders): void {
-  if (streamOf(response) !== undefined) return void response.writeHead(status, combined(headers));
+  if (streamOf(response) !== undefined) {
+    response.writeHead(status, combined(headers));
+    return;
+  }
   // `flushHeaders` would encode the values as UTF-8.
   response.writeHead(status, headers).write('', 'latin1');
 }

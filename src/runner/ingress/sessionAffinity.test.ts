@@ -13,8 +13,14 @@ async function instance(id: string, release = 1): Promise<Instance> {
     const session = searchParams.get('sid');
     if (pathname === '/login') response.setHeader('set-cookie', 'session=1');
     if (pathname === '/logo') response.setHeader('cache-control', 'public, max-age=60');
-    if (session !== null) return void response.writeHead(sessions.has(session) ? 200 : 400).end(id);
-    if (!searchParams.has('EIO')) return void response.end(id);
+    if (session !== null) {
+      response.writeHead(sessions.has(session) ? 200 : 400).end(id);
+      return;
+    }
+    if (!searchParams.has('EIO')) {
+      response.end(id);
+      return;
+    }
     const sid = randomBytes(15).toString('base64url');
     sessions.add(sid);
     response.end(`0${JSON.stringify({ sid, id })}`);

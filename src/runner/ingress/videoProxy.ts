@@ -88,8 +88,10 @@ export class VideoProxy {
   }
 
   #forward(request: IncomingMessage, response: ServerResponse, headers: IncomingHttpHeaders): void {
-    if (this.#tracker.inFlight >= videoRequestsMax)
-      return void response.writeHead(503, unavailable).end('This peer has too many requests for video.\n');
+    if (this.#tracker.inFlight >= videoRequestsMax) {
+      response.writeHead(503, unavailable).end('This peer has too many requests for video.\n');
+      return;
+    }
     const { pool } = this.#target!;
     (pool ? forward(pool, request, response, headers, this.#tracker) : Promise.resolve('again'))
       .then((outcome) => {

@@ -21,7 +21,10 @@ export class KeptLogs {
   /** Removes all files of an ended instance or run except its log. */
   keep(name: string): void {
     const own = join(this.#folder, name);
-    if (name.startsWith(removedName) || !existsSync(join(own, logName))) return void remove(own);
+    if (name.startsWith(removedName) || !existsSync(join(own, logName))) {
+      void remove(own);
+      return;
+    }
     for (const entry of namesIn(own)) if (entry !== logName) void remove(join(own, entry));
   }
 

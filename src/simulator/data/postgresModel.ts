@@ -119,7 +119,10 @@ export class PostgresModel {
   #makeFiles(record: Database): void {
     const isNew = record.primary === this.#host.name && record.origin === 'new';
     const source = isNew ? { log: [], timeline: 1 } : this.#primaryOf(record)?.disk;
-    if (source === undefined) return void (this.#host.disk?.lineage === record.lineage && this.#begin('starting'));
+    if (source === undefined) {
+      if (this.#host.disk?.lineage === record.lineage) this.#begin('starting');
+      return;
+    }
     this.#host.disk = { lineage: record.lineage, log: [...source.log], timeline: source.timeline, promotedIn: 0 };
     this.#begin('starting');
   }

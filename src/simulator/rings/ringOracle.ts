@@ -107,7 +107,10 @@ export class RingOracle {
       this.#subject.at(view.predecessor)?.view.successor?.id === self.id;
     const neighbours = [view.successor, view.predecessor].map((one) => this.#subject.at(one));
     const isDeaf = neighbours.some((other) => other !== undefined && !this.#subject.canTalk(host, other.host));
-    if (view.phase !== 'solid' || host.isStalled || isKnown || isDeaf) return void this.#looseSinceMs.delete(one);
+    if (view.phase !== 'solid' || host.isStalled || isKnown || isDeaf) {
+      this.#looseSinceMs.delete(one);
+      return;
+    }
     const sinceMs = this.#looseSinceMs.get(one) ?? nowMs;
     this.#looseSinceMs.set(one, sinceMs);
     if (nowMs - sinceMs < solidMsMax) return;
@@ -121,7 +124,10 @@ export class RingOracle {
     const isAlive = (contact: Contact): boolean => this.#subject.at(contact) !== undefined;
     const isWell =
       view.predecessor === undefined || view.successor?.id === view.self.id || view.successors.some(isAlive);
-    if (isWell) return void this.#strandedSinceMs.delete(one);
+    if (isWell) {
+      this.#strandedSinceMs.delete(one);
+      return;
+    }
     const canReach = (other: RunningPeer): boolean =>
       other !== one && other.view.successor !== undefined && this.#subject.canTalk(host, other.host);
     if (host.isStalled || !this.#subject.residents.some(canReach)) {

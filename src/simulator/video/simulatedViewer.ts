@@ -83,7 +83,10 @@ export class SimulatedViewer implements ViewerHost, Endpoint {
   fetch(request: HttpRequest, done: (body: Bytes | undefined) => void): void {
     const peer = this.#peerAt(request.mirror);
     this.site.line.send(this.#universe, peer.line, httpHeaderBytes, () => {
-      if (!peer.isAlive) return void this.after(deadPeerMs * this.fraction(), () => done(undefined));
+      if (!peer.isAlive) {
+        this.after(deadPeerMs * this.fraction(), () => done(undefined));
+        return;
+      }
       const body = this.#peers.serve(request);
       const videoBytes = request.range === undefined ? 0 : (body?.length ?? 0);
       this.#download(peer, (body?.length ?? 0) + httpHeaderBytes, videoBytes, () => done(body));

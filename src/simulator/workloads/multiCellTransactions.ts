@@ -138,7 +138,10 @@ export class MultiCellTransactions extends Actor {
 
   #settle(id: number, reply: Reply | 'lost'): void {
     if (reply === 'lost') return;
-    if (reply.kind === 'refused') return void this.#exchanges.delete(id);
+    if (reply.kind === 'refused') {
+      this.#exchanges.delete(id);
+      return;
+    }
     if (reply.kind === 'unknown')
       return this.resolve(reply.operation, timeoutMs, (outcome) => this.#learn(id, outcome));
     this.done++;

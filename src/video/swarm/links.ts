@@ -100,7 +100,10 @@ export class Links {
   }
 
   send(link: Link, message: LinkMessage): void {
-    if (!link.isOpen) return void (link.pending.length < pendingMessagesMax && link.pending.push(message));
+    if (!link.isOpen) {
+      if (link.pending.length < pendingMessagesMax) link.pending.push(message);
+      return;
+    }
     link.sentMs = this.#world.nowMs();
     if (isUse(message)) link.usedMs = link.sentMs;
     link.connection.send(message);

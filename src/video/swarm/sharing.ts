@@ -211,7 +211,8 @@ export class Sharing {
     switch (message.kind) {
       case 'announce':
       case 'piece':
-        return void this.#onLinkMedia(link, message);
+        this.#onLinkMedia(link, message);
+        return;
       case 'subscribe':
         return uploads.subscribe(link, message);
       case 'unsubscribe':

@@ -211,9 +211,15 @@ export class TcpWire implements Wire {
   #refusePlain(socket: Socket): void {
     const bytes = socket.read() as Buffer;
     // A peer with TLS that gets no answer probes its contacts in plain text.
-    if (bytes.toString('latin1') === redisProbe) return void socket.destroy();
+    if (bytes.toString('latin1') === redisProbe) {
+      socket.destroy();
+      return;
+    }
     const protocol = protocolOf(bytes);
-    if (protocol !== undefined) return void socket.end(wrongPortReply(protocol), () => socket.destroy());
+    if (protocol !== undefined) {
+      socket.end(wrongPortReply(protocol), () => socket.destroy());
+      return;
+    }
     this.#refuse(socket, 'it does not use TLS, and this system does. Peers join it with the line of selfman invite');
   }
 
@@ -260,7 +266,10 @@ export class TcpWire implements Wire {
     const protocol = protocolOf(bytes);
     if (protocol === undefined) return this.reject(link, 'its frame is too long');
     if (dialled === undefined) {
-      if (Buffer.from(bytes).toString('latin1') === redisProbe) return void this.#inbound.get(link)?.socket.destroy();
+      if (Buffer.from(bytes).toString('latin1') === redisProbe) {
+        this.#inbound.get(link)?.socket.destroy();
+        return;
+      }
       this.#inbound.get(link)?.socket.write(wrongPortReply(protocol));
       const option = protocol === 'HTTP' ? '--http' : '--redis';
       return this.reject(

@@ -233,8 +233,10 @@ test('all views read well in the dark on a small screen', async () => {
 
 test('behind a proxy that changes the host the console loads, and explains what fails', async () => {
   const proxy = createServer((incoming, response) => {
-    if (incoming.url!.startsWith('/ops/policy'))
-      return void response.writeHead(502, { 'content-type': 'text/html' }).end('<h1>Bad Gateway</h1>');
+    if (incoming.url!.startsWith('/ops/policy')) {
+      response.writeHead(502, { 'content-type': 'text/html' }).end('<h1>Bad Gateway</h1>');
+      return;
+    }
     // Browsers send these headers only to loopback and with HTTPS.
     const headers = Object.fromEntries(
       Object.entries(incoming.headers).filter(([name]) => !/^(sec-|host$)/.test(name)),

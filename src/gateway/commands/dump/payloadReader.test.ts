@@ -108,7 +108,10 @@ test('a damaged payload with a valid checksum is refused, or is a value that can
     const damaged = Uint8Array.from(body);
     for (const [at, value] of changes) damaged[at % damaged.length] = value;
     const read = valueOfPayload(sealed(damaged.subarray(0, cut === 0 ? -1 : undefined)));
-    if (!read.ok) return void expect(read.error).toMatch(/^ERR /);
+    if (!read.ok) {
+      expect(read.error).toMatch(/^ERR /);
+      return;
+    }
     expect(valueOfPayload(dump(read.value)).ok).toBe(true);
     if (read.value.of !== 'stream') return;
     expect(rowsOfStream(streamOfRows(read.value.rows))).toHaveLength(read.value.rows.length);

@@ -17,7 +17,10 @@ let webhook: string;
 const server = createServer(async (request, response) => {
   const notification = (await json(request)) as AlertNotification;
   received.push(notification);
-  if (notification.id === 'rollback/refused') return void response.writeHead(400).end(`${request.url}:\nno content`);
+  if (notification.id === 'rollback/refused') {
+    response.writeHead(400).end(`${request.url}:\nno content`);
+    return;
+  }
   response.writeHead(status, { location: '/elsewhere' }).end();
 });
 

@@ -25,7 +25,10 @@ export function lateStream(first: Promise<WatchBegin>, begin: () => Promise<Watc
     if (events === undefined) {
       const watch = await (beginning ?? begin());
       beginning = undefined;
-      if (isCancelled) return void (watch.ok && watch.value.close());
+      if (isCancelled) {
+        if (watch.ok) watch.value.close();
+        return;
+      }
       if (!watch.ok && watch.error.kind === 'invalid') throw new Error(watch.error.message);
       if (!watch.ok) {
         await new Promise((resolve) => setTimeout(resolve, watchAgainMs));

@@ -77,7 +77,10 @@ export class FolderClaims {
         onWait(answer.reason);
         continue;
       }
-      if (this.#context.machine.shownIsolation(claim.owner) !== 'jail') return void makeLink(place, answer.files, name);
+      if (this.#context.machine.shownIsolation(claim.owner) !== 'jail') {
+        makeLink(place, answer.files, name);
+        return undefined;
+      }
       makeMountPoint(place);
       return { source: answer.files, target: place };
     }

@@ -108,7 +108,10 @@ export class KeptFolder {
   acceptorOf({ term }: LinkRequest): ((link: Duplex) => void) | undefined {
     if (this.#isPrimary || term !== this.#order.record.term || this.#prepared !== this.#wanted) return undefined;
     // The sender has connected again, so the old link is broken.
-    if (this.#receiver !== undefined) return void this.#receiver.kill();
+    if (this.#receiver !== undefined) {
+      this.#receiver.kill();
+      return undefined;
+    }
     return (link) => {
       try {
         const receiver = (this.#receiver = this.#start(['receive', this.#folder.own], this.#onStatus, link));

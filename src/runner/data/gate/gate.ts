@@ -122,7 +122,10 @@ export class Gate {
 
   async #joinAdmin(client: Socket, startup: Buffer, options: StreamOptions): Promise<void> {
     const upstream = await this.#dial('admin', gateWaitMs, () => client.destroyed, options);
-    if (upstream === undefined) return void client.end(noPrimary, () => client.destroy());
+    if (upstream === undefined) {
+      client.end(noPrimary, () => client.destroy());
+      return;
+    }
     const { link, term } = upstream;
     this.#adminLinks.set(link, term);
     link.once('close', () => this.#adminLinks.delete(link)).write(startup);
@@ -135,7 +138,8 @@ export class Gate {
     const upstream = session?.upstream && (await this.#dial('admin', 0, () => false));
     if (upstream === undefined || !session!.beginCancellation()) {
       upstream?.link.destroy();
-      return void client.destroy();
+      client.destroy();
+      return;
     }
     upstream.link.once('close', () => client.destroy()).resume();
     upstream.link.write(message('', int32(requestCodes.cancel), session!.serverKey!));

@@ -67,9 +67,11 @@ export class Receiver {
       case 'ping':
         return true;
       case 'keep':
-        return void (this.#draft && (this.#draft.keptBytes = this.#draft.bytes));
+        if (this.#draft) this.#draft.keptBytes = this.#draft.bytes;
+        return undefined;
       case 'drop':
-        return void (this.#draft && (this.#draft.bytes = this.#draft.keptBytes));
+        if (this.#draft) this.#draft.bytes = this.#draft.keptBytes;
+        return undefined;
       default:
         this.#append(request, bytes);
         return request.kind === 'commit' ? this.#commit() : undefined;
@@ -154,7 +156,10 @@ function makeWritable(path: Buffer): void {
 }
 
 function put(path: Buffer, entry: Entry): void {
-  if (entry.type === 'folder') return void mkdirSync(path, { recursive: true });
+  if (entry.type === 'folder') {
+    mkdirSync(path, { recursive: true });
+    return;
+  }
   if (entry.type === 'link') {
     rmSync(path, { force: true });
     return symlinkSync(Buffer.from(entry.target, 'latin1'), path);

@@ -81,7 +81,10 @@ export class RemoteCopy {
 
   /** Blocks until the copy has the update on its disk. Versions are times, so that those of copies can be compared. */
   commit(wallMs: number): void {
-    if (!this.#hasChanges) return void this.#link.ask({ kind: 'ping' });
+    if (!this.#hasChanges) {
+      this.#link.ask({ kind: 'ping' });
+      return;
+    }
     this.#version = Math.max(this.#version + 1, wallMs);
     this.#link.ask({ kind: 'commit', version: this.#version });
     this.#hasChanges = false;
