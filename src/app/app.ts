@@ -40,6 +40,7 @@ export interface App {
 /** Joins the instances that use this store. Rejects if the store cannot be written. */
 export async function openApp(view: StoreView): Promise<App> {
   if (typeof view?.as !== 'function') throw new TypeError('openApp needs a store: (await connect(url)).store.');
+
   const store = view.as(textKey, json());
   let refusal = '';
   const bridge = bridgeOf(store);
@@ -50,26 +51,32 @@ export async function openApp(view: StoreView): Promise<App> {
     void close();
     instance.abandon();
   });
+
   const name = (process.env['APP_INSTANCE'] ?? `process-${process.pid}`).replace(/[^\w.-]/g, '-').slice(0, 64);
   const instance = new AppInstance(host, name);
   let closed: Promise<void> | undefined;
   const close = (): Promise<void> => (closed ??= new Promise((done) => instance.close(() => done())));
+
   if (!(await new Promise<boolean>((done) => instance.open(done)))) {
     void close();
     throw new Error(`Cannot open the application: ${refusal}.`);
   }
+
   const names = new Set<string>();
   const run = (name: string, definition: Loop | AnyDefinition, init?: unknown): Promise<void> => {
     const problem = closed ? 'the application is closed' : (problemOfName(name, names) ?? problemOfKind(definition));
     if (problem !== undefined) throw new TypeError(`Cannot run ${String(name)}: ${problem}.`);
+
     names.add(name);
     if ('type' in definition) return Promise.resolve(instance.runLoop(name, programOf(name, definition, store)));
+
     return new Promise((resolve, reject) =>
       instance.runComponent(name, { definition, init }, (reason) =>
         reason === undefined ? resolve() : reject(new Error(`Cannot run ${name}: ${reason}.`)),
       ),
     );
   };
+
   return { run: run as App['run'], close };
 }
 
@@ -121,6 +128,7 @@ function taskOf(work: (signal: AbortSignal) => unknown): LoopProgram['measure'] 
       isDone = true;
       if (!controller.signal.aborted) done(result);
     };
+
     (async () => work(controller.signal))().then(
       (value) => end(success(value)),
       (thrown) => end(failure(textOfThrown(thrown))),

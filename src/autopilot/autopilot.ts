@@ -122,6 +122,7 @@ class AutopilotPeer {
     checkLoops(loops);
     this.#ports = context;
     this.#init = init;
+
     const { world, self } = init;
     const { network, membership, status, access, records } = context.requires;
     const wallMs = (): number => world.clock.wallMs();
@@ -147,6 +148,7 @@ class AutopilotPeer {
     membership.on.view((view) => this.#onView(view));
     membership.on.hint((fact) => this.#onHint(fact));
     network.on.received((event) => this.#receive(event));
+
     const repairs = new RepairRecorder(this.#log, {
       after: (delayMs, run) => this.#after(delayMs, run),
       hintOf: (cell) => init.cells.get(cell),
@@ -185,6 +187,7 @@ class AutopilotPeer {
     const known = new Set(view.peers.map(({ id }) => id));
     this.#sensors.history.onView(view, this.#init.world.clock.monotonicMs());
     this.#withoutData.removeStrangers((peer) => known.has(peer));
+
     for (const topic of this.#sensors.loads.removeStrangers((peer) => known.has(peer))) {
       this.#ports.requires.membership.emit.forget({ topic });
     }
@@ -208,11 +211,13 @@ class AutopilotPeer {
   /** Reads the policy. A peer that knows that this version created the system records that once. */
   #govern(done?: () => void): void {
     if (!this.#init.hasJoined()) return;
+
     const onRead = (isRead: boolean): void => {
       const { replicas } = this.#governor.rules.orders;
       if (isRead) this.#ports.requires.status.emit.setReplicaTarget({ replicas });
       done?.();
     };
+
     this.#governor.read((rules) => this.#apply(rules), onRead);
     const version = this.#init.begunBy();
     if (this.#governor.isInformed && this.#governor.rules.isInherited && version !== undefined) {
@@ -237,6 +242,7 @@ class AutopilotPeer {
     this.#replicas = replicas;
     const own = this.#sensors.measure(replicas);
     if (own === undefined || this.#view === undefined) return;
+
     this.#publish(own, this.#view.peers.length);
     const holders = new Set(this.#withoutData.leaveOut(this.#view).peers);
     const peers = this.#view.peers.filter((peer) => holders.has(peer) || peer.id === this.#init.self);
@@ -252,6 +258,7 @@ class AutopilotPeer {
     const nowMs = clock.monotonicMs();
     const now = clock.wallMs();
     this.#copied = this.#copied.filter(({ atMs }) => nowMs - atMs < 3_600_000);
+
     const remembered = {
       busyCells: this.#busyCells,
       avoidedUntilMs: this.#avoidedUntilMs,
@@ -276,6 +283,7 @@ class AutopilotPeer {
     const atMs = this.#init.world.clock.wallMs();
     const isDue = atMs - this.#keptMs >= (minuteMs * (this.#snapshot?.allCells ?? 0)) / cellsPerMinute;
     if (this.#snapshot === undefined || this.#published === undefined || !isDue) return;
+
     this.#keptMs = atMs;
     const record = systemRecords.loads.at(hourId(atMs) + this.#init.self);
     const value = bytesOfText(lineOfMinute(minuteOf(this.#snapshot, this.#published, atMs)));
@@ -289,6 +297,7 @@ class AutopilotPeer {
     const last = this.#published;
     const isNews = last === undefined || last.copies !== own.copies || Math.abs(own.fast - last.fast) > newsShare;
     if (!isNews && nowMs - this.#publishedMs < publishEveryMs(peers) * almost) return;
+
     const { self } = this.#init;
     this.#published = own;
     this.#publishedMs = nowMs;
@@ -298,13 +307,16 @@ class AutopilotPeer {
   #run(loop: Loop, snapshot: Snapshot): void {
     const counters = this.#countersOf(loop);
     counters.ticks++;
+
     const restraint = restraintOf(loop, snapshot);
     if (loop.name === 'login' || loop.name === 'turns') this.#init.protection.allow(loop.name, restraint === undefined);
     if (restraint?.reason === 'off' || restraint?.reason === 'held' || this.#underWay.has(loop.does)) return;
+
     const { proposal, held } = decide(loop, snapshot);
     counters.held = held;
     if (proposal === undefined) return;
     if (restraint !== undefined) return this.#advise(loop, proposal);
+
     counters.actions++;
     this.#begin(loop, proposal, snapshot);
   }
@@ -324,10 +336,12 @@ class AutopilotPeer {
     const cell = cellOf(action);
     this.#underWay.add(loop.does);
     if (cell !== undefined) this.#busyCells.add(cell);
+
     const end = (): void => {
       this.#underWay.delete(loop.does);
       if (cell !== undefined) this.#busyCells.delete(cell);
     };
+
     const act = (isAgreed: boolean): void => {
       if (!isAgreed) return end();
       this.#log.begin(loop, proposal, 'begun', (open) => {
@@ -336,7 +350,9 @@ class AutopilotPeer {
         this.#perform(loop, proposal, open, snapshot, end);
       });
     };
+
     if (action.kind !== 'lead' && action.kind !== 'move') return act(true);
+
     const load = cellIn(snapshot, action.cell)?.load.slow ?? 0;
     this.#consent.ask(action, load, peerIn(snapshot, action.to)?.load?.slow ?? 0, act);
   }
@@ -353,20 +369,24 @@ class AutopilotPeer {
         remember(this.#avoidedUntilMs, nameOfAction(action), clock.monotonicMs(), failedRestMs);
         return open?.update('failed', { failure, tookMs });
       }
+
       open?.update('done', { tookMs });
       if (action.kind === 'delay' || action.kind === 'turns')
         remember(this.#avoidedUntilMs, nameOfAction(action), clock.monotonicMs(), goesOnMs);
       if (action.kind === 'split' && action.for === 'load' && at !== undefined) this.#loadBorders.add(at);
+
       if (action.kind === 'move') {
         this.#movedMs = clock.monotonicMs();
         this.#copied.push({ atMs: beganMs, bytes: cellIn(snapshot, action.cell)?.bytes ?? 0 });
         this.#restrict({ ...action, from: action.to, to: action.from }, snapshot, returnRestMs);
       }
+
       if (open !== undefined && (action.kind === 'lead' || action.kind === 'split'))
         this.#after(action.kind === 'split' ? splitEffectMs : effectMs, () =>
           this.#evaluate(loop, proposal, snapshot, open, at),
         );
     };
+
     if (action.kind === 'copies' || action.kind === 'damp') {
       this.#manager.perform(action, (failure) => {
         ended(failure);
@@ -383,8 +403,10 @@ class AutopilotPeer {
   #evaluate(loop: Loop, proposal: Proposal, before: Snapshot, open: OpenDecision, at: string | undefined): void {
     const effect = effectOf(loop, proposal, this.#snapshot ?? before);
     if (effect === undefined) return;
+
     open.update(effect.state, { after: effect.after });
     if (!effect.isUseless) return;
+
     const { action } = proposal;
     this.#restrict(action, before, notAgainMs);
     if (action.kind === 'split' && at !== undefined) this.#undoSplit(action.cell, at, effect.after['own'] ?? 0);
@@ -400,6 +422,7 @@ class AutopilotPeer {
   #undoSplit(into: string, at: string, load: number): void {
     const upper = this.#replicas.find(({ from, role }) => from === at && role === 'leader');
     if (upper === undefined) return;
+
     const action = { kind: 'merge', cell: upper.cell, into } as const;
     const proposal = { action, evidence: { bytes: upper.bytes, load }, expected: {} };
     this.#log.begin({ name: 'split', axis: 'tune' }, proposal, 'begun', (open) => {

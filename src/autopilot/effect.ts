@@ -25,9 +25,11 @@ export function effectOf(
     const { isSlow, sync } = slownessOf(snapshot.peers)(successor);
     return { state: isSlow ? 'noEffect' : 'helped', after: { sync }, isUseless: false };
   }
+
   const before = evidence['own'];
   const wanted = expected['own'];
   if (before === undefined || wanted === undefined) return undefined;
+
   const own = relevant(snapshot.own);
   const change = before - own;
   const state = change >= (before - wanted) / 2 ? 'helped' : change < (wanted - before) / 2 ? 'hurt' : 'noEffect';

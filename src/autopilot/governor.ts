@@ -56,6 +56,7 @@ export class Governor {
     const { policy, holds, origin, orders, restrictions } = systemRecords;
     this.#records.get([policy, holds, origin, orders, restrictions], (records) => {
       if (records === undefined) return done(false);
+
       const [policy, holds, origin, orders, restrictions] = records;
       const values = policy.value?.values;
       const rules = {
@@ -65,6 +66,7 @@ export class Governor {
         orders: ordersIn(orders.value),
       };
       this.restrictions = restrictions.value ?? [];
+
       const isSame = this.isInformed && JSON.stringify(plain(rules)) === JSON.stringify(plain(this.rules));
       this.isInformed = true;
       this.rules = rules;

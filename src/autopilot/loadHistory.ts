@@ -72,6 +72,7 @@ export class LoadHistory {
     const last = this.#last;
     this.#last = sample;
     if (last === undefined || sample.nowMs <= last.nowMs) return;
+
     const lastedMs = sample.nowMs - last.nowMs;
     const before = new Map(last.replicas.map((one) => [one.cell, one]));
     const done = sample.replicas.map((one) => ({
@@ -82,14 +83,17 @@ export class LoadHistory {
     const busy = Math.max(0, sample.busyMs - last.busyMs) / lastedMs;
     const perWork = busy / Math.max(all, 1);
     if (busy > speedShareMin) this.#speed.add(all / (busy * lastedMs), lastedMs);
+
     for (const { one, work } of done) {
       const commands = Math.max(0, one.commands - (before.get(one.cell)?.commands ?? 0));
       const written = Math.max(0, one.writeWork - (before.get(one.cell)?.writeWork ?? 0));
       const writeShare = work === 0 ? 1 : Math.min(1, written / work);
       this.#historyOf(one).add(work * perWork, commands / lastedMs, writeShare, lastedMs);
     }
+
     const spent = done.reduce((sum, { work }) => sum + work * perWork, 0);
     this.#rest.add(busy - spent, lastedMs);
+
     const here = new Set(sample.replicas.map(({ cell }) => cell));
     for (const cell of this.#cells.keys()) if (!here.has(cell)) this.#cells.delete(cell);
   }
@@ -99,6 +103,7 @@ export class LoadHistory {
     const leads = role === 'leader';
     const known = this.#cells.get(cell);
     if (known !== undefined && known.leads === leads) return known;
+
     const made = new CellHistory(leads);
     const announced = this.#announced.get(cell) ?? (known && guess(known, leads));
     if (announced !== undefined) made.adopt(announced);
@@ -167,10 +172,12 @@ class CellHistory {
     this.#commands.add(commandsPerMs, lastedMs);
     this.#knownMs += lastedMs;
     this.#partMs += lastedMs;
+
     if (this.#partMs >= rememberedMs / rememberedParts) {
       this.#partMs = 0;
       this.#maxima = [...this.#maxima.slice(1 - rememberedParts), 0];
     }
+
     this.#maxima.push(Math.max(this.#maxima.pop()!, this.#history.slow.value));
   }
 }

@@ -35,6 +35,7 @@ export class ManagerController {
     const limits = { rowsMax: decisionsRead, bytesMax: 4 * 1024 * 1024, isDown: true, withValues: true };
     const from = decisions.numbered(0).key;
     const to = decisions.numbered(Number.MAX_SAFE_INTEGER).key;
+
     this.#records.call({ kind: 'range', from, to, ...limits }, (answer) => {
       if (answer?.kind !== 'rows') return;
       const sinceMs = this.#wallMs() - 3_600_000;
@@ -65,6 +66,7 @@ export class ManagerController {
   #ordersAfter(action: Action, orders: Orders): Orders {
     if (action.kind === 'copies') return { ...orders, replicas: action.replicas };
     if (action.kind !== 'damp') return orders;
+
     const { [action.peer]: _, ...others } = orders.bands;
     const bands = action.band === 1 ? others : { ...others, [action.peer]: action.band };
     const isThrashing = isOscillating(returnsIn(this.#decisions).get(action.peer) ?? 0);

@@ -46,8 +46,10 @@ export class PeerHistory {
       const past = this.#pastOf(peer.id);
       if (!peer.isAlive) noteAway(past, nowMs);
       if (slowness(peer).isSlow) past.slowMs = nowMs;
+
       const isFull = (diskUsedWith(peer.load, 0) ?? 0) >= diskMax;
       past.fullSinceMs = isFull ? (past.fullSinceMs ?? nowMs) : undefined;
+
       const fullForMs = nowMs - (past.fullSinceMs ?? nowMs);
       const awayAgoMs = nowMs - past.awayMs;
       const unsteadyForMs = awayAgoMs < crashLoopMs ? past.awayMs - past.unsteadySinceMs : 0;

@@ -45,10 +45,13 @@ export class Sensors {
   measure(replicas: readonly CellReport[]): PeerLoad | undefined {
     const measured = this.#meter?.read();
     if (measured === undefined) return undefined;
+
     const { busyMs, cores, diskBytes, diskUsedBytes, syncMs } = measured;
     this.loadHistory.add({ nowMs: this.#clock.monotonicMs(), busyMs, calls: this.#records(), replicas });
+
     const diskUsed = diskBytes === 0 ? 0 : diskUsedBytes / diskBytes;
     this.#isRelieving = relieved(this.#isRelieving, diskUsed);
+
     const users = replicas.filter((replica) => !isReservedCell(replica));
     const leads = users.filter(({ role }) => role === 'leader').length;
     const disk = { diskUsed, diskFreeBytes: diskBytes - diskUsedBytes, syncMs };

@@ -68,6 +68,7 @@ export class PieceWriter {
   write(one: BackupRecord): Bytes {
     const body = encode(piece, one);
     this.#chain = checksum(body, this.#chain);
+
     const whole = new Uint8Array(pieceHeaderBytes + body.length);
     const header = new DataView(whole.buffer);
     header.setUint32(0, body.length);

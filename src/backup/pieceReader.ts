@@ -23,17 +23,21 @@ export class PieceReader {
   /** The next piece, whose values are views; undefined if more of the stream is needed. */
   next(): Result<BackupRecord | undefined, string> {
     if (this.#length < pieceHeaderBytes) return success(undefined);
+
     const head = this.#joined(pieceHeaderBytes);
     const header = new DataView(head.buffer, head.byteOffset);
     const length = header.getUint32(0);
     if (length > pieceBytesMax) return failure(`the length at byte ${this.#at} is invalid`);
     if (this.#length < pieceHeaderBytes + length) return success(undefined);
+
     const whole = this.#joined(pieceHeaderBytes + length);
     const body = whole.subarray(pieceHeaderBytes, pieceHeaderBytes + length);
     this.#chain = checksum(body, this.#chain);
+
     const isSame = new DataView(whole.buffer, whole.byteOffset).getUint32(4) === this.#chain;
     const parsed = isSame ? parse(piece, body) : undefined;
     if (!parsed?.ok) return failure(`the checksum at byte ${this.#at} does not match`);
+
     this.#chunks[0] = whole.subarray(pieceHeaderBytes + length);
     this.#length -= pieceHeaderBytes + length;
     this.#at += pieceHeaderBytes + length;
@@ -44,15 +48,18 @@ export class PieceReader {
   #joined(length: number): Bytes {
     const first = this.#chunks[0]!;
     if (first.length >= length) return first;
+
     let gathered = 0;
     let count = 0;
     while (gathered < length) gathered += this.#chunks[count++]!.length;
+
     const joined = new Uint8Array(gathered);
     let at = 0;
     for (const chunk of this.#chunks.splice(0, count)) {
       joined.set(chunk, at);
       at += chunk.length;
     }
+
     this.#chunks.unshift(joined);
     return joined;
   }

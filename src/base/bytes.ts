@@ -16,12 +16,14 @@ export function copyBytes(bytes: Bytes): Bytes {
 export function concatBytes(parts: readonly Bytes[]): Bytes {
   let length = 0;
   for (const part of parts) length += part.length;
+
   const whole = new Uint8Array(length);
   let at = 0;
   for (const part of parts) {
     whole.set(part, at);
     at += part.length;
   }
+
   return whole;
 }
 
@@ -93,10 +95,13 @@ function decoded(bytes: Bytes): string {
       slice[length++] = point < 0 ? 0xfffd : point > 0xffff ? 0xdc00 | (point & 0x3ff) : point;
       i += point < 0 ? 1 : size;
     }
+
     if (length < sliceLength && i < bytes.length) continue;
+
     text += String.fromCharCode.apply(undefined, slice.subarray(0, length) as unknown as number[]);
     length = 0;
   }
+
   return text;
 }
 
@@ -122,12 +127,14 @@ function putCodePoint(bytes: Uint8Array, at: number, point: number): number {
     bytes[at] = point;
     return at + 1;
   }
+
   const size = point < 0x800 ? 2 : point < 0x10000 ? 3 : 4;
   let rest = point;
   for (let i = size - 1; i > 0; i--) {
     bytes[at + i] = 0x80 | (rest & 0x3f);
     rest >>= 6;
   }
+
   bytes[at] = (size === 2 ? 0xc0 : size === 3 ? 0xe0 : 0xf0) | rest;
   return at + size;
 }
@@ -140,6 +147,7 @@ function continuation(bytes: Bytes, start: number, size: number): number {
     if (byte === undefined || (byte & 0xc0) !== 0x80) return -1;
     point = (point << 6) | (byte & 0x3f);
   }
+
   if (size === 3 && (point < 0x800 || (point >= 0xd800 && point <= 0xdfff))) return -1;
   if (size === 4 && (point < 0x10000 || point > 0x10ffff)) return -1;
   return point;

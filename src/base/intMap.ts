@@ -53,9 +53,11 @@ export class IntMap<V extends NonNullable<unknown>> {
   delete(at: number): boolean {
     const page = this.#find(pageNumberOf(at));
     if (page?.items[placeOf(at)] === undefined) return false;
+
     page.items[placeOf(at)] = undefined;
     page.count--;
     this.#size--;
+
     // The last page stays, because the next entry mostly belongs to it.
     if (page.count === 0 && this.#size > 0) this.#remove(page);
     return true;
@@ -102,6 +104,7 @@ export class IntMap<V extends NonNullable<unknown>> {
   #pageOf(number: number): Page<V> {
     const known = this.#find(number);
     if (known !== undefined) return known;
+
     if (this.#size === 0) for (const empty of this.#pages.values()) this.#remove(empty);
     const page = { number, items: this.#spare ?? new Array<V | undefined>(pageSize).fill(undefined), count: 0 };
     this.#spare = undefined;

@@ -19,6 +19,7 @@ export class Random {
       z = Math.imul(z, 0x735a2d97);
       return (z ^ (z >>> 15)) >>> 0;
     };
+
     this.#a = next();
     this.#b = next();
     this.#c = next();

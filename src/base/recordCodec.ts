@@ -18,10 +18,12 @@ const fieldName = /^[a-zA-Z][a-zA-Z0-9]*$/;
 export function recordCodec(names: readonly string[], codecs: readonly Codec[], kind?: string): Codec {
   for (const name of [...names, kind ?? 'none']) assert(fieldName.test(name), `${name} is not a valid field name`);
   if (!canCompile) return interpretedCodec(names, codecs, kind);
+
   const inners = names.map((_, i) => `c${i}`);
   const writes = names.map((name, i) => `c${i}.write(w, v.${name});`);
   const fields = names.map((name, i) => `${name}: c${i}.read(r)`);
   if (kind !== undefined) fields.unshift(`kind: '${kind}'`);
+
   const body = `return { write: (w, v) => { ${writes.join(' ')} }, read: (r) => ({ ${fields.join(', ')} }) };`;
   return new Function(...inners, body)(...codecs) as Codec;
 }

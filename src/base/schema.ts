@@ -124,9 +124,11 @@ export function list<T>(inner: Schema<T>): Schema<readonly T[]> {
       // Every item except an empty record takes a byte, so a length above the remaining bytes is invalid. Refusing it
       // early saves memory.
       if (length > r.remaining) throw new MalformedError(`a list announces ${length} items`);
+
       // Most lists are this short, and a pushed array allocates space for seventeen items.
       if (length === 1) return [inner.read(r)];
       if (length === 2) return [inner.read(r), inner.read(r)];
+
       const items: T[] = [];
       for (let i = 0; i < length; i++) items.push(inner.read(r));
       return items;

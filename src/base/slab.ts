@@ -61,10 +61,12 @@ export class SlabAllocator {
   /** More than `lastingMax` bytes get an array of their own. */
   reserve(length: number): ByteSlice {
     if (length > lastingMax) return { bytes: new Uint8Array(length), at: 0, end: length };
+
     if (this.#used + length > this.#slab.length) {
       this.#slab = new Uint8Array(lastingSlabBytes);
       this.#used = 0;
     }
+
     const at = this.#used;
     this.#used += length;
     return { bytes: this.#slab, at, end: this.#used };
@@ -103,6 +105,7 @@ export function reserveLasting(length: number): ByteSlice {
 /** A copy of the first `length` bytes: in a shared slab, or in an array of its own if it is too long for one. */
 export function copyToSlab(source: Bytes, length: number): ByteSlice {
   if (length > sharedMax) return { bytes: source.slice(0, length), at: 0, end: length };
+
   if (used + length > slabBytes) renew();
   const bytes = slab;
   const at = used;

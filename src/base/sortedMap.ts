@@ -39,11 +39,13 @@ export class SortedMap<V> {
       this.#size++;
       return;
     }
+
     const at = lowerBound(chunk.keys, key);
     if (chunk.keys[at] === key) {
       chunk.values[at] = value;
       return;
     }
+
     chunk.keys.splice(at, 0, key);
     chunk.values.splice(at, 0, value);
     this.#size++;
@@ -54,8 +56,10 @@ export class SortedMap<V> {
     const index = this.#chunkOf(key);
     const chunk = this.#chunks[index];
     if (chunk === undefined) return false;
+
     const at = lowerBound(chunk.keys, key);
     if (chunk.keys[at] !== key) return false;
+
     chunk.keys.splice(at, 1);
     chunk.values.splice(at, 1);
     this.#size--;

@@ -35,11 +35,13 @@ export class StringHashMap<V extends NonNullable<unknown>> {
     const first = this.#places[place];
     let entry = first;
     while (entry !== undefined && entry.key !== key) entry = entry.next;
+
     if (entry !== undefined) {
       const before = entry.value;
       entry.value = value;
       return before;
     }
+
     this.#places[place] = { key, value, next: first };
     this.#size++;
     if (this.#size > this.#places.length) this.#resize(2 * this.#places.length);
@@ -55,7 +57,9 @@ export class StringHashMap<V extends NonNullable<unknown>> {
       before = entry;
       entry = entry.next;
     }
+
     if (entry === undefined) return false;
+
     if (before === undefined) this.#places[place] = entry.next;
     else before.next = entry.next;
     this.#size--;

@@ -145,11 +145,13 @@ export class Writer {
     let at = this.#reserve(8);
     const start = at;
     const bytes = this.#bytes;
+
     while (rest >= 0x80) {
       // The bit operation keeps the lowest 32 bits of any safe integer, and is far cheaper than a remainder.
       bytes[at++] = (rest & 0x7f) | 0x80;
       rest = rest < 0x8000_0000 ? rest >>> 7 : Math.floor(rest / 0x80);
     }
+
     bytes[at++] = rest;
     this.#length = start + (at - start);
   }

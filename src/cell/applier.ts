@@ -63,6 +63,7 @@ export class Applier implements MergeApplierHost, CatchUpHost, ScrubberHost {
     this.#acceptor = acceptor;
     this.#host = host;
     this.state = state;
+
     // If not even the applied index of damaged rows is readable, they cannot be replayed from.
     this.#hasState = status === 'whole' && (!state.isDamaged || state.applied.index === index);
     this.#isAmnesiac = status === 'damaged';
@@ -167,6 +168,7 @@ export class Applier implements MergeApplierHost, CatchUpHost, ScrubberHost {
    */
   damaged(): void {
     if (this.#isAmnesiac && !this.#hasState) return;
+
     this.#context.world.log.note(
       'error',
       'cell',
@@ -176,6 +178,7 @@ export class Applier implements MergeApplierHost, CatchUpHost, ScrubberHost {
     this.#isAmnesiac = true;
     this.#loseState();
     this.#promiseRecovery.forget();
+
     const row = this.#acceptor.checkpoint('damaged', this.#wholeUpTo);
     const rows = [{ key: checkpointKey(this.cell), value: encode(checkpointRow, row) }];
     this.pendingSplits.commit([], rows, () => undefined);
@@ -242,6 +245,7 @@ export class Applier implements MergeApplierHost, CatchUpHost, ScrubberHost {
     const groups = this.state.apply(position, batch);
     const after = this.state.transactions;
     if (this.#isReplaying) return groups;
+
     if (after.votes > votes) this.#reach('commit/2 a vote is applied');
     if (after.undecided < undecided) this.#reach('commit/5 an outcome is applied');
     return groups;
@@ -355,6 +359,7 @@ export class Applier implements MergeApplierHost, CatchUpHost, ScrubberHost {
     this.mergeApplier.tick();
     this.checkpointer.tick();
     if (this.mergeApplier.isUnderWay) return;
+
     if (this.#hasState && !this.state.isDamaged && !this.checkpointer.isResting) this.#count();
     if (this.#isAmnesiac && this.#hasState && this.#acceptor.isMember()) this.#promiseRecovery.ask();
   }
@@ -394,6 +399,7 @@ export class Applier implements MergeApplierHost, CatchUpHost, ScrubberHost {
     assert(this.state.stage === undefined, 'CELL-18: a cell splits in the middle of a merge');
     assert(position.index <= this.#acceptor.chosen, 'CELL-13: a split is acted on before it is chosen');
     assert(lower.to === upper.from && lower.from < upper.from, 'CELL-13: the parts of a split leave a gap, or overlap');
+
     const made = this.state.split(position, { cell: upper.cell, from: upper.from });
     if (this.state.isDamaged) {
       // A damaged state cannot be split: others will invite this peer to the upper cell. A replay continues, to restore
@@ -402,6 +408,7 @@ export class Applier implements MergeApplierHost, CatchUpHost, ScrubberHost {
       else this.damaged();
       return this.#isReplaying;
     }
+
     this.#reach('split/2 applied');
     const { timeMs, version } = this.state;
     const slot = this.#context.rowSlots.active;

@@ -52,6 +52,7 @@ export const cellConfig: Schema<CellConfig> = {
     const { cell, epoch, from } = head.read(reader);
     const has = reader.u8();
     if (has > hasTo + hasDegrees) throw new MalformedError(`a configuration has ${has} where it says what there is`);
+
     const to = (has & hasTo) === 0 ? undefined : key.read(reader);
     const those = members.read(reader);
     return {

@@ -140,6 +140,7 @@ class CellHost {
       send: (to, message) => context.requires.network.emit.send({ to, message }),
     });
     this.#tickRef = context.ref(() => this.#tick());
+
     const { network, links, access, durability, membership } = context.requires;
     links.on.busy((event) => this.#heartbeatRounds.onBusy(event));
     network.on.received((event) => this.#receive(event));
@@ -164,6 +165,7 @@ class CellHost {
       this.#replicaTarget.set(target.replicas);
       status.emit.replicaTarget(target);
     });
+
     status.on.pin(({ cell, reply }) =>
       this.#pinnedSnapshots.pinnedSnapshot(this.#replicas.get(cell), (told) => reply.tell(told)),
     );
@@ -171,11 +173,13 @@ class CellHost {
       const known = { view: this.#view, cells: this.#neighbours.cellDirectory.hints };
       reply.tell(recoverFromQuorumLoss(this.#replicas.get(cell), this.#init.self, known, consent));
     });
+
     status.on.findBorder(({ cell, isForLoad, reply }) => {
       const replica = this.#replicas.get(cell);
       if (replica === undefined) reply.tell({ reason: 'notLeading' });
       else replica.findBorder(isForLoad, (found) => reply.tell(found));
     });
+
     status.on.standDown(({ reply }) => {
       this.#standsDown = { reply, hasLed: [...this.#replicas.values()].some(({ isLeading }) => isLeading) };
       for (const replica of this.#replicas.values()) replica.standDown();
@@ -199,16 +203,19 @@ class CellHost {
       this.#isUnreadable = true;
       return this.#ports.atTurnEnd(() => this.#ports.provides.status.emit.failed({ reason }));
     }
+
     for (const row of checkpoints) {
       if (row === 'unknown') continue;
       if (row.status === 'gone') this.#gone.set(row.config.cell, row.votesAbove);
       else this.#restoreReplica(row);
     }
+
     const isSound = damagedUpTo <= this.#trimmedBefore() && this.#replay(records);
     for (const { applier } of this.#replicas.values()) {
       applier.begin(!isSound);
       applier.checkpointer.rest();
     }
+
     const { genesis } = this.#init;
     if (genesis !== undefined && checkpoints.length === 0 && records.length === 0) this.#begin(genesis);
     if (this.#replicas.size > 0) this.#startupRoutesAtMs = this.#world.clock.monotonicMs() + startupRouteMs;
@@ -241,8 +248,10 @@ class CellHost {
     const needless = new Map(
       [...this.#replicas.keys()].map((cell) => [cell, positionIn(storage.get(trimPositionKey(cell)))]),
     );
+
     // Synced records are lost. New records would reuse their positions and be mistaken for them.
     if (Math.max(0, ...needless.values()) > storage.end) return false;
+
     for (const { position, bytes } of records) {
       const record = parse(journalRecord, bytes);
       if (!record.ok) return false;
@@ -250,6 +259,7 @@ class CellHost {
       const replica = position > (needless.get(cell) ?? 0) ? this.#replicas.get(cell) : undefined;
       if (replica !== undefined && !replica.applier.replay(record.value, position)) return false;
     }
+
     return true;
   }
 
@@ -266,6 +276,7 @@ class CellHost {
     ];
     const ticket = this.#world.storage.commit({ clear: [], rows });
     this.#isBeginning = true;
+
     this.#disk.whenCommitted(ticket, () => {
       this.#isBeginning = false;
       reachBegin(this.#world.log, 'begin/4 its cell is on the disk');
@@ -289,6 +300,7 @@ class CellHost {
   #host(row: CheckpointRow, slot = slotA): Replica {
     assert(!this.#replicas.has(row.config.cell), 'CELL-14: a peer holds a cell twice');
     assert(this.#neighbours.overlapsNone(row.config), 'CELL-14: two cells of one peer hold the same keys');
+
     const { cell, from, to } = row.config;
     const rowSlots = new RowSlots(this.#world.storage, slot, () => this.#replicas.size);
     const replica: Replica = new Replica(
@@ -305,6 +317,7 @@ class CellHost {
     const { network } = this.#ports.requires;
     const { world, self, policy, stateRanges } = this.#init;
     const hosting = this;
+
     // Existing records may belong to this cell. Its first checkpoint says from where on they count.
     let journaledUpTo = world.storage.end + 1;
     return {
@@ -402,8 +415,10 @@ class CellHost {
     // back to it, and must not count as that member's answer.
     const isEcho = message.from === this.#init.self.id && message.kind !== 'merge' && message.kind !== 'settled';
     if (isEcho || this.#isUnreadable) return;
+
     const brings = message.kind === 'accept' || message.kind === 'sync' || message.kind === 'chosen';
     if ((brings && this.#isDiskBehind) || !this.#levels.admits(message)) return;
+
     switch (message.kind) {
       case 'ping':
         return this.#heartbeatRounds.onPing(from, message);
@@ -416,6 +431,7 @@ class CellHost {
         this.#onStray(from, message);
         break;
     }
+
     this.#replicas.get(message.cell)?.receive(from, message);
   }
 
@@ -437,10 +453,12 @@ class CellHost {
     // A member that deleted its copy in that epoch has no vote in it any more. A new copy would only block the cell
     // that absorbed this one.
     if (wanted.epoch <= votesAbove && isMember(wanted, this.#init.self.id)) return;
+
     const config = this.#neighbours.placeFor(wanted);
     // The cell from which this one was split off may still hold the keys here. Once it has applied the split or is
     // removed, there is room.
     if (config === undefined) return;
+
     const row = emptyCheckpoint(config, votesAbove);
     this.#host(row, slotB).applier.begin(false);
   }
@@ -468,6 +486,7 @@ class CellHost {
     this.#view = view;
     this.#holders = undefined;
     this.#addresses = new Map(view.peers.map(({ id, address }) => [id, address]));
+
     const isKnown = (id: PeerId): boolean => this.#addresses.has(id);
     this.#withoutData.removeStrangers(isKnown);
     this.#levels.removeStrangers(isKnown);
@@ -533,8 +552,10 @@ class CellHost {
     let upTo = syncedEnd(this.#world.storage);
     for (const { applier } of this.#replicas.values()) upTo = Math.min(upTo, applier.checkpointer.trimmable);
     if (upTo <= this.#trimmedTo) return;
+
     this.#trimmedTo = upTo;
     this.#world.storage.trim(upTo);
+
     const rows = [{ key: trimmedKey, value: encode(varint, upTo) }];
     this.#world.storage.commit({ clear: [], rows });
   }

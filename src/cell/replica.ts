@@ -84,6 +84,7 @@ export class Replica
     this.merger = new Merger(context, this.#acceptor, this.applier, this.#reconfigurer, this.#catchUpPoller);
     this.#leaderTransfer = new LeaderTransfer(context, this.#acceptor, this.applier);
     this.#upgrade = new Upgrade(context, this.#acceptor, this.applier);
+
     const parts = {
       leaderTransfer: this.#leaderTransfer,
       heartbeat: this.heartbeat,
@@ -222,6 +223,7 @@ export class Replica
       !this.#acceptor.isDiskStuck(this.#context.nowMs());
     const elected = this.election?.endRound(this.#context.nowMs(), mayLead);
     if (elected === undefined) return;
+
     this.#elections++;
     this.wake();
     this.#startLeading();
@@ -229,6 +231,7 @@ export class Replica
 
   tick(): void {
     if (this.isRetired || !this.#tickPacer.next()) return;
+
     if (!this.#mayIdle()) this.wake();
     this.applier.applyChosen();
     this.#startLeading();
@@ -236,6 +239,7 @@ export class Replica
     this.leadership?.tick();
     this.#runLeaderTasks();
     this.applier.tick(this.#catchUpPoller.next());
+
     // Without writes the leader has no other reason to send its log to a member that lost records.
     if (this.mayVote === 'afresh' && this.leader !== '') this.fetch(this.leader);
     this.#catchUpPoller.tick();
@@ -260,6 +264,7 @@ export class Replica
     const { level } = this.applier.state;
     const isMajorityFull = (): boolean => this.heartbeat.isMajorityFull;
     if (this.isLeading) this.#reconfigurer.tick(this.leadership!, { isHeld, isHeard, bytes, level, isMajorityFull });
+
     const isSound = this.#reconfigurer.repairs === '' && !isHeld;
     if (this.isLeading && isSound) this.#splitter.tick(this.leadership!);
     if (this.isLeading) this.#borderSearch.tick();
@@ -343,6 +348,7 @@ export class Replica
     const { ballot } = leadership!;
     const text = () => `cell ${config.cell}: leads epoch ${config.epoch} with ballot ${ballot.n}`;
     this.#context.world.log.note('info', 'cell', text);
+
     // A follower applies lazily: catch up on what was left.
     this.applier.applyChosen();
     leadership!.clock.reached(this.applier.state.timeMs);

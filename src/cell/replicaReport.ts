@@ -95,6 +95,7 @@ function votersOf(parts: ReplicaParts): PeerId[] | undefined {
   const { context, election, heartbeat } = parts;
   const { config } = parts.acceptor;
   if (election === undefined) return undefined;
+
   const beats = config.members.map(({ id }) => ({
     id,
     beat: id === context.self ? heartbeat.own : heartbeat.lastOf(id),
@@ -105,6 +106,7 @@ function votersOf(parts: ReplicaParts): PeerId[] | undefined {
   const majority = majorityOf(config);
   const mayMiss = election.hasQuorum || !election.mayHearMajority(context.world.clock.monotonicMs());
   if (whole.length < majority && !mayMiss) return undefined;
+
   // A cell with full disks can still be read if a majority answers. Members that are late will catch up.
   const voters = able.length >= majority ? able : whole.slice(0, majority);
   return voters.map(({ id }) => id);

@@ -22,14 +22,18 @@ export class Upgrade {
     const { world, levels } = this.#context;
     const now = world.clock.monotonicMs();
     if (now - this.#checkedMs < levelCheckMs) return;
+
     this.#checkedMs = now;
     const { level, stage } = this.#applier.state;
     levels.reached(level);
+
     // The common level takes a pass over all cells.
     if (level >= featureLevel) return;
+
     const common = this.#context.commonLevel();
     const isQuiet = leadership.isLeading && leadership.stopSign === undefined && stage === undefined;
     if (common <= level || !isQuiet || this.#context.takesNoWrites || !levels.mark(common)) return;
+
     const { cell } = this.#acceptor.config;
     world.log.note(
       'info',

@@ -10,6 +10,7 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
     for (const option of ofPeers) command.addOption(option);
     return command;
   };
+
   add(program, 'deploy', 'Run what is in a folder on the peers, or replace it by a new release.')
     .argument('[folder]', 'folder of the application', '.')
     .option('--name <name>', 'name of the application (default: that of its file or folder)')
@@ -46,10 +47,12 @@ function addAppsCommand(program: Command, add: Add): void {
     .option('--long', 'show each instance')
     .option('--json', 'print them as JSON')
     .action(async (name, options) => (await import('./apps/apps.ts')).listApps(name, options));
+
   for (const what of ['start', 'stop', 'restart'] as const)
     add(apps, `${what} <name>`, `${what} an application`).action(async (name, options) =>
       (await import('./apps/apps.ts')).changeApp(what, name, options),
     );
+
   add(apps, 'remove <name>', 'stop an application and remove it. Its data stays').action(async (name, options) =>
     (await import('./apps/apps.ts')).removeApp(name, options),
   );

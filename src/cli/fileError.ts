@@ -6,6 +6,7 @@ export function exitOfFile(error: unknown): Exit | undefined {
   // A folder can be opened, and only the read that follows fails: that error has no path.
   const named = path ?? (code === 'EISDIR' ? 'a folder as a file' : undefined);
   if (named === undefined || syscall === undefined || message === undefined) return undefined;
+
   // As "ENOENT: no such file or directory, open 'x'".
   const reason = /^\w+: (.+), \w+/.exec(message)?.[1] ?? message;
   return new Exit(2, `Cannot open ${named}: ${reason}. Check the path and its permissions.`);

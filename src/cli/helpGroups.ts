@@ -75,11 +75,13 @@ export function groupHelp(program: Command): void {
     Object.entries(all).map(([name, summary]) => ({ group, name, summary })),
   );
   const placeOf = (command: Command): number => rows.findIndex(({ name }) => name === command.name());
+
   for (const command of program.commands) {
     const row = rows[placeOf(command)];
     if (row === undefined) throw new Error(`the command ${command.name()} has no group in the help`);
     command.helpGroup(row.group).summary(row.summary);
   }
+
   (program.commands as Command[]).sort((a, b) => placeOf(a) - placeOf(b));
   program.commandsGroup('Help:').helpCommand('help [command]', 'show the options of a command');
   program.configureHelp({ subcommandTerm: (command) => command.name() });

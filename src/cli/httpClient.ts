@@ -28,6 +28,7 @@ export function candidates(http: string | undefined, data: string): string[] {
   const contacts = mayUseLogin ? contactsFromAfar(http === undefined && data === dataDefault) : undefined;
   if (http !== undefined) return [urlOf(http)];
   if (found.length === 0 && data === dataDefault) return contacts ?? [httpDefault];
+
   // Another system may listen where a stopped peer did.
   if (new Set(found.map(({ systemId }) => systemId)).size === 1) useSystem(found[0]!.systemId ?? '');
   return found.map((peer) => urlOf(peer.http));
@@ -135,8 +136,10 @@ export async function fetchText(
   const urls = candidates(flags.http, flags.data);
   const response = await fetchFirst(urls, path, method, body, headers);
   if (response?.ok) return response;
+
   const lost = path !== '/status' && (response?.status === 503 || hasTimedOut(urls)) ? await lostMajorities(urls) : [];
   if (response === undefined) throw new Exit(3, lost.join('\n') || unreachable(urls, flags.data));
+
   const isBusy = response.status === 503 && method === 'GET';
   throw new Exit(response.status === 400 ? 2 : isBusy ? 3 : 1, [await refusalIn(response), ...lost].join('\n'));
 }

@@ -25,8 +25,10 @@ export async function namedPeer(flags: NamedFlags): Promise<{ readonly name: str
   const response = await fetchFirst([url], '/status?all');
   if (response === undefined) throw noResponseError(url);
   if (!response.ok) throw new Exit(1, await refusalIn(response));
+
   const { self, peers } = (await response.json()) as StatusReport;
   if (name === undefined || name === self.name) return { name: self.name, url };
+
   const meant = peers.find(
     (peer) => peer.name === name && peer.http !== '' && peer.status !== 'left' && !peer.isReplaced,
   );
@@ -40,13 +42,16 @@ function found({ name, data }: NamedFlags): { readonly name: string; readonly ur
   const peers = presentPeers(data);
   // Without a folder nothing else identifies the peer, and the command cannot be undone. So the name is required.
   if (peers.length === 0 && data === dataDefault && name !== undefined) return { name, url: httpDefault };
+
   const names = [...new Set(peers.map((peer) => peer.name))];
   if (peers.length === 0) throw new Exit(3, `Found no peer in ${data}. Give the address of one with --http URL.`);
   if (name === undefined && peers.length > 1) {
     throw new Exit(2, `The folder ${data} holds several peers. Choose one with --name: ${names.join(', ')}.`);
   }
+
   const peer = name === undefined ? peers[0] : peers.find((one) => one.name === name);
   if (peer === undefined) throw new Exit(2, `There is no peer ${name} in ${data}. Choose from ${names.join(', ')}.`);
+
   useSystem(peer.systemId ?? '');
   return { name: peer.name, url: urlOf(peer.http) };
 }

@@ -75,11 +75,14 @@ async function send(url: URL, request: PeerRequest): Promise<Response> {
       if (ownLogins.has(url.host)) throw new LoginNeeded();
     }
   }
+
   const response = await fetch(url, request as RequestInit).catch((error: Error) => {
     throw isCertificateError(error.cause) ? new LoginNeeded() : error;
   });
+
   const needsTls = response.status === 400 && (await response.clone().text()).startsWith('This port needs TLS');
   if (needsTls || response.status === 401) throw new LoginNeeded();
+
   isPlain ||= response.ok && url.protocol === 'http:' && systemId === '';
   return response;
 }

@@ -22,8 +22,10 @@ export class Progress {
   add(keys: number, bytes: number): void {
     this.keys += keys;
     this.bytes += bytes;
+
     const now = performance.now();
     if (!process.stderr.isTTY || now - this.#shownMs < showEveryMs) return;
+
     this.#shownMs = now;
     const share =
       this.#expectedKeys > 0 ? ` (${Math.min(100, Math.floor((100 * this.keys) / this.#expectedKeys))} %)` : '';

@@ -30,8 +30,10 @@ export function hasTimedOut(urls: readonly string[]): boolean {
 export function unreachable(urls: readonly string[], data: string): string {
   if (urls.length === 0)
     return `Found no running peer in ${data}. Start one with selfman start, or give the address of one with --http URL.`;
+
   const known = urls.map(causeOf).find((text) => text !== undefined);
   if (known !== undefined) return known;
+
   const advice = `No peer answers at ${urls.join(' or ')}. Start one, try again if it is busy, or give another address with --http URL.`;
   const elsewhere =
     ' If a peer runs on this machine, give its folder with --data; for a system elsewhere run selfman login.';
@@ -69,6 +71,7 @@ export function majorityAdvice(report: StatusReport): string[] {
       cell === reservedCell?.cell ? `Cell ${cell}, which has the applications, users and policy,` : `Cell ${cell}`;
     const away = members.filter((name) => !isAlive(name) && !isExpelled(name));
     const first = `${what} is unavailable until a majority of its members is back${away.length > 0 ? `: start ${away.join(' and ')}` : ''}.`;
+
     // A wrong clock is no reason to give up data.
     if (troubles.some((text) => text.includes('clock'))) return first;
     return `${first} If they are lost for good, run selfman recover ${cell} --unsafe --http ${self.http || 'ADDRESS'} to see what a recovery would lose.`;

@@ -8,6 +8,7 @@ export function readSwitches(command: Command): void {
   for (const option of command.options) {
     const name = option.attributeName();
     if (!option.isBoolean() || command.getOptionValueSource(name) !== 'env') continue;
+
     const text = process.env[option.envVar!]!;
     const isOn = switchIn(text);
     if (isOn === undefined) {
@@ -15,6 +16,7 @@ export function readSwitches(command: Command): void {
         `error: invalid ${option.envVar}: ${text}. Use 1 or true to turn ${option.long} on, 0 or false to turn it off.`,
       );
     }
+
     command.setOptionValueWithSource(name, isOn, 'env');
   }
 }

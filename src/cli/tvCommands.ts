@@ -9,6 +9,7 @@ export function addTvCommands(program: Command, ofPeers: readonly Option[]): voi
     for (const option of ofPeers) command.addOption(option);
     return command;
   };
+
   const tv = add(program, 'tv', 'Publish video that viewers pass on to each other.');
   add(tv, 'publish', 'publish a file or a live source, and print the address to watch it')
     .argument('[source]', 'a video file, or the URL of an HLS or RTMP source')
@@ -29,6 +30,7 @@ export function addTvCommands(program: Command, ofPeers: readonly Option[]): voi
   add(tv, 'list', 'show the streams and their viewers')
     .option('--json', 'print them as JSON')
     .action(async (options) => (await import('./tv/streams.ts')).listStreams(options));
+
   for (const [action, about] of [
     ['stop', 'stop serving a stream, and keep its files'],
     ['start', 'serve a stopped stream again'],
@@ -37,6 +39,7 @@ export function addTvCommands(program: Command, ofPeers: readonly Option[]): voi
     add(tv, `${action} <name>`, about).action(async (name, options) =>
       (await import('./tv/streams.ts')).changeStream(action, name, options),
     );
+
   tv.command('relay')
     .description('watch a stream without a screen, and pass it on to other viewers')
     .argument('<url>', "the address of the stream's page")

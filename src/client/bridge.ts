@@ -54,10 +54,12 @@ export const BridgeComponent = component('bridge', {
     const asks: Ref<Ask> = context.ref<Ask>(({ how, ...ask }) => {
       context.requires.access.emit.call({ ...ask, reply, connectionOrder: 0, ...how });
     });
+
     const pauses = context.ref<{ ms: number; done: () => void }>(({ ms, done }) => {
       const wake = context.ref<void>(() => open.wake(done));
       world.timer.after(ms, wake);
     });
+
     context.onStop(() => open.stop());
     hand({
       get isOver() {

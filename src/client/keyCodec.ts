@@ -148,9 +148,11 @@ function endOf(key: Key, from: number): number {
 /** A double as eight bytes that sort like the numbers: the sign bit is flipped, and for negative numbers all bits. */
 function encodeNumber(value: number): Key {
   if (typeof value !== 'number') throw new TypeError(`atMs must be a number of milliseconds, got ${typeof value}`);
+
   const view = new DataView(new ArrayBuffer(8));
   // Adding 0 turns -0 into 0, which is the same number.
   view.setFloat64(0, value + 0);
+
   const bytes = new Uint8Array(view.buffer);
   const isNegative = (bytes[0]! & 0x80) !== 0;
   for (let i = 0; i < 8; i++) bytes[i] = isNegative ? ~bytes[i]! : i === 0 ? bytes[i]! ^ 0x80 : bytes[i]!;

@@ -37,6 +37,7 @@ export class OpenCalls {
       done({ kind: 'refused', tag, reason: 'this peer has stopped' });
       return undefined;
     }
+
     const isWrite = !isRead(command);
     if (isWrite) this.#writes++;
     this.#calls.set(tag, { isWrite, done });

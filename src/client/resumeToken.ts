@@ -31,6 +31,7 @@ export function feedOf(token: string, { systemId, range, isExact }: TokenUse): R
   const covered = feed && rangeOf(feed);
   if (feed === undefined || covered === undefined) return refuse('invalid resume token');
   if (system !== '' && systemId !== '' && system !== systemId) return refuse('the resume token is of another system');
+
   const allowed = isExact ? range : intersection(range, covered);
   const fits = allowed !== undefined && allowed.from === covered.from && allowed.to === covered.to;
   return fits ? success(feed) : refuse('the resume token is of a watch of other keys');

@@ -29,8 +29,10 @@ export async function snapshotOf<K>(
   const commands = [{ kind: 'range', ...boundsOf(keys, query), ...limits } as const];
   const answer = await ask(bridge, { kind: 'transaction', checks: [], ranges: [], commands });
   if (!answer.ok) return answer;
+
   const rows = rowsIn(answer.value);
   if (rows?.more === false) return success(rows.rows);
+
   // Pages continue by the bytes of the last key, because a codec may decode and encode a key to another one. There is
   // no limit, since a caller of `snapshot` expects to hold all entries in memory.
   const whole = { ...asBytes(keys, query), limit: Number.POSITIVE_INFINITY };

@@ -84,11 +84,13 @@ export class Store<K, V> {
     const current = currentNames(options);
     const misuse = checkRead(current);
     if (misuse !== undefined) return failure(misuse);
+
     const { maxStalenessMs } = current;
     const encoded = this.#keys.encode(key);
     const answer = await ask(this.#bridge, { kind: 'get', key: encoded }, timeoutMs, { maxStalenessMs });
     if (!answer.ok) return answer;
     if (answer.value.kind !== 'value') return success(undefined);
+
     const value = valueAt(this.#values, encoded, answer.value.value);
     return value.ok ? success({ key, value: value.value, version: answer.value.version }) : value;
   }
@@ -100,6 +102,7 @@ export class Store<K, V> {
   async put(key: K, value: V, options: PutOptions | EventualPutOptions = {}): Promise<Result<boolean, StoreError>> {
     const misuse = checkPut(options);
     if (misuse !== undefined) return failure(misuse);
+
     const expiry = expiryOf(options);
     const when = { kind: options.when ?? 'always' } as const;
     const written = { key: this.#keys.encode(key), value: this.#values.encode(value) };
@@ -160,7 +163,9 @@ export class Store<K, V> {
         yield answer;
         return;
       }
+
       if (answer.value.kind !== 'elements') return;
+
       for (const { name } of answer.value.elements) yield valueAt(this.#values, encoded, bytesOfKey(name));
       from = answer.value.next;
     }
@@ -174,16 +179,19 @@ export class Store<K, V> {
     const current = currentNames(query);
     const misuse = checkRead(current);
     if (misuse !== undefined) return failure(misuse);
+
     const command = pageIn(boundsOf(this.#keys, current), current);
     const answer = await ask(this.#bridge, command, timeoutMs, { maxStalenessMs: current.maxStalenessMs });
     if (!answer.ok) return answer;
     if (answer.value.kind !== 'rows') return success({ entries: [], hasMore: false, more: false });
+
     const entries: Entry<K, V>[] = [];
     for (const row of answer.value.rows) {
       const entry = this.#entry(row);
       if (!entry.ok) return entry;
       entries.push(entry.value);
     }
+
     const { more: hasMore } = answer.value;
     return success({ entries, hasMore, more: hasMore });
   }
@@ -197,6 +205,7 @@ export class Store<K, V> {
     const current = currentNames(query);
     const misuse = checkRead(current);
     if (misuse !== undefined) return yield failure(misuse);
+
     const { reverse = false, maxStalenessMs } = current;
     let bounds: Range | undefined = boundsOf(this.#keys, current);
     while (bounds !== undefined) {
@@ -206,7 +215,9 @@ export class Store<K, V> {
         yield answer;
         return;
       }
+
       if (answer.value.kind !== 'rows') return;
+
       for (const row of answer.value.rows) yield this.#entry(row);
       bounds = answer.value.more ? behind(bounds, answer.value.rows.at(-1)!.key, reverse) : undefined;
     }
@@ -253,6 +264,7 @@ export class Store<K, V> {
     const parts = { bridge: this.#bridge, keys: this.#keys, values: this.#values, locks, systemId };
     const range = boundsOf(this.#keys, query);
     if (query.resume === undefined) return Watch.begin(parts, range);
+
     const isExact = [query.from, query.to, query.prefix].some((bound) => bound !== undefined);
     return Watch.resume(parts, query.resume, { range, isExact });
   }
@@ -265,10 +277,12 @@ export class Store<K, V> {
   async outcome(operation: OperationId): Promise<Result<'executed' | 'never' | 'forgotten', StoreError>> {
     const misuse = checkOutcome(operation);
     if (misuse !== undefined) return failure(misuse);
+
     const { session, sequence } = operation;
     const answer = await ask(this.#bridge, { kind: 'resolve', session, sequence });
     if (!answer.ok) return answer;
     if (answer.value.kind !== 'outcome') return failure(invalid('malformed', 'unexpected answer, not an outcome'));
+
     const { state, answer: told } = answer.value;
     if (told !== undefined && withoutEffect.has(told.kind)) return success('never');
     return success(state === 'unknownSession' ? 'forgotten' : state);

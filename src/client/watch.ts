@@ -83,6 +83,7 @@ export class Watch<K, V> implements AsyncIterable<Result<Change<K, V>, StoreErro
   static async begin<K, V>(parts: WatchParts<K, V>, range: Range): Promise<Result<Watch<K, V>, StoreError>> {
     const isEmpty = range.to !== undefined && range.from >= range.to;
     if (isEmpty) return failure(invalid('malformed', 'the range to watch is empty. Check its bounds'));
+
     const known: Piece[] = [];
     for (let rest: Range | undefined = range; rest !== undefined; ) {
       const answer: Result<ChangesAnswer, StoreError> = await askChanges(parts, rest, undefined);
@@ -91,6 +92,7 @@ export class Watch<K, V> implements AsyncIterable<Result<Change<K, V>, StoreErro
       known.push({ from, to, since: next });
       rest = rangeBehind(rest, to);
     }
+
     return success(new Watch(parts, new ChangeFeed(known)));
   }
 
@@ -124,6 +126,7 @@ export class Watch<K, V> implements AsyncIterable<Result<Change<K, V>, StoreErro
         await this.#news();
         continue;
       }
+
       this.#asking.delete(told.piece);
       if (told.answer.ok) yield* this.#take(told.piece, told.answer.value);
       else if (told.answer.error.kind === 'unavailable') await bridge.sleep(watchRetryMs);
@@ -159,11 +162,14 @@ export class Watch<K, V> implements AsyncIterable<Result<Change<K, V>, StoreErro
     const resume = this.token;
     if (change === undefined) return success({ kind: 'missed', ...this.#coverOf(range), resume });
     if (change.kind === 'clear') return success({ kind: 'cleared', ...this.#coverOf(range), resume });
+
     const { keys, values } = this.#parts;
     const key = keyOf(keys, change.key);
     if (!key.ok) return key;
+
     const { kind, version, value } = change;
     if (kind !== 'put' || value === undefined) return success(changeWithoutValue(change, key.value, resume));
+
     const read = valueAt(values, change.key, value);
     return read.ok ? success({ kind, key: key.value, value: read.value, version, resume }) : read;
   }

@@ -179,12 +179,14 @@ function rangeOfKey({ key }: { readonly key: Key }): Range {
 /** The smallest range that contains the keys; undefined if there are none. */
 export function rangeOfKeys(keys: readonly Key[]): Range | undefined {
   if (keys.length === 0) return undefined;
+
   let low = keys[0]!;
   let high = low;
   for (const one of keys) {
     if (one < low) low = one;
     if (one > high) high = one;
   }
+
   return { from: low, to: keyAfter(high) };
 }
 
@@ -197,6 +199,7 @@ function keyFootprint(read: readonly string[], written: readonly string[]): Deri
     return ({ key }: Untyped) => ({ reads: [key], ranges: none, writes: none, clears: false });
   if (written.join() === 'key' && read.length === 0)
     return ({ key }: Untyped) => ({ reads: none, ranges: none, writes: [key], clears: false });
+
   const readsOf = keyReader(read);
   const writesOf = keyReader(written);
   return (command) => ({ reads: readsOf(command), ranges: none, writes: writesOf(command), clears: false });

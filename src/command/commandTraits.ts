@@ -115,6 +115,7 @@ export function footprintOf(command: Command): Footprint {
 export function footprintOfWork({ checks, ranges, commands }: Work): Footprint {
   const [first] = commands;
   if (first !== undefined && commands.length + checks.length + ranges.length === 1) return footprintOf(first);
+
   const all = { reads: checks.map(({ key }) => key), ranges: [] as Range[], writes: [] as Key[], clears: false };
   for (const { from, to } of ranges) if (hasKeys({ from, to })) all.ranges.push({ from, to });
   for (const one of commands) {
@@ -125,6 +126,7 @@ export function footprintOfWork({ checks, ranges, commands }: Work): Footprint {
     for (const key of part.writes) all.writes.push(key);
     all.clears ||= part.clears;
   }
+
   return all;
 }
 

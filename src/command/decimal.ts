@@ -22,8 +22,10 @@ export function addDecimals(a: string, b: string, halves: Halves = 'even'): stri
   const one = parse(a);
   const other = parse(b);
   if (one === undefined || other === undefined) return undefined;
+
   const behind = Math.max(one.behind, other.behind);
   if ([one, other].some((each) => behind - each.behind > digitsMax)) return 'tooLarge';
+
   const sum = scaled(one, behind) + scaled(other, behind);
   const text = spelled(sum, behind, halves);
   return text.length > digitsMax ? 'tooLarge' : text;
@@ -36,8 +38,10 @@ export function isDecimal(text: string): boolean {
 function parse(text: string): Decimal | undefined {
   const found = spelling.exec(text);
   if (found === null || text.length > digitsMax) return undefined;
+
   const [, sign = '', whole = '', fraction = '', power = '0'] = found;
   if (whole + fraction === '') return undefined;
+
   const behind = fraction.length - Number(power);
   const digits = BigInt(whole + fraction) * (sign === '-' ? -1n : 1n);
   if (digits === 0n) return { digits, behind: 0 };
@@ -59,6 +63,7 @@ function spelled(sum: bigint, behind: number, halves: Halves): string {
     digits = (staysEven ? digits : digits + unit / 2n) / unit;
     left = fractionDigits;
   }
+
   const text = String(digits).padStart(left + 1, '0');
   const fraction = text.slice(text.length - left).replace(/0+$/, '');
   const whole = text.slice(0, text.length - left);

@@ -40,12 +40,14 @@ export function parseInteger(bytes: Uint8Array): Integer | undefined {
   const digits = bytes.length - start;
   if (digits < 1 || digits > 19) return undefined;
   if (bytes[start] === 0x30 && (digits > 1 || isNegative)) return undefined;
+
   let value = 0;
   for (let i = start; i < bytes.length; i++) {
     const digit = bytes[i]! - 0x30;
     if (digit < 0 || digit > 9) return undefined;
     value = value * 10 + digit;
   }
+
   if (digits <= 15) return isNegative ? -value : value;
   return parseLarge(bytes);
 }

@@ -37,6 +37,7 @@ function split<F extends string, M extends RequestMessage & Record<F, readonly u
   const pieces: RequestMessage[] = [];
   let from = 0;
   let size = 0;
+
   for (let i = 0; i < items.length; i++) {
     const length = lengthOf(items[i]!);
     if (size + length > groupBytesMax && i > from) {
@@ -46,7 +47,9 @@ function split<F extends string, M extends RequestMessage & Record<F, readonly u
     }
     size += length;
   }
+
   if (pieces.length === 0) return [whole];
+
   pieces.push({ ...whole, [field]: items.slice(from) });
   return pieces;
 }

@@ -95,16 +95,19 @@ export function recordOf(row: Bytes): TransactionRecord | undefined {
     const writes = plain.value.writes.map((write) => ({ ...write, kind: 'plain' as const }));
     return { ...plain.value, writes, elements: [] };
   }
+
   const whole = parse(wholeRecord, row);
   const stepped = whole.ok ? undefined : parse(steppedRecord, row);
   const found = whole.ok ? whole.value : stepped?.ok ? stepped.value : undefined;
   if (found === undefined || found.kinds.length !== found.writes.length) return undefined;
+
   const { kinds, ...rest } = found;
   const steps = stepped?.ok ? stepped.value.steps : undefined;
   const writes = rest.writes.map((write, i) => {
     const kind = kinds[i]!;
     return steps === undefined ? { ...write, kind } : { ...write, kind, step: steps[i] ?? 0 };
   });
+
   return { ...rest, writes };
 }
 

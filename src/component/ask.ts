@@ -90,6 +90,7 @@ export function ask<
     emit instanceof EmitApi,
     () => `ask(${question}) needs one of the component's own ports, as passed to its setup`,
   );
+
   const asker = new Asker(EmitApi.gateOf(emit), question, answer, options);
   const send = (payload: object, hear: Hear): void => asker.ask(payload, hear);
   Object.defineProperties(send, { open: { get: () => asker.open }, late: { get: () => asker.late } });
@@ -126,10 +127,12 @@ class Asker {
       options.timeoutMs > 0,
       () => `${runtimePort.path} asks ${question} with a time-out of ${options.timeoutMs} ms`,
     );
+
     const { says, hears } = runtimePort.plan;
     this.#send = runtimePort.routeOf(
       must(says.slots.get(question), () => `${runtimePort.path} does not send ${question}`),
     ).send;
+
     const slot = must(
       hears.slots.get(answer),
       () => `${runtimePort.path} does not receive ${answer}, the answer to ${question}`,
@@ -156,6 +159,7 @@ class Asker {
       );
       return;
     }
+
     const number = ++this.#lastNumber;
     this.#open.set(number, { hear, untilMs: system.nowMs() + timeoutMs });
     if (!this.#isTimed) this.#wakeAfter(timeoutMs);
@@ -167,11 +171,13 @@ class Asker {
   #answered(event: Correlated): void {
     const { asker, number, home } = event.correlation;
     if (asker !== this.#id || home !== undefined) return;
+
     const open = this.#open.get(number);
     if (open === undefined) {
       this.#late++;
       return;
     }
+
     this.#open.delete(number);
     open.hear(success(event));
   }

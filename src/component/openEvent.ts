@@ -37,6 +37,7 @@ export function subtype<P, F extends string, Q>(
   const schema = base.schema && more && refined(base.schema, more);
   const made = declared<P & Q, F>(name, base, schema);
   if (schema === undefined) return made;
+
   const known = base.subtypes as Map<string, AnyOpenEvent>;
   assert(
     !known.has(name),
@@ -149,8 +150,10 @@ export class Slots {
     const known = this.#bySubtype[slot]!;
     const found = known.get(type);
     if (found !== undefined) return found;
+
     const { base } = type;
     assert(base !== undefined, () => `${type.name} is not a subtype of the event ${this.names[slot]}`);
+
     const baseSlot = this.ofSubtype(slot, base);
     const added = this.names.push(`${this.names[slot]} of ${type.name}`) - 1;
     this.#bases[added] = baseSlot;

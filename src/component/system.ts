@@ -189,12 +189,15 @@ export class System {
   run(): void {
     this.#isAwake = false;
     this.#isRunning = true;
+
     const started = this.#options.scheduler.nowMs();
     while (this.#halted === undefined && this.#advance()) {
       if (this.#options.scheduler.nowMs() - started >= turnMs) break;
     }
+
     this.#isRunning = false;
     if (this.#halted !== undefined) return;
+
     try {
       this.#pendingDrains?.endDue();
       this.#observers?.refresh();
@@ -373,12 +376,14 @@ export class System {
         this.#isAwake = false;
         return false;
       }
+
       ready.advance();
       const { component } = listener;
       if (component.isReady) this.handle(listener, event);
       else component.park(listener, event);
       if (this.#halted !== undefined) return true;
     }
+
     this.#isAwake = false;
     return true;
   }

@@ -88,6 +88,7 @@ export const Gateway = component('gateway', {
     listener.on.closed(({ connection: id }) => clientRegistry.onClosed(id));
     membership.on.hint((fact) => clientRegistry.onHint(fact));
     pubsub.on.received(({ from, message }) => clientRegistry.broker.receive(from, message));
+
     membership.on.view((view) => {
       const { peers, systemId } = view;
       clientRegistry.broker.onView(view);
@@ -165,11 +166,13 @@ class ClientRegistry implements ConnectionHost {
     this.#admission = new Admission(init.admission ?? admissionPolicy, this.#figures.startedMs);
     this.#admissionQueue = new AdmissionQueue(this.#admission, init.users?.protection);
     this.#replies = context.ref<Reply>((reply) => this.#answered(reply));
+
     this.#review = context.ref<void>(() => {
       this.#isReviewing = false;
       this.#admissionQueue.expire();
       if (this.#admissionQueue.waiting > 0) this.#keepReviewing();
     });
+
     this.#later = context.ref<Connection>((connection) => this.flushAtTurnEnd(connection));
     const changed = context.ref<void>(() => this.#dropStrangers());
     init.users?.follow(() => changed.tell());
@@ -223,6 +226,7 @@ class ClientRegistry implements ConnectionHost {
       listener.emit.close({ connection: id });
       return;
     }
+
     const client = new Client(id, remote, this.#commandContext.world.clock.monotonicMs());
     this.#clients.set(id, client);
     this.#connections.set(id, new Connection(client, this.#commandContext, this));
@@ -247,6 +251,7 @@ class ClientRegistry implements ConnectionHost {
       this.#context.requires.listener.emit.close({ connection: id });
       return;
     }
+
     this.#figures.bytesIn += bytes.length;
     connection.receive(bytes);
     this.#count(connection);
@@ -326,6 +331,7 @@ class ClientRegistry implements ConnectionHost {
   forget(id: ConnectionId): void {
     const connection = this.#connections.get(id);
     if (connection === undefined) return;
+
     connection.onClosed();
     this.#admissionQueue.forget(connection);
     this.#blockedClients.forget(connection);
@@ -512,6 +518,7 @@ class ClientRegistry implements ConnectionHost {
   #answered(reply: Reply): void {
     const replySlot = this.#inFlight.get(reply.tag);
     if (replySlot === undefined) return;
+
     this.#inFlight.delete(reply.tag);
     const now = this.#nowMs;
     this.#admission.leave(now, now - replySlot.calledMs, this.#admissionQueue.waiting);

@@ -78,10 +78,12 @@ export class AppController {
       this.#beganMs = nowMs;
       this.#seenMs.clear();
     }
+
     this.#reconciledMs = nowMs;
     for (const { peer } of hosts) this.#seenMs.set(peer, nowMs);
     this.#noteFailures(hosts, nowMs);
     if (this.#mustWait(input)) return [];
+
     const isScaleDue = nowMs - this.#scaledMs >= scaleMs;
     if (isScaleDue) this.#scaledMs = nowMs;
     return input.apps.flatMap((before) => {
@@ -96,11 +98,13 @@ export class AppController {
       if (isLeaving) this.#leaving.add(peer);
       else this.#leaving.delete(peer);
     }
+
     const used = new Set(apps.flatMap(({ placed }) => placed.instances.map(({ peer }) => peer)));
     const silent = [...new Set([...used, ...this.#seenMs.keys()])].filter((peer) => {
       const goneMs = nowMs - (this.#seenMs.get(peer) ?? this.#beganMs);
       return goneMs < massSilenceMsMax && !this.#leaving.has(peer) && hosts.every((host) => host.peer !== peer);
     });
+
     if (silent.length > Math.max(1, hosts.length)) this.#massSilenceMs = nowMs;
     return nowMs - this.#massSilenceMs < massSilenceCalmMs && silent.some((peer) => used.has(peer));
   }
@@ -120,6 +124,7 @@ export class AppController {
     const choices = new Map<string, Choice | BacklogChoice>();
     const app = isScaleDue && input.mayScale ? this.#scale(moved, input, choices) : moved;
     const isNew = before.placed.instances.length === 0 && nowMs - (app.releases.at(-1)?.atMs ?? 0) < peersKnownMs;
+
     // Wait until all peers have reported. Otherwise the first one would get all instances.
     const isEarly = (isNew && hosts.length < input.alive.size) || isSilent(seen, input.alive);
     const mayPlace = (input.mayPlace || isRollingOut(app) || app !== before.app) && !isEarly;
@@ -130,6 +135,7 @@ export class AppController {
       )
     )
       this.#balancedMs = nowMs;
+
     return { before, app, placed: placeRuns({ ...seen, app, placed }), choices };
   }
 
@@ -151,6 +157,7 @@ export class AppController {
   #scale(app: App, input: ReconcileInput, choices: Map<string, Choice | BacklogChoice>): App {
     const release = releaseOf(app, app.live);
     if (release === undefined || app.isStopped || isRollingOut(app)) return app;
+
     let chosen = app.chosen;
     for (const service of release.services) {
       const running = wantedOf(app, service);
@@ -159,11 +166,14 @@ export class AppController {
           ? this.#choose(app, service, running, input.nowMs)
           : this.#chooseForBacklog(app, service, input);
       if (choice === undefined) continue;
+
       const isLess = choice.instances < running;
       if (choice.instances === running || (isLess && !input.isWhole)) continue;
+
       chosen = { ...chosen, [service.name]: choice.instances };
       choices.set(service.name, choice);
     }
+
     return chosen === app.chosen ? app : { ...app, chosen };
   }
 
@@ -174,6 +184,7 @@ export class AppController {
       this.#backlogScalers.delete(name);
       return undefined;
     }
+
     const scaler = this.#backlogScalers.get(name) ?? new BacklogScaler(nowMs, wantedOf(app, service));
     this.#backlogScalers.set(name, scaler);
     return { instances: scaler.choose(nowMs, backlog, service.backlog.perInstance, countOf(app, service)), backlog };
@@ -183,6 +194,7 @@ export class AppController {
     const name = `${app.name} ${service.name}`;
     const scaler = this.#scalers.get(name) ?? new Scaler(nowMs);
     this.#scalers.set(name, scaler);
+
     const since = (ms: number) => this.#traffic.since(app.name, service.name, app.live, nowMs - ms);
     const { goalMs } = service;
     const count = countOf(app, service);

@@ -66,6 +66,7 @@ function noteRelease(log: DecisionLog, { before, app }: Change): void {
   const { rollout } = app;
   if (rollout === null || rollout.phase === before.app.rollout?.phase) return;
   if (!['live', 'back', 'failing'].includes(rollout.phase)) return;
+
   const { rolledBackBy } = rollout;
   const releases = { before: before.app.live, after: rollout.to };
   const action = { kind: 'release', app: app.name, ...releases, ...(rolledBackBy && { rolledBackBy }) } as const;
@@ -82,6 +83,7 @@ function noteLimits(control: LoopControl, { before, app }: Change): void {
   const isSeen = app.allowed === before.app.allowed && app.rollout?.phase === before.app.rollout?.phase;
   const { allowed } = app;
   if (isSeen || allowed === undefined || isRollingOut(app)) return;
+
   const note = (
     { name: service }: Service,
     resource: 'instances' | 'memory',
@@ -91,6 +93,7 @@ function noteLimits(control: LoopControl, { before, app }: Change): void {
     const action = { kind: 'limit', app: app.name, service, resource, allowed: most } as const;
     control.record({ loop: 'instances', action, evidence: { asked: requested } });
   };
+
   for (const service of releaseOf(app, baseOf(app))?.services ?? []) {
     const { max } = requestedOf(app, service);
     if (countOf(app, service).max < max) note(service, 'instances', allowed.instances, max);

@@ -68,8 +68,10 @@ export class AppRecords {
   decide(before: StoredApp, app: App | undefined, placed: AppPlacements | undefined, done: OnWritten): void {
     const { fence } = this.term;
     if (fence === undefined) return done('outdated');
+
     const { term } = fence;
     assert(before.placed.term <= term, () => `HOST-1: term ${term} decides after ${before.placed.term}`);
+
     const appRecord = systemRecords.apps.at(before.name);
     const placedRecord = systemRecords.placements.at(before.name);
     const checks = [

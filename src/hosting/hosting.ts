@@ -89,6 +89,7 @@ class HostingPeer {
     this.#init = init;
     this.#name = nameOfPeer(init.self);
     this.#bootId = init.world.entropy.hex(8);
+
     const { membership, records } = context.requires;
     const replies = context.ref<Reply>((reply) => calls.onReply(reply));
     const calls = new RecordClient((call) => records.emit.call({ ...call, reply: replies }));
@@ -102,6 +103,7 @@ class HostingPeer {
       wallMs: () => this.#wallMs,
     });
     membership.on.view((view) => void (this.#view = view));
+
     const changed = context.ref(() => this.#reconcile());
     init.runner.watch(() => changed.tell());
     context.provides.apps.on.reconcile(() => this.#reconcile());
@@ -109,21 +111,25 @@ class HostingPeer {
       this.#leaving = { reply, untilMs: this.#nowMs + leaveMsMax };
       this.#reconcile();
     });
+
     context.provides.apps.on.members(({ reply }) =>
       reply.tell(
         this.#view?.peers.filter(isAlive).map(({ name, zone, host }) => ({ peer: name, zone, machine: host })) ?? [],
       ),
     );
+
     context.provides.apps.on.figures(({ reply }) => {
       if (this.#stored.hasFigures || this.#stored.apps.length === 0) reply.tell(this.#figures());
       else this.#shared.read(this.#figures(), (figures) => reply.tell(figures));
     });
+
     context.provides.apps.on.jobs(({ reply }) =>
       reply.tell(this.#placedApps.flatMap(({ app, placed }) => jobStatusesOf(app, placed))),
     );
     context.provides.apps.on.loops(({ reply }) =>
       reply.tell(appLoops.map((loop) => this.#control.reportOf(loop, this.#passes, this.#actions[loop]))),
     );
+
     context.onStart(() => {
       // After a restart of this component the view was already published.
       if (this.#view === undefined) membership.emit.repeat();
@@ -145,6 +151,7 @@ class HostingPeer {
     if (this.#isReconciling) this.#run();
     this.#reconcile();
     this.#leaveInTime();
+
     const { timer, entropy } = this.#init.world;
     const everyMs = this.#stored.apps.length === 0 ? idleReconcileMs : this.#hasCanary ? busyReportMs : reconcileMs;
     timer.after(
@@ -156,8 +163,10 @@ class HostingPeer {
   /** Runs one pass at a time. A change during a pass causes another one. */
   #reconcile(): void {
     if (!this.#init.hasJoined()) return this.#endLeaving();
+
     this.#isDue = this.#isReconciling;
     if (this.#isReconciling) return;
+
     this.#isReconciling = true;
     this.#records.read(this.#isCandidate || this.#init.level() < stateLevel, (stored) => {
       if (stored !== undefined) {
@@ -167,12 +176,15 @@ class HostingPeer {
         this.#reports.learn(stored.hosts, this.#nowMs);
         if (stored.hasFigures) this.#traffic.learn(this.#hosts(), this.#wallMs);
       }
+
       this.#run();
       const end = (): void => {
         this.#isReconciling = false;
         if (this.#isDue) this.#reconcile();
       };
+
       if (stored === undefined || stored.apps.length === 0) return end();
+
       // Every peer reads the policy: it shows its loops, and it may become the manager.
       this.#control.followPolicy(() => this.#reconcile());
       this.#ports.requires.status.emit.ask({ reply: this.#ports.ref((cells) => this.#manage(cells, end)) });
@@ -191,6 +203,7 @@ class HostingPeer {
   /** Passes the desired state from the records to the runner, and reports its actual state. */
   #run(): void {
     if (this.#readMs === Number.NEGATIVE_INFINITY) return;
+
     const { runner } = this.#init;
     const isActive = this.#stored.apps.length > 0 || runner.report.instances.length > 0;
     if (isActive) {
@@ -202,6 +215,7 @@ class HostingPeer {
       runner.follow({ ...order, assignments: order.assignments.filter(({ isOnce }) => !(isOnce && isCut)) });
       this.#report();
     } else if (runner.report.relay !== '') runner.follow({ assignments: [], routes: [] });
+
     if (runner.report.instances.length === 0) this.#endLeaving();
   }
 
@@ -246,6 +260,7 @@ class HostingPeer {
       folders,
     } = this.#init.runner.report;
     if (relay === '' && ingress === '') return;
+
     const isLeaving = this.#leaving !== undefined;
     const report: HostReport = {
       peer: this.#name,

@@ -128,6 +128,7 @@ export function orderFor(
       return isOwn && release !== undefined ? [runOf(app, release, run)] : [];
     }),
   ]);
+
   const roomy = new Map(
     hosts
       .filter(({ hasRoom }) => hasRoom)
@@ -165,9 +166,11 @@ function standbyOf(
   const release = releaseOf(app, app.live);
   const service = release?.services.find(({ kind }) => kind !== 'store');
   if (app.isStopped || release === undefined || service === undefined) return [];
+
   const own = roomy.get(peer);
   const taken = [...new Set(placed.instances.flatMap((one) => roomy.get(one.peer) ?? []))];
   if (own === undefined || taken.includes(own)) return [];
+
   const place = own - taken.filter((other) => other < own).length;
   const start = [...app.name].reduce((sum, letter) => sum + letter.charCodeAt(0), 0);
   const isStandby = (place + start) % (roomy.size - taken.length) < standbyPeersMax;
@@ -239,6 +242,7 @@ function routesOf(app: App, hosts: readonly Host[]): readonly Route[] {
   const base = baseOf(app);
   const { rollout } = app;
   const canary = rollout?.phase === 'judging' ? rollout.to : 0;
+
   // Its instances are reported as ready until they end.
   const takenBack = rollout?.phase === 'back' ? rollout.to : 0;
   const services = new Map(
@@ -246,6 +250,7 @@ function routesOf(app: App, hosts: readonly Host[]): readonly Route[] {
       (release?.services ?? []).map((service) => [service.name, service] as const),
     ),
   );
+
   return [...services.values()]
     .filter(({ kind }) => kind !== 'store')
     .map(({ name: service, path, domains }) => {

@@ -45,6 +45,7 @@ export function place(snapshot: AppSnapshot): AppPlacements {
     ...[base, canary].flatMap((number) => releaseOf(app, number)?.services.map(({ name }) => name) ?? []),
   ]);
   const plan = new PlacementPlan(snapshot);
+
   for (const name of names) {
     const own = placed.instances.filter(({ service }) => service === name);
     const tried = own.filter(isOf(canary));
@@ -52,6 +53,7 @@ export function place(snapshot: AppSnapshot): AppPlacements {
     plan.keep(placeService(partOf(app, base, name), others, plan));
     if (canary !== 0) plan.keep(placeCanary(partOf(app, canary, name), tried, plan));
   }
+
   return plan.result();
 }
 
@@ -70,6 +72,7 @@ function partOf(app: App, number: number, name: string): Part {
   const common = { name, release: number };
   if (release === undefined || service === undefined)
     return { ...common, memoryBytes: 0, wanted: 0, isOnce: false, stopMs: 0 };
+
   const memoryBytes = memoryOf(app, service);
   return {
     ...common,
@@ -175,10 +178,12 @@ function placeCanary(part: Part, tried: readonly Placement[], plan: PlacementPla
 
 function placeService(part: Part, placed: readonly Placement[], plan: PlacementPlan): readonly Placement[] {
   if (part.isOnce) return placeOnce(part, placed, plan);
+
   const { hosts, app, hasFailed } = plan.snapshot;
   const staying = new Set(hosts.flatMap(({ peer, isLeaving }) => (isLeaving ? [] : [peer])));
   // All peers stop: nothing can run elsewhere.
   if (staying.size === 0) return [];
+
   const alive = placed.filter(({ peer }) => hosts.some((host) => host.peer === peer));
   const failed = (peer: string): boolean => hasFailed(part.name, part.release, peer);
   const isBetterElsewhere = [...staying].some((peer) => !failed(peer));
@@ -193,6 +198,7 @@ function placeService(part: Part, placed: readonly Placement[], plan: PlacementP
   const settled = all.filter((one) => !moving.includes(one) && !replaced.has(one.id));
   const current = fewest(settled, part.wanted, plan);
   const ready = current.filter(plan.isReady).length;
+
   // An outdated instance that is not ready is of no use.
   const old = fewest(
     alive.filter((one) => !isCurrent(one) && plan.isReady(one)),
@@ -209,9 +215,11 @@ function placeService(part: Part, placed: readonly Placement[], plan: PlacementP
 /** One more instance on a peer that has at least two fewer than another one. It replaces one of that peer. */
 function balance(part: Part, current: readonly Placement[], plan: PlacementPlan): readonly Placement[] {
   if (!plan.snapshot.mayBalance) return [];
+
   const on = (peer: string): readonly Placement[] => current.filter((one) => one.peer === peer);
   const crowded = [...current].sort((a, b) => on(b.peer).length - on(a.peer).length)[0];
   if (crowded === undefined || on(crowded.peer).length < 2) return [];
+
   const free = plan.bestFor(part, current)?.peer;
   const isCrowded = free !== undefined && on(crowded.peer).length >= on(free).length + 2;
   return isCrowded ? plan.add(1, part, current, crowded.id) : [];
@@ -225,8 +233,10 @@ function placeOnce(part: Part, placed: readonly Placement[], plan: PlacementPlan
     if (host === undefined) return goneMs(peer) < onceStartMs + part.stopMs;
     return !host.isLeaving && release === part.release && restarts === app.restarts;
   };
+
   const left = placed.filter(stays);
   if (left.length > 0 || part.wanted === 0) return part.wanted === 0 ? [] : left.slice(0, 1);
+
   const isEnding = hosts.some(({ instances }) =>
     instances.some(({ app: name, service, state }) => name === app.name && service === part.name && state !== 'ended'),
   );
@@ -236,6 +246,7 @@ function placeOnce(part: Part, placed: readonly Placement[], plan: PlacementPlan
 /** Keeps at most this many instances: ready ones first, and among them those on peers with few instances. */
 function fewest(all: readonly Placement[], most: number, plan: PlacementPlan): readonly Placement[] {
   if (all.length <= most) return all;
+
   const kept: Placement[] = [];
   const left = new Set(all);
   const beside = (peer: string): number => kept.filter((one) => one.peer === peer).length;
@@ -246,5 +257,6 @@ function fewest(all: readonly Placement[], most: number, plan: PlacementPlan): r
     kept.push(best!);
     left.delete(best!);
   }
+
   return all.filter((one) => kept.includes(one));
 }

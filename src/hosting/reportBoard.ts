@@ -56,9 +56,11 @@ export class ReportBoard<Report extends { readonly peer: string }> {
     const text = JSON.stringify(state);
     const hasChanged = text !== this.#written.text;
     if (!hasChanged && nowMs - this.#written.atMs < everyMs) return;
+
     this.#written = { text, atMs: nowMs };
     const expiry = { kind: 'after', afterMs: reportKeptMs } as const;
     const put = { ...putOf(reports.at(report.peer), report), expiry };
+
     // An earlier write may be lost, or the state removed.
     const isStored = !hasChanged && text === JSON.stringify(this.#knownStates.get(report.peer)?.value);
     if (isStored) this.#records.call(put, () => undefined);

@@ -7,5 +7,6 @@ export function size(bytes: number): string {
     value /= 1024;
     unit++;
   }
+
   return `${value.toFixed(unit === 0 || value >= 100 ? 0 : 1)} ${units[unit]}`;
 }

@@ -61,6 +61,7 @@ export class Blobs {
     const last = await this.#numbers.get([name]);
     if (!last.ok) return last;
     if (last.value === undefined) return success(false);
+
     const begun = Number(last.value.value);
     const deleted = await this.#heads.transact(async (tx) => {
       const old = await tx.get([name]);
@@ -68,7 +69,9 @@ export class Blobs {
       tx.put([name], { writing, parts: 0, length: 0, isDeleted: true });
       return { writing, wasThere: old !== undefined && !old.isDeleted };
     });
+
     if (!deleted.ok) return deleted;
+
     await this.#clear(name, deleted.value.writing + 1);
     return success(deleted.value.wasThere);
   }
@@ -80,6 +83,7 @@ export class Blobs {
   async #write(name: string, value: Bytes): Promise<Result<'counts' | 'late' | 'deleted', StoreError>> {
     const numbered = await this.#numbers.increment([name]);
     if (!numbered.ok) return numbered;
+
     const writing = Number(numbered.value);
     const parts = Math.ceil(value.length / partBytes);
     for (let from = 0; from < parts; from += partsPerTransaction) {
@@ -90,6 +94,7 @@ export class Blobs {
       });
       if (!written.ok) return written;
     }
+
     return this.#begin(name, { writing, parts, length: value.length });
   }
 

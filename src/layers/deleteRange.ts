@@ -18,19 +18,24 @@ export async function deleteRange<K, V>(
   const whole = to === undefined ? { from } : { from, to };
   const all = store.as(bytesKey, bytes);
   let count = 0;
+
   for (let rest: RangeQuery<Bytes> = whole; ; ) {
     // A page ends early if its values are long, but a transaction reads the whole slice.
     const page = await all.range({ ...rest, limit: deletedPerTransaction });
     if (!page.ok) return page;
+
     const last = page.value.entries.at(-1);
     if (last === undefined) return success(count);
+
     const slice = { ...rest, to: behind(last.key) };
     const deleted = await all.transact(async (tx) => {
       const entries = await tx.range(slice);
       for (const { key } of entries) tx.delete(key);
       return entries.length;
     });
+
     if (!deleted.ok) return deleted;
+
     count += deleted.value;
     rest = { ...whole, after: last.key };
   }

@@ -30,6 +30,7 @@ export class Pages<K, V> {
     const after = token === undefined ? {} : { after: bytesOfToken(token) };
     const found = await this.#store.range({ ...this.#query, ...after });
     if (!found.ok) return found;
+
     const { entries, hasMore } = found.value;
     const last = hasMore ? entries.at(-1) : undefined;
     return success({

@@ -45,8 +45,10 @@ export class Queue<V> {
     for (;;) {
       const page = await this.#store.range({ limit: 1 });
       if (!page.ok) return page;
+
       const [first] = page.value.entries;
       if (first === undefined) return success(undefined);
+
       const taken = await this.#store.transact(
         async (tx) => {
           const value = await tx.get(first.key, { forUpdate: true });
@@ -57,6 +59,7 @@ export class Queue<V> {
         },
         { locks: 'eager', holder: 'queue worker' },
       );
+
       if (!taken.ok) return taken;
       // The item is gone: another caller has processed it while this one waited. Try the next one.
       if (taken.value !== undefined) return success(taken.value.value);

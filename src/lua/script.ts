@@ -39,6 +39,7 @@ const knownFlags = new Set(['no-writes', 'allow-oom', 'allow-stale', 'no-cluster
 function parseShebang(line: string): Result<ReadonlySet<string>, string> {
   const [engine, ...options] = line.split(/[ \t\r]+/).filter((word) => word !== '');
   if (engine !== '#!lua') return failure(`ERR Unexpected engine in script shebang: ${engine}`);
+
   const flags = new Set<string>();
   for (const option of options) {
     if (!option.startsWith('flags=')) return failure(`ERR Unknown lua shebang option: ${option}`);
@@ -47,16 +48,20 @@ function parseShebang(line: string): Result<ReadonlySet<string>, string> {
       flags.add(flag);
     }
   }
+
   return success(flags);
 }
 
 /** Compiles a byte string. A failure is the text of the error reply, without the leading `-`. */
 export function compileScript(source: string): Result<Script, string> {
   if (source.length > sourceBytesMax) return failure(`ERR Script is larger than the limit of ${sourceBytesMax} bytes`);
+
   const start = source.startsWith('#!') ? source.indexOf('\n') : 0;
   if (start < 0) return failure('ERR Invalid script shebang');
+
   const flags = start === 0 ? success(undefined) : parseShebang(source.slice(0, start));
   if (!flags.ok) return flags;
+
   const main = compileChunk(source.slice(start), '@user_script', globals());
   if (!main.ok) return failure(`ERR Error compiling script (new function): ${oneLine(untilZero(main.error))}`);
   return success({ sha: sha1Hex(source), flags: flags.value, main: main.value });

@@ -41,6 +41,7 @@ function compress(state: number[]): void {
     else if (i < 40) mixed = (b ^ c ^ d) + 0x6ed9eba1;
     else if (i < 60) mixed = ((b & c) | (b & d) | (c & d)) - 0x70e44324;
     else mixed = (b ^ c ^ d) - 0x359d3e2a;
+
     const next = (rotate(a, 5) + mixed + e + w[i]!) | 0;
     e = d;
     d = c;

@@ -32,6 +32,7 @@ export class DuplicateIdentity {
     const sequence = this.#sequence++;
     this.#probed.set(sequence, { address, original });
     if (this.#probed.size > twinsMax) this.#probed.delete(this.#probed.keys().next().value!);
+
     const { generation } = this.#table.self;
     this.#send(original.address, {
       kind: 'ping',
@@ -46,6 +47,7 @@ export class DuplicateIdentity {
   acknowledged(sequence: number): boolean {
     const twin = this.#probed.get(sequence);
     if (twin === undefined) return false;
+
     this.#probed.delete(sequence);
     const { id, address } = twin.original;
     const reason =

@@ -86,15 +86,18 @@ export class Founding {
   /** Asks all other peers until a system exists. */
   ask(): void {
     if (this.#isOver) return;
+
     this.#rounds++;
     // The peer that reported the system may have lost its disk since, and may have been the only one that knew it.
     if (this.#found !== undefined && this.#rounds - this.#found.round > foundRoundsMax) this.#found = undefined;
+
     const { peers } = this.#plan;
     const question = { kind: 'ask', peer: this.#self.id, run: this.#run, nonce: this.#nonce, peers } as const;
     const mayBegin = this.#isFirst;
     for (const at of this.#others) this.#effects.sendFounding(at, { ...question, at, mayBegin });
     reachBegin(this.#world.log, 'begin/1 asks the others');
     if (this.#rounds % joinRoundsUntilTrouble === 0) this.#effects.trouble(this.#describe(), false);
+
     // Peers of the first release do not answer these questions. They report their system when this peer asks to join.
     if (this.#found !== undefined || (this.#isPatient && this.#silent.length > 0)) this.#effects.join();
     const delayMs = Math.min(joinRetryMs * 2 ** (this.#rounds - 1), joinRetryMaxMs);
@@ -147,16 +150,20 @@ export class Founding {
       this.#own = at;
       return;
     }
+
     if (peers.join() !== this.#plan.peers.join()) {
       this.#differing = `${from} was started with --join ${peers.join(',')}`;
       return this.#effects.sendFounding(from, { kind: 'differs', nonce, peers: this.#plan.peers });
     }
+
     if (this.#found !== undefined) return;
+
     if (mayBegin && run !== this.#answeredRun) {
       this.#answeredRun = run;
       this.#nonce = this.#world.entropy.hex(16);
       this.#answers.clear();
     }
+
     this.#effects.sendFounding(from, { kind: 'empty', peer: this.#self.id, at, nonce, own: this.#nonce });
   }
 
@@ -166,15 +173,18 @@ export class Founding {
    */
   #maybeBegin(): void {
     if (!this.#isFirst || this.#found !== undefined || this.#silent.length > 0) return;
+
     const { peers, members: count } = this.#plan;
     const all = peers.map((address) => {
       const { id } = address === this.#own ? this.#self : { id: this.#answers.get(address)!.peer };
       return { id, address };
     });
+
     const members = all.slice(0, count);
     const systemId = this.#world.entropy.hex(16);
     reachBegin(this.#world.log, 'begin/2 all are empty');
     this.#effects.begin(systemId, members);
+
     for (const [address, { own }] of this.#answers) {
       this.#effects.sendFounding(address, { kind: 'begin', nonce: own, systemId, members });
     }
@@ -202,11 +212,13 @@ export class Founding {
     const { peers } = this.#plan;
     if (this.#differing !== '')
       return `the peers have different --join lists: ${this.#differing}. Start all of them with the same list`;
+
     const silent = this.#silent;
     if (silent.length > 0)
       return silent.length === 1
         ? `waiting for the peer at ${silent[0]}. Start it, or correct --join`
         : `waiting for the peers at ${silent.join(', ')}. Start them, or correct --join`;
+
     if (this.#own === undefined)
       return `this peer listens at ${this.#self.address}, which is not in --join ${peers.join(',')}: add it, or correct --listen`;
     return `waiting for the peer at ${peers[0]}, which begins the system`;

@@ -29,8 +29,10 @@ export class Joining {
 
   ask(self: PeerInfo): void {
     if (this.#isDone) return;
+
     this.#rounds++;
     this.askOnce(self);
+
     const delay = Math.min(joinRetryMs * 2 ** (this.#rounds - 1), joinRetryMaxMs);
     this.#retry = this.#world.timer.after(
       delay,
@@ -89,6 +91,7 @@ export function admission(table: PeerTable, info: PeerInfo, theirSystemId: strin
   if (table.get(info.id)?.status === 'left') {
     return { reason: leftForGood(info.name), isFinal: true };
   }
+
   const original = originalOf(table, info);
   if (original !== undefined) {
     return {
@@ -98,12 +101,14 @@ export function admission(table: PeerTable, info: PeerInfo, theirSystemId: strin
       isFinal: false,
     };
   }
+
   if (!table.hasRoomFor(info)) {
     return {
       reason: `this system has ${peersMax} peers, which is the maximum. Remove one with selfman leave`,
       isFinal: false,
     };
   }
+
   // Two members can have got the same name during a partition. Both hold data, so both keep it.
   return theirSystemId === '' ? refusalOfNamesake(table, info) : undefined;
 }

@@ -38,6 +38,7 @@ export class MembershipMonitor {
     this.#gossip = gossip;
     this.#effects = effects;
     this.#observerRings = new ObserverRings(table);
+
     const { send, ref, sendNews, shown } = effects;
     const reported = (generation: number): void => this.#reported(generation);
     this.#failureDetector = new FailureDetector(world, table, this.#observerRings, reports, {
@@ -77,8 +78,10 @@ export class MembershipMonitor {
     else this.#tell(from, self);
     this.#effects.sendNews(from);
     if (isDoubted && target === self.generation) this.#failureDetector.doubted();
+
     const asker = this.#table.byGeneration(generation);
     if (asker === undefined) return;
+
     const { revision } = asker;
     if (this.#table.isBuried(asker.id)) this.#effects.send(from, { kind: 'buried', generation, revision });
     else if (asker.status === 'dead') this.#tell(from, asker);
@@ -109,9 +112,11 @@ export class MembershipMonitor {
     const { generation, revision } = report;
     const peer = this.#table.byGeneration(generation);
     if (peer === undefined || !isPresent(peer.status) || revision < peer.revision) return;
+
     // Findings of ended generations are dropped. Otherwise they would circulate until every peer knew of the end.
     const words = report.words.filter(({ observer }) => this.#takesPart(observer));
     if (!this.#reports.merge({ generation, revision, words })) return this.#gossip.heardReportAgain(generation);
+
     if (this.#table.isBuried(peer.id) && revision === peer.revision) this.#confirm(peer);
     this.#gossip.spreadReport(generation);
     this.#eviction.reported(generation);
@@ -145,9 +150,12 @@ export class MembershipMonitor {
       this.#reports.end(info.generation);
       this.#effects.shown(info);
     }
+
     if (ended.length === 0) return;
+
     this.#ended = { electorate, cut };
     this.#gossip.spreadCut(cut);
+
     // A small system need not wait for gossip.
     const told = this.#table.others();
     if (told.length > tellAllMax) return;
@@ -158,8 +166,10 @@ export class MembershipMonitor {
   #reported(generation: number): void {
     this.#gossip.spreadReport(generation);
     this.#eviction.reported(generation);
+
     const report = this.#reports.report(generation);
     if (report === undefined) return;
+
     const message = { kind: 'news', news: { ...nothingNew, reports: [report] } } as const;
     for (const observer of new Set(this.#observerRings.observers(generation))) {
       if (observer !== this.#table.self.generation) this.#sendTo(observer, message);

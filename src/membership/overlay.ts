@@ -108,11 +108,14 @@ class OwnMembership {
     this.#world = init.world;
     this.#init = init;
     this.#persistedPeers = new PersistedPeers(init.world.storage);
+
     const stored = this.#persistedPeers.belonging();
     this.#beginning = this.#persistedPeers.beginning();
+
     const firstMembers = init.start?.firstMembers;
     const isAsNew = firstMembers !== undefined && init.start?.isWithoutCells && this.#beginning?.hasCell !== true;
     this.#belonging = stored === 'damaged' || isAsNew ? undefined : stored;
+
     const seat = this.#belonging?.seat ?? randomSeat(init.world);
     const revision = this.#persistedPeers.statementOf(init.self.id) + 1;
     const generation = init.world.entropy.u32();
@@ -120,19 +123,23 @@ class OwnMembership {
     this.#table = new PeerTable({ ...init.self, seat, status: 'alive', revision, generation, cut: 0 }, digests);
     this.#reports = new Reports(digests);
     this.#gossip = new Gossip(this.#table, this.#reports);
+
     const effects = this.#effects();
     this.#antiEntropy = new AntiEntropy(init.world, this.#table, this.#gossip, effects);
     this.#membershipMonitor = new MembershipMonitor(init.world, this.#table, this.#reports, this.#gossip, effects);
     this.#joining = new Joining(init.world, init.contacts, effects);
+
     if (firstMembers !== undefined) {
       const plan = { peers: init.contacts, members: firstMembers };
       this.#founding = new Founding(init.world, init.self, plan, effects);
     }
+
     this.#duplicateIdentity = new DuplicateIdentity(this.#table, effects.send);
     const version = { ...init.version, holds: init.holds !== false };
     this.#versions = new VersionExchange(init.world, this.#table, this.#gossip, version, (fact) => {
       if (this.#isMember) context.provides.membership.emit.hint(fact);
     });
+
     this.#subscribe();
     context.onStart(() => this.#start(stored === 'damaged'));
   }
@@ -162,12 +169,14 @@ class OwnMembership {
     durability.on.committed(({ ticket }) => {
       if (ticket === this.#foundingTicket) this.#becomeMember();
     });
+
     founding.on.received(({ from, message }) => this.#onFounding(from, message));
     links.on.down(({ address }) => this.#membershipMonitor.linkBroke(address));
     links.on.refused(({ address, reason, systemId }) => {
       if (!this.#isMember) this.#joining.refused(`${address}: ${reason}`, false);
       else if (systemId !== undefined) this.#meetStranger(address, systemId);
     });
+
     membership.on.publish((fact) => {
       this.#endFounding();
       if (!this.#gossip.acceptHint(fact)) return;
@@ -175,6 +184,7 @@ class OwnMembership {
       membership.emit.hint(fact);
       this.#announce(fact);
     });
+
     membership.on.forget(({ topic }) => this.#gossip.forgetHint(topic));
     membership.on.repeat(() => this.#repeat());
     membership.on.prepareToLeave(() => this.#restate({ status: 'leaving' }));
@@ -226,11 +236,14 @@ class OwnMembership {
   #meetStranger(address: Address, systemId: string): void {
     const now = this.#world.clock.monotonicMs();
     if (now - (this.#strangersMs.get(address) ?? Number.NEGATIVE_INFINITY) < strangerEveryMs) return;
+
     if (this.#strangersMs.size >= strangersMax) this.#strangersMs.clear();
     this.#strangersMs.set(address, now);
     this.#send(address, { kind: 'ack', sequence: 0 });
+
     const known = this.#table.all().find((peer) => peer.address === address);
     if (known === undefined) return;
+
     const text = () =>
       `the peer at ${address} belongs to another system, ${systemId}, but ${known.name} of this system was there. ` +
       `If ${known.name} has lost its disk, start it again with --join and an empty folder`;
@@ -277,6 +290,7 @@ class OwnMembership {
     this.#repeat();
     this.#membershipMonitor.start();
     this.#introduce();
+
     this.#every(syncEveryMs, () => {
       this.#antiEntropy.syncWithRandomPeer();
       for (const { address, refusal } of this.#versions.outdated()) this.#send(address, refusal);
@@ -284,6 +298,7 @@ class OwnMembership {
       const lacksSomebody = this.#table.others().length === 0 || this.#table.dead().length > 0;
       if (lacksSomebody) for (const to of this.#contactsToCompare()) this.#antiEntropy.begin(to);
     });
+
     this.#every(savePeersEveryMs, () => this.#savePeers());
   }
 
@@ -374,6 +389,7 @@ class OwnMembership {
       this.#send(from, { kind: 'refuse', peer: info.id, ...refusal });
       return;
     }
+
     this.#learn({ ...nothingNew, peers: [info] });
     const { systemId } = this.#belonging!;
     const known = this.#table.get(info.id);

@@ -116,10 +116,13 @@ export class PeerTable {
    */
   accept(info: PeerInfo): boolean {
     if (info.id === this.#self) return false;
+
     const known = this.get(info.id);
     if (known === undefined && !this.#makeRoomFor(info)) return false;
+
     const next = known === undefined ? info : merged(info, known);
     if (next === undefined) return false;
+
     this.#set(next);
     this.number = Math.max(this.number, next.cut);
     return true;
@@ -207,8 +210,10 @@ export class PeerTable {
 
   #makeRoomFor(info: PeerInfo): boolean {
     if (this.#entries.size < peersMax) return true;
+
     const entry = this.#forgettableFor(info);
     if (entry === undefined) return false;
+
     this.#takeOut(entry, entry.info);
     this.#entries.delete(entry.info.id);
     this.#sorted.splice(this.#sorted.indexOf(entry), 1);
@@ -244,10 +249,12 @@ export class PeerTable {
       this.#entries.set(info.id, entry);
       this.#sorted.splice(this.#placeOf(entry), 0, entry);
     }
+
     entry.info = info;
     const namesake = this.#byGeneration.get(info.generation);
     if (namesake === undefined || namesake.info.id >= info.id) this.#byGeneration.set(info.generation, entry);
     this.#count(entry);
+
     if (old === undefined || isPresent(old.status) !== isPresent(info.status) || old.generation !== info.generation)
       this.#takesPartNow();
     else this.#present = undefined;
@@ -262,10 +269,12 @@ export class PeerTable {
       this.#localDeaths.delete(old.id);
       this.#takesPartNow();
     }
+
     if (next?.generation !== old.generation) {
       if (this.#byGeneration.get(old.generation) === entry) this.#byGeneration.delete(old.generation);
       this.#doubted.delete(old.generation);
     }
+
     this.#count(entry);
   }
 
@@ -319,6 +328,7 @@ function ageOf({ status, cut }: PeerInfo): number {
 function merged(info: PeerInfo, known: PeerInfo): PeerInfo | undefined {
   if (known.status === 'left') return undefined;
   if (info.status === 'left') return info;
+
   const isNewer = info.revision > known.revision;
   if (info.generation === known.generation && info.cut !== known.cut) {
     // A removed generation stays removed, whatever it published meanwhile (MEM-3). Two removals of one generation count
@@ -327,6 +337,7 @@ function merged(info: PeerInfo, known: PeerInfo): PeerInfo | undefined {
     const next = { ...latest, status: 'dead' as const, cut: Math.max(info.cut, known.cut) };
     return known.cut === next.cut && !isNewer ? undefined : next;
   }
+
   if (info.revision !== known.revision) return isNewer ? info : undefined;
   return info.generation === known.generation && statusRank[info.status] > statusRank[known.status] ? info : undefined;
 }

@@ -46,6 +46,7 @@ export class VersionExchange {
   /** Announces the version for the current generation of this peer. */
   say(): void {
     if (this.#self.level === 0) return;
+
     const { id, generation } = this.#table.self;
     const topic = versionTopic(id);
     // Higher than the versions of earlier generations, whatever their clocks were.
@@ -54,6 +55,7 @@ export class VersionExchange {
     const { program, level, holds } = this.#self;
     this.#own = [{ topic, version, bytes: encode(peerVersion, { program, level, generation }) }];
     if (!holds) this.#own = [...this.#own, withoutDataHint({ id, generation }, version)];
+
     for (const fact of this.#own) {
       this.#gossip.acceptHint(fact);
       this.#versions.learn(fact);

@@ -27,10 +27,12 @@ export const SizeEstimator = component('size estimator', {
       sample.gap = predecessor === undefined || predecessor.id === self.id ? 0 : gapBetween(predecessor.id, self.id);
       report();
     });
+
     size.on.report(({ load }) => {
       sample.load = load;
       report();
     });
+
     aggregates.on.estimated((estimate) => {
       if (estimate.isSettled) size.emit.estimated(estimate);
     });

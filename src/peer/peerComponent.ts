@@ -132,6 +132,7 @@ class Assembly {
     this.#context = context;
     this.#init = init;
     this.#parts = outside(context, init);
+
     const { overlay, durability } = this.#parts;
     this.#autopilot = autopilotOf(context, init, this.#parts, this.#cells, () => this.#status !== undefined);
     context.connect(this.#autopilot.provides.loops, context.inner.provides.loops);
@@ -140,6 +141,7 @@ class Assembly {
       level: () => this.#versions.level,
     });
     this.#membership = context.attach(overlay.provides.membership);
+
     const { lifecycle } = context.provides;
     this.#membership.on.joined(({ isFounding, firstMembers }) => {
       const first = isFounding ? [{ id: idOf(init.platform), address: init.platform.address }] : firstMembers;
@@ -147,6 +149,7 @@ class Assembly {
       lifecycle.emit.joined({ isFounding });
       if (!this.#holds) this.#checkUpgrade();
     });
+
     this.#membership.on.trouble((trouble) => lifecycle.emit.trouble(trouble));
     this.#membership.on.view((view) => {
       this.#view = view;
@@ -155,6 +158,7 @@ class Assembly {
       for (const facts of [this.#versions, this.#withoutData]) facts.removeStrangers(isKnown);
       init.onPeers?.(view, this.#versions);
     });
+
     this.#membership.on.hint((fact) => {
       this.#versions.learn(fact);
       if (this.#view !== undefined && isAboutVersions(fact)) init.onPeers?.(this.#view, this.#versions);
@@ -162,24 +166,29 @@ class Assembly {
       this.#learn(fact);
       this.#readyIfServing();
     });
+
     context
       .attach(durability.provides.durability)
       .on.failed(({ reason }) => lifecycle.emit.ended({ kind: 'failed', reason }));
     lifecycle.on.leave(() => this.#leave());
     lifecycle.on.sayGoodbye(({ reply }) => this.#leaveAtOnce(reply));
     lifecycle.on.report(({ reply }) => this.#report(reply));
+
     lifecycle.on.pin((proposal) => {
       if (this.#status !== undefined) this.#status.emit.pin(proposal);
       else proposal.reply.tell({ kind: 'refused', reason: 'this peer has not joined a system yet' });
     });
+
     lifecycle.on.standDown(({ reply }) => {
       if (this.#status === undefined) reply.tell(false);
       else this.#status.emit.standDown({ reply });
     });
+
     lifecycle.on.rescue((proposal) => {
       if (this.#status !== undefined) this.#status.emit.rescue(proposal);
       else proposal.reply.tell(failure('this peer has not joined a system yet'));
     });
+
     this.#serveClients();
   }
 
@@ -213,11 +222,14 @@ class Assembly {
     connect(cells.provides.status, this.#autopilot.requires.status);
     if (this.#hosting !== undefined) connect(cells.provides.status, this.#hosting.requires.status);
     this.#status = this.#context.attach(cells.provides.status);
+
     this.#status.on.replicaTarget(({ replicas }) => {
       this.#replicaTarget = replicas;
     });
+
     this.#status.on.vacated(() => this.#goodbye());
     this.#status.on.failed(({ reason }) => this.#context.provides.lifecycle.emit.ended({ kind: 'failed', reason }));
+
     // The cells did not exist yet when the overlay sent its first indications.
     this.#membership.emit.repeat();
     this.#readyIfServing();
@@ -237,6 +249,7 @@ class Assembly {
     connect(relay.provides.access, router.requires.network);
     connect(overlay.provides.membership, router.requires.membership);
     connect(router.provides.access, inner.provides.access);
+
     const own = { ...common, eventual: new EventualFigures(), keySpace: reservedKeys };
     const records = this.#context.create(Router, own, { name: 'records' });
     connect(relay.provides.access, records.requires.network);
@@ -303,8 +316,10 @@ class Assembly {
   /** Leaves the system after no cell needs this peer any more. */
   #goodbye(): void {
     if (!this.#isLeaving || this.#hasLeft) return;
+
     this.#hasLeft = true;
     this.#membership.emit.leave();
+
     // The goodbye is sent at the end of this turn. Shortly after, no other peer waits for a reply from this one.
     const ended = this.#context.ref(() =>
       this.#context.provides.lifecycle.emit.ended({ kind: 'left', reason: 'this peer has left its system' }),
@@ -344,6 +359,7 @@ function outside(context: PeerContext, init: PeerComponentInit) {
   context.connect(transport.provides.founding, overlay.requires.founding);
   context.connect(transport.provides.links, overlay.requires.links);
   context.connect(durability.provides.durability, overlay.requires.durability);
+
   const relay = context.create(Relay, { address: platform.address });
   context.connect(transport.provides.access, relay.requires.network);
   context.connect(transport.provides.relay, relay.requires.relay);
@@ -385,6 +401,7 @@ function hostingOf(
   standing: { readonly hasJoined: () => boolean; readonly level: () => number },
 ) {
   if (runner === undefined) return undefined;
+
   const init = { world: platform.world, self: idOf(platform), runner, ...standing };
   // A fault in hosting must not stop the store.
   const hosting = context.create(Hosting, init, { supervise: { on: 'restart', ...hostingRestarts } });

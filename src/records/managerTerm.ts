@@ -35,8 +35,10 @@ export class ManagerTerm {
     const record = this.#record;
     this.#records.get([record], (found) => {
       if (found === undefined) return done(undefined);
+
       const [{ value, version }] = found;
       if (version === this.#fence?.version) return done(this.#fence);
+
       const term = (value?.term ?? 0) + 1;
       const commands = [putOf(record, { peer: this.#peer, term })];
       const checks = [{ key: record.key, version }];

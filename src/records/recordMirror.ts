@@ -51,10 +51,12 @@ export class RecordMirror<T> {
         other.read((newer) => done(newer && [rows, newer]));
       else done([rows, second.rows]);
     };
+
     this.#update((copy) => {
       first = copy;
       end();
     });
+
     other.#update((copy) => {
       second = copy;
       end();
@@ -96,9 +98,11 @@ export class RecordMirror<T> {
   #follow({ rows, position }: Copy<T>, done: OnCopy<T>, onMissed: () => void): void {
     this.#records.call(this.#changesSince(position), (answer) => {
       if (answer?.kind !== 'changes') return done(undefined);
+
       const { changes, missed, next } = answer;
       const updated = missed ? undefined : this.#applied(rows, changes);
       if (updated === undefined) return onMissed();
+
       const copy = { rows: updated, position: next };
       if (changes.length >= pageRowsMax) this.#follow(copy, done, onMissed);
       else done(copy);
@@ -114,6 +118,7 @@ export class RecordMirror<T> {
   /** Returns undefined if a change does not tell the new value of its record. */
   #applied(before: Mirrored<T>, changes: readonly ChangeRow[]): Mirrored<T> | undefined {
     if (changes.length === 0) return before;
+
     const rows = new Map(before);
     let hasNewIds = false;
     for (const { kind, key, version, value: bytes } of changes) {
@@ -126,6 +131,7 @@ export class RecordMirror<T> {
         rows.set(id, { value, version });
       }
     }
+
     return hasNewIds ? new Map([...rows].sort(([a], [b]) => (a < b ? -1 : 1))) : rows;
   }
 }

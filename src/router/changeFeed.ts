@@ -99,19 +99,23 @@ export class ChangeFeed {
     for (const rest of [before(command, from), rangeBehind(command, to)]) {
       if (rest !== undefined) this.#pieces.add({ ...rest, since: command.since });
     }
+
     let known = command;
     const moveTo = (since: ChangePosition): void => {
       this.#pieces.delete(known);
       known = { ...range, since };
       this.#pieces.add(known);
     };
+
     if (databaseOfRange(range) !== this.#database) return moveTo(next);
+
     moveTo(missed ? next : command.since);
     if (missed) yield { change: undefined, range };
     for (const change of changes) {
       moveTo({ index: change.index, offset: change.offset + 1 });
       yield { change, range };
     }
+
     moveTo(next);
   }
 }

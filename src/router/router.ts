@@ -103,6 +103,7 @@ class RouterImpl {
     this.#localReads = localReads;
     this.#world = world;
     this.#own = new InternalCalls((handler) => context.ref(handler));
+
     const send = (to: Address, message: RequestMessage): void => context.requires.network.emit.send({ to, message });
     const atTurnEnd = (run: () => void): void => context.atTurnEnd(run);
     this.#readIndex = new ReadIndex(world.clock, localReads, {
@@ -117,6 +118,7 @@ class RouterImpl {
       done: (pending, reply) => this.#reply(pending, reply),
       decline: (pending) => this.#dispatcher.resume(pending),
     });
+
     const after = (delayMs: number, run: () => void): void => void world.timer.after(delayMs, context.ref(run));
     const versions = new PeerVersions();
     context.requires.membership.on.hint((fact) => versions.learn(fact));
@@ -129,6 +131,7 @@ class RouterImpl {
       ask: (route, command, timeoutMs, then) => this.#askFirst(route, command, timeoutMs, then),
       enqueue: (route, pending) => this.#enqueue(route, pending),
     });
+
     const ask: TransactionsHost['ask'] = (command, deadlineMs, then) =>
       this.#ask(command, deadlineMs, then, { isPart: true });
     const hostWith = (ask: TransactionsHost['ask']): TransactionsHost =>
@@ -148,9 +151,11 @@ class RouterImpl {
     });
     context.provides.access.on.call((call) => this.#onCall(call));
     context.provides.access.on.cells(({ reply }) => reply.tell(this.#routes.cells));
+
     context.requires.membership.on.hint(({ topic, version, bytes }) => {
       if (topic.startsWith(cellTopicPrefix)) this.#learn(version, bytes);
     });
+
     context.requires.network.on.received(({ from, message }) => this.#receive(from, message));
   }
 
@@ -170,6 +175,7 @@ class RouterImpl {
     this.#figures.calls++;
     const found = this.#readLocally(call);
     if (found !== undefined) return call.reply.tell({ kind: 'done', tag: call.tag, answer: found });
+
     const encoded = call.encoded ?? encode(command, call.command);
     const refused = refuseCommand(encoded.length);
     if (refused !== undefined) return call.reply.tell(replyTo(call.tag, refused));
@@ -177,6 +183,7 @@ class RouterImpl {
       refuse(call, 'this peer has too many calls waiting. The command was not executed: try again later');
       return;
     }
+
     const pending = this.#track(this.#eventualWrites.take(call, encoded.length), encoded);
     if (!this.#eventualWrites.mustWait(pending)) this.#dispatcher.dispatch(pending);
     this.#keepTicking();
@@ -225,6 +232,7 @@ class RouterImpl {
     const parsed = parse(cellHint, bytes);
     const hint = parsed.ok ? this.#keySpace.adapt(parsed.value) : undefined;
     if (hint === undefined) return;
+
     const { cell } = hint;
     const known = this.#routes.get(cell);
     if (known === undefined) {
@@ -234,6 +242,7 @@ class RouterImpl {
       known.learn(hint, version);
       if (known.target !== before) this.#requestBatch.sendAll(known);
     }
+
     for (const route of this.#routes.retire(hint, version)) this.#onCellMerged(route, hint, version);
     this.#dispatcher.learned();
   }
@@ -281,10 +290,12 @@ class RouterImpl {
   #onWriteResults(message: RequestMessage & { kind: 'results' }): void {
     const route = this.#routes.find(message.cell, ({ session }) => session === message.session);
     if (route === undefined) return;
+
     const early = new Set<number>();
     for (const { sequence, result } of message.results) {
       const pending = route.writes.get(sequence);
       if (pending === undefined) continue;
+
       const decoded = decodeResult(result);
       if (decoded.kind === 'unknownSession') return this.#sessionLost(route);
       if (decoded.kind === 'early') {
@@ -292,11 +303,14 @@ class RouterImpl {
         if (!route.isKept(sequence)) for (const one of route.dependencies(sequence)) early.add(one);
         continue;
       }
+
       if (pending.isForwarded || this.#isDeferred(route, sequence, pending, decoded)) continue;
+
       this.#finish(route, sequence, pending);
       const { call } = pending;
       this.#transactions.resolve(replyFor(call, decoded, route.session, sequence), call.reply);
     }
+
     // The writes that these must follow were lost, or arrive after them. Sent together, they arrive in order.
     if (early.size > 0) this.#requestBatch.send(route, [...early].sort(ascending), []);
   }
@@ -321,6 +335,7 @@ class RouterImpl {
     if (route.orders.isOlder(pending.call.connectionOrder, index))
       return this.#requestBatch.add(route, route.renumber(id, pending), true);
     if (this.#isDeferred(route, id, pending, result)) return;
+
     this.#finish(route, id, pending);
     pending.call.reply.tell(replyFor(pending.call, result, route.session, id));
   }
@@ -358,12 +373,15 @@ class RouterImpl {
       route.moved.add(sequence);
       return;
     }
+
     pending.isForwarded = true;
     route.moved.delete(sequence);
+
     const then = (reply: Reply): void => {
       if ((read ? route.reads : route.writes).get(sequence) === pending) this.#finish(route, sequence, pending);
       call.reply.tell(replyTo(call.tag, reply));
     };
+
     // The cell of the session gave this answer. The cell that absorbed it repeats the answer, but may hold the keys.
     const shunned = { cell: cellOfSession(route.session), version };
     this.#ask(call.command, deadlineMs, then, { avoidedCell: shunned, isPart });
@@ -376,6 +394,7 @@ class RouterImpl {
     const encoded = encode(command, request);
     const refused = refusePart(encoded.length);
     if (refused !== undefined) return call.reply.tell(replyTo(call.tag, refused));
+
     this.#dispatcher.dispatch(this.#track(call, encoded, own));
     this.#keepTicking();
   }
@@ -404,14 +423,17 @@ class RouterImpl {
       this.#leaderTracker.retryOverdue(route, now);
       if (route.unopened.length > 0) this.#sessionOpener.isReady(route);
     }
+
     for (const pending of this.#eventualWrites.expire(now)) {
       this.#uncount(pending);
       refuse(pending.call, lateBehind);
     }
+
     this.#dispatcher.expire(now, (pending, reason) => {
       this.#uncount(pending);
       refuse(pending.call, reason);
     });
+
     this.#keepTicking();
   }
 
@@ -427,11 +449,13 @@ class RouterImpl {
   #finish(route: Route, id: number, pending: Pending): void {
     (pending.isRead ? route.reads : route.writes).delete(id);
     this.#release(pending);
+
     const again = route.orders.end(pending.call.connectionOrder, id, pending.isRead);
     for (const read of again) {
       const overtaking = must(route.reads.get(read), 'TX-8: a finished read is sent again');
       if (!overtaking.isMoved) this.#requestBatch.add(route, route.renumber(read, overtaking), true);
     }
+
     if (!pending.isRead) this.#afterWrite(route, id, pending);
   }
 

@@ -169,12 +169,15 @@ function follow(order: PeerMessage, socket: Socket | undefined): void {
     followed = order.tasks;
     return tasks.follow(followed, order.standby);
   }
+
   if (order.kind === 'data') return data.follow(order);
   if (order.kind === 'input') {
     void tasks.read(order).then(() => send({ kind: 'command', id: order.id, hasRead: true }));
     return;
   }
+
   if (order.kind !== 'command') return tasks.onClientEvent(order);
+
   const { id } = order.task;
   const print = (chunk: Buffer, isError: boolean): void =>
     send({ kind: 'command', id, output: { bytes: chunk.toString('base64'), isError } });

@@ -106,6 +106,7 @@ export class TaskList {
       print(chunk, isError);
       return next;
     };
+
     const input = hasInput ? new PassThrough() : undefined;
     const command = new Command(task, folder, this.#machine, printed, input);
     this.#commands.set(task.id, { command, acknowledgements: taken, input });
@@ -119,6 +120,7 @@ export class TaskList {
     const running = this.#commands.get(id);
     if (running === undefined) return;
     if (kind === 'taken') return running.acknowledgements.shift()?.();
+
     // The rest of the output is dropped.
     this.#commands.delete(id);
     for (const resolve of running.acknowledgements) resolve();
@@ -137,6 +139,7 @@ export class TaskList {
     const folder = join(this.#folder, name);
     if (task.kind === 'files') return new Files(task, this.#machine);
     if (task.kind === 'program') return new Program(task, folder, this.#machine, this.#claim(task));
+
     const log = this.#machine.logIn(folder);
     const command = new Command(task, folder, this.#machine, (chunk) => log.write(chunk));
     void command.code.then((code) => code !== 0 && log.note(`The run ended: ${command.report.problem}`));
@@ -148,9 +151,11 @@ export class TaskList {
       const traffic = trafficOf(instance);
       this.#past.set(nameOf(traffic), sum(this.#past.get(nameOf(traffic)), traffic));
     }
+
     this.#instances.delete(name);
     this.#stopping.delete(name);
     this.#logs.keep(name);
+
     // A run starts only once (HOST-2). An instance may have been requested again since it was stopped.
     if (instance instanceof Command) this.#wanted.delete(name);
     this.#beginWanted();
@@ -174,8 +179,10 @@ export class TaskList {
       const own = trafficOf(one);
       traffic.set(nameOf(own), sum(traffic.get(nameOf(own)), own));
     }
+
     const releases = new Set(all.map(nameOf));
     for (const name of this.#past.keys()) if (!releases.has(name)) this.#past.delete(name);
+
     const requestedBytes = all.reduce((bytes, { task }) => bytes + task.memoryBytes, 0);
     const { total, free } = machineMemory();
     return {

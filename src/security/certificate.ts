@@ -129,6 +129,7 @@ function signed({ subject, issuer, publicKey, validity, extensions }: Draft, iss
   ];
   const serial = randomBytes(16);
   serial[0] = 1 + (serial[0]! & 0x3f);
+
   const body = sequence(
     tagged(0, integer(Uint8Array.of(2)), true),
     integer(serial),

@@ -29,12 +29,14 @@ export class ClientPort {
     const isLocal = isOfThisMachine(tcp);
     const fail = (): void => undefined;
     tcp.on('error', fail);
+
     const sorted = (isTls: boolean): void => {
       tcp.off('error', fail);
       if (isTls) this.#acceptor.accept(tcp);
       else if (isLocal) this.#host.accepted(tcp);
       else this.#host.refusePlain(tcp);
     };
+
     this.#connections.sort(tcp, sorted, isLocal ? localSilenceMsMax : handshakeMsMax);
   }
 

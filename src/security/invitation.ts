@@ -38,10 +38,13 @@ export function textOfInvitation({ authorityHash, id, secret, contacts }: Invita
 export function parseInvitation(text: string): Result<Invitation, string> {
   const match = /^sm(\d+)-([0-9a-z]+)@(\S+)$/.exec(text.trim().toLowerCase());
   if (match === null) return failure(incomplete);
+
   const [, version = '', word = '', contacts = ''] = match;
   if (version !== '1') return failure('The line was made by a newer version of Selfman. Install that version here');
+
   const bytes = checked(word, authorityHashBytes + idBytes + secretBytes, contacts);
   if (bytes === undefined) return failure(incomplete);
+
   const hex = Buffer.from(bytes).toString('hex');
   const idAt = 2 * authorityHashBytes;
   const secretAt = 2 * (authorityHashBytes + idBytes);

@@ -50,6 +50,7 @@ export async function serveNewcomer(
     socket.destroy();
     return;
   }
+
   const found = await redeem(request);
   const reply: Reply = found.ok ? { welcome: found.value } : { refusal: found.error };
   socket.end(`${JSON.stringify(reply)}\n`, () => socket.destroy());
@@ -60,10 +61,12 @@ function requestIn(line: string | undefined, socket: TLSSocket): JoinRequest | u
   try {
     const { id, secret, key, publicKey, proof, ownHost } = JSON.parse(line ?? '') as Record<string, unknown>;
     if (![id, secret, key].every((text) => typeof text === 'string' && /^[0-9a-f]{1,64}$/.test(text))) return undefined;
+
     const isBehindNat = typeof ownHost === 'string' && ownHost !== socket.remoteAddress?.replace(/^::ffff:/, '');
     const privateHost = isBehindNat ? ownHost : undefined;
     const request = { id, secret, key, isProven: proof !== undefined, privateHost } as JoinRequest;
     if (!request.isProven) return request;
+
     const isOwn = hashOfKey(Buffer.from(String(publicKey), 'base64')).toString('hex') === key;
     const signature = Buffer.from(String(proof), 'base64');
     return isOwn && verify('sha256', challengeOf(socket), publicKeyIn(String(publicKey)), signature)
@@ -107,8 +110,10 @@ export async function findAuthority(
 ): Promise<string | 'foreign' | { readonly error: string }> {
   const opened = await open({ ...splitAddress(contact), rejectUnauthorized: false });
   if (!opened.ok) return { error: opened.error };
+
   const [, ...authorities] = chainIn(opened.value);
   opened.value.destroy();
+
   const found = authorities.map((one) =>
     keyHashIn(one).subarray(0, authorityHashBytes).equals(wanted) ? one : undefined,
   );
@@ -118,6 +123,7 @@ export async function findAuthority(
 async function ask(at: ConnectionOptions, { id, secret }: Invitation, key: string): Promise<Result<Joined, string>> {
   const opened = await open(at);
   if (!opened.ok) return failure(`The system did not prove its identity: ${clockProblem(Date.now()) ?? opened.error}`);
+
   const ownHost = opened.value.localAddress ?? '127.0.0.1';
   const proof = sign('sha256', challengeOf(opened.value), key).toString('base64');
   const request = {
@@ -129,12 +135,14 @@ async function ask(at: ConnectionOptions, { id, secret }: Invitation, key: strin
     ownHost,
   };
   opened.value.write(`${JSON.stringify(request)}\n`);
+
   const line = await readLine(opened.value, joinBytesMax, joinReplyMsMax);
   opened.value.destroy();
   if (line === undefined)
     return failure(
       'The system did not answer. Run the same command again: the invitation still holds for this machine',
     );
+
   const reply = JSON.parse(line) as Reply;
   return 'welcome' in reply ? success({ ...reply.welcome, ownHost }) : failure(reply.refusal);
 }

@@ -11,12 +11,14 @@ export function readLine(socket: Socket, bytesMax: number, waitMsMax: number): P
       socket.off('data', take).off('close', stop);
       resolve(line);
     };
+
     const take = (chunk: Buffer): void => {
       text += chunk.toString('latin1');
       const at = text.indexOf('\n');
       if (at >= 0) end(Buffer.from(text.slice(0, at), 'latin1').toString());
       else if (text.length > bytesMax) end(undefined);
     };
+
     const stop = (): void => end(undefined);
     const late = setTimeout(stop, waitMsMax);
     socket.on('data', take).on('close', stop);

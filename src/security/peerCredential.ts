@@ -62,6 +62,7 @@ export class PeerCredential {
     this.#names = [peersName, ...names];
     this.#wallMs = wallMs;
     this.renew();
+
     this.#renewal = setInterval(() => {
       if (Math.abs(wallMs() - this.#madeMs) >= certificateRenewMs) this.renew();
     }, certificateCheckMs).unref();
@@ -104,12 +105,15 @@ export class PeerCredential {
       if (clock !== undefined && side === 'dialled') this.#recordObstacle(`another peer is refused, because ${clock}`);
       return clock ?? `it did not prove that it belongs to this system (${String(socket.authorizationError)})`;
     }
+
     const remote = { key: keyHashIn(certificate).toString('hex'), chain };
     const refusal = this.#refusalOf(remote);
     if (refusal !== undefined) return refusals[refusal];
+
     // The authority may have been replaced while this peer was down. It still dials others, and learns that from them.
     const isUnsure = this.#admission === undefined && this.#keys.peers?.present.includes(remote.key) === false;
     if (isUnsure && side === 'accepted') return 'it is new, and this peer has not read the list of peers yet';
+
     this.#connected.set(socket, remote);
     socket.once('close', () => this.#connected.delete(socket));
     return undefined;
@@ -126,6 +130,7 @@ export class PeerCredential {
   update(keys: PeerKeys, admission: Admission): void {
     const isReplaced = keys.authority.key !== this.#keys.authority.key;
     if (!isReplaced && JSON.stringify(admission) === JSON.stringify(this.#admission)) return;
+
     this.#keys = keys;
     this.#admission = admission;
     if (isReplaced) this.renew();
@@ -137,6 +142,7 @@ export class PeerCredential {
     const { authority, key } = this.#keys;
     const authorities = listOf(this.#keys);
     this.#madeMs = this.#wallMs();
+
     // Newcomers check the certificate of the authority before they send anything.
     const cert = newCertificate(authority, key, this.#names, this.#madeMs) + chainOf(authorities, this.#madeMs);
     this.#options = { key, cert, ca: authorities.map(({ certificate }) => certificate), minVersion: 'TLSv1.3' };

@@ -24,6 +24,7 @@ export class SortedConnections {
   sort(tcp: Socket, done: (isTls: boolean, start: Buffer) => void, waitMsMax = handshakeMsMax): void {
     this.#open.add(tcp);
     tcp.once('close', () => this.#open.delete(tcp));
+
     const end = (): void => void tcp.destroy();
     tcp.once('end', end).setTimeout(waitMsMax, end);
     tcp.once('data', (chunk: Buffer) => {
@@ -62,6 +63,7 @@ export class SecureAcceptor {
       socket.destroy();
       failed(error.message);
     });
+
     credential.follow((renewed) => this.#server.setSecureContext(renewed));
   }
 
@@ -100,12 +102,14 @@ export function dialSecured(
   const socket = connect({ ...names, secureContext: credential.context, socket: tcp, rejectUnauthorized: false });
   // The underlying TCP socket reports the error.
   socket.on('error', () => undefined);
+
   socket.once('secureConnect', () => {
     const objection = credential.objection(socket, 'dialled');
     if (objection === undefined) return;
     objected(objection);
     tcp.destroy(new Error(objection));
   });
+
   socket.once('close', () => tcp.destroy());
   socket.once('data', (chunk: Buffer) => {
     const refusal = refusalNames.find((name) => refusalBytes[name] === chunk[0]);
@@ -114,6 +118,7 @@ export function dialSecured(
       tcp.destroy(new Error('it refuses this peer'));
       return;
     }
+
     socket.pause();
     if (chunk.length > 1) socket.unshift(chunk.subarray(1));
     done(socket);

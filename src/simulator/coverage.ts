@@ -76,6 +76,7 @@ export class Coverage {
       this.#count('feature level raised', host, report.level);
       if (role === 'follower') this.#count('read of a follower', host, counters.readsNear + counters.readsByIndex);
       if (role !== 'leader') continue;
+
       this.#leads(`${report.cell}/${epoch}/${ballot.n}/${ballot.member}`, leader);
       const ids = members.map(({ id }) => id);
       this.#holds(report.cell, epoch, ids);
@@ -116,6 +117,7 @@ export class Coverage {
     if (known !== undefined && known !== leader) {
       this.violations.push(`CELL: ballot ${ballot} is led by ${known} and by ${leader}`);
     }
+
     this.#leaders.set(ballot, leader);
     if (this.#lastLeader !== '' && this.#lastLeader !== leader) this.#see('leader change');
     this.#lastLeader = leader;
@@ -126,10 +128,12 @@ export class Coverage {
     const before = this.#members.get(`${cell}/${epoch - 1}`);
     const isFull = before !== undefined && before.split(' ').length >= 3;
     if (isFull && before !== sorted && members.length >= 3) this.#see('member replacement');
+
     const known = this.#members.get(`${cell}/${epoch}`);
     if (known !== undefined && known !== sorted) {
       this.violations.push(`CELL: epoch ${epoch} of cell ${cell} has the members ${known} and ${sorted}`);
     }
+
     this.#members.set(`${cell}/${epoch}`, sorted);
   }
 }

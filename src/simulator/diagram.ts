@@ -65,6 +65,7 @@ class Diagram {
     const width = this.#notesX + notesWidth;
     const parts = [...this.#columns].flatMap(([peer, x]) => this.#lifeline(peer, x));
     parts.push(...this.#rows.map((row) => this.#row(row)));
+
     const size = `width="${width}" height="${this.#bottom}" viewBox="0 0 ${width} ${this.#bottom}"`;
     return `<svg xmlns="http://www.w3.org/2000/svg" ${size} font-family="monospace" font-size="11">
 <style>line{stroke:#456}.down{stroke:#c33;stroke-dasharray:2 4}.message{stroke:#27a;marker-end:url(#head)}
@@ -93,6 +94,7 @@ ${parts.join('\n')}
       y = row.y;
       isUp = turnsUp;
     }
+
     parts.push(stroke(x, y, x, this.#bottom, isUp ? 'up' : 'down'));
     return [...parts, ...this.#names(peer, x)];
   }
@@ -117,10 +119,12 @@ ${parts.join('\n')}
     const arrow = arrowOf(row);
     const text = `${row.kind} ${row.text}`;
     if (x === undefined) return time + words(row, text, { x: this.#notesX, name: 'note', charactersMax: 64 });
+
     if (arrow === undefined) {
       const dot = `<circle cx="${x}" cy="${row.y}" r="2.5"/>`;
       return time + dot + words(row, text, { x: x + 6, name: row.kind, charactersMax: this.#charactersMax });
     }
+
     const fromX = this.#columns.get(arrow.from)!;
     const line = stroke(fromX, this.#yAt(arrow.sentMs), x, row.y, 'message');
     // The text is on the side that the arrow does not come from.

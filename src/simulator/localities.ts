@@ -8,6 +8,7 @@ import { seededRandom } from './seededDraw.ts';
 export function localitiesOf(seed: number, probability: number): ((peer: number) => Locality) | undefined {
   const random = seededRandom(seed, 0xc2b2ae35);
   if (!random.chance(probability)) return undefined;
+
   const zones = random.between(1, 4);
   const hosts = random.between(1, 3);
   const drawn: Locality[] = [];

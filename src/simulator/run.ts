@@ -169,9 +169,11 @@ class Run {
       ...options,
       onApplied: options.onApplied ?? options.onDeed,
     });
+
     const { random } = this.#subject.universe;
     const record = (step: Step): void => void this.#steps.push(step);
     if (scenario.hasRemoteClients) this.#remoteClients = new RemoteClients(this.#subject, seed);
+
     const subject = this.#remoteClients ?? this.#subject;
     const home = { subject, history: this.#history, record };
     const calls = { timeoutMs: 2_000, pauseMs: 150 };
@@ -181,14 +183,17 @@ class Run {
       keys: 12,
       expiringKeys: 3,
     });
+
     const isDivided = dividesCells(seed, scenario.divides ?? 0);
     const bank = { ...calls, accounts: 5, balance: 100, tellers: scenario.tellers, isDivided };
     this.#bank = new Bank(home, random.fork(), bank);
     if (isDivided) this.#multiCellTransactions = new MultiCellTransactions(subject, seed, scenario);
+
     const changes = () => (this.#subject.log.changes ??= new ChangeRecord());
     if (isWatched(seed, scenario.watches ?? 0)) this.#watchClients = new WatchClients(subject, seed, changes());
     if (scenario.hasAppLoops) this.#loopInstances = new LoopInstances(subject, seed, changes());
     if (scenario.hasScripts) this.#scriptClients = new ScriptClients(this.#subject, seed);
+
     const staleReaders = scenario.hasStaleReaders ? new StaleReaders(this.#subject, seed) : undefined;
     if (scenario.hasEventualWriters) this.#eventualWriters = new EventualWriters(this.#subject, seed);
     if (scenario.hasEditors) this.#lockingClients = new LockingClients(subject, seed);
@@ -198,6 +203,7 @@ class Run {
     this.#merges = new Merges(this.#subject, record, seed);
     this.#adminOperations = new AdminOperations(this.#subject, record, seed);
     if (scenario.hasRedisClients) this.#redis = new RedisClients(this.#subject, random.fork(), this.#history);
+
     const clients = [this.#watchClients, staleReaders, this.#eventualWriters, this.#lockingClients, this.#apps];
     this.#clients = [...clients, this.#loopInstances, this.#scriptClients].filter((one) => one !== undefined);
   }
@@ -221,10 +227,12 @@ class Run {
     this.#splits.start(this.#scenario.splits ?? 0, withinMs);
     this.#merges.start(this.#scenario.merges ?? 0, withinMs);
     this.#adminOperations.start(this.#scenario.arrangements ?? 0, withinMs);
+
     if (this.#multiCellTransactions !== undefined) {
       this.#multiCellTransactions.start();
       this.#splits.divide(withinMs);
     }
+
     for (const clients of this.#clients) clients.start();
     coverage.begin();
     universe.runFor(withinMs);
@@ -248,6 +256,7 @@ class Run {
     for (const step of steps) universe.after(step.atMs - universe.nowMs, () => this.#perform(step));
     universe.run(endOf(steps), isWrong);
     if (isWrong()) return;
+
     this.#nemesis.stop();
     universe.runFor(settleMs, isWrong);
     if (!isWrong()) this.#quieten(hasBank);
@@ -263,9 +272,11 @@ class Run {
     if (this.#remoteClients?.lostWrites) coverage.seen.add('write with a lost connection');
     if (this.#loopInstances?.takeovers) coverage.seen.add('loop taken over');
     if (this.#scriptClients?.commits) coverage.seen.add('script committed');
+
     for (const host of universe.hosts.values()) {
       if (host.disk.tornWrites > 0) coverage.seen.add('torn-write recovery');
     }
+
     return {
       scenario: this.#scenario.name,
       seed: this.#seed,
@@ -308,15 +319,18 @@ class Run {
     const operators = [this.#splits, this.#merges, this.#adminOperations];
     const clients: (Clients | undefined)[] = [this.#multiCellTransactions, ...this.#clients];
     for (const one of [this.#workload, this.#bank, this.#redis, ...operators, ...clients]) one?.stop?.();
+
     const readers = [hasBank ? this.#bank : undefined, ...clients, this.#workload].filter(
       (one) => one?.readAll !== undefined,
     );
     let open = readers.length;
     const read = (reader: Pick<Clients, 'readAll'>): void =>
       reader.readAll?.((isDone) => (isDone ? open-- : this.#subject.after(500, () => read(reader))));
+
     this.#subject.after(settleMs, () => {
       for (const reader of readers) read(reader!);
     });
+
     const unresolved = (): number => this.#workload.unresolved + (this.#multiCellTransactions?.unresolved ?? 0);
     const isSettled = (): boolean => this.#subject.undecided() + this.#subject.reserved() === 0;
     const isAnswered = (): boolean => open === 0 && unresolved() === 0 && isSettled();
@@ -324,20 +338,25 @@ class Run {
     const isQuiet = (): boolean => isAnswered() && untold() === 0 && this.#discord().length === 0;
     this.#subject.universe.runFor(quietMsMax, isQuiet);
     if (this.#subject.universe.isStopped) return;
+
     if (open > 0)
       this.#violations.push(`liveness: ${quietMsMax / 1000} s after the last fault not every key can be read`);
+
     const { owed, lost } = this.#eventualWriters ?? { owed: 0, lost: 0 };
     if (owed > 0) this.#violations.push(`liveness: ${owed} eventual writes are still pending`);
     if (lost > 0) this.#violations.push(`TX-23: ${lost} eventual writes were given up by running peers`);
     if (unresolved() > 0) {
       this.#violations.push(`liveness: the outcome of ${unresolved()} operations stays unknown`);
     }
+
     if (this.#subject.reserved() > 0) {
       this.#violations.push(`TX-22: ${this.#subject.reserved()} keys stay reserved, although no client renews them`);
     }
+
     if (this.#subject.undecided() > 0) {
       this.#violations.push(`liveness: ${this.#subject.undecided()} votes stay undecided, and keys locked`);
     }
+
     if (untold() > 0) this.#violations.push(`liveness: watch clients were not told of ${untold()} changes`);
     this.#violations.push(...this.#discord());
   }
@@ -371,8 +390,10 @@ class Run {
         `at ${atMs.toFixed(1)} ${host} ${how} a bug, in ${fault.path} at ${fault.event}: ${textOf(fault.error)}`,
       );
     }
+
     this.#violations.push(...log.violations, ...coverage.violations, ...refusals);
     this.#violations.push(...this.#workload.surprises, ...this.#bank.violations, ...(this.#redis?.violations ?? []));
+
     // If clocks jump, the right expiry time is unknown. That an expired value never comes back is checked anyway.
     if (this.#scenario.nemesis.weights.jump === undefined) this.#violations.push(...checkExpiries(this.#history));
     for (const one of [this.#multiCellTransactions, ...this.#clients, this.#beginnings])

@@ -14,11 +14,14 @@ export function scriptText({ steps, ...setting }: Script): string {
 export function parseScript(text: string): Result<Script, string> {
   const parsed = parseJson(text);
   if (!parsed.ok) return parsed;
+
   const { scenario, seed, peers, reads, steps } = parsed.value as Partial<Script>;
   if (typeof scenario !== 'string' || typeof seed !== 'number' || typeof peers !== 'number' || !Array.isArray(steps)) {
     return failure('it must have a scenario, a seed, peers and steps');
   }
+
   if (reads !== 'lease' && reads !== 'quorum') return failure('reads must be lease or quorum');
+
   const bad = (steps as readonly unknown[]).findIndex((step) => !isStep(step));
   if (bad >= 0) return failure(`step ${bad + 1} is invalid: it needs a known kind and atMs`);
   return success({ scenario, seed, peers, reads, steps: steps as readonly Step[] });

@@ -121,6 +121,7 @@ export class SimulatedSystem implements Subject, FaultTarget {
       const { host } = this.#add();
       if (options.beginsTogether !== true) host.start();
     }
+
     this.#observeAgain();
   }
 
@@ -192,10 +193,12 @@ export class SimulatedSystem implements Subject, FaultTarget {
   stop(host: SimulatedHost): boolean {
     const resident = this.#residents.find((one) => one.host === host);
     if (resident?.standDown === undefined || !host.isRunning) return false;
+
     const { currentRun: run } = host;
     const end = (): void => {
       if (host.currentRun === run && host.isRunning) this.kill(host);
     };
+
     resident.standDown.tell((hasLed) => this.universe.after(hasLed ? redirectMs : 0, end));
     this.universe.after(standDownMsMax, end);
     return true;
@@ -379,10 +382,12 @@ export class SimulatedSystem implements Subject, FaultTarget {
   #boot(resident: Resident, { system, platform }: PeerRun, isFirst: boolean): void {
     resident.level = this.#levelOf(resident);
     if (resident.level === featureLevel) resident.upgradedId = resident.host.disk.incarnation;
+
     const { beginsTogether = false, peers } = this.#options;
     const listed = this.#residents.slice(0, peers).map(({ host }) => host.address);
     const others = this.hosts.filter((host) => host !== resident.host).map(({ address }) => address);
     resident.eventual = new EventualFigures();
+
     const isNew = isFirst && this.universe.nowMs === 0;
     const root = component('root', {
       setup: (context) => {
@@ -390,15 +395,18 @@ export class SimulatedSystem implements Subject, FaultTarget {
           ...this.#peerInit(resident, platform, beginsTogether ? listed : isNew ? [] : others),
           beginsTogether: beginsTogether && listed.includes(platform.address),
         });
+
         const caller = context.create(EmbeddedClient, {
           hand: (ref) => {
             resident.ask = ref;
           },
         });
+
         context.connect(peer.provides.access, caller.requires.access);
         const records = (ref: Ref<Ask>): void => void (resident.askRecords = ref);
         const operator = context.create(EmbeddedClient, { hand: records }, { name: 'operator' });
         context.connect(peer.provides.records, operator.requires.access);
+
         const lifecycle = context.attach(peer.provides.lifecycle);
         lifecycle.on.ended(({ kind }) => this.#ended(resident, kind));
         lifecycle.on.trouble(({ reason, isFinal }) => {
@@ -408,8 +416,10 @@ export class SimulatedSystem implements Subject, FaultTarget {
           else if (resident.level < featureLevel) this.#upgrade(resident);
           else this.refusals.push(`${resident.host.name}: ${reason}`);
         });
+
         resident.leave = context.ref(() => lifecycle.emit.leave());
         resident.standDown = context.ref((done) => lifecycle.emit.standDown({ reply: context.ref(done) }));
+
         const loops = context.attach(peer.provides.loops);
         resident.explain = context.ref(({ question, done }) =>
           loops.emit.explain({ question, reply: context.ref(done) }),
@@ -417,6 +427,7 @@ export class SimulatedSystem implements Subject, FaultTarget {
         resident.report = context.ref((done) => lifecycle.emit.report({ reply: context.ref(done) }));
       },
     });
+
     system.create(root).start();
   }
 
@@ -474,6 +485,7 @@ export class SimulatedSystem implements Subject, FaultTarget {
     if (isMember && resident.upgradedId !== disk.incarnation) {
       this.refusals.push(`UP-1: ${name} is a member that never had the new feature level, and is refused`);
     }
+
     resident.host.disk.raiseFormat(featureLevel + 1);
     this.universe.after(0, () => {
       this.kill(resident.host);
@@ -496,6 +508,7 @@ export class SimulatedSystem implements Subject, FaultTarget {
     resident.leave = undefined;
     resident.standDown = undefined;
     resident.state = undefined;
+
     const open = [...resident.open];
     resident.open.clear();
     this.#options.machines?.end(host);

@@ -57,6 +57,7 @@ export class History {
     united.begin(index);
     united.#begun = { index: first, offset: 0 };
     united.#since = united.#begun;
+
     const isKept = lower.history.#count + upper.history.#count <= historyPastsMax;
     if (isKept) united.#pasts = [lower, upper];
     return united;
@@ -121,10 +122,12 @@ export class History {
     part.begin(this.#index - this.#ahead);
     part.#since = this.#since;
     part.#begun = this.#begun;
+
     part.#pasts = this.#pasts.flatMap(({ range: held, history }) => {
       const rest = intersection(held, range);
       return rest === undefined ? [] : [{ range: rest, history: history.partOf(rest) }];
     });
+
     for (let at = 0; at < this.#changes.length; at++)
       if (this.#concerns(at, range)) part.#changes.pushFrom(this.#changes, at);
     return part;
@@ -164,11 +167,14 @@ export class History {
     const { end } = this;
     const { from, to } = wanted;
     if (since === undefined) return { from, to, changes: [], next: end, missed: false };
+
     const past = isBefore(since, this.#begun) ? this.#pasts.find((one) => contains(one.range, from)) : undefined;
     if (past !== undefined) return this.#readPast(past, { since, rowsMax, bytesMax, ...wanted });
+
     // A future position belongs to another log, for example before a backup was restored.
     const isKnown = !isBefore(since, this.#since) && !isBefore(end, since);
     if (!isKnown) return { from, to, changes: [], next: end, missed: true };
+
     const changes: ChangeRow[] = [];
     let bytes = 0;
     for (let at = this.#find(since); at < this.#changes.length; at++) {
@@ -179,6 +185,7 @@ export class History {
       const row = this.#changes.rowAt(at);
       changes.push(wanted.isNamed ? { ...row, value: bytesOfKey(this.#namesAt(at)) } : row);
     }
+
     return { from, to, changes, next: end, missed: false };
   }
 

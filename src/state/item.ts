@@ -111,6 +111,7 @@ function decodeItem(bytes: Bytes): Item | undefined {
   const isWhole = bytes.length >= (expires ? expiringHeaderBytes : plainHeaderBytes);
   const kind = valueKinds[flags >>> 1];
   if (!isWhole || kind === undefined) return undefined;
+
   const row = { bytes: copyBytes(bytes), at: 0, end: bytes.length };
   return new Item(row, integerAt(bytes, 1), expires ? integerAt(bytes, plainHeaderBytes) : noExpiry, kind);
 }

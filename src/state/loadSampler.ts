@@ -26,9 +26,11 @@ export class LoadSampler {
     this.work += cost;
     if (isWrite) this.writeWork += cost;
     if (this.#skipped-- > 0) return;
+
     this.#skipped = this.#random.below(2 * demandEvery - 1);
     const range = rangeOf(command);
     if (range === undefined) return;
+
     this.#ranges[this.#next] = range;
     this.#next = (this.#next + 1) % demandKeysMax;
   }

@@ -60,9 +60,11 @@ export class Sessions {
   /** Opens a session. Undefined if there are too many sessions in recent use, or if the name is invalid. */
   open(id: string, timeMs: number, level: number): Session | undefined {
     if (!sessionName.test(id)) return undefined;
+
     // After a merge there can be more sessions than the limit. The unused ones are removed here.
     const hasRoom = this.#sessions.size < sessionsKept || this.#makeRoom(timeMs);
     if (!hasRoom && (level < levelWithManySessions || this.#sessions.size >= sessionsMax)) return undefined;
+
     const session: Session = { id, floor: 0, lastUsedMs: timeMs, results: new IntMap(), resultBytes: 0 };
     this.#sessions.set(id, session);
     this.#changed.add(id);
@@ -96,6 +98,7 @@ export class Sessions {
     session.results.set(sequence, result);
     session.resultBytes += result.length;
     if (session.resultBytes > sessionResultBytesMax) this.#blank(session, sequence);
+
     const othersBytes = session.resultBytes - result.length;
     if (session.results.size > sessionResultsMax || othersBytes > sessionResultBytesMax) this.#shorten(session);
   }
@@ -124,12 +127,14 @@ export class Sessions {
     // One copy for all results, because there may be many thousands.
     const parsed = parse(sessionRow, copyBytes(row));
     if (!parsed.ok) return false;
+
     const { floor, lastUsedMs } = parsed.value;
     const session: Session = { id, floor, lastUsedMs, results: new IntMap(), resultBytes: 0 };
     for (const { sequence, result } of parsed.value.results) {
       session.results.set(sequence, result);
       session.resultBytes += result.length;
     }
+
     this.#sessions.set(id, session);
     return true;
   }

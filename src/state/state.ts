@@ -178,12 +178,14 @@ class State implements CellState {
   apply(position: LogPosition, bytes: Bytes): readonly AppliedGroup[] {
     this.#moveTo(position);
     if (this.isDamaged) return [];
+
     const parsed = parse(appliedBatch, bytes);
     assert(parsed.ok, () => `the entry ${position.index} is no batch: ${parsed.ok ? '' : parsed.error}`);
     this.#data.timeMs = Math.max(this.#data.timeMs, parsed.value.timeMs);
     endLeases(this.#data);
     this.#data.waiters.endClaims(this.#data.timeMs);
     this.#effects.beginEntry();
+
     const groups: AppliedGroup[] = [];
     for (const group of parsed.value.groups) groups.push(this.#applyGroup(group));
     this.#data.purge();
@@ -232,6 +234,7 @@ class State implements CellState {
     const past = this.history.partOf({ from: upper.from, to: this.#range.to });
     this.seeAll();
     if (this.isDamaged) return { clear, rows, past };
+
     const figures = this.#data.splitAt(upper, clear, rows);
     this.#range = { from: this.#range.from, to: upper.from };
     this.#served = servedRange(this.#range);
@@ -246,17 +249,22 @@ class State implements CellState {
     const parsed = parse(command, bytes);
     if (!parsed.ok || !isRead(parsed.value)) return malformed;
     if (!coversKeys(parsed.value, this.#served)) return movedResult;
+
     // A damaged state must not let reads wait here either. The state that replaces it may be older, so a change feed
     // could report changes twice.
     if (this.isDamaged) return 'damaged';
+
     const begins = 'at' in parsed.value && parsed.value.at === this.#range.from;
     if (parsed.value.kind === 'border') return begins ? done : 'needs leader';
+
     // The lowest cell has no cell below it to merge with.
     if (parsed.value.kind === 'merge') return begins && this.#range.from !== lowestKey ? 'needs leader' : done;
     if (parsed.value.kind === 'arrange') return 'needs leader';
     if (isFeed(parsed.value)) return this.history.isAwaited(parsed.value) ? 'needs change' : this.changes(parsed.value);
+
     const obstruction = lockConflictOf(this.#data, parsed.value);
     if (obstruction !== undefined) return obstruction;
+
     this.#data.beginRead(nowMs);
     const encoded =
       parsed.value.kind === 'readScript'
@@ -264,6 +272,7 @@ class State implements CellState {
         : doneBytes(dispatch(this.#data, this.#sessions, parsed.value));
     if (this.isDamaged) return 'damaged';
     if (this.#data.needsTime) return 'needs time';
+
     this.loadSampler.note(parsed.value, encoded.length);
     return encoded;
   }
@@ -322,6 +331,7 @@ class State implements CellState {
     this.#data.reservations.freeze(reservationPrefix(this.#cell), rows);
     this.#data.waiters.freeze(waiterPrefix(this.#cell), rows);
     this.#sessions.freeze(sessionPrefix(this.#cell), rows);
+
     const [meta, uncounted] = metaRows(this.#cell, this.#applied, this.#data.figures());
     rows.push(meta, ...aheadRows(this.#cell, this.history.offset), ...levelRows(this.#cell, this.#data.level));
     if (this.#stage !== undefined || this.#hasStage) rows.push(stageRow(this.#cell, this.#stage));
@@ -338,19 +348,24 @@ class State implements CellState {
   load(range: Range): void {
     this.#range = range;
     this.#served = servedRange(range);
+
     const row = this.#storage.get(metaPrefix(this.#cell));
     const parsed = row === undefined ? undefined : parse(metaRow, row === 'damaged' ? new Uint8Array(0) : row);
     const meta = parsed?.ok ? parsed.value : emptyMeta;
     this.#applied = { epoch: meta.epoch, index: meta.index };
+
     const uncounted = this.#storage.get(metaPrefix(this.#cell) + uncountedSuffix);
     this.#hasUncounted = uncounted !== undefined;
+
     const uncountedFrom = uncounted instanceof Uint8Array ? keyOfBytes(uncounted) : undefined;
     this.#data.load(range, { ...meta, uncountedFrom });
     if (uncounted === 'damaged') this.#data.isDamaged = true;
     if (parsed !== undefined && !parsed.ok) this.#data.isDamaged = true;
     this.#sessions.clear();
+
     const { intents, reservations, waiters } = this.#data;
     for (const part of [intents, reservations, waiters]) part.clear();
+
     const areWhole = [
       restoreRows(this.#storage, sessionPrefix(this.#cell), (id, row) => this.#sessions.restore(id, row)),
       restoreRows(this.#storage, transactionPrefix(this.#cell), (id, row) => intents.restore(id, row)),
@@ -372,6 +387,7 @@ class State implements CellState {
     this.#data.level = level === 'damaged' ? 0 : level;
     this.#stage = now === 'damaged' ? undefined : now;
     this.#hasStage = rows[0] !== undefined;
+
     // The old history may be in use by another cell.
     this.#data.history = new History();
     this.history.forget(index, ahead === 'damaged' ? 0 : ahead);
@@ -393,18 +409,22 @@ class State implements CellState {
     // A malformed group must not fail an assertion: all members would stop at it, again at each start. No client waits
     // for the answer to a group that cannot be decoded.
     if (!parsed.ok) return { session: '', results: [] };
+
     const { session: id, acknowledgedBelow, operations } = parsed.value;
     const isOwn = cellOfSession(id) === this.#cell;
     const results: { sequence: number; result: Bytes }[] = [];
     let session = this.#sessions.get(id);
+
     if (session !== undefined) {
       this.#sessions.touch(session, this.#data.timeMs);
       this.#sessions.acknowledge(session, acknowledgedBelow);
     }
+
     for (const operation of operations) {
       results.push({ sequence: operation.sequence, result: this.#applyOperation(id, isOwn, session, operation) });
       session ??= this.#sessions.get(id);
     }
+
     return { session: id, results };
   }
 
@@ -419,6 +439,7 @@ class State implements CellState {
       if (before !== undefined) return before;
       if (sequence < known.floor) return forgotten;
     }
+
     const { bytes, at, end } = operation.command;
     const parsed = parse(command, bytes, at, end);
     const isMoved = !isOwn || (parsed.ok && !coversKeys(parsed.value, this.#served));
@@ -428,14 +449,18 @@ class State implements CellState {
       const followed = known.results.get(after);
       if (followed === undefined || bytesEqual(followed, movedResult)) return early;
     }
+
     const opened =
       known ?? (isOwn && parsed.ok && parsed.value.kind === 'openSession' ? this.#open(id, parsed.value) : undefined);
     if (opened === undefined) return refusalOf(parsed.ok ? parsed.value : undefined, this.#data.timeMs);
+
     // The client retries with the same id while it is blocked, or until the cell has reached the system's level.
     if (parsed.ok && this.#data.level < levelWithScripts && levelOf(parsed.value) > this.#data.level) return locked;
+
     const obstruction = parsed.ok && !isMoved ? lockConflictOf(this.#data, parsed.value) : undefined;
     if (obstruction !== undefined) return obstruction;
     if (!isMoved && parsed.ok && this.#isOutdated(parsed.value)) return locked;
+
     const isSound = parsed.ok && !asksForItself(parsed.value, id, sequence) && this.#knows(parsed.value);
     const result = isMoved ? movedResult : isSound ? this.#execute(parsed.value, end - at) : malformed;
     // If the operation cancelled another one, the result of that may have taken the last free place.
@@ -458,6 +483,7 @@ class State implements CellState {
   #execute(command: Command, bytes: number): Bytes {
     this.loadSampler.note(command, bytes, true);
     this.#data.beginOperation();
+
     const { claims } = this.#data.waiters;
     const answer = keptBytes(
       command.kind === 'scriptEffects'

@@ -101,6 +101,7 @@ export class StateData {
     const onDamage = (): void => {
       this.isDamaged = true;
     };
+
     this.#range = range;
     this.#items = new Table({ storage, prefix: itemPrefix, range, codec: itemCodec, onDamage });
     this.elements = new Elements(storage, range, onDamage);
@@ -221,16 +222,19 @@ export class StateData {
       if (kind !== 'plain') this.elements.clearOf(key);
       return;
     }
+
     const item = makeItem(value, this.version, expiresAtMs, kind, this.isInTrial ? undefined : this.history.slabs);
     this.#beginWrite(key, old);
     assert(old === undefined || old.version <= this.version, 'TX-5: what is written is older than what it replaces');
     if (old !== undefined) this.#count(key, old.weight, -1);
     this.#count(key, item.weight, 1);
+
     const oldExpiry = old?.expiresAtMs ?? noExpiry;
     if (oldExpiry !== expiresAtMs) {
       if (oldExpiry !== noExpiry) this.#expiries.remove(oldExpiry, key);
       if (expiresAtMs !== noExpiry) this.#expiries.add(expiresAtMs, key);
     }
+
     this.#items.set(key, item);
     this.#note(kind === 'plain' ? 'put' : 'edit', key, item, old === undefined);
   }
@@ -308,10 +312,12 @@ export class StateData {
     // because the vote covers only its changes, and they need its elements.
     const keysMax = Math.max(purgedPerBatchMin, 2 * this.#expiries.added);
     this.#expiries.added = 0;
+
     let due = this.#expiries.due(this.timeMs, keysMax);
     // A replaced value does not expire any more, and must not count towards the limit, so that every replica removes
     // the same keys.
     while (this.deferredLookups.seeAny(due)) due = this.#expiries.due(this.timeMs, keysMax);
+
     for (const key of due) {
       const item = this.#items.get(key);
       if (item === undefined || (!item.isPlain && !this.intents.admits(key))) continue;
@@ -335,6 +341,7 @@ export class StateData {
     const { added } = this.#expiries;
     this.timeMs = Math.max(timeMs, atMs);
     this.beginTrial();
+
     const result = run();
     this.endTrial();
     this.timeMs = timeMs;
@@ -361,6 +368,7 @@ export class StateData {
     const before = must(this.#trial, 'a trial ends that did not begin');
     this.#trial = undefined;
     this.#step = undefined;
+
     const elements = this.elements.endTrial();
     const writes: IntendedWrite[] = [];
     for (const [key, old] of before) {
@@ -370,6 +378,7 @@ export class StateData {
       if (now !== undefined) this.#drop(key, now);
       if (old !== undefined) this.#putBack(key, old);
     }
+
     return { writes, elements };
   }
 
@@ -381,6 +390,7 @@ export class StateData {
     this.holders = undefined;
     this.version = version;
     for (const element of elements) this.elements.fulfil(element);
+
     for (const { key, value, expiresAtMs, kind, step = 0 } of writes) {
       this.version = version + step;
       highest = Math.max(highest, this.version);
@@ -390,6 +400,7 @@ export class StateData {
       else if (kind === 'plain') this.put(key, old, value, expiresAtMs);
       else this.#replace(key, old, value, expiresAtMs, kind);
     }
+
     this.version = highest;
   }
 

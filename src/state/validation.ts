@@ -31,6 +31,7 @@ export function validateEdit({
     return firstProblem(does.elements, ({ name, value }) => validateNamed(key, of, name, value.length));
   if (does.kind === 'score') return firstProblem(does.members, ({ name }) => validateNamed(key, of, name, 0));
   if (does.kind === 'increment' || does.kind === 'incrementDecimal') return validateNamed(key, of, does.name, 0);
+
   const values = does.kind === 'push' ? does.values : 'value' in does ? [does.value] : [];
   return firstProblem(values, (value) => validateElement(key, '', value.length));
 }
@@ -53,12 +54,14 @@ export function validateGrowth(count: number, does: Edit): SimpleAnswer | undefi
  */
 export function validateCombination(data: StateData, command: SimpleCommand): SimpleAnswer | undefined {
   if (!('keys' in command) || !('how' in command)) return undefined;
+
   const isScored = command.kind === 'combineScores' || command.kind === 'combineScoresInto';
   let count = 0;
   for (const key of isScored ? command.keys : new Set(command.keys)) {
     const item = data.live(key);
     if (item?.isPlain === false) count += item.collectionHeader.count;
   }
+
   if (count <= combinedElementsMax) return undefined;
   return { kind: 'error', problem: 'tooLarge', text: `they have more than ${combinedElementsMax} elements together` };
 }

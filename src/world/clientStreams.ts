@@ -32,6 +32,7 @@ export function listenerOver(streams: ClientStreams) {
       on.close(({ connection }) => streams.close(connection));
       on.pause(({ connection }) => streams.pause(connection));
       on.resume(({ connection }) => streams.resume(connection));
+
       const hear = (report: StreamReport): void => {
         switch (report.kind) {
           case 'opened':
@@ -57,6 +58,7 @@ export function listenerOver(streams: ClientStreams) {
             unreachable(report);
         }
       };
+
       streams.listen(context.ref(hear));
     },
   });

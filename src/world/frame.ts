@@ -145,6 +145,7 @@ export class MessageCursor {
   next(): boolean {
     const reader = this.#reader;
     if (reader.remaining === 0) return false;
+
     this.tag = reader.u8();
     const length = reader.varint();
     this.at = reader.skip(length);
@@ -162,6 +163,7 @@ export function readSender(bytes: Bytes, likely: Address = ''): Sender & { reado
   const version = reader.u8();
   if (version !== wireVersion)
     throw new MalformedError(`it speaks wire version ${version}, and this peer ${wireVersion}`);
+
   const system = { high: reader.u32(), low: reader.u32() };
   const from = reader.textLike(likely);
   return { system, from, messagesAt: reader.at };

@@ -48,6 +48,7 @@ export class FrameOutbox {
       // Its buffer would stay as large as the largest message ever sent.
       if (isLarge) this.#writers[i] = new FrameWriter();
     }
+
     this.#count = 0;
     if (count > scannedAddressesMax) this.#places.clear();
     if (count > spareWritersMax) this.#addresses.length = this.#writers.length = spareWritersMax;

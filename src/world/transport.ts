@@ -79,9 +79,11 @@ export function transportOver<P extends Protocols>(
         readonly links: InsideProvided<typeof Links>;
       };
       const transport = new Transport(wire, ports.links, context.atTurnEnd);
+
       for (const [name, protocol] of Object.entries(protocols)) {
         transport.carry({ protocol, inside: ports[name]! }, context.ref);
       }
+
       ports.links.on.setSystem(({ systemId }) => transport.setSystem(systemId));
       wire.listen(context.ref((report: WireReport) => transport.hear(report)));
     },
@@ -117,6 +119,7 @@ class Transport {
     const taken = this.#routes[protocol.tag];
     assert(taken === undefined, () => `tag ${protocol.tag} is used by ${taken?.protocol.name} and ${protocol.name}`);
     this.#routes[protocol.tag] = route;
+
     const own = this.#wire.address;
     const toSelf = makeRef((message) => inside.emit.received({ from: own, message }));
     inside.on.send(({ to, message }) => {
@@ -154,11 +157,13 @@ class Transport {
     assert(mayJoin || !isNone(this.#start.system), () => `SYS-1: ${name} speaks before there is a system`);
     const writer = this.#writerOf(to);
     const lastWriter = this.#saidIn;
+
     // The same message often goes to several peers in one turn. It is encoded once and then copied from the first
     // frame.
     if (lastWriter !== undefined && this.#said === message && this.#saidTag === tag && lastWriter !== writer) {
       if (lastWriter.lastBytes > 0) return writer.addLastOf(lastWriter, tag);
     }
+
     writer.add(tag, schema, message);
     assert(writer.lastBytes <= messageBytesMax, () => `a message of ${name} has ${writer.lastBytes} bytes: too long`);
     this.#said = message;
@@ -215,14 +220,18 @@ class Transport {
         isRefused = true;
         continue;
       }
+
       const message = parse(route.protocol.schema, bytes, messages.at, messages.end);
       if (!message.ok) {
         this.#wire.reject(link, `${route.protocol.name}: ${message.error}`);
         return;
       }
+
       route.inside.emit.received({ from, message: message.value });
     }
+
     if (!isRefused) return;
+
     const reason = joiningOnly
       ? 'SYS-1: only joining passes between a peer with a system and one without'
       : 'unknown protocol';

@@ -79,9 +79,11 @@ export class AppInstance {
       this.#cancelRead();
       this.#lease.end(done);
     };
+
     const cancel = this.#host.after(closeMsMax, end);
     this.#endClosing = end;
     if (unfinished.size === 0) return end();
+
     for (const runner of [...unfinished])
       runner.finish(() => unfinished.delete(runner) && unfinished.size === 0 && end());
   }
@@ -110,11 +112,13 @@ export class AppInstance {
     this.#reading = 'once';
     this.#reader.read(this.#view, (view) => {
       if (this.#state === 'closed') return;
+
       this.#readAfter(this.#reading === 'again' ? 0 : this.#timing.pollMs);
       this.#reading = 'no';
       this.#view = view ?? this.#view;
       for (const name of this.#programs.keys()) this.#follow(name);
       if (view === undefined || !this.#lease.isValid || this.#state !== 'open') return;
+
       this.#answerQueries();
       if (this.#takeovers === 0) this.#takeShare();
     });
@@ -145,7 +149,9 @@ export class AppInstance {
       running.stop();
       this.#runners.delete(name);
     }
+
     if (record === undefined || (this.#state !== 'open' && !this.#runners.has(name))) return;
+
     const runner = this.#runners.get(name) ?? this.#start(name, record.token);
     this.#runners.set(name, runner);
     runner.onRecord(record, this.#view);
@@ -172,6 +178,7 @@ export class AppInstance {
     const share = Math.ceil(this.#programs.size / Math.max(1, view.holders.length)) - this.#runners.size;
     const nowMs = this.#host.nowMs();
     this.#offeredMs = new Map(free.map((name) => [name, this.#offeredMs.get(name) ?? nowMs]));
+
     const taken = free.filter((name, i) => i < share || nowMs - this.#offeredMs.get(name)! >= this.#timing.pollMs);
     this.#takeovers = taken.length;
     for (const name of taken) this.#takeOver(name, this.#programs.get(name)!);

@@ -76,6 +76,7 @@ export class ComponentRunner implements Runner {
     this.#host.call({ kind: 'get', key: stateKey(this.#name) }, (answer) => {
       if (this.#isStopped) return;
       if (answer?.kind !== 'value' && answer?.kind !== 'missing') return this.#loadLater();
+
       const system = new System({
         scheduler: schedulerOf(this.#host),
         onKeepState: (path) => path === this.#name && this.#save(),
@@ -83,10 +84,13 @@ export class ComponentRunner implements Runner {
       });
       const restored = restore(system, this.#name, this.#program, answer.kind === 'value' ? answer.value : undefined);
       if (!restored.ok) return this.#onFault(`it does not start: ${restored.error.text}`);
+
       this.#running = { system, handle: restored.value };
       this.#attributes.clear();
+
       const view = this.#owner.current()?.view;
       if (view !== undefined) this.#applyAttributes(view);
+
       const { name, version } = this.#program.definition;
       if (this.#lastNote === '') this.#report('done', `starts as ${name} ${version}`);
       restored.value.start();
@@ -118,6 +122,7 @@ export class ComponentRunner implements Runner {
       const value = view.attributeOf(this.#name, name);
       if (attribute === undefined || value === undefined || this.#attributes.get(name) === JSON.stringify(value))
         continue;
+
       this.#attributes.set(name, JSON.stringify(value));
       const set = attribute.set(value);
       if (!set.ok) this.#report('failed', `ignores the attribute ${name}: ${set.error}`);
@@ -127,6 +132,7 @@ export class ComponentRunner implements Runner {
   #save(): void {
     const running = this.#running;
     if (running === undefined || running.system.isHalted) return;
+
     let save: Result<SimpleCommand, string> | undefined;
     try {
       const packed = packState(running.handle);
@@ -134,7 +140,9 @@ export class ComponentRunner implements Runner {
     } catch (thrown) {
       save = { ok: false, error: `dump failed: ${textOfThrown(thrown)}` };
     }
+
     if (save?.ok === false) return this.#report('failed', `is not saved: ${save.error}`);
+
     this.#unsaved = save?.value;
     this.#commit();
   }
@@ -151,10 +159,12 @@ export class ComponentRunner implements Runner {
   /** Commits what is due. After a failure, the next read of the records calls this again. */
   #commit(): void {
     if (this.#isCommitting) return;
+
     const unsaved = this.#unsaved;
     const note = this.#note;
     const record = this.#owner.current()?.record;
     if (record === undefined || (unsaved === undefined && note === undefined)) return this.#onSaved?.();
+
     const number = record.decisions + (note === undefined ? 0 : 1);
     const entry = {
       name: this.#name,
@@ -168,6 +178,7 @@ export class ComponentRunner implements Runner {
       (one) => one !== undefined,
     );
     this.#isCommitting = true;
+
     this.#owner.commit({ ...record, decisions: number }, writes, (isCommitted) => {
       this.#isCommitting = false;
       if (isCommitted && this.#unsaved === unsaved) this.#unsaved = undefined;

@@ -34,12 +34,14 @@ export class Damper {
     const isSafe = wanted === this.#rules.safe;
     const isDue = this.count(output, wanted) && cooldownLeftIn(state, nowMs) === 0;
     if (wanted === output || !(isSafe || isDue)) return { kind: 'wait' };
+
     const isOpposite = !isSafe && previous !== output && directionOf(output, wanted) === directionOf(output, previous);
     const reversalsMs = state.reversalsMs.filter((atMs) => nowMs - atMs < adviceMs);
     if (isReversal(nowMs, isOpposite ? changedMs : undefined, reversalMs)) reversalsMs.push(nowMs);
     this.reset();
     if (isOscillating(reversalsMs.length))
       return { kind: 'oscillates', state: { ...state, reversalsMs: [], advisesUntilMs: nowMs + adviceMs } };
+
     const damping = { changedMs: nowMs, cooldownMs: cooldownMs * backoffFactor(reversalsMs.length), reversalsMs };
     return { kind: 'change', state: { ...state, ...damping, output: wanted, previous: output } };
   }

@@ -85,12 +85,15 @@ export const nameAdvice = 'up to 64 letters, digits, dots, dashes and underscore
 /** Returns a sentence that names the first invalid field of a definition; undefined if all are valid. */
 export function problemOfDefinition(definition: unknown): string | undefined {
   if (!isObject(definition)) return 'the definition must be an object';
+
   const problem = problemIn(definition, fields, '');
   if (problem !== undefined) return problem;
+
   const { damping = {}, attributes = {} } = definition as Record<string, Record<string, unknown> | undefined>;
   const names = Object.keys(attributes);
   const invalid = names.find((name) => !namePattern.test(name));
   if (invalid !== undefined) return `the name of attributes.${invalid} must have ${nameAdvice}`;
+
   const attributeFields = Object.fromEntries(names.map((name) => [name, anAttribute]));
   return problemIn(damping, dampingFields, 'damping.') ?? problemIn(attributes, attributeFields, 'attributes.');
 }

@@ -30,6 +30,7 @@ export function inspect(id: string, holder: string, request: InspectionRequest, 
   const nodes: NodeReport[] = [];
   let found = 0;
   let error: string | undefined;
+
   for (const system of systems) {
     const selected = select(system, request);
     if (!selected.ok) error = selected.error;
@@ -38,6 +39,7 @@ export function inspect(id: string, holder: string, request: InspectionRequest, 
     nodes.push(...selected.value.nodes);
     if (request.value !== undefined) writes.push(...selected.value.nodes.flatMap(writeOf));
   }
+
   const key = responseKey(id, holder);
   const whole = putJson(key, { found, nodes: nodes.slice(0, nodesShownMax), error } satisfies InspectionResponse);
   const response = whole.value.length <= responseBytesMax ? whole : putJson(key, { found, nodes: [], error });
@@ -47,13 +49,16 @@ export function inspect(id: string, holder: string, request: InspectionRequest, 
 function select(system: System, { path, value }: InspectionRequest): ReturnType<typeof findNodes> {
   const before = findNodes(system, path);
   if (value === undefined || !before.ok || before.value.found === 0) return before;
+
   const set = setAttributes(system, path, value);
   if (!set.ok) return set;
+
   // The path may select by the old value, so the nodes are read again by their own paths.
   const nodes = before.value.nodes.flatMap((node) => {
     const again = findNodes(system, queryFor(node));
     return again.ok ? again.value.nodes : [];
   });
+
   return { ok: true, value: { found: set.value, nodes } };
 }
 

@@ -40,12 +40,14 @@ export class Lease {
     const expiry = { kind: 'after', afterMs: this.#leaseMs } as const;
     this.#host.call({ ...putJson(leaseKey(this.id), true), when, expiry }, (answer) => {
       if (this.#isEnded) return;
+
       const isRenewed = answer?.kind === 'ok';
       if (isRenewed) this.#renewedMs = sentMs;
       if (answer?.kind === 'notDone') {
         this.id = this.#newId();
         this.#renewedMs = undefined;
       }
+
       const everyMs = this.#leaseMs / renewalsPerLease;
       this.#cancel = this.#host.after(isRenewed ? everyMs : everyMs / 10, () => this.renew());
       done(isRenewed);

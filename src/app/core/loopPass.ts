@@ -62,9 +62,11 @@ export class LoopPasses {
     const plan = this.#plan(pass);
     const step = plan && this.#act(plan, pass);
     if (step === undefined || step.ok) return step?.value;
+
     const fallback = this.#fail(pass.state, step.error);
     const safeStep = fallback && this.#act(fallback, pass);
     if (safeStep === undefined || safeStep.ok) return safeStep?.value;
+
     // Not even the safe output can be applied, so only the problem is recorded.
     const state = { ...pass.state, problem: printable(step.error) };
     return pass.state.problem === '' ? this.#step({ state, kind: 'failed', reason: step.error }, pass, []) : undefined;
@@ -73,8 +75,10 @@ export class LoopPasses {
   #plan(pass: Pass): Plan | undefined {
     const { state, measured, nowMs } = pass;
     if (measured === 'held') return this.#toSafe(state, 'done', 'the loop is held');
+
     const decided = measured.ok ? this.#decide(measured.value, pass) : measured;
     if (!decided.ok) return this.#fail(state, decided.error);
+
     const { wanted, figures } = decided.value;
     const sound = { ...state, problem: '' };
     const plan = nowMs < state.advisesUntilMs ? this.#advise(sound, wanted) : this.#change(sound, wanted, nowMs);
@@ -91,6 +95,7 @@ export class LoopPasses {
         if (!accepted.ok) return failure(`invalid attribute ${name}: ${accepted.error}`);
         settings[name] = accepted.value;
       }
+
       const wanted: unknown = this.#rules.decide(measurement, pass.state.output, settings);
       if (dropIfPromise(wanted)) return failure('decide must not be async. Use measure for work that takes time');
       if (!isOutput(wanted)) return failure(`decide returned ${shown(wanted)}, not a short string or a finite number`);
@@ -105,6 +110,7 @@ export class LoopPasses {
     const verdict = this.#damper.judge(state, wanted, nowMs);
     if (verdict.kind === 'wait') return undefined;
     if (verdict.kind === 'change') return { state: verdict.state, kind: 'done', reason: '' };
+
     const output = this.#rules.safe ?? state.output;
     return {
       state: { ...verdict.state, output },
@@ -137,6 +143,7 @@ export class LoopPasses {
   #act(plan: Plan, pass: Pass): Result<Step, string> {
     const { output, isApplied } = plan.state;
     if (isApplied && output === pass.state.output) return success(this.#step(plan, pass, []));
+
     const tx = new Writes();
     try {
       const result: unknown = this.#rules.act(output, { tx, name: this.#name, token: pass.token });
@@ -144,6 +151,7 @@ export class LoopPasses {
     } catch (thrown) {
       return failure(`act failed: ${textOfThrown(thrown)}`);
     }
+
     return success(this.#step({ ...plan, state: { ...plan.state, isApplied: true } }, pass, tx.commands));
   }
 

@@ -56,9 +56,11 @@ export class LoopRunner implements Runner {
 
   onRecord({ isHeld, loop }: ComponentRecord): void {
     if (this.#isStopped) return;
+
     if (loop?.isApplied && this.#effect?.output !== loop.output) this.#startEffect(loop.output);
     // A hold and its end do not wait for the next period.
     if (isHeld === this.#wasHeld || this.#isBusy) return;
+
     this.#wasHeld = isHeld;
     this.#cancel();
     this.#cancel = this.#host.after(0, () => this.#tick());
@@ -90,10 +92,12 @@ export class LoopRunner implements Runner {
   #startEffect(output: Output): void {
     const { effect } = this.#program;
     if (effect === undefined) return;
+
     this.#effect?.abort();
     const problem = this.#effect?.output === output ? this.#effect.problem : undefined;
     const run: EffectRun = { output, abort: () => {}, isRunning: true, problem };
     this.#effect = run;
+
     run.abort = effect(
       output,
       this.token,
@@ -107,8 +111,10 @@ export class LoopRunner implements Runner {
     const beganMs = this.#host.nowMs();
     const record = this.#owner.current()?.record;
     if (record === undefined) return this.#retry();
+
     if (this.#effect?.problem !== undefined && !this.#effect.isRunning) this.#startEffect(this.#effect.output);
     if (record.isHeld) return this.#finish('held', beganMs);
+
     const limitMs = Math.max(measureMsMin, this.#program.rules.everyMs);
     let isOver = false;
     const end = (measured: Result<unknown, string>): void => {
@@ -116,10 +122,12 @@ export class LoopRunner implements Runner {
       this.#cancel();
       this.#finish(measured, beganMs);
     };
+
     const cancelTimer = this.#host.after(limitMs, () => end(failure(`measure took more than ${limitMs} ms`)));
     const abort = this.#program.measure((result) =>
       end(result.ok ? result : failure(`measure failed: ${result.error}`)),
     );
+
     this.#cancel = () => {
       isOver = true;
       cancelTimer();
@@ -130,6 +138,7 @@ export class LoopRunner implements Runner {
   #finish(measured: Pass['measured'], beganMs: number): void {
     const current = this.#owner.current();
     if (current === undefined) return this.#retry();
+
     const { view, record } = current;
     const effectProblem = this.#effect?.problem;
     const step = this.#passes.next({
@@ -141,6 +150,7 @@ export class LoopRunner implements Runner {
       attribute: (name) => view.attributeOf(this.#name, name),
     });
     if (step === undefined) return this.#wait(beganMs);
+
     const decision = { ...step.decision, by: instanceOf(record.holder) };
     const writes = [...step.writes, putJson(decisionKey(this.#name, decision.number), decision)];
     this.#isBusy = true;

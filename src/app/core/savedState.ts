@@ -43,6 +43,7 @@ export function saveOf(
   const bytes = attempt(() => putJson('', packed).value.length);
   if (bytes === undefined) return failure('its state is not JSON');
   if (bytes > stateBytesMax) return failure(`its state has ${bytes} bytes, and the limit is ${stateBytesMax}`);
+
   const lineage = lineageOf(definition);
   const forms = [packed];
   for (const { upgrade } of lineage.slice(0, formsMax - 1)) {
@@ -53,6 +54,7 @@ export function saveOf(
     if (upgrade === undefined || !isValid) break;
     forms.push({ ...packed, definition: upgrade.from.name, version: upgrade.from.version, state });
   }
+
   return success(
     putJson(stateKey(name), { forms, versions: lineage.map(({ version }) => version) } satisfies SavedState),
   );
@@ -91,11 +93,13 @@ function formFor(definition: AnyDefinition, value: unknown): Result<Packed<unkno
   const { forms, versions } = (value ?? {}) as Partial<SavedState>;
   if (!Array.isArray(forms) || !Array.isArray(versions) || forms.length === 0 || forms.includes(null))
     return failure({ text: 'its stored state is invalid', isRollback: false });
+
   const known = lineageOf(definition);
   const form = forms.find((one) =>
     known.some(({ name, version }) => name === one.definition && version === one.version),
   );
   if (form !== undefined) return success(form);
+
   const written = `${forms[0].definition} ${forms[0].version}`;
   const wanted = `${definition.name} ${definition.version}`;
   const isRollback = versions.includes(definition.version) && forms[0].definition === definition.name;

@@ -35,12 +35,14 @@ export function simulateLoops({ loops, durationMs, seed = 1, advance, measure }:
   const running = Object.entries(loops).map(([name, rules]) => {
     return { name, rules, passes: new LoopPasses(name, rules), state: initialState(rules), decisions: 0, dueMs: 0 };
   });
+
   const decisions: LoopDecision[] = [];
   for (let beforeMs = 0, atMs = 0; atMs < durationMs; ) {
     const context = { atMs, values, random };
     advance?.(atMs - beforeMs, context);
     for (const loop of running) {
       if (loop.dueMs > atMs) continue;
+
       loop.dueMs += loop.rules.everyMs;
       const attribute = (name: string): unknown => values.get(attributeKey(`${loop.name}/@${name}`));
       const measured = measurementOf(() => measure(loop.name, context));
@@ -53,14 +55,17 @@ export function simulateLoops({ loops, durationMs, seed = 1, advance, measure }:
         attribute,
       });
       if (step === undefined) continue;
+
       loop.state = step.state;
       loop.decisions++;
       decisions.push({ ...step.decision, by: 'simulation' });
       for (const write of step.writes) apply(values, write);
     }
+
     beforeMs = atMs;
     atMs = Math.min(...running.map(({ dueMs }) => dueMs));
   }
+
   return decisions;
 }
 

@@ -31,6 +31,7 @@ export function parsePolicy(text: string): Result<GivenSettings, readonly Proble
   const unixText = text.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n');
   const { settings, problems: own, lines } = read(unixText);
   if (own.length === 0) return success(settings);
+
   // Lookalikes make the parser report problems that the reader of the document cannot see.
   const { plain, found } = withoutLookalikes(unixText);
   const named = found.map(({ at, problem }) => ({ at, describe: () => problem }));
@@ -39,6 +40,7 @@ export function parsePolicy(text: string): Result<GivenSettings, readonly Proble
     const { line, col: column } = lines.linePos(at);
     return { line, column, text: describe() };
   });
+
   return failure(problems);
 }
 
@@ -92,6 +94,7 @@ class PolicyReader {
       const field = fieldNamed(name);
       if (this.#places.has(name)) this.#report(at, () => `${quoted(name)} is there twice. Remove one of them.`);
       this.#places.set(name, at);
+
       if (field !== undefined) this.#readValue(...field, node, startOf(value ?? key));
       else if (group === '' && groups.includes(name)) this.#readGroup(name, node);
       else if (!this.#isMisread) this.#report(at, () => unknownName(name));
@@ -107,11 +110,13 @@ class PolicyReader {
   #checkBackup(): void {
     const names = [...this.#places.keys()].filter((name) => name.startsWith('backup.'));
     if (names.length === 0 || this.#isMisread) return;
+
     const at = this.#places.get('backup') ?? this.#places.get(names[0]!)!;
     for (const { name, notation } of [fields['backup.folder'], fields['backup.keep']]) {
       if (!this.#places.has(name))
         this.#report(at, () => `${name} is missing. Regular backups need it: ${notation.allowed}.`);
     }
+
     if (!this.#places.has(fields['backup.everyMs'].name)) this.#values.set('backup.everyMs', backupEveryMs);
   }
 
@@ -121,6 +126,7 @@ class PolicyReader {
     const cellBytesMax = Number(this.#values.get('cellBytesMax') ?? defaultSettings.cellBytesMax);
     const most = mergeBytesLimit({ cellBytesMax });
     if (isInvalid || mergeBytes === undefined || Number(mergeBytes) <= most) return;
+
     const merge = fields.mergeBytesMax;
     const split = fields.cellBytesMax;
     const said = `${merge.notation.print(mergeBytes)} is more than half of ${split.name}, ${split.notation.print(cellBytesMax)}`;
@@ -160,6 +166,7 @@ function unknownName(name: string): string {
 function invalidValue({ name, notation }: Field, node: Node | null): string {
   const text = textOf(node).trim();
   if (text === '') return `${name} has no value. Use ${notation.allowed}, or remove the line.`;
+
   const plain = text.replace(/(?<=\d),(?=\d{3}(?!\d))/g, '').replace(/(?<=\d),(?=\d)/g, '.');
   const comma = plain === text ? '' : 'A number has no comma: the decimal separator is a point. ';
   const guess = notation.parse(plain) === undefined ? notation.guess(plain) : plain;

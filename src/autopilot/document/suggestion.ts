@@ -43,6 +43,7 @@ function plain(name: string): string {
 function distanceWithin(a: string, b: string): number | undefined {
   const most = Math.floor(Math.max(a.length, b.length) / 3);
   if (Math.abs(a.length - b.length) > most) return undefined;
+
   const rows = [Array.from({ length: b.length + 1 }, (_, i) => i)];
   for (let i = 1; i <= a.length; i++) {
     const above = rows[i - 1] ?? [];
@@ -55,6 +56,7 @@ function distanceWithin(a: string, b: string): number | undefined {
     }
     rows.push(row);
   }
+
   const distance = rows[a.length]![b.length]!;
   return distance <= most ? distance : undefined;
 }

@@ -32,6 +32,7 @@ export function replay(minutes: readonly Minute[], settings: Settings, replicas:
   const lastMs = new Map<string, number>();
   const memories = new Map<PeerId, { highTicks: number; isRelieving: boolean }>();
   const history = new PeerHistory();
+
   for (const round of roundsOf(minutes)) {
     const present = round.map(({ peer, zone, host, load }) => ({ id: peer, zone, host, isAlive: true, load }));
     const peers = history.observe(present, settings.diskMax, round[0]!.atMs);
@@ -44,6 +45,7 @@ export function replay(minutes: readonly Minute[], settings: Settings, replicas:
         const { proposal } = restraint?.reason === 'off' ? { proposal: undefined } : decide(loop, snapshot);
         const name = proposal === undefined ? '' : nameOfAction(proposal.action);
         if (proposal === undefined || minute.atMs - (lastMs.get(name) ?? 0) < sameMs) continue;
+
         lastMs.set(name, minute.atMs);
         const { name: loopName, axis } = loop;
         const isAdvice = restraint !== undefined;
@@ -51,6 +53,7 @@ export function replay(minutes: readonly Minute[], settings: Settings, replicas:
       }
     }
   }
+
   return found;
 }
 
@@ -74,6 +77,7 @@ function snapshotOf(
 ): Snapshot {
   const self = peers.find(({ id }) => id === minute.peer)!;
   before.isRelieving = relieved(before.isRelieving, minute.load.diskUsed);
+
   const all = round.flatMap(({ peer, cells }) => cells.map((cell) => ({ cell, leader: peer })));
   const here = all.filter(({ cell }) => cell.members.includes(minute.peer));
   const cells = here.map(({ cell, leader }) => cellOf(cell, leader === minute.peer));
@@ -93,6 +97,7 @@ function snapshotOf(
     ports,
   };
   const balance = balanceOf({ ...rest, memory: memoryOf(0, before.isRelieving) });
+
   // A minute has several ticks.
   before.highTicks = balance.isHigh || balance.isPulled ? before.highTicks + ticksMin : 0;
   return { ...rest, memory: memoryOf(before.highTicks, before.isRelieving) };

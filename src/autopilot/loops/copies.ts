@@ -22,8 +22,10 @@ interface Target {
 function targetOf(snapshot: Snapshot): Target {
   const { copies, diskMax } = snapshot.settings;
   if (copies !== 'auto') return { replicas: copies, evidence: { policy: copies } };
+
   const present = snapshot.manager?.replicas ?? usualReplicas;
   if (present >= manyPeers) return shortageOf(snapshot) ?? { replicas: manyPeers, evidence: { auto: manyPeers } };
+
   const alive = snapshot.peers.filter(({ isAlive }) => isAlive);
   const grown = snapshot.cells.reduce((sum, { bytes }) => sum + bytes, 0) * (manyPeers / present - 1);
   const haveRoom = alive.every(({ load }) => (diskUsedWith(load, grown) ?? diskMax) < diskMax);

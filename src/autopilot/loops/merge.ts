@@ -29,10 +29,12 @@ const ifCalmForADay: Rule<Merge> = (snapshot, { cell, into }) => {
   const upper = cellIn(snapshot, cell)!.load;
   const neededMs = upper.dayMax < idleCellShare ? idleKnownMs : rememberedMs;
   if (upper.knownMs < neededMs) return held('unknownPast', { knownMs: upper.knownMs, neededMs });
+
   const load = upper.dayMax + (cellIn(snapshot, into)?.load.dayMax ?? 0);
   const most = snapshot.settings.loadMax / 4;
   const commands = upper.commandsPerSecond + (cellIn(snapshot, into)?.load.commandsPerSecond ?? 0);
   if (load >= most) return held('loaded', { load, most });
+
   const commandsMax = snapshot.settings.cellCommandsMax / 2;
   return commands < commandsMax ? undefined : held('manyCommands', { commands, most: commandsMax });
 };

@@ -138,6 +138,7 @@ export function holdUnlessLower(snapshot: Snapshot, to: string, share: number): 
 export const ifCoreIsFree: Rule = ({ self, peers }, action) => {
   const target = 'to' in action ? peers.find(({ id }) => id === action.to) : undefined;
   if (target === undefined || target.host !== self.host || target.zone !== self.zone) return undefined;
+
   const busy = peers
     .filter(({ host, zone }) => host === self.host && zone === self.zone)
     .reduce((sum, { load }) => sum + (load?.fast ?? 0), 0);

@@ -31,11 +31,13 @@ function hasTooManyCommands(snapshot: Snapshot, cell: string): boolean {
 /** Several cells cost more than one, so a split for load must free an overloaded peer, or be asked for. */
 const ifBusy: Rule<Split> = (snapshot, action) => {
   if (action.for !== 'load' || hasTooManyCommands(snapshot, action.cell)) return undefined;
+
   const load = loadOf(snapshot, cellIn(snapshot, action.cell)!.load);
   const { own, mean, isHigh } = balanceOf(snapshot);
   const needed = snapshot.settings.loadMax;
   if (own <= needed) return held('calm', { load, own, needed });
   if (!isHigh) return held('balanced', { own, mean });
+
   const most = (own - mean) / (1 + movedGainMin);
   return load > most ? undefined : held('movable', { load, most });
 };
@@ -70,6 +72,7 @@ export const splitLoop: Loop<Split> = {
   weigh: (snapshot, action) => {
     const { bytes, load } = cellIn(snapshot, action.cell)!;
     if (action.for === 'bytes') return { gain: bytes, evidence: { bytes }, expected: { bytes: bytes / 2 } };
+
     const measured = { load: load.fast, commandsPerSecond: load.commandsPerSecond };
     if (hasTooManyCommands(snapshot, action.cell))
       return {
@@ -77,6 +80,7 @@ export const splitLoop: Loop<Split> = {
         evidence: { ...measured, commandsMax: snapshot.settings.cellCommandsMax },
         expected: {},
       };
+
     const own = loadOf(snapshot, snapshot.own);
     const evidence = { ...measured, own };
     return { gain: load.fast, evidence, expected: { own: own - load.fast / 2 } };

@@ -20,9 +20,11 @@ export function effectiveSettings(policy: GivenSettings, options: GivenSettings)
       sources.set(path, source);
     }
   }
+
   const merged = { ...defaultSettings, ...unflatten(values) } as Settings;
   const mergeBytesMax = mergeBytesLimit(merged);
   if (merged.mergeBytesMax <= mergeBytesMax) return { settings: merged, values, sources };
+
   values.set('mergeBytesMax', mergeBytesMax);
   sources.set('mergeBytesMax', sources.get('cellBytesMax') ?? 'default');
   return { settings: { ...merged, mergeBytesMax }, values, sources };

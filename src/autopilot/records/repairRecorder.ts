@@ -24,14 +24,17 @@ export class RepairRecorder {
     const evidence = { lost: lost.length, leaving: leaving.length, copies: replicas };
     let open: OpenDecision | undefined;
     let isCommitted: boolean | undefined;
+
     const record = (): void => {
       if (isCommitted === true) open?.update('done');
       if (isCommitted === false) open?.update('failed', { failure: 'another change of the cell came first' });
     };
+
     this.#log.begin({ name: 'repair', axis: 'heal' }, { action, evidence, expected: {} }, 'begun', (opened) => {
       open = opened;
       record();
     });
+
     this.#await(change, outcomeMsMax, (outcome) => {
       isCommitted = outcome;
       record();

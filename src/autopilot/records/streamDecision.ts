@@ -23,10 +23,12 @@ export function causeOfStreamAction(
     return action.after > action.before
       ? `${(100 * late).toFixed(1)} % of the pieces were late, and the goal is ${percent(most)}`
       : `at most ${percent(most)} of the pieces were late for a minute`;
+
   if (action.kind === 'admit')
     return tightens
       ? `${action.peer} used ${percent(used)} of its egress budget`
       : `all peers used less than half of their egress budget for a minute`;
+
   if (lost) return `${action.from} does not answer any more`;
   if (action.role === 'coordinator') return `${action.from} ingests the stream`;
   return `${action.from} cannot ${action.role === 'ingest' ? 'run ffmpeg' : 'store the file'}`;

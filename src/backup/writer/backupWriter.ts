@@ -36,9 +36,11 @@ export async function writeBackup(
   const opened = await openRecords(entry);
   const isMissing = typeof opened === 'string';
   const streams: CellStream[] = isMissing ? [] : [opened];
+
   try {
     const source = await openSource(entry);
     streams.push(...source.cells);
+
     // The level is read after the cells are pinned, so no stream can be older than it.
     const mayHaveStreams = (await entry.status()).featureLevel >= levelWithScripts;
     const writer = new PieceWriter();
@@ -47,6 +49,7 @@ export async function writeBackup(
       await sink.write(bytesOfText(mayHaveStreams ? archiveMagicWithStreams : magic));
       await put({ kind: 'system', systemId, createdMs: Date.now(), version });
     };
+
     await writeRecords(isMissing ? [] : opened.pieces, begin, put);
     const total = await writeCells(source, put, onAmount);
     const warning = isMissing ? `It has no records of the system, such as the policy: ${opened}.` : undefined;
@@ -78,15 +81,18 @@ async function writeCells(source: Source, put: Put, onAmount: (amount: Amount) =
   let keys = 0;
   let bytes = 0;
   let before: Promise<void> = Promise.resolve();
+
   await drain(source, (piece) => {
     const amount = amountIn(piece);
     keys += amount.keys;
     bytes += amount.bytes;
     onAmount(amount);
+
     // Strictly in order: the checksum of each record continues that of the previous one.
     before = before.then(() => put(piece));
     return before;
   });
+
   await put({ kind: 'end', cells: source.cells.length, keys, bytes });
   return { keys, bytes };
 }

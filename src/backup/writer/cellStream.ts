@@ -45,18 +45,21 @@ async function pinned(cell: string, leader: PeerReport, ask: PeerFetch): Promise
   const response = await ask(leader, path, { signal: use.signal }).finally(() => clearTimeout(late));
   if (response.status === otherSystemStatus)
     return `another system answers at ${leader.http}, the address of the leader of cell ${cell}`;
+
   if (!response.ok || response.body === null) {
     const refusal = await refusalIn(response);
     // One peer may also answer 403 for a host name that it does not know.
     if (response.status === 403 && refusal.startsWith('User ')) throw new Forbidden(refusal);
     return refusal.replace(/\.$/, '');
   }
+
   const pieces = piecesOf(response.body, cell);
   const first = await pieces.next();
   if (first.done || first.value.kind !== 'cell') {
     close();
     return `cell ${cell} was not sent from its beginning`;
   }
+
   const { to } = first.value.cell;
   return { cell: { ...first.value.cell, to: userEnd(to) }, pieces, close };
 }

@@ -52,10 +52,12 @@ async function untilOpen<T extends object>(
     const opened = await open(await entry.status());
     const waitedMs = performance.now() - beganMs;
     if (typeof opened !== 'string' || waitedMs > cellOpenMsMax) return opened;
+
     if (waitedMs > silentMsMax && opened !== told) {
       entry.onWait(opened);
       told = opened;
     }
+
     await pause(openAgainMs);
   }
 }
@@ -63,12 +65,14 @@ async function untilOpen<T extends object>(
 async function openAll(report: StatusReport, entry: SystemEntry): Promise<Source | string> {
   const stuck = report.cells.map(lackOf).find((reason) => reason !== undefined);
   if (stuck !== undefined) return stuck;
+
   const beganMs = performance.now();
   const open = openerOf(report, entry);
   const opened = await Promise.all(report.cells.map(open));
   const cells = opened.filter((one) => typeof one !== 'string');
   const trouble = opened.find((one) => typeof one === 'string') ?? gapOf(cells);
   if (trouble === undefined) return { cells, spreadMs: performance.now() - beganMs };
+
   for (const { close } of cells) close();
   return trouble;
 }

@@ -89,11 +89,14 @@ export class CatchUp {
    */
   fetch(source: Address): void {
     if (this.#install !== undefined) return;
+
     const timeoutMs = source === this.#source ? resendMs : tickMs;
     if (this.#requestedMs !== undefined && this.#context.nowMs() - this.#requestedMs < timeoutMs) return;
+
     this.#source = source;
     if (this.#requestedMs === undefined) this.#waitsSinceMs = this.#context.nowMs();
     this.#requestedMs = this.#context.nowMs();
+
     const { chosen } = this.#host;
     this.#context.reply(source, { ...this.#header(), kind: 'fetch', chosen });
   }
@@ -105,6 +108,7 @@ export class CatchUp {
 
   onChosen(from: Address, { first, entries }: MessageOf<'chosen'>): void {
     if (this.#install !== undefined) return;
+
     this.#requestedMs = undefined;
     const known = this.#host.chosen;
     const skipped = known + 1 - first;
@@ -115,15 +119,19 @@ export class CatchUp {
 
   onSnapshot(from: Address, { transfer, checkpoint: bytes }: MessageOf<'snapshot'>): void {
     if (this.#install !== undefined) return;
+
     const parsed = parse(checkpointRow, copyBytes(bytes));
     if (!parsed.ok || (this.#host.hasState && parsed.value.index <= this.#host.chosen)) return;
+
     const checkpoint = parsed.value;
     // A snapshot from before a split that is known here. The upper part may have its own replica here, so wait for a
     // later snapshot from another source.
     const { epoch } = this.#host.config;
     if (!isWithin(checkpoint.config, this.#host.config) && checkpoint.config.epoch <= epoch) return;
+
     const slotLayout = this.#context.slotFor(checkpoint.config);
     if (slotLayout === undefined) return;
+
     this.#requestedMs = undefined;
     const ranges = this.#context.stateRanges(this.#host.cell, rangeOfConfig(checkpoint.config));
     const install = {
@@ -137,9 +145,11 @@ export class CatchUp {
       commits: 0,
     };
     this.#install = { ...install, pulledMs: undefined, isComplete: false };
+
     const mark = this.#host.beginInstall();
     const rows =
       mark === undefined ? [] : [{ key: checkpointKey(mark.config.cell), value: encode(checkpointRow, mark) }];
+
     // The snapshot is written beside the current state. An earlier one may have left incomplete rows there (CELL-16).
     this.#commit(this.#install, rangesInSlot(slotLayout, ranges), rows);
     this.#pull(this.#install);
@@ -150,6 +160,7 @@ export class CatchUp {
     const install = this.#install;
     if (install === undefined || install.source !== from || install.transfer !== message.transfer) return;
     if (message.range !== install.range || message.after !== install.after || install.pulledMs === undefined) return;
+
     install.pulledMs = undefined;
     const rows = message.rows.map(({ key, value }) => ({ key, value: copyBytes(value) }));
     if (rows.length > 0) this.#commit(install, [], rowsInSlot(install.slotLayout, rows));
@@ -159,6 +170,7 @@ export class CatchUp {
       install.range++;
       install.after = '';
     }
+
     reachFailpoint(this.#context.world.log, 'snapshot/2 rows came');
     this.#proceed(install);
   }
@@ -185,6 +197,7 @@ export class CatchUp {
       else if (now - install.pulledMs >= resendMs) this.#retry(install, other);
       return;
     }
+
     const source = other ?? this.#source;
     if (this.#requestedMs !== undefined && now - this.#requestedMs >= resendMs && source !== undefined)
       this.fetch(source);
@@ -237,11 +250,13 @@ export class CatchUp {
   #complete(install: Install): void {
     assert(install.range === install.ranges.length, 'CELL-16: a state is replaced by an incomplete snapshot');
     reachFailpoint(this.#context.world.log, 'snapshot/3 complete');
+
     const { rowSlots } = this.#context;
     const { slotLayout } = install;
     // Cells that this one has absorbed are removed in the same commit: a disk has either them or this cell.
     const displaced = this.#context.replacedBy(install.checkpoint.config);
     if (displaced === undefined) return this.#abandon(install);
+
     const { row, needless } = this.#host.afterInstall(install.checkpoint);
     const { cell } = row.config;
     const checkpoint = { key: checkpointKey(cell), value: encode(checkpointRow, row) };
@@ -251,12 +266,14 @@ export class CatchUp {
       slotRow(cell, slotLayout),
     ];
     const clear = [...this.#host.rows.on(rowSlots.active)];
+
     for (const replica of displaced) {
       replica.close();
       const { clear: ranges, rows: marks } = replica.applier.rows.rowsForRemoval();
       clear.push(...ranges);
       rows.push(...marks);
     }
+
     this.#host.commitInstalled(clear, rows, () => {
       this.#install = undefined;
       this.snapshotsInstalled++;

@@ -38,9 +38,11 @@ export class CatchUpPoller {
     const { hasState, catchUp } = this.#applier;
     const needsNothing = hasState && this.#acceptor.isMember() && !this.#applier.mergeApplier.isStalled;
     if (needsNothing || catchUp.isInstalling) return;
+
     const now = this.#context.world.clock.monotonicMs();
     // A source has news at every tick. Without one the only question is whether this copy may be deleted.
     if (this.source === undefined && now - this.#requestedMs < settleMs) return;
+
     this.#requestedMs = now;
     const to = this.#isTurn(now) ? this.#turn() : this.next();
     if (to !== undefined) catchUp.fetch(to);

@@ -80,14 +80,17 @@ export class CatchUpServer {
   send(to: Address, peer: PeerId, epoch: number, chosen: number): boolean {
     const { log, chosen: upTo } = this.#acceptor;
     if (epoch === 0 || chosen + 1 < log.first) return this.#offer(to, peer);
+
     this.#end(peer);
     this.#lagging.delete(peer);
+
     const entries = chosen >= upTo ? [] : log.slice(chosen + 1, upTo, chunkBytesMax);
     if (chosen + entries.length >= upTo) this.#followers.delete(peer);
     // A peer that repeats the same request makes no progress, and the log is not kept for it: its disk may be full for
     // hours.
     else if (this.#followers.get(peer)?.chosen !== chosen)
       this.#followers.set(peer, { chosen, requestedMs: this.#context.nowMs() });
+
     this.#context.reply(to, { ...this.#acceptor.header(), kind: 'chosen', first: chosen + 1, entries });
     return true;
   }
@@ -103,10 +106,12 @@ export class CatchUpServer {
       this.#context.reply(to, { ...this.#acceptor.header(), kind: 'expired', transfer: pull.transfer });
       return;
     }
+
     const now = this.#context.nowMs();
     transfer.usedMs = now;
     transfer.isPulled = true;
     if (transfer.rest !== undefined) return;
+
     // A copy that no one waits for takes a part of the time only, however long a chunk takes here and at the receiver.
     const restMs = this.#isSpare(pull.from) ? Math.min((now - transfer.sentMs) * spareRestTimes, spareRestMsMax) : 0;
     if (restMs === 0) this.#sendRows(to, pull, transfer);
@@ -119,12 +124,14 @@ export class CatchUpServer {
     const rest = after === '' ? range : { from: keyAfter(after), to: range.to };
     const limit = { rowsMax: chunkRowsMax, bytesMax: this.#isSpare(from) ? spareChunkBytes : chunkBytesMax };
     const page = scanSlot(transfer.slot, transfer.snapshot, rest, limit);
+
     if (page === 'damaged') {
       this.#end(from);
       this.#silentUntilMs = this.#context.nowMs() + snapshotIdleMs;
       this.#context.reply(to, { ...this.#acceptor.header(), kind: 'expired', transfer: id });
       return;
     }
+
     transfer.sentMs = this.#context.nowMs();
     const { rows, more } = page;
     this.#context.reply(to, {
@@ -148,6 +155,7 @@ export class CatchUpServer {
   #timelyTransfer(peer: PeerId): Transfer | undefined {
     const transfer = this.#transfers.get(peer);
     if (transfer === undefined || !this.#isLate(transfer)) return transfer;
+
     const text = () =>
       `cell ${this.#acceptor.config.cell}: more was written than memory holds while ${peer} fetched a copy, which begins anew; ` +
       'if that goes on, split the cell';
@@ -183,12 +191,15 @@ export class CatchUpServer {
       this.#end(peer);
       transfer = undefined;
     }
+
     if (transfer === undefined && this.#mayOpen) {
       if (!this.#context.snapshotLimiter.begin(peer)) return false;
       transfer = this.#open(peer);
       if (transfer === undefined) this.#context.snapshotLimiter.end(peer);
     }
+
     if (transfer === undefined) return true;
+
     const { id, bytes } = transfer;
     this.#context.reply(to, { ...this.#acceptor.header(), kind: 'snapshot', transfer: id, checkpoint: bytes });
     return true;
@@ -215,13 +226,16 @@ export class CatchUpServer {
     const page = snapshot.scan({ from: rowKey, to: keyAfter(rowKey) }, { rowsMax: 1, bytesMax: chunkBytesMax });
     const row = page === 'damaged' ? undefined : page.rows[0];
     const parsed = row === undefined ? undefined : parse(checkpointRow, row.value);
+
     if (!parsed?.ok || parsed.value.status !== 'whole') {
       snapshot.close();
       return undefined;
     }
+
     const checkpoint = parsed.value;
     const ranges = this.#context.stateRanges(cell, rangeOfConfig(checkpoint.config));
     const bytes = must(row, 'a row was parsed').value;
+
     // A commit that changes the slot ends all transfers, so the current slot holds the rows of the snapshot.
     const slot = this.#context.rowSlots.active;
     const content = { snapshot, checkpoint, bytes, ranges, slot };

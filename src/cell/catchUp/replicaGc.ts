@@ -46,23 +46,27 @@ export class ReplicaGc {
   onFetch(from: Address, { from: peer, epoch, chosen }: MessageOf<'fetch'>): void {
     if (!this.#applier.hasState || this.#applier.mergeApplier.isUnderWay) return;
     if (epoch > this.#acceptor.epoch) return this.#applier.catchUp.fetch(from);
+
     const { leadership } = this.#host;
     // The peer has other entries in this epoch: the cell continued without it and without a majority
     // (quorumLossRecovery.ts).
     const { config, start } = this.#acceptor;
     const isAstray = epoch > 0 && epoch < config.epoch && chosen >= start - 1 && !isMember(config, peer);
     if (isAstray && leadership?.isLeading) return this.#settle(from);
+
     const isCurrent = epoch === this.#acceptor.epoch;
     if (isCurrent && leadership?.isFollower(peer)) {
       this.#applier.catchUpServer.onProgress(peer, chosen);
       return leadership.onFetch(peer, chosen);
     }
+
     if (leadership?.isLeading) {
       // This epoch has a leader, so a majority has everything. A peer that is no part of the epoch is not needed
       // (CELL-9). After a stop-sign only the next leader knows who belongs to the cell.
       if (leadership.stopSign === undefined && !this.#reconfigurer.isKnown(peer)) return this.#settle(from);
       this.#reconfigurer.onLearnerProgress(peer, epoch > 0, chosen);
     }
+
     if (!this.#applier.catchUpServer.send(from, peer, epoch, chosen)) this.#reconfigurer.onLearnerWaiting(peer);
   }
 
@@ -76,6 +80,7 @@ export class ReplicaGc {
     const { epoch: own, config } = this.#acceptor;
     const { mergeApplier, catchUp } = this.#applier;
     if (epoch < own || (epoch === own && this.#acceptor.isMember()) || mergeApplier.isUnderWay) return;
+
     // A snapshot may be on its way to the disk, and its rows must not arrive after the replica was deleted.
     if (catchUp.isInstalling) return;
     // The message is repeated if the snapshot that is arriving here does not replace this copy.

@@ -99,6 +99,7 @@ export class Acceptor {
     assert(compareBallots(ballot, this.#promise) > 0, 'CELL-2: a promise is about to be lowered or made twice');
     this.#promise = ballot;
     this.#isPromiseDurable = false;
+
     const position = this.#context.append({ kind: 'promise', cell: this.#config.cell, epoch: this.epoch, ballot });
     const { epoch } = this;
     this.#context.whenDurable(position, () => {
@@ -112,11 +113,13 @@ export class Acceptor {
   sync(ballot: Ballot, first: number, entries: readonly Entry[], then: (end: number) => void): void {
     assert(sameBallot(ballot, this.#promise), 'CELL-2: a log is accepted in a ballot that was not promised');
     assert(first <= this.#chosen + 1, 'CELL-3: a log is accepted over a gap');
+
     const skipped = this.#chosen + 1 - first;
     const kept = entries.slice(Math.max(0, skipped)).map(keptEntry);
     const from = this.#chosen + 1;
     this.#accepted = ballot;
     this.#durableEnd = 0;
+
     const position = this.#context.append({
       kind: 'sync',
       cell: this.#config.cell,
@@ -154,6 +157,7 @@ export class Acceptor {
       if (!sameEntry(this.log.get(first + same), entries[same]!)) break;
       same++;
     }
+
     const fresh = entries.slice(same).map(keptEntry);
     if (fresh.length > 0) this.#replace(first + same, fresh);
     this.#chosen = first + entries.length - 1;
@@ -248,15 +252,18 @@ export class Acceptor {
       this.choose(record.start - 1);
       return true;
     }
+
     if (record.epoch !== this.epoch) return false;
     if (record.kind === 'promise') {
       this.#raise(record.ballot);
       return true;
     }
+
     if (record.kind === 'sync') {
       this.#raise(record.ballot);
       this.#accepted = record.ballot;
     }
+
     return this.#replayEntries(record, position);
   }
 
@@ -270,6 +277,7 @@ export class Acceptor {
     const base = this.log.first - 1;
     const { first, entries } = record;
     if (first > this.log.end + 1) return false;
+
     // The record says so itself: the log may be longer now than it was then, because replay begins at a later
     // checkpoint.
     if (record.kind === 'learned' && record.isReplacing) this.#accepted = noBallot;
@@ -277,6 +285,7 @@ export class Acceptor {
     entries.forEach((entry, i) => {
       if (first + i > base) this.log.append(keptEntry(entry), position);
     });
+
     const chosen = record.kind === 'learned' ? first + entries.length - 1 : record.chosen;
     this.choose(Math.min(chosen, this.log.end));
     return true;
@@ -305,6 +314,7 @@ export class Acceptor {
     const { cell } = this.#config;
     const isReplacing = first <= this.log.end;
     if (isReplacing) this.#accepted = noBallot;
+
     const position = this.#context.append({ kind: 'learned', cell, epoch, first, isReplacing, entries });
     if (isReplacing) this.#settle(position);
     this.log.truncate(first - 1);

@@ -88,6 +88,7 @@ export class CellLog {
       if (bytes > bytesMax && entries.length > 0) break;
       entries.push(entry);
     }
+
     return entries;
   }
 

@@ -127,6 +127,7 @@ export class Election {
     if (nowMs - this.#lastRoundMs > roundLateMs) this.#patientUntilMs = nowMs + hearingMs;
     this.#stoodStillMs += Math.max(0, nowMs - this.#lastRoundMs - beatMs);
     this.#lastRoundMs = nowMs;
+
     let heardCount = 1;
     let best: Ballot = noBallot;
     for (const heard of this.#heard.values()) {
@@ -134,6 +135,7 @@ export class Election {
       heardCount++;
       if (heard.hasQuorum && compareBallots(heard.ballot, best) > 0) best = heard.ballot;
     }
+
     const hears = heardCount >= this.#majority;
     this.#hasQuorum = hears && mayLead;
     if (this.#hasQuorum && compareBallots(this.#ballot, best) > 0) best = this.#ballot;

@@ -58,9 +58,11 @@ export class Heartbeat {
     this.#notice(from, peer, beat);
     const isLeaders = beat.epoch === this.#acceptor.epoch && beat.promise.member === peer;
     if (!isLeaders || this.#applier.mayVote === 'no') return this.#beat(this.#vouches());
+
     if (sameBallot(beat.promise, this.#acceptor.accepted)) {
       this.#applier.applyUpTo(Math.min(beat.chosen, this.#acceptor.log.end));
     }
+
     const grants = beat.lease && this.#mayGrant(beat);
     if (grants) this.#host.granter.grant(peer);
     return this.#beat(grants);
@@ -71,11 +73,13 @@ export class Heartbeat {
     this.#notice(from, peer, beat);
     const { election, leadership } = this.#host;
     if (beat.epoch !== this.#acceptor.epoch || !isMember(this.#acceptor.config, peer)) return;
+
     election?.hear(peer, beat, this.#context.world.clock.monotonicMs());
     if (leadership === undefined) {
       if (beat.lease && beat.promise.member === peer) this.stalenessBound.confirmed(sentAt, beat.chosen);
       return;
     }
+
     leadership.clock.hear(peer, beat.wallMs);
     if (beat.lease && sameBallot(beat.promise, leadership.ballot)) leadership.lease.granted(peer, sentAt);
   }

@@ -47,12 +47,14 @@ export class HeartbeatRounds {
   onPong(from: Address, { from: peer, round, beats }: MessageOf<'pong'>): void {
     const sentAt = this.#begun.get(round);
     if (sentAt === undefined) return;
+
     for (const beat of beats) this.#replicas.get(beat.cell)?.heartbeat.onPong(from, peer, beat, sentAt);
     const { patienceMs } = this.#stalls;
     if (patienceMs > 0) {
       const nowMs = this.#world.clock.monotonicMs();
       for (const { cell } of beats) this.#replicas.get(cell)?.election?.expectLate(peer, patienceMs, nowMs);
     }
+
     const answered = new Set(beats.map(({ cell }) => cell));
     for (const [cell, replica] of this.#replicas) if (!answered.has(cell)) this.#inviteMember(replica, from, peer);
   }
@@ -85,6 +87,7 @@ export class HeartbeatRounds {
     this.#stalls.onRound(now.monotonicMs);
     this.#begun.set(++this.#round, now);
     this.#begun.delete(this.#round - roundsKept);
+
     const beats = new Map<PeerId, { to: Member; beats: Beat[] }>();
     for (const replica of this.#replicas.values()) {
       for (const member of replica.others) {
@@ -93,6 +96,7 @@ export class HeartbeatRounds {
         else known.beats.push(replica.heartbeat.ping());
       }
     }
+
     for (const { to, beats: list } of beats.values()) {
       const message = { kind: 'ping', from: this.#host.self, round: this.#round, beats: list } as const;
       this.#host.send(this.#host.addressOf(to), message);

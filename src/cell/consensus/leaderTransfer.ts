@@ -56,6 +56,7 @@ export class LeaderTransfer {
     const pending = this.#pending;
     if (pending === undefined) return this.#ask(by);
     if (pending.peer !== by) return;
+
     const { config } = this.#acceptor;
     const next = othersOf(config, this.#context.self).find(({ id }) => id !== by && !pending.declined.includes(id));
     this.#pending = next && { ...pending, peer: next.id, declined: [...pending.declined, by] };
@@ -78,13 +79,16 @@ export class LeaderTransfer {
   begin(): boolean {
     const { successor: heir } = this;
     if (heir === '') return false;
+
     this.#isLeaving = false;
     const { config } = this.#acceptor;
     const header = { cell: config.cell, epoch: config.epoch, from: this.#context.self };
     for (const member of othersOf(config, this.#context.self)) {
       this.#context.send(member, { ...header, kind: 'ahead', chosen: this.#applier.chosen });
     }
+
     if (heir === this.#context.self) return true;
+
     reachFailpoint(this.#context.world.log, 'lead/1 left');
     this.#pending = { peer: heir, epoch: config.epoch, untilMs: this.#context.nowMs() + takeOverMs, declined: [] };
     this.#ask(heir);

@@ -97,8 +97,10 @@ export class Leadership {
   onPromise(message: MessageOf<'promise'>): void {
     const follower = this.#followers.get(message.from);
     if (follower === undefined || this.#isOver || compareBallots(message.ballot, this.ballot) !== 0) return;
+
     const { isWhole, accepted, end, chosen, first, entries, wallMs } = message;
     this.clock.hear(message.from, wallMs);
+
     // The entries are a view of the message. They wait for a majority, so they are copied.
     const kept = this.#isLeading ? [] : entries.map(keptEntry);
     follower.promised = { isWhole, accepted, end, chosen, first, entries: kept };
@@ -110,8 +112,10 @@ export class Leadership {
   onAccepted(message: MessageOf<'accepted'>): void {
     const follower = this.#followers.get(message.from);
     if (follower === undefined || !this.#isLeading || compareBallots(message.ballot, this.ballot) !== 0) return;
+
     assert(message.upTo <= this.#acceptor.log.end, 'CELL-3: a follower accepted what its leader does not have');
     if (message.upTo <= follower.acked) return;
+
     follower.acked = message.upTo;
     follower.progressMs = this.#context.nowMs();
     this.#advanceChosen();
@@ -141,6 +145,7 @@ export class Leadership {
       assert(timeOfEntry(entry) >= this.clock.latestMs, 'CELL-12: log time goes back');
       this.clock.reached(timeOfEntry(entry));
     }
+
     this.#send(first, [entry]);
     // Send to the followers first, so that their disks and this one sync at the same time.
     this.#acceptor.accept([entry], (end) => this.#onOwnDurable(end));
@@ -193,8 +198,10 @@ export class Leadership {
   #tryLead(): void {
     const acceptor = this.#acceptor;
     if (this.#isOver || !acceptor.isPromiseDurable || compareBallots(acceptor.promise, this.ballot) !== 0) return;
+
     const promised = [...this.#followers.values()].filter(({ promised }) => promised?.isWhole);
     if (promised.length + 1 < this.#majority) return;
+
     let best: Follower | undefined;
     for (const follower of promised) if (this.#isAhead(follower, best)) best = follower;
     if (best?.promised === undefined) this.#lead(acceptor.log.end + 1, []);
@@ -227,6 +234,7 @@ export class Leadership {
     this.#isLeading = true;
     this.#acceptor.sync(this.ballot, Math.min(first, chosen + 1), kept, (end) => this.#onOwnDurable(end));
     this.#adoptedEnd = log.end;
+
     for (const follower of this.#followers.values()) {
       const known = follower.promised;
       assert(
@@ -234,6 +242,7 @@ export class Leadership {
         'CELL-4: a leader took over a log that lacks chosen entries',
       );
     }
+
     this.#scanAdoptedLog();
     for (const follower of this.#followers.values()) {
       if (follower.promised === undefined) continue;
@@ -241,6 +250,7 @@ export class Leadership {
       follower.promised = { ...follower.promised, entries: [] };
       this.sync(follower);
     }
+
     this.#host.onLeading();
   }
 
@@ -265,6 +275,7 @@ export class Leadership {
     const { log, chosen } = this.#acceptor;
     const first = follower.chosen + 1;
     follower.progressMs = this.#context.nowMs();
+
     // More is chosen than this leader ever proposed. So another one leads, which it cannot hear; the entries that it
     // fetches will show that.
     if (follower.chosen > log.end) return this.#host.fetchFrom(follower.member);
@@ -273,10 +284,12 @@ export class Leadership {
       this.#host.feed(follower.member, follower.chosen);
       return;
     }
+
     follower.isSynced = true;
     // A follower never acknowledges what it got by a snapshot. That part is chosen already, so this affects no count of
     // a majority.
     if (follower.acked > 0) follower.acked = Math.max(follower.acked, Math.min(follower.chosen, chosen));
+
     const entries = log.slice(first, log.end, Number.POSITIVE_INFINITY);
     this.#tell(follower, { ...this.#acceptor.header(), kind: 'sync', ballot: this.ballot, first, chosen, entries });
   }
@@ -289,6 +302,7 @@ export class Leadership {
       this.#prepare(follower);
       return;
     }
+
     const first = follower.acked + 1;
     const entries = log.slice(first, log.end, chunkBytesMax);
     this.#tell(follower, this.#acceptOf(first, entries));

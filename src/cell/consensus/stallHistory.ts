@@ -15,6 +15,7 @@ export class StallHistory {
     this.#roundMs = nowMs;
     if (gapMs > roundLateMs) this.#stalls.push({ atMs: nowMs, lastedMs: gapMs - beatMs });
     if (this.#stalls.length === 0) return;
+
     this.#stalls = this.#stalls.filter(({ atMs }) => nowMs - atMs < stallsKeptMs);
     const longestMs = Math.max(0, ...this.#stalls.map(({ lastedMs }) => lastedMs));
     this.patienceMs = this.#stalls.length < stallsMin ? 0 : Math.min(2 * longestMs, stallPatienceMsMax);

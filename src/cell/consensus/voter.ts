@@ -46,17 +46,20 @@ export class Voter {
   onPrepare(to: Address, message: MessageOf<'prepare'>): void {
     const { ballot } = message;
     if (this.#host.mayVote === 'no') return;
+
     const order = compareBallots(ballot, this.#acceptor.promise);
     if (order < 0) return this.#refuse(to);
     if (order === 0) {
       if (this.#acceptor.isPromiseDurable) this.#answer(to, message);
       return;
     }
+
     // A lease that was granted to another leader binds until it ends. The candidate asks again (CELL-6).
     if (this.#granter().blocks(ballot.member)) {
       this.leaseRefusals++;
       return;
     }
+
     this.#host.stepDown(ballot);
     this.#acceptor.promiseTo(ballot, () => this.#answer(to, message));
   }
@@ -66,10 +69,12 @@ export class Voter {
     if (!this.#isCurrent(to, ballot)) return;
     if (sameBallot(this.#acceptor.accepted, ballot)) return this.#extend(to, message);
     if (first > this.#acceptor.chosen + 1) return this.#host.fetch(to);
+
     this.#acceptor.sync(ballot, first, entries, (end) => {
       this.#acknowledge(to, ballot, end);
       this.#host.synced();
     });
+
     this.#choose(chosen);
   }
 
@@ -88,8 +93,10 @@ export class Voter {
   flush(): void {
     const ack = this.#ack;
     if (ack === undefined) return;
+
     this.#ack = undefined;
     if (!sameBallot(ack.ballot, this.#acceptor.accepted)) return;
+
     assert(ack.upTo <= this.#acceptor.durableEnd, 'CELL-1: entries are acknowledged before they are synced');
     const { cell, epoch, from } = this.#acceptor.header();
     this.#context.reply(ack.to, { kind: 'accepted', cell, epoch, from, ballot: ack.ballot, upTo: ack.upTo });
@@ -104,6 +111,7 @@ export class Voter {
     const { log } = this.#acceptor;
     // A gap: a message was lost. Appending after it would create a log that no leader has (CELL-3).
     if (first > log.end + 1) return this.#host.fetch(to);
+
     const known = log.end + 1 - first;
     if (known < entries.length) {
       const fresh = entries.slice(known).map(keptEntry);
@@ -113,6 +121,7 @@ export class Voter {
       // chosen.
       this.#acknowledge(to, ballot, this.#acceptor.durableEnd);
     }
+
     this.#choose(chosen);
   }
 
@@ -127,9 +136,11 @@ export class Voter {
   #choose(chosen: number): void {
     const upTo = Math.min(chosen, this.#acceptor.log.end);
     if (upTo <= this.#acceptor.chosen) return;
+
     this.#acceptor.choose(upTo);
     const { log } = this.#acceptor;
     const { applier } = this.#host;
+
     // No client waits for a follower to apply entries, and applying many at once costs less. The end of an epoch cannot
     // wait.
     const isMuch = log.bytesFrom(applier.state.applied.index + 1, appliedBytesMin) > appliedBytesMin;
@@ -139,9 +150,11 @@ export class Voter {
   #answer(to: Address, { ballot, accepted: theirs, end: theirEnd, chosen: theirChosen }: MessageOf<'prepare'>): void {
     const { accepted, chosen, log } = this.#acceptor;
     assert(this.#acceptor.isPromiseDurable, 'CELL-1: a promise is given before it is synced');
+
     const first = theirChosen + 1;
     const order = compareBallots(accepted, theirs);
     const isAhead = order > 0 || (order === 0 && log.end > theirEnd);
+
     // The candidate can append entries that start after its chosen part. If it lacks too much, it fetches those first.
     const fits = isAhead && first >= log.first && log.bytesFrom(first, syncBytesMax) <= syncBytesMax;
     const entries = fits ? log.slice(first, log.end, Number.POSITIVE_INFINITY) : [];

@@ -48,6 +48,7 @@ export function pickDiverse<T extends PlacedPeer>(
   const hosts = new Set(there.map(hostOf));
   const programs = new Set(there.map(programAt));
   const left = [...candidates];
+
   while (chosen.length < count && left.length > 0) {
     const gains = left.map(
       (one) =>
@@ -59,6 +60,7 @@ export function pickDiverse<T extends PlacedPeer>(
     programs.add(programAt(next!));
     chosen.push(next!);
   }
+
   return chosen;
 }
 
@@ -73,8 +75,10 @@ export function betterSpread<T extends PlacedPeer>(members: readonly T[], fresh:
     const others = members.filter((_, at) => at !== i);
     const [newcomer] = pickDiverse(others, fresh, 1);
     if (newcomer === undefined) return undefined;
+
     const spread = spreadOf([...others, newcomer]);
     if (compareSpreads(spread, most) <= 0) continue;
+
     best = [...others, newcomer];
     most = spread;
   }
@@ -91,21 +95,25 @@ export function sharedDomains(members: readonly { readonly id: PeerId }[], peers
   const has = spreadOf(stands);
   const could = spreadOf(alive);
   const warnings: string[] = [];
+
   if (has.zones < Math.min(stands.length, could.zones)) {
     warnings.push(
       `${together(stands, ({ zone }) => zone, 'zone')}, while peers run in ${could.zones} zones: the system moves one copy`,
     );
   }
+
   if (has.hosts < Math.min(stands.length, could.hosts)) {
     warnings.push(
       `${together(stands, hostOf, 'host')}, while peers run on ${could.hosts} hosts: the system moves one copy`,
     );
   }
+
   if (has.programs < Math.min(stands.length, could.programs)) {
     warnings.push(
       `${together(stands, programAt, 'program')}, while ${could.programs} programs run: the system moves one copy`,
     );
   }
+
   return warnings;
 }
 
@@ -137,8 +145,10 @@ function programAt(peer: PlacedPeer): string {
 export function tolerableFailures(config: Pick<CellConfig, 'members'>, voting: readonly PeerId[]): number {
   const spare = voting.length - majorityOf(config);
   if (spare < 0) return spare;
+
   const seats = new Map<string, number>();
   for (const id of voting) seats.set(processOf(id), (seats.get(processOf(id)) ?? 0) + 1);
+
   // In the worst case the programs with the most members fail first.
   const largest = [...seats.values()].sort((a, b) => b - a);
   let left = spare;
@@ -148,5 +158,6 @@ export function tolerableFailures(config: Pick<CellConfig, 'members'>, voting: r
     if (left < 0) break;
     failures++;
   }
+
   return failures;
 }

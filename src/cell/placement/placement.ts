@@ -54,9 +54,11 @@ function settledMembers({
   const ids = new Set(members.map(({ id }) => id));
   const alive = peers.filter(({ id, status }) => ids.has(id) && status === 'alive' && !lost.has(id));
   if (members.length !== replicas || alive.length !== replicas) return undefined;
+
   const has = spreadOf(alive);
   const could = spreads.get(peers) ?? spreadOf(peers);
   spreads.set(peers, could);
+
   const isBest = (domain: keyof Spread): boolean => has[domain] === Math.min(replicas, could[domain]);
   return isBest('zones') && isBest('hosts') && isBest('programs') ? alive : undefined;
 }
@@ -149,6 +151,7 @@ function chooseMembers(outlook: Outlook): Placement {
   const kept = [...pickDiverse([], alive, size), ...others].map(memberOf);
   const chosen = [...kept, ...fresh].slice(0, size);
   chosen.push(...dead.slice(0, size - chosen.length));
+
   const added = fresh.filter((peer) => chosen.includes(peer));
   const standby = fresh.filter((peer) => !chosen.includes(peer)).slice(0, Math.max(0, replicas - size));
   return { members: chosen, learners: [...added, ...standby], awaited: [] };

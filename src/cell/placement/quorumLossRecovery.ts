@@ -53,36 +53,45 @@ export function recoverFromQuorumLoss(
 ): Result<DataLoss, string> {
   if (replica === undefined)
     return failure('this peer has no copy of it. Run the command at a member, which selfman status shows');
+
   const { applier, heartbeat } = replica;
   const { own } = heartbeat;
   if (own.log === undefined)
     return failure('the copy of this peer is damaged too. Run the command at another member, or restore a backup');
+
   const latest = latestOf(replica.config, known.cells);
   const others = othersIn([replica.config, latest], self.id);
   // Sorted, so that all peers show the same sentence, which the operator has to type.
   const lost = others.filter((id) => isGone(known.view, id) || isDamaged(heartbeat.lastOf(id))).sort();
   const left = latest.members.filter(({ id }) => !lost.includes(id));
+
   if (left.length >= majorityOf(latest)) {
     return failure(
       'a majority of its members is not lost. Start those that are away, or wait until they count as dead',
     );
   }
+
   const better = others.find((id) => {
     const said = heartbeat.lastOf(id);
     // A member that reports nothing about the cell has deleted its copy.
     return !lost.includes(id) && (said !== undefined || isMember(latest, id)) && !isBehind(said, own);
   });
+
   if (better !== undefined) return failure(`${better} may have a newer copy than this peer. Run the command there`);
   if (left.length > 0 && !isMember(latest, self.id))
     return failure('this peer is not a member of it. Run the command at a member, which selfman status shows');
+
   const outlook = replica.merger.pendingConfig();
   if (outlook === undefined) return failure(merging);
   if (outlook !== 'midway' && isOutgrown(outlook.config, known.cells)) return failure(outgrown);
+
   const sentence = `I give up all that only ${lost.join(' and ')} had of cell ${own.cell}`;
   const loss = { cell: own.cell, lost, index: own.log.end, sentence };
   if (consent !== sentence) return success(loss);
+
   applier.applyUpTo(own.log.end);
   if (outlook === 'midway') return failure(merging);
+
   const config = { ...outlook.config, epoch: Math.max(outlook.config.epoch, latest.epoch) + 1, members: [self] };
   applier.learn(applier.chosen + 1, [finalConfig(config, outlook.upper)]);
   return success(loss);

@@ -75,6 +75,7 @@ export class Reconfigurer {
     if (this.#awaited.length > 0)
       return `a member can leave when ${this.#awaited.join(' and ')} ${this.#awaited.length === 1 ? 'is' : 'are'} back`;
     if (this.#wanted === undefined) return '';
+
     const { members } = this.#acceptor.config;
     const added = this.#wanted.filter(({ id }) => !members.some((member) => member.id === id));
     const removed = members.filter(({ id }) => !this.#wanted!.some((member) => member.id === id));
@@ -136,12 +137,15 @@ export class Reconfigurer {
     this.#changes = isSame ? this.#changes + 1 : 0;
     this.#published = ballot;
     this.#publishedEpoch = config.epoch;
+
     // The last possible change of a ballot cannot be corrected any more, so it must not report a full disk.
     const isFull = isDiskFull && this.#changes < changesMax;
     this.#isFull = isDiskFull;
+
     // Members may have restarted at another address since they got their votes.
     const members = this.#placed(config.members);
     this.#addresses = textOf(members);
+
     const hint = {
       ...config,
       members,
@@ -170,6 +174,7 @@ export class Reconfigurer {
     const now = this.#context.nowMs();
     const view = this.#context.view();
     if (view === undefined || now - this.#planMs < planMs) return;
+
     this.#planMs = now;
     const lost = this.#findLost(view, now, isHeard);
     const { config } = this.#acceptor;
@@ -185,16 +190,19 @@ export class Reconfigurer {
     const isNews = this.#setLearners(plan.learners) || this.#addresses !== textOf(this.#placed(config.members));
     this.#isMajorityFull = isMajorityFull();
     if (isNews || this.#isFull !== (this.#context.isDiskFull || this.#isMajorityFull)) this.publish(leadership.ballot);
+
     // Copies from an earlier leader's plan may stay until it is known whether they are wanted.
     this.#hasPlan = isTurn && !(hasRecords && replicaTarget.isAwaited);
     this.#awaited = plan.awaited;
     this.#wanted = sameMembers(plan.members, config.members) ? undefined : plan.members;
     this.#invite(leadership, now);
+
     if (this.#wanted !== undefined && !isHeld && leadership.stopSign === undefined && this.#areReady(now)) {
       const { cell, epoch } = config;
       const next: CellConfig = { ...config, epoch: epoch + 1, members: this.#wanted };
       this.#context.world.log.note('info', 'cell', () => `cell ${cell}: ${this.repairs} (epoch ${epoch + 1})`);
       leadership.propose({ kind: 'stopSign', config: next });
+
       // A requested change is no repair: its reason is known where it was requested.
       if (requested === undefined) this.#context.noteMembersChange(membersChange(config, next, view, lost, replicas));
       reachFailpoint(this.#context.world.log, 'members/2 proposed');
@@ -231,12 +239,15 @@ export class Reconfigurer {
       known.add(id);
       if (status === 'dead') dead.set(id, `${id} ${generation} ${revision}`);
     }
+
     // A member that is missing in the view is dead as well: its name may have a new incarnation.
     for (const { id } of this.#acceptor.config.members) if (!known.has(id)) dead.set(id, id);
     for (const id of dead.keys()) if (id === this.#context.self || isHeard(id)) dead.delete(id);
+
     const deaths = new Set(dead.values());
     for (const death of this.#deadSinceMs.keys()) if (!deaths.has(death)) this.#deadSinceMs.delete(death);
     for (const death of deaths) if (!this.#deadSinceMs.has(death)) this.#deadSinceMs.set(death, now);
+
     const { memberDeadMs } = this.#context.policy;
     const isLost = (death: string): boolean => now - this.#deadSinceMs.get(death)! >= memberDeadMs;
     return new Set([...dead].filter(([, death]) => isLost(death)).map(([id]) => id));
@@ -249,6 +260,7 @@ export class Reconfigurer {
       this.#learners.delete(id);
       isChanged = true;
     }
+
     for (const member of members) {
       if (this.#learners.has(member.id)) continue;
       const heardMs = Number.NEGATIVE_INFINITY;
@@ -261,6 +273,7 @@ export class Reconfigurer {
       });
       isChanged = true;
     }
+
     if (isChanged && members.length > 0) reachFailpoint(this.#context.world.log, 'members/1 learners wanted');
     return isChanged;
   }

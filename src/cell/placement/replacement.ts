@@ -28,21 +28,26 @@ export function replaced(
   const leaver = config.members.find(({ id }) => isNamed(id, from));
   if (newcomer === undefined) return failure(`no peer ${to} is alive. selfman status shows the peers`);
   if (!peers.some(({ id }) => isNamed(id, from))) return failure(`there is no peer ${from}. ${membersText(config)}`);
+
   if (isMember(config, newcomer.id)) {
     return leaver === undefined ? success('done') : failure(`${to} is already a member. ${membersText(config)}`);
   }
+
   if (leaver === undefined) return failure(`${from} is not a member. ${membersText(config)}`);
+
   const others = config.members.filter((member) => member !== leaver);
   const infos = (members: readonly Member[]): PeerInfo[] =>
     peers.filter(({ id }) => members.some((one) => one.id === id));
   const away = others.find(({ id }) => peers.find((peer) => peer.id === id)?.status !== 'alive');
   if (away !== undefined)
     return failure(`${nameOfPeer(away.id)} is away. Start it, or wait until it has been replaced`);
+
   const { id, address } = newcomer;
   if (compareSpreads(spreadOf([...infos(others), newcomer]), spreadOf(infos(config.members))) < 0) {
     return failure(
       'the members would be in fewer zones, hosts or processes, and the system would undo that. Choose another peer',
     );
   }
+
   return success([...others, { id, address }]);
 }

@@ -37,8 +37,10 @@ export class SpareCopies {
     for (const [name, { lastMs }] of this.#asking) if (nowMs - lastMs >= spareTurnMs) this.#asking.delete(name);
     const { sinceMs } = this.#asking.get(cell) ?? { sinceMs: nowMs };
     this.#asking.set(cell, { sinceMs, lastMs: nowMs });
+
     const isTaken = nowMs < this.#untilMs;
     if (isTaken ? cell !== this.#cell : nowMs - sinceMs < waitMsOf(bytes)) return false;
+
     this.#cell = cell;
     this.#untilMs = nowMs + spareTurnMs;
     return true;

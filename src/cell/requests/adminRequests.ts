@@ -82,12 +82,14 @@ export class AdminRequests {
   #merge(leadership: Leadership): AdminResult {
     const { from, degrees } = this.#acceptor.config;
     if (isDatabaseBorder(from)) return declined('a Redis database begins or ends there, and keeps its own cells');
+
     const lower = this.#context.cellBelow(from);
     if (lower !== undefined && !sameDegrees(lower.degrees, degrees)) {
       return declined(
         'the two cells have different numbers of replicas. Set the same number for both with selfman replicas',
       );
     }
+
     this.#parts.merger.request(leadership);
     return 'ask again';
   }
@@ -116,10 +118,13 @@ export class AdminRequests {
       this.#fullSinceMs = now;
       this.#probeIndex = 0;
     }
+
     if (now - this.#fullSinceMs < fullDiskMsMax || !this.#isQuiet(leadership)) return;
+
     const [heir] = this.#able(leadership);
     if (heir !== undefined) this.#lead(leadership, heir.member.id);
     if (this.#probeIndex > 0) return;
+
     this.#probeIndex = leadership.propose({
       kind: 'batch',
       batch: encode(batch, { timeMs: leadership.clock.nowMs, groups: [] }),
@@ -154,9 +159,11 @@ export class AdminRequests {
   #move(from: string, to: string): AdminResult {
     const view = this.#context.view();
     if (view === undefined) return 'ask again';
+
     const members = replaced(this.#acceptor.config, view.peers, from, to);
     if (!members.ok) return declined(members.error);
     if (members.value === 'done') return result({ kind: 'arranged', upTo: userEnd(this.#acceptor.config.to) });
+
     // The reconfigurer feeds the newcomer and then gives it a vote. The caller repeats the request until then.
     this.#parts.reconfigurer.matchMembers(members.value);
     return 'ask again';
@@ -167,6 +174,7 @@ export class AdminRequests {
     const heir = config.members.find(({ id }) => isNamed(id, peer));
     if (heir === undefined) return declined(`${peer} is not a member. ${membersText(config)}`);
     if (heir.id === this.#context.self) return result({ kind: 'arranged', upTo: userEnd(config.to) });
+
     const isThere = this.#context.view()?.peers.some(({ id, status }) => id === heir.id && status === 'alive');
     if (isThere !== true) return declined(`${peer} is away. Start it, or choose another member`);
     return this.#leaveTo(leadership, heir);
@@ -182,6 +190,7 @@ export class AdminRequests {
     const lag = leadership.isLeading ? this.#acceptor.log.end - (follower?.acked ?? 0) : Number.POSITIVE_INFINITY;
     const isAble = !this.#context.takesNoWrites || this.#able(leadership).some(({ member }) => member.id === heir.id);
     if (lag > learnerLagMax || !this.#isQuiet(leadership) || !isAble) return 'ask again';
+
     this.#context.world.log.note(
       'info',
       'cell',
@@ -199,11 +208,14 @@ export class AdminRequests {
     if (replicas !== undefined && !degreesAllowed.includes(replicas)) {
       return declined(`a cell has ${degreesAllowed.join(', ')} members, not ${replicas}`);
     }
+
     const degrees = withDegree(config.degrees, prefix, replicas);
     if (sameDegrees(degrees, config.degrees)) return result({ kind: 'arranged', upTo: userEnd(config.to) });
+
     const border = borderOf(prefix, rangeOfConfig(config));
     if (border !== undefined) return this.#split(leadership, border);
     if (!this.#isQuiet(leadership) || this.#context.takesNoWrites) return 'ask again';
+
     const text = `prefix ${JSON.stringify(prefix)} asks for ${replicas ?? 'nothing of its own'}`;
     this.#context.world.log.note('info', 'cell', () => `cell ${config.cell}: ${text} (epoch ${config.epoch + 1})`);
     leadership.propose({ kind: 'stopSign', config: { ...config, epoch: config.epoch + 1, degrees } });

@@ -40,12 +40,14 @@ export class FollowerReads {
     const nowMs = this.#host.heartbeat.logNowMs;
     const answers: { id: number; result: Bytes | undefined }[] = [];
     const mayAnswer = this.#mayAnswer(ageMaxMs);
+
     for (const { id, command } of reads) {
       const result = mayAnswer ? this.#state.read(command, nowMs) : undefined;
       if (result === 'damaged') return this.#host.damaged();
       // Reads that have to wait for something do so at the leader.
       answers.push({ id, result: typeof result === 'string' ? undefined : result });
     }
+
     if (mayAnswer) this.answered += reads.length;
     this.#context.answer(from, { kind: 'nearAnswers', cell, reader, answers });
   }

@@ -53,9 +53,11 @@ export class LockWaits {
    */
   settled(logNowMs: () => number, mayRead: () => boolean): void {
     if (this.#reads.length === 0) return;
+
     const nowMs = logNowMs();
     const found = this.#reads.map((read) => ({ read, result: this.#state.read(read.command, nowMs) }));
     if (!mayRead()) return;
+
     this.#reads = [];
     for (const { read, result } of found) {
       if (result === lockedResult) this.#reads.push(read);

@@ -23,6 +23,7 @@ export class Overdue {
   tick(names: () => readonly TransactionName[]): void {
     const now = this.#context.world.clock.monotonicMs();
     if (now - this.#checkedMs < overdueCheckMs) return;
+
     this.#checkedMs = now;
     const told = new Map<string, number>();
     const byRouter = new Map<Address, TransactionName[]>();
@@ -32,6 +33,7 @@ export class Overdue {
       const to = coordinatorOf(name) ?? this.#router(times);
       byRouter.set(to, [...(byRouter.get(to) ?? []), name]);
     }
+
     this.#told = told;
     for (const [to, own] of byRouter) this.#context.answer(to, { kind: 'overdue', cell: this.#cell, names: own });
   }

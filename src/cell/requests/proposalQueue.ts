@@ -49,6 +49,7 @@ export class ProposalQueue {
   /** Queues a group until the end of the turn; false if the queue is full. */
   enqueue(group: Bytes, from: Address, timeoutMs: number): boolean {
     if (this.#waitingBytes + group.length > waitingBytesMax) return false;
+
     const sinceMs = this.#context.world.clock.monotonicMs();
     this.#waiting.push({
       group,
@@ -150,6 +151,7 @@ export class ProposalQueue {
       this.#waitingBytes -= group.length;
       count++;
     }
+
     if (count === 0) return;
     this.#waiting.splice(0, count);
   }
@@ -162,8 +164,10 @@ export class ProposalQueue {
       bytes += group.length;
       count++;
     }
+
     this.#waitingBytes -= bytes;
     if (count < this.#waiting.length) return this.#waiting.splice(0, count);
+
     const all = this.#waiting;
     this.#waiting = [];
     return all;
@@ -178,10 +182,12 @@ export class ProposalQueue {
     if (rest !== undefined) left.unshift({ ...next[groups.length - 1]!, group: rest });
     for (const { group } of left) this.#waitingBytes += group.length;
     if (left.length > 0) this.#waiting = [...left, ...this.#waiting];
+
     if (drafted !== undefined && groups.length > 0) {
       const index = this.#propose(leadership, next.slice(0, groups.length), groups, timeMs);
       if (index > acceptor.chosen) this.#scripts.onProposed(acceptor.log.get(index), drafted);
     }
+
     return left.length === 0;
   }
 

@@ -88,11 +88,14 @@ export class QuorumReads {
     const postponed: { id: number; command: Bytes }[] = [];
     const waiting: { id: number; command: Bytes }[] = [];
     let done = 0;
+
     for (const read of reads) {
       if (this.#context.readTime.isOver()) break;
+
       done++;
       const result = state.read(read.command, nowMs);
       if (result === 'damaged') return this.#host.damaged();
+
       if (result === 'needs leader') {
         // A stop-sign that is proposed for the request gives up the lease, so all of these reads wait again. A caller
         // without an answer repeats its request.
@@ -103,14 +106,17 @@ export class QuorumReads {
       else if (result === lockedResult && this.#host.wait(read.id, read.command, from)) continue;
       else answers.push({ id: read.id, result });
     }
+
     // The state was read before this check: if the lease is valid now, it was valid then (CELL-6).
     if (!isStillValid()) {
       this.take(reads, from);
       return;
     }
+
     this.byLease += answers.length + waiting.length;
     for (const { id, command } of waiting) this.#host.watch(id, command, from);
     if (answers.length > 0) this.#answer(from, state, answers);
+
     const sinceMs = this.#context.world.clock.monotonicMs();
     for (const { id, command } of postponed) this.#postpone({ id, command: copyBytes(command), from, sinceMs });
     // If too many wait, callers without an answer repeat their requests.
@@ -120,6 +126,7 @@ export class QuorumReads {
   /** Starts a round if reads wait and none is in progress. `others` is the number of members that must confirm. */
   beginRound(others: number, state: CellState): void {
     if (this.#isUnderWay || this.#next.length === 0) return;
+
     this.#inRound = this.#next;
     this.#next = [];
     this.#round++;
@@ -166,6 +173,7 @@ export class QuorumReads {
   /** Redirects reads that have waited since `beforeMs` or longer: they were not executed. */
   redirectExpired(leader: Address, beforeMs: number): void {
     if (this.#count === 0) return;
+
     const ids = new Map<Address, number[]>();
     const isEarly = (read: Read): boolean => {
       if (read.sinceMs > beforeMs) return true;
@@ -175,10 +183,12 @@ export class QuorumReads {
       else known.push(read.id);
       return false;
     };
+
     this.#next = this.#next.filter(isEarly);
     this.#inRound = this.#inRound.filter(isEarly);
     this.#late = this.#late.filter(({ read }) => isEarly(read));
     if (this.#inRound.length === 0) this.#isUnderWay = false;
+
     for (const [from, list] of ids) {
       const { answer } = this.#context;
       answer(from, { kind: 'notLeader', cell: this.#cell, leader, session: '', sequences: [], ids: list });
@@ -189,6 +199,7 @@ export class QuorumReads {
     this.#isUnderWay = false;
     const reads = this.#inRound;
     this.#inRound = [];
+
     const nowMs = this.#host.logNowMs();
     for (const [i, read] of reads.entries()) {
       if (this.#context.readTime.isOver()) {
@@ -205,13 +216,16 @@ export class QuorumReads {
     if (result === 'damaged') return this.#host.damaged();
     if (result === 'needs time') return this.#postpone(read);
     if (result === 'needs change') return this.#host.watch(read.id, read.command, read.from);
+
     const answer = result === 'needs leader' ? this.#host.grant(read.command) : result;
     if (answer === 'under way') {
       this.#next.push(read);
       return;
     }
+
     // A caller without an answer repeats its request.
     if (answer === 'ask again') return;
+
     this.byQuorum++;
     this.#answer(read.from, state, [{ id: read.id, result: answer }]);
   }

@@ -12,12 +12,15 @@ export function notLeaderReply(request: RequestMessage, leader: Address): Reques
     const ids = request.reads.map(({ id }) => id);
     return { kind: 'notLeader', cell, leader, session: '', sequences: [], ids };
   }
+
   if (kind === 'followerRead') {
     const answers = request.reads.map(({ id }) => ({ id, result: undefined }));
     return { kind: 'nearAnswers', cell, reader: request.reader, answers };
   }
+
   const parsed = kind === 'forward' ? parse(operationGroup, request.group) : undefined;
   if (!parsed?.ok) return undefined;
+
   const { session, operations } = parsed.value;
   const sequences = operations.map(({ sequence }) => sequence);
   return { kind: 'notLeader', cell, leader, session, sequences, ids: [] };

@@ -30,6 +30,7 @@ export class RedirectHints {
     const now = this.#clock.monotonicMs();
     this.#signs.delete(cell);
     this.#signs.set(cell, { version, bytes, sinceMs: now });
+
     const [oldest] = this.#signs.keys();
     if (this.#signs.size > signpostsMax) this.#signs.delete(oldest!);
     for (const [stray, atMs] of this.#strays) {
@@ -41,10 +42,13 @@ export class RedirectHints {
   /** A caller was answered, perhaps that it came to the wrong cell. */
   answered(to: Address, message: RequestMessage): void {
     if (!saysMoved(message)) return;
+
     const now = this.#clock.monotonicMs();
     if (this.#strays.size < straysMax) this.#strays.set(to, now);
+
     const hints = [...this.#signs.values()].filter(({ sinceMs }) => now - sinceMs <= strayMs);
     if (hints.length === 0) return;
+
     this.#send(to, {
       kind: 'cells',
       cell: message.cell,

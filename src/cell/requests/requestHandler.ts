@@ -162,6 +162,7 @@ export class RequestHandler implements ReadableReplica {
     this.#watchers.tick(this.#state, now);
     this.#sendAway(leader, beforeMs);
     if (leadership === undefined || !this.#canRead(leadership)) return;
+
     this.quorumReads.tick();
     this.#overdue.tick(() => this.#state.overdue(leadership.clock.nowMs));
     if (!this.#isWriting) this.#expire(leadership, 1);
@@ -229,6 +230,7 @@ export class RequestHandler implements ReadableReplica {
   #onWrites({ group, timeoutMs }: ForwardMessage, from: Address): void {
     const { expectsToLead, leader } = this.#host;
     if (!expectsToLead) return this.proposalQueue.redirect(group, from, leader);
+
     const { takesNoEntries, takesNoWrites } = this.#context;
     const isStuck = takesNoEntries || (takesNoWrites && !needsNoSpaceIn(group)) || !this.#host.hearsMajority;
     if (isStuck) return this.proposalQueue.redirect(group, from, '');
@@ -242,6 +244,7 @@ export class RequestHandler implements ReadableReplica {
     const from: ReadOrigin = { address, reader };
     const { leadership, expectsToLead, leader } = this.#host;
     if (!expectsToLead) return this.#redirectReads(message, address, leader);
+
     if (leadership !== undefined && this.#mayReadNow(leadership)) {
       // The follower needs the chosen index before the answer, to reach the same state.
       if (reads.length === 1 && bytesEqual(reads[0]!.command, readIndexCommand)) leadership.announceTo(address);
@@ -249,6 +252,7 @@ export class RequestHandler implements ReadableReplica {
       this.#context.flushLater();
       return;
     }
+
     if (!this.#host.hearsMajority || !this.quorumReads.take(reads, from))
       return this.#redirectReads(message, address, '');
     this.#context.flushLater();
@@ -258,9 +262,11 @@ export class RequestHandler implements ReadableReplica {
   find(command: Get): Answer | undefined {
     const { leadership, isSealed } = this.#host;
     if (leadership === undefined || isSealed || this.#context.policy.reads !== 'lease') return undefined;
+
     const answer = this.#canRead(leadership) ? this.#state.find(command, this.#logNowMs) : undefined;
     // The state was read before this check: if the lease is valid now, it was valid then (CELL-6).
     if (answer === undefined || !leadership.lease.isValid()) return undefined;
+
     this.quorumReads.byLease++;
     return answer;
   }

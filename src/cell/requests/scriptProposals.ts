@@ -18,6 +18,7 @@ export class ScriptProposals {
   draft(groups: readonly Bytes[], timeMs: number, { log }: Acceptor): DraftedEntry | undefined {
     const { index } = this.#state.applied;
     if (this.#stuckAt === index && log.end > index) return undefined;
+
     const inFlight: WrittenKeys[] = [];
     for (let i = index + 1; i <= log.end; i++) {
       const entry = log.get(i);
@@ -26,6 +27,7 @@ export class ScriptProposals {
       this.#writes.set(entry, written);
       inFlight.push(written);
     }
+
     const drafted = this.#state.draftEntry({ timeMs, groups, inFlight });
     const isWhole = drafted.groups.length === groups.length && drafted.rest === undefined;
     this.#stuckAt = isWhole ? -1 : index;

@@ -49,11 +49,13 @@ export class Watchers {
   add(wanted: ChangesCommand, from: ReadOrigin, id: number, { state, range }: Held, nowMs: number): void {
     const since = state.history.end;
     if (this.count === 0) this.#seen = since;
+
     // This cell knows nothing about keys of another one. The caller asks there when the answer tells it where this cell
     // ends.
     const command = { ...wanted, ...intersection(wanted, range) };
     const watcher = { id, from, command, since, untilMs: nowMs + changesHoldMs };
     if (this.count >= watchersMax) return this.#tell(watcher, state);
+
     this.count++;
     const [group, name] = this.#groupOf(command);
     const others = group.get(name);
@@ -69,14 +71,17 @@ export class Watchers {
   /** The state has changed. */
   moved(state: CellState): void {
     if (this.count === 0) return;
+
     const { history } = state;
     const keys = history.keysSince(this.#seen);
     const woken =
       keys === undefined ? [...this.#all()] : [...keys].flatMap((key) => [...(this.#ofKeys.get(key) ?? [])]);
+
     for (const others of keys === undefined ? [] : this.#ofRanges.values()) {
       const [one] = others;
       if (history.hasChanges(one!.command, this.#seen)) woken.push(...others);
     }
+
     for (const watcher of woken)
       if (history.hasChanges(watcher.command, this.#sinceOf(watcher))) this.#end(watcher, state);
     this.#seen = history.end;

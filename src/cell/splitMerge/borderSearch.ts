@@ -42,10 +42,12 @@ export class BorderSearch {
   tick(): void {
     const search = this.#search;
     if (search === undefined) return;
+
     const slice = this.#state.walk(search.at, walkedKeysMax);
     search.splitPoint.add(slice);
     search.at = keyAfter(slice.at(-1)?.[0] ?? lowestKey);
     if (slice.length === walkedKeysMax) return;
+
     this.#search = undefined;
     search.done(search.splitPoint.best(this.#state.loadSampler.sample(), search.isForLoad));
   }

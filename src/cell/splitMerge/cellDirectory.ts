@@ -24,16 +24,19 @@ export class CellDirectory {
     const known = this.#hints.get(hint.cell);
     if (known !== undefined && known.version >= version) return [];
     if (absorberIn(this.#sorted, hint) !== undefined) return [hint.cell];
+
     const gone = absorbedIn(this.#sorted, hint);
     for (const one of gone) {
       this.#hints.delete(one.hint.cell);
       this.#sorted.splice(this.#sorted.indexOf(one), 1);
     }
+
     if (known === undefined) {
       const added = { hint, version };
       this.#hints.set(hint.cell, added);
       this.#sorted.splice(countUpTo(this.#sorted, hint.from), 0, added);
     } else Object.assign(known, { hint, version });
+
     return gone.map((one) => one.hint.cell);
   }
 

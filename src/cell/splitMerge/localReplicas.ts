@@ -93,6 +93,7 @@ export class LocalReplicas {
         if (applier.pendingSplits.configs.some((child) => overlap(config, child))) return undefined;
         continue;
       }
+
       const isNear = overlap(config, own) || applier.pendingSplits.configs.some((child) => overlap(config, child));
       if (!isNear) continue;
       if (isBusy || other.isRetired || !supersedes(config, own)) return undefined;

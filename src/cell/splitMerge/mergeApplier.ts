@@ -83,9 +83,11 @@ export class MergeApplier {
     const waiting = this.#waiting;
     // A copy that has lost votes is not reliable: it fetches the merged cell from the others.
     if (waiting === undefined || this.#isUnderWay || !this.#host.isAtRest || this.#host.hasLostVotes) return;
+
     const upper = this.#context.neighbour(waiting.entry.upper);
     if (this.#context.isReplaced(waiting.entry.config)) return;
     if (upper === undefined || upper.isRetired || !upper.merger.hasReachedSeal(waiting.entry.nonce)) return;
+
     this.#state.examine(upper.applier.state);
     if (upper.applier.state.isDamaged) upper.damaged();
     else if (this.#state.isDamaged) this.#host.damaged();
@@ -98,6 +100,7 @@ export class MergeApplier {
     this.#isUnderWay = true;
     this.#host.absorbing();
     upper.close();
+
     const { rowSlots, stateRanges, world } = this.#context;
     const { cell } = config;
     const made = this.#state.unite(position, upper.applier.state);
@@ -116,6 +119,7 @@ export class MergeApplier {
     const text = () => `cell ${cell}: absorbs cell ${upper.config.cell} (epoch ${config.epoch})`;
     world.log.note('info', 'cell', text);
     reachFailpoint(world.log, 'merge/4 one cell on its way to the disk');
+
     this.#context.whenCommitted(ticket, () => {
       reachFailpoint(world.log, 'merge/5 one cell on the disk');
       this.#isUnderWay = false;

@@ -106,6 +106,7 @@ export class Merger {
    */
   pendingConfig(): { readonly config: CellConfig; readonly upper: LocalReplica | undefined } | 'midway' | undefined {
     if (this.#applier.hasLeftEpoch) return undefined;
+
     const { log, chosen } = this.#acceptor;
     const { stage } = this.#applier.state;
     const last = log.end > chosen ? log.get(log.end) : undefined;
@@ -113,6 +114,7 @@ export class Merger {
       const upper = stage?.kind === 'merging' ? this.#context.neighbour(stage.upper) : undefined;
       return { config: this.#config, upper: upper?.isSealed ? upper : undefined };
     }
+
     if (last.kind === 'stopSign') return { config: last.config, upper: undefined };
     return last.kind === 'split' ? { config: last.lower, upper: undefined } : 'midway';
   }
@@ -154,10 +156,12 @@ export class Merger {
     const { epoch, to, members, degrees } = this.#config;
     const isAlike = sameMembers(members, upper.members) && sameDegrees(degrees, upper.degrees);
     const isNext = to !== undefined && to === upper.from && isAlike;
+
     // This leader recognizes the seal by its own copy of the upper cell.
     const applier = this.#context.neighbour(upper.cell);
     const isHere = applier?.config.epoch === upper.epoch;
     if (!isNext || !isHere || !this.#isFree(leadership) || !this.#isAtSameTime(leadership, applier)) return;
+
     // Higher than both epochs: of two cells that held the same key the later one has the higher epoch.
     const next: CellConfig = { ...this.#config, epoch: Math.max(epoch, upper.epoch) + 1 };
     this.#note(`is to absorb cell ${upper.cell} (epoch ${next.epoch})`);
@@ -175,12 +179,15 @@ export class Merger {
 
   #continueMerge(leadership: Leadership, { upper: cell, upperEpoch }: Merging): void {
     if (!this.#mayPropose(leadership)) return;
+
     const upper = this.#context.neighbour(cell);
     if (upper?.isSealed) return this.#absorb(leadership, upper.config, upper.applier.state.stage);
     if (upper !== undefined && upper.config.epoch > upperEpoch) return this.#cancel(leadership);
     if (!this.#isTime()) return;
+
     const part = { kind: 'seal', lower: this.#config.cell, lowerEpoch: this.#config.epoch, upperEpoch } as const;
     for (const member of this.#config.members) this.#tell(this.#context.addressOf(member), cell, upperEpoch, part);
+
     const elsewhere = this.#context.hintOf(cell)?.leaderAddress;
     if (elsewhere !== undefined) this.#tell(elsewhere, cell, upperEpoch, part);
   }
@@ -206,11 +213,14 @@ export class Merger {
     if (epoch > upperEpoch) {
       return this.#tell(from, lower, lowerEpoch, { kind: 'kept', upper: cell, upperEpoch: epoch });
     }
+
     if (this.#applier.isSealed) {
       const header = { cell, epoch, from: this.#context.self };
       return this.#context.reply(from, { ...header, kind: 'ahead', chosen: this.#applier.chosen });
     }
+
     if (leadership === undefined || !this.#isFree(leadership)) return;
+
     this.#note(`is sealed, and cell ${lower} absorbs it`);
     leadership.propose({ kind: 'seal', lower, lowerEpoch, nonce: this.#context.world.entropy.hex(16) });
   }

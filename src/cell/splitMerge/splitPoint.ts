@@ -44,6 +44,7 @@ export class SplitPoint {
   best(demand: readonly Range[], isForDemand: boolean): SplitPointFound {
     const counts = demand.length >= demandKeysMin;
     if (isForDemand && !counts) return { reason: 'tooFewCommands' };
+
     let best: Key | undefined;
     let least = Number.POSITIVE_INFINITY;
     let obstacle: NoSplitPoint = this.#marks.length === 0 ? 'tooFewKeys' : 'oneKey';
@@ -55,11 +56,14 @@ export class SplitPoint {
         obstacle = across > sharedShareMax ? 'together' : 'moving';
         continue;
       }
+
       const off = Math.abs(held - 0.5) + Math.abs(below - 0.5);
       if (off >= least) continue;
+
       least = off;
       best = key;
     }
+
     return best === undefined ? { reason: obstacle } : { at: best };
   }
 }

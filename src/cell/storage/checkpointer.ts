@@ -94,9 +94,11 @@ export class Checkpointer {
   maybe(): boolean {
     this.#peakBytes = Math.max(this.#peakBytes, this.#state.size.bytes);
     if (this.#isUnderWay || this.#state.isDamaged || !this.#acceptor.isSettled || !this.#isDue) return true;
+
     this.#peakBytes = 0;
     this.#state.seeAll();
     if (this.#state.isDamaged) return false;
+
     if (this.#isCurrent) this.#renew();
     else this.take();
     return true;
@@ -132,6 +134,7 @@ export class Checkpointer {
     if (!this.#pendingSplits.isEmpty || this.#demands.length > 0) return true;
     // Deleted rows become free space only by a checkpoint, and a small one needs little space itself.
     if (this.#context.world.storage.isOnReserve && this.#state.pendingBytes > 0) return true;
+
     const { checkpointBytes } = this.#context.policy;
     const journaledBytes = this.#context.world.storage.end - this.#lastEnd;
     const deletedBytes = this.#peakBytes - this.#state.size.bytes;
@@ -172,6 +175,7 @@ export class Checkpointer {
     const trimmable = this.#acceptor.log.trimPosition(index, end);
     this.#isUnderWay = true;
     this.#lastEnd = end;
+
     const { active: present } = this.#context.rowSlots;
     const { log } = this.#context.world;
     const marks = [row, trimPositionRow(checkpoint.config.cell, trimmable, this.#context.world.storage)];
@@ -185,6 +189,7 @@ export class Checkpointer {
       for (const demanded of demands) demanded(timeMs, index);
       if (this.#demands.length > 0) this.#context.flushLater();
     });
+
     reachFailpoint(log, 'checkpoint/1 on its way to the disk');
   }
 }

@@ -77,6 +77,7 @@ export function inspectCells(offlineData: OfflineData): Examination {
     if (row?.ok) found.push(row.value);
     else damagedCheckpoints++;
   }
+
   const trails = new Map(
     found.filter(({ status }) => status !== 'gone').map((row) => [row.config.cell, new Trail(row)] as const),
   );
@@ -84,11 +85,13 @@ export function inspectCells(offlineData: OfflineData): Examination {
   const needless = new Map(
     [...trails.keys()].map((cell) => [cell, positionIn(offlineData.get(trimPositionKey(cell)))]),
   );
+
   for (const { position, bytes } of offlineData.records) {
     const record = parse(journalRecord, bytes);
     if (!record.ok) unknownRecords++;
     else if (position > (needless.get(record.value.cell) ?? 0)) trails.get(record.value.cell)?.follow(record.value);
   }
+
   const cells = [...trails.values()].map((trail) => cellRemains(offlineData, trail));
   const gone = found.filter(({ status }) => status === 'gone').map(({ config }) => config.cell);
   const trimmedTo = positionIn(offlineData.get(trimmedKey));
@@ -103,6 +106,7 @@ function cellRemains(offlineData: OfflineData, { checkpoint, epoch, end, members
   let bytes = 0;
   let damagedItems = 0;
   const [items, ...others] = stateRanges(config.cell, rangeOfConfig(config));
+
   for (const part of slotRanges(slot, items!)) {
     for (const { key, value } of offlineData.rows(placed(part))) {
       const item = value === 'damaged' ? undefined : itemCodec.decode(value);
@@ -113,10 +117,12 @@ function cellRemains(offlineData: OfflineData, { checkpoint, epoch, end, members
       }
     }
   }
+
   let damagedRows = damagedItems + (slotRow === 'damaged' ? 1 : 0);
   for (const range of rangesInSlot(slot, others)) {
     for (const { value } of offlineData.rows(range)) if (value === 'damaged') damagedRows++;
   }
+
   const missingKeys = (countedIn(offlineData, config.cell, slot) ?? keys + damagedItems) - keys - damagedItems;
   return { checkpoint, slot, keys, bytes, damagedRows, missingKeys, epoch, end, members, isBroken };
 }
@@ -158,9 +164,11 @@ class Trail {
       this.members = this.#nextMembers ?? this.members;
       return;
     }
+
     this.isBroken = record.epoch > this.epoch || record.first > this.end + 1;
     const end = record.first + record.entries.length - 1;
     if (this.isBroken) return;
+
     this.end = Math.max(this.checkpoint.index, end);
     const last = record.entries.at(-1);
     if (last !== undefined) this.#nextMembers = 'config' in last ? last.config.members : undefined;

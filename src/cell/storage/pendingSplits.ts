@@ -45,11 +45,13 @@ export class PendingSplits {
     const children = this.#waiting;
     this.#waiting = [];
     for (const splitOffCell of children) this.#underWay.add(splitOffCell);
+
     const ticket = this.#context.world.storage.commit({
       clear: [...clear, ...children.flatMap((splitOffCell) => splitOffCell.clear)],
       rows: [...rows, ...children.flatMap((splitOffCell) => rowsOf(splitOffCell, this.#context.world))],
     });
     if (children.length > 0) reachFailpoint(this.#context.world.log, 'split/3 both parts on their way to the disk');
+
     this.#context.whenCommitted(ticket, () => {
       if (children.length > 0) reachFailpoint(this.#context.world.log, 'split/4 both parts on the disk');
       for (const splitOffCell of children) {

@@ -78,10 +78,12 @@ export class PinnedSnapshot {
   /** The rows after a key, or the first ones. */
   read(after: Key | undefined, limit: ScanLimit): PinnedPage | 'damaged' | 'closed' {
     if (!this.#isOpen) return 'closed';
+
     this.#usedMs = this.#world.clock.monotonicMs();
     const range: Range = { from: after === undefined ? this.at.from : keyAfter(after), to: this.at.to };
     const page = scanSlot(this.#slot, this.#snapshot, rowRange(itemPrefix, range), limit);
     if (page === 'damaged') return 'damaged';
+
     const rows: PinnedRow[] = [];
     for (const { key, value } of page.rows) {
       const item = itemCodec.decode(value);
@@ -90,6 +92,7 @@ export class PinnedSnapshot {
       const expiresAtMs = item.expiresAtMs === noExpiry ? undefined : item.expiresAtMs;
       rows.push({ key: key.slice(itemPrefix.length), kind: item.kind, value: item.value, expiresAtMs });
     }
+
     reachFailpoint(this.#world.log, 'backup/3 a page is read');
     return { rows, last: page.rows.at(-1)?.key.slice(itemPrefix.length), more: page.more };
   }
@@ -102,9 +105,11 @@ export class PinnedSnapshot {
     limit: ScanLimit,
   ): PinnedElements | 'damaged' | 'closed' {
     if (!this.#isOpen) return 'closed';
+
     this.#usedMs = this.#world.clock.monotonicMs();
     const page = scanSlot(this.#slot, this.#snapshot, rowRange(elementPrefix, elementsOf(key, after)), limit);
     if (page === 'damaged') return 'damaged';
+
     const rows = page.rows.map((row) => ({ row: namesIn(row.key.slice(elementPrefix.length)).name, value: row.value }));
     const elements = rows.flatMap(({ row, value }) => elementIn(kind, row, value) ?? []);
     return { elements, last: rows.at(-1)?.row, more: page.more };
@@ -138,13 +143,16 @@ export class PinnedSnapshots {
   pinnedSnapshot(replica: Replica | undefined, then: (reply: PinReply) => void): void {
     const before = replica?.report();
     if (replica === undefined || before?.role !== 'leader') return then(refused('this peer does not lead the cell'));
+
     this.#tidy();
     if (this.#open.size + this.#waiting.length >= pinsMax) {
       return then(refused('too many backups read from this peer already'));
     }
+
     reachFailpoint(this.#world.log, 'backup/1 wished for');
     const { state } = replica.applier;
     let timeMs: number | undefined;
+
     // A committed transaction is acknowledged before each of its cells has logged the outcome (TX-10).
     const attempt = (): boolean => {
       if (replica.report().role !== 'leader') then(refused(hasChanged));
@@ -154,6 +162,7 @@ export class PinnedSnapshots {
       else this.#take(replica, before, then);
       return true;
     };
+
     if (!attempt()) this.#waiting.push(attempt);
   }
 
@@ -161,6 +170,7 @@ export class PinnedSnapshots {
     replica.applier.checkpointer.demand((timeMs, index) => {
       const after = replica.report();
       if (!this.#ledOn(before, after)) return then(refused(hasChanged));
+
       const { cell, from, to, epoch } = after;
       const pinnedSnapshot = new PinnedSnapshot(
         { cell, from, to, epoch, index, timeMs },

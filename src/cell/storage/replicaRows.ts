@@ -41,12 +41,14 @@ export class ReplicaRows {
   /** Removes a snapshot that was incomplete when the peer stopped: it cannot be continued. */
   removePartialSnapshot(): void {
     if (this.#context.isReplaced(this.#acceptor.config)) return;
+
     const { storage } = this.#context.world;
     const left = this.on(this.#context.rowSlots.inactive);
     const isEmpty = left.every((range) => {
       const page = storage.scan(range, { rowsMax: 1, bytesMax: 1 });
       return page !== 'damaged' && page.rows.length === 0;
     });
+
     if (!isEmpty) storage.commit({ clear: left, rows: [] });
   }
 }

@@ -106,6 +106,7 @@ export class Scrubber {
     const { checkpointer, state, mayVote } = this.#host;
     const isBusy = checkpointer.isUnderWay || !this.#acceptor.isSettled || !state.isSeen();
     if (isBusy || state.isDamaged || mayVote !== 'yes') return this.unpin();
+
     const { epoch, config } = this.#acceptor;
     const { applied } = state;
     checkpointer.demand((_, index) => {
@@ -120,6 +121,7 @@ export class Scrubber {
         usedMs: this.#context.nowMs(),
       };
     });
+
     checkpointer.take();
   }
 
@@ -185,12 +187,14 @@ export class Scrubber {
     const followers = [...leadership.followers];
     const isQuiet = leadership.stopSign === undefined && !this.#context.takesNoWrites;
     if (!isQuiet || this.#host.checkpointer.isUnderWay || !followers.every(({ isSynced }) => isSynced)) return;
+
     const number = this.#context.world.entropy.u32();
     const index = this.#acceptor.log.end + 1;
     const now = this.#context.nowMs();
     this.#want(number, index);
     this.#round = { number, beganMs: now, part: undefined, nextMs: now + scrubPauseMs, after: this.#behind };
     this.#tellAll({ kind: 'pin', round: number, index });
+
     const timeMs = leadership.clock.nowMs;
     leadership.propose({ kind: 'batch', batch: encode(batch, { timeMs, groups: [] }) });
   }
@@ -248,16 +252,19 @@ export class Scrubber {
     const counts = new Map<string, number>();
     for (const sum of sums.values()) counts.set(sum, (counts.get(sum) ?? 0) + 1);
     if (counts.size > 1) return this.#report(round, sums, counts);
+
     round.part = undefined;
     round.after = upTo;
     round.nextMs = this.#context.nowMs() + scrubPauseMs;
     this.#behind = upTo;
+
     if (upTo !== undefined) {
       if (this.#context.nowMs() - round.beganMs < scrubPinnedMsMax) return;
       // The disk cannot reuse space while old rows are pinned. The rest is compared in a new round, with new pins.
       this.unpin();
       return this.#tryAgain();
     }
+
     this.rounds++;
     this.words = '';
     this.unpin();
@@ -270,6 +277,7 @@ export class Scrubber {
     const differing = [...sums].filter(([, sum]) => sum !== most).map(([id]) => id);
     this.differences++;
     this.#rest();
+
     // One member at a time: to recover its vote, it needs all others.
     const [unsound] = differing;
     this.words =
@@ -278,8 +286,10 @@ export class Scrubber {
         : `the rows of ${unsound} differ from those of a majority, and are fetched again`;
     this.#context.world.log.note('error', 'cell', () => `cell ${config.cell}: ${this.words}`);
     if (most === undefined) return;
+
     if (differing.length > 1) this.#tryAgain();
     if (unsound === this.#context.self) return this.#giveUpRows();
+
     const member = must(
       config.members.find(({ id }) => id === unsound),
       'members were compared',
@@ -306,16 +316,20 @@ export class Scrubber {
       to: upTo === undefined ? undefined : keyAfter(upTo),
     };
     const rows: Row[] = [];
+
     for (const range of ranges) {
       const part = intersection(range, request);
       const rowsMax = limit.rowsMax - rows.length;
       if (part === undefined) continue;
       if (rowsMax === 0) return { rows, more: true };
+
       const page = scanSlot(pin.slot, pin.snapshot, part, { ...limit, rowsMax });
       if (page === 'damaged') return page;
+
       rows.push(...page.rows);
       if (page.more) return { rows, more: true };
     }
+
     return { rows, more: false };
   }
 

@@ -43,8 +43,10 @@ export async function rotate(flags: PeerFlags & { readonly ca?: string }): Promi
   const given = flags.ca === undefined ? '' : readAuthorityFile(flags.ca);
   if (flags.ca !== undefined && given.trim() === '')
     throw new Exit(2, `${flags.ca} is empty. Use what selfman ca --new prints.`);
+
   console.error((await (await fetchText('/authority', flags, 'POST', Buffer.from(given))).text()).trim());
   await untilRotated(flags);
+
   const where = dataWords(flags);
   console.log(
     'All running peers use the new key, and all secrets are sealed with it. Peers that are down get it when they return.',
@@ -60,7 +62,9 @@ async function untilRotated(flags: PeerFlags): Promise<void> {
       if (error instanceof Exit && error.code === 3) return error.message;
       throw error;
     });
+
     if (typeof report !== 'string' && report.isDone) return;
+
     const reason = typeof report === 'string' ? report : reasonOf(report);
     if (reason !== told) console.error(`Waiting: ${reason}`);
     told = reason;

@@ -8,6 +8,7 @@ export async function invite(flags: PeerFlags): Promise<void> {
   const response = await fetchFirst(urls, '/invitations', 'POST');
   if (response === undefined) throw new Exit(3, unreachable(urls, flags.data));
   if (!response.ok) throw new Exit(1, await refusalIn(response));
+
   console.error(
     'Run this line on the new machine within 24 hours. It adds one peer. Keep it secret: a peer can read and change all data. ' +
       'To keep it out of the shell history, run selfman join alone and paste the line.',

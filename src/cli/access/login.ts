@@ -9,9 +9,11 @@ import { secretLine } from './prompt.ts';
 export async function login(line: string | undefined): Promise<void> {
   const parsed = parseLogin(await secretLine(line, 'selfman user add'));
   if (!parsed.ok) throw new Exit(2, `${parsed.error}.`);
+
   const { user, password, contacts, authorityHash } = parsed.value;
   const stored = { user, password, contacts, authority: await authorityOf(contacts, authorityHash) };
   useLogin(stored);
+
   const response = await fetchFirst(contacts.map(urlOf), '/status');
   if (response?.status === 401) throw new Exit(1, `The system does not know user ${user} with this password.`);
   console.log(`Commands on this machine use the system as user ${user}. The login is in ${storeLogin(stored)}.`);

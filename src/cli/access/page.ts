@@ -34,12 +34,14 @@ export async function page(flags: PageFlags): Promise<void> {
   const server = createServer((request, response) => {
     if (isAdmitted(request, response, access)) void pass(request, response, url, access, flags.data);
   });
+
   await new Promise<void>((resolve, reject) => {
     server.once('error', (error) =>
       reject(new Exit(1, `Cannot serve the page: ${error.message}. Choose another --port.`)),
     );
     server.listen(flags.port ?? 0, '127.0.0.1', resolve);
   });
+
   const { port } = server.address() as AddressInfo;
   console.log(`The console is at http://127.0.0.1:${port}/?secret=${access.secret} until you press Ctrl-C.`);
 }
@@ -84,6 +86,7 @@ async function pass(
     response.writeHead(400).end();
     return;
   }
+
   const gone = new AbortController();
   response.once('close', () => gone.abort());
   try {

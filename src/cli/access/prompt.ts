@@ -18,6 +18,7 @@ async function ask(question: string): Promise<string> {
   const output = new Writable({ write: (_chunk, _encoding, done) => done() });
   const lines = createInterface({ input: process.stdin, output, terminal });
   if (terminal) process.stderr.write(question);
+
   try {
     for await (const line of lines) if (line.trim() !== '') return line;
     return '';

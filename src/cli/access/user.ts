@@ -27,6 +27,7 @@ const roleRights: Readonly<Record<Role, string>> = {
 export async function addUser(name: string, flags: AddFlags): Promise<void> {
   const role = roles.find((one) => one === flags.role);
   if (role === undefined) throw new Exit(2, `There is no role ${flags.role}. Choose from ${roles.join(', ')}.`);
+
   const password = randomBytes(passwordBytes).toString('base64url');
   const command = setUserCommand(name, password, flags.keys ?? '*', rulesOfRole[role]);
   const report = await fetchJson<StatusReport>('/status', flags);

@@ -24,10 +24,12 @@ export function addressesWith(
 ): readonly string[] {
   const ingress = ingresses.find(({ address }) => address !== '')?.address;
   if (ingress === undefined) return [];
+
   const { host, port } = splitAddress(ingress);
   const local = `http://${name}.localhost:${port}`;
   const service = services.filter(({ domains }) => domains.length > 0).sort((a, b) => a.path.length - b.path.length)[0];
   if (service === undefined) return [local];
+
   const domain = service.domains[0]!;
   const scheme = port === 443 || certificates.some((one) => one.domain === domain) ? 'https' : 'http';
   const own = `${scheme}://${domain}${usualPorts.includes(port) ? '' : `:${port}`}${service.path.replace(/\/$/, '')}`;

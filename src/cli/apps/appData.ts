@@ -23,6 +23,7 @@ function summaryOf(report: DataReport): string {
     const notes = [peer === standby ? 'named' : '', state === 'following' ? `lag ${lagText(lag ?? 0)}` : state];
     return `${peer} (${notes.filter(Boolean).join(', ')})`;
   });
+
   const backup =
     backupAtMs === undefined ? 'no backup' : `last backup ${new Date(backupAtMs).toISOString().slice(0, 16)}Z`;
   const parts = [`primary ${primary}`, `${kind === 'database' ? 'standbys' : 'copies'} ${others.join(' ') || 'none'}`];
@@ -65,6 +66,7 @@ export async function restoreDatabase(name: string, at: string | undefined, flag
   const [, app, service = ''] = /^([^.]+)\.([^.]+)$/.exec(name) ?? [];
   if (app === undefined) throw new Exit(2, `Invalid option --database: ${name}. Use APP.SERVICE, such as shop.db.`);
   if (at === undefined) throw new Exit(2, 'Name the time with --at, such as --at 2026-12-22T13:00Z or --at 10m.');
+
   const target = new Date(sinceMsOf(at, Date.now(), '--at')).toISOString();
   const { restore: id } = await change(app, service, `/restore?${new URLSearchParams({ at: target })}`, flags);
   console.log(`Restoring ${name} to ${target}. It serves until the restored copy is ready.`);
@@ -77,6 +79,7 @@ export async function restoreDatabase(name: string, at: string | undefined, flag
     if (state === 'unused' || problem.startsWith('it fails'))
       throw new Exit(1, `${name} does not run. See selfman apps data.`);
     if (restore.state === 'running' || state === 'unavailable') continue;
+
     const end = restore.endMs === undefined ? undefined : new Date(restore.endMs).toISOString();
     return console.log(`${name} is restored${end ? `. Its backup has no commit between ${end} and that time` : ''}.`);
   }

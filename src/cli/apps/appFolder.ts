@@ -38,8 +38,10 @@ export interface AppFolder {
 /** Finds out what is in a folder, and how to run it. `givenName` replaces the name of its file or folder. */
 export function appIn(folder: string, givenName?: string): AppFolder {
   if (!existsSync(folder)) throw new Exit(2, `There is no folder ${folder}.`);
+
   const { files, deadLinks } = filesIn(folder);
   if (files.length === 0) throw new Exit(2, `${resolve(folder)} has no files.`);
+
   const places = {
     has: (path: string) => existsSync(join(folder, path)),
     read: (path: string) => textIn(join(folder, path)),
@@ -81,6 +83,7 @@ export function appFileIn(folder: string): { readonly path: string; readonly isT
 function planIn(folder: string, places: PlanFiles): { readonly file: AppFile; readonly source: string } {
   const problem = packageProblemIn(places);
   if (problem !== undefined) throw new Exit(2, `${problem} Nothing was deployed.`);
+
   const { path, isThere } = appFileIn(folder);
   if (isThere) {
     const source = basename(path);
@@ -89,8 +92,10 @@ function planIn(folder: string, places: PlanFiles): { readonly file: AppFile; re
     if (!parsed.ok) throw new Exit(2, problemsIn(source, text, parsed.error));
     return { file: withBuild(parsed.value, places), source };
   }
+
   const found = planFrom(places);
   if (found !== undefined) return found;
+
   const procfile = places.has('Procfile') ? parseProcfile(places.read('Procfile')) : undefined;
   if (procfile?.ok === false) throw new Exit(2, problemsIn('Procfile', places.read('Procfile'), procfile.error));
   throw new Exit(2, `Nothing says how to run ${resolve(folder)}. ${adviceIn(places)}`);

@@ -11,6 +11,7 @@ const unitMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600
 export function sinceMsOf(text: string, nowMs: number, option = '--since'): number {
   const parts = /^(\d+[smhd])+$/.test(text) ? [...text.matchAll(/(\d+)(\w)/g)] : [];
   if (parts.length > 0) return parts.reduce((ms, [, count, unit]) => ms - Number(count) * unitMs[unit!]!, nowMs);
+
   const [, day, time = '00:00', zone = 'Z'] =
     /^(\d{4}-\d\d-\d\d)(?:[T ]([\d:.]+)(Z|[+-]\d\d:\d\d)?)?$/.exec(text) ?? [];
   const atMs = day === undefined ? Number.NaN : Date.parse(`${day}T${time}${zone}`);
@@ -19,6 +20,7 @@ export function sinceMsOf(text: string, nowMs: number, option = '--since'): numb
       2,
       `Invalid option ${option}: ${text}. Use a duration such as 10m or 2h, or a time in UTC such as 2026-12-21T03:00.`,
     );
+
   return atMs;
 }
 

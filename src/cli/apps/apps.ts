@@ -55,6 +55,7 @@ export function troubledJobRows({ name: app, release, jobs, runs }: AppReport): 
     const failure = last === undefined || last.state === 'done' ? undefined : `${last.state}: ${last.problem}`;
     const trouble = stuck ? `stuck since ${minuteText(stuck.sinceMs)}, runs left out: ${stuck.skipped}` : failure;
     if (trouble === undefined) return [];
+
     const success = succeededAtMs === undefined ? 'none' : minuteText(succeededAtMs);
     return [
       [
@@ -136,6 +137,7 @@ export async function scale(name: string, assignments: readonly string[], flags:
     const [service = '', instances = ''] = assignment.split('=');
     if (instances === '')
       throw new Exit(2, `Invalid number of instances: ${assignment}. Write SERVICE=NUMBER, such as web=3-10.`);
+
     const given = await change(`/apps/${name}/scale?${new URLSearchParams({ service, instances })}`, flags);
     const { min, max } = given.instances!;
     const range = min === max ? `${min}` : `${min}-${max}`;
@@ -151,6 +153,7 @@ export async function run(name: string, given: readonly string[], flags: PeerFla
   const path = `/apps/${name}/run?${new URLSearchParams({ command, input: '' })}`;
   const begun = (id: string, url: string): void =>
     void passInput(`${url}/apps/${name}/input?id=${id}`, deployKeyIn(flags.data));
+
   // An open standard input would keep this process running.
   const ended = await followLines(path, 'POST', flags, undefined, begun).finally(() => process.stdin.destroy());
   if (ended.kind === 'error') throw new Exit(1, `The command did not run: ${ended.error}.`);
@@ -194,9 +197,11 @@ export async function logs(
   const sinceMs = since === undefined ? 0 : sinceMsOf(since, Date.now());
   const all = new AppLogs(name, part, { lines: lines ?? byDefault, sinceMs }, flags);
   const hasLogs = await all.poll(console.log);
+
   // Logs stay for some time after their application was removed.
   if (!hasLogs) await appNamed(name, flags);
   if (!hasLogs && !follow && part !== undefined) throw new Exit(1, `${name} has no logs of ${part}.`);
+
   while (follow) {
     await pause(logPollMs);
     await all.poll(console.log);

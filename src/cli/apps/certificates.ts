@@ -42,6 +42,7 @@ export async function listCertificates({ json, ...flags }: PeerFlags & { readonl
   const found = await fetchJson<readonly CertificateReport[]>('/certificates?missing', flags);
   if (json) return console.log(JSON.stringify(found, null, 2));
   if (found.length === 0) return console.log('There are no certificates.');
+
   const rows = found.map(({ domain, expiresMs, isGiven, problem, retryAtMs = 0 }) => [
     domain,
     expiresMs === 0 ? '-' : new Date(expiresMs).toISOString().slice(0, 10),

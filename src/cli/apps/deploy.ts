@@ -23,22 +23,27 @@ interface DeployFlags extends PeerFlags {
 export async function deploy(folder: string, flags: DeployFlags): Promise<void> {
   const found = appIn(folder, flags.name);
   if (flags.init) return writeAppFile(folder, found, flags);
+
   const { name } = found;
   if (found.file.services.some(({ backlog }) => backlog !== undefined))
     await checkLevel('backlog', backlogLevel, flags);
   if (found.file.services.some(dataKindOf)) await checkLevel('postgres or keep', dataLevel, flags);
+
   const hasFile = appFileIn(folder).isThere;
   const files = await packed(folder, found.files);
   console.log(`${name}: ${found.source}, ${counted(found.files.length, 'file')}, ${size(files.length)}`);
   if (found.uncommitted > 0)
     console.log(`${counted(found.uncommitted, 'file')} ${found.uncommitted === 1 ? 'is' : 'are'} not committed`);
+
   for (const file of found.secretFiles)
     console.log(
       `${file} stays here. To pass on its values: selfman secrets set ${name} --file ${shellWord(join(folder, file))}${hasFile ? `, and list their names under secrets in ${found.source}` : ''}`,
     );
+
   for (const link of found.deadLinks) console.log(`${link} is left out: it is a link that leads nowhere`);
   // The package manager prints nothing until it is done, which takes minutes if its registry is unreachable.
   if (found.file.build !== '') console.log('installing the packages, and building');
+
   const form = await formOf({ ...found.file, ...(!hasFile && { hasAllSecrets: true }) }, files);
   const done = await followLines(`/apps/${name}`, 'PUT', flags, form);
   if (done.kind !== 'release')

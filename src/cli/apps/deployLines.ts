@@ -25,6 +25,7 @@ export async function followLines(
 ): Promise<Extract<DeployLine, { readonly kind: 'release' | 'exit' | 'error' }>> {
   const { response, url } = await firstResponse(path, method, flags, form);
   if (!response.ok) throw new Exit(response.status === 400 ? 2 : 1, await refusalIn(response));
+
   for await (const line of linesOf(response)) {
     if (line.kind === 'text') process.stdout.write(line.text);
     else if (line.kind === 'output')
@@ -32,6 +33,7 @@ export async function followLines(
     else if (line.kind === 'begun') begun?.(line.id, url);
     else if (line.kind !== 'stream') return line;
   }
+
   const advice = method === 'PUT' ? 'run the same command again' : 'the command may have run in part';
   throw new Exit(1, `The peer stopped before it was done: ${advice}.`);
 }
@@ -42,12 +44,15 @@ export async function* linesOf(response: Response, silentMsMax = heartbeatMsMax)
   const cancel = (): void => void reader.cancel().catch(() => undefined);
   let timeout: NodeJS.Timeout | undefined;
   let rest = '';
+
   try {
     for (;;) {
       const { value } = await reader.read().catch(() => ({ value: undefined }));
       if (value === undefined) return;
+
       const texts = (rest + value).split('\n');
       rest = texts.pop() ?? '';
+
       const lines = texts.map((text) => JSON.parse(text) as DeployLine);
       // Peers of version 0.3 send no heartbeats.
       if (lines.some((line) => line.kind === 'text' && line.text === '')) timeout ??= setTimeout(cancel, silentMsMax);

@@ -9,6 +9,7 @@ export function parseEnvFile(text: string): Result<Readonly<Record<string, strin
   const values = parse(text);
   const lines = text.split(/\r\n?|\n/);
   const parsed = JSON.stringify(values);
+
   // A line without a name may continue a quoted value. Then the result changes without it.
   const isSkipped = (line: string, index: number): boolean =>
     !/^\s*(#|$)/.test(line) &&

@@ -14,9 +14,11 @@ import { type AppFolder, appFileIn, textIn } from './appFolder.ts';
 export async function writeAppFile(folder: string, found: AppFolder, flags: PeerFlags): Promise<void> {
   const { path, isThere } = appFileIn(folder);
   if (isThere) throw new Exit(1, `${path} exists already.`);
+
   const { name, file, secretFiles } = found;
   const known = await secretsOf(name, flags);
   const isProgram = ({ kind }: Service): boolean => kind === 'program';
+
   // A REDIS_URL that is set already leads to the data of the application.
   const hasStore = found.usesRedis && file.services.some(isProgram) && !known.includes('REDIS_URL');
   const store = file.services.some((one) => one.name === 'data') ? 'redis-data' : 'data';
@@ -32,6 +34,7 @@ export async function writeAppFile(folder: string, found: AppFolder, flags: Peer
   const extra = { ...(build && { build }), ...(prepare && { release: prepare }), ...(shell && { shell }) };
   writeFileSync(path, stringify({ name, services: all, ...extra }, { aliasDuplicateObjects: false }));
   console.log(`Wrote ${path}. selfman deploy follows it.`);
+
   if (services.some(isProgram) && secrets.some((one) => !known.includes(one)))
     console.log(
       `Give its secrets their values first: selfman secrets set ${name} --file ${shellWord(join(folder, envFile!))}`,

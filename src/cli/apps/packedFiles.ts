@@ -10,6 +10,7 @@ export async function packed(folder: string, files: readonly string[]): Promise<
   const chunks: Buffer[] = [];
   let bytes = 0;
   const options = { cwd: folder, gzip: true, portable: true, noDirRecurse: true, mtime: new Date(0) };
+
   // To tar a name that begins with @ is another archive.
   const paths = files.toSorted().map((file) => file.replace(/^@/, './@'));
   for await (const chunk of create(options, paths)) {
@@ -17,6 +18,7 @@ export async function packed(folder: string, files: readonly string[]): Promise<
     // Bytes beyond the limit are only counted: the archive may not fit in memory.
     if (bytes <= releaseBytesMax) chunks.push(Buffer.from(chunk));
   }
+
   if (bytes > releaseBytesMax) throw new Exit(2, tooLarge(folder, files, bytes));
   return Buffer.concat(chunks);
 }

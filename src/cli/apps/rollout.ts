@@ -33,11 +33,14 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags): P
   for (; performance.now() < endMs; await pause(deployPollMs)) {
     const app = (await fetchJson<readonly AppReport[]>('/apps', flags)).find((one) => one.name === name);
     if (app === undefined) throw new Exit(1, `${name} was removed meanwhile.`);
+
     const { rollout } = app;
     if (rollout === undefined || rollout.to !== release) throw new Exit(1, `v${rollout?.to} was deployed meanwhile.`);
+
     const text = phases[rollout.phase]?.(app, release);
     if (text !== undefined && text !== said) console.log(text);
     said = text ?? said;
+
     // Until then other peers may still send requests to the release that ends.
     if (rollout.phase === 'live' || rollout.phase === 'back') await pause(peersFollowMs);
     if (rollout.phase === 'live') return console.log(liveText(app, await addressesOf(app, flags)));

@@ -50,6 +50,7 @@ export function valuesIn(path: string): Readonly<Record<string, string>> {
   const parsed = parseEnvFile(textIn(path));
   if (!parsed.ok)
     throw new Exit(2, `${path}: cannot read "${parsed.error}". Write NAME=value in each line. Nothing was changed.`);
+
   const values = parsed.value;
   if (Object.keys(values).length === 0)
     throw new Exit(2, `${path} has no lines such as NAME=value. Nothing was changed.`);

@@ -49,6 +49,7 @@ export async function cluster(flags: ClusterFlags): Promise<void> {
   const members = plan(flags);
   ignoreBrokenPipe();
   ignoreHangUps((signal) => console.log(`Received ${signal}. The peers continue: SIGTERM stops them.`));
+
   const run = new ClusterRun(members, flags);
   const stopped = run.stopOnSignal();
   try {
@@ -58,6 +59,7 @@ export async function cluster(flags: ClusterFlags): Promise<void> {
     await run.stopAll();
     throw thrown;
   }
+
   await stopped;
 }
 
@@ -67,6 +69,7 @@ function plan({ peers, port, data }: ClusterFlags): Member[] {
   const wanted = peers ?? Math.max(peersDefault, existing.length);
   if (wanted < 1 || wanted > clusterPeersMax)
     throw new Exit(2, `Invalid --peers ${wanted}. Use 1 to ${clusterPeersMax}.`);
+
   const portsMax = portMax - httpPortsAbove - clusterPeersMax;
   if (port < 1 || port > portsMax) throw new Exit(2, `Invalid --port ${port}. Use 1 to ${portsMax}.`);
   if (wanted < existing.length) {
@@ -78,16 +81,19 @@ function plan({ peers, port, data }: ClusterFlags): Member[] {
         `which moves their data to the others:\n  ${surplus.join('\n  ')}`,
     );
   }
+
   const left = new Set(
     localPrograms(data)
       .filter((peer) => peer.hasLeft)
       .map((peer) => peer.name),
   );
   const names = [...existing];
+
   for (let i = 0; names.length < wanted; i++) {
     const name = nameOf(i);
     if (!names.includes(name) && !left.has(name)) names.push(name);
   }
+
   return names
     .sort()
     .map((name) => ({ name, index: indexOf(name), child: undefined, report: undefined, restarts: 0, readyMs: 0 }));
@@ -137,6 +143,7 @@ class ClusterRun {
       await Promise.all(this.#members.map((member) => this.#start(member, contactOf(member))));
       return;
     }
+
     await this.#start(first!, undefined);
     await Promise.all(others.map((member) => this.#start(member, first)));
   }
@@ -144,13 +151,16 @@ class ClusterRun {
   async showTable(): Promise<void> {
     const report = await this.#settled();
     if (this.#isStopping) return;
+
     const rows = this.#members.map(({ name, child, report: ready }) => {
       const state = report?.peers.find((peer) => peer.name === name && peer.status !== 'left')?.status ?? 'unknown';
       const folder = relative('.', join(this.#data, name));
       return [name, String(child?.pid), ready?.redis ?? '', `http://${ready?.http}/`, folder, state];
     });
+
     console.log(`\n${table(['PEER', 'PROCESS', 'REDIS', 'HTTP', 'DATA', 'STATE'], rows)}`);
     console.log(`\nSurvives now: ${faultToleranceText(report?.cells ?? [])}.`);
+
     const port = this.#members[0]?.report?.redis.split(':').at(-1);
     console.log(`Try: ${ownCommand} redis -p ${port} SET hello world      Stop with Ctrl-C.`);
     console.log(
@@ -223,8 +233,10 @@ class ClusterRun {
       '--ingress',
       at(ingressPortsAbove),
     );
+
     const joined = contact && (contact.report?.address ?? this.#addressOf(contact));
     if (joined === undefined && existingNames(this.#data).length === 0) words.push('--new');
+
     // Passed even if it is empty, so that the peer ignores SELFMAN_JOIN, which is meant for another system.
     words.push('--join', joined ?? '');
     // A separate process group: Ctrl-C reaches only this process, which then stops its peers gracefully.
@@ -251,11 +263,13 @@ class ClusterRun {
    */
   #startAgain(member: Member, how: string): void {
     if (this.#isStopping) return;
+
     if (member.report !== undefined && performance.now() - member.readyMs > steadyMs) member.restarts = 0;
     if (member.restarts >= restartsMax) {
       console.error(`Peer ${member.name} ${how} after ${restartsMax} restarts. It is not restarted again.`);
       return;
     }
+
     member.restarts++;
     console.log(`Peer ${member.name} ${how}. Restarting it.`);
     setTimeout(() => {

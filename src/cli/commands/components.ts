@@ -17,6 +17,7 @@ export async function components(path: string | undefined, flags: ComponentsFlag
     const report = await inspectApp(flags.app, query, 'GET', flags);
     return flags.json ? printJson(report) : console.log(nodesTable(report));
   }
+
   const body = await fetchText(`/components${query}`, flags);
   const known = (await body.json()) as readonly InventoryEntry[] | NodesReport;
   if (flags.json) console.log(JSON.stringify(known, undefined, 2));
@@ -35,6 +36,7 @@ export async function setAttributes(path: string, value: string, flags: Componen
       throw new Exit(1, `The path selects nothing. selfman components --app ${flags.app} shows the names.`);
     return;
   }
+
   const { set } = (await (await fetchText(`/components${query}`, flags, 'POST')).json()) as { readonly set: number };
   console.log(`${done(set)} until the peer restarts.`);
 }
@@ -61,6 +63,7 @@ function inventoryTable(entries: readonly InventoryEntry[]): string {
 
 function nodesTable({ found, nodes }: NodesReport | AppNodesReport): string {
   if (found === 0) return 'The path selects nothing. Without a path the command shows all components.';
+
   const rows = nodes.map((node) => [
     node.path || '/',
     ...('instance' in node ? [node.instance] : []),

@@ -42,12 +42,14 @@ async function follow(flags: DecisionFlags, json: boolean): Promise<void> {
   for (const url of urls) {
     const response = await fetchPeer(`${url}/decisions?watch`).catch(() => undefined);
     if (response?.ok !== true) continue;
+
     let rest = '';
     for await (const chunk of response.body!.pipeThrough(new TextDecoderStream())) {
       const lines = (rest + chunk).split('\n');
       rest = lines.pop()!;
       for (const line of lines) if (line.startsWith('data: ')) console.log(lineOf(JSON.parse(line.slice(6)), json));
     }
+
     throw new Exit(3, `The peer at ${url} has ended the stream. Run the command again.`);
   }
   throw new Exit(3, unreachable(urls, flags.data));

@@ -24,6 +24,7 @@ export async function doctor(path: string, { json }: DoctorFlags): Promise<void>
     if (!json) console.log(`${all.length === 0 ? '' : '\n'}${describe(report)}`);
     all.push(report);
   }
+
   const [report, ...seats] = all;
   if (json) console.log(JSON.stringify({ ...report, seats }, undefined, 2));
   if (all.some(({ symptoms }) => symptoms.some(({ kind }) => kind === 'damage'))) process.exitCode = 1;

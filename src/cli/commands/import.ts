@@ -29,17 +29,21 @@ export async function importLines(path: string, flags: ImportFlags): Promise<voi
   const isServer = /^(redis|valkey)s?:\/\//i.test(path);
   if (isServer && (key ?? prefix ?? separator) !== undefined)
     throw new Exit(2, 'The options --key, --prefix and --separator are for CSV files. Keys of Redis keep their names.');
+
   if (key === undefined && (prefix ?? separator) !== undefined)
     throw new Exit(
       2,
       'The options --prefix and --separator are for CSV files. Name the column with the keys in --key.',
     );
+
   if (separator === '') throw new Exit(2, 'The option --separator is empty. Use a character, or tab.');
   if (isServer) return importRedis(path, flags);
+
   const source = await FileSource.open(path);
   try {
     await refuseForeign(source, 'import');
     if (key === undefined) await refuseCsv(source);
+
     const entries = (): AsyncGenerator<Entry> =>
       key === undefined ? entriesOf(source) : csvEntriesOf(source, { key, prefix, separator });
     const rows = await verify(source, entries(), key !== undefined);
@@ -59,6 +63,7 @@ async function importRedis(address: string, flags: ImportFlags): Promise<void> {
     losses++;
     console.error(sentence);
   });
+
   try {
     const again = words.again.replace('this file', 'this server');
     const { summary, expectedKeys } = source;
@@ -68,6 +73,7 @@ async function importRedis(address: string, flags: ImportFlags): Promise<void> {
   } finally {
     source.close();
   }
+
   if (losses > 0) throw new Exit(1, 'Everything has arrived, except for what the lines above name.');
 }
 
@@ -88,14 +94,17 @@ async function verify(source: FileSource, entries: AsyncIterable<Entry>, hasUniq
       : order.problemOf(row);
   let invalid = 0;
   let count = 0;
+
   for await (const { place, row } of entries) {
     count++;
     const problem = row.ok ? problemOf(row.value) : row.error;
     if (problem !== undefined && invalid++ < errorsShownMax) errors.push(`${place}: ${problem}`);
     if (invalid === errorsCountedMax) break;
   }
+
   if (count === 0) throw new Exit(1, `${source.name} is empty. Nothing was imported.`);
   if (invalid === 0) return count;
+
   const more = invalid > errors.length ? [`and ${invalid - errors.length} more.`] : [];
   const what =
     invalid === 1

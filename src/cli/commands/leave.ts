@@ -7,6 +7,7 @@ import { fetchPeer } from '../peerLogin.ts';
 export async function leave(flags: NamedFlags): Promise<void> {
   const { name, url } = await namedPeer(flags);
   console.log(`Peer ${name} moves its data to other peers ...`);
+
   const response = await fetchPeer(`${url}/leave`, { method: 'POST' }).catch(() => undefined);
   if (response === undefined)
     throw new Exit(3, `Peer ${name} stopped answering. selfman status shows whether it has left.`);

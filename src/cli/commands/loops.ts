@@ -14,6 +14,7 @@ export async function loops(flags: PeerFlags & { readonly json?: boolean }): Pro
   const appLoops = response?.ok ? ((await response.json()) as readonly AppLoopReport[]) : [];
   if (response?.status === 503) console.error((await response.text()).trim());
   if (flags.json) return printJson({ loops: all, held, appLoops });
+
   const rows = all.map(({ name, axis, goal, restraint, actions }) => [
     name,
     axis,
@@ -47,14 +48,17 @@ export async function whyNot(words: readonly string[], flags: PeerFlags): Promis
   const [action = '', cell, peer = ''] = words;
   if (!actions.includes(action) || cell === undefined)
     throw new Exit(2, `Use selfman why not ${actions.join('|')} CELL [PEER]. selfman status shows the cells.`);
+
   const client = new SystemClient(flags);
   const { self, cells, peers } = await client.status();
   const found = cells.find((one) => one.cell === cell);
   if (found === undefined) throw new Exit(1, `There is no cell ${cell}. selfman status shows the cells.`);
+
   const deciders = action === 'move' ? found.members : [found.leader];
   const reachable = peers.filter(({ name, status, http }) => deciders.includes(name) && status === 'alive' && http);
   const targets = reachable.length === 0 ? peers.filter(({ id }) => id === self.id) : reachable;
   const query = new URLSearchParams({ do: action, cell, peer });
+
   for (const target of targets) {
     const signal = AbortSignal.timeout(responseMsMax);
     const response = await client.fetch(target, `/why-not?${query}`, { signal }).catch(() => undefined);

@@ -20,6 +20,7 @@ export async function recover(cell: string, flags: RecoverFlags): Promise<void> 
         'Otherwise add --unsafe to see what would be lost. That changes nothing yet.',
     );
   }
+
   const { name, url } = await namedPeer(flags);
   const query = `cell=${encodeURIComponent(cell)}`;
   if (flags.loss === undefined) {
@@ -29,6 +30,7 @@ export async function recover(cell: string, flags: RecoverFlags): Promise<void> 
       `${describe(cell, name, lost, index)}\nTo accept this loss and recover the cell, add --loss "${sentence}"`,
     );
   }
+
   console.log(await fetchBody(`${url}/recover?${query}&loss=${encodeURIComponent(flags.loss)}`, 'POST'));
   const report = JSON.parse(await fetchBody(`${url}/status`, 'GET')) as StatusReport;
   // The status may not show the recovery yet.

@@ -36,9 +36,11 @@ async function addressFor({ host, port, data }: RedisFlags): Promise<RedisAddres
   const login = here.length > 0 ? undefined : readLogin();
   if (login !== undefined) useLogin(login);
   if (host !== undefined) return { host, port: port ?? usual.port };
+
   const addresses = here.map(({ redis }) => splitAddress(redis));
   if (port !== undefined) return addresses.find((one) => one.port === port) ?? { ...usual, port };
   if (here.length === 0 && login === undefined && data === dataDefault) return usual;
+
   const report = await fetchJson<StatusReport>('/status', { data });
   return splitAddress((await redisAddresses(report, { data }))[0]!);
 }
@@ -49,21 +51,25 @@ async function roundTrip(words: readonly string[], host: string, port: number): 
   const socket = await openRedisSocket({ host, port }).catch((error: NodeJS.ErrnoException) => {
     throw new Exit(3, `Cannot connect to ${address} (${error.code ?? error.message}). ${advice}`);
   });
+
   const reader = new ReplyReader();
   return new Promise((resolve, reject) => {
     const fail = (reason: string): void => {
       socket.destroy();
       reject(new Exit(3, reason));
     };
+
     socket.setTimeout(redisReplyMsMax, () =>
       fail(`No reply from ${address} within ${redisReplyMsMax / 1000} s. ${advice}`),
     );
     socket.on('error', (error: NodeJS.ErrnoException) =>
       fail(`The connection to ${address} broke (${error.code}). ${advice}`),
     );
+
     socket.once('data', (chunk) => {
       if (!/^[-+:$*]/.test(chunk.toString('latin1', 0, 1))) fail(`${address} is not a Redis address. ${advice}`);
     });
+
     socket.on('data', (chunk) => {
       reader.add(chunk);
       const reply = reader.take();
@@ -71,6 +77,7 @@ async function roundTrip(words: readonly string[], host: string, port: number): 
       socket.destroy();
       resolve(reply);
     });
+
     socket.on('end', () => fail(`${address} closed the connection without a reply. ${advice}`));
     socket.write(encodeCommands([words]));
   });

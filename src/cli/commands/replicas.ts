@@ -27,12 +27,14 @@ export async function replicas(
       'The option --default removes a setting. Use it with a prefix and without a number: selfman replicas PREFIX --default',
     );
   }
+
   const wanted = flags.default ? 0 : number;
   if (prefix === undefined || wanted === undefined) return list(prefix, flags);
   if (!flags.default && !degreesAllowed.includes(wanted)) {
     const numbers = `${degreesAllowed.slice(0, -1).join(', ')} or ${degreesAllowed.at(-1)}`;
     throw new Exit(2, `Invalid number of replicas: ${wanted}. Use ${numbers}, or --default to remove the setting.`);
   }
+
   await request('/replicas', { prefix, n: String(wanted) }, flags);
 }
 

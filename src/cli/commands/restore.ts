@@ -43,9 +43,11 @@ async function restoreFile(path: string, flags: RestoreFlags): Promise<void> {
     await refuseForeign(source, 'restore');
     await checkHead(source);
     if (await source.isRepeatable()) await checkWhole(source, flags);
+
     const rest: Rest = { records: 0, policy: [] };
     const written = await bulkWrite(rowsOf(source, flags, rest), flags, { verb: 'Restored', again });
     console.error(`Restored ${filledWords(written)}`);
+
     // After the keys, because a policy may begin regular backups, which should have all of them.
     if (rest.policy.length > 0) await sendRecords(rest.policy, flags, false);
     if (flags.withSystem) console.error(`Restored ${recordWords(rest)}.`);
@@ -79,8 +81,10 @@ async function* rowsOf(source: FileSource, flags: RestoreFlags, rest: Rest): Asy
     if (piece.kind === 'end' && rest.records > 0 && !flags.withSystem)
       console.error(`It also has ${recordWords(rest)}, such as the policy. To restore them too, add --with-system.`);
     if (piece.kind !== 'records') continue;
+
     rest.records += piece.records.length;
     if (!flags.withSystem) continue;
+
     rest.policy.push(...piece.records.filter(({ name }) => name === 'policy'));
     await sendRecords(
       piece.records.filter(({ name }) => name !== 'policy'),

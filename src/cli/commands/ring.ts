@@ -52,6 +52,7 @@ function seatsOf(peers: readonly PeerReport[]): readonly PeerReport[] {
 function describe(report: StatusReport): string {
   const { peers, cells, self } = report;
   if (report.systemId === '') return `Peer ${self.name} has not joined a system yet.`;
+
   const seats = seatsOf(peers);
   const present = seats.filter(({ status }) => status !== 'dead');
   const rows = seats.map((peer) => {
@@ -59,6 +60,7 @@ function describe(report: StatusReport): string {
     const roles = cells.flatMap((cell) => roleOf(peer, cell));
     return [peer.seat.slice(0, placeDigits), peer.name, peer.status, bar(share), percent(share), roles.join(', ')];
   });
+
   const head = `system ${report.systemId}, as peer ${self.name} sees it: ${present.length} peers, in the order of the ring`;
   return `${head}\n\n${table(['PLACE', 'PEER', 'STATE', 'SHARE OF THE RING', '', 'CELLS'], rows)}`;
 }

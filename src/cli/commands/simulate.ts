@@ -30,21 +30,26 @@ export async function simulate(flags: SimulateFlags): Promise<void> {
   const { scenario, seed, seeds, replay, view, port } = flags;
   if (view) return serveViewer(pageOf(flags), port, seed);
   if (replay !== undefined) return replayScript(replay, flags);
+
   const chosen = chosenBy(scenario);
   const isOfOne = isTraceWanted(flags) || flags.shrink;
   if (isOfOne && (chosen.length > 1 || seeds > 1)) {
     throw new Exit(2, 'This works for a single run only: pass one --scenario and one --seed, without --seeds.');
   }
+
   if (flags.shrink) return shrinkSeed(chosen[0]!, seed, flags.save);
+
   const started = performance.now();
   const tallies = chosen.map((one) => new Tally(one));
   if (isTraceWanted(flags)) return show(chosen[0]!, seed, flags, (options) => runSeed(chosen[0]!, seed, options));
+
   await runOverWorkers(tallies, seed, seeds);
   const [only] = tallies;
   // If a single seed fails, its trace is printed even without --trace.
   if (tallies.length === 1 && seeds === 1 && only!.failed.length > 0) {
     return show(only!.scenario, seed, { trace: true }, (options) => runSeed(only!.scenario, seed, options));
   }
+
   printTallies(tallies, seed, (performance.now() - started) / 1000);
   judge(tallies, seeds);
 }
@@ -77,9 +82,11 @@ function pageOf(flags: SimulateFlags): Page {
     const option = refused ?? '--seeds';
     throw new Exit(2, `--view does not work with ${option}. The page starts a run of its own.`);
   }
+
   if (seed > seedOfPageMax) throw new Exit(2, `Invalid --seed ${seed}. With --view use 0 to ${seedOfPageMax}.`);
   if (scenario === 'all') return 'index';
   if (scenario === 'rings') return 'rings';
+
   throw new Exit(
     2,
     `There is no page for the scenario ${scenario}. Use --view with --scenario rings or without --scenario.`,
@@ -98,6 +105,7 @@ function show(scenario: Scenario, seed: number, flags: ShowFlags, run: (options:
   const tally = new Tally(scenario);
   tally.count(report);
   if (showTrace(report, flags.svg)) return;
+
   printFailure(report);
   printTallies([tally], seed, (performance.now() - started) / 1000);
   console.log(`trace hash: ${report.traceHash}`);

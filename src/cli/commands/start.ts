@@ -46,10 +46,12 @@ function remembered(flags: StartFlags, isGiven: (name: string) => boolean): Star
   const note = readNote(flags.data);
   if (note === undefined)
     throw new Exit(2, `There is no peer in ${flags.data} yet. Give the new one a name with --name.`);
+
   const { name, address, redis, http, ingress = '' } = note;
   const before = { ...(note.options ?? { listen: address, redis, http }), ingress };
   const oldHost = hostOf(before.listen);
   const newHost = hostOf(isGiven('listen') ? flags.listen : before.listen);
+
   // The machine has a new address: servers that listened at the old one move with it.
   const moved = (list: string): string =>
     list
@@ -97,6 +99,7 @@ async function serve(peer: Peer, stopping: Promise<'signal'>, { name, join, with
   compileAtFirstCall();
   collectSmallHeapRarely();
   tell({ kind: 'ready', address: peer.address, redis: peer.redis, http: peer.http });
+
   const [redis, http] = peer.isSecured ? ['rediss://', 'https://'] : ['', 'http://'];
   say(`Peer ${peer.name} is ready: peers ${peer.address}, Redis ${redis}${peer.redis}, page ${http}${peer.http}/`);
   if (peer.isSecured && !join) {
@@ -104,8 +107,10 @@ async function serve(peer: Peer, stopping: Promise<'signal'>, { name, join, with
     say(`To add a client:   selfman user add NAME --role write --data ${peer.data}`);
     say(`To start at boot:  selfman service --data ${peer.data} --install`);
   }
+
   if (name !== peer.name)
     say(`The peer keeps the name ${peer.name}, which its folder has. --name ${name} has no effect.`);
+
   const reason = await Promise.race([stopping, peer.ended]);
   if (reason === 'signal') {
     say(`Peer ${peer.name} stops${withoutData ? ' and leaves the system' : `. Its data is in ${peer.data}`}.`);
@@ -140,6 +145,7 @@ function optionsFrom({ name = '', join = '', withoutData = false, ca, ingress, .
   // Without addresses the peer would create a system of its own.
   if (join !== '' && contacts.every((text) => text === ''))
     throw new Exit(2, `Invalid option --join: "${join}" has no address. Use the --listen addresses of other peers.`);
+
   // SELFMAN_HTTP may hold a URL, because other commands take one.
   const http = flags.http.replace(/^http:\/\/([^/]+)\/?$/, '$1');
   const authority = ca === undefined ? undefined : readAuthorityFile(ca);

@@ -23,13 +23,16 @@ function describe(report: StatusReport): string {
   const parts = [`${system}, as peer ${self.name} sees it; survives now: ${faultToleranceText(allCells(report))}`];
   if (self.isInsecure) parts.push('Insecure: other machines can connect to this peer without TLS and passwords.');
   parts.push(...report.troubles, ...(report.warnings ?? []), ...backupText(report), ...upgradeText(report));
+
   const { eventualLost } = report.figures;
   if (eventualLost > 0)
     parts.push(
       `Lost since this peer started: ${eventualLost} eventual writes that were already acknowledged. The log of this peer says why.`,
     );
+
   // A peer that still waits for its system has nothing to list.
   if (report.systemId === '' && report.peers.length === 0) return parts.join('\n');
+
   parts.push('', peersTable(report), ...hiddenText(report), '', cellsTable(report), '');
   for (const { cell, warnings } of report.cells) parts.push(...warnings.map((text) => `Cell ${cell}: ${text}.`));
   parts.push(...adviceText(report));
@@ -42,6 +45,7 @@ function adviceText(report: StatusReport): string[] {
   const cells = allCells(report);
   const lost = majorityAdvice(report);
   if (lost.length > 0) return lost;
+
   const alive = peers.filter(({ status }) => status === 'alive');
   const spare = alive.filter(({ isWithoutData }) => !isWithoutData).map(({ name }) => name);
   const full = cells.filter(({ members }) => spare.every((name) => members.includes(name)));
@@ -52,6 +56,7 @@ function adviceText(report: StatusReport): string[] {
   const remedy =
     mayReturn.length > 0 ? `Start ${mayReturn.join(' and ')} again, or add a peer.` : 'Add a peer with selfman invite.';
   if (away.length > 0) return [`No other peer can take the place of ${away.join(' and ')}. ${remedy}`];
+
   const isFragile = cells.some(({ replicas, survivesFailuresNow }) => replicas > 1 && survivesFailuresNow === 0);
   if (isFragile && spare.length < 3) return ['To survive the failure of a peer, run at least three peers.'];
   return [`A member is replaced after it has been dead for ${self.memberDeadMs / 1000} s.`];
@@ -67,8 +72,10 @@ function backupText({ backups }: StatusReport): string[] {
 function upgradeText({ peers, version }: StatusReport): string[] {
   const present = peers.filter(({ status }) => status !== 'left' && status !== 'dead');
   if (present.every((peer) => peer.version === version)) return [];
+
   const names = new Map<string, string[]>();
   for (const peer of present) names.set(peer.version, [...(names.get(peer.version) ?? []), peer.name]);
+
   const versions = [...names].map(
     ([one, those]) => `${those.join(', ')} ${those.length === 1 ? 'runs' : 'run'} ${one}`,
   );

@@ -22,6 +22,7 @@ export async function whole(flags: PeerFlags, path: string): Promise<StatusRepor
     const now = performance.now();
     sinceMs = missing === '' ? Math.min(sinceMs, now) : Number.POSITIVE_INFINITY;
     if (report !== undefined && now - sinceMs >= wholeSteadyMs) return report;
+
     if (missing !== '' && missing !== told) console.error(`Waiting: ${missing}`);
     if (missing !== '') told = missing;
     if (now > endMs) throw new Exit(1, `Gave up after ${wholeMsMax / 60_000} minutes: ${missing}`);
@@ -40,6 +41,7 @@ async function statusOf(urls: readonly string[], path: string): Promise<StatusRe
  */
 async function lack(report: StatusReport, fetch: PeerFetch): Promise<string> {
   if (report.cells.length === 0) return 'the peer does not know any cell yet.';
+
   const leaders = new Set(allCells(report).map(({ leader }) => leader));
   const reports = await Promise.all([...leaders].map((name) => reportOfLeader(report, name, fetch)));
   for (const cell of allCells(report)) {
@@ -48,6 +50,7 @@ async function lack(report: StatusReport, fetch: PeerFetch): Promise<string> {
     const missing = lackOf(own ?? cell);
     if (missing !== '') return `cell ${cell.cell} ${missing}.`;
   }
+
   return '';
 }
 

@@ -27,11 +27,14 @@ export async function trial(file: string, flags: RunFlags): Promise<void> {
   const isOfOne = isTraceWanted(flags) || flags.shrink || flags.replay !== undefined;
   if (isOfOne && seeds > 1) throw new Exit(2, 'This works for a single run only: pass one --seed, without --seeds.');
   if (flags.shrink) return shrink(own, file, flags);
+
   if (flags.replay !== undefined) {
     const script = readScript(own, flags.replay);
     return show(flags, (options) => judged(() => replay(own, script, options)));
   }
+
   if (isOfOne) return show(flags, (options) => runTrial(own, { file, seed, isRepeated: false }, options));
+
   const startedMs = performance.now();
   const onProgress = (done: number, failed: number): void => showProgress(done, seeds, failed);
   const options = { seed, seeds, failuresMax: Number.POSITIVE_INFINITY, onProgress };
@@ -82,6 +85,7 @@ function shrink(own: AnyTrial, file: string, { seed, save }: RunFlags): void {
       `There is nothing to shrink: seed ${seed} of ${own.name} passes, or its steps alone do not reproduce the failure. See its trace with --trace.`,
     );
   }
+
   const kept = save ?? `${own.name}-${seed}.json`;
   writeFileSync(kept, `${JSON.stringify(shrunk.script, undefined, 1)}\n`);
   console.log(`Shrunk to ${counted(shrunk.script.steps.length, 'step')} in ${counted(shrunk.runs, 'run')}:\n`);

@@ -25,15 +25,19 @@ export async function watch(prefix: string | undefined, flags: WatchFlags): Prom
       failures++;
       continue;
     }
+
     if (!response.ok) throw new Exit(response.status === 400 ? 2 : 1, await refusalIn(response));
+
     failures = 0;
     for await (const { id, event, data } of eventsOf(response)) {
       last = id;
       if (event === '') await print(lineOf({ ...JSON.parse(data), resume: id }));
     }
+
     urls.push(urls.shift()!);
     await new Promise((resolve) => setTimeout(resolve, watchRestMs));
   }
+
   throw new Exit(3, unreachable(urls, flags.data));
 }
 

@@ -27,18 +27,22 @@ export async function* checkedRecords(source: FileSource, isLast: boolean): Asyn
   let end: Extract<BackupRecord, { kind: 'end' }> | undefined;
   let keys = 0;
   let cells = 0;
+
   for await (const piece of recordsOf(source, isLast)) {
     if (end !== undefined || (system === undefined) !== (piece.kind === 'system'))
       throw refusal(source, 'is not a backup');
+
     if (piece.kind === 'system') system = piece;
     if (piece.kind === 'cellEnd') cells++;
     keys += amountIn(piece).keys;
     if (piece.kind === 'end') end = piece;
     yield piece;
   }
+
   if (system === undefined || end === undefined) throw refusal(source, 'is incomplete: its end is missing');
   if (end.keys !== keys || end.cells !== cells)
     throw refusal(source, 'is damaged: the number of its keys or cells is wrong');
+
   const { systemId, createdMs } = system;
   return { systemId, createdMs, cells, keys };
 }
@@ -67,6 +71,7 @@ export async function* recordsOf(source: FileSource, isLast = false): AsyncGener
       yield next.value;
     }
   }
+
   if (head !== undefined) throw refusal(source, 'is not a backup');
   if (reader.remaining > 0) throw refusal(source, 'is incomplete: it ends in the middle of a record');
 }
@@ -74,8 +79,10 @@ export async function* recordsOf(source: FileSource, isLast = false): AsyncGener
 function checkMagic(source: FileSource, head: Buffer): void {
   const given = head.toString('latin1', 0, magicLength);
   if (archiveMagics.some((magic) => magic === given)) return;
+
   const words = /^selfman backup (\d+)\n/.exec(head.toString('latin1', 0, 40));
   if (words === null) throw refusal(source, 'is not a backup');
+
   throw new Exit(
     1,
     `${source.name} has format ${words[1]}, which this version cannot read. Restore it with a later version.`,

@@ -49,9 +49,11 @@ export function partsOf(row: CollectionRow): readonly CollectionRow[] {
       parts.push([]);
       bytes = 0;
     }
+
     bytes += size;
     parts.at(-1)!.push(element);
   }
+
   let { at } = row;
   return parts.map((elements) => {
     const part = { ...row, at, elements };

@@ -61,6 +61,7 @@ function columnsOf(source: FileSource, texts: readonly string[], key: string): r
   if (twice !== undefined)
     throw refusal(source, `has two columns named ${JSON.stringify(twice)}`, 'Rename one of them.');
   if (keyColumnIn(names, key) >= 0) return names;
+
   const known = names.map((name) => JSON.stringify(name)).join(', ');
   throw new Exit(
     2,
@@ -86,9 +87,11 @@ function rowOf(
   if (texts.length < count) return failure(counts);
   if (texts.slice(count).some((text) => text !== ''))
     return failure(`${counts}: put a field that contains the separator in quotes`);
+
   // pandas and R write the numbers of the rows into a first column without a name.
   const unnamed = texts.findIndex((text, i) => text !== '' && columns[i] === '');
   if (unnamed >= 0) return failure(`column ${unnamed + 1} has a value but no name: name it in the first line`);
+
   const id = texts[keyColumnIn(columns, key)]!;
   if (id.trim() === '') return failure(`its ${key} is empty`);
   return parseRow({ key: prefix + id, hash: columns.flatMap((name, i) => (name === '' ? [] : [[name, texts[i]]])) });
@@ -110,6 +113,7 @@ async function* recordsIn(
     raw: true,
     max_record_size: lineBytesMax,
   });
+
   // An error of either stream ends the loop below.
   pipeline(Readable.from(textOf(source)), parser, () => undefined);
   let line = 1;

@@ -33,34 +33,40 @@ export function spelledElements({ of, at, elements }: CollectionRow): object {
     const { isText, items } = jsonOfStream(elements);
     return { [isText ? of : `${of}64`]: items, ...(at > 0 ? { at } : {}) };
   }
+
   const isText = elements.every(({ name, value }) => isUtf8(name) && (of === 'sortedSet' || isUtf8(value)));
   const spell = (bytes: Buffer): string => bytes.toString(isText ? 'utf8' : 'base64');
   const spellOne = ({ name, value }: One): unknown => {
     if (of === 'sortedSet') return [spell(name), textOfScore(value)];
     return of === 'hash' ? [spell(name), spell(value)] : spell(of === 'set' ? name : value);
   };
+
   return { [isText ? of : `${of}64`]: elements.map(spellOne), ...(of === 'list' && at > 0 ? { at } : {}) };
 }
 
 export function parseElements(field: Field, named: Readonly<Record<string, unknown>>): Result<Found, string> {
   const others = [...elementFields, 'value', 'value64'].filter((name) => name !== field && named[name] !== undefined);
   if (others.length > 0) return failure(`it has both ${field} and ${others[0]}: keep one of them`);
+
   const of = kinds.find((kind) => field === kind || field === `${kind}64`) ?? 'set';
   const at = named['at'] ?? 0;
   if (!Number.isSafeInteger(at) || Number(at) < 0 || (!isSequence(of) && at !== 0)) {
     return failure('at must be the index of the first element of a list, a whole number');
   }
+
   const listed = listOf(named[field], of);
   const encoding = field.endsWith('64') ? 'base64' : 'utf8';
   const elements = Array.isArray(listed) ? listed.map((one) => elementOf(one, of, encoding)) : [undefined];
   if (elements.includes(undefined)) {
     return failure(`${field} must be a list of ${forms[of]}${encoding === 'base64' ? ' in base64' : ''}`);
   }
+
   if (elements.length === 0) return failure(`${field} is empty: leave out keys without elements`);
   if (of === 'stream' && !isOrdered(elements as Found['elements']))
     return failure(
       `${field} is out of order: list entries by ascending id, then lastId, groups, consumers and pending entries`,
     );
+
   return success({ of, at: Number(at), elements: elements as Found['elements'] });
 }
 
@@ -80,8 +86,10 @@ const forms: Readonly<Record<CollectionKind, string>> = {
 
 function elementOf(one: unknown, of: CollectionKind, encoding: 'base64' | 'utf8'): One | undefined {
   if (of === 'stream') return elementOfJson(one, (value) => bytesOfJson(value, encoding));
+
   const pair: unknown[] = of === 'set' ? [one, ''] : of === 'list' ? ['', one] : Array.isArray(one) ? one : [];
   if (pair.length !== 2) return undefined;
+
   const name = bytesOfJson(pair[0], encoding);
   const value = bytesOfJson(pair[1], encoding);
   const given = of === 'sortedSet' ? scoreBytes(pair[1]) : value;

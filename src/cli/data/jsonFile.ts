@@ -51,9 +51,11 @@ async function parseWhole(source: FileSource): Promise<unknown> {
       throw refusal(source, `is one JSON text of more than ${lineBytesMax / 2 ** 20} MiB`, advice);
     }
   }
+
   const whole = Buffer.concat(chunks);
   if (!isUtf8(whole))
     throw refusal(source, 'is not UTF-8', `${encodingAdvice}. Convert it: ${source.through(toUtf8, 'import')}`);
+
   try {
     return JSON.parse(whole.toString());
   } catch (error) {
@@ -86,6 +88,7 @@ async function* linesOf(source: FileSource): AsyncGenerator<Line> {
       at = end + 1;
       if (!isBlank(line)) yield { number, bytes: line };
     }
+
     rest = bytes.subarray(at);
     if (rest.length > lineBytesMax) {
       throw refusal(source, `has a line ${number + 1} of more than ${lineBytesMax / 2 ** 20} MiB, which is the limit`);

@@ -80,21 +80,28 @@ export function notJson(error: unknown): string {
 /** Converts a parsed object to a row. The failure says why it is invalid. */
 export function parseRow(parsed: unknown): Result<Row, string> {
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) return failure('it is not a JSON object');
+
   const named = parsed as Readonly<Record<string, unknown>>;
   const unknown = Object.keys(named).find((name) => name !== 'db' && !rowFields.includes(name));
   if (unknown !== undefined) return failure(`there is no field ${unknown}: use ${rowFields.join(', ')}, db`);
+
   const lost = lossIn(parsed);
   if (lost !== undefined) return failure(lost);
+
   const database = named['db'] ?? 0;
   if (typeof database !== 'number' || !Number.isInteger(database) || database < 0 || database >= databaseCount)
     return failure(`db must be a whole number from 0 to ${databaseCount - 1}`);
+
   const key = bytesOf(named, 'key', keyBytesMax - prefixOfDatabase(database).length);
   if (!key.ok) return key;
+
   const content = contentOf(named);
   if (!content.ok) return content;
+
   const place = { key: key.value, ...(database > 0 && { database }) };
   const refused = refusal(storedKeyOf(place), content.value);
   if (refused !== undefined) return failure(refused);
+
   const expiry = expiryOf(named);
   return expiry.ok ? success({ ...place, ...content.value, expiresAtMs: expiry.value }) : expiry;
 }
@@ -104,22 +111,27 @@ function lossIn(value: unknown, depth = 0): string | undefined {
   if (typeof value === 'number' && Number.isInteger(value) && !Number.isSafeInteger(value)) {
     return `numbers as large as ${value} are rounded: write it in quotes`;
   }
+
   if (typeof value !== 'object' || value === null) return undefined;
   if (depth > jsonDepthMax) return `its value has more than ${jsonDepthMax} levels of nesting: write it in quotes`;
+
   for (const one of Object.values(value)) {
     const lost = lossIn(one, depth + 1);
     if (lost !== undefined) return lost;
   }
+
   return undefined;
 }
 
 /** Also accepts numbers as strings and an empty string for no expiry, as in tables that were converted to JSON. */
 function expiryOf({ expiresAtMs }: Readonly<Record<string, unknown>>): Result<number | undefined, string> {
   if (expiresAtMs === undefined || expiresAtMs === null || expiresAtMs === '') return success(undefined);
+
   const given = typeof expiresAtMs === 'string' ? Number(expiresAtMs) : expiresAtMs;
   if (typeof given !== 'number' || !Number.isSafeInteger(given) || given < 0) {
     return failure('expiresAtMs must be a whole number of milliseconds since 1970');
   }
+
   if (given >= earliestExpiryMs) return success(given);
   if (given === 0) return failure('expiresAtMs is 0: leave it out if the key does not expire');
   return failure(`expiresAtMs is ${given}, which looks like seconds: write ${given * 1_000}`);
@@ -154,8 +166,10 @@ function bytesOf(named: Readonly<Record<string, unknown>>, name: string, bytesMa
   if ((given === undefined) === (base64 === undefined)) return failure(`it needs either ${name} or ${name}64`);
   if (base64 !== undefined && !isBase64(base64)) return failure(`${name}64 is not valid base64`);
   if (name === 'key' && given !== undefined && typeof given !== 'string') return failure('key must be a string');
+
   const text = textOfJson(given);
   if (!isWhole(text)) return failure(`${name} is not valid Unicode: use ${name}64`);
+
   const bytes = given === undefined ? Buffer.from(base64 as string, 'base64') : Buffer.from(text);
   if (bytes.length > bytesMax)
     return failure(`its ${name} has ${bytes.length} bytes, more than the maximum of ${bytesMax}`);

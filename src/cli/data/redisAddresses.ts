@@ -8,6 +8,7 @@ export async function redisAddresses(report: StatusReport, { http, data }: PeerF
   const { self } = report;
   const alive = (await reachablePeers(http, report)).filter(({ status, redis }) => status === 'alive' && redis !== '');
   alive.sort((a, b) => Number(b.name === self.name) - Number(a.name === self.name));
+
   // Behind NAT this machine may not reach the address that its own peer announces.
   const own = presentPeers(data).find(({ processId }) => http === undefined && processId === self.processId)?.redis;
   const addresses = [

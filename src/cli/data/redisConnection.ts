@@ -64,12 +64,15 @@ async function openPeer(address: string): Promise<Socket> {
   const socket = await openRedisSocket(splitAddress(address));
   const [reply] = await exchange(socket, [['INFO', 'selfman']]);
   const info = stringIn(reply) ?? '';
+
   // Peers before version 0.4.0 do not name their system. With TLS the peer has proved it, and the user may lack INFO.
   const system = /^selfman_system:(\w*)/m.exec(info)?.[1];
   const isPeer = info.includes('selfman_peer:') || socket instanceof TLSSocket;
   if (isPeer && (system === undefined || system === usedSystem() || usedSystem() === '')) return socket;
+
   socket.destroy();
   if (system === '') throw new Error('the peer is starting');
+
   throw new Exit(
     1,
     `The system names ${address} as a Redis address, but from here that leads to another system. Nothing was sent there. ` +
@@ -87,8 +90,10 @@ export function exchange(socket: Socket, commands: readonly Words[]): Promise<re
       socket.on('error', () => socket.destroy());
       end();
     };
+
     const fail = (reason: string): void => settle(() => reject(new Error(reason)));
     if (socket.destroyed) return fail('the connection was closed');
+
     socket.setTimeout(replyMsMax, () => fail('no reply in time'));
     socket.on('error', (error) => fail(error.message));
     socket.on('close', () => fail('the connection was closed'));
@@ -97,6 +102,7 @@ export function exchange(socket: Socket, commands: readonly Words[]): Promise<re
       for (let reply = reader.take(); reply !== undefined; reply = reader.take()) replies.push(reply);
       if (replies.length >= commands.length) settle(() => resolve(replies));
     });
+
     socket.cork();
     socket.write(encodeCommands(commands));
     socket.uncork();

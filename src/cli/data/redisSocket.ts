@@ -27,12 +27,15 @@ export async function openRedisSocket(at: RedisAddress): Promise<Socket> {
 async function loggedIn(at: RedisAddress, { user, password, authority }: PeerLogin): Promise<Socket> {
   const socket = await opened(connectTls({ ...at, ...trusting(authority) }), 'secureConnect');
   socket.write(`AUTH ${user} ${password}\r\n`);
+
   const reply = await new Promise<string>((resolve, reject) => {
     socket.once('data', (chunk: Buffer) => resolve(chunk.toString()));
     socket.once('error', reject);
   });
+
   socket.removeAllListeners('error');
   if (reply.startsWith('+OK')) return socket;
+
   socket.destroy();
   throw new Error(`the peer refused the login of this machine: ${reply.slice(1).trim()}`);
 }

@@ -62,6 +62,7 @@ export class RedisSource {
         2,
         'Invalid address. Use redis://[user:password@]host:port[/database]. In a password write # as %23, / as %2F and ? as %3F.',
       );
+
     const at = { host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(url.port || 6379) };
     const name = `${url.protocol}//${url.hostname}:${at.port}`;
     // Hosted servers are found by the name in the handshake, which Node sends only on request.
@@ -69,9 +70,11 @@ export class RedisSource {
     const opening = /^(rediss|valkeys):$/.test(url.protocol)
       ? opened(connectTls(named), 'secureConnect')
       : opened(connect(at), 'connect');
+
     const socket = await opening.catch((error: NodeJS.ErrnoException) => {
       throw new Exit(3, `Cannot connect to ${name} (${error.code ?? error.message}). Nothing was imported.`);
     });
+
     const source = new RedisSource(name, socket, onLoss);
     const login = loginIn(address, url);
     try {
@@ -105,6 +108,7 @@ export class RedisSource {
     yield* this.#scan();
     for (let database = 1; database < databaseCount && this.#only === undefined; database++) {
       if (this.#counts?.has(database) === false) continue;
+
       const [reply] = await this.#send([['SELECT', String(database)]]);
       if (reply?.kind === 'error') {
         // Without INFO, an ERR shows that the server has no more databases.
@@ -112,6 +116,7 @@ export class RedisSource {
           this.#onLoss(`Databases from ${database} on were not copied: ${reply.text.replace(/\.$/, '')}.`);
         return;
       }
+
       this.#database = database;
       yield* this.#scan();
     }
@@ -138,11 +143,13 @@ export class RedisSource {
     const isRead = (database: number): boolean =>
       this.#only === undefined ? database < databaseCount : database === this.#only;
     if (/^# Keyspace/m.test(info)) this.#counts = new Map(counts.filter(([database]) => isRead(database)));
+
     for (const [database, keys] of counts)
       if (this.#only === undefined && !isRead(database))
         this.#onLoss(
           `Database ${database} has ${keys} keys, and the last database here is ${databaseCount - 1}. To copy them into database 0, import ${this.name}/${database} with --into-filled.`,
         );
+
     if (/^cluster_enabled:1/m.test(info))
       this.#onLoss('The server is one node of a cluster. Import each other primary too, with --into-filled.');
   }
@@ -158,18 +165,21 @@ export class RedisSource {
     const strings: Head[] = [];
     const collections: AsyncGenerator<Row>[] = [];
     const bytesMax = keyBytesMax - prefixOfDatabase(this.#database).length;
+
     for (const [i, key] of keys.entries()) {
       const type = textOf(facts[2 * i]);
       const leftMs = Number(textOf(facts[2 * i + 1]));
       const head = { key, database: this.#database, expiresAtMs: leftMs >= 0 ? nowMs + leftMs : undefined };
       const kind = kindOfType[type];
       if (type === 'none') continue;
+
       if (key.length > bytesMax) this.#lose(key, `was not copied: it is longer than ${bytesMax} bytes`);
       else if (type === 'string') strings.push(head);
       else if (type === 'stream') collections.push(this.#rowsOfStream(head));
       else if (kind !== undefined) collections.push(this.#rowsOfCollection(head, kind));
       else this.#lose(key, `was not copied: there is no type ${type} here`);
     }
+
     yield* oneAfterAnother(collections);
     yield* this.#rowsOfStrings(strings);
   }
@@ -183,8 +193,10 @@ export class RedisSource {
       if (lengths[i]! > valueBytesMax)
         this.#lose(head.key, `was not copied: its value has more than ${valueBytesMax} bytes`);
       else batch.push(head);
+
       bytes += lengths[i]!;
       if (bytes < commandBytesGoal && i < heads.length - 1) continue;
+
       const values = await this.#ask(batch.map(({ key }) => ['GET', key]));
       for (const [j, value] of values.entries())
         if (value.kind === 'bulk') yield { ...batch[j]!, value: Buffer.from(value.bytes) };
@@ -204,10 +216,12 @@ export class RedisSource {
       );
       tooLarge += page.length - elements.length;
       if (elements.length === 0) continue;
+
       if (of === 'hash') expiring += await this.#countExpiring(head.key, elements);
       yield { ...head, of, at, elements };
       at += elements.length;
     }
+
     if (tooLarge > 0) this.#lose(head.key, `lacks ${tooLarge} of its elements: they are too large`);
     if (expiring > 0)
       this.#lose(head.key, `has ${expiring} fields with an expiry: they were copied, and do not expire here`);
@@ -244,6 +258,7 @@ export class RedisSource {
       const elements = elementsOf(of, items);
       yield elements;
       if (next === '0') return;
+
       const fitting = Math.floor((commandBytesGoal * elements.length) / bytesOfElements({ key: 'x', elements }));
       cursor = next;
       count = Math.max(1, Math.min(scanElementsMax, 4 * count, fitting || count));
@@ -252,10 +267,12 @@ export class RedisSource {
 
   async #countExpiring(key: Buffer, elements: Elements): Promise<number> {
     if (!this.#hasFieldExpiries) return 0;
+
     const [reply] = await this.#send([
       ['HPTTL', key, 'FIELDS', String(elements.length), ...elements.map(({ name }) => name)],
     ]);
     if (reply?.kind === 'list') return reply.items.filter((item) => Number(textOf(item)) >= 0).length;
+
     const isFirst = this.#hasFieldExpiries;
     this.#hasFieldExpiries = false;
     if (isFirst && !textOf(reply).startsWith('ERR unknown command'))

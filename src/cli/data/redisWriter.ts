@@ -97,20 +97,24 @@ export class RedisWriter {
         if (error instanceof Exit) throw error;
         return error.message;
       });
+
       const refused = typeof replies === 'string' ? -1 : replies.findIndex(isError);
       if (typeof replies !== 'string' && refused < 0) return replies;
+
       const trouble = typeof replies === 'string' ? replies : textOf(replies[refused]!);
       if (typeof replies !== 'string' && trouble.startsWith('NOPERM')) this.#denied(trouble, replies);
       if (refused >= 0 && !passing.test(trouble)) {
         await this.#makeRoom(commands[refused]!, trouble);
         continue;
       }
+
       if (performance.now() > deadlineMs) {
         throw new Exit(
           3,
           `No peer accepted writes for ${writerPatienceMs / 1000} s${reasonIn(trouble)}. See selfman status, and start the missing peers.`,
         );
       }
+
       this.#peers.nextPeer();
       await pause(writeAgainMs);
     }
@@ -136,8 +140,10 @@ export class RedisWriter {
     const replies = begun.some(isError) ? begun : await this.#ask([...commands, ['EXEC']]);
     const error = replies.find(isError);
     if (error !== undefined) return [error];
+
     const executed = replies.at(-1)!;
     if (executed.kind !== 'list') throw new Error('other clients are writing the same keys');
+
     // A batch whose reply was lost is sent again, and then a stream has its entries already.
     return executed.items.map((reply) =>
       repeatedStreamWrite.test(textOf(reply)) ? { kind: 'integer', text: '0' } : reply,
@@ -154,6 +160,7 @@ export class RedisWriter {
     if (!trouble.startsWith('WRONGTYPE') || this.#replaced.has(name)) {
       throw new Exit(1, `A peer rejected the key ${JSON.stringify(key.toString())}: ${trouble}.`);
     }
+
     this.#replaced.add(name);
     await this.#untilDone([['DEL', key]], this.#askOnce);
   }

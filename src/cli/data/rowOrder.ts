@@ -27,10 +27,12 @@ export class RowOrder {
       this.#earlier = this.#known;
       this.#known = new Map();
     }
+
     this.#known.set(key, known);
     if (before !== undefined && kindOf(before) !== kindOf(known)) {
       return `${JSON.stringify(row.key.toString())} is a ${kindOf(known)} here and a ${kindOf(before)} in an earlier row: keep one of them`;
     }
+
     if (!('of' in row) || row.at === 0 || (typeof before === 'object' && row.at === before.length)) return undefined;
     return `it continues a ${row.of} after ${row.at} elements, but the previous rows do not end there: keep the order of the export`;
   }

@@ -34,8 +34,10 @@ async function* withLongFirst(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buf
       yield chunk;
       continue;
     }
+
     first = Buffer.concat([first, chunk]);
     if (first.length < utf8Mark.length) continue;
+
     yield first;
     first = undefined;
   }

@@ -28,6 +28,7 @@ export async function service(words: readonly string[], { data, install }: Servi
     process.stdout.write(text);
     return;
   }
+
   if (process.getuid?.() !== 0)
     throw new Exit(1, `Only root can write to ${unitFolder}. Run the same command with sudo.`);
   if (!existsSync('/run/systemd/system'))
@@ -35,6 +36,7 @@ export async function service(words: readonly string[], { data, install }: Servi
       1,
       `This machine does not run systemd. Have its supervisor run: selfman start --data ${resolve(peer.folder)}`,
     );
+
   const unit = `selfman-${peer.name}.service`;
   writeFileSync(`${unitFolder}/${unit}`, text, { mode: 0o644 });
   systemctl('daemon-reload');
@@ -51,6 +53,7 @@ function checkStartOptions(words: readonly string[]): void {
   start.configureOutput({ outputError: () => undefined }).exitOverride(({ message }) => {
     throw new Exit(2, `No unit was made: ${message.replace(/^error: /, '')}`);
   });
+
   const { ca } = start.parse(words, { from: 'user' }).opts<{ ca?: string }>();
   if (ca !== undefined && !isAbsolute(ca))
     throw new Exit(2, `No unit was made: systemd starts the peer in another folder. Use --ca ${resolve(ca)}.`);
@@ -61,11 +64,13 @@ function onlyPeerIn(data: string): LocalPeer {
   const peers =
     own === undefined ? presentPeers(data).filter(({ name }) => !name.includes('/')) : [{ ...own, folder: data }];
   if (peers.length === 1) return peers[0]!;
+
   if (peers.length === 0)
     throw new Exit(
       2,
       `There is no peer in ${data}. Start it once with selfman start or selfman join, and give its folder with --data.`,
     );
+
   throw new Exit(
     2,
     `There are several peers. Choose one with --data: ${peers.map(({ folder }) => folder).join(', ')}.`,
@@ -76,12 +81,14 @@ function unitOf({ name, folder }: LocalPeer, words: readonly string[]): string {
   const data = resolve(folder);
   const keys = readKeys(data);
   if (!keys.ok) throw new Exit(1, `${keys.error}.`);
+
   // Without the option a lone peer at a network address would get TLS.
   const insecure = keys.value === undefined && !readNote(data)?.isSecured ? ['--insecure'] : [];
   const program = [process.execPath, ...nodeFlags, fileURLToPath(new URL('../main.js', import.meta.url))];
   const folders = [dirname(process.execPath), ...(process.env['PATH'] ?? '').split(delimiter)];
   const path = [...new Set(folders)].filter((one) => isAbsolute(one) && !one.includes('node_modules')).join(delimiter);
   const { uid: user, gid: group } = statSync(`${data}/identity.json`);
+
   try {
     return unitFile({
       name,

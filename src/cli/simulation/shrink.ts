@@ -22,6 +22,7 @@ export function shrinkSeed(scenario: Scenario, seed: number, file: string | unde
     console.log(`${scenario.name}, seed ${seed} passes. There is nothing to shrink.`);
     return;
   }
+
   console.log(`${scenario.name}, seed ${seed} fails; looking for fewer than ${script.steps.length} steps ...`);
   const shrunk = shrink(scenario, script, report.violations, { onProgress: showShrinking });
   if (process.stderr.isTTY) process.stderr.write('\n');
@@ -31,6 +32,7 @@ export function shrinkSeed(scenario: Scenario, seed: number, file: string | unde
       'The steps alone do not reproduce the failure, which also depends on the seed. See its trace with --trace.',
     );
   }
+
   const kept = file ?? `${scenario.name}-${seed}.json`;
   writeFileSync(kept, scriptText(shrunk.script));
   console.log(`\nShrunk to ${counted(shrunk.script.steps.length, 'step')} in ${counted(shrunk.runs, 'run')}:\n`);

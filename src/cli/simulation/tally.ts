@@ -48,6 +48,7 @@ export class Tally {
 export function printTallies(tallies: readonly Tally[], seed: number, seconds: number): void {
   const rows = tallies.map((tally) => tally.row());
   console.log(`\n${table(['SCENARIO', 'SEEDS', 'FAILED', 'OPERATIONS', 'FAULTS', 'HOURS', ...coverageNames], rows)}`);
+
   const hours = tallies.reduce((sum, { simulatedMs }) => sum + simulatedMs, 0) / 3_600_000;
   const runs = tallies.reduce((sum, one) => sum + one.runs, 0);
   const bad = tallies.reduce((sum, one) => sum + one.failed.length, 0);

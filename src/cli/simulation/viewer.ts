@@ -24,14 +24,17 @@ export type Page = 'index' | 'rings';
 /** Serves the page of the simulator until a signal arrives. The simulation runs in the browser. */
 export async function serveViewer(page: Page, port: number, seed: number): Promise<void> {
   if (port > portMax) throw new Exit(2, `Invalid --port ${port}. Use 1 to ${portMax}, or 0 for any free port.`);
+
   const server = createAdaptorServer({ fetch: routes().fetch }) as Server;
   await listen(server, port);
+
   const taken = (server.address() as AddressInfo).port;
   console.log(`The simulator is at http://${host}:${taken}/web/simulator/${page}.html?seed=${seed}`);
   console.log('Stop with Ctrl-C.');
   await new Promise<void>((resolve) => {
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => resolve());
   });
+
   server.close();
   server.closeAllConnections();
 }
@@ -45,6 +48,7 @@ function routes(): Hono {
     const body = await readFile(new URL(`.${context.req.path}`, dist)).catch(() => undefined);
     return body === undefined ? next() : context.body(body, 200, { 'content-type': type });
   });
+
   app.notFound((context) => context.text(`There is nothing at ${context.req.path}. The page is at /.\n`, 404));
   return app;
 }

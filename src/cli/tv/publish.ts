@@ -25,15 +25,18 @@ export async function publish(given: string | undefined, flags: PublishFlags): P
   const { test, listen, renditions: heights = [], share } = flags;
   if ([given, test, listen].filter((one) => one !== undefined).length !== 1)
     throw new Exit(2, 'Give one source: a file, the URL of an HLS or RTMP source, --test or --listen.');
+
   const file = given === undefined || /^[a-z][a-z0-9+.-]*:\/\//i.test(given) ? undefined : checkedFile(given);
   const name = flags.name ?? (file === undefined ? (test ? 'test' : 'live') : nameOfFile(file));
   const put = await connect(name, flags);
   const source = await sourceOf(given, file, flags, put);
   const request: PublishRequest = { source, heights, share };
+
   for await (const line of linesOf(await put('', Buffer.from(JSON.stringify(request))))) {
     if (line.kind === 'error') throw new Exit(1, `Nothing was published: ${line.error}.`);
     if (line.kind === 'stream') return console.log(textOf(line.stream, listen));
   }
+
   throw new Exit(1, 'The peer stopped before it was done. selfman tv list shows whether the stream exists.');
 }
 
@@ -77,12 +80,14 @@ async function sourceOf(
 ): Promise<PublishRequest['source']> {
   if (listen !== undefined) return { kind: 'listen', address: listen };
   if (file === undefined) return given === undefined ? { kind: 'test' } : { kind: 'url', url: given };
+
   const upload = randomBytes(16).toString('hex');
   let offset = 0;
   for await (const part of createReadStream(file, { highWaterMark: uploadPartBytes }) as AsyncIterable<Buffer>) {
     await put(`/upload?id=${upload}&offset=${offset}`, part);
     offset += part.length;
   }
+
   if (process.stderr.isTTY) console.error(`Converting ${file} ...`);
   return { kind: 'file', upload };
 }

@@ -17,15 +17,19 @@ export async function relay(url: string, { json, ...options }: RelayFlags): Prom
       2,
       `Invalid URL ${url}. Use the address of a stream's page, such as http://127.0.0.1:8080/.tv/test.`,
     );
+
   const started = await startHeadless(new URL(url), options);
   if (!started.ok) throw new Exit(1, started.error);
+
   const { info, playback } = started.value;
   if (!json) console.log(`Relaying ${info.name}. Stop with Ctrl-C.`);
+
   const print = (): void => console.log(json ? JSON.stringify(figuresOf(playback)) : lineOf(playback));
   setInterval(print, lineMs);
   await new Promise((resolve) => {
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, resolve);
   });
+
   print();
   playback.stop();
   // The threads of libdatachannel would keep the process alive. The pause lets the connections close.

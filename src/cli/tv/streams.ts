@@ -7,10 +7,12 @@ export async function listStreams({ json, ...flags }: PeerFlags & { readonly jso
   const found = await fetchJson<readonly StreamReport[]>('/tv', flags);
   if (json) return printJson(found);
   if (found.length === 0) return console.log('There are no streams. Try: selfman tv publish --test');
+
   const rows = found.map(({ name, state, viewers, sites, originCopies }) =>
     [name, state, viewers, sites, originCopies?.toFixed(1)].map((value) => String(value ?? '-')),
   );
   console.log(table(['NAME', 'STATE', 'VIEWERS', 'SITES', 'ORIGIN COPIES'], rows));
+
   for (const { name, problem, isFull } of found) {
     if (problem !== '') console.log(`${name}: ${problem}.`);
     if (isFull) console.log(`${name}: new viewers are refused. selfman why ${name} shows the reason.`);

@@ -49,12 +49,15 @@ export class ConnectError extends Error {
 export async function connect(url: string | undefined, { ca }: ConnectOptions = {}): Promise<Client> {
   const parsed = parseStoreUrl(url);
   if (!parsed.ok) throw new ConnectError('invalid', parsed.error);
+
   const { isTls, login, addresses } = parsed.value;
   const problem = ca === undefined ? undefined : problemOfCa(ca, isTls);
   if (problem !== undefined) throw new ConnectError('invalid', problem);
+
   const calls = new RemoteCalls(addresses, login, socketHost(isTls, ca));
   const failure = await new Promise<LinkFailure | undefined>((resolve) => calls.open(connectMsMax, resolve));
   if (failure !== undefined) throw new ConnectError(failure.kind, failure.reason);
+
   const pauses = new Set<() => void>();
   return {
     store: new Store(bridgeOver(calls, pauses), textKey, json()),
@@ -91,11 +94,13 @@ function bridgeOver(calls: RemoteCalls, pauses: Set<() => void>): Bridge {
     sleep: (ms, isInBackground) =>
       new Promise((done) => {
         if (calls.isClosed) return done();
+
         const end = (): void => {
           clearTimeout(timer);
           pauses.delete(end);
           done();
         };
+
         const timer = setTimeout(end, ms);
         if (isInBackground) timer.unref();
         pauses.add(end);

@@ -24,11 +24,13 @@ export function phaseOf(calls: RemoteCalls): Phase {
       for (const listener of listeners) queueMicrotask(() => listener(state));
     },
   });
+
   const read = (): PhaseState => {
     readMs = performance.now();
     tracker.start();
     return tracker.state;
   };
+
   return {
     get current() {
       return read().current;
@@ -42,6 +44,7 @@ export function phaseOf(calls: RemoteCalls): Phase {
       const own = (state: PhaseState): void => listener(state);
       listeners.add(own);
       tracker.start();
+
       return () => {
         clearInterval(alive);
         listeners.delete(own);

@@ -29,6 +29,7 @@ export function socketHost(isTls: boolean, ca: string | Uint8Array | undefined):
       socket.on('error', (error) => {
         failure = failureOf(error, socket);
       });
+
       const onClose = (): void => events.onClosed(failure);
       socket.on('close', onClose);
       return {

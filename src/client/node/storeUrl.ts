@@ -20,18 +20,22 @@ export function parseStoreUrl(url: unknown): Result<StoreUrl, string> {
     const hint = 'An application gets REDIS_URL if its service depends on one with `store: redis`';
     return failure(`no address was given. ${form}. ${hint}`);
   }
+
   const [, scheme = 'redis', rest = ''] = /^(?:([a-z][a-z0-9+.-]*):\/\/)?(.*)$/is.exec(url.trim())!;
   if (!/^rediss?$/i.test(scheme)) return failure(`invalid scheme ${scheme}://. ${form}`);
   if (rest.includes('://')) return failure(`the scheme is given twice. ${form}`);
+
   const at = rest.lastIndexOf('@');
   const [hosts = '', ...path] = rest.slice(at + 1).split('/');
   if (/^[1-9]\d?$/.test(path.join('/')))
     return failure('this client uses database 0 only. Remove the number from the address, or use a Redis client');
   if (!['', '0'].includes(path.join('/'))) return failure(`no path and no options follow the port. ${form}`);
+
   const addresses = hosts.split(',').map((host) => addressOf(host.trim()));
   const invalid = addresses.indexOf(undefined);
   if (invalid >= 0) return failure(`address ${invalid + 1} is invalid. ${form}`);
   if (addresses.length > addressesMax) return failure(`more than ${addressesMax} addresses. A few are enough`);
+
   const login = at < 0 ? [] : loginOf(rest.slice(0, at));
   return success({ isTls: scheme.toLowerCase() === 'rediss', login, addresses: [...new Set(addresses as string[])] });
 }

@@ -14,12 +14,14 @@ export function failureOfError(text: string): LinkFailure {
     const reason = 'the peer is too old for connect(). Upgrade it to Selfman 0.4.0 or later, or use a Redis client';
     return { kind: 'incompatible', reason };
   }
+
   if (text.startsWith('ERR unknown command'))
     return { kind: 'incompatible', reason: 'the server is not a Selfman peer. Use a Redis client for it' };
   if (text.startsWith('NOAUTH')) {
     const reason = 'the system needs a login. Use the address that selfman user add prints';
     return { kind: 'denied', reason };
   }
+
   if (text.startsWith('WRONGPASS')) return { kind: 'denied', reason: 'wrong user or password' };
   if (text.startsWith('ERR AUTH'))
     return { kind: 'denied', reason: 'the system has no passwords. Remove the password from the address' };

@@ -68,6 +68,7 @@ export class Link<C extends LinkCall> {
       onData: (bytes) => this.#receive(bytes),
       onClosed: (failure) => this.close(failure),
     });
+
     const writer = new Writer();
     if (this.#hasLogin) writeCommand(writer, [auth, ...login]);
     writeCall(writer, hello);
@@ -97,6 +98,7 @@ export class Link<C extends LinkCall> {
   /** Called every `tickMs` while the client has calls. */
   tick(): void {
     if (this.isOpen && this.isIdle) return;
+
     this.#silentMs += tickMs;
     const heartbeatMs = this.#inFlight > 0 ? heartbeatAfterMs : watchHeartbeatAfterMs;
     const limitMs = this.isOpen
@@ -104,6 +106,7 @@ export class Link<C extends LinkCall> {
       : handshakeMsMax;
     if (this.#silentMs > limitMs) return this.close(this.#hasLogin && !this.isOpen ? silentAtLogin : silent);
     if (!this.isOpen || this.#silentMs <= heartbeatMs || !this.#isHeartbeatDue) return;
+
     this.#isHeartbeatDue = false;
     this.#write(hello);
   }
@@ -150,13 +153,17 @@ export class Link<C extends LinkCall> {
     if (frame.kind === 'foreign') return this.close(foreignServer);
     if (frame.kind === 'error') return this.close(failureOfError(frame.text));
     if (frame.kind !== 'bulk') return;
+
     const parsed = parse(clientReply, frame.bytes, frame.at, frame.end);
     if (!parsed.ok) return this.close(invalidReply);
+
     const reply = parsed.value;
     if (reply.kind === 'welcome') return this.#welcome(reply);
     if (reply.kind === 'refused' && reply.tag === 0) return this.close({ kind: 'denied', reason: reply.reason });
+
     const call = this.#calls.get(reply.tag);
     if (call === undefined) return this.close(invalidReply);
+
     this.#calls.delete(reply.tag);
     this.#count(call, -1);
     this.#owner.onReply(this, call, reply);

@@ -51,6 +51,7 @@ export class PhaseTracker {
   #ask(): void {
     this.#isRunning = this.#host.isWanted();
     if (!this.#isRunning) return;
+
     const replies = this.#replies;
     // The second timer lets a program that was blocked read its socket first.
     this.#host.after(gaseousAfterMs - 1, () => this.#host.after(1, () => this.#checkSilence(replies)));

@@ -97,6 +97,7 @@ export class RemoteCalls implements LinkHost<RemoteCall> {
     const tag = ++this.#lastTag;
     const local = this.#localReply(command, encoded.length, tag);
     if (local !== undefined) return done(local);
+
     const { maxStalenessMs, commit } = options;
     const isEventual = Boolean(options.isEventual);
     const fields = { kind: 'call', tag, timeoutMs, maxStalenessMs, isEventual, commit, command: encoded } as const;
@@ -173,11 +174,13 @@ export class RemoteCalls implements LinkHost<RemoteCall> {
   onClosed(link: Link<RemoteCall>, failure: LinkFailure, unanswered: readonly RemoteCall[]): void {
     this.#draining.delete(link);
     if (link === this.#link) this.#leave(failure);
+
     const repeated = unanswered.filter(({ isRepeatable }) => isRepeatable);
     this.#unsent = new Set([...repeated, ...this.#unsent]);
     for (const call of unanswered) {
       if (!call.isRepeatable) this.#finish(call, { kind: 'unknown', tag: call.tag, operation: unnamedOperation });
     }
+
     if (this.#opening !== undefined) this.#checkOpening(this.#opening.untilMs);
     this.#proceed();
   }
@@ -187,8 +190,10 @@ export class RemoteCalls implements LinkHost<RemoteCall> {
     if (this.#isClosed) return { kind: 'refused', tag, reason: closedByProgram.reason };
     if (command.kind === 'resolve' && command.session === unnamedOperation.session)
       return { kind: 'done', tag, answer: { kind: 'outcome', state: 'forgotten', answer: undefined } };
+
     const tooLarge = refuseCommand(bytes);
     if (tooLarge !== undefined) return replyTo(tag, tooLarge);
+
     const isFull = this.#openCalls >= openCallsMax || this.#openBytes + bytes > openBytesMax;
     return isFull ? { kind: 'refused', tag, reason: tooManyCalls } : undefined;
   }
@@ -215,12 +220,14 @@ export class RemoteCalls implements LinkHost<RemoteCall> {
   /** Dials, sends and keeps the timer running, as far as there is work. */
   #proceed(): void {
     if (this.#isClosed) return;
+
     const link = this.#link;
     const needsLink = this.#unsent.size > 0 || this.#opening !== undefined;
     if (link === undefined && needsLink && this.#nowMs >= this.#dialMs)
       this.#link = new Link(this.#rotation.current, this.#login, this.#host, this);
     if (link?.isOpen && needsLink) this.#sendWaiting(link);
     if (this.#isTicking || (this.#openCalls === 0 && !needsLink)) return;
+
     this.#isTicking = true;
     this.#host.after(tickMs, () => this.#tick());
   }
@@ -236,8 +243,10 @@ export class RemoteCalls implements LinkHost<RemoteCall> {
   #tick(): void {
     this.#isTicking = false;
     if (this.#isClosed) return;
+
     this.#nowMs += tickMs;
     for (const link of [this.#link, ...this.#draining]) link?.tick();
+
     // A call may wait for room as long as earlier ones succeed.
     const isLate = ({ beganMs, timeoutMs }: RemoteCall) =>
       this.#nowMs - Math.max(beganMs, this.#progressMs) > timeoutMs;

@@ -50,6 +50,7 @@ export class RespFrames {
     this.#chunks.push(chunk);
     this.#missingBytes -= chunk.length;
     if (this.#missingBytes > 0) return;
+
     const isAlone = this.#at === this.#bytes.length && this.#chunks.length === 1;
     this.#bytes = isAlone ? chunk : concatBytes([this.#bytes.subarray(this.#at), ...this.#chunks]);
     this.#chunks = [];
@@ -65,12 +66,15 @@ export class RespFrames {
       this.#at = 0;
       return undefined;
     }
+
     const type = bytes[at];
     if (type !== dollar && type !== plus && type !== minus) return foreign;
+
     const lineEnd = bytes.indexOf(lineFeed, at);
     if ((lineEnd < 0 ? bytes.length : lineEnd) - at > lineBytesMax) return foreign;
     if (lineEnd < 0) return undefined;
     if (type === dollar) return this.#takeBulk(lineEnd + 1);
+
     this.#at = lineEnd + 1;
     return { kind: type === plus ? 'status' : 'error', text: keyIn(bytes, at + 1, Math.max(at + 1, lineEnd - 1)) };
   }
@@ -83,11 +87,13 @@ export class RespFrames {
       length = 10 * length + digit;
       if (digit < 0 || digit > 9 || length > replyBytesMax) return foreign;
     }
+
     const end = start + length;
     if (end + 2 > bytes.length) {
       if (this.#chunks.length === 0) this.#missingBytes = end + 2 - bytes.length;
       return undefined;
     }
+
     this.#at = end + 2;
     return { kind: 'bulk', bytes, at: start, end };
   }

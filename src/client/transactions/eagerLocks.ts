@@ -101,21 +101,26 @@ export class EagerLocks {
     let waitsFor = '';
     for (let pauseMs = lockPauseMs; ; pauseMs = Math.min(2 * pauseMs, lockPauseMaxMs)) {
       if (this.#isOver || this.#isLost) throw new TransactionAbort('again');
+
       const { obstacle, sinceMs } = await this.#ask(this.#reservation(key, isExclusive));
       seniority.sinceMs ??= sinceMs;
       if (obstacle === undefined) break;
+
       const { holder, label: by, remainingMs } = obstacle;
       if (holder !== waitsFor) tell({ kind: 'waiting', key, by, remainingMs });
       waitsFor = holder;
       if (seniority.waitedMs >= lockPatienceMs) throw new TransactionAbort(reservedBy(by, remainingMs));
+
       if (this.#held.size > 0 && !this.#isOlderThan(obstacle)) {
         seniority.gaveWay = reservedBy(by, remainingMs);
         throw new TransactionAbort('again');
       }
+
       const restMs = pauseMs * (0.5 + bridge.fraction());
       seniority.waitedMs += restMs;
       await bridge.sleep(restMs);
     }
+
     const isFirst = this.#held.size === 0;
     this.#held.set(key, isExclusive);
     tell({ kind: 'reserved', key, isExclusive });
@@ -143,6 +148,7 @@ export class EagerLocks {
     const answer = await ask(this.#options.bridge, this.#renewal(key, isExclusive));
     const isGone = answer.ok && answer.value.kind === 'reserved' && answer.value.obstacle !== undefined;
     if (!isGone || this.#isOver || this.#isLost) return;
+
     this.#isLost = true;
     const telling = (async () => this.#options.tell({ kind: 'lost', key }))();
     // An error thrown by the `onLock` callback aborts the transaction, as everywhere else. This renewal is not awaited,

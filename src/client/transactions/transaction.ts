@@ -82,6 +82,7 @@ export class Transaction<K, V> {
   async #get(key: K, { forUpdate = false }: TransactionReadOptions): Promise<V | undefined> {
     const encoded = this.#codecs.keys.encode(key);
     await this.#locks?.touch(encoded, forUpdate);
+
     const written = this.#writes.get(encoded);
     const held = written === undefined ? await this.#read(encoded) : heldBy(written);
     const value = this.#counterChanges.has(encoded)
@@ -94,6 +95,7 @@ export class Transaction<K, V> {
   async #read(key: Key): Promise<Bytes | undefined> {
     const known = this.#reads.get(key);
     if (known !== undefined) return known.value;
+
     const answer = orAbort(await ask(this.#codecs.bridge, { kind: 'get', key }));
     const found = answer.kind === 'value' ? answer : undefined;
     const value = found && copyBytes(found.value);
@@ -108,6 +110,7 @@ export class Transaction<K, V> {
   put(key: K, value: V, options: Pick<PutOptions, 'expiresAfterMs'> = {}): void {
     const misuse = checkPut(options);
     if (misuse !== undefined) throw new TransactionAbort(misuse);
+
     const { keys, values } = this.#codecs;
     const written = {
       key: checkKey(keys.encode(key), longestKey(keys)),
@@ -194,17 +197,21 @@ export class Transaction<K, V> {
   /** The members without this transaction's own changes, read at the moment of the remembered version. */
   async #membersOf(key: Key): Promise<ReadonlySet<Key>> {
     if (this.#writes.has(key)) return new Set();
+
     const known = this.#members.get(key);
     if (known !== undefined) return known;
+
     await this.#locks?.touch(key, false);
     const commands: SimpleCommand[] = [{ kind: 'versions', keys: [key] }, membersOf(key)];
     const answer = orAbort(await ask(this.#codecs.bridge, { kind: 'transaction', checks: [], ranges: [], commands }));
     const [versions, members] = answer.kind === 'executed' ? answer.answers : [];
     if (members?.kind === 'error') throw new TransactionAbort(invalid(members.problem, members.text));
+
     const names = new Set(members?.kind === 'elements' ? members.elements.map(({ name }) => name) : []);
     const version = versions?.kind === 'versions' ? versions.versions[0]! : 0;
     // Another read of the same set may have been in progress.
     if ((this.#checks.get(key) ?? version) !== version) throw new TransactionAbort('again');
+
     this.#checks.set(key, version);
     this.#members.set(key, names);
     return names;
@@ -228,11 +235,13 @@ export class Transaction<K, V> {
     const query = currentNames(options);
     const misuse = checkRead(query);
     if (misuse !== undefined) throw new TransactionAbort(misuse);
+
     const { limit = Number.POSITIVE_INFINITY, reverse = false } = query;
     // With an explicit limit the caller is responsible for the size.
     let bytesLeft = query.limit === undefined ? rangeBytesMax : Number.POSITIVE_INFINITY;
     const entries: Entry<K, V>[] = [];
     let rest: Range | undefined = boundsOf(this.#codecs.keys, query);
+
     while (rest !== undefined && entries.length < limit) {
       const { rows, more } = await this.#page(rest, limit - entries.length, reverse);
       for (const { value } of rows) bytesLeft -= value.length;
@@ -241,6 +250,7 @@ export class Transaction<K, V> {
       const last = rows.at(-1);
       rest = more && last !== undefined ? behind(rest, last.key, reverse) : undefined;
     }
+
     return entries;
   }
 
@@ -248,17 +258,20 @@ export class Transaction<K, V> {
   async #page(bounds: Range, limit: number, reverse: boolean): Promise<{ rows: readonly Row[]; more: boolean }> {
     const answer = orAbort(await ask(this.#codecs.bridge, pageIn(bounds, { limit, reverse })));
     if (answer.kind !== 'rows') return { rows: [], more: false };
+
     const { rows, more } = answer;
     const last = rows.at(-1)?.key;
     const seen =
       !more || last === undefined ? bounds : reverse ? { ...bounds, from: last } : { ...bounds, to: keyAfter(last) };
     const others = this.#ranges.filter((other) => intersection(other, seen) !== undefined);
     this.#see({ ...seen, versions: new Map(rows.map(({ key, version }) => [key, version])) });
+
     for (const { key, version, value } of rows) {
       // Entries may come from several cells, whose versions cannot be compared. So each entry is checked separately as
       // well.
       if (!this.#reads.has(key)) this.#know(key, version, value, others);
     }
+
     return { rows, more };
   }
 

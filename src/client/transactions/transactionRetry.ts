@@ -52,6 +52,7 @@ export async function runTransaction<K, V, T>(
   const { bridge } = codecs;
   const problem = problemOf(options);
   if (problem !== undefined) return failure(problem);
+
   const seniority: Seniority = { sinceMs: undefined, waitedMs: 0, gaveWay: undefined };
   const id = options.locks && `${digits(bridge)}${digits(bridge)}`;
   for (let attempt = 1; attempt <= attemptsMax; attempt++) {
@@ -59,10 +60,12 @@ export async function runTransaction<K, V, T>(
     const locks = id === undefined ? undefined : locksOf(codecs, options, `${id}.${attempt}`, seniority);
     const outcome = await tryOnce(codecs, body, locks, options);
     if (outcome !== 'again') return outcome;
+
     const restMs = Math.min(backOffMs * 2 ** (attempt - 1), backOffMaxMs) * (0.5 + bridge.fraction());
     if (seniority.gaveWay !== undefined) seniority.waitedMs += restMs;
     await bridge.sleep(restMs);
   }
+
   return failure(seniority.gaveWay ?? conflict(attemptsMax));
 }
 
@@ -89,6 +92,7 @@ async function tryOnce<K, V, T>(
     await locks?.release();
     throw thrown;
   }
+
   const released = locks?.release();
   // A successful transaction need not wait for the release.
   if (result === 'again' || !result.ok) await released;
@@ -109,6 +113,7 @@ async function runBody<K, V, T>(
   } catch (thrown) {
     const why = thrown instanceof TransactionAbort ? thrown.why : undefined;
     if (why === 'again') return why;
+
     // An unavailable store or a reserved key does not depend on the values that were read.
     const question = why === undefined || why.kind === 'invalid' ? tx.question() : undefined;
     const answer = question && (await ask(bridge, question));
@@ -135,9 +140,11 @@ function problemOf({ locks, commit, leaseMs, holder }: TransactOptions<never>): 
   if (commit !== undefined && commit !== 'votes' && commit !== 'twoPhase') {
     return invalid('malformed', `commit must be 'votes' or 'twoPhase', not ${commit}`);
   }
+
   if (leaseMs !== undefined && !(leaseMs >= leaseMsMin && leaseMs <= leaseMsMax)) {
     return invalid('malformed', `leaseMs must be from ${leaseMsMin} to ${leaseMsMax}, not ${leaseMs}`);
   }
+
   const isName = holder === undefined || (typeof holder === 'string' && holder !== '');
   return isName ? undefined : invalid('malformed', 'holder must be a non-empty string or undefined');
 }

@@ -34,6 +34,7 @@ export function itemOfElement({ name, value }: Element): StreamItem {
   if (prefix === prefixes.entry) return { kind: 'entry', id: rest, fields: streamRecordOf(entryFields, value) };
   if (prefix === prefixes.header) return { kind: 'header', ...streamRecordOf(streamHeader, value) };
   if (prefix === prefixes.group) return { kind: 'group', group: rest, ...streamRecordOf(groupRecord, value) };
+
   const [group, last] = splitDelimited(rest);
   if (prefix === prefixes.consumer) return { kind: 'consumer', group, consumer: last };
   return { kind: 'pending', group, id: last, ...streamRecordOf(pendingRecord, value) };

@@ -21,6 +21,7 @@ export function interleaved<E, T>(
 ): (event: E) => void {
   const most = options.underWayMax ?? underWayMax;
   assert(most > 0, 'underWayMax must be at least 1');
+
   let underWay = 0;
   let wait: Occupation | undefined;
   const settled = (): void => {
@@ -28,10 +29,12 @@ export function interleaved<E, T>(
     wait?.end(() => {});
     wait = undefined;
   };
+
   const resolved = ref<{ result: T; event: E }>(({ result, event }) => done(result, event));
   const rejected = ref<unknown>((error) => {
     throw error;
   });
+
   return (event) => {
     if (++underWay === most) wait = occupy(`${most} promises`, event);
     begin(() => work(event)).then(

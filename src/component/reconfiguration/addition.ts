@@ -27,12 +27,15 @@ export function remove(one: Instance): Settlement {
   const subtree = subtreeOf(one);
   const waiting = waitingWithin(subtree);
   assert(waiting === 0, () => `${waiting} events wait for ${one.path}: drain it before removing it`);
+
   const others = [...subtree.boundary].map((channel) => ({ channel, portSide: farEnd(channel, subtree) }));
   const undos = [...[...subtree.boundary].map(takeOff), ...one.owners.map((owner) => owner.release(one))];
   if (one.system.roots.delete(one)) undos.push(() => void one.system.roots.add(one));
+
   const undo = (): void => {
     for (const back of undos.toReversed()) back();
   };
+
   const settle = (): void => {
     for (const { channel, portSide } of others) {
       // Events that it sent while it was drained were kept, and their receivers still wait for them.
@@ -42,6 +45,7 @@ export function remove(one: Instance): Settlement {
     }
     one.kill();
   };
+
   return { settle, undo };
 }
 
@@ -55,6 +59,7 @@ function farEnd({ provided, required }: RuntimeChannel, { instances }: Subtree):
 /** Detaches a channel from its ports. Returns a function that attaches it again. */
 export function takeOff(channel: RuntimeChannel): () => void {
   if (channel.state === 'gone') return () => {};
+
   const { provided, required } = channel;
   channel.unplug('provided');
   channel.unplug('required');

@@ -21,6 +21,7 @@ export class Drain {
     this.#system = system;
     this.#startedMs = system.nowMs();
     this.#drainMs = drainMs;
+
     for (const instance of instances) {
       for (const channel of subtreeOf(instance).boundary) {
         if (channel.isHeld) continue;

@@ -38,6 +38,7 @@ export function unpack(one: Instance, packed: Packed<unknown>): void {
     assert(offered.ok, () => (offered.ok ? '' : offered.error));
     putValue(one, name, offered.value);
   }
+
   const from = { name: packed.definition, version: packed.version };
   const migrate = migrationBetween(from, one.definition);
   const words = (): string => `no upgrade leads from ${from.name} ${from.version} to ${named(one.definition)}`;

@@ -53,26 +53,33 @@ export function passivate<P extends Ports, R extends Ports, S>(
   const { path, state, isLeaf, setupResult } = instance;
   if (state !== 'active') return done(failure(`${path} is ${state}: only an active component can be suspended`));
   if (!isLeaf) return done(failure(`${path} has children, so it cannot be suspended`));
+
   const carried = setupResult.carried;
   if (carried === undefined) return done(failure(`${path} exports no state: return state(...) from its setup`));
+
   const moorings = mooringsOf(instance);
   for (const { channel } of moorings) channel.hold();
+
   let isOver = false;
   const goOn = (reason: string): void => {
     isOver = true;
     for (const { channel, isHeld } of moorings) if (!isHeld) channel.resume();
     done(failure(reason));
   };
+
   instance.onEnd(() => {
     if (!isOver) goOn(`${path} was restarted or killed before it came to rest`);
   });
+
   const rest = (): void => {
     // A marker of an earlier setup may still arrive.
     if (isOver) return;
     // Handlers registered for the end of the turn are pending work too.
     if (instance.system.countTurnEnd(new Set([instance])) > 0) return instance.system.deferToTurnEnd(instance, rest);
+
     const known = written(preservation.schema, carried as State<S>);
     if (!known.ok) return goOn(`the state of ${path} cannot be written: ${known.error}`);
+
     isOver = true;
     for (const { channel, end, isHeld } of moorings) {
       const { provided, required } = channel;
@@ -81,11 +88,13 @@ export function passivate<P extends Ports, R extends Ports, S>(
       if (!isHeld && other !== undefined) channel.passTo(other);
       channel.unplug(end);
     }
+
     instance.kill();
     const { name } = instance.definition;
     const packet = encode(packed, { definition: name, version: preservation.version, state: known.value });
     done(success({ bytes: packet, moor: (next) => moor(moorings, next) }));
   };
+
   // All events that were pending before the channels were held are ahead of this one in the queue.
   instance.system.enqueue({ component: instance, name: 'passivate', run: rest }, undefined);
 }
@@ -143,12 +152,15 @@ export function awakened<P extends Ports, R extends Ports, I, S>(
   const { name } = definition;
   const opened = parse(packed, packet);
   if (!opened.ok) return opened;
+
   const { value } = opened;
   if (value.definition !== name) return failure(`the bytes belong to definition ${value.definition}, not to ${name}`);
   if (value.version !== version)
     return failure(`the bytes contain the state of ${name} in version ${value.version}, not ${version}`);
+
   const known = parse(schema, value.state);
   if (!known.ok) return known;
+
   let isLoaded = false;
   const setup: typeof definition.setup = (context, init) => {
     const carried = definition.setup(context, init);
@@ -157,5 +169,6 @@ export function awakened<P extends Ports, R extends Ports, I, S>(
     must(carried ?? undefined, () => `${name} imports no state: return state(...) from its setup`).load(known.value);
     return carried;
   };
+
   return success({ ...definition, setup });
 }

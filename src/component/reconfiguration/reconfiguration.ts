@@ -117,6 +117,7 @@ export function reconfigure(
   const isLate = drain !== undefined && !drain.isDrained;
   const kept: RuntimeChannel[] = [];
   system.keptByChange = kept;
+
   const reason = isLate ? drain.refusal : attempt(system, tx, make, options.check);
   system.keptByChange = undefined;
   if (reason === undefined && options.dryRun !== true) tx.settle();
@@ -126,6 +127,7 @@ export function reconfigure(
     for (const channel of kept) channel.forgetLast();
     tx.undo();
   }
+
   drain?.end();
   const { steps, carriedEvents } = tx;
   const pauseMs = system.nowMs() - startedMs;

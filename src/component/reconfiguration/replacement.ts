@@ -29,8 +29,10 @@ export function replace(
     () => `${one.path} is blocked by unfinished work: replace it later, or drain it first`,
   );
   assert(one.isLeaf || isDrained, () => `${one.path} has children: drain it before replacing it`);
+
   const shared = [...one.children].find(({ owners }) => owners.length > 1);
   assert(shared === undefined, () => `${one.path} shares ${shared?.path}: it cannot be replaced`);
+
   const before = one.setupResult;
   const state = before.carried?.dump();
   const compositeContent = one.setAside();
@@ -39,6 +41,7 @@ export function replace(
     compositeContent.putBack();
     one.setupResult = before;
   };
+
   try {
     one.definition = definition;
     one.init = init;
@@ -48,9 +51,11 @@ export function replace(
     undo();
     throw error;
   }
+
   const settle = (): void => {
     compositeContent.destroy();
     one.commitReplacement(before);
   };
+
   return { undo, settle };
 }

@@ -55,18 +55,22 @@ export const Rollout = component('rollout', {
     const next = (): void => {
       const plan = waiting.shift();
       if (plan === undefined) return;
+
       const later = (delayMs: number, act: () => void): void => void after(delayMs, ref(act));
       running = new Run(plan, sites, later, (outcome) => {
         running = undefined;
         rollouts.emit.ended(outcome);
         next();
       });
+
       running.begin();
     };
+
     rollouts.on.start((plan) => {
       waiting.push(plan);
       if (running === undefined) next();
     });
+
     sites.on.answered((answer) => running?.hear(answer));
   },
 });
@@ -143,6 +147,7 @@ class Run {
     const { number, definition, from, to } = this.#plan;
     const pending = { kind, site, then };
     this.#pending = pending;
+
     const again = (tries: number): void => {
       if (this.#pending !== pending) return;
       if (tries > siteTriesMax) {
@@ -153,6 +158,7 @@ class Run {
       this.#sites.emit.ask({ kind, site, number, definition, from, to });
       this.#later(siteRetryMs, () => again(tries + 1));
     };
+
     again(1);
   }
 

@@ -96,12 +96,14 @@ export const RolloutTarget = component('site', {
         },
       );
     };
+
     const answer = ({ kind, number }: SiteRequest, reason: string): void =>
       sites.emit.answered({ kind, number, site: init.name, reason });
     const settle = (request: SiteRequest, next: Last): void => {
       last = next;
       answer(request, next.reason);
     };
+
     sites.on.ask((request) => {
       const { kind, number } = request;
       if (request.site !== init.name || number < last.number) return;

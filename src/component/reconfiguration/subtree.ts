@@ -26,6 +26,7 @@ export function subtreeOf(instance: Instance): Subtree {
       }
     }
   }
+
   return { instances, boundary, inner };
 }
 
@@ -40,6 +41,7 @@ export function waitingWithin({ instances, inner }: Subtree): number {
   for (const instance of instances) {
     waiting += (counts.get(instance) ?? 0) + instance.parked + (instance.occupation === undefined ? 0 : 1);
   }
+
   for (const channel of inner) waiting += channel.waiting;
   return waiting;
 }

@@ -67,6 +67,7 @@ export class Transaction {
       !isBack,
       () => `no upgrade leads back from ${named(one.definition)} to ${named(definition)}: give a \`migrate\``,
     );
+
     const settlement = replace(one, definition, init, migrate, this.#drained.has(one));
     this.carriedEvents += one.parked + (one.system.countWaiting().get(one) ?? 0);
     this.#did(step, settlement);
@@ -77,11 +78,13 @@ export class Transaction {
     const { instance, name, path } = attribute;
     const offered = offerValue(instance, name, value);
     assert(offered.ok, () => (offered.ok ? '' : offered.error));
+
     const before = attributeValue(instance, name);
     const isChanged = putValue(instance, name, offered.value);
     const settle = (): void => {
       if (isChanged) announceValue(instance, name);
     };
+
     this.#did(`set ${path}`, { settle, undo: () => void putValue(instance, name, before) });
   }
 
@@ -107,17 +110,21 @@ export class Transaction {
     const end = portSide.isPositive ? 'provided' : 'required';
     const { path, isHeld } = channel;
     assert(channel.state !== 'gone', () => `${path} was disconnected: it cannot be plugged into ${portSide.path}`);
+
     const before = channel[end];
     channel.hold();
     channel.unplug(end);
+
     const resume = (): void => {
       if (!isHeld) channel.resume();
     };
+
     const undo = (): void => {
       channel.unplug(end);
       if (before !== undefined) channel.plug(before);
       resume();
     };
+
     this.#did(`plug ${path} into ${portSide.path}`, { settle: resume, undo });
     channel.plug(portSide);
   }

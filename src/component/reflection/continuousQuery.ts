@@ -40,6 +40,7 @@ export class ContinuousQuery<T> implements Observer {
       if (others === undefined) now.set(answer.owner, [answer]);
       else others.push(answer);
     }
+
     this.#known = new Map(before);
     for (const [owner, answers] of now) this.#put(owner, answers, found);
     for (const owner of before.keys()) if (!now.has(owner)) this.#put(owner, [], found);
@@ -50,6 +51,7 @@ export class ContinuousQuery<T> implements Observer {
   #put(owner: object, answers: readonly Answer<T>[], found: { readonly added: T[]; readonly removed: T[] }): void {
     const before = this.#known.get(owner) ?? none;
     if (answers.length === 0 && before.length === 0) return;
+
     const now = answers.map((answer) => before.find((one) => isSame(one, answer)) ?? answer);
     for (const answer of now) if (!before.includes(answer)) found.added.push(answer.shown);
     for (const answer of before) if (!now.includes(answer)) found.removed.push(answer.shown);

@@ -55,6 +55,7 @@ function partnersOf(runtimePort: RuntimePort): Partner[] {
     const { name, version } = partner.component.definition;
     partners.push({ port, type: type.name, definition: name, version });
   });
+
   return partners;
 }
 
@@ -69,6 +70,7 @@ function follow(runtimePort: RuntimePort, isInner: boolean, found: (runtimePort:
       (portSide) => portSide !== undefined && (portSide.runtimePort !== runtimePort || portSide.isInner !== isInner),
     );
     if (other === undefined) continue;
+
     const isPassage =
       other.runtimePort.endsAt(!other.isInner) !== undefined && other.runtimePort.listeners === undefined;
     if (isPassage) follow(other.runtimePort, !other.isInner, found);

@@ -30,9 +30,11 @@ const announced = [
 /** Converts a path to that form; undefined if a result may depend on siblings, channels or queue lengths. */
 export function localPathOf(path: Path): LocalPath | undefined {
   if (path.kind === 'steps') return localSteps(path.steps);
+
   const left = localPathOf(path.left);
   const right = localPathOf(path.right);
   if (left === undefined || right === undefined) return undefined;
+
   const { kind } = path;
   return {
     readsAncestors: left.readsAncestors || right.readsAncestors,
@@ -51,6 +53,7 @@ function localSteps(steps: readonly PathStep[]): LocalPath | undefined {
   const way = part === undefined ? steps : steps.slice(0, -1);
   if (!way.every(({ axis }) => downward.includes(axis))) return undefined;
   if (!steps.every(({ conditions }) => conditions.every(isAnnounced))) return undefined;
+
   const asksAbove = part === undefined ? way.slice(0, -1) : way;
   return {
     readsAncestors: asksAbove.some(({ conditions }) => conditions.length > 0),

@@ -81,6 +81,7 @@ function readSteps(reader: PathReader): Path {
     if (reader.take().text === '//') steps.push(anyDepth);
     steps.push(readStep(reader));
   }
+
   return { kind: 'steps', isAbsolute, steps };
 }
 
@@ -95,6 +96,7 @@ function readStep(reader: PathReader): PathStep {
 function readAxis(reader: PathReader): AxisName {
   if (reader.skip('@')) return 'attribute';
   if (reader.next.kind !== 'name' || reader.afterNext.text !== '::') return 'child';
+
   const { text } = reader.next;
   if (!isAxis(text)) reader.refuse(`an axis (${Object.keys(axes).join(', ')})`);
   reader.take();
@@ -137,9 +139,12 @@ function readCondition(reader: PathReader): Condition {
     reader.take();
     return { kind: 'not', condition: readGroup(reader) };
   }
+
   if (reader.isAt('(')) return readGroup(reader);
+
   const left = readOperand(reader);
   if (!reader.isAt('=', '!=', '<', '<=', '>', '>=')) return { kind: 'holds', operand: left };
+
   if (left.kind === 'path') reader.refuse(']: a path alone is no value, but count(path) is');
   const operator = reader.take().text as Comparison;
   const at = reader.next;
@@ -161,12 +166,14 @@ function readOperand(reader: PathReader): Operand {
     reader.take();
     return { kind: 'literal', value: kind === 'number' ? Number(text) : text };
   }
+
   if (kind === 'name') return readNamed(reader, text);
   if (reader.skip('@')) {
     const name = reader.next;
     if (name.kind !== 'name' && name.kind !== 'text') reader.refuse('the name of an attribute');
     return { kind: 'attribute', name: reader.take().text };
   }
+
   if (!reader.isAt('.', '..', '/', '//')) reader.refuse('a condition: an @attribute, a property, a path or a value');
   return { kind: 'path', path: readUnion(reader) };
 }
@@ -181,9 +188,11 @@ function readNamed(reader: PathReader, name: string): Operand {
     reader.require(')');
     return { kind: 'count', path };
   }
+
   if (name !== 'true' && name !== 'false' && !Object.hasOwn(properties, name)) {
     reader.refuse(`a property (${Object.keys(properties).join(', ')}), true or false, or a path from . or an axis`);
   }
+
   reader.take();
   return Object.hasOwn(properties, name) ? { kind: 'property', name } : { kind: 'literal', value: name === 'true' };
 }

@@ -77,6 +77,7 @@ function worthOf(operand: Operand, node: GraphNode): unknown {
 function compare(operator: Comparison, left: unknown, right: unknown): boolean {
   if (operator === '=') return left === right;
   if (operator === '!=') return left !== right;
+
   const areNumbers = typeof left === 'number' && typeof right === 'number';
   const areTexts = typeof left === 'string' && typeof right === 'string';
   if (!areNumbers && !areTexts) return false;

@@ -45,6 +45,7 @@ export class PathReader {
     const token = this.#token;
     const end = this.#end;
     this.#token = this.#read();
+
     const after = this.#token;
     this.#token = token;
     this.#end = end;
@@ -84,6 +85,7 @@ export class PathReader {
   #read(): Token {
     const start = this.#end;
     tokens.lastIndex = start;
+
     const match = tokens.exec(this.#source);
     const rest = this.#source.slice(start);
     const at = start + (rest.length - rest.trimStart().length);
@@ -91,6 +93,7 @@ export class PathReader {
       if (rest.trim() !== '') this.refuse('a name, a value or a sign', { kind: 'sign', text: '', at });
       return { kind: 'end', text: '', at: this.#source.length };
     }
+
     this.#end = tokens.lastIndex;
     const [, sign, name, number, single, double] = match;
     if (sign !== undefined) return { kind: 'sign', text: sign, at };

@@ -85,6 +85,7 @@ export function nodesAt(system: Runtime, path: Path): Question<GraphNode> {
   const local = localPathOf(path);
   const all = () => new Graph(system).path(path).map(answerOf);
   if (local === undefined) return { all };
+
   const begin = () => {
     const graph = new Graph(system);
     return (instance: Instance): readonly Answer<GraphNode>[] => {
@@ -93,6 +94,7 @@ export function nodesAt(system: Runtime, path: Path): Question<GraphNode> {
       return local.answersOf([graph.root, ...line.map((one) => graph.nodeOf(one))]).map(answerOf);
     };
   };
+
   return { all, local: { readsAncestors: local.readsAncestors, canFollow: () => !sharesAny(system), begin } };
 }
 

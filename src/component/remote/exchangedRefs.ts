@@ -85,10 +85,12 @@ export class ExchangedRefs implements RefCodec {
 
   end(reason: string): void {
     if (this.#isOver) return;
+
     this.#isOver = true;
     for (const { unwatch } of this.#given.values()) unwatch();
     this.#given.clear();
     this.#numbers.clear();
+
     const held = [...this.#held.values()];
     this.#held.clear();
     for (const one of held) one.lose(this.#lossOf(one, reason));
@@ -100,11 +102,13 @@ export class ExchangedRefs implements RefCodec {
       this.#used(known);
       return known;
     }
+
     if (this.#given.size >= referencesMax)
       this.#forget(
         must(first(this.#given), () => 'none was given'),
         'so many came after it',
       );
+
     const number = ++this.#lastNumber;
     const unwatch =
       recipient instanceof RemoteRef
@@ -135,6 +139,7 @@ export class ExchangedRefs implements RefCodec {
     if (known !== undefined) return known;
     if (this.#held.size >= referencesMax)
       throw new MalformedError(`too many references: the maximum is ${referencesMax}`);
+
     const made = new RemoteRef(number, schema, this.#refChannel.post);
     this.#held.set(number, made);
     return made;

@@ -54,8 +54,10 @@ export class ReliableStream {
       this.#sent = 0;
       this.#progressMs = nowMs;
     }
+
     const messages: Items[] = [];
     while (this.#sent < this.#unconfirmed.length) messages.push(this.#next());
+
     const mustSpeak = this.#owesWord || nowMs - this.#lastSaidMs >= beatMs;
     if (messages.length === 0 && mustSpeak) messages.push(this.#message(this.#first + this.#sent, []));
     if (messages.length > 0) this.#lastSaidMs = nowMs;
@@ -73,9 +75,11 @@ export class ReliableStream {
       this.#sent = Math.max(0, this.#sent - confirmed);
       this.#progressMs = nowMs;
     }
+
     if (items.length > 0) this.#owesWord = true;
     // The message arrived too early. It will be sent again.
     if (first > this.#received) return [];
+
     const fresh = items.slice(this.#received - first);
     this.#received += fresh.length;
     return fresh;

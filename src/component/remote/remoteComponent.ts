@@ -46,12 +46,15 @@ export function remote<P extends Ports, R extends Ports, I, S>(
           ended: (reason) => remoteEndpoint.fail(new Error(`${context.path} on ${to}: ${reason}`)),
         }),
       );
+
     context.onStart(() => {
       if (remoteEndpoint.remoteSession === undefined) embark();
       remoteEndpoint.control(crossings.start);
     });
+
     context.onStop(() => remoteEndpoint.control(crossings.stop));
     context.onEnd(() => remoteEndpoint.remoteSession?.leave());
   };
+
   return { ...placed, setup } as unknown as Definition<P, R, I, S>;
 }

@@ -129,10 +129,12 @@ export class RemoteComponents {
     this.#context = context;
     const { network } = context.requires;
     network.on.received(({ from, message }) => this.#hear(from, message));
+
     const tick = context.ref(() => {
       this.#tick();
       this.#world.timer.after(tickMs, tick);
     });
+
     context.onStart(() => tick.tell(undefined));
   }
 
@@ -226,6 +228,7 @@ export class RemoteComponents {
     const offered = this.#offers.get(definition);
     if (offered === undefined) return refuse(`${definition} is not offered there`);
     if (this.#guests >= guestsMax) return refuse(`${guestsMax} guests are there already`);
+
     let guest: AnyHandle | undefined;
     let remoteEndpoint: RemoteEndpoint | undefined;
     const there = (): RemoteEndpoint => must(remoteEndpoint, () => `${definition} has no endpoint yet`);
@@ -240,19 +243,23 @@ export class RemoteComponents {
       { tell: (told) => there().post.tell(told) },
     );
     const known = parseWithRefs(passage.references, offered.init, init);
+
     if (!known.ok) {
       this.#forget(passage, known.error);
       return refuse(known.error);
     }
+
     this.#guests++;
     const failed = (): void => {
       this.#guests--;
       if (this.#forget(passage, 'what was placed there is gone')) refuse('it failed there');
     };
+
     const moored = (made: RemoteEndpoint): void => {
       remoteEndpoint = made;
       made.board(this.#ticketOf(passage));
     };
+
     const lodging = { definition: offered.definition, init: known.value, moored, failed };
     try {
       guest = this.#context!.create(hostComponent(lodging), undefined, { name, supervise: { on: 'destroy' } });
@@ -263,6 +270,7 @@ export class RemoteComponents {
       this.#forget(passage, reason);
       return refuse(reason);
     }
+
     if (this.#passages.has(name)) this.#send(from, firstWord(name));
   }
 }

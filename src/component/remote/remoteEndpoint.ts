@@ -48,9 +48,11 @@ export class RemoteEndpoint {
     this.#traffic = traffic;
     this.heard = owner.ref<Item>((item) => this.#hear(item));
     this.post = owner.ref<RemoteEvent>((one) => this.#tell(one));
+
     this.#failed = owner.ref<Error>((error) => {
       throw error;
     });
+
     for (const [index, one] of traffic.leaves.entries())
       onDecoded(traffic.landing(one), one, (payload) => this.#leave(index, one, payload));
   }
@@ -106,10 +108,12 @@ export class RemoteEndpoint {
     );
     if (crossing === crossings.tell || crossing === crossings.forget) return exchangedRefs.hear(item);
     if (crossing < crossings.events) return this.#traffic.control(crossing);
+
     const one = must(
       this.#traffic.comes[crossing - crossings.events],
       () => `${this.#owner.path}: no event ${crossing} may come`,
     );
+
     // A copy is decoded, because events can outlive the turn in which their message arrived.
     const known = parseWithRefs(exchangedRefs, one.schema, payload.slice());
     if (!known.ok) throw new TypeError(`${one.port}.${one.event} cannot be decoded: ${known.error}`);

@@ -44,6 +44,7 @@ export class CompositeContent {
       const isAttached = runtimePort.plan.kind === 'attached';
       for (const channel of [...eachChannel(runtimePort.endsAt(!isAttached))]) this.#takeOff(channel, runtimePort);
     }
+
     owner.runtimePorts = owner.runtimePorts.filter(({ plan }) => plan.kind !== 'attached');
   }
 

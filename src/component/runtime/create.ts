@@ -33,12 +33,14 @@ export function make(
     const isFree = owner.childNamed(instance.name) === undefined;
     assert(isFree, () => `${instance.path} already exists: use another name`);
   }
+
   try {
     instance.setUp();
   } catch (error) {
     instance.kill();
     throw error;
   }
+
   if (owner === undefined) system.roots.add(instance);
   else owner.adopt(instance);
   system.markChanged(instance);

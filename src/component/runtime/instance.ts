@@ -67,6 +67,7 @@ export class Instance {
     this.name = options.name ?? definition.name;
     this.supervision = options.supervise ?? escalates;
     this.init = init;
+
     const { ports } = blueprintOf(definition);
     this.runtimePorts = new Array(ports.length);
     for (let i = 0; i < ports.length; i++) this.runtimePorts[i] = new RuntimePort(this, ports[i]!);
@@ -112,6 +113,7 @@ export class Instance {
   share(child: Instance): void {
     assert(child.state !== 'destroyed', () => `${child.path} was killed: ${this.path} cannot share it`);
     if (child.owners.includes(this)) return;
+
     assert(!this.#isWithin(child), () => `${this.path} is inside ${child.path}: it cannot be its owner`);
     const isFree = this.childNamed(child.name) === undefined;
     assert(isFree, () => `${this.path}/${child.name} already exists: ${child.path} cannot be shared under that name`);
@@ -133,8 +135,10 @@ export class Instance {
   /** Handles the removal of an owner. A shared component remains, and moves to the path of its next owner. */
   killFor(owner: Instance): void {
     if (this.#coOwners === undefined) return this.kill();
+
     const others = this.owners.filter((one) => one !== owner);
     if (others.length === 0) return this.kill();
+
     this.parent = others[0];
     this.system.roots.delete(this);
     this.#coOwners = others.slice(1);
@@ -161,6 +165,7 @@ export class Instance {
   start(): void {
     this.#isWanted = true;
     if (this.state !== 'passive' || this.system.isHalted) return;
+
     this.state = 'active';
     this.system.changed();
     runHooks(this, 'start', this.#startHooks);
@@ -182,6 +187,7 @@ export class Instance {
 
   kill(): void {
     if (this.state === 'destroyed') return;
+
     // A component whose failure escalated was active until then.
     if (this.state === 'faulty') this.abandon();
     this.stop();
@@ -353,6 +359,7 @@ export class Instance {
         runtimePort.disconnect(true);
       }
     }
+
     this.runtimePorts = this.runtimePorts.filter(({ plan }) => plan.kind !== 'attached');
     this.#startHooks = undefined;
     this.#stopHooks = undefined;

@@ -35,6 +35,7 @@ export function onViewClass(names: readonly string[]): ViewClass<OnApi> {
         const on = (handler: Handler) => runtimePort.subscribe(slot, handler);
         const { slots } = runtimePort.plan.hears;
         if (!slots.isOpen(slot)) return on;
+
         const of = (type: AnyOpenEvent) => (handler: Handler) =>
           runtimePort.subscribe(slots.ofSubtype(slot, type), handler);
         return Object.assign(on, { of });

@@ -44,6 +44,7 @@ function restart(
     escalate(failed, fault);
     return;
   }
+
   for (const one of group.toReversed()) one.abandon();
   const generations = group.map(({ generation }) => generation);
   const again = (): void => {
@@ -59,6 +60,7 @@ function restart(
       }
     }
   };
+
   const waitMs = waitOf(rule.backoff, attempt);
   if (waitMs === 0) again();
   else failed.system.after(waitMs, again);

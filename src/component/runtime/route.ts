@@ -121,8 +121,10 @@ export function arrive(at: PortSide, kind: Kind, plan: Plan): void {
 function leave(runtimePort: RuntimePort, isInner: boolean, kind: Kind, plan: Plan): void {
   if (isInner) runtimePort.isInnerTraced = true;
   else runtimePort.isOuterTraced = true;
+
   const portChannels = runtimePort.endsAt(isInner);
   if (portChannels === undefined) return;
+
   const from = isInner ? runtimePort.inner : runtimePort.outer;
   for (const channel of eachChannel(portChannels)) {
     const next = planBehind(channel, kind, slotsOf(runtimePort, kind), plan);
@@ -143,16 +145,19 @@ function slotsOf({ plan: { hears, says } }: RuntimePort, { isRequest }: Kind): S
 function planBehind({ selection }: RuntimeChannel, kind: Kind, slots: Slots, plan: Plan): Plan | undefined {
   if (selection === undefined || selection.isRequest !== kind.isRequest) return plan;
   if (!slots.isWithin(kind.slot, selection.slot)) return undefined;
+
   const { field, value } = selection;
   let choice = plan.choices.find((one) => one.field === field);
   if (choice === undefined) {
     choice = { field, plans: new Map() };
     plan.choices.push(choice);
   }
+
   let next = choice.plans.get(value);
   if (next === undefined) {
     next = emptyPlan();
     choice.plans.set(value, next);
   }
+
   return next;
 }

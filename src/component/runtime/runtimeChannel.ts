@@ -84,6 +84,7 @@ export class RuntimeChannel implements Channel<AnyPort> {
   unplug(end: 'provided' | 'required'): void {
     const portSide = end === 'provided' ? this.#provided : this.#required;
     if (portSide === undefined || this.#isGone) return;
+
     this.#forget();
     portSide.remove(this);
     if (end === 'provided') this.#provided = undefined;
@@ -97,6 +98,7 @@ export class RuntimeChannel implements Channel<AnyPort> {
     const there = this.#provided ?? this.#required;
     assert(!this.#isGone, () => `the channel was disconnected: it cannot be plugged into ${portSide.path}`);
     if (portSide === this.#provided || portSide === this.#required) return;
+
     const isFree = portSide.isPositive ? this.#provided === undefined : this.#required === undefined;
     assert(isFree, () => `${this.path} has no free end for ${portSide.path}`);
     if (there !== undefined) checkPair(portSide, there);
@@ -109,6 +111,7 @@ export class RuntimeChannel implements Channel<AnyPort> {
 
   disconnect(): void {
     if (this.#isGone) return;
+
     this.#forget();
     this.#provided?.remove(this);
     this.#required?.remove(this);
@@ -203,6 +206,7 @@ export function join(provided: PortSide, required: PortSide, select: Select<AnyP
     () => `${required.path} provides its service: it cannot stand where a required port must`,
   );
   checkPair(provided, required);
+
   const where = () => `the channel of ${provided.path} and ${required.path}`;
   const selection = select === undefined ? undefined : selectionOf(provided.type, select, where);
   checkFree(provided, required, selection);

@@ -15,6 +15,7 @@ export class RuntimeOccupation implements Occupation {
     this.#event = event;
     instance.occupy(this);
     if (withinMs === undefined) return;
+
     instance.system.after(withinMs, () =>
       this.fail(new AssertionError(`${instance.path} has been blocked by ${work} for more than ${withinMs} ms`)),
     );

@@ -24,6 +24,7 @@ export function selectionOf(
     request === undefined || indication === undefined,
     () => `${where()} selects ${event}, which ${type.name} has both as a request and as an indication`,
   );
+
   const slot = must(request ?? indication, () => `${where()} selects ${event}, which ${type.name} does not have`);
   return { isRequest: request !== undefined, slot, event, field, value };
 }

@@ -80,11 +80,13 @@ class Run implements Stage {
       this.#do(acts[0]!);
       return true;
     }
+
     const seen = this.#next();
     if (seen !== undefined) this.#take(seen);
     else if (acts.length > 0) this.#do(this.#theOne(acts));
     else if (this.#storyMatcher.mayEnd) return false;
     else this.#letTimePass();
+
     return true;
   }
 
@@ -99,18 +101,21 @@ class Run implements Stage {
       this.#account.add(seen, '   (dropped)');
       return;
     }
+
     const expected = this.#storyMatcher.take(seen);
     if (expected === undefined) {
       if (this.#wasOpen(seen)) this.#account.add(seen);
       else this.#refuse(seen);
       return;
     }
+
     this.#account.add(seen);
     // Events that are only allowed do not extend the timeout.
     if (expected.length > 0) {
       this.#lastMs = seen.atMs;
       this.#done = [];
     }
+
     const replies = expected.filter(({ reply }) => reply !== undefined);
     if (replies.length > 1) throw this.#failure('the story answers the same event twice', this.#wanted());
     replies[0]?.reply?.(seen);
@@ -124,8 +129,10 @@ class Run implements Stage {
       this.#testEnvironment.seen.unshift(seen);
       return;
     }
+
     const wanted = this.#wanted();
     this.#account.add(seen, '   <- this');
+
     const reason = seen.direction === 'fault' ? `it failed ${nameOf(seen)}` : `nobody expected ${nameOf(seen)}`;
     const failure = this.#failure(reason, wanted);
     if (seen.direction === 'fault') failure.cause = (seen.payload as { error: unknown }).error;
@@ -206,6 +213,7 @@ class Run implements Stage {
       state !== undefined,
       () => `${this.#definition.name} exports no state to inspect: return state(...) from its setup`,
     );
+
     const known = state.dump();
     if (!isRight(known))
       throw this.#failure(`unexpected state ${formatEvent(known)}`, [`a state ${formatEvent(isRight)}`]);

@@ -5,6 +5,7 @@ export function deepMatch(a: unknown, b: unknown): boolean {
   if (Object.getPrototypeOf(a) !== Object.getPrototypeOf(b)) return false;
   if (a instanceof Set) return holdLike([...a], [...(b as Set<unknown>)]);
   if (a instanceof Map) return holdLike([...a], [...(b as Map<unknown, unknown>)]);
+
   const mine = Object.entries(a);
   const others = b as Readonly<Record<string, unknown>>;
   if (mine.length !== Object.keys(b).length) return false;

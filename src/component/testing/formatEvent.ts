@@ -20,6 +20,7 @@ function worded(value: unknown, levels: number): string {
   if (levels === 0) return '...';
   if (Array.isArray(value)) return `[${value.map((item) => worded(item, levels - 1)).join(', ')}]`;
   if (value instanceof Set) return `set of ${worded([...value], levels)}`;
+
   const pairs: [unknown, unknown][] = value instanceof Map ? [...value] : Object.entries(value);
   const fields = pairs.map(([key, item]) => `${String(key)}: ${worded(item, levels - 1)}`).join(', ');
   // Objects without visible fields can have a text, as dates do.

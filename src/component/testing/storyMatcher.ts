@@ -66,8 +66,10 @@ export class StoryMatcher {
       this.#branches = this.#waysFrom(taken.map(({ rest }) => rest));
       return taken.map(({ part }) => part as Expectation);
     }
+
     const patient = [...this.#branches].filter((branch) => this.#blockOf(branch).allows(seen));
     if (patient.length === 0) return undefined;
+
     this.#branches = new Set(patient);
     return [];
   }
@@ -140,11 +142,13 @@ export class StoryMatcher {
       known = new Map();
       this.#places.set(part, known);
     }
+
     let place = known.get(rest);
     if (place === undefined) {
       place = { part, rest };
       known.set(rest, place);
     }
+
     return place;
   }
 }

@@ -34,6 +34,7 @@ export class Inbox {
         if (this.#sharedRingBuffer.sleep()) return;
         continue;
       }
+
       if (this.#sharedRingBuffer.wakeWriter()) this.#tell({ kind: 'room' });
       const reader = new Reader(chunk);
       while (reader.remaining > 0) {

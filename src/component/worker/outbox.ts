@@ -42,8 +42,10 @@ export class Outbox {
       this.#writer.cutTo(before);
       throw error;
     }
+
     if (this.#writer.length >= this.#chunkMax) this.flush();
     if (this.#isFlushDue || this.#writer.length === 0) return;
+
     this.#isFlushDue = true;
     this.#owner.atTurnEnd(() => this.flush());
   }
@@ -52,6 +54,7 @@ export class Outbox {
     const { schema, port, event: name } = this.#eventCodecs[index]!;
     this.#writer.varint(index);
     schema.write(this.#writer, event);
+
     const length = this.#writer.length - before;
     const freeBytes = this.#sharedRingBuffer.chunkMax - this.#chunkMax;
     assert(

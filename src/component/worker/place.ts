@@ -25,6 +25,7 @@ export function place<P extends Ports, R extends Ports, I, S>(
   placement: Placement,
 ): Definition<P, R, I, S> {
   if (placement.in === 'here') return definition;
+
   const placed = definition as unknown as AnyDefinition;
   const hears = crossingsOf(placed, 'hears');
   const says = crossingsOf(placed, 'says');
@@ -38,5 +39,6 @@ export function place<P extends Ports, R extends Ports, I, S>(
     context.onStop(() => workerProxy.stop());
     context.onEnd(() => workerProxy.end());
   };
+
   return { ...placed, setup } as unknown as Definition<P, R, I, S>;
 }

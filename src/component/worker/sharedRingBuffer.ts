@@ -28,6 +28,7 @@ export class SharedRingBuffer {
   static create(capacityBytes: number): SharedRingBuffer {
     const isPower = capacityBytes >= 1024 && (capacityBytes & (capacityBytes - 1)) === 0;
     assert(isPower, () => `invalid ring buffer size ${capacityBytes}: use a power of two, at least 1024`);
+
     const sharedRingBuffer = new SharedRingBuffer(
       new SharedArrayBuffer(counters * Int32Array.BYTES_PER_ELEMENT + capacityBytes),
     );
@@ -45,6 +46,7 @@ export class SharedRingBuffer {
     const end = Atomics.load(this.#counters, tail);
     const used = (end - Atomics.load(this.#counters, head)) >>> 0;
     if (used + lengthBytes + chunk.length > this.#bytes.length) return false;
+
     for (let i = 0; i < lengthBytes; i++) this.#bytes[(end + i) & this.#mask] = chunk.length >>> (8 * i);
     this.#copyIn(chunk, (end + lengthBytes) & this.#mask);
     Atomics.store(this.#counters, tail, (end + lengthBytes + chunk.length) | 0);
@@ -55,8 +57,10 @@ export class SharedRingBuffer {
   read(): Bytes | undefined {
     const start = Atomics.load(this.#counters, head);
     if (start === Atomics.load(this.#counters, tail)) return undefined;
+
     let length = 0;
     for (let i = 0; i < lengthBytes; i++) length |= this.#bytes[(start + i) & this.#mask]! << (8 * i);
+
     const chunk = this.#copyOut((start + lengthBytes) & this.#mask, length);
     Atomics.store(this.#counters, head, (start + lengthBytes + length) | 0);
     return chunk;

@@ -55,6 +55,7 @@ function surroundings(
       const outbox = new Outbox(context, new SharedRingBuffer(order.says), says, tell);
       for (const [index, crossing] of says.entries())
         onDecoded(inside(crossing), crossing, (payload) => outbox.send(index, payload));
+
       const deliver = (crossing: EventCodec, payload: unknown): void =>
         emitDecoded(inside(crossing), crossing, payload);
       const inbox = new Inbox(new SharedRingBuffer(order.hears), crossingsOf(definition, 'hears'), deliver, tell);
@@ -87,6 +88,7 @@ function run(definition: AnyDefinition): void {
         context.connect(placed.provides[name]!, outside.requires[name]!);
       for (const name of Object.keys(definition.requires))
         context.connect(outside.provides[name]!, placed.requires[name]!);
+
       port.on('message', ({ kind }: WorkerControl) => {
         if (kind === 'start') placed.start();
         else if (kind === 'stop') placed.stop();

@@ -28,6 +28,7 @@ export class WorkerProxy {
     this.#order = workerInit;
     this.#hears = SharedRingBuffer.create(ringBytes);
     this.#says = SharedRingBuffer.create(ringBytes);
+
     const tell = (workerControl: WorkerControl): void => this.#worker?.postMessage(workerControl);
     this.#outbox = new Outbox(context, this.#hears, crossings.hears, tell);
     this.#inbox = new Inbox(this.#says, crossings.says, (crossing, event) => this.#say(crossing, event), tell);

@@ -48,7 +48,9 @@ export function refuseKeys(plan: Plan, client: Client, users: UserDirectory | un
     const mayUse = plan.needsAllKeys ? rights?.mayUse([fullRange]) : keys.every((key) => rights?.mayUseKey(key));
     return mayUse ? undefined : noKey;
   }
+
   if (plan.kind !== 'ask' || plan.isFiltered || plan.isRecord) return undefined;
+
   const rights = rightsOf(client, users);
   return rights?.mayUseAllKeys || rights?.mayUse(rangesOf(footprintOf(plan.command))) ? undefined : noKey;
 }

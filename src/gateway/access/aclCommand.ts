@@ -99,10 +99,12 @@ function planGetUser(request: Request, _client: Client, context: CommandContext)
   const user = usersIn(context).find(({ name }) => name === request.key(2));
   return replyWith((reply) => {
     if (user === undefined) return reply.nil();
+
     const sayAll = (texts: readonly string[]): void => {
       reply.array(texts.length);
       for (const text of texts) reply.bulkKey(text);
     };
+
     reply.map(6);
     reply.bulkKey('flags');
     reply.set(flagsOf(user).length);
@@ -140,21 +142,26 @@ function planPassword(request: Request, _client: Client, { world }: CommandConte
 function planDryRun(request: Request, table: Table, context: CommandContext): Plan {
   const user = usersIn(context).find(({ name }) => name === request.key(2));
   if (user === undefined) return fail(`ERR User '${request.key(2).slice(0, 128)}' not found`);
+
   const tested = request.from(3);
   const entry = table.get(tested.word(0));
   if (entry === undefined) return fail(`ERR Command '${tested.key(0).slice(0, 128)}' not found`);
   if (!isFitting(entry.arity, tested.count)) return fail(`ERR wrong number of arguments for '${entry.name}' command`);
+
   const rights = new Rights(user);
   const part = tested.count > 1 ? tested.word(1) : '';
   const denied = (what: string) => (reply: ReplyWriter) =>
     reply.bulk(bytesOfText(`User ${user.name} has no permissions to ${what}`));
   if (!rights.mayRun(entry, part)) return replyWith(denied(`run the '${ruleNameOf(entry, part)}' command`));
+
   // Some commands change their client as soon as they are planned.
   const client = new Client(0, '', 0);
   client.scriptRights = rights;
+
   const plan = entry.plan(tested, client, context);
   const topic = plan.kind === 'say' ? plan.topics?.find((one) => !rights.mayUseTopic(one)) : undefined;
   if (topic !== undefined) return replyWith(denied(`access the '${nameOf(topic)}' channel`));
+
   const foreign = rangesUsedBy(plan).find((range) => !rights.mayUse([range]));
   return foreign === undefined ? sayOk : replyWith(denied(`access the '${foreign.from}' key`));
 }

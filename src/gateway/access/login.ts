@@ -51,19 +51,24 @@ export function afterLogin(
       say(reply);
     });
   }
+
   if (users === undefined) return user === defaultUser ? replyWith(say) : wrongPassword;
+
   const enter = (reply: ReplyWriter): void => {
     client.logIn(user);
     client.passwordHash = users.hash(password);
     say(reply);
   };
+
   if (users.accepts(user, password)) return replyWith(enter);
+
   const refuse = (): void => users.report({ user, host: hostOf(client.remote), what: 'wrong password' });
   const delayMs = users.loginDelays.wrong(hostOf(client.remote), world.clock.monotonicMs());
   if (users.isOwn(user) || user.length > userNameLengthMax) {
     refuse();
     return { ...wrongPassword, delayMs };
   }
+
   // The user or the password may be new, so the stored record is checked.
   return {
     kind: 'ask',

@@ -24,6 +24,7 @@ export class LoginDelays {
     const known = this.#failures.get(host);
     const isOld = known === undefined || nowMs - known.lastMs > loginForgetMs;
     const count = isOld ? 1 : known.count + 1;
+
     // The latest is the last in the map, so the first one is the oldest.
     this.#failures.delete(host);
     this.#failures.set(host, { count, lastMs: nowMs });

@@ -29,6 +29,7 @@ export class Rights {
     const name = ruleNameOf(entry, part);
     const known = this.#known.get(name);
     if (known !== undefined) return known;
+
     const names = [entry.name, name, ...categoriesOf(entry, part).map((category) => `@${category}`)];
     const mayRun = this.#decide(new Set(names));
     if (this.#known.size < knownMax) this.#known.set(name, mayRun);

@@ -32,9 +32,11 @@ function changeUser(
 ): Plan {
   const problem = problemOfName(name, users);
   if (problem !== undefined) return problem;
+
   const context = { table, hash: users.hash };
   const tried = withRules(users.rightsOf(name)?.user ?? newUser(name), rules, context);
   if (!tried.ok) return fail(tried.error);
+
   let changed: User | undefined;
   let refusal: string | undefined;
   function* questions(): Questions {
@@ -44,11 +46,13 @@ function changeUser(
       { kind: 'get', key },
     ]);
     if (found.kind !== 'executed') return;
+
     const [versions, record] = found.answers;
     const before = record?.kind === 'value' ? userIn(record.value) : undefined;
     const after = withRules(before ?? newUser(name), rules, context);
     refusal = after.ok ? tooLarge(after.value) : after.error;
     if (refusal !== undefined || !after.ok || versions?.kind !== 'versions') return;
+
     changed = after.value;
     const put = {
       kind: 'put',
@@ -59,6 +63,7 @@ function changeUser(
     } as const;
     yield transaction([{ ...put, returnPrevious: false }], [{ key, version: versions.versions[0]! }]);
   }
+
   const plan = askAll(questions(), (reply, answer) => {
     if (refusal !== undefined) return reply.error(refusal);
     if (answer.kind === 'conflict') return reply.error('ERR the user was changed at the same time, try again');
@@ -67,6 +72,7 @@ function changeUser(
     users.learn(name, changed);
     reply.ok();
   });
+
   return { ...plan, isRecord: true };
 }
 
@@ -82,10 +88,13 @@ export function setDefaultPassword(password: string, users: UserDirectory): Plan
 /** DELUSER name [name ...]: their clients are disconnected. */
 export function planDeleteUsers(request: Request, { users }: CommandContext): Plan {
   if (users === undefined) return noUsers;
+
   const names = request.keys(2);
   if (names.includes(defaultUser)) return fail("ERR The 'default' user cannot be removed");
+
   const problem = names.map((name) => problemOfName(name, users)).find((one) => one !== undefined);
   if (problem !== undefined) return problem;
+
   return {
     kind: 'ask',
     isRecord: true,

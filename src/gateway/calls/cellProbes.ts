@@ -37,11 +37,14 @@ export class CellProbes {
   unavailableIn(ranges: readonly Range[]): readonly Range[] | undefined {
     const nowMs = this.#host.nowMs();
     if (nowMs - this.#listedMs >= probeEveryMs) this.#list(nowMs, ranges);
+
     // A peer learns the cells from their leaders. After a restart without a majority it knows none.
     if (nowMs - this.#unlistedMs > probeTimeoutMs) return ranges;
+
     const found = this.#cellsIn(ranges).map((cell) => ({ cell, probe: this.#probe(cell.from, nowMs) }));
     const isKnown = this.#cells.length > 0 && found.every(({ probe }) => nowMs - probe.endedMs <= probeValidMs);
     if (!isKnown) return undefined;
+
     const failing = found.filter(({ cell, probe }) => cell.isFull || !probe.isAnswered);
     return failing.flatMap(({ cell }) => ranges.flatMap((range) => intersection(cell, range) ?? []));
   }
@@ -74,12 +77,14 @@ export class CellProbes {
     const probe = this.#probes.get(key) ?? { isRunning: false, isAnswered: false, endedMs: Number.NEGATIVE_INFINITY };
     this.#probes.set(key, probe);
     if (probe.isRunning || nowMs - probe.endedMs < probeEveryMs) return probe;
+
     probe.isRunning = true;
     this.#host.read(key, (reply) => {
       // A leader that reports a lock has answered too.
       const isAnswered = reply.kind === 'done' || (reply.kind === 'refused' && reply.blockedBy !== undefined);
       Object.assign(probe, { isRunning: false, isAnswered, endedMs: this.#host.nowMs() });
     });
+
     return probe;
   }
 }

@@ -33,9 +33,11 @@ export function planCall(request: Request, client: Client, context: CommandConte
   const { users } = context;
   if (users !== undefined && rightsOf(client, users) === undefined) return fail('NOAUTH Authentication required.');
   if (client.transaction !== undefined) return fail('ERR SELFMAN CALL inside MULTI is not allowed');
+
   const parsed = parse(clientRequest, request.copy(2));
   if (!parsed.ok) return fail(`ERR invalid request: ${parsed.error}. SELFMAN CALL is for the client library`);
   if (parsed.value.kind === 'call') return planCommand(parsed.value, client, context);
+
   const reason = missingRule([], client, context);
   if (reason !== undefined) return answerWith(denial(0, reason));
   if (parsed.value.kind === 'phase')
@@ -57,15 +59,19 @@ function planCommand(request: CallRequest, client: Client, context: CommandConte
   const parsed = parse(commandSchema, request.command);
   const rules = parsed.ok ? rulesFor(parsed.value) : undefined;
   if (!parsed.ok || rules === undefined) return answerWith(unsupported(tag, context));
+
   const missing = () => missingRule(rules, client, context) ?? missingKeys(parsed.value, client, context);
   const reason = missing();
   if (reason !== undefined) return answerWith(denial(tag, reason));
+
   const { user, space } = client;
   const tooLong = tooLongIn(parsed.value, client.prefix);
   if (tooLong !== undefined) return answerWith({ kind: 'done', tag, answer: tooLong });
+
   const signer = (space === '' ? context.users?.signer : context.stores) ?? unsigned;
   const command = withVerifiedOperation(parsed.value, user, signer);
   if (command === undefined) return answerWith(denial(tag, foreignOperation));
+
   const callClass = classOf(command);
   const mayBeOld = maxStalenessMs > 0 && (command.kind === 'get' || command.kind === 'range');
   return {

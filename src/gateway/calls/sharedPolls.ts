@@ -30,6 +30,7 @@ export class SharedPolls {
       others.push(onReply);
       return;
     }
+
     const all = [onReply];
     this.#waiting.set(name, all);
     this.#call(command, timeoutMs, (reply) => {

@@ -53,9 +53,11 @@ function choiceOf(filter: string, value: string): ((entry: CommandEntry) => bool
 function planKeys(table: ReadonlyMap<string, CommandEntry>, request: Request): Plan {
   const entry = table.get(request.word(2));
   if (entry === undefined) return fail('ERR Invalid command specified');
+
   const isMovable = entry.flags.includes('movablekeys');
   if (entry.keys[0] === 0 && !isMovable) return fail('ERR The command has no key arguments');
   if (!isFitting(entry.arity, request.count - 2)) return fail('ERR Invalid number of arguments specified for command');
+
   const movable = isMovable ? movableKeys(entry, request) : [];
   if (movable === undefined) return fail('ERR Invalid arguments specified for command');
   return sayKeys([...fixedKeys(entry, request), ...movable]);
@@ -72,6 +74,7 @@ function fixedKeys({ keys: [first, last, step] }: CommandEntry, request: Request
 function movableKeys({ keys, flags, group }: CommandEntry, request: Request): Key[] | undefined {
   if (group === 'stream') return streamKeysOf(request.from(2));
   if (group === 'generic' || group === 'geo') return destinationKeysOf(request.from(2));
+
   const numbered = 2 + keys[1] + (flags.includes('blocking') || group === 'scripting' ? 2 : 1);
   const count = numberAt(request, numbered) ?? 0;
   const found = request.keys(numbered + 1).slice(0, Math.max(0, count));
@@ -115,12 +118,14 @@ function sayInfos(reply: ReplyWriter, entries: readonly (CommandEntry | undefine
       reply.nil();
       continue;
     }
+
     reply.array(10);
     reply.bulkKey(entry.name);
     reply.integer(entry.arity);
     reply.set(entry.flags.length);
     for (const flag of entry.flags) reply.simple(flag);
     for (const key of entry.keys) reply.integer(key);
+
     const categories = categoriesOf(entry);
     reply.set(categories.length);
     for (const category of categories) reply.simple(`@${category}`);

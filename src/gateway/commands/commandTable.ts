@@ -88,9 +88,11 @@ export function unknownCommand(request: Request, { transaction }: Client): strin
     return 'ERR Command not allowed inside a transaction';
   if (name === 'cluster') return 'ERR This instance has cluster support disabled';
   if (unsupportedCommands.has(name)) return `ERR Redis command '${name}' is not supported`;
+
   let given = '';
   for (let i = 1; i < request.count && given.length < argumentTextMax; i++) {
     given += `'${request.key(i).slice(0, argumentTextMax - given.length)}' `;
   }
+
   return `ERR unknown command '${request.key(0).slice(0, argumentTextMax)}', with args beginning with: ${given}`;
 }

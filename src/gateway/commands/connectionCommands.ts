@@ -67,6 +67,7 @@ function planHello(request: Request, client: Client, commandContext: CommandCont
     if (version !== 2 && version !== 3) return fail('NOPROTO unsupported protocol version');
     protocol = version;
   }
+
   for (let i = 2; i < request.count; i++) {
     const option = request.word(i);
     if (option === 'auth' && i + 2 < request.count) {
@@ -80,12 +81,14 @@ function planHello(request: Request, client: Client, commandContext: CommandCont
       return fail(`ERR Syntax error in HELLO option '${request.key(i)}'`);
     }
   }
+
   const say = (reply: ReplyWriter): void => {
     client.protocol = protocol;
     client.name = name ?? client.name;
     reply.protocol = protocol;
     sayHello(reply, client, commandContext);
   };
+
   return login === undefined
     ? afterHello(client, commandContext.users, say)
     : afterLogin(login, client, commandContext, say);
@@ -102,11 +105,13 @@ function sayHello(reply: ReplyWriter, client: Client, commandContext: CommandCon
     ['selfman', commandContext.identity.version],
   ];
   reply.map(facts.length + 1);
+
   for (const [key, value] of facts) {
     reply.bulkKey(key);
     if (typeof value === 'number') reply.integer(value);
     else reply.bulkText(value);
   }
+
   reply.bulkKey('modules');
   reply.array(0);
 }

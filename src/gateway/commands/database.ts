@@ -47,10 +47,12 @@ function planSelect(request: Request, client: Client, context: CommandContext): 
   if (!client.isScript)
     client.refusedDatabase = typeof database === 'number' ? undefined : request.key(1).slice(0, argumentTextMax);
   if (typeof database !== 'number') return database;
+
   if (client.transaction === undefined) {
     client.database = database;
     return sayOk;
   }
+
   client.transaction.database = database;
   return replyWith((reply) => {
     client.database = database;
@@ -72,6 +74,7 @@ function planMove(request: Request, client: Client, context: CommandContext): Pl
   const database = databaseAt(request, 2, context);
   if (typeof database !== 'number') return database;
   if (database === client.nextDatabase) return sameObjects;
+
   const to = client.prefixOf(database) + key;
   return {
     kind: 'procedure',
@@ -89,11 +92,13 @@ function planMove(request: Request, client: Client, context: CommandContext): Pl
 function planSwap(request: Request, client: Client, context: CommandContext): Plan {
   if (numberAt(request, 1) === undefined) return fail('ERR invalid first DB index');
   if (numberAt(request, 2) === undefined) return fail('ERR invalid second DB index');
+
   const first = databaseAt(request, 1, context);
   const second = databaseAt(request, 2, context);
   if (typeof first !== 'number') return first;
   if (typeof second !== 'number') return second;
   if (first === second) return sayOk;
+
   const prefixes = [client.prefixOf(first), client.prefixOf(second)] as const;
   return {
     kind: 'procedure',
@@ -134,6 +139,7 @@ function writeOf(store: ProcedureStore, key: Key, to: Key): SimpleCommand {
   if (found.kind === 'contents')
     return { kind: 'replace', key: to, of: found.of, rows: found.rows, expiresAtMs: found.expiresAtMs };
   if (found.kind !== 'value') return { kind: 'delete', keys: [to] };
+
   const expiry =
     found.expiresAtMs === undefined ? ({ kind: 'never' } as const) : ({ kind: 'at', atMs: found.expiresAtMs } as const);
   return { kind: 'put', key: to, value: found.value, when: { kind: 'always' }, expiry, returnPrevious: false };

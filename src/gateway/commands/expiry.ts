@@ -25,9 +25,11 @@ function entry(name: string, since: string, summary: string, unit: TimeUnit): Co
 function planExpiry(request: Request, name: string, unit: TimeUnit): Plan {
   const when = parseConditions(request);
   if (typeof when !== 'string') return when;
+
   const timeMs = timeAt(request, 2, unit);
   if (timeMs === undefined) return notAnInteger;
   if (timeMs === 'invalid') return invalidExpiry(name);
+
   const expiry: Expiry = unit.isAbsolute ? { kind: 'at', atMs: timeMs } : { kind: 'after', afterMs: timeMs };
   return ask({ kind: 'setExpiry', key: request.key(1), expiry, when }, renderAnswer);
 }
@@ -42,6 +44,7 @@ function parseConditions(request: Request): ExpiryCondition | Plan {
     }
     given.add(option);
   }
+
   const isLater = given.has('gt');
   const isEarlier = given.has('lt');
   const isPresent = given.has('xx');
@@ -50,6 +53,7 @@ function parseConditions(request: Request): ExpiryCondition | Plan {
       return fail('ERR NX and XX, GT or LT options at the same time are not compatible');
     return 'absent';
   }
+
   if (isLater && isEarlier) return fail('ERR GT and LT options at the same time are not compatible');
   if (isLater) return 'later';
   if (isEarlier) return isPresent ? 'earlierIfPresent' : 'earlier';

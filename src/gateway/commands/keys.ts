@@ -78,10 +78,12 @@ function planCopy(request: Request, client: Client, context: CommandContext): Pl
       database = named;
     }
   }
+
   const key = request.key(1);
   const to = request.key(2);
   if (database === client.nextDatabase)
     return key === to ? sameObjects : ask({ kind: 'copy', key, to, replaces }, renderAnswer);
+
   const command = { kind: 'copy', key: client.prefix + key, to: client.prefixOf(database) + to, replaces } as const;
   const run: Procedure['run'] = (store, reply) => renderAnswer(reply, store.executeRaw(command));
   return { kind: 'procedure', keys: [key, to], isRead: false, run };

@@ -72,10 +72,12 @@ class Listing {
 function planKeys(request: Request, client: Client, { users }: CommandContext): Plan {
   const glob = Glob.of(request.key(1));
   if (glob === undefined) return longPattern;
+
   const range = prefixRange(glob.prefix);
   const mayUse = usableKeys(client, users);
   const listing = new Listing((key) => glob.matches(key) && mayUse(key));
   const first = keysOf(range, rangeRowsMax);
+
   if (client.transaction !== undefined) {
     const renderReply: RenderReply = (reply, answer) => {
       if (answer.kind !== 'rows') renderAnswer(reply, answer);
@@ -84,16 +86,19 @@ function planKeys(request: Request, client: Client, { users }: CommandContext): 
     };
     return { kind: 'ask', command: first, renderReply, isFiltered: true };
   }
+
   const next = (answer: Answer): Command | undefined => {
     const last = listing.add(answer);
     if (last === undefined || listing.isTooLong) return undefined;
     return keysOf({ from: keyAfter(last), to: range.to }, rangeRowsMax);
   };
+
   const renderReply: RenderReply = (reply, answer) => {
     if (answer.kind !== 'rows') renderAnswer(reply, answer);
     else if (listing.isTooLong) reply.error(tooManyKeys);
     else listing.say(reply);
   };
+
   return { kind: 'ask', command: first, renderReply, next, isFiltered: true };
 }
 
@@ -102,9 +107,11 @@ type Rows = Answer & { readonly kind: 'rows' };
 function planScan(request: Request, client: Client, commandContext: CommandContext): Plan {
   const options = parseScanOptions(request, 1, true);
   if ('kind' in options) return options;
+
   const whole = prefixRange(options.glob?.prefix ?? '');
   const from = options.cursor === 0 ? whole.from : commandContext.cursors.get(options.cursor);
   if (from === undefined) return fail('ERR unknown or expired cursor, start again with cursor 0');
+
   const command = keysOf({ from, to: whole.to }, Math.min(options.count, scanRowsMax));
   const mayUse = usableKeys(client, commandContext.users);
   const isShown = (key: Key): boolean => (options.glob?.matches(key) ?? true) && mayUse(key);
@@ -116,7 +123,9 @@ function planScan(request: Request, client: Client, commandContext: CommandConte
     reply.array(found.length);
     for (const { key } of found) reply.bulkKey(key);
   };
+
   if (options.type !== undefined) return planScanOfType(command, options.type, client, say);
+
   const renderReply = rendererOf('rows', (reply, answer) => say(reply, answer, () => true));
   return { kind: 'ask', command, renderReply, isFiltered: true };
 }
@@ -129,6 +138,7 @@ function planScanOfType(
   say: (reply: ReplyWriter, page: Rows, isFound: (key: Key, place: number) => boolean) => void,
 ): Plan {
   if (client.transaction !== undefined) return noCommand('ERR SCAN with TYPE is not allowed inside a transaction');
+
   let page: Rows | undefined;
   const next = (answer: Answer): Command | undefined => {
     if (answer.kind !== 'rows' || answer.rows.length === 0) return undefined;
@@ -136,6 +146,7 @@ function planScanOfType(
     const commands = answer.rows.map(({ key }) => ({ kind: 'typeOf', key }) as const);
     return { kind: 'transaction', checks: [], ranges: [], commands };
   };
+
   const renderReply: RenderReply = (reply, answer) => {
     if (answer.kind === 'rows') return say(reply, answer, () => true);
     if (answer.kind !== 'executed' || page === undefined) return renderAnswer(reply, answer);
@@ -144,5 +155,6 @@ function planScanOfType(
       return one?.kind === 'type' && typeNames[one.type ?? 'none'] === type;
     });
   };
+
   return { kind: 'ask', command, renderReply, next, isFiltered: true };
 }

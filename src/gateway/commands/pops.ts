@@ -132,6 +132,7 @@ function patiently(plan: Plan, request: Request, at: number): Plan {
   if (/^\+?inf(inity)?$/i.test(text)) return fail('ERR timeout is out of range');
   if (/^-inf(inity)?$/i.test(text)) return fail('ERR timeout is negative');
   if (seconds === undefined) return noNumber;
+
   const waitMs = waitMsOf(seconds * 1000);
   if (typeof waitMs !== 'number') return waitMs;
   return plan.kind === 'ask' ? { ...plan, waitMs } : plan;
@@ -167,13 +168,17 @@ function manyOf(
 ): { readonly keys: readonly Key[]; readonly count: number; readonly atEnd: boolean } | Failure {
   const numbered = numberAt(request, first);
   if (numbered === undefined || numbered < 1) return fail('ERR numkeys should be greater than 0');
+
   const behind = first + 1 + numbered;
   if (behind >= request.count) return syntaxError;
+
   const end = ends.indexOf(request.word(behind));
   const rest = request.count - behind - 1;
   if (end < 0 || (rest !== 0 && (rest !== 2 || request.word(behind + 1) !== 'count'))) return syntaxError;
+
   const count = rest === 0 ? 1 : numberAt(request, behind + 2);
   if (count === undefined || count < 1) return fail('ERR count should be greater than 0');
+
   const keys = request.keys(first + 1).slice(0, numbered);
   return { keys, count: Math.min(count, Number.MAX_SAFE_INTEGER), atEnd: end === 1 };
 }
@@ -207,6 +212,7 @@ function planPositions(request: Request): Plan {
   for (let i = 3; i < request.count; i += 2) {
     const name = request.word(i);
     if (i + 1 >= request.count || !['rank', 'count', 'maxlen'].includes(name)) return syntaxError;
+
     const value = numberAt(request, i + 1);
     if (value === undefined) return notAnInteger;
     if (name === 'rank' && integerAt(request, i + 1) === -(2n ** 63n)) return fail(rankOutOfRange);
@@ -214,6 +220,7 @@ function planPositions(request: Request): Plan {
     if (name !== 'rank' && value < 0) return fail(`ERR ${name.toUpperCase()} can't be negative`);
     options.set(name, value);
   }
+
   const rank = options.get('rank') ?? 1;
   const count = options.get('count');
   const lengthMax = options.get('maxlen') ?? 0;

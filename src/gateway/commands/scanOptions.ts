@@ -17,6 +17,7 @@ interface ScanOptions {
 export function parseScanOptions(request: Request, first: number, takesType: boolean): ScanOptions | Failure {
   const cursor = numberAt(request, first);
   if (cursor === undefined || cursor < 0) return fail('ERR invalid cursor');
+
   let glob: Glob | undefined;
   let count = countDefault;
   let type: string | undefined;
@@ -34,5 +35,6 @@ export function parseScanOptions(request: Request, first: number, takesType: boo
     } else if (option === 'type' && takesType) type = request.word(i + 1);
     else return syntaxError;
   }
+
   return { cursor, glob, count, type };
 }

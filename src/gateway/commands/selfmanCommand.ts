@@ -49,6 +49,7 @@ function planRange(request: Request): Plan {
     if (given < 0 || given > rangeRowsMax) return fail(`ERR LIMIT must be from 0 to ${rangeRowsMax}`);
     limit = given;
   }
+
   const isLimited = request.count > 4;
   const to = request.key(3);
   const command: Command = {
@@ -60,6 +61,7 @@ function planRange(request: Request): Plan {
     isDown: false,
     withValues: true,
   };
+
   return ask(command, (reply, answer) => {
     const isCut = answer.kind === 'rows' && answer.more && (!isLimited || answer.rows.length < limit);
     if (isCut) reply.error(`ERR range too large for one reply, use LIMIT ${Math.max(1, answer.rows.length)}`);

@@ -99,6 +99,7 @@ function planGetEx(request: Request): Plan {
   const options = parseOptions(request, 2, false);
   if (options === undefined) return syntaxError;
   if (options.expiry === undefined) return ask({ kind: 'get', key }, renderAnswer);
+
   const expiry = parseExpiry(request, options.expiry, 'getex');
   if (expiry.kind === 'fail') return expiry;
   return ask({ kind: 'getAndExpire', key, expiry }, renderAnswer);
@@ -128,6 +129,7 @@ function planSetRange(request: Request): Plan {
   const offset = integerAt(request, 2);
   if (offset === undefined) return notAnInteger;
   if (offset < 0) return fail('ERR offset is out of range');
+
   const key = request.key(1);
   if (request.view(3).length === 0) return ask({ kind: 'length', key }, renderAnswer);
   if (typeof offset === 'bigint') return tooLongValue;

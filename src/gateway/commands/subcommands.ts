@@ -24,9 +24,11 @@ export function planSubcommand(
   if (found === undefined && word !== 'help') {
     return noCommand(`ERR unknown subcommand '${request.key(1).slice(0, 128)}'. Try ${name.toUpperCase()} HELP.`);
   }
+
   if (found === undefined || !isFitting(found.arity, request.count)) {
     return noCommand(`ERR wrong number of arguments for '${name}|${word}' command`);
   }
+
   return found.plan(request, client, commandContext);
 }
 

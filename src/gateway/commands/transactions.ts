@@ -69,11 +69,13 @@ export function queue(transaction: Transaction, plan: ReadyPlan, size: number): 
     transaction.sources.add(source);
     transaction.bytes += source.length;
   }
+
   const problem = queueProblem(transaction, plan);
   if (problem === undefined) {
     transaction.plans.push(plan);
     return queued;
   }
+
   transaction.isSpoiled = true;
   return fail(problem);
 }
@@ -94,6 +96,7 @@ function queueProblem(transaction: Transaction, plan: ReadyPlan): string | undef
 function planExec(_request: Request, client: Client, context: CommandContext): Plan {
   const { transaction } = client;
   if (transaction === undefined) return fail('ERR EXEC without MULTI');
+
   const watches = [...client.watches];
   const checks = watches.map(([key, { version }]) => ({ key, version }));
   const places = new Map(watches.flatMap(([key, { place }]) => (place === undefined ? [] : [[key, place] as const])));
@@ -104,15 +107,18 @@ function planExec(_request: Request, client: Client, context: CommandContext): P
   if (transaction.isSpoiled) return fail('EXECABORT Transaction discarded because of previous errors.');
   if (transaction.addsData && context.memoryLimit.isExceeded)
     return fail(`EXECABORT Transaction discarded because of: ${outOfMemory.error}`);
+
   const { plans } = transaction;
   const asks = plans.filter((plan): plan is Ask => plan.kind === 'ask');
   const steps = plans.flatMap((plan) => (plan.kind === 'say' && plan.prepare) || []);
   const prepare = (done: () => void): void => startAll(steps, done);
+
   if (asks.length === 0 && checks.length === 0) {
     const say: Say['say'] = (reply) => renderAll(reply, plans, () => undefined);
     const isPlain = steps.length === 0 && transaction.database === undefined;
     return isPlain ? replyWith(say) : { kind: 'say', say, prepare, isExclusive: true };
   }
+
   const hasScript = asks.some(({ part }) => part !== undefined);
   const whole = hasScript ? asProgram(plans, checks, prepare, client, context) : asTransaction(plans, checks, prepare);
   if (places.size > 0) return unlessTouched(places, whole);

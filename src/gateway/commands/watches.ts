@@ -14,12 +14,15 @@ type Changes = Answer & { readonly kind: 'changes' };
 
 export function planWatch(request: Request, client: Client, { users }: CommandContext): Plan {
   if (client.transaction !== undefined) return fail('ERR WATCH inside MULTI is not allowed');
+
   const keys = request.keys(1);
   if (keys.some((key) => key.length > keyBytesMax)) return fail(`ERR the key is longer than ${keyBytesMax} bytes`);
   if (client.watches.size + keys.length > watchesMax) return fail('ERR too many watched keys');
   if (!keys.every(usableKeys(client, users))) return noKey;
+
   const { prefix } = client;
   client.blindWatches++;
+
   const places = new Map<Key, ChangePosition>();
   return askAll(readPositions(keys, places), (reply, answer) => {
     if (answer.kind !== 'versions') return renderAnswer(reply, answer);

@@ -89,16 +89,19 @@ function planEach(
   const selected = client.nextDatabase;
   function* all(): Questions {
     if (which === 'selected') return yield* each(selected);
+
     // A database gets its cells with its first command, so the empty ones are left alone.
     const commands = otherDatabases.map((database) => keysOf(prefixRange(client.prefixOf(database)), 1));
     const found = yield { kind: 'transaction', checks: [], ranges: [], commands };
     if (found.kind !== 'executed') return;
+
     yield* each(0);
     for (const [i, page] of found.answers.entries())
       if (page.kind === 'rows' && page.rows.length > 0) yield* each(i + 1);
   }
   if (client.transaction !== undefined)
     return { kind: 'procedure', keys: [], isRead, needsAllKeys: !isRead, run: notRun };
+
   const renderReply: RenderReply = (reply, answer) =>
     answer.kind === 'error' ? renderAnswer(reply, answer) : say(reply);
   const plan = askAll(all(), renderReply);

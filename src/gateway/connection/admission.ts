@@ -89,6 +89,7 @@ export class Admission {
     this.#tookMs += tookMs;
     if (waiting > 0) this.#hardMs = nowMs;
     else this.#ease(nowMs);
+
     // The effect of the last decision shows only in responses to commands that were sent after it.
     const { windowMs, targetMsMax } = this.#policy;
     if (nowMs - this.#windowFromMs >= Math.max(windowMs, Math.min(this.#meanMs, 2 * targetMsMax)))
@@ -129,6 +130,7 @@ export class Admission {
     this.#meanMs = this.#tookMs / this.#answered;
     this.#perMs = Math.max(this.#answered / (nowMs - this.#windowFromMs), 0.9 * this.#perMs);
     if (!this.#wasFull) this.#learn();
+
     const share = (this.#wasFull ? this.#targetMs : targetMsMax) / Math.max(this.#meanMs, 1);
     if (share < 1) this.#limit = Math.max(callsMin, Math.floor(this.#limit * Math.max(share, 0.5)));
     else if (this.#wasFull) this.#limit = Math.min(callsMax, Math.ceil(this.#limit * (share > 2 ? 1.5 : 1.1)));

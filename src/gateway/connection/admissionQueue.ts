@@ -37,6 +37,7 @@ export class AdmissionQueue {
       this.#turn = undefined;
       return true;
     }
+
     if (this.#groups.size === 0) this.#admission.begins(nowMs);
     this.#add(waitingClient);
     return false;
@@ -67,6 +68,7 @@ export class AdmissionQueue {
   #next(): WaitingClient | undefined {
     const [first] = this.#waiting;
     if (first === undefined) return undefined;
+
     const [group, clients] = first;
     const [next] = clients;
     this.forget(next!);

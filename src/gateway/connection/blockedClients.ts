@@ -83,8 +83,10 @@ export class BlockedClients {
   release(id: ConnectionId, error: string | undefined): boolean {
     const waiter = [...this.#waiters.values()].find(({ replySlot }) => replySlot.connection.client.id === id);
     if (waiter === undefined) return false;
+
     waiter.untilMs = Number.NEGATIVE_INFINITY;
     waiter.error = error;
+
     // An attempt in progress may still succeed. The client is answered when its result is known.
     if (waiter.tried === undefined) this.#giveUp(waiter);
     return true;
@@ -96,9 +98,11 @@ export class BlockedClients {
     const isNothing =
       reply.kind === 'done' && (reply.answer.kind === 'missing' || hasNoEntries(reply.answer, waiter?.retry));
     if (waiter === undefined) return isNothing && !replySlot.hasWaited && this.#begin(replySlot, reply.answer);
+
     const isServed = reply.kind === 'done' && (reply.answer.kind === 'popped' || reply.answer.kind === 'value');
     const served = isServed ? waiter.tried : undefined;
     waiter.tried = undefined;
+
     // If the key now holds another type, there is nothing to take from it.
     const isOther = isPop(replySlot) && reply.kind === 'done' && isWrongType(reply.answer);
     const goesOn = (isNothing || isOther) && waiter.untilMs > this.#host.nowMs;
@@ -108,10 +112,12 @@ export class BlockedClients {
       this.#serveNext(waiter);
       return true;
     }
+
     if (!goesOn && (isNothing || isOther)) replySlot.failure = waiter.error;
     if (!goesOn) this.#leave(waiter, served);
     else if (waiter.news.size > 0) this.#try(waiter);
     else this.#planReview(dueMsOf(waiter));
+
     return goesOn;
   }
 
@@ -133,6 +139,7 @@ export class BlockedClients {
       if (waiter.untilMs <= now) this.#giveUp(waiter);
       else this.#register(waiter);
     }
+
     for (const awaitedKey of this.#awaitedKeys.values())
       if (awaitedKey.againMs !== undefined && awaitedKey.againMs <= now) this.#watch(awaitedKey);
     for (const waiter of this.#waiters.values()) if (waiter.tried === undefined) this.#planReview(dueMsOf(waiter));
@@ -143,12 +150,14 @@ export class BlockedClients {
     const { plan } = replySlot;
     // A client that has ended its side of the stream does not block.
     if (plan.kind !== 'ask' || plan.waitMs === undefined || replySlot.connection.hasEnded) return false;
+
     const command = plan.command as Taking | StreamRead;
     const names = queuesOf(command);
     if (this.#waiters.size >= waitersMax || this.#awaitedKeys.size + names.size > awaitedKeysMax) {
       replySlot.failure = 'ERR too many blocked clients on this peer';
       return false;
     }
+
     const awaitedKeys = [...names].map(([name, key]) => this.#postOf(name, key, command.kind === 'readStreams'));
     const untilMs = this.#host.nowMs + plan.waitMs;
     const name = isStreamRead(command) ? undefined : this.#host.waiterName();
@@ -166,6 +175,7 @@ export class BlockedClients {
     replySlot.hasWaited = true;
     this.#register(waiter);
     for (const awaitedKey of awaitedKeys) awaitedKey.waiters.add(waiter);
+
     // If the key is being watched already, an element may have arrived since the command was executed.
     for (const awaitedKey of awaitedKeys) if (awaitedKey.place !== undefined) this.#serve(awaitedKey, [waiter]);
     for (const awaitedKey of awaitedKeys)
@@ -183,6 +193,7 @@ export class BlockedClients {
   #postOf(name: string, key: Key, isShared: boolean): AwaitedKey {
     const known = this.#awaitedKeys.get(name);
     if (known !== undefined) return known;
+
     const awaitedKey: AwaitedKey = {
       name,
       key,
@@ -200,6 +211,7 @@ export class BlockedClients {
   #watch(awaitedKey: AwaitedKey): void {
     awaitedKey.isAsking = true;
     awaitedKey.againMs = undefined;
+
     const range = { from: awaitedKey.key, to: keyAfter(awaitedKey.key) };
     const waits = awaitedKey.place !== undefined;
     const sentMs = this.#host.nowMs;
@@ -221,16 +233,19 @@ export class BlockedClients {
       this.#awaitedKeys.delete(awaitedKey.name);
       return;
     }
+
     const answer = reply.kind === 'done' && reply.answer.kind === 'changes' ? reply.answer : undefined;
     const isNews =
       answer !== undefined && (awaitedKey.place === undefined || answer.missed || answer.changes.length > 0);
     awaitedKey.place = answer?.next ?? awaitedKey.place;
+
     // A cell that cannot hold more change feeds answers at once. An unreachable one does not answer.
     const isTooSoon = !isNews && this.#host.nowMs - sentMs < recheckMs;
     if (answer === undefined || isTooSoon) {
       awaitedKey.againMs = this.#host.nowMs + recheckMs;
       this.#planReview(awaitedKey.againMs);
     } else this.#watch(awaitedKey);
+
     if (isNews) this.#serve(awaitedKey);
   }
 
@@ -254,12 +269,14 @@ export class BlockedClients {
     const [awaitedKey] = waiter.news;
     const { plan } = waiter.replySlot;
     if (awaitedKey === undefined || plan.kind !== 'ask') return;
+
     waiter.news.delete(awaitedKey);
     waiter.tried = awaitedKey;
     if (waiter.retry !== undefined) {
       waiter.news.clear();
       return this.#host.call(waiter.retry, waiter.replySlot);
     }
+
     const { key } = awaitedKey;
     const command = plan.command as Taking;
     const taking = command.kind === 'popFirst' ? { ...command, keys: [key] } : command;

@@ -120,10 +120,12 @@ export class Connection {
 
   receive(chunk: Bytes): void {
     if (this.#isEnding || this.isClosed) return;
+
     this.client.lastRequestMs = this.#commandContext.world.clock.monotonicMs();
     this.#arrivals.add(chunk.length, this.client.lastRequestMs);
     this.#parser.add(chunk);
     this.proceed();
+
     const { users } = this.#commandContext;
     const isStranger = users !== undefined && rightsOf(this.client, users) === undefined;
     if (this.#parser.waitingBytes > (isStranger ? loginBytesMax : queryBytesMax)) this.#host.close(this, true);
@@ -146,10 +148,12 @@ export class Connection {
 
   onReply(replySlot: ReplySlot, reply: Reply): void {
     if (this.isClosed) return;
+
     const call = callOf(replySlot);
     if (call !== undefined) return this.#endCall(call, replySlot, reply);
     if (replySlot.plan.kind === 'ask' && replySlot.plan.waitMs !== undefined && this.#host.keeps(replySlot, reply))
       return;
+
     if (reply.kind === 'done' && replySlot.plan.kind === 'ask') {
       const next = replySlot.plan.next?.(reply.answer);
       if (next !== undefined) return this.#host.call(next, replySlot);
@@ -158,6 +162,7 @@ export class Connection {
       replySlot.failure = errorReplyFor(reply, this.user, this.#commandContext.users?.signer);
       this.#commandContext.figures.errors++;
     }
+
     this.#window.leave(replySlot);
     const { plan, answer } = replySlot;
     if (plan.kind === 'ask' && plan.afterAnswer !== undefined && answer !== undefined) {
@@ -198,6 +203,7 @@ export class Connection {
     this.#calls.leave(call.callClass, replySlot.size);
     if (call.callClass === 'read') this.#window.leave(replySlot);
     if (reply.kind !== 'done') return this.#failCall(call, reply);
+
     replySlot.answer = reply.answer;
     replySlot.isReady = true;
     this.#replySlots.push(replySlot);
@@ -234,6 +240,7 @@ export class Connection {
   /** Sends the replies that are ready, in order, then continues with the requests that arrived meanwhile. */
   flush(writer: ReplyWriter): void {
     if (this.isClosed || this.#sendLonePush()) return;
+
     writer.reset(this.client.protocol);
     while (!this.#reading.isCongested && !this.client.isClosing && this.#replySlots[0]?.isReady) {
       if (writer.length > writerBytesMax) {
@@ -242,8 +249,10 @@ export class Connection {
       }
       this.#say(writer, this.#replySlots.shift()!);
     }
+
     if (writer.length > 0) this.#host.write(this, writer.takeOutbound());
     this.#renderEarly(writer);
+
     const isDone = this.#isEnding && this.#unanswered === 0 && this.#waiting === undefined;
     if (isDone || this.client.isClosing) this.#host.close(this, !this.client.isClosing);
     else this.proceed();
@@ -253,8 +262,10 @@ export class Connection {
   #sendLonePush(): boolean {
     const [slot] = this.#replySlots;
     if (!(slot instanceof Pushes) || this.#replySlots.length > 1 || slot.messages.length > 1) return false;
+
     const isIdle = this.#waiting === undefined && this.#parser.waitingBytes === 0 && !this.#isEnding && !this.#hasEnded;
     if (!isIdle || this.#reading.isCongested || this.client.isClosing) return false;
+
     this.#replySlots.pop();
     this.#heldBytes -= slot.messages[0]!.length;
     this.#host.write(this, slot.messages[0]!);
@@ -269,6 +280,7 @@ export class Connection {
         writer.raw(message);
         continue;
       }
+
       if (writer.length > 0) this.#host.write(this, writer.takeOutbound());
       writer.reset(this.client.protocol);
       this.#host.write(this, message);
@@ -282,8 +294,10 @@ export class Connection {
       replySlot.say(writer, this.client.repliesToSend(replySlot.count));
       return;
     }
+
     writer.isSilent = this.client.repliesToSend(1) === 0;
     if (replySlot.isAlone) this.#isAlone = false;
+
     const before = writer.renderedBytes;
     if (replySlot.reply === undefined) {
       this.#render(writer, replySlot);
@@ -291,6 +305,7 @@ export class Connection {
       this.#heldBytes -= replySlot.reply.length;
       writer.raw(replySlot.reply);
     }
+
     // Suppressed replies count too: they took memory until now.
     if (replySlot.plan.kind === 'ask') this.#window.onReply(writer.renderedBytes - before);
   }
@@ -301,6 +316,7 @@ export class Connection {
     else if (plan.kind === 'say') plan.say(writer);
     else if (plan.kind === 'fail') writer.error(plan.error);
     else if (answer !== undefined) plan.renderReply(writer, answer);
+
     const { commandStatistics } = this.#commandContext.figures;
     commandStatistics.onReply(name, tookMs, writer.lastError, plan.kind === 'fail' && plan.abortsTransaction === true);
     if (answer !== undefined && (name === 'get' || name === 'mget')) commandStatistics.onLookup(answer);
@@ -316,6 +332,7 @@ export class Connection {
       if (this.#heldBytes > repliesBytesMax) return this.#reading.begin();
       if (!(replySlot instanceof ReplySlot) || replySlot.answer === undefined || replySlot.reply !== undefined)
         continue;
+
       writer.reset(this.client.protocol);
       this.#render(writer, replySlot);
       replySlot.reply = writer.take();
@@ -336,19 +353,23 @@ export class Connection {
         this.#deniedMs = undefined;
         break;
       }
+
       this.#waiting = undefined;
       if (this.#isLate(parsedCommand)) {
         this.#rejectLate(parsedCommand);
         continue;
       }
+
       const isBehindOwn = this.#isBehindOwn(parsedCommand);
       if (isBehindOwn) this.#deniedMs = undefined;
       if (isBehindOwn || !this.#isAdmitted(parsedCommand)) {
         this.#waiting = parsedCommand;
         break;
       }
+
       this.#begin(parsedCommand);
     }
+
     // A request that waits for its own client to read, or for an exclusive command of it, does not wait for admission.
     if (this.#isAlone || this.#reading.isCongested) this.#deniedMs = undefined;
     this.#updateBackpressure(isBlocked);
@@ -401,11 +422,13 @@ export class Connection {
     while (this.#isFlooded && this.client.transaction === undefined && this.#replySlots.length < requestsMax) {
       const parsed = this.#parser.next();
       if (parsed === undefined) return;
+
       const entry = 'error' in parsed ? undefined : commandTable.get(parsed.word(0));
       if (entry === undefined || !isOfKeys(entry)) {
         this.#waiting = this.#takenOf(parsed);
         return;
       }
+
       const { room } = this.#rejectBusy(1);
       const alike = this.#parser.skipAlike(this.#keptBytes, room);
       if (alike > 0) this.#rejectBusy(alike);
@@ -430,10 +453,12 @@ export class Connection {
   #rejectBusy(count: number): BusyReplies {
     this.#commandContext.figures.busy += count;
     this.#commandContext.figures.errors += count;
+
     const last = this.#replySlots.at(-1);
     const busyReplies = last instanceof BusyReplies && last.room >= count ? last : new BusyReplies();
     if (busyReplies !== last) this.#replySlots.push(busyReplies);
     busyReplies.count += count;
+
     // If earlier commands are still with the store, the reply is sent after theirs.
     if (this.#replySlots[0]!.isReady) this.#host.flushAtTurnEnd(this);
     return busyReplies;
@@ -443,12 +468,15 @@ export class Connection {
     const replySlot = new ReplySlot(this, parsedCommand, this.#waitedMs(parsedCommand));
     const { plan } = parsedCommand;
     if (plan.kind === 'ask' && plan.call !== undefined) return this.#beginCall(plan.command, plan.call, replySlot);
+
     this.#replySlots.push(replySlot);
     if (parsedCommand.isExclusive) this.#isAlone = true;
     if (plan.kind === 'say' && plan.prepare !== undefined)
       return plan.prepare(() => this.#finish(replySlot, undefined));
+
     const delayMs = plan.kind === 'say' ? undefined : plan.delayMs;
     if (delayMs === undefined || delayMs === 0) return this.#run(parsedCommand, replySlot);
+
     replySlot.isReady = false;
     this.#host.after(delayMs, () => {
       if (this.isClosed) return;
@@ -489,6 +517,7 @@ export class Connection {
     const planned = planRequest(request, sentMs, this.client, this.#commandContext);
     if ('plan' in planned)
       return planned.plan.kind === 'fail' && isOfBrowser(request) ? this.#refuseBrowser() : planned;
+
     const copy = Request.of(request.keys(0));
     const resume = (): void => {
       if (this.isClosed) return;
@@ -498,6 +527,7 @@ export class Connection {
       this.client.hasWaited = false;
       this.proceed();
     };
+
     this.#isPostponed = true;
     if ('wait' in planned) planned.wait(resume);
     else this.#host.waitForLevel(planned.level, resume);

@@ -31,16 +31,19 @@ export function planRequest(
   const entry = context.commands.get(request.word(0));
   const { size } = request;
   if (entry === undefined) return refuse(noCommand(unknownCommand(request, client)), size, client);
+
   // Unlike the word of the request, this string is interned, so that comparing it is cheap.
   const { name } = entry;
   if (!isFitting(entry.arity, request.count)) return refuse(noCommand(wrongArity(name).error), size, client, name);
   if (context.pause.holds(entry) && client.transaction?.queues(entry) !== true)
     return { kind: 'postponed', wait: (done) => context.pause.wait(done), isPause: true };
+
   if (name === 'selfman' && request.count === 3 && request.word(1) === 'call') {
     client.lastCommand = 'selfman|call';
     const plan = entry.plan(request, client, context) as ReadyPlan;
     return { plan: confined(plan, client), size, isExclusive: false, sentMs, name };
   }
+
   const { users } = context;
   const isChecked = users !== undefined || client.space !== '';
   const refusal =
@@ -49,11 +52,14 @@ export function planRequest(
     refuseSubscribed(name, client) ??
     (context.memoryLimit.isExceeded && entry.flags.includes('denyoom') ? outOfMemory : undefined);
   if (refusal !== undefined) return refuse(refusal, size, client, name);
+
   client.lastCommand = name;
   const planned = prepared(refuseSize(size, request) ?? entry.plan(request, client, context), request, client, context);
   if (planned.kind === 'postponed') return planned;
+
   const plan = confined((isChecked ? refuseKeys(planned, client, users) : undefined) ?? planned, client);
   if (plan.kind === 'fail' && plan.abortsTransaction) return refuse(plan, size, client, name);
+
   const { transaction } = client;
   if (transaction?.queues(entry)) {
     transaction.addsData ||= entry.flags.includes('denyoom');
@@ -62,6 +68,7 @@ export function planRequest(
       transaction.checks.push(() => refuseCommand(entry, part, client, users) ?? refuseKeys(planned, client, users));
     return { plan: queue(transaction, plan, size), size, isExclusive: false, sentMs, name };
   }
+
   // No later command of the client runs between the pages of a paged command.
   const isAlone = plan.kind === 'ask' ? plan.next !== undefined : plan.kind === 'say' && plan.isExclusive === true;
   const isExclusive = isAlone || entry.order === 'alone' || entry.order === 'throughAlone';
@@ -76,8 +83,10 @@ function prepared(plan: Plan, request: Request, client: Client, context: Command
     const script = planPart({ step, keys, isRead: plan.isRead }, plan.keys, client, context);
     return prepared({ ...script, needsAllKeys: plan.needsAllKeys === true }, request, client, context);
   }
+
   if (plan.kind === 'postponed') return 'level' in plan && client.hasWaited ? tooOld : plan;
   if (plan.kind !== 'ask' || context.level() >= levelWithScripts) return plan;
+
   const level = levelOf(plan.command);
   if (level <= context.level()) return plan;
   return client.hasWaited ? tooOld : { kind: 'postponed', level };
@@ -88,14 +97,17 @@ function deny(entry: CommandEntry, request: Request, client: Client, { users }: 
   const part = subcommandOf(entry, request);
   const denied = refuseCommand(entry, part, client, users);
   if (denied !== undefined) return denied;
+
   const what = client.hasWaited ? undefined : auditActionOf(entry, part, request);
   if (what !== undefined) users?.report({ user: client.user, host: hostOf(client.remote), what });
   if (entry.name !== 'exec' || client.transaction === undefined) return undefined;
+
   const lost = client.transaction.checks.map((check) => check()).find((one) => one !== undefined);
   if (lost !== undefined) {
     client.transaction = undefined;
     client.unwatch();
   }
+
   return lost;
 }
 

@@ -9,6 +9,7 @@ export function refuseSize(size: number, request: Request): Failure | undefined 
   if (size <= valueBytesMax) return undefined;
   if (request.longest > valueBytesMax) return tooLongValue;
   if (size <= commandBytesMax) return undefined;
+
   const key = request
     .key(1)
     .slice(0, argumentTextMax)

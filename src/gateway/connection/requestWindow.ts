@@ -52,6 +52,7 @@ export class RequestWindow {
       this.#bytesMax = Math.max(windowBytesMin, Math.min(this.#bytes, this.#bytesMax) / 2);
       if (queuedMs > stallMsMax) this.#commandsMax = Math.ceil(this.#commandsMax / 2);
     }
+
     this.#commands--;
     this.#bytes -= size;
   }

@@ -49,6 +49,7 @@ export class Glob {
     let at = 0;
     let lastAny = -1;
     let resumeAt = 0;
+
     for (;;) {
       const wanted = steps[step];
       if (typeof wanted === 'string') {
@@ -65,10 +66,13 @@ export class Glob {
       } else {
         resumeAt++;
       }
+
       const text = steps[lastAny] as Key;
       if (lastAny === steps.length - 1) return resumeAt + text.length <= key.length && key.endsWith(text);
+
       resumeAt = key.indexOf(text, resumeAt);
       if (resumeAt < 0) return false;
+
       step = lastAny + 1;
       at = resumeAt + text.length;
     }
@@ -124,6 +128,7 @@ function parseClass(pattern: Key, from: number, classes: number[]): number {
       at++;
     }
   }
+
   for (const word of members) classes.push(isNegated ? ~word : word);
   return at + 1;
 }

@@ -25,9 +25,11 @@ export function splitLine(line: Bytes): Line | undefined {
   const spans: number[] = [];
   let at = 0;
   let length = 0;
+
   for (;;) {
     while (at < line.length && isSpace(line[at]!)) at++;
     if (at >= line.length) return { bytes, spans };
+
     const start = length;
     while (at < line.length && !isSpace(line[at]!)) {
       const quote = line[at]!;
@@ -36,12 +38,15 @@ export function splitLine(line: Bytes): Line | undefined {
         at++;
         continue;
       }
+
       const quoted =
         quote === doubleQuote ? readDouble(line, at + 1, bytes, length) : readSingle(line, at + 1, bytes, length);
       if (quoted === undefined) return undefined;
+
       [at, length] = quoted;
       if (at < line.length && !isSpace(line[at]!)) return undefined;
     }
+
     spans.push(start, length);
   }
 }
@@ -58,6 +63,7 @@ function readDouble(line: Bytes, from: number, into: Uint8Array, writeAt: number
       at++;
       continue;
     }
+
     const hex = line[at + 1] === 0x78 ? hexByte(line, at + 2) : undefined;
     const code = line[at + 1]!;
     into[length++] = hex ?? escapes[String.fromCharCode(code)] ?? code;

@@ -16,6 +16,7 @@ export class Request {
   static of(words: readonly Key[]): Request {
     let length = 0;
     for (const word of words) length += word.length;
+
     const bytes = allocate(length);
     const spans: number[] = [];
     let at = 0;
@@ -23,6 +24,7 @@ export class Request {
       spans.push(at, at + word.length);
       for (let i = 0; i < word.length; i++) bytes[at++] = word.charCodeAt(i);
     }
+
     const request = new Request();
     request.fill(bytes, spans);
     return request;
@@ -97,6 +99,7 @@ export class Request {
     const to = this.#spans[2 * index + 1]!;
     if (to - from > wordBytesMax) return '';
     if (index === 0 && this.#spells(from, to, this.#lastName)) return this.#lastName;
+
     let word = '';
     for (let i = from; i < to; i++) word += String.fromCharCode(lowerCase(this.#bytes[i]!));
     if (index === 0) this.#lastName = word;

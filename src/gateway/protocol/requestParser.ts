@@ -57,6 +57,7 @@ export class RequestParser {
       this.#end = chunk.length;
       return;
     }
+
     if (!this.#isOwn) this.release();
     this.#reserve(chunk.length);
     (this.#bytes as Uint8Array).set(chunk, this.#end);
@@ -82,6 +83,7 @@ export class RequestParser {
   skipAlike(waitingBytes: number, countMax: number): number {
     const from = this.#lastStart;
     if (from < 0 || this.#bytes[from] !== star || this.#argumentsLeft > 0) return 0;
+
     const headLength = this.#spans[1]! + 2 - from;
     const restCount = this.#spans.length / 2 - 1;
     let count = 0;
@@ -91,6 +93,7 @@ export class RequestParser {
       this.#start = end;
       count++;
     }
+
     this.#at = this.#start;
     return count;
   }
@@ -101,7 +104,9 @@ export class RequestParser {
       this.#forget();
       return;
     }
+
     if (this.#isOwn) return;
+
     const rest = this.#bytes.slice(this.#start, this.#end);
     this.#move(rest);
     this.#isOwn = true;
@@ -112,10 +117,12 @@ export class RequestParser {
     const bytes = this.#bytes;
     let at = this.#start + headLength;
     if (at > this.#end) return -1;
+
     for (let i = 0; i < headLength; i++) if (bytes[from + i] !== bytes[this.#start + i]) return -1;
     for (let i = 0; i < restCount; i++) {
       // A length of up to five digits. Longer ones take the normal path.
       if (at + 7 > this.#end || bytes[at] !== dollar || bytes[at + 1]! <= zero) return -1;
+
       let length = 0;
       const digitsEnd = at + 6;
       for (at++; at < digitsEnd && bytes[at] !== carriageReturn; at++) {
@@ -123,10 +130,13 @@ export class RequestParser {
         if (digit < 0 || digit > 9) return -1;
         length = 10 * length + digit;
       }
+
       if (bytes[at] !== carriageReturn) return -1;
+
       at += length + 4;
       if (at > this.#end) return -1;
     }
+
     return at;
   }
 
@@ -135,13 +145,16 @@ export class RequestParser {
     const end = this.#lineEnd();
     if (end === tooLong) return failed('too big mbulk count string');
     if (end < 0) return undefined;
+
     const count = this.#announced(end);
     if (count === undefined || count > argumentsMax) return failed('invalid multibulk length');
+
     this.#at = end + 2;
     if (count <= 0) {
       this.#start = this.#at;
       return 'nothing';
     }
+
     this.#argumentsLeft = count;
     this.#spans = [];
     return this.#nextArguments();
@@ -156,12 +169,16 @@ export class RequestParser {
         if (this.#bytes[this.#at] !== dollar) {
           return failed(`expected '$', got '${String.fromCharCode(this.#bytes[this.#at]!)}'`);
         }
+
         const length = this.#announced(end);
         if (length === undefined || length < 0 || length > argumentBytesMax) return failed('invalid bulk length');
+
         this.#length = length;
         this.#at = end + 2;
       }
+
       if (this.#end - this.#at < this.#length + 2) return undefined;
+
       this.#spans.push(this.#at, this.#at + this.#length);
       this.#at += this.#length + 2;
       this.#length = -1;
@@ -174,14 +191,17 @@ export class RequestParser {
     const end = this.#find(lineFeed);
     if (end === tooLong) return failed('too big inline request');
     if (end < 0) return undefined;
+
     const hasReturn = end > this.#at && this.#bytes[end - 1] === carriageReturn;
     const line = splitLine(this.#bytes.subarray(this.#at, hasReturn ? end - 1 : end));
     this.#at = end + 1;
     if (line === undefined) return failed('unbalanced quotes in request');
+
     if (line.spans.length === 0) {
       this.#start = this.#at;
       return 'nothing';
     }
+
     return this.#finish(line.bytes, line.spans);
   }
 
@@ -235,6 +255,7 @@ export class RequestParser {
       this.#move(this.#bytes);
       return;
     }
+
     const grown = new Uint8Array(Math.max(needed, Math.min(2 * needed, needed + argumentBytesMax)));
     grown.set(this.#bytes.subarray(this.#start, this.#end));
     this.#move(grown);

@@ -76,6 +76,7 @@ export class Broker {
     for (const info of peers) {
       // A peer that is gone may have left its address to another one.
       if (info.id === self || remotes.get(info.address)?.isRunning) continue;
+
       const known = this.#remotes.get(info.address);
       const remote = known?.info.id === info.id ? known : new Remote(info);
       if (remote.info.generation !== info.generation) remote.isSilent = false;
@@ -83,6 +84,7 @@ export class Broker {
       remote.info = info;
       remotes.set(info.address, remote);
     }
+
     this.#remotes = remotes;
     this.#generation = generation;
     if (this.#version > 0) this.#flushLater();
@@ -100,15 +102,18 @@ export class Broker {
     const targets = this.#running.filter(({ topics, info }) => topics.wants(channel, info.generation));
     let left = targets.length;
     if (left === 0) return done(receivers);
+
     const onCount = (count: number): void => {
       receivers += count;
       if (--left === 0) done(receivers);
     };
+
     for (const remote of targets) {
       remote.outbox.push({ channel, payload, onCount });
       remote.outboxBytes += channel.length + payload.length;
       if (remote.outboxBytes >= publishBatchBytes) this.#sendOutbox(remote);
     }
+
     this.#flushLater();
   }
 
@@ -278,11 +283,13 @@ export class Broker {
       this.#running.filter(({ isSilent, feed }) => !isSilent && (feed?.confirmedVersion ?? 0) < version);
     const waiters = this.#waiters;
     this.#waiters = [];
+
     for (const waiter of waiters) {
       if (waiter.deadlineMs <= nowMs) for (const remote of behind(waiter.version)) remote.isSilent = true;
       if (behind(waiter.version).length > 0) this.#waiters.push(waiter);
       else waiter.done();
     }
+
     if (this.#waiters.length > 0) this.#keepTicking();
   }
 
@@ -303,6 +310,7 @@ export class Broker {
       to.isSilent = true;
       this.#finish(id, noResult);
     }
+
     if (this.#requests.size > 0) this.#keepTicking();
     for (const { feed, isSilent, info } of this.#running) {
       const inFlight = feed?.inFlight;
@@ -310,6 +318,7 @@ export class Broker {
       inFlight.sentMs = nowMs;
       this.#host.send(info.address, inFlight.message);
     }
+
     this.#flushLater();
   }
 }

@@ -132,8 +132,10 @@ export class KeyspaceEvents {
       if (feeds !== this.#feeds) return;
       if (reply.kind !== 'done' || reply.answer.kind !== 'changes')
         return this.#host.after(feedRetryMs, () => this.#follow(feeds, range, since));
+
       const { from, to, changes, next } = reply.answer;
       for (const change of changes) this.#deliver(change);
+
       // The cell may hold only the first part of the range.
       const rest = rangeBehind(range, to);
       if (rest !== undefined) this.#follow(feeds, rest, since);

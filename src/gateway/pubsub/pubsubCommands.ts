@@ -79,18 +79,23 @@ function subscribeTo(kind: TopicKind): CommandEntry['plan'] {
     const type = request.word(0);
     const names = request.keys(1);
     if (isTooLong(names)) return longName;
+
     const topics = names.map((name) => topicOf(kind, client.space, name));
     const start = (done: (result: readonly Confirmation[] | string) => void): void => {
       // An earlier command of the same transaction may have disconnected the client.
       if (!clientRegistry.has(client.id)) return done([]);
+
       const limit = broker.subscriptions.limitFor(topics);
       if (limit !== undefined) return done(`ERR this peer has reached its limit of ${limit}`);
+
       const confirmations = topics.map((topic) => {
         broker.subscriptions.add(client, topic);
         return confirmationOf(client, kind, nameOf(topic));
       });
+
       broker.whenKnown(() => keyspaceEvents.whenFollowing(() => done(confirmations)));
     };
+
     const plan = deferred(start, (reply, result) =>
       typeof result === 'string' ? reply.error(result) : confirm(reply, type, result),
     );
@@ -119,6 +124,7 @@ function publishTo(kind: TopicKind): CommandEntry['plan'] {
   return (request, { space }, { broker }) => {
     const name = request.key(1);
     if (isTooLong([name])) return longName;
+
     const channel = topicOf(kind, space, name);
     const payload = request.copy(2);
     const plan = deferred<number>(
@@ -150,6 +156,7 @@ function countSubscribers(kind: TopicKind): Subcommand['plan'] {
     const names = request.keys(2);
     if (isTooLong(names)) return longName;
     if (names.length > countedChannelsMax) return fail(`ERR name at most ${countedChannelsMax} channels`);
+
     const topics = names.map((name) => topicOf(kind, space, name));
     return deferred<readonly number[]>(
       (done) => broker.count(topics, done),

@@ -33,6 +33,7 @@ export class Subscriptions {
     if (this.#count + topics.length > subscriptionsMax) return `${subscriptionsMax} subscriptions`;
     if (this.topics.size + added.length > topicsMax) return `${topicsMax} channels`;
     if (this.topics.patternCount + patterns.length > patternsMax) return `${patternsMax} patterns`;
+
     const bytes = added.reduce((sum, topic) => sum + topic.length, this.topics.bytes);
     return bytes > topicBytesMax ? `${topicBytesMax} bytes of channel names` : undefined;
   }
@@ -40,11 +41,14 @@ export class Subscriptions {
   add(client: Client, topic: Topic): void {
     const own = client.subscriptions[kindOf(topic)];
     if (own.has(nameOf(topic))) return;
+
     own.set(nameOf(topic), topic);
     this.#count++;
+
     const subscribers = this.#subscribers.get(topic) ?? new Set();
     this.#subscribers.set(topic, subscribers.add(client));
     if (subscribers.size > 1) return;
+
     this.topics.add(topic);
     this.#host.onChange(topic);
   }
@@ -52,9 +56,11 @@ export class Subscriptions {
   remove(client: Client, topic: Topic): void {
     const subscribers = this.#subscribers.get(topic);
     if (!subscribers?.delete(client)) return;
+
     client.subscriptions[kindOf(topic)].delete(nameOf(topic));
     this.#count--;
     if (subscribers.size > 0) return;
+
     this.#subscribers.delete(topic);
     this.topics.delete(topic);
     this.#host.onChange(topic);

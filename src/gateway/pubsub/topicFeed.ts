@@ -35,6 +35,7 @@ export class TopicFeed {
   /** Returns the next batch, unless one is in flight or the other peer has this version already. */
   next(version: number, nowMs: number): MessageOf<'changes'> | undefined {
     if (this.inFlight !== undefined || this.confirmedVersion === version) return undefined;
+
     const added: Topic[] = [];
     const removed: Topic[] = [];
     for (const topic of this.#changed) {
@@ -42,6 +43,7 @@ export class TopicFeed {
       this.#changed.delete(topic);
       (this.#topics.has(topic) ? added : removed).push(topic);
     }
+
     const isComplete = this.#changed.size === 0;
     const sequence = this.#applied + 1;
     const message = { kind: 'changes', feed: this.id, sequence, added, removed, isComplete } as const;
@@ -82,8 +84,10 @@ export class RemoteTopics {
       this.#topics = new TopicSet();
       this.#applied = 0;
     }
+
     if (!isSameFeed(feed, this.feed)) return 0;
     if (sequence !== this.#applied + 1) return this.#applied;
+
     for (const topic of added) this.#topics.add(topic);
     for (const topic of removed) this.#topics.delete(topic);
     this.#isComplete = isComplete;

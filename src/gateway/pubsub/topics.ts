@@ -46,9 +46,11 @@ export class TopicSet {
 
   add(topic: Topic): void {
     if (this.#topics.has(topic)) return;
+
     this.#topics.add(topic);
     this.bytes += topic.length;
     if (kindOf(topic) !== 'pattern') return;
+
     const patterns = this.#patternsBySpace.get(spaceOf(topic)) ?? new Map<Topic, Glob>();
     this.#patternsBySpace.set(spaceOf(topic), patterns.set(topic, new Glob(nameOf(topic))));
     this.patternCount++;

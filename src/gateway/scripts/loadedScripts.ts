@@ -33,8 +33,10 @@ export function storeScript({ script, source, space }: CachedScript, context: Co
   function* steps(): Steps {
     const known = yield { kind: 'exists', keys: [key] };
     if (known.kind === 'integer' && known.value === 1) return;
+
     const used = yield { kind: 'get', key: counter };
     if (used.kind === 'value' && Number(textOfBytes(used.value)) >= loadedScriptBytesMax) return;
+
     const when = { kind: 'always' } as const;
     const expiry = { kind: 'never' } as const;
     const commands = [

@@ -50,6 +50,7 @@ export function planProgram(options: ProgramOptions, client: Client, context: Co
   const bytes = encode(program, { user, rules, space, protocol, seed, checks, steps });
   const sources = [...new Set(parts.map(({ source }) => source))].filter((source) => source !== undefined);
   let result: ProgramResult | undefined;
+
   return {
     kind: 'ask',
     command: { kind, keys, program: bytes, sources },
@@ -59,6 +60,7 @@ export function planProgram(options: ProgramOptions, client: Client, context: Co
     afterAnswer: (answer, done) => {
       result = answer.kind === 'ran' ? programResultOf(answer.result) : undefined;
       if (result?.kind !== 'done') return done();
+
       const { messages } = result;
       let left = messages.length + 1;
       const onEnd = (): void => void (--left === 0 && done());

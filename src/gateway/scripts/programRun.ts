@@ -87,6 +87,7 @@ export class ProgramRun {
 
   #runStep(step: Step, program: Program, scripts: ReadonlyMap<string, Script>, seed: number): StepResult {
     if (step.kind === 'command') return { kind: 'answer', answer: this.#execute(step.command) };
+
     const protocol = program.protocol === 3 ? 3 : 2;
     this.#client.database = step.database;
     if (step.kind === 'request') {
@@ -101,6 +102,7 @@ export class ProgramRun {
       writer.reset(protocol);
       writeResp(writer, outcome.reply);
     }
+
     this.#count(writer.length);
     return { kind: 'reply', bytes: writer.take() };
   }
@@ -112,6 +114,7 @@ export class ProgramRun {
         const request = Request.of(words);
         const plan = this.#plan(request, step);
         this.#reply(plan);
+
         const reply = respOf(writer.peek());
         if (reply.kind === 'error') this.#noteFailure(request.word(0), reply.text, plan);
         return reply;
@@ -123,6 +126,7 @@ export class ProgramRun {
           return entry === wrongArity
             ? 'ERR Wrong number of args for redis.acl_check_cmd()'
             : 'ERR Invalid command passed to redis.acl_check_cmd()';
+
         const [first, last, stride] = entry.keys;
         const keys = words.filter(
           (_, i) =>
@@ -171,18 +175,24 @@ export class ProgramRun {
   /** The plan of a `redis.call`. */
   #plan(request: Request, { isReadOnly, isOutOfMemory }: LuaStep): Plan {
     if (request.word(0) === 'cluster') return notAllowed;
+
     const entry = this.#entryOf(request);
     if (typeof entry === 'string') return fail(entry);
     if (entry.flags.includes('noscript') || entry.name === 'selfman') return notAllowed;
+
     const denial = this.#denial(entry, request);
     if (denial !== undefined) return aclFailure(denial);
+
     const isWrite = entry.flags.includes('write') || entry.name.endsWith('publish');
     if (isWrite && isReadOnly) return readOnly;
+
     // As in Redis, a script that has written may go on.
     if (isOutOfMemory && this.#writtenBytes === 0 && entry.flags.includes('denyoom')) return outOfMemory;
+
     const { size } = request;
     if (isWrite) this.#count(size);
     if (entry.name === 'time') return replyWith((reply) => renderTime(reply, this.#store.nowMs));
+
     const plan = refuseSize(size, request) ?? entry.plan(request, this.#client, this.#context);
     const refused = this.#isChecked ? refuseKeys(plan, this.#client, undefined) : undefined;
     if (refused !== undefined) return aclFailure(refused.error);

@@ -35,10 +35,12 @@ export class ProgramRunner implements ScriptRunner {
 
   run(request: ScriptRequest, store: ScriptStore): ScriptResult | undefined {
     if (this.#context === undefined) return undefined;
+
     const { clock } = this.#context.world;
     const beganMs = clock.monotonicMs();
     const debtMs = Math.max(0, this.#debtMs - (beganMs - this.#endedMs) * scriptRecovery);
     if (debtMs > scriptPauseAtMs) return undefined;
+
     try {
       const result = this.#run(request, store, this.#context);
       return result && { result: encode(programResult, result), isAborted: result.kind === 'aborted' };
@@ -51,21 +53,25 @@ export class ProgramRunner implements ScriptRunner {
   #run(request: ScriptRequest, store: ScriptStore, context: CommandContext): ProgramResult | undefined {
     const parsed = parse(programSchema, request.program);
     if (!parsed.ok) return { kind: 'aborted', error: `ERR the script cannot be read: ${parsed.error}` };
+
     const program = parsed.value;
     const scripts = new Map<string, Script>();
     const untilMs = context.world.clock.monotonicMs() + scriptPauseAtMs;
     for (const step of program.steps) {
       if (step.kind !== 'lua' || scripts.has(step.sha)) continue;
+
       // The sources are in the order of their first use. Those that there is no time for wait for the next attempt.
       const source = request.sources[scripts.size];
       if (source !== undefined && this.cache.get(program.space, step.sha) === undefined) {
         if (scripts.size > 0 && context.world.clock.monotonicMs() > untilMs) return undefined;
         this.cache.add(program.space, source);
       }
+
       const cached = this.cache.get(program.space, step.sha);
       if (cached === undefined) return undefined;
       scripts.set(step.sha, cached.script);
     }
+
     return new ProgramRun(this.#clientOf(program), context, store).run(program, scripts);
   }
 
@@ -76,6 +82,7 @@ export class ProgramRunner implements ScriptRunner {
     client.isScript = true;
     client.random = new Random(seed);
     if (rules === undefined) return client;
+
     if (this.#rights.size > usersMax) this.#rights.clear();
     client.scriptRights = this.#rights.get(rules) ?? new Rights({ ...newUser(user), ...JSON.parse(rules) });
     this.#rights.set(rules, client.scriptRights);

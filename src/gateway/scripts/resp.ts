@@ -13,6 +13,7 @@ export function respOf(bytes: Bytes): Resp {
     const type = String.fromCharCode(bytes[at]!);
     let end = at + 1;
     while (bytes[end] !== 0x0d) end++;
+
     const line = keyIn(bytes, at + 1, end);
     at = end + 2;
     switch (type) {

@@ -25,8 +25,10 @@ export class ScriptCache {
   add(space: Key, source: string): Result<CachedScript, string> {
     const known = this.get(space, sha1Hex(source));
     if (known !== undefined) return success(known);
+
     const compiled = compileScript(source);
     if (!compiled.ok) return compiled;
+
     const cached = { script: compiled.value, source, space, lastUse: ++this.#uses };
     this.#scripts.set(space + cached.script.sha, cached);
     this.#bytes += source.length;

@@ -65,8 +65,10 @@ function evalShaOf(isReadOnly: boolean): CommandEntry['plan'] {
   return (request, client, context) => {
     const sha = request.word(1);
     if (sha.length !== 40) return noScript;
+
     const refused = refuseKeyCount(request);
     if (refused !== undefined) return refused;
+
     const cached = context.scripts.get(client.space, sha);
     if (cached !== undefined) return planRun(cached, isReadOnly, request, client, context);
     if (client.hasWaited || !mayBeLoaded(sha, context)) return noScript;
@@ -88,9 +90,11 @@ function planRun(
   const hasNoWrites = script.flags?.has('no-writes');
   if (isReadOnlyCommand && hasNoWrites === false)
     return fail('ERR Can not execute a script with write flag using *_ro command.');
+
   const isReadOnly = isReadOnlyCommand || hasNoWrites === true;
   const isOutOfMemory = context.memoryLimit.isExceeded && script.flags?.has('allow-oom') !== true;
   if (isOutOfMemory && hasNoWrites === false) return outOfMemory;
+
   const args = request.keys(3);
   const keys = args.splice(0, numberAt(request, 2));
   const step = {

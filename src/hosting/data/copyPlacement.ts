@@ -24,6 +24,7 @@ export function placeCopies<T extends DataSet>(set: T, health: CopyHealth, situa
     const peer = bestHost(able, set.copies, situation);
     const reason = `only ${usable.length} of ${copiesWanted} copies were available`;
     if (peer === undefined) return undefined;
+
     return ifAllowed(
       { record: { ...set, copies: [...set.copies, peer] }, note: { change: 'copy', peer, reason } },
       situation,

@@ -91,6 +91,7 @@ export class DataPeer {
   get pauseMs(): number {
     const specs = this.#host.specs();
     if (specs.length === 0 && !this.records.some(({ kind }) => kind === 'survey')) return idleDataTickMs;
+
     const isChanging = (set: Database | Folder): boolean =>
       set.kind === 'folder'
         ? set.openFor === '' && [...this.#hosts.values()].some(({ claims }) => set.name in claims)
@@ -115,12 +116,14 @@ export class DataPeer {
   reconcile(done: (hasChanged: boolean) => void): void {
     this.#sets.readWith(this.#survey, (found) => {
       if (found === undefined) return done(false);
+
       const stored = found.flatMap((rows) => [...rows.values()]);
       const isNeeded = this.#host.specs().length > 0 || stored.some(({ value }) => value.kind !== 'deleted');
       if (!isNeeded) {
         this.#follow(stored, [], false);
         return done(false);
       }
+
       const hasFigures = this.#mayDecide(stored.map(({ value }) => value).filter(isSet));
       this.#board.read(hasFigures, (reported) => {
         if (reported === undefined) return done(false);
@@ -177,9 +180,11 @@ export class DataPeer {
     this.#durations.beginPass(nowMs, nowMs - this.#readMs < blindMsMax);
     this.#readMs = nowMs;
     this.#hosts = this.#hostsIn(stored, members, hasFigures);
+
     const hosts = this.#hosts;
     const self = this.#hosts.get(this.#host.name);
     if (self === undefined) return [];
+
     this.#passes++;
     const situationFor = (scope: string): Situation => ({
       self,
@@ -191,11 +196,13 @@ export class DataPeer {
       },
       hasLasted: (key, holds, ms) => this.#durations.hasLasted(`${scope} ${key}`, holds, ms),
     });
+
     const changes = stored.flatMap(({ value: set, version }) => {
       if (!isSet(set)) return [];
       const step = decide(set, version, specOf(set, specs) !== undefined, situationFor(`${set.id} ${set.term}`));
       return step === undefined ? [] : [{ ...step, version }];
     });
+
     const missing = specs.filter((spec) => this.sets.every((set) => specOf(set, [spec]) === undefined));
     const created = missing.flatMap(({ kind, name }) => {
       const situation = situationFor(`${kind} ${name}`);
@@ -203,9 +210,11 @@ export class DataPeer {
       const wasDeleted = this.records.some((one) => one.kind === 'deleted' && one.name === name);
       const waitMs = hosts.size < members.length ? dataPeersKnownMs : wasDeleted ? idleDataTickMs : 0;
       if (!situation.hasLasted('missing', true, waitMs)) return [];
+
       const record = kind === 'database' ? newDatabase(name, situation) : newFolder(name, situation);
       return record === undefined ? [] : [{ record, version: 0 }];
     });
+
     // Without figures the pass only measures durations.
     return hasFigures ? [...changes, ...created] : [];
   }

@@ -15,6 +15,7 @@ export function newDatabase(name: string, situation: Situation): Database | unde
   );
   const [build] = builds.sort((a, b) => b.able.length - a.able.length || b.major - a.major);
   if (build === undefined) return undefined;
+
   const { major, architecture, able } = build;
   const primary = bestHost(able, [], situation)!;
   return {
@@ -44,6 +45,7 @@ export function decideAsStandby(database: Database, situation: Situation): Step<
   const { self } = situation;
   const reason = failureOf(database, situation);
   if (reason === undefined || self.isLeaving) return undefined;
+
   const own = self.databases[id];
   const note = { change: 'lead', peer: self.peer, reason } as const;
   // There is no data yet that could be lost.
@@ -52,6 +54,7 @@ export function decideAsStandby(database: Database, situation: Situation): Step<
   if (sync === self.peer && own?.lineage === lineage && own.role === 'standby')
     return ifAllowed({ record: withPrimary(database, self.peer), note }, situation);
   if (sync !== '' || database.isWaiting || situation.hosts.has(primary)) return undefined;
+
   return ifAllowed(
     { record: { ...database, isWaiting: true }, note: { change: 'wait', peer: primary, reason } },
     situation,
@@ -73,9 +76,11 @@ export function finishRestore(database: Database, { self }: Situation): Step<Dat
   const restored = self.databases[database.id]?.restored;
   if (restore?.peer !== self.peer || restore.outcome !== undefined || restored?.lineage !== restore.lineage)
     return undefined;
+
   const { lineage, ...outcome } = restored;
   const ended = { ...database, restore: { ...restore, outcome } };
   if (outcome.problem !== '') return { record: ended };
+
   const note = { change: 'lead', peer: self.peer, reason: 'a backup was restored there' } as const;
   return { record: { ...withPrimary(ended, self.peer), lineage, origin: '' }, note };
 }

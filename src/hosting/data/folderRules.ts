@@ -31,10 +31,13 @@ export function withHolder(folder: Folder, primary: string): Folder {
 export function decideFolder(folder: Folder, situation: Situation): Step<Folder> | undefined {
   const { self } = situation;
   if (folder.primary !== self.peer) return takeOver(folder, situation);
+
   const own = self.folders[folder.id];
   if (own?.term !== folder.term || !own.hasData) return undefined;
+
   const openFor = self.claims[folder.name] ?? '';
   if (folder.isNew || folder.openFor !== openFor) return { record: { ...folder, isNew: false, openFor } };
+
   const health: Parameters<typeof placeCopies>[1] = {
     bytes: own.figures.bytes,
     healthy: [self.peer, ...own.linked, ...own.settled].filter((peer, i, all) => all.indexOf(peer) === i),
@@ -57,9 +60,11 @@ function handOver(folder: Folder, { settled }: FolderState, situation: Situation
   const claimant = claimantOf(folder, situation);
   if (claimant !== undefined && !folder.copies.includes(claimant))
     return { record: { ...folder, copies: [...folder.copies, claimant] } };
+
   const heir = self.isLeaving ? settled.find((peer) => isStaying(peer, situation)) : undefined;
   const peer = claimant !== undefined && settled.includes(claimant) ? claimant : heir;
   if (peer === undefined) return undefined;
+
   const current = [self.peer, ...settled].filter((other) => other !== peer && folder.copies.includes(other));
   const reason = self.isLeaving ? `${self.peer} stops` : 'the instance runs there';
   return { record: { ...withHolder(folder, peer), current }, note: { change: 'hold', peer, reason } };
@@ -86,12 +91,15 @@ function takeOver(folder: Folder, situation: Situation): Step<Folder> | undefine
   const reason = isWiped ? `${primary} has lost its copy` : `${primary} does not answer any more`;
   const note = { change: 'hold', peer: self.peer, reason } as const;
   const isMine = self.claims[folder.name] !== undefined;
+
   // There is no data yet that could be lost.
   if (folder.isNew)
     return isMine && hosts.get(primary)?.claims[folder.name] === undefined
       ? { record: withHolder(folder, self.peer) }
       : undefined;
+
   if (!isLost && !isWiped) return undefined;
+
   const versionOf = (peer: string): number => hosts.get(peer)!.folders[id]!.figures.version;
   const able = folder.current.filter((peer) => isStaying(peer, situation) && hosts.get(peer)!.folders[id]?.hasData);
   const [newest, ...current] = able.sort((a, b) => versionOf(b) - versionOf(a));

@@ -27,6 +27,7 @@ export function decideAsPrimary(database: Database, version: number, situation: 
   if (database.origin !== '' || database.isWaiting) return confirmFiles(database);
   if (database.isMoving) return finishMove(database, own, situation);
   if (own.role !== 'primary') return undefined;
+
   const followers = database.copies.filter((peer) => isFollowing(peer, database, own, situation));
   const primary = { database, own, followers, situation };
   const naming = database.next === '' ? replaceStandby(primary) : confirmStandby(primary, version);
@@ -77,12 +78,14 @@ function replaceStandby({ database, own, followers, situation }: Primary): Step<
   const isLost = sync === '' || isSilent || hosts.get(sync)?.isLeaving === true;
   if (followers.includes(preferred) && sync !== preferred) return { record: { ...database, next: preferred } };
   if (!isLost) return undefined;
+
   const next = bestStandby(
     followers.filter((peer) => peer !== sync),
     situation,
   );
   if (next !== undefined) return { record: { ...database, next } };
   if (database.isAlone || self.isLeaving) return undefined;
+
   const isNew = !hasOpened(database);
   const coming = isNew ? ['stopped', 'copying', 'starting', 'standby'] : ['stopped', 'starting', 'standby'];
   const isComing = (peer: string): boolean =>
@@ -91,6 +94,7 @@ function replaceStandby({ database, own, followers, situation }: Primary): Step<
     coming.includes(hosts.get(peer)!.databases[id]?.role ?? 'stopped');
   const isLate = hasLasted('no standby', true, isNew ? firstStandbyMsMax : aloneAfterMs);
   if (!isLate && copies.some(isComing)) return undefined;
+
   const note = { change: 'alone', peer: primary, reason: 'no standby follows it' } as const;
   return { record: { ...database, sync: '', isAlone: true }, note };
 }

@@ -62,11 +62,13 @@ export class Value {
   #entries(merged: Set<Node>, depth: number): readonly Entry[] | undefined {
     if (this.#node === null || this.text === '' || merged.has(this.#node)) return [];
     if (!isMap<Node | null, Node | null>(this.#node) || depth > mergeDepthMax) return undefined;
+
     merged.add(this.#node);
     const all = this.#node.items.map(({ key, value }): Entry => {
       const at = key?.range?.[0] ?? this.at;
       return [isScalar(key) ? String(key.value) : '', new Value(value, this.#file, at), at];
     });
+
     const entries = all.filter(([name]) => name !== '<<');
     const names = new Set(entries.map(([name]) => name));
     // Own names come first, then those of the earlier groups.
@@ -77,6 +79,7 @@ export class Value {
       for (const entry of inherited ?? []) if (!names.has(entry[0])) entries.push(entry);
       for (const [name] of inherited ?? []) names.add(name);
     }
+
     return entries;
   }
 
@@ -139,6 +142,7 @@ export class AppDocument {
     for (const [name, value, at] of entries) {
       // As in Compose files, such a name only holds an anchor.
       if (name.startsWith('x-')) continue;
+
       const field = Object.hasOwn(fields, name) ? fields[name] : undefined;
       if (seen.has(name)) value.report(`${quoted(name)} is there twice${where}. Remove one of them.`, at);
       seen.add(name);
@@ -147,6 +151,7 @@ export class AppDocument {
           value.report(`Unknown field ${quoted(name)}${where}. ${adviceFor(name, fields, hints)}`, at);
         continue;
       }
+
       const problem = field.read(value);
       if (problem !== undefined) value.report(`Invalid ${name}${where}: ${value.shown}. ${problem}`);
     }
@@ -160,6 +165,7 @@ function adviceFor(
 ): string {
   const hint = Object.hasOwn(hints, name.toLowerCase()) ? hints[name.toLowerCase()] : undefined;
   if (hint !== undefined) return hint;
+
   const spellings = Object.entries(fields).flatMap(([known, { alsoCalled = [] }]) =>
     [known, ...alsoCalled].map((spelling) => [known, spelling] as const),
   );

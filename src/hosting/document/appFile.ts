@@ -77,6 +77,7 @@ export function parseAppFile(text: string): Result<AppFile, readonly Problem[]> 
   };
   document.readFields(document.root, '', fields, hintsBelow(document.root));
   for (const check of reading.later) check();
+
   const { services, jobs } = reading;
   if (services.length + jobs.length === 0 && document.problems.length === 0)
     document.root.report('The file has no services. Write services: { web: { command: npm start } }.');
@@ -118,6 +119,7 @@ function time({ parse, allowed }: typeof grace, use: (ms: number) => void): Read
 function readNamed(group: Value, add: (name: string, value: Value) => void): string | undefined {
   const { entries } = group;
   if (entries === undefined) return 'Write names with their settings.';
+
   const seen = new Set<string>();
   for (const [name, value, at] of entries) {
     if (!appNamePattern.test(name)) value.report(`Invalid name ${name}. ${namesAdvice}`, at);
@@ -125,6 +127,7 @@ function readNamed(group: Value, add: (name: string, value: Value) => void): str
     else add(name, value);
     seen.add(name);
   }
+
   return undefined;
 }
 
@@ -141,12 +144,14 @@ function commonFields(
       read: (value) => {
         const { list } = value;
         if (list === undefined) return 'Write a list of services.';
+
         part.uses = list;
         later.push(() => {
           const others = services.map(({ name }) => name).filter((name) => name !== part.name);
           const unknown = list.find((name) => !others.includes(name));
           if (unknown !== undefined) value.report(`${part.name} depends on ${unknown}. ${known(unknown, others)}`);
         });
+
         return undefined;
       },
     },
@@ -175,10 +180,12 @@ function readEnvironment(value: Value, use: (all: Record<string, string>) => voi
   const lines = value.items?.map(({ exactText = '' }) => exactText.split(/=(.*)/s) as [string, string?]);
   const pairs = lines ?? value.entries?.map(([name, one]) => [name, one.exactText] as const);
   if (pairs === undefined) return 'Write names with their values.';
+
   for (const [name, text] of pairs) {
     if (!variablePattern.test(name)) return `${name} is no name of a variable.`;
     if (text === undefined || text.length > valueLengthMax) return `${name} needs a value in one line.`;
   }
+
   use(Object.fromEntries(pairs) as Record<string, string>);
   return undefined;
 }
@@ -202,6 +209,7 @@ function readService(reading: Reading, name: string, group: Value): void {
       service.kind = kind;
       return use(text);
     });
+
   const fields: Record<string, Field> = {
     command: {
       alsoCalled: ['cmd', 'run', 'start', 'entrypoint'],
@@ -250,14 +258,17 @@ function addService({ services }: Reading, service: Open<Service>, group: Value)
   const others = [...services];
   const { name } = service;
   services.push(service);
+
   // The default path of web is for requests, which a database cannot answer.
   if (service.engine !== undefined) service.path = '';
   if (service.keep !== undefined && group.entries?.every(([one]) => one !== 'instances'))
     service.instances = { min: 1, max: 1 };
   if (service.engine !== undefined && group.entries?.some(([one]) => one === 'instances'))
     group.report(`A database has three copies if there are enough peers. Remove instances from ${name}.`);
+
   const problem = keepProblem(service, others);
   if (problem !== undefined) group.report(problem);
+
   const other = others.find((one) => routesOf(one).some((route) => routesOf(service).includes(route)));
   if (other !== undefined)
     group.report(`The services ${other.name} and ${name} serve the same path. Give one of them another path.`);
@@ -363,6 +374,7 @@ function readJob(reading: Reading, name: string, group: Value): void {
     secrets: [],
     memoryBytes: memoryBytesDefault,
   };
+
   document.readFields(
     group,
     ` in job ${name}`,
@@ -382,8 +394,10 @@ function readJob(reading: Reading, name: string, group: Value): void {
     },
     { timezone: 'Schedules are in UTC. Remove the line.' },
   );
+
   for (const field of ['command', 'schedule'] as const)
     if (group.entries?.every(([one]) => one !== field) && !document.isMisread)
       group.report(`Job ${name} has no ${field}.`);
+
   reading.jobs.push(job);
 }

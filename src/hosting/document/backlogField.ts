@@ -26,6 +26,7 @@ export function readBacklog(document: AppDocument, group: Value, service: string
       },
     },
   };
+
   document.readFields(group, ` in the backlog of ${service}`, fields);
   const missing = Object.keys(fields).find((field) => group.entries?.every(([name]) => name !== field));
   if (missing !== undefined) group.report(`The backlog of ${service} has no ${missing}.`);

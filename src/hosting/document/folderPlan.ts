@@ -17,16 +17,19 @@ export function planFrom(files: PlanFiles): FoundPlan | undefined {
     if (!parsed.ok) return undefined;
     return { source: 'Procfile', file: withBuild({ ...parsed.value, name: '', build: '' }, files) };
   }
+
   const web = (source: string, settings: Partial<Service>): FoundPlan => {
     const services = [{ ...newService('web'), path: '/', ...settings }];
     return { source, file: withBuild({ name: '', build: '', prepare: '', services, jobs: [] }, files) };
   };
+
   const tool = siteToolIn(files);
   const folder = pagesIn(files);
   const command = commandIn(files, tool, folder !== undefined);
   if (command !== undefined) return web(files.has('package.json') ? `package.json (${command})` : command, { command });
   if (tool === undefined)
     return folder === undefined ? undefined : web(`${pageOf(folder)} (static)`, { kind: 'files', folder });
+
   const pages = { kind: 'files', folder: tool.folder, fallback: tool.fallback ?? '' } as const;
   return web(`package.json (${tool.command} builds ${tool.folder})`, pages);
 }
@@ -67,8 +70,10 @@ function commandIn(files: PlanFiles, tool: SiteTool | undefined, hasPages: boole
   // In such a package the script `start` often needs packages that are installed for the build only.
   if (scripts['start:prod'] !== undefined) return 'npm run start:prod';
   if (scripts['start'] !== undefined && !(tool && isPreview(found, tool))) return 'npm start';
+
   const built = builtProgramIn(files);
   if (built !== undefined) return built;
+
   const existing = [main, 'server.js', 'server.mjs', 'server.cjs'].find((file) => file && files.has(file));
   // `npm init` writes a `main` into packages of pages too, but none in a folder.
   const isMainBuilt = scripts['build'] !== undefined && tool === undefined && (!hasPages || /\w\//.test(main ?? ''));

@@ -52,12 +52,14 @@ function isForOtherManager(files: PlanFiles): boolean {
 export function packageProblemIn(files: PlanFiles): string | undefined {
   if (files.has('package.json') && jsonIn(files, 'package.json') === undefined)
     return 'package.json is not valid JSON. Fix it.';
+
   const { dependencies, devDependencies, workspaces } = packageIn(files);
   const [name] =
     Object.entries({ ...dependencies, ...devDependencies }).find(([, range]) => /^workspace:/.test(range)) ?? [];
   if (name === undefined) return undefined;
   if (workspaces === undefined && !files.has('pnpm-workspace.yaml'))
     return `${name} is a workspace: dependency outside of this folder. Deploy the root of the repository, with a selfman.yaml whose command starts this package.`;
+
   return isForOtherManager(files)
     ? undefined
     : `${name} is a workspace: dependency, which npm cannot install. Add the lock file of pnpm or Yarn, or write "*" as its version.`;
@@ -69,8 +71,10 @@ export function packageProblemIn(files: PlanFiles): string | undefined {
  */
 export function buildIn(files: PlanFiles, commands: readonly string[]): string {
   if (!files.has('package.json')) return '';
+
   const { scripts = {}, dependencies, workspaces } = packageIn(files);
   if (scripts['build'] !== undefined) return 'npm run build';
+
   // Without a lock file each peer could install other versions. The build makes one.
   const isUnlocked = dependencies !== undefined && !locks.some((name) => files.has(name));
   // Install scripts of the project, and perhaps of its workspaces, need the dev dependencies.

@@ -19,6 +19,7 @@ export function parseProcfile(text: string): Result<AppPlan, readonly Problem[]>
     if (problem === undefined) commands.set(name, command);
     else problems.push({ line: index + 1, column: 1, text: problem });
   }
+
   const services = [...commands]
     .filter(([name]) => name !== 'release')
     .map(([name, command]) => ({

@@ -70,10 +70,12 @@ function angularOutputIn(files: PlanFiles): { readonly folder: string; readonly 
   const { projects = {} } = jsonIn<{ projects?: Record<string, AngularProject> }>(files, 'angular.json') ?? {};
   const [name, project] = Object.entries(projects).find(([, one]) => one.projectType !== 'library') ?? [];
   if (project === undefined) return undefined;
+
   const { builder = '', options: { outputPath = {}, ssr, outputMode } = {} } = project.architect?.build ?? {};
   const paths = typeof outputPath === 'string' ? { base: outputPath } : outputPath;
   const { base = `dist/${name}`, browser = 'browser', server = 'server' } = paths;
   if (!builder.endsWith(':application')) return { folder: base };
+
   const folder = browser === '' ? base : `${base}/${browser}`;
   return ssr && outputMode !== 'static' ? { folder, server: `${base}/${server}/server.mjs` } : { folder };
 }
@@ -90,13 +92,16 @@ function nextExportIn(files: PlanFiles): string | undefined {
 export function siteToolIn(files: PlanFiles): SiteTool | undefined {
   const all = packageIn(files);
   if (all.scripts?.['build'] === undefined) return undefined;
+
   const angular = angularOutputIn(files);
   const next = nextExportIn(files);
   if (angular !== undefined) return { command: 'ng', folder: angular.folder, fallback: 'index.html' };
   if (next !== undefined) return { command: 'next', folder: next };
+
   const packages = packagesOf(all);
   const found = tools.find(([name]) => packages.has(name));
   if (found === undefined || (packages.has(programTool) && found[0] === 'vite')) return undefined;
+
   const [, command, folder] = found;
   return { command, folder };
 }

@@ -41,18 +41,23 @@ export class OwnRuns {
     // With a report that has an earlier boot id, the manager would consider a new run lost.
     const isKnown = hosts.some((host) => host.peer === peer && host.life === bootId);
     const going = new Set<string>();
+
     for (const stored of apps)
       for (const run of stored.placed.runs) {
         if (run.peer !== peer) continue;
+
         const name = `${stored.name} ${run.id}`;
         if (run.state === 'placed' && isKnown)
           this.#write(name, (done) => this.#records.begin(stored, run, bootId, done));
         if (run.state !== 'begun') continue;
+
         going.add(name);
         if (run.life === bootId && !this.#begun.has(name)) this.#begun.set(name, 'runs');
+
         const problem = this.#endOf(name, stored, run, instances);
         if (problem !== undefined) this.#write(name, (done) => this.#records.end(stored, run, problem, done));
       }
+
     for (const name of this.#begun.keys()) if (!going.has(name)) this.#begun.delete(name);
   }
 

@@ -18,6 +18,7 @@ export function placeRuns(snapshot: AppSnapshot): AppPlacements {
     const isBlocking = due.some(({ id, blockedBy }) => blockedBy === run && id !== run.id);
     return follow(isBlocking ? { ...run, skipped: (run.skipped ?? 0) + 1 } : run, snapshot, host);
   });
+
   const begun = due.filter(({ blockedBy, id }) => blockedBy === undefined && known.every((run) => run.id !== id));
   const runs = begun.map(({ id, release, command }) => ({
     id,
@@ -28,6 +29,7 @@ export function placeRuns(snapshot: AppSnapshot): AppPlacements {
     atMs: nowMs,
   }));
   const jobsUntilMs = due.some(({ isJob }) => isJob) ? nowMs : placed.jobsUntilMs;
+
   // Write only if something changed: each write makes concurrent status updates retry.
   const isSame =
     runs.length === 0 && jobsUntilMs === placed.jobsUntilMs && known.every((run, i) => run === placed.runs[i]);
@@ -80,6 +82,7 @@ function jobs(app: App, { runs, jobsUntilMs }: AppPlacements, nowMs: number): re
 /** A run that was only placed on a peer that is gone begins elsewhere. One that has begun there is lost. */
 function follow(run: Run, { hosts, goneMs }: AppSnapshot, other: Host | undefined): Run {
   if (hasEnded(run)) return run;
+
   const host = hosts.find(({ peer }) => peer === run.peer);
   const isBegun = run.state === 'begun';
   // A peer that is cut off stops its runs before this time.

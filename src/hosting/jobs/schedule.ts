@@ -44,12 +44,14 @@ export function parseSchedule(text: string): Result<Schedule, string> {
   const parts = (shortcuts[text.trim().toLowerCase()] ?? text).trim().split(/\s+/);
   if (parts.length !== fields.length)
     return failure('use five fields: minute, hour, day, month and weekday, such as 0 3 * * *');
+
   const schedule: ReadonlySet<number>[] = [];
   for (const [i, field] of fields.entries()) {
     const values = valuesIn(parts[i]!, field);
     if (values === undefined) return failure(`its ${field.name} ${parts[i]} is not from ${field.min} to ${field.max}`);
     schedule.push(values);
   }
+
   // Sunday has two numbers.
   const values = schedule.map((own, i) => (i === 4 ? new Set([...own].map((one) => one % 7)) : own));
   return success({ values, isEitherDay: !parts[2]!.startsWith('*') && !parts[4]!.startsWith('*') });
@@ -95,6 +97,7 @@ function isDue({ values: [minutes, hours, days, ofMonths, ofWeek], isEitherDay }
   const weekday = (Math.floor(atMs / dayMs) + 4) % 7;
   const isTime = minutes!.has(Math.floor(atMs / minuteMs) % 60) && hours!.has(Math.floor(atMs / 3_600_000) % 24);
   if (!isTime || !ofMonths!.has(month)) return false;
+
   const isDay = days!.has(day);
   const isWeekday = ofWeek!.has(weekday);
   return isEitherDay ? isDay || isWeekday : isDay && isWeekday;

@@ -26,8 +26,10 @@ export function advance(snapshot: AppSnapshot, traffic: TrafficHistory, slow: Sl
   const { rollout } = app;
   const release = rollout === null ? undefined : releaseOf(app, rollout.to);
   if (rollout === null || release === undefined || app.isStopped || !isRollingOut(app)) return app;
+
   const fault = rollout.phase === 'failing' ? undefined : startFault(snapshot, release);
   if (fault !== undefined) return end(app, rollout, fault, nowMs);
+
   const to = (phase: RolloutPhase): App => enter(app, rollout, phase, nowMs);
   switch (rollout.phase) {
     case 'preparing':
@@ -103,6 +105,7 @@ function startFault(snapshot: AppSnapshot, release: Release): string | undefined
 /** Which service finds no peer that could take one more instance. */
 function capacityFault({ app, placed, hosts, nowMs }: AppSnapshot, { services, number }: Release): string | undefined {
   if (hosts.length === 0 || nowMs - app.rollout!.sinceMs < capacityWaitMs) return undefined;
+
   const isPlaced = ({ name }: Service): boolean =>
     placed.instances.some(({ service, release }) => service === name && release === number);
   const without = services.find(
@@ -110,6 +113,7 @@ function capacityFault({ app, placed, hosts, nowMs }: AppSnapshot, { services, n
       service.kind !== 'store' && !isPlaced(service) && !hosts.some((host) => hasRoomFor(host, memoryOf(app, service))),
   );
   if (without === undefined) return undefined;
+
   const megabytes = Math.round(memoryOf(app, without) / 2 ** 20);
   return `no peer has ${megabytes} MB of memory, and room on its disk, for an instance of ${without.name}`;
 }
@@ -144,10 +148,12 @@ function analyseCanary(snapshot: AppSnapshot, traffic: TrafficHistory, slow: Slo
   const { next, old } = comparison(snapshot, traffic);
   const fault = faultOf({ next, old });
   if (fault !== undefined) return fault;
+
   const name = `${app.name} ${to}`;
   const slowFor = isSlower({ next, old }) ? (slow.get(name) ?? 0) + 1 : 0;
   slow.set(name, slowFor);
   if (slowFor >= slowPasses) return slowness({ next, old });
+
   // A manager that has just taken over knows nothing of the time before.
   const forMs = Math.min(nowMs - sinceMs, traffic.ageMs(nowMs));
   return canPromote({ next, old, forMs }) ? (faultOf({ next, old }, true) ?? '') : undefined;

@@ -12,11 +12,13 @@ export function bucketOf(ms: number): number {
 export function quantile(buckets: readonly number[], share: number): number {
   const total = countIn(buckets);
   if (total === 0) return 0;
+
   let left = share * total;
   for (const [i, count] of buckets.entries()) {
     if (count >= left) return endOf(i - 1) + (endOf(i) - endOf(i - 1)) * (left / count);
     left -= count;
   }
+
   return endOf(latencyBuckets - 1);
 }
 

@@ -69,6 +69,7 @@ export class Scaler {
     const now = last.cpuMs / scaleMs;
     const usage = running === 0 ? 0 : now / running;
     const isSlow = countIn(last.latencies) > 0 && latencyMs > goalMs;
+
     // More instances help only if those that run are busy, and if a request to an idle one is answered in time.
     const isElsewhere = isSlow && (usage < busyShareMin * this.#usage || quantile(last.idleLatencies, 0.5) > goalMs);
     const more = this.#learn(nowMs, isSlow && !isElsewhere, latencyMs < easyShare * goalMs);
@@ -95,10 +96,13 @@ export class Scaler {
       const isSmall = needed - running < changeShareMin * running;
       return isSmall ? running : Math.min(needed, Math.max(2 * running, running + addedMax));
     }
+
     // Without the figures of some minutes nothing is removed.
     if (nowMs - this.#beganMs < calmMs || cooldownLeftMs(nowMs - this.#shrunkMs, 60_000) > 0) return running;
+
     const enough = Math.ceil(highest * (1 + reserveShare));
     if (running - enough < Math.max(1, changeShareMin * running)) return running;
+
     this.#shrunkMs = nowMs;
     return Math.max(enough, Math.ceil(running * (1 - removedShareMax)));
   }

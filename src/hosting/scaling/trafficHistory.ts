@@ -40,6 +40,7 @@ export class TrafficHistory {
         if (before !== undefined || !isFirst) this.#add(name, difference(figures, before?.figures), nowMs);
       }
     }
+
     for (const [source, { atMs }] of this.#last) if (atMs < nowMs - this.#keptMs) this.#last.delete(source);
     for (const [name, totals] of this.#totals)
       if (totals.at(-1)!.atMs < nowMs - 2 * this.#keptMs) this.#totals.delete(name);
@@ -49,6 +50,7 @@ export class TrafficHistory {
     const totals = this.#totals.get(name) ?? [];
     const last = totals.at(-1);
     if (figures.requests + figures.cpuMs === 0 && last !== undefined) return;
+
     const sum = { atMs: nowMs, figures: added(last?.figures ?? noFigures, figures) };
     if (last?.atMs === nowMs) totals[totals.length - 1] = sum;
     else totals.push(sum);

@@ -45,6 +45,7 @@ function coordinatorOf({ coordinator, ingest }: StreamPlacement, input: RoleInpu
   const apart = input.peers.filter(({ peer }) => peer !== ingest);
   const isMisplaced = input.absentMs(coordinator) >= roleGraceMs || (coordinator === ingest && apart.length > 0);
   if (coordinator !== '' && !(input.mayReplace && isMisplaced)) return coordinator;
+
   const load = ({ peer }: VideoPeer): number =>
     input.others.filter((other) => other.coordinator === peer).length +
     (input.machineOf(peer) === input.machineOf(ingest) ? 0.5 : 0);
@@ -57,6 +58,7 @@ function copiesOf(placement: StreamPlacement, bytes: number, input: RoleInput): 
   const holders = holdersOf(placement, peers);
   // The peer that has converted the file gets the first place.
   if (holders.length === 0) return placement.copies;
+
   const able = peers.filter(
     ({ peer, freeBytes, streams }) => holders.includes(peer) || (freeBytes >= bytes && !streams[placement.id]?.problem),
   );
@@ -64,17 +66,20 @@ function copiesOf(placement: StreamPlacement, bytes: number, input: RoleInput): 
     absentMs(name) >= copyGraceMs || Boolean(peers.find(({ peer }) => peer === name)?.streams[placement.id]?.problem);
   const failed = input.mayReplace ? placement.copies.filter(hasFailed) : [];
   const copies = placement.copies.filter((name) => !failed.includes(name));
+
   // Holders come first, then peers on other machines, then those with the most space.
   const cost = ({ peer, freeBytes }: VideoPeer): number =>
     (holders.includes(peer) ? 0 : 4) +
     (copies.some((one) => machineOf(one) === machineOf(peer)) ? 2 : 0) +
     1 / (1 + freeBytes);
+
   while (copies.length < fileCopies) {
     const free = able.filter(({ peer }) => !copies.includes(peer));
     const next = least(free, cost)?.peer ?? failed.find((name) => !copies.includes(name));
     if (next === undefined) break;
     copies.push(next);
   }
+
   return copies.sort();
 }
 

@@ -37,6 +37,7 @@ export class StreamController {
     const { nowMs, streams } = input;
     const fresh = (): Memory => ({ seenMs: nowMs, seeding: new Pace(nowMs), admission: new Pace(nowMs) });
     this.#memories = new Map(streams.map(({ stream: { id } }) => [id, this.#memories.get(id) ?? fresh()]));
+
     const placements = new Map(streams.map(({ placement }) => [placement.id, placement]));
     return streams.flatMap((placed) => {
       const others = [...placements.values()].filter(({ id }) => id !== placed.stream.id);
@@ -52,6 +53,7 @@ export class StreamController {
     const memory = this.#memories.get(stream.id)!;
     const isEarly = !input.isComplete && nowMs - memory.seenMs < videoPeersKnownMs;
     if (isEarly && placed.placement.coordinator === '') return { ...placed, decisions: [] };
+
     let placement = placeRoles(placed, { ...input, others, mayReplace: mayAct('streams') });
     const decisions = [...replacementsIn(placed, placement, peers)];
     for (const [loop, stepOf] of [
@@ -64,6 +66,7 @@ export class StreamController {
       placement = step.placement;
       decisions.push(step.decision);
     }
+
     return { stream, placement, decisions };
   }
 }

@@ -45,6 +45,7 @@ export function seedingStep(
 ): Step | undefined {
   // Without sharing between sites each site is fed by a peer anyway.
   if (stream.source.kind === 'file' || stream.share !== 'all') return undefined;
+
   const audience = audienceOf(placement, peers);
   const { pieces = 0, latePieces = 0, sites = 0 } = audience ?? {};
   const late = pieces === 0 ? 0 : latePieces / pieces;
@@ -52,6 +53,7 @@ export function seedingStep(
   const before = placement.originSlots;
   const after = placement.originSlots + direction;
   if (direction === 0 || after < 1 || (direction > 0 && after > Math.min(originSlotsMax, sites))) return undefined;
+
   const action = { kind: 'seed', stream: stream.name, before, after } as const;
   const decision = { loop: 'seeding', action, evidence: { late, most: lateShareMax } } as const;
   return { placement: { ...placement, originSlots: after }, decision };
@@ -71,9 +73,11 @@ export function admissionStep(
   const used = peer === undefined ? 1 : usedShareOf(peer);
   const direction = pace.direction(nowMs, pressed !== undefined, used < egressShareCalm);
   if (peer === undefined || direction === 0) return undefined;
+
   const { renditions } = peer.streams[stream.id]!;
   const level = placement.droppedRenditions + Number(placement.isFull) + direction;
   if (level < 0 || level > renditions) return undefined;
+
   const isFull = level === renditions;
   const droppedRenditions = Math.min(level, renditions - 1);
   const offered = isFull ? 0 : renditions - level;

@@ -101,6 +101,7 @@ export class StreamPeer {
         this.#host.follow(this.snapshot);
         return done();
       }
+
       this.#report();
       this.#control.followPolicy();
       this.#placements.read((placements) =>

@@ -51,6 +51,7 @@ export class LogFollower {
     const logs = (await Promise.all(peers.map((peer) => this.#logsOf(peer)))).flat();
     const lines = (await Promise.all(logs.map((log) => this.#linesOf(log)))).flat();
     lines.sort((a, b) => (a.time < b.time ? -1 : a.time > b.time ? 1 : 0));
+
     const recent = lines.filter(({ time }) => !(Date.parse(time) < this.#window.sinceMs));
     const shown = this.#hasPolled ? recent : recent.slice(Math.max(0, recent.length - this.#window.lines));
     this.#hasPolled = true;
@@ -61,10 +62,12 @@ export class LogFollower {
   /** The logs of a peer. `from` is where each one goes on. */
   async #logsOf(peer: PeerReport): Promise<readonly PeerLog[]> {
     if (peer.status !== 'alive' || !peer.http) return [];
+
     const shown = this.#shown.get(peer.name);
     const lines = shown === undefined ? this.#window.lines : 0;
     const listed = await this.#host.bytesAt(peer, `/apps/${this.#name}/logs?lines=${lines}`);
     if (listed === undefined) return [];
+
     const all = (JSON.parse(String(listed)) as readonly LogReport[]).filter(({ id }) => this.#isWanted(id));
     const logs = all.map((log) => {
       const start = log.atMs < this.#window.sinceMs ? log.bytes : log.from;
@@ -72,6 +75,7 @@ export class LogFollower {
       // A log that has become too long begins anew.
       return { ...log, peer, from: from > log.bytes ? 0 : from };
     });
+
     this.#shown.set(peer.name, new Map(logs.map(({ id, from }) => [id, from])));
     return logs;
   }
@@ -80,10 +84,12 @@ export class LogFollower {
     const printed =
       bytes > from ? await this.#host.bytesAt(peer, `/apps/${this.#name}/${id}/log?from=${from}`) : undefined;
     if (printed === undefined) return [];
+
     this.#shown.get(peer.name)!.set(id, from + printed.length);
     // The second part of a line that was shown before it was complete has no time.
     let time = new Date(atMs).toISOString();
     const lines = String(printed).replace(/\n$/, '').split('\n');
+
     return lines.map((line) => {
       const [, began, text = line] = /^(\d{4}-\S+Z) (.*)$/s.exec(line) ?? [];
       time = began ?? time;

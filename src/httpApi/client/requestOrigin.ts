@@ -29,7 +29,9 @@ export function originProblem(
       'Use the IP address. If the name is yours, start the peer with --host and that name.'
     );
   }
+
   if (!isForeign(method, header, host)) return undefined;
+
   const hint =
     header('sec-fetch-site') === undefined ? ' A proxy without HTTPS must pass the Host header unchanged.' : '';
   return `Rejected, because the request comes from another web site. Use the page of this peer or the selfman command.${hint}`;
@@ -46,6 +48,7 @@ function isForeign(method: string, header: (name: string) => string | undefined,
   const origin = header('origin');
   // Browsers leave out `sec-fetch-site` on unencrypted connections, and proxies may change the host.
   if (site === undefined) return origin !== undefined && !sameHost(origin, host);
+
   // A link from another site is allowed: that site cannot read the page.
   const isVisit = method === 'GET' && header('sec-fetch-dest') === 'document';
   return site !== 'same-origin' && site !== 'none' && !isVisit;

@@ -34,6 +34,7 @@ export function integerOf(bytes: string, isSigned: boolean): number {
     for (let at = 0; at < bytes.length; at++) value = value * 256 + bytes.charCodeAt(at);
     return value;
   }
+
   const fill = isSigned && bytes.charCodeAt(0) >= 128 ? 255 : 0;
   for (let at = 0, from = bytes.length - 8; at < 8; at++, from++)
     view.setUint8(at, from < 0 ? fill : bytes.charCodeAt(from));

@@ -18,7 +18,9 @@ function numberBytes(value: number): string {
   if (!Number.isInteger(value) || value >= 2 ** 63 || value < -(2 ** 63)) {
     return Math.fround(value) === value ? `\xca${floatBytes(value, 4)}` : `\xcb${floatBytes(value, 8)}`;
   }
+
   if (value >= -32 && value < 128) return String.fromCharCode(value & 255);
+
   const span = value < 0 ? -2 * value - 1 : value;
   const log = span < 0x100 ? 0 : span < 0x1_0000 ? 1 : span < 0x1_0000_0000 ? 2 : 3;
   return tagged((value < 0 ? 0xd0 : 0xcc) + log, value, 1 << log);
@@ -48,11 +50,13 @@ function packTable(out: TextBuilder, table: Table, level: number): void {
     count++;
     highest = Math.max(highest, typeof key === 'number' && Number.isInteger(key) && key > 0 ? key : Infinity);
   });
+
   if (highest === count) {
     out.add(header(count, 0x90, 16, 0xdc));
     for (let at = 1; at <= count; at++) packValue(out, table.get(at), level);
     return;
   }
+
   out.add(header(count, 0x80, 16, 0xde));
   table.forEach((key, value) => {
     packValue(out, key, level);
@@ -78,6 +82,7 @@ class Unpacker {
 
   value(level: number): Value {
     if (level > nestingLevelsMax) throw tooDeep();
+
     charge(8);
     const tag = this.take(1).charCodeAt(0);
     if (tag < 0x80 || tag >= 0xe0) return (tag << 24) >> 24;
@@ -125,6 +130,7 @@ function unpack(args: Arguments, limit: number, offset: number): Results {
   const bytes = textAt(args, 0);
   if (offset < 0 || limit < 0) fail(`Invalid request to unpack with offset of ${offset} and limit of ${bytes.length}.`);
   if (offset > bytes.length) fail(`Start offset ${offset} greater than input length ${bytes.length}.`);
+
   const isAll = limit === 0 && offset === 0;
   const unpacker = new Unpacker(bytes, offset);
   const values: Value[] = [];
@@ -133,6 +139,7 @@ function unpack(args: Arguments, limit: number, offset: number): Results {
       fail('stack overflow (too many return values at once; use unpack_one or unpack_limit instead.)');
     values.push(unpacker.value(0));
   }
+
   return isAll ? values : [unpacker.at === bytes.length ? -1 : unpacker.at, ...values];
 }
 

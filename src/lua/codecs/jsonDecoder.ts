@@ -105,17 +105,20 @@ class JsonDecoder {
     this.start = this.at;
     this.scalar = undefined;
     if (char === '"') return this.string();
+
     const token = punctuation.get(char);
     if (token !== undefined) {
       this.at++;
       return token;
     }
+
     for (const [word, name, value] of words) {
       if (!text.startsWith(word, this.at)) continue;
       this.at += word.length;
       this.scalar = value;
       return name;
     }
+
     return this.number(char === '-' || (char >= '0' && char <= '9'));
   }
 
@@ -123,11 +126,14 @@ class JsonDecoder {
     numeral.lastIndex = this.at;
     const digits = numeral.exec(this.text)?.[0] ?? '';
     charge(50 + digits.length);
+
     const isBeyondJson = beyondJson.test(digits);
     const isAllowed = isBeyondJson ? this.options.decodesInvalid === true : startsAsJson;
     if (!isAllowed && !startsAsJson) return 'invalid token';
+
     const read = isAllowed ? readNumber(digits) : undefined;
     if (read === undefined) return 'invalid number';
+
     this.scalar = read[0];
     this.at += read[1];
     return 'T_NUMBER';
@@ -144,13 +150,16 @@ class JsonDecoder {
         this.at++;
         continue;
       }
+
       (out ??= new TextBuilder()).add(text.slice(from, this.at));
       const isUnicode = text[this.at + 1] === 'u';
       const bytes = isUnicode ? this.unicodeEscape() : escapes.get(text.charAt(this.at + 1));
       if (bytes === undefined) return this.invalid(isUnicode ? 'invalid unicode escape code' : 'invalid escape code');
+
       out.add(bytes);
       from = this.at = isUnicode ? codePoint.lastIndex : this.at + 2;
     }
+
     const last = text.slice(from, this.at++);
     allocate(32);
     out?.add(last);

@@ -59,6 +59,7 @@ function arrayLength(table: Table, { sparseRatio, sparseSafe, convertsSparse }: 
     if (typeof key !== 'number' || !Number.isInteger(key) || key < 1) return 0;
     highest = Math.max(highest, key);
   }
+
   if (sparseRatio === 0 || highest <= count * sparseRatio || highest <= sparseSafe) return highest;
   return convertsSparse === true ? 0 : refuse(table, 'excessively sparse array');
 }
@@ -66,6 +67,7 @@ function arrayLength(table: Table, { sparseRatio, sparseSafe, convertsSparse }: 
 function addTable(out: TextBuilder, table: Table, options: JsonOptions, level: number): void {
   if (level > options.encodeDepth) fail(`Cannot serialise, excessive nesting (${level})`);
   if (level > nestingLevelsMax) throw tooDeep();
+
   const length = arrayLength(table, options);
   if (length > 0) {
     for (let at = 1; at <= length; at++) {
@@ -75,6 +77,7 @@ function addTable(out: TextBuilder, table: Table, options: JsonOptions, level: n
     out.add(']');
     return;
   }
+
   out.add('{');
   for (let start = table.seek(0), at = start; at >= 0; at = table.seek(at + 1)) {
     if (at > start) out.add(',');
@@ -84,5 +87,6 @@ function addTable(out: TextBuilder, table: Table, options: JsonOptions, level: n
     out.add(':');
     addValue(out, table.valueAt(at), options, level + 1);
   }
+
   out.add('}');
 }

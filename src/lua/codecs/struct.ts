@@ -28,11 +28,13 @@ class Layout {
       charge(10);
       const letter = (this.letter = this.format[this.at++] ?? '\0');
       if (letter === '\0') return false;
+
       const size = this.sizeOf(letter);
       if (size !== undefined) {
         this.size = size;
         return true;
       }
+
       if (letter === '<' || letter === '>') this.isBigEndian = letter === '>';
       else if (letter === '!') this.align(this.number(8));
       else if (letter !== ' ') failOnArgument(0, `invalid format option '${letter}'`);
@@ -80,6 +82,7 @@ function pack(...given: Value[]): string {
   // Redis reports a missing value as nil.
   const args = [...given, undefined];
   const out = new TextBuilder();
+
   for (let at = 1; layout.next(); ) {
     const { letter, size } = layout;
     out.add('\0'.repeat(layout.padding(out.length)));
@@ -94,6 +97,7 @@ function pack(...given: Value[]): string {
         layout.ordered((letter === 'f' || letter === 'd' ? floatBytes : integerBytes)(numberAt(args, at++), size)),
       );
   }
+
   return out.text();
 }
 
@@ -102,15 +106,18 @@ function unpack(...args: Value[]): Results {
   const data = textAt(args, 1);
   let at = longAt(args, 2, 1) - 1;
   if (at === -1) failOnArgument(2, 'offset must be 1 or greater');
+
   const take = (size: number): string => {
     if (!(at >= 0 && size >= 0 && at + size <= data.length)) failOnArgument(1, 'data string too short');
     allocate(32);
     return data.slice(at, (at += size));
   };
+
   const values: Value[] = [];
   while (layout.next()) {
     const { letter, size } = layout;
     at += layout.padding(at);
+
     const bytes = take(size);
     if (values.length >= valuesMax - 4) fail('stack overflow (too many results)');
     if (letter === 's') {
@@ -124,6 +131,7 @@ function unpack(...args: Value[]): Results {
     } else if (letter === 'f' || letter === 'd') values.push(floatOf(layout.ordered(bytes)));
     else if (letter !== 'x') values.push(integerOf(layout.ordered(bytes), letter >= 'a'));
   }
+
   return [...values, at + 1];
 }
 

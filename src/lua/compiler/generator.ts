@@ -109,6 +109,7 @@ export class Generator {
   private charged(generate: () => string, isAlways: boolean): string {
     const outer = this.steps;
     this.steps = 2;
+
     const code = generate();
     const { steps } = this;
     const isOwn = isAlways || steps >= ownChargeSteps;
@@ -175,6 +176,7 @@ export class Generator {
     const singles = expands ? values.length - 1 : values.length;
     const list = expands ? this.temporary() : '';
     let code = '';
+
     for (let at = 0; at < Math.max(count, singles); at++) {
       this.steps++;
       if (expands && at === singles) code += `const ${list}=${this.multiple(values[at]!)};`;
@@ -182,6 +184,7 @@ export class Generator {
       else if (at < singles) code += use(at, this.value(values[at]!));
       else code += use(at, expands ? `${list}[${at - singles}]` : 'void 0');
     }
+
     return code;
   }
 
@@ -198,15 +201,18 @@ export class Generator {
       const site = this.site(end, describe(left), describe(right));
       return `v${appended.id}=append(v${appended.id},${this.value(right)},${site});u${appended.id}=true;`;
     }
+
     if (targets.length === 1 && values.length === 1) {
       return this.store(targets[0]!, line, (part) => this.value(part))(this.value(values[0]!));
     }
+
     let before = '';
     const hold = (part: Expression): string => {
       const name = this.temporary();
       before += `const ${name}=${this.value(part)};`;
       return name;
     };
+
     const stores = targets.map((target) => this.store(target, line, hold));
     const [evaluate, names] = this.bindTemporaries(values, targets.length);
     return `{${before}${evaluate}${stores
@@ -240,10 +246,12 @@ export class Generator {
     const list = this.temporary();
     const next = `const ${list}=all(call(${this.site(line, "iterator '(for generator)'")},${iterator},${state},${control}));`;
     const declared = variables.map((variable, at) => this.declare(variable, `${list}[${at}]`)).join('');
+
     const turn = this.charged(() => {
       this.steps += variables.length;
       return `${next}if((${control}=${list}[0])===void 0)break;${declared}${this.statements(body)}`;
     }, true);
+
     return `{${evaluate}for(;;){${turn}}}`;
   }
 
@@ -280,6 +288,7 @@ export class Generator {
     if (node.kind === 'global')
       return node.name === 'KEYS' || node.name === 'ARGV' ? undefined : this.globals.get(node.name);
     if (node.kind !== 'index' || node.object.kind !== 'global' || !isShortConstant(node.key)) return undefined;
+
     const library = this.known(node.object);
     const key = node.key.kind === 'constant' ? node.key.value : undefined;
     return library instanceof Table && library !== this.globals && typeof key === 'string'
@@ -322,12 +331,14 @@ export class Generator {
 
   private unary(operator: string, operand: Expression, line: number): string {
     if (operator === 'not') return `(!${this.test(operand)})`;
+
     const name = describe(operand);
     if (operator === '#') {
       // The length of an appended string is known without a copy.
       const code = this.value(operand);
       return `lengthOf(${operand.kind === 'local' ? `v${operand.variable.id}` : code},${this.site(line, name)})`;
     }
+
     if (operand.kind === 'constant' && typeof operand.value === 'number') return `(-${literal(operand.value)})`;
     return `negate(${this.value(operand)},0,${this.site(line, name, name)})`;
   }
@@ -337,9 +348,11 @@ export class Generator {
     const b = this.value(right);
     if (operator === 'and') return `(isTrue(t=${a})?${b}:t)`;
     if (operator === 'or') return `(isTrue(t=${a})?t:${b})`;
+
     if ((operator === '==' || operator === '~=') && (isShortConstant(left) || isShortConstant(right))) {
       return `(${a}${operator === '==' ? '===' : '!=='}${b})`;
     }
+
     const name = arithmetic.get(operator) ?? comparisons.get(operator);
     return `(${name}(${a},${b},${this.site(line, describe(left), describe(right))}))`;
   }
@@ -358,10 +371,12 @@ export class Generator {
     const isOpen = fields.at(-1)?.key === undefined && isMultiple(items.at(-1));
     const size = roundedSize(items.length - (isOpen ? 1 : 0));
     if (items.length === fields.length) return `newList([${this.spread(items)}],${size})`;
+
     const codes = fields.map(({ key, value, line }, at) => {
       if (key !== undefined) return `${this.site(line)},${this.value(key)},${this.value(value)}`;
       return `void 0,void 0,${isOpen && at === fields.length - 1 ? this.multiple(value) : this.value(value)}`;
     });
+
     return `newTable([${codes}],${size},${roundedSize(fields.length - items.length)})`;
   }
 }

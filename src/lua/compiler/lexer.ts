@@ -49,19 +49,23 @@ export class Lexer {
 
   next(): Token {
     if (++this.count > tokensMax) throw new SyntaxFailure(this.line, `chunk has more than ${tokensMax} tokens`);
+
     this.skipBlanks();
     const char = this.source[this.at];
     if (char === undefined) return this.token('<eof>');
+
     const word = this.take(name);
     if (word !== undefined) return this.token(keywords.has(word) ? word : '<name>', word);
     if (char === '"' || char === "'") return this.quoted(char);
     if (char === '[') return this.bracket();
+
     const digits = this.take(numeral);
     if (digits !== undefined) {
       const read = readNumber(digits);
       if (read?.[1] !== digits.length) this.fail('malformed number', digits);
       return this.token('<number>', digits, read[0]);
     }
+
     const code = char.charCodeAt(0);
     const text = this.take(symbol)!;
     return this.token(text, code < 32 || code === 127 ? `char(${code})` : text);
@@ -113,14 +117,17 @@ export class Lexer {
   private longText(opening: string, what: string): string {
     this.at++;
     this.takeLineBreak();
+
     const closing = `]${opening.slice(1)}]`;
     const end = this.source.indexOf(closing, this.at);
     const whole = this.source.slice(this.at, end < 0 ? undefined : end);
     const nested = opening === '[' ? whole.indexOf('[[') : -1;
+
     const text = (nested < 0 ? whole : whole.slice(0, nested)).replace(lineBreaks, () => {
       this.line++;
       return '\n';
     });
+
     if (nested >= 0) this.fail('nesting of [[...]] is deprecated', '[');
     if (end < 0) this.fail(`unfinished long ${what}`, '<eof>');
     this.at = end + closing.length;

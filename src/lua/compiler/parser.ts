@@ -137,6 +137,7 @@ class Parser {
       const owner = level === 0 ? 'main function' : `function at line ${line}`;
       throw new SyntaxFailure(this.token.line, `${owner} has more than ${localsMax} local variables`);
     }
+
     const variable = { id: this.variableCount++, name, level, isAppendedTo: false, isUsed: false, isCaptured: false };
     locals.push(variable);
     if (!this.visible.has(name)) this.visible.set(name, []);
@@ -221,6 +222,7 @@ class Parser {
       this.expect('then');
       branches.push([condition, this.block()]);
     } while (this.accept('elseif'));
+
     const otherwise = this.accept('else') ? this.block() : [];
     this.close('end', opening);
     return { kind: 'if', branches, otherwise };
@@ -244,9 +246,11 @@ class Parser {
     const names = this.list(() => this.name());
     const isNumeric = names.length === 1 && this.accept('=');
     if (!isNumeric && !this.accept('in')) this.fail(names.length === 1 ? "'=' or 'in' expected" : "'in' expected");
+
     const firstLine = this.token.line;
     const values = isNumeric ? this.range() : this.expressions();
     this.expect('do');
+
     const line = isNumeric ? this.lastLine : firstLine;
     const variables = names.map((name) => this.declare(name));
     const body = this.loopBody();
@@ -296,13 +300,16 @@ class Parser {
         else if (this.is('<name>')) parameters.push(this.declare(this.name()));
         else this.fail("<name> or '...' expected");
       }
+
       const arg = scope.isVararg ? this.declare('arg') : undefined;
       this.expect(')');
+
       const body = this.statements();
       this.close('end', { ...opening, type: 'function' });
       if (arg === undefined || !scope.usesVararg) {
         return { kind: 'function', parameters, isVararg: scope.isVararg, argTable: arg, body };
       }
+
       const nilArg: Statement = { kind: 'declare', variables: [arg], values: [] };
       return { kind: 'function', parameters, isVararg: true, argTable: undefined, body: [nilArg, ...body] };
     });
@@ -313,9 +320,11 @@ class Parser {
   private callOrAssignment(): Statement {
     const start = this.suffixed();
     if (start.kind === 'call') return start;
+
     const targets = [this.target(start)];
     if (this.accept(',')) targets.push(...this.list(() => this.target(this.suffixed())));
     this.expect('=');
+
     const assignment: Assignment = { kind: 'assign', targets, values: this.expressions(), line: this.lastLine };
     const appended = appendedVariable(assignment);
     if (appended !== undefined) appended.isAppendedTo = true;
@@ -403,6 +412,7 @@ class Parser {
     const { line, type } = this.token;
     if (!argumentStarts.has(type)) this.fail('function arguments expected');
     if (type !== '(') return { kind: 'call', callee, method, args: [this.operand()], line };
+
     if (line !== this.lastLine) this.fail('ambiguous syntax (function call x new statement)');
     const opening = this.advance();
     const args = this.is(')') ? [] : this.expressions();
@@ -421,6 +431,7 @@ class Parser {
       fields.push({ key, value: this.expression(), line: this.lastLine });
       if (!this.accept(',') && !this.accept(';')) break;
     }
+
     this.close('}', opening);
     return { kind: 'table', fields };
   }

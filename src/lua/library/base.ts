@@ -27,10 +27,12 @@ const newAddresses = (): Map<Value, number> => new Map();
 export function display(value: Value): Value {
   const handler = metamethod(value, '__tostring');
   if (handler !== undefined) return first(call(nativeSite, handler, value));
+
   allocate(32);
   if (value === undefined) return 'nil';
   if (value === jsonNull) return 'userdata: (nil)';
   if (typeof value !== 'object' && typeof value !== 'function') return toText(value) ?? String(value);
+
   const addresses = perRun(newAddresses);
   if (!addresses.has(value)) addresses.set(value, addresses.size + 1);
   return `${typeName(value)}: 0x${(addresses.get(value)! * 64).toString(16).padStart(12, '0')}`;
@@ -83,22 +85,28 @@ function error(...args: Value[]): never {
 function tonumber(...args: Value[]): Value {
   const base = intAt(args, 1, 10);
   if (base === 10) return toNumber(anyAt(args, 0));
+
   const text = untilZero(textAt(args, 0).slice(0, numeralBytesMax + 1));
   if (base < 2 || base > 36) failOnArgument(1, 'base out of range');
   if (text.length > numeralBytesMax) return undefined;
+
   charge(100 + text.length);
   let at = 0;
   while (isSpace(text.charCodeAt(at))) at++;
+
   const isNegative = text[at] === '-';
   if (isNegative || text[at] === '+') at++;
   if (base === 16 && /^0x[\da-f]/i.test(text.slice(at, at + 3))) at += 2;
+
   const start = at;
   let value = 0n;
   for (; Number.parseInt(text.charAt(at), 36) < base; at++) {
     charge(20);
     if (value < 2n ** 64n) value = value * BigInt(base) + BigInt(Number.parseInt(text[at]!, 36));
   }
+
   if (at === start) return undefined;
+
   while (isSpace(text.charCodeAt(at))) at++;
   if (at < text.length) return undefined;
   return value >= 2n ** 64n ? 2 ** 64 : Number(BigInt.asUintN(64, isNegative ? -value : value));
@@ -130,6 +138,7 @@ function unpack(...args: Value[]): Results {
   const from = intAt(args, 1, 1);
   const to = intAt(args, 2, table.length());
   if (to - from + 1 + args.length > valuesMax) fail('too many results to unpack');
+
   const values: Value[] = [];
   for (let at = from; at <= to; at++) values.push(table.get(at));
   charge(2 * values.length);
@@ -142,6 +151,7 @@ function setmetatable(...args: Value[]): Value {
   if (args.length < 2 || !(metatable === undefined || metatable instanceof Table)) {
     failOnArgument(1, 'nil or table expected');
   }
+
   if (metamethod(table, '__metatable') !== undefined) fail('cannot change a protected metatable');
   checkWritable(table, nativeSite);
   table.metatable = metatable;

@@ -38,6 +38,7 @@ function integer(directive: Directive, value: number): string {
   const radix = letter === 'o' ? 8 : letter === 'x' || letter === 'X' ? 16 : 10;
   let digits = whole === 0n ? '' : (whole < 0n ? -whole : whole).toString(radix);
   digits = digits.padStart(precision ?? 1, '0');
+
   let prefix = isSigned ? signOf(whole < 0n, flags) : '';
   if (flags.includes('#') && radix === 8 && digits[0] !== '0') digits = `0${digits}`;
   if (flags.includes('#') && radix === 16 && whole !== 0n) prefix = '0x';
@@ -89,12 +90,15 @@ export function format(...args: Value[]): string {
       from = at + 2;
       continue;
     }
+
     charge(80);
     if (++argument >= args.length) failOnArgument(argument, 'no value');
     directivePattern.lastIndex = at + 1;
+
     const [whole, flags = '', width, precision, letter = ''] = directivePattern.exec(template)!;
     if (flags.length > 5) fail('invalid format (repeated flags)');
     if (letter >= '0' && letter <= '9') fail('invalid format (width or precision too long)');
+
     const digits = precision === undefined ? undefined : Number(precision);
     addDirective(out, { flags, width: Number(width), precision: digits, letter }, args, argument);
     from = at + 1 + whole.length;

@@ -49,6 +49,7 @@ function load(...args: Value[]): Results {
     if (text === undefined) return [undefined, 'reader function must return a string'];
     source += text;
   }
+
   return loadText(source, name);
 }
 
@@ -64,6 +65,7 @@ function failOnGlobal(_: Value, key: Value): never {
 function createGlobals(): Table {
   const string = readonlyTableOf(stringLibrary);
   strings.metatable = readonlyTableOf({ __index: string });
+
   const redis = readonlyTableOf(redisLibrary);
   const coroutines = ['create', 'resume', 'status', 'wrap', 'yield'].map((name) => [
     name,

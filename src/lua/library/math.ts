@@ -27,6 +27,7 @@ const newGenerator = (): Rand48 => new Rand48().seed(run.seed);
 function random(...args: Value[]): number {
   const fraction = (perRun(newGenerator).next() % randomMax) / randomMax;
   if (args.length === 0) return fraction;
+
   if (args.length > 2) fail('wrong number of arguments');
   const low = args.length === 1 ? 1 : intAt(args, 0);
   const high = intAt(args, args.length - 1);

@@ -97,11 +97,13 @@ export class Matcher {
     for (let p = from; s >= 0; ) {
       charge(10);
       if (p >= pattern.length) return s;
+
       const char = pattern[p];
       if (char === '(')
         return pattern[p + 1] === ')' ? this.open(s, p + 2, positionOnly) : this.open(s, p + 1, unfinished);
       if (char === ')') return this.close(s, p + 1);
       if (char === '$' && p + 1 === pattern.length) return s === subject.length ? s : -1;
+
       const escaped = char === '%' ? pattern.charAt(p + 1) : '';
       if (escaped === 'b') {
         s = this.balanced(s, p + 2);
@@ -115,9 +117,11 @@ export class Matcher {
         const suffix = pattern[end];
         if (suffix === '*' || suffix === '+') return this.longest(s, p, end, suffix === '+' ? 1 : 0);
         if (suffix === '-') return this.shortest(s, p, end);
+
         const isMatch = this.isItemAt(s, p, end);
         const withItem = suffix === '?' && isMatch ? this.match(s + 1, end + 1) : -1;
         if (withItem >= 0) return withItem;
+
         if (suffix !== '?') s = isMatch ? s + 1 : -1;
         p = suffix === '?' ? end + 1 : end;
       }
@@ -129,12 +133,14 @@ export class Matcher {
     const { pattern } = this;
     if (pattern[p] === '%') return p + 1 < pattern.length ? p + 2 : fail("malformed pattern (ends with '%')");
     if (pattern[p] !== '[') return p + 1;
+
     let at = pattern[p + 1] === '^' ? p + 2 : p + 1;
     do {
       charge(1);
       if (at >= pattern.length) fail("malformed pattern (missing ']')");
       at += pattern[at] === '%' ? 2 : 1;
     } while (pattern[at] !== ']');
+
     return at + 1;
   }
 
@@ -157,6 +163,7 @@ export class Matcher {
         if (isInClass(code, pattern.charCodeAt(++at))) return isPositive;
         continue;
       }
+
       if (pattern[at + 1] === '-' && at + 2 < last) at += 2;
       if (low <= code && code <= pattern.charCodeAt(at)) return isPositive;
     }
@@ -202,12 +209,14 @@ export class Matcher {
     const { pattern, subject } = this;
     if (p + 1 >= pattern.length) fail('unbalanced pattern');
     if (subject[s] !== pattern[p]) return -1;
+
     for (let at = s + 1, open = 1; at < subject.length; at++) {
       charge(2);
       if (subject[at] === pattern[p + 1]) open--;
       else if (subject[at] === pattern[p]) open++;
       if (open === 0) return at + 1;
     }
+
     return -1;
   }
 

@@ -21,6 +21,7 @@ function refuse(message: string): never {
 /** Returns the words of a command, or an error table. */
 function wordsOf(args: Arguments): string[] | Table {
   if (args.length === 0) return errorTable('ERR Please specify at least one argument for this redis lib call');
+
   const words: string[] = [];
   let bytes = 0;
   for (const arg of args) {
@@ -29,6 +30,7 @@ function wordsOf(args: Arguments): string[] | Table {
     bytes += 8 + word.length;
     words.push(word);
   }
+
   allocate(bytes);
   charge(hostSteps);
   return words;
@@ -55,11 +57,13 @@ function log(...args: Value[]): Results {
   if (args.length < 2) refuse('redis.log() requires two arguments or more.');
   const level = Math.trunc(toNumber(args[0]) ?? refuse('First argument must be a number (log level).'));
   if (!(level >= 0 && level <= 3)) refuse('Invalid debug level.');
+
   const out = new TextBuilder();
   for (let at = 1; at < args.length; at++) {
     const text = toText(args[at]);
     if (text !== undefined) out.add(at === 1 ? text : ` ${text}`);
   }
+
   charge(hostSteps);
   run.host!.log(level + 0, out.text());
   poll();

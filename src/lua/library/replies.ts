@@ -86,10 +86,12 @@ export function replyOfValue(value: Value, protocol: 2 | 3, level = 0): Resp {
     const whole = toLong(value);
     return { kind: 'integer', value: Number.isSafeInteger(whole) ? whole : BigInt(whole) };
   }
+
   if (typeof value === 'boolean') {
     if (run.protocol === 3 && protocol === 3) return { kind: 'boolean', value };
     return value || run.protocol === 3 ? { kind: 'integer', value: Number(value) } : nil;
   }
+
   if (!(value instanceof Table)) return nil;
   return scalarReply(value, protocol) ?? collectionReply(value, protocol, level + 1);
 }
@@ -97,19 +99,25 @@ export function replyOfValue(value: Value, protocol: 2 | 3, level = 0): Resp {
 function scalarReply(table: Table, protocol: 2 | 3): Resp | undefined {
   const error = table.get('err');
   if (typeof error === 'string') return { kind: 'error', text: replyLine(untilZero(error)) };
+
   const status = table.get('ok');
   if (typeof status === 'string') return { kind: 'simple', text: replyLine(untilZero(status)) };
+
   const double = table.get('double');
   if (typeof double === 'number') {
     return { kind: protocol === 3 ? 'double' : 'bulk', text: Object.is(double, -0) ? '-0' : formatLossless(double) };
   }
+
   const big = table.get('big_number');
   if (typeof big === 'string') return { kind: protocol === 3 ? 'bigNumber' : 'bulk', text: replyLine(big) };
+
   const verbatim = table.get('verbatim_string');
   if (!(verbatim instanceof Table)) return undefined;
+
   const format = verbatim.get('format');
   const text = verbatim.get('string');
   if (typeof format !== 'string' || typeof text !== 'string') return undefined;
+
   allocate(text.length);
   return protocol === 3
     ? { kind: 'verbatim', format: untilZero(format.slice(0, 3)).padEnd(3), text }
@@ -128,8 +136,10 @@ function collectionReply(table: Table, protocol: 2 | 3, level: number): Resp {
     });
     return { kind: protocol === 3 ? kind : 'array', items };
   }
+
   for (let item = table.get(1); item !== undefined; item = table.get(items.length + 1)) {
     items.push(replyOfValue(item, protocol, level));
   }
+
   return { kind: 'array', items };
 }

@@ -33,6 +33,7 @@ function byte(...args: Value[]): Results {
   const from = Math.max(start, 1);
   const to = Math.min(positionAt(args, 2, text.length, start), text.length);
   if (from === to) return text.charCodeAt(from - 1);
+
   if (to - from + 1 + args.length > valuesMax) fail('stack overflow (string slice too long)');
   const codes: number[] = [];
   for (let at = from; at <= to; at++) codes.push(text.charCodeAt(at - 1));
@@ -86,8 +87,10 @@ function findPlain(text: string, needle: string, from: number): number {
     const piece = text.slice(at, at + pieceBytes + head.length);
     const offset = piece.indexOf(head);
     charge(8 + (offset < 0 ? piece.length : offset));
+
     const found = at + (offset < 0 ? pieceBytes : offset);
     if (found + needle.length > text.length) return -1;
+
     charge(needle.length >> 4);
     if (text.slice(found, found + needle.length) === needle) return found;
     at = found;
@@ -99,16 +102,19 @@ function search(args: Arguments, isFind: boolean): Results {
   const pattern = textAt(args, 1);
   const from = Math.min(Math.max(positionAt(args, 2, text.length, 1) - 1, 0), text.length);
   charge(pattern.length);
+
   if (isFind && (isTrue(args[3]) || !specials.test(untilZero(pattern)))) {
     const found = findPlain(text, pattern, from);
     return found < 0 ? undefined : [found + 1, found + pattern.length];
   }
+
   const matcher = new Matcher(text, pattern, true);
   for (let start = from; start <= (matcher.isAnchored ? from : text.length); start++) {
     const end = matcher.matchAt(start);
     if (end >= 0)
       return isFind ? [start + 1, end, ...matcher.captures(start, end, 0)] : matcher.captures(start, end, 1);
   }
+
   return undefined;
 }
 
@@ -117,6 +123,7 @@ function gmatch(...args: Value[]): Value {
   const matcher = new Matcher(text, textAt(args, 1), false);
   let from = 0;
   allocate(256);
+
   return () => {
     for (let start = from; start <= text.length; start++) {
       const end = matcher.matchAt(start);
@@ -133,6 +140,7 @@ function addExpanded(out: TextBuilder, template: string, matcher: Matcher, whole
     const at = template.indexOf('%', from);
     out.add(template.slice(from, at < 0 ? undefined : at));
     if (at < 0) return;
+
     const escaped = template[at + 1] ?? '\0';
     if (escaped < '0' || escaped > '9') out.add(escaped);
     else out.add(escaped === '0' ? whole : toText(matcher.capture(Number(escaped) - 1, start, start + whole.length))!);
@@ -154,9 +162,11 @@ function gsub(...args: Value[]): Results {
   const countMax = intAt(args, 3, text.length + 1);
   const source = args[2];
   const template = toText(source);
+
   if (template === undefined && typeof source !== 'function' && !(source instanceof Table)) {
     failOnArgument(2, 'string/function/table expected');
   }
+
   const out = new TextBuilder();
   let count = 0;
   let copied = 0;
@@ -172,6 +182,7 @@ function gsub(...args: Value[]): Results {
     start = Math.max(end, start + 1);
     if (matcher.isAnchored) break;
   }
+
   out.add(text.slice(copied));
   return [out.text(), count];
 }

@@ -15,6 +15,7 @@ function insert(...args: Value[]): Results {
   const table = tableAt(args, 0);
   const end = table.length() + 1;
   if (args.length !== 2 && args.length !== 3) fail("wrong number of arguments to 'insert'");
+
   const position = args.length === 2 ? end : intAt(args, 1);
   for (let at = end; at > position; at--) put(table, at, table.get(at - 1));
   put(table, position, args.at(-1));
@@ -26,6 +27,7 @@ function remove(...args: Value[]): Results {
   const end = table.length();
   const position = intAt(args, 1, end);
   if (position < 1 || position > end) return none;
+
   const removed = table.get(position);
   for (let at = position; at < end; at++) put(table, at, table.get(at + 1));
   put(table, end, undefined);
@@ -38,11 +40,13 @@ function concat(...args: Value[]): string {
   const from = intAt(args, 2, 1);
   const to = intAt(args, 3, table.length());
   const out = new TextBuilder();
+
   for (let at = from; at <= to; at++) {
     const value = table.get(at);
     out.add(toText(value) ?? fail(`invalid value (${typeName(value)}) at index ${at} in table for 'concat'`));
     if (at < to && separator !== '') out.add(separator);
   }
+
   return out.text();
 }
 
@@ -60,9 +64,11 @@ class Sorter {
     for (let low = from, high = to; low < high; ) {
       this.order(low, high);
       if (high - low === 1) return;
+
       const middle = (low + high) >>> 1;
       if (!this.order(low, middle)) this.order(middle, high);
       if (high - low === 2) return;
+
       const split = this.partition(low, middle, high);
       if (split - low < high - split) {
         this.sort(low, split - 1);
@@ -96,12 +102,14 @@ class Sorter {
   private partition(low: number, middle: number, high: number): number {
     const pivot = this.table.get(middle);
     this.swap(middle, high - 1);
+
     let up = low;
     for (let down = high - 1; ; this.swap(up, down)) {
       while (this.isBefore(this.table.get(++up), pivot)) if (up > high) fail('invalid order function for sorting');
       while (this.isBefore(pivot, this.table.get(--down))) if (down < low) fail('invalid order function for sorting');
       if (down < up) break;
     }
+
     this.swap(high - 1, up);
     return up;
   }

@@ -16,6 +16,7 @@ export function newList(items: Value[], size: number): Table {
 export function newTable(fields: readonly (Site | Results)[], size: number, hashKeys: number): Table {
   const table = new Table([], hashKeys);
   table.reserve(size);
+
   const pending: Value[] = [];
   let stored = 0;
   for (let at = 0; at <= fields.length; at += 3) {
@@ -30,6 +31,7 @@ export function newTable(fields: readonly (Site | Results)[], size: number, hash
     if (site === undefined) pending.push(...all(fields[at + 2] as Results));
     else rawSet(table, fields[at + 1] as Value, fields[at + 2] as Value, site);
   }
+
   return table;
 }
 

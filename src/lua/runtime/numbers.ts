@@ -15,8 +15,10 @@ export function readNumber(text: string): readonly [value: number, length: numbe
     const scale = mantissa === 0 ? 1 : 2 ** (Number(hex[3] ?? 0) - 4 * fraction.length);
     return [sign * mantissa * scale, hex[0].length];
   }
+
   const digits = decimal.exec(text)?.[0];
   if (digits !== undefined) return [Number(digits), digits.length];
+
   const word = special.exec(text)?.[0];
   return word === undefined ? undefined : [/nan/i.test(word) ? Number.NaN : sign * Infinity, word.length];
 }
@@ -28,6 +30,7 @@ export function isSpace(code: number): boolean {
 /** Converts a string to a number as Lua's arithmetic does. */
 export function parseNumber(text: string): number | undefined {
   if (text.length > numeralBytesMax) return undefined;
+
   charge(4 + text.length);
   let at = 0;
   let whole = 0;
@@ -36,11 +39,15 @@ export function parseNumber(text: string): number | undefined {
     if (digit < 0 || digit > 9) break;
     whole = whole * 10 + digit;
   }
+
   if (at > 0 && at === text.length) return whole;
+
   charge(50);
   for (at = 0; isSpace(text.charCodeAt(at)); ) at++;
+
   const read = readNumber(text.slice(at));
   if (read === undefined) return undefined;
+
   for (at += read[1]; isSpace(text.charCodeAt(at)); ) at++;
   return at === text.length || text[at] === '\0' ? read[0] : undefined;
 }
@@ -60,6 +67,7 @@ function scaledExactly(value: number, scale: number): string {
   let shift = 0;
   for (; !Number.isInteger(mantissa); shift += 16) mantissa *= 65536;
   charge(400 + 4 * (shift + Math.abs(scale)));
+
   const numerator = BigInt(mantissa) * 10n ** BigInt(Math.max(scale, 0));
   const denominator = (10n ** BigInt(Math.max(-scale, 0))) << BigInt(shift);
   const quotient = numerator / denominator;
@@ -75,6 +83,7 @@ function significant(value: number, count: number): readonly [digits: string, ex
     const digits = scaledExactly(value, count - 1 - Number(power));
     return [digits.slice(0, count), Number(power) + digits.length - count];
   }
+
   const [digits, exponent] = value.toExponential(count - 1).split('e') as [string, string];
   return [digits.replace('.', ''), Number(exponent)];
 }
@@ -88,6 +97,7 @@ function withPoint(digits: string, decimals: number, keepsPoint: boolean): strin
 /** Formats a finite value that is not negative like C's `%e`, `%f` or `%g`. `keepsPoint` is the flag `#`. */
 export function formatFloat(value: number, style: string, precision: number, keepsPoint = false): string {
   if (style === 'f') return withPoint(scaledExactly(value, precision), precision, keepsPoint);
+
   const count = style === 'e' ? precision + 1 : Math.max(precision, 1);
   const [digits, exponent] = significant(value, count);
   const isPlain = style === 'g' && exponent >= -4 && exponent < count;
@@ -104,7 +114,9 @@ export function formatNumber(value: number, precision = 14): string {
     const shortest = String(value);
     if (shortest.length <= precision) return shortest;
   }
+
   if (Number.isNaN(value)) return 'nan';
+
   const sign = isNegative(value) ? '-' : '';
   if (size === 0) return `${sign}0`;
   return sign + (size === Infinity ? 'inf' : formatFloat(size, 'g', precision));
@@ -115,8 +127,10 @@ export function formatLossless(value: number): string {
   charge(16);
   if (Number.isSafeInteger(value)) return String(value);
   if (!Number.isFinite(value)) return formatNumber(value);
+
   charge(150);
   if (Number.isInteger(value) && Math.abs(value) <= 2 ** 62) return String(BigInt(value));
+
   const scientific = value.toExponential();
   const [mantissa, power] = scientific.split('e') as [string, string];
   const digits = mantissa.replace(/\D/g, '');

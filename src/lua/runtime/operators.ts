@@ -31,11 +31,14 @@ export function call(site: Site, callee: Value, ...args: Value[]): Results {
     if (typeof handler !== 'function') failOnType('call', callee, site.left, site);
     return call(site, handler, callee, ...args);
   }
+
   const depth = run.depth;
   if (depth >= callDepthMax || args.length > valuesMax + 255) throw tooDeep();
+
   charge(6 + args.length);
   run.sites[depth] = site;
   run.depth = depth + 1;
+
   let results = callee(...args);
   while (results === deferred) {
     const [next, ...rest] = deferred.splice(0) as [LuaFunction, ...Value[]];
@@ -43,6 +46,7 @@ export function call(site: Site, callee: Value, ...args: Value[]): Results {
     run.sites[depth] = deferredSite;
     results = next(...rest);
   }
+
   run.depth = depth;
   return results;
 }
@@ -73,6 +77,7 @@ function inheritedIndex(object: Value, key: Value, site: Site): Value {
       const value = current.get(key);
       if (value !== undefined || handler === undefined) return value;
     } else if (handler === undefined) failOnType('index', current, link === 0 ? site.left : '', site);
+
     if (typeof handler === 'function') return first(call(site, handler, current, key));
     current = handler;
   }
@@ -103,6 +108,7 @@ export function setIndex(object: Value, key: Value, value: Value, site: Site): v
       rawSet(current, key, value, site);
       return;
     }
+
     charge(6);
     checkWritable(current, site);
     checkKey(key, site);
@@ -110,6 +116,7 @@ export function setIndex(object: Value, key: Value, value: Value, site: Site): v
       call(site, handler, current, key, value);
       return;
     }
+
     current = handler;
   }
   fail('loop in settable', site);
@@ -121,8 +128,10 @@ function arithmetic(a: Value, b: Value, site: Site, event: string, operator: Ope
   const x = toNumber(a);
   const y = toNumber(b);
   if (x !== undefined && y !== undefined) return operator(x, y, site);
+
   const handler = metamethod(a, event) ?? metamethod(b, event);
   if (handler !== undefined) return first(call(site, handler, a, b));
+
   if (x === undefined) failOnType('perform arithmetic on', a, site.left, site);
   failOnType('perform arithmetic on', b, site.right, site);
 }
@@ -172,8 +181,10 @@ export function concat(a: Value, b: Value, site: Site): Value {
     allocateString(x.length + y.length);
     return x + y;
   }
+
   const handler = metamethod(a, '__concat') ?? metamethod(b, '__concat');
   if (handler !== undefined) return first(call(site, handler, settle(a), settle(b)));
+
   if (x === undefined) failOnType('concatenate', a, site.left, site);
   failOnType('concatenate', b, site.right, site);
 }

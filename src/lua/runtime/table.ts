@@ -78,12 +78,14 @@ export class Table {
         if (high >= 2 ** 30) return this.firstGap() - 1;
       }
     }
+
     charge(4);
     while (high - low > 1) {
       const middle = (low + high) >>> 1;
       if (this.get(middle) === undefined) high = middle;
       else low = middle;
     }
+
     return low;
   }
 
@@ -130,9 +132,11 @@ export class Table {
   private slotOf(key: Value): number {
     const { keys } = this;
     if (keys.length === 0) return -1;
+
     if (typeof key !== 'string') charge(8);
     else if (key.length > 64) charge((key.length >> 4) * (key.length > hashedBytesMax ? keys.length : 1));
     if (this.slots !== undefined) return this.slots.get(key) ?? -1;
+
     for (let slot = 0; slot < keys.length; slot++) if (keys[slot] === key) return slot;
     return -1;
   }
@@ -143,6 +147,7 @@ export class Table {
       this.values = [value];
       return;
     }
+
     this.slots?.set(key, this.keys.length);
     this.keys.push(key);
     this.values.push(value);
@@ -162,11 +167,13 @@ export class Table {
       while (countByLog.length <= log) countByLog.push(0);
       countByLog[log]!++;
     };
+
     charge(30);
     const { array, keys, values } = this;
     for (let at = 0; at < array.length; at++, charge(1)) if (array[at] !== undefined) count(at + 1);
     for (let slot = 0; slot < keys.length; slot++, charge(1)) if (values[slot] !== undefined) count(keys[slot]);
     count(newKey);
+
     let size = 0;
     let inArray = 0;
     for (let log = 0, sum = 0; log < countByLog.length; log++) {
@@ -175,6 +182,7 @@ export class Table {
       size = 1 << log;
       inArray = sum;
     }
+
     this.capacity = capacityFor(total - inArray);
     this.resize(size);
   }
@@ -183,18 +191,23 @@ export class Table {
     const { array, keys, values } = this;
     allocate(slotBytes * Math.max(size - array.length, 0));
     for (; array.length < size; charge(1)) array.push(undefined);
+
     const cut = array.length > size ? array.splice(size) : noEntries;
     charge(keys.length);
+
     const stays = (key: Value, slot: number): boolean => values[slot] !== undefined && !(isIndex(key) && key <= size);
     if (cut.length === 0 && keys.every(stays)) return;
+
     this.keys = this.values = noEntries;
     this.slots = undefined;
+
     const move = (key: Value, value: Value): void => {
       if (value === undefined) return;
       charge(16);
       if (isIndex(key) && key <= size) array[key - 1] = value;
       else if (this.slotOf(key) < 0) this.append(key, value);
     };
+
     for (let offset = 0; offset < cut.length; offset++) move(size + offset + 1, cut[offset]);
     for (let slot = 0; slot < keys.length; slot++) move(keys[slot], values[slot]);
   }

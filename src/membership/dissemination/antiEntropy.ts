@@ -55,8 +55,10 @@ export class AntiEntropy {
       if (message.number > this.#table.number) this.#effects.outnumbered(message.number);
       return;
     }
+
     if (message.kind === 'sections')
       return this.#tellDifference(from, this.#some(digests.different(message.digests)), false);
+
     // The reply contains what was known before the message: the other peer already knows what it has just sent.
     if (!message.isReply) this.#tellDifference(from, message.sections, true);
     this.#effects.learn(message.news);

@@ -55,6 +55,7 @@ export class Gossip {
     const known = this.#facts.get(fact.topic)?.fact;
     if (known !== undefined ? known.version >= fact.version : this.#facts.size >= hintsMax) return false;
     if (fact.bytes.length > hintBytesMax) return false;
+
     const place = hashOf(fact.topic);
     if (known !== undefined) this.#table.digests.xor(place, known.version);
     this.#table.digests.xor(place, fact.version);
@@ -114,6 +115,7 @@ export class Gossip {
   within(wanted: ReadonlySet<number>): News {
     const facts: Fact[] = [];
     for (const { fact, section } of this.#facts.values()) if (wanted.has(section)) facts.push(fact);
+
     const peers = this.#table.within(wanted);
     // A peer that learns of one removed peer must learn of all that were removed with it, so that they disappear
     // together there too.

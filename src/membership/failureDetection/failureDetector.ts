@@ -155,11 +155,13 @@ export class FailureDetector {
     const now = this.#now();
     const gap = now - this.#lastTickMs;
     this.#lastTickMs = now;
+
     // This peer was paused and received nothing: it must not blame its subjects for that silence.
     if (gap > probeEveryMs * lateTicks) this.#forgive();
     this.#refresh();
     for (const observedPeer of this.#observedPeers.values())
       if (observedPeer.silentSinceMs !== undefined) this.#pursue(observedPeer, now);
+
     const next = this.#nextInTurn(now);
     if (next !== undefined) this.#probe(next);
   }
@@ -168,23 +170,28 @@ export class FailureDetector {
   #refresh(): void {
     const now = this.#now();
     if (now - this.#refreshedMs < this.#table.size * rearrangeMsPerPeer) return;
+
     const probesAll = this.#isOutage();
     if (this.#changes === this.#table.changes && probesAll === this.#probesAll) return;
+
     this.#changes = this.#table.changes;
     this.#refreshedMs = now;
     this.#probesAll = probesAll;
     this.#assigned = this.#observerRings.subjects();
+
     const generations = this.#subjects();
     for (const observedPeer of this.#observedPeers.values()) {
       if (generations.has(observedPeer.generation)) continue;
       this.#observedPeers.delete(observedPeer.generation);
       if (observedPeer.probe !== undefined) this.#end(observedPeer.probe);
     }
+
     for (const generation of generations) {
       if (this.#observedPeers.has(generation)) continue;
       this.#observedPeers.set(generation, new ObservedPeer(generation));
       if (!this.#assigned.has(generation)) this.probeNow(generation);
     }
+
     this.#round = this.#round.filter(({ generation }) => generations.has(generation));
   }
 
@@ -221,6 +228,7 @@ export class FailureDetector {
       .filter((observer) => observer !== this.#table.self.generation);
     const needed = Math.min(confirmations, others.length);
     if (needed === 0) return suspicionMsMin;
+
     // A suspected observer will not report anything, so it counts as confirming: an isolated peer need not wait for the
     // others.
     const confirms = (observer: number): boolean =>
@@ -237,8 +245,10 @@ export class FailureDetector {
         .sort((a, b) => a.order - b.order)
         .map(({ edge: observedPeer }) => observedPeer);
     }
+
     const next = this.#round.at(-1);
     if (next === undefined || now - next.probedMs < edgeEveryMs) return undefined;
+
     this.#round.pop();
     return next.probe === undefined && this.#observedPeers.get(next.generation) === next ? next : undefined;
   }
@@ -246,6 +256,7 @@ export class FailureDetector {
   #probe(observedPeer: ObservedPeer): void {
     const target = this.#table.byGeneration(observedPeer.generation);
     if (target === undefined) return;
+
     const sequence = this.#next();
     const patience = this.#after(observedPeer.timeoutMs * this.#health.multiplier, () => this.#askOthers(sequence));
     const now = this.#now();
@@ -265,8 +276,10 @@ export class FailureDetector {
     const probe = this.#probes.get(sequence);
     const target = probe && this.#table.byGeneration(probe.observedPeer.generation);
     if (probe === undefined || target === undefined) return;
+
     probe.wasMissed = true;
     probe.observedPeer.missed();
+
     const helpers = this.#table
       .others()
       .filter(({ generation }) => generation !== target.generation && !this.#table.isDoubted(generation));
@@ -274,9 +287,11 @@ export class FailureDetector {
       const [helper] = helpers.splice(Math.floor(this.#world.entropy.fraction() * helpers.length), 1);
       this.#effects.send(helper!.address, { kind: 'pingFor', sequence, target: target.generation });
     }
+
     if (probe.awaited === 0) this.#health.worsen();
     // The suspected peer is told first, so that it can refute.
     this.#ping(target, sequence, true);
+
     const timeoutMs = Math.max(probe.observedPeer.timeoutMs, nackMs + nackSlackMs) * this.#health.multiplier;
     probe.patience = this.#after(timeoutMs, () => this.#giveUp(sequence));
   }
@@ -302,9 +317,11 @@ export class FailureDetector {
       this.#observedPeers.get(observedPeer.generation) !== observedPeer
     )
       return;
+
     if (this.#health.isGood) observedPeer.judgeLosses();
     const { generation: self } = this.#table.self;
     if (!this.#assigned.has(observedPeer.generation)) return;
+
     if (this.#reports.say(observedPeer.generation, peer.revision, self, observedPeer.finding))
       this.#effects.reported(observedPeer.generation);
   }

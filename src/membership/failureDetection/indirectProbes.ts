@@ -36,13 +36,16 @@ export class IndirectProbes {
   probe(asker: Address, sequence: number, generation: number): void {
     const target = this.#table.byGeneration(generation);
     if (target === undefined) return this.#effects.send(asker, { kind: 'vouch', sequence, isThere: false });
+
     const own = this.#effects.next();
     const favour: Favour = { asker, sequence, nack: undefined };
     const nack = (): void => this.#effects.send(asker, { kind: 'vouch', sequence, isThere: false });
     favour.nack = this.#world.timer.after(nackMs, this.#effects.ref(nack));
     this.#open.set(own, favour);
+
     const forget = this.#effects.ref(() => void this.#open.delete(own));
     this.#world.timer.after(patienceMsMax, forget);
+
     const from = this.#table.self.generation;
     this.#effects.send(target.address, { kind: 'ping', sequence: own, from, target: generation, isDoubted: false });
   }

@@ -111,6 +111,7 @@ export class ObservedPeer {
       this.#isLossy = failures > failuresUp;
       return;
     }
+
     const { count } = this.#helped;
     const helpersFail = count >= helperSamplesMin && this.#helped.failures >= count * helpersFailed;
     this.#isLossy = failures >= failuresDown && this.#direct.isBroken && helpersFail;

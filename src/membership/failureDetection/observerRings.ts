@@ -36,6 +36,7 @@ export class ObserverRings {
     this.#refresh();
     const known = this.#observers.get(generation);
     if (known !== undefined) return known;
+
     const peer = this.#table.byGeneration(generation);
     const found = peer === undefined ? [] : this.#neighbours(peer, 1);
     this.#observers.set(generation, found);
@@ -69,6 +70,7 @@ export class ObserverRings {
       nearest = distance;
       found = this.#present[i]!.generation;
     }
+
     return found;
   }
 }

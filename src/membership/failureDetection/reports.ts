@@ -51,10 +51,13 @@ export class Reports {
     const said = this.#found.get(generation);
     const known = said !== undefined && said.revision >= revision ? said : undefined;
     if (known === undefined && finding === isThere) return this.clearOlder(generation, revision);
+
     const before = known?.changes.get(observer) ?? 0;
     if (before % kinds === finding) return false;
+
     const count = before + ((finding - (before % kinds) + kinds) % kinds);
     assert(count > before, 'MEM-7: an observer says something new with an old number');
+
     const changes = new Map(known?.changes).set(observer, count);
     this.#put(generation, { revision: known?.revision ?? revision, changes });
     return true;
@@ -64,6 +67,7 @@ export class Reports {
   merge({ generation, revision, words }: Report): boolean {
     const known = this.#found.get(generation);
     if (known !== undefined && known.revision > revision) return false;
+
     const isSame = known !== undefined && known.revision === revision;
     const changes = new Map(isSame ? known.changes : undefined);
     let isNew = false;
@@ -72,6 +76,7 @@ export class Reports {
       changes.set(observer, count);
       isNew = true;
     }
+
     if (isNew) this.#put(generation, { revision, changes });
     return isNew;
   }

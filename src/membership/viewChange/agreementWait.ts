@@ -23,6 +23,7 @@ export class AgreementWait {
       if (!this.#suspicions.has(generation))
         this.#suspicions.set(generation, { sinceMs: nowMs, changes, lostSinceMs: undefined });
     }
+
     const starts = [...this.#suspicions.values()].map(({ sinceMs }) => sinceMs);
     const areApart = Math.max(...starts) - Math.min(...starts) > togetherMs;
     const overdue = lost.filter((generation) => {
@@ -31,6 +32,7 @@ export class AgreementWait {
       const isChurn = areApart || suspicion.changes !== changes;
       return nowMs - suspicion.lostSinceMs >= (isChurn ? agreementInChurnMs : agreementMs);
     });
+
     return overdue.length > 0;
   }
 }

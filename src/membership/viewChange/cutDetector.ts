@@ -64,12 +64,15 @@ export class CutDetector {
     const inDoubt = new Set(subjects.filter((generation) => this.#count(generation, sure, none).doubts >= this.#low));
     const going = this.#beyondMark([...inDoubt], sure, new Set([...inDoubt, ...sure]));
     for (const generation of sure) going.add(generation);
+
     const open = [...inDoubt].filter((generation) => !going.has(generation));
     for (const generation of this.#openSinceMs.keys())
       if (!open.includes(generation)) this.#openSinceMs.delete(generation);
     for (const generation of open) if (!this.#openSinceMs.has(generation)) this.#openSinceMs.set(generation, nowMs);
+
     const stuck = open.filter((generation) => nowMs - this.#openSinceMs.get(generation)! >= reinforceMs);
     assert(!going.has(this.#table.self.generation), 'MEM-8: a peer counts itself as gone');
+
     const mute = new Set([...inDoubt, ...sure, ...this.#ownProbes.unresponsive.filter((one) => this.#isJudged(one))]);
     const lost = [...mute].filter((generation) => going.has(generation) || this.#isLost(generation, sure, mute));
     return { generations: [...going].sort((a, b) => a - b), isOpen: open.length > stuck.length, stuck, lost };
@@ -116,6 +119,7 @@ export class CutDetector {
       if (said !== isThere || isImplied) count.doubts++;
       if (said === isGone || isImplied) count.gone++;
     }
+
     return count;
   }
 }

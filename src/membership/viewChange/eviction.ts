@@ -77,10 +77,13 @@ export class Eviction {
     const now = this.#world.clock.monotonicMs();
     const { generations } = this.#reports;
     for (const generation of [...generations, ...this.#table.doubtedGenerations]) this.#showDoubts(generation);
+
     const cut = this.#detector.detect(now);
     for (const generation of cut.stuck) this.#effects.reinforce(generation);
+
     const buried = this.#table.buriedBefore(now - buriedMs);
     this.#settle(cut.isOpen ? [] : cut.generations, buried, now);
+
     const isOverdue = this.#wait.isOver(cut.lost, this.#table.doubtedGenerations, this.#table.changes, now);
     if (isOverdue) for (const generation of cut.lost) this.#bury(generation, now);
     if (generations.length > 0 || cut.lost.length > 0 || this.#table.hasGraves) this.#tickSoon();
@@ -92,10 +95,12 @@ export class Eviction {
     const isStable = wanted.join() === this.#last;
     this.#last = wanted.join();
     if (!isStable || wanted.length === 0) return;
+
     if (!this.#isQuorate(wanted)) {
       for (const generation of generations) this.#bury(generation, now);
       return;
     }
+
     // Peers that are present only by their own announcement are marked dead locally. There is no vote on them.
     const electors = new Set(this.#table.electors());
     const voted = wanted.filter((generation) => electors.has(generation));

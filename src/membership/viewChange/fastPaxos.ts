@@ -56,6 +56,7 @@ export class FastPaxos {
     const instance = this.#current();
     const { electors } = instance;
     if (instance.accepted !== undefined || instance.promised.round > 0) return;
+
     const areElectors = generations.every((generation) => electors.includes(generation));
     assert(areElectors && generations.length > 0, 'MEM-5: a vote to cut out peers that are not in the view');
     instance.accepted = { ballot: fast, generations };
@@ -63,6 +64,7 @@ export class FastPaxos {
     instance.tallies.vote(generations, electors.indexOf(this.#table.self.generation));
     this.#passOn(instance);
     if (this.#countVotes(instance)) return;
+
     const here = this.#here(instance);
     const waitMs = here.length >= fastQuorum(electors.length) ? fastRoundMs : 0;
     const rank = here.indexOf(this.#table.self.generation);
@@ -101,6 +103,7 @@ export class FastPaxos {
   #current(): Instance {
     const { electorate } = this.#table;
     if (this.#open !== undefined && isSameElectorate(this.#open.electorate, electorate)) return this.#open;
+
     for (const timer of this.#open?.timers ?? []) timer.cancel();
     const electors = this.#table.electors();
     const tallies = new Tallies(electors.length);
@@ -131,6 +134,7 @@ export class FastPaxos {
       .filter(({ generation }) => generation !== self.generation && !this.#table.isDoubted(generation));
     const message = { kind: 'votes', electorate, tallies: tallies.all } as const;
     const count = electors.length <= tellAllMax ? others.length : voteFanOut;
+
     for (let i = 0; i < count && others.length > 0; i++) {
       const [peer] = others.splice(Math.floor(this.#world.entropy.fraction() * others.length), 1);
       this.#effects.sendTo(peer!.generation, message);
@@ -161,9 +165,11 @@ export class FastPaxos {
     // The peer to remove is back. The old vote would otherwise stay, and remove the peer at once when it is next
     // suspected.
     if (isOld && !this.#effects.mayCut(generations)) return this.#effects.startAnew();
+
     const ballot = { round: promised.round + 1, coordinator: this.#table.self.generation };
     instance.fastPaxosRound = new FastPaxosRound(ballot, electors.length, generations);
     for (const generation of electors) this.#effects.sendTo(generation, { kind: 'prepare', electorate, ballot });
+
     const pauseMs = fastRoundMs * (1 + this.#world.entropy.fraction());
     this.#after(instance, pauseMs, () => this.#coordinate(instance, generations));
   }

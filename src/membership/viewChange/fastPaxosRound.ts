@@ -56,12 +56,14 @@ export class FastPaxosRound {
     const votes = [...this.#promises.values()].filter((vote) => vote !== undefined);
     const rounds = votes.filter(({ ballot }) => ballot.round > 0).sort((a, b) => compareBallots(b.ballot, a.ballot));
     if (rounds[0] !== undefined) return rounds[0].generations;
+
     const counts = new Map<string, { readonly generations: readonly number[]; count: number }>();
     for (const { generations } of votes) {
       const known = counts.get(generations.join());
       if (known === undefined) counts.set(generations.join(), { generations, count: 1 });
       else known.count++;
     }
+
     const [first, second] = [...counts.values()].sort((a, b) => b.count - a.count);
     const unheard = this.#electors - this.#promises.size;
     const mayHaveWon = (count = 0): boolean => count + unheard >= fastQuorum(this.#electors);

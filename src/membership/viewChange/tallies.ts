@@ -28,12 +28,14 @@ export class Tallies {
   /** Merges the votes that another peer knows. Returns true if one of them is new. */
   add({ generations, voters }: Tally): boolean {
     if (voters.length !== this.#bytes) return false;
+
     const known = this.#of(generations);
     let isNew = false;
     for (let i = 0; known !== undefined && i < voters.length; i++) {
       if ((voters[i]! & ~known[i]!) !== 0) isNew = true;
       known[i]! |= voters[i]!;
     }
+
     return isNew;
   }
 

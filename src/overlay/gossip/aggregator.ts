@@ -59,22 +59,27 @@ class Averager {
   constructor(context: Context<typeof ports.provides, typeof ports.requires>, init: AggregatorInit) {
     this.#context = context;
     this.#init = init;
+
     const begin = (): ReturnType<typeof massOf> => massOf(this.#loadSample);
     this.#average = new Average(begin, (epoch, mass, isSettled) => {
       context.provides.aggregates.emit.estimated(estimateOf(epoch, mass, isSettled));
     });
+
     this.#changed = init.show?.(this.#average);
     const { provides, requires } = context;
     provides.aggregates.on.report((loadSample) => {
       this.#loadSample = loadSample;
     });
+
     requires.sampling.on.sampled(({ peers }) => {
       this.#partners = peers;
     });
+
     requires.network.on.received(({ from, message }) => {
       this.#receive(from, message);
       this.#changed?.('message');
     });
+
     this.#start();
   }
 

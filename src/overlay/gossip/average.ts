@@ -95,6 +95,7 @@ export class Average implements AverageView {
     this.#question = undefined;
     this.#answers.clear();
     this.#quietExchanges = 0;
+
     // One silent partner is tried again in each epoch, so that parts of the system that were separated mix again.
     const [longest] = this.#silent;
     if (longest !== undefined) this.#silent.delete(longest);
@@ -111,9 +112,11 @@ export class Average implements AverageView {
   nextCycle(): { readonly with: Address; readonly message: Ask } | undefined {
     this.#cycle++;
     if (this.#epoch > 0 && this.#cycle >= epochCycles) this.begin(this.#epoch + 1);
+
     const question = this.#question;
     if (question === undefined) return undefined;
     if (++question.tries <= answerTriesMax) return question;
+
     // The partner is gone, and with it the values that it held.
     this.#question = undefined;
     this.#silent.add(question.with);
@@ -141,12 +144,16 @@ export class Average implements AverageView {
   answer(from: Address, { epoch, nonce, mass }: Ask): Answer | Refusal {
     this.#silent.delete(from);
     this.#hearOf(epoch);
+
     const refusal: Refusal = { kind: 'refused', epoch: this.#epoch, nonce };
     if (epoch < this.#epoch || this.#mass === undefined) return refusal;
+
     const last = this.#answers.get(from);
     if (last?.nonce === nonce) return last;
+
     // An older question that was answered long ago and arrived again.
     if (last !== undefined && last.nonce > nonce) return refusal;
+
     const said = this.#question !== undefined ? refusal : { kind: 'averaged' as const, epoch, nonce, mass: this.#mass };
     this.#remember(from, said);
     if (said.kind === 'averaged') this.#hold(meanOf(this.#mass, mass));

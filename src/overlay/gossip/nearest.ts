@@ -46,6 +46,7 @@ export class Nearest {
       if (one.contact.id !== this.#self.id && (known === undefined || one.age < known.age))
         all.set(one.contact.id, one);
     }
+
     this.#all = nearTo(this.#self.id, [...all.values()]);
     return this.#all.some(({ contact }) => !before.has(contact.id));
   }

@@ -55,16 +55,19 @@ class Survey {
     this.#context = context;
     this.#world = world;
     this.#own = somewhere(world.entropy);
+
     const { sampling, network } = context.requires;
     sampling.on.sampled(({ peers }) => {
       this.#partners = peers;
     });
+
     network.on.received(({ from, message }) => this.#receive(from, message));
     const pauseMs = everyMs ?? measureEveryMs;
     const tick = context.ref(() => {
       this.#begin();
       world.timer.after(pauseMs, tick);
     });
+
     context.onStart(() => void world.timer.after(world.entropy.fraction() * pauseMs, tick));
   }
 
@@ -73,8 +76,10 @@ class Survey {
     // would never be measured.
     const isUnderWay = this.#measure !== undefined && this.#nowMs - this.#measure.sentMs < roundTripMsMax;
     if (isUnderWay) return;
+
     const partner = this.#partners[Math.floor(this.#world.entropy.fraction() * this.#partners.length)];
     if (partner === undefined) return;
+
     this.#measure = {
       with: partner.address,
       sequence: 0,
@@ -98,13 +103,17 @@ class Survey {
     if (message.kind === 'ping') {
       return this.#send(from, { kind: 'pong', sequence: message.sequence, coordinate, error });
     }
+
     const measure = this.#measure;
     if (measure?.sequence !== message.sequence || measure.with !== from) return;
+
     measure.leastMs = Math.min(measure.leastMs, this.#nowMs - measure.sentMs);
     if (measure.left > 0) return this.#ping(measure);
+
     this.#measure = undefined;
     // A clock that stopped measures nothing, and a round trip of seconds measures a queue rather than the distance.
     if (measure.leastMs <= 0 || measure.leastMs > roundTripMsMax) return;
+
     this.#own = located(this.#own, message, measure.leastMs, this.#world.entropy);
     this.#context.provides.distances.emit.located(this.#own);
   }

@@ -61,11 +61,13 @@ export class Sample {
       const { address } = one.contact;
       const known = all.get(address);
       if (address === this.#self.address || (known !== undefined && known.age <= one.age)) continue;
+
       if (known === undefined && all.size >= samplePeersMax) {
         const place = yielding.pop();
         if (place === undefined) continue;
         all.delete(place);
       }
+
       all.set(address, one);
     }
     this.#all = [...all.values()];

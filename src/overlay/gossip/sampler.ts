@@ -51,15 +51,18 @@ class Shuffler {
   constructor(context: Context<typeof ports.provides, typeof ports.requires>, init: SamplerInit) {
     this.#context = context;
     this.#sample = new Sample(init.self, init.world.entropy);
+
     const { provides, requires } = context;
     provides.sampling.on.introduce(({ peers }) => this.#introduce(peers));
     requires.network.on.received(({ from, message }) => this.#receive(from, message));
     requires.links.on.down(({ address }) => this.#sample.forget({ address, id: '' }));
+
     const everyMs = init.everyMs ?? shuffleEveryMs;
     const tick = context.ref(() => {
       this.#shuffle();
       init.world.timer.after(everyMs, tick);
     });
+
     // Peers that started together should not exchange at the same time.
     context.onStart(() => void init.world.timer.after(init.world.entropy.fraction() * everyMs, tick));
   }

@@ -51,28 +51,35 @@ class Approach {
     this.#context = context;
     this.#init = init;
     this.#nearest = new Nearest(init.self);
+
     const { sampling, network, links } = context.requires;
     sampling.on.sampled(({ peers }) => {
       this.#sample = peers.map((contact) => ({ contact, age: 1 }));
     });
+
     network.on.received(({ from, message }) => this.#receive(from, message));
     links.on.down((gone) => this.#nearest.forget(gone));
+
     const everyMs = init.everyMs ?? approachEveryMs;
     const tick = context.ref(() => {
       this.#round();
       init.world.timer.after(everyMs, tick);
     });
+
     context.onStart(() => void init.world.timer.after(init.world.entropy.fraction() * everyMs, tick));
   }
 
   #round(): void {
     if (this.#quietRounds > approachQuietRounds) return;
+
     this.#nearest.grow();
     const partner = this.#partner();
     if (partner === undefined) return;
+
     const { id: place } = this.#init.self;
     this.#send(partner.address, { kind: 'approach', place, some: this.#nearest.around(partner.id, this.#sample) });
     if (++this.#quietRounds !== approachQuietRounds) return;
+
     const { before, behind } = this.#nearest;
     this.#context.provides.approaches.emit.arrived({ before, behind });
   }

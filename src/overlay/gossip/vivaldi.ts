@@ -33,6 +33,7 @@ export function located(own: Located, other: Located, measuredMs: number, entrop
   const foretoldMs = roundTripMs(coordinate, other.coordinate);
   const wrong = Math.min(1, Math.abs(foretoldMs - measuredMs) / measuredMs);
   const follow = coordinateGain * weight;
+
   // An accurate coordinate moves little, because it would only follow the noise of the network.
   const gain = Math.min(coordinateGain, Math.max(coordinateGainLeast, error)) * weight;
   const pushMs = Math.max(-pullMsMax, Math.min(pullMsMax, gain * (measuredMs - foretoldMs)));
@@ -65,6 +66,7 @@ function direction(own: Coordinate, other: Coordinate, entropy: Entropy): readon
   const dy = own.y - other.y;
   const dz = own.z - other.z;
   if (dx !== 0 || dy !== 0 || dz !== 0) return [dx, dy, dz];
+
   const angle = 2 * Math.PI * entropy.fraction();
   const up = 2 * entropy.fraction() - 1;
   const flat = Math.sqrt(1 - up * up);

@@ -43,6 +43,7 @@ function errandsAhead(surroundings: Surroundings, delegatedRange: DelegatedRange
   const delegations: Delegation[] = [];
   let { isLimitTold } = delegatedRange;
   let limit = end;
+
   for (let i = known.length - 1; i >= 0; i--) {
     const to = known[i]!;
     const before = known[i - 1] ?? self;
@@ -54,6 +55,7 @@ function errandsAhead(surroundings: Surroundings, delegatedRange: DelegatedRange
     limit = to.id;
     isLimitTold = isAcknowledged;
   }
+
   return isLimitTold ? delegations : [...delegations, ...lastErrand(surroundings, common(ahead, arc(self.id, limit)))];
 }
 
@@ -71,6 +73,7 @@ function errandsBack(surroundings: Surroundings, { keys, limit }: DelegatedRange
   const { place, branch } = surroundings;
   const { self, predecessor } = place;
   if (predecessor === undefined || (branch.length === 0 && limit !== undefined)) return [];
+
   const hanging = [...branch, predecessor].sort((a, b) => (isBetween(self.id, a.id, b.id) ? -1 : 1));
   const before = limit === undefined || limit === self.id ? keys : common(keys, arc(limit, self.id));
   const behind = without(before, heldBy(surroundings));

@@ -10,9 +10,11 @@ export const allKeys: KeySet = [fullRange];
 /** The keys of the ring clockwise from `after` (excluded) to `upTo` (included); all keys if both are equal. */
 export function arc(after: Key, upTo: Key): KeySet {
   if (after === upTo) return allKeys;
+
   const from = keyAfter(after);
   const to = keyAfter(upTo);
   if (after < upTo) return [{ from, to }];
+
   return [
     { from: lowestKey, to },
     { from, to: undefined },

@@ -97,6 +97,7 @@ class Peer {
   constructor(context: Means, init: MulticastPeerInit) {
     this.#context = context;
     this.#init = init;
+
     // After a restart a peer must not reuse the numbers of its previous generation.
     this.#lastNumber = Math.floor(init.world.entropy.fraction() * 2 ** 32);
     const { provides, requires } = context;
@@ -182,11 +183,13 @@ class Peer {
 
   #deliver({ id, topic, payload, depth }: Delivery, keys: KeySet, answerCollector: AnswerCollector | undefined): void {
     if (keys.length === 0) return answerCollector?.closeOwn(noKeys, []);
+
     const from = this.#init.address;
     const isNew = this.#recentMessages.isNew(id);
     if (answerCollector !== undefined)
       this.#recentMessages.await(id, (value) => answerCollector.closeOwn(keys, [{ from, value }]));
     if (!isNew) return;
+
     const reply = this.#context.ref((value: Bytes) => this.#recentMessages.answer(id, value));
     const { origin } = id;
     const isQuery = answerCollector !== undefined;

@@ -39,7 +39,9 @@ export class IndirectReachability {
       // Perhaps no other peer knows both: the successor may be unable to reach that one too.
       this.#ask(this.#self, beyondReach);
     }
+
     if (silent === undefined) return;
+
     this.#effects.send(silent.address, { kind: 'hint', nearer: this.#self });
     this.#ask(silent, this.#self);
   }
@@ -51,8 +53,10 @@ export class IndirectReachability {
   reportUnreachable(whom: Contact): void {
     const { predecessor, successor } = this.#ring.neighbours;
     if (predecessor === undefined || successor === undefined) return;
+
     if (isBetween(predecessor.id, whom.id, this.#self.id)) this.#ask(whom, this.#self);
     if (!isBetween(this.#self.id, whom.id, successor.id)) return;
+
     this.#ask(this.#self, whom);
     this.#ask(whom, this.#self);
     this.#ask(whom, successor);
@@ -97,6 +101,7 @@ export class IndirectReachability {
         hops: 0,
       });
     }
+
     this.#askers.delete(whom.id);
     this.#askers.set(whom.id, { asker, sinceMs: this.#effects.nowMs() });
     if (this.#askers.size > vouchesMax) this.#askers.delete(this.#askers.keys().next().value!);

@@ -120,8 +120,10 @@ export class Merging {
     const lost = this.knownPeers.nextLost();
     if (lost !== undefined) this.#effects.send(lost.address, { kind: 'ping', self: this.#self });
     this.#checkReturned();
+
     const { known } = this.knownPeers;
     if (known.length === 0 || this.#effects.fraction() * checkEveryRounds >= 1) return;
+
     const any = known[Math.floor(this.#effects.fraction() * known.length)]!;
     this.seekSelf(any);
   }
@@ -143,6 +145,7 @@ export class Merging {
       this.#seekSeam(stranger, fanOut, 0);
       this.#say(stranger, { kind: 'seekSeam', stranger: this.#self, fanOut, hops: 0 }, this.#self.id);
     }
+
     if (this.#isWorking) this.#effects.after(this.#pace.everyMs, () => this.#work());
   }
 
@@ -176,6 +179,7 @@ export class Merging {
     const { self, predecessor, successor, successors } = this.#ring.neighbours;
     if (successor === undefined || predecessor === undefined || hops > hopsMax) return;
     if (stranger.id === self.id || stranger.id === successor.id || stranger.id === predecessor.id) return;
+
     if (fanOut > 1) this.#spread(stranger, fanOut - 1);
     if (fanOut > 1 && isAtSeam) this.#spread(stranger, fanOut - 1);
     if (isBetween(self.id, stranger.id, successor.id)) {
@@ -227,8 +231,10 @@ export class Merging {
       if (nowMs < untilMs && this.#toldUntilMs.size < toldMax) break;
       this.#toldUntilMs.delete(one);
     }
+
     const what = `${message.kind} ${to.id} ${about}`;
     if (this.#toldUntilMs.has(what)) return false;
+
     this.#toldUntilMs.set(what, nowMs + toldMs);
     this.#effects.send(to.address, message);
     return true;

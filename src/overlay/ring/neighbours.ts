@@ -96,6 +96,7 @@ export class Neighbours {
       if (!isBetween(list.at(-1)!.id, one.id, this.self.id)) break;
       list.push(one);
     }
+
     const next = successor.id === this.self.id ? [] : list;
     const former = this.#successors;
     this.#isSettled = next.length === former.length && next.every(({ id }, i) => id === former[i]!.id);

@@ -110,6 +110,7 @@ export class RelaxedRing {
     neighbours.forget(gone);
     this.#successorClaims.forget(gone.id);
     if (!wasSuccessor) return;
+
     this.#effects.moved();
     const [candidate] = neighbours.successors;
     if (candidate !== undefined) this.askToFollow(candidate);
@@ -152,6 +153,7 @@ export class RelaxedRing {
     for (const { address } of known.values()) {
       this.#effects.send(address, { kind: 'leaving', self, predecessor, successors });
     }
+
     this.neighbours.beNowhere();
     this.#effects.moved();
   }
@@ -162,12 +164,15 @@ export class RelaxedRing {
     const isBehind = neighbours.successor?.id === leaver.id;
     this.#successorClaims.forget(leaver.id);
     neighbours.forget(leaver);
+
     const next = successors.find(({ id }) => id !== this.#self.id);
     if (isBefore && predecessor !== undefined && predecessor.id !== this.#self.id) {
       this.#takePredecessor(predecessor, false);
       neighbours.branch.delete(leaver.id);
     }
+
     if (isBehind && next === undefined) return this.becomeSingleton();
+
     if (isBehind) this.#effects.moved();
     if (isBehind && next !== undefined) this.askToFollow(next);
   }
@@ -206,12 +211,14 @@ export class RelaxedRing {
   vouch({ whom, beside, hops }: Omit<RingMessageOf<'vouched'>, 'kind'>): void {
     const { neighbours } = this;
     if (neighbours.successor === undefined || neighbours.isAlone) return;
+
     const nearer = beside.filter(
       (one) => isBetween(this.#self.id, one.id, neighbours.successor!.id) && !this.#suspects.has(one),
     );
     const nearest = firstFrom(nearer, this.#self.id);
     if (nearest !== undefined) this.askToFollow(nearest);
     if (isBetween(this.#self.id, whom.id, neighbours.successor.id)) this.askToFollow(whom);
+
     if (neighbours.predecessor?.id === whom.id) {
       this.#predecessorSignMs = this.#effects.nowMs();
       if (this.#suspects.has(whom)) this.#isPredecessorHeard = false;
@@ -228,10 +235,12 @@ export class RelaxedRing {
     const { neighbours } = this;
     if (joiner.id === this.#self.id) return;
     if (neighbours.successor === undefined) return this.#effects.send(joiner.address, { kind: 'tryLater' });
+
     const isKnown = neighbours.predecessor?.id === joiner.id;
     if (isKnown || neighbours.isAlone || neighbours.isNearer(joiner) || !this.#isPredecessorThere()) {
       return this.#admit(joiner);
     }
+
     const elsewhere = isBetween(this.#self.id, joiner.id, neighbours.successor.id)
       ? neighbours.successor
       : neighbours.inBranch(joiner.id);
@@ -241,6 +250,7 @@ export class RelaxedRing {
   #admit(joiner: Contact): void {
     const { neighbours } = this;
     this.#takePredecessor(joiner);
+
     const { self, successors } = neighbours;
     const predecessor = this.#formerPredecessor ?? self;
     this.#effects.send(joiner.address, { kind: 'joinOk', self, predecessor, successors });
@@ -254,8 +264,10 @@ export class RelaxedRing {
     for (const one of branch.values()) {
       if (one.id !== nearer.id) this.#effects.send(one.address, { kind: 'hint', nearer });
     }
+
     this.#predecessorSignMs = this.#effects.nowMs();
     this.#isPredecessorHeard = isHeard;
+
     const former = this.neighbours.takePredecessor(nearer);
     if (former?.id !== nearer.id) this.#formerPredecessor = former;
     this.#effects.moved();
@@ -268,8 +280,10 @@ export class RelaxedRing {
     if (!isWanted && present.id !== successor.id) {
       return this.#effects.send(successor.address, { kind: 'goodbye', self: this.#self, nearer: present });
     }
+
     const isNew = neighbours.predecessor === undefined;
     neighbours.follow(successor, successors);
+
     // Only its key is needed: this peer holds the keys after it from now on.
     if (isNew) this.#takePredecessor(predecessor, false);
     this.#effects.moved();
@@ -293,10 +307,12 @@ export class RelaxedRing {
     if (predecessor === undefined) return;
     if (successor?.id === nearer.id) return neighbours.follow(nearer, behind);
     if (successor !== undefined && !isAlone && !isBetween(this.#self.id, nearer.id, successor.id)) return;
+
     neighbours.follow(nearer, behind);
     if (successor !== undefined && !isAlone) {
       this.#effects.send(successor.address, { kind: 'goodbye', self: this.#self, nearer });
     }
+
     this.#effects.moved();
   }
 
@@ -342,9 +358,11 @@ export class RelaxedRing {
   #stabilise({ self: other, predecessor: before }: RingMessageOf<'stabilise'>): void {
     const { neighbours } = this;
     if (other.id === this.#self.id || neighbours.successor === undefined) return;
+
     this.#hear(other);
     this.#successorClaims.note(other, before?.id, this.#effects.nowMs());
     this.#reconcile(other);
+
     const { self, predecessor, successors } = neighbours;
     this.#effects.send(other.address, { kind: 'neighbours', self, predecessor, successors });
   }
@@ -380,10 +398,12 @@ export class RelaxedRing {
   #learn({ self: from, predecessor, successors }: RingMessageOf<'neighbours'>): void {
     const { neighbours } = this;
     if (neighbours.successor?.id !== from.id) return;
+
     neighbours.follow(from, successors);
     this.#isOnBranch = predecessor?.id !== this.#self.id;
     this.#between = undefined;
     if (predecessor === undefined || !isBetween(this.#self.id, predecessor.id, from.id)) return;
+
     this.#between = predecessor;
     // A suspicion may be wrong, and a question costs little.
     this.askToFollow(predecessor);
@@ -397,6 +417,7 @@ export class RelaxedRing {
     const { neighbours } = this;
     if (neighbours.isAlone || neighbours.holds(key)) return 'here';
     if (neighbours.successor === undefined && !isLast) return undefined;
+
     const isSuspected = (one: Contact): boolean => this.#suspects.has(one);
     // Peers that passed the question on cannot reach the holder. It would go back and forth between branches of a
     // branch.

@@ -154,8 +154,10 @@ class Peer {
     this.#init = init;
     this.#stabiliseMs = init.periods?.stabiliseMs ?? stabiliseEveryMs;
     this.#pointersMs = init.periods?.pointersMs ?? pointersEveryMs;
+
     const nowMs = (): number => init.world.clock.monotonicMs();
     this.#suspects = new Suspects(init.self, nowMs);
+
     const effects = {
       send: (to: Address, message: RingMessage) => this.#send(to, message),
       nowMs,
@@ -164,6 +166,7 @@ class Peer {
       moved: () => this.#moved(),
     };
     this.#ring = new RelaxedRing(init.self, this.#suspects, effects);
+
     const chance = {
       after: (delayMs: number, run: () => void) => this.#after(delayMs, run),
       fraction: () => init.world.entropy.fraction(),
@@ -173,6 +176,7 @@ class Peer {
       send: effects.send,
       nowMs,
     });
+
     const merging = {
       ...effects,
       ...chance,
@@ -192,14 +196,17 @@ class Peer {
     onAttribute('peersEstimated', (peers) => this.#routing.setPeersEstimated(peers));
     onAttribute('arity', (arity) => this.#routing.setArity(arity));
     provides.ring.on.find(({ key, manner, reply }) => this.#routing.find(key, manner ?? 'recursive', reply));
+
     provides.ring.on.leave(() => {
       this.#ring.leave();
       this.#hasLeft = true;
     });
+
     provides.ring.on.meet(({ stranger }) => this.#merging.detect(stranger));
     provides.ring.on.replaced((told) => this.#replace(told));
     requires.network.on.received(({ from, message }) => this.#receive(from, message));
     requires.links.on.down(({ address }) => this.#lose(address));
+
     onStart(() => {
       if (this.#init.contact === undefined) this.#ring.becomeSingleton();
       else this.#join(0);
@@ -221,6 +228,7 @@ class Peer {
     const { self, contact: first, others = [] } = this.#init;
     this.#isJoining = first !== undefined && neighbours.successor === undefined && neighbours.predecessor === undefined;
     if (first === undefined || !this.#isJoining) return;
+
     this.#joinTries = tries;
     // Peers that were heard since may be reachable if the others are not.
     const heard = this.#merging.knownPeers.known.map(({ address }) => address);
@@ -228,6 +236,7 @@ class Peer {
     const hopeful = contacts.filter((address) => !this.#suspects.has({ address }));
     const contact = hopeful[tries % hopeful.length] ?? contacts[tries % contacts.length]!;
     if (tries > 0 && tries % joinTriesMax === 0) this.#sayOutOfReach();
+
     // The way begins here: a peer that cannot reach this one returns the answer over others.
     this.#send(contact, { ...lookupOf(self, self.id, 0, tries > 0), way: [self.address] });
     this.#after(joinRetryMs * (1 + this.#init.world.entropy.fraction()), () => this.#join(tries + 1));
@@ -235,6 +244,7 @@ class Peer {
 
   #receive(from: Address, message: RingMessage): void {
     if (this.#hasLeft) return;
+
     if (message.kind === 'leaving') this.#routing.forget(message.self);
     if (message.kind === 'hint') this.#routing.doubt(from);
     this.#suspects.heard(from);
@@ -244,6 +254,7 @@ class Peer {
     if (message.kind === 'joinOk') this.#after(0, () => this.#routing.refresh());
     if (this.#ring.receive(message, from) || this.#merging.receive(message, from)) return;
     if (this.#indirectReachability.receive(message)) return;
+
     if (message.kind === 'found' && message.token === 0 && message.way.length === 0) {
       // The holder could not be reached before, but the peer that returned its answer can. There may be a position
       // before that one.
@@ -252,6 +263,7 @@ class Peer {
       }
       return this.#seekPlace(message.owner);
     }
+
     if (message.kind === 'goTo') return this.#seekPlace(message.to);
     // A peer that has no successor now (`tryLater`) is asked again in the next round.
     this.#routing.receive(message, from);
@@ -276,14 +288,18 @@ class Peer {
 
   #tick(): void {
     if (this.#hasLeft) return;
+
     this.#after(this.#stabiliseMs, () => this.#tick());
     this.#merging.round();
     this.#indirectReachability.round();
     if (this.#smoothedPhase.observe(this.#phaseSeen)) this.#tellPhase();
+
     const { neighbours } = this.#ring;
     if (neighbours.successor === undefined) return this.#recover();
+
     this.#recoveryRounds = 0;
     if (this.#misses >= answerMissesMax) return this.#lose(neighbours.successor.address);
+
     if (this.#ring.stabilise() !== undefined) this.#misses++;
     if (this.#ring.isAdrift && this.#init.world.entropy.fraction() * adriftCheckRounds < 1) {
       const others = this.#others();
@@ -297,17 +313,21 @@ class Peer {
     const { successors, predecessor } = this.#ring.neighbours;
     // The ring that it joined was lost before it had a predecessor. It holds nothing, and joins again.
     if (predecessor === undefined) return this.#isJoining ? undefined : this.#join(0);
+
     const { knownPeers } = this.#merging;
     const known = [...successors, predecessor, ...this.#routing.known, ...knownPeers.known];
     const candidates = known.filter((one) => !this.#suspects.has(one) && one.id !== this.#init.self.id);
     this.#lonelyRounds = candidates.length === 0 ? this.#lonelyRounds + 1 : 0;
+
     // In turn, because a peer that does not answer may be out of reach for good.
     const candidate = candidates[this.#recoveryRounds++ % candidates.length];
     if (candidate !== undefined && this.#recoveryRounds <= recoveryRoundsMax) {
       this.#merging.seekSelf(candidate);
       return this.#ring.askToFollow(candidate);
     }
+
     if (candidate === undefined && this.#lonelyRounds < lonelyRoundsMax) return;
+
     for (const one of known) knownPeers.lose(one);
     this.#ring.becomeSingleton();
   }
@@ -325,10 +345,13 @@ class Peer {
     const gone = [...neighbours.successors, ...neighbours.branch.values(), ...this.#routing.known];
     if (neighbours.predecessor !== undefined) gone.push(neighbours.predecessor);
     gone.push(...this.#merging.knownPeers.known);
+
     const found = gone.find((one) => one.address === address);
     if (address === this.#init.self.address) return;
+
     this.#suspects.add({ address });
     if (found === undefined) return;
+
     this.#misses = 0;
     this.#routing.forget(found);
     this.#merging.knownPeers.lose(found);

@@ -79,6 +79,7 @@ export class MortonCurve {
         else if (overlap === 'part') partly.push(half);
       }
     }
+
     return [...found, ...partly].map((cell) => this.#rangeOf(cell));
   }
 
@@ -86,6 +87,7 @@ export class MortonCurve {
     const axis = bits % this.#axes.length;
     const half = sizes[axis]! / 2;
     if (half < 1) return [{ bits, lows, sizes }];
+
     const halved = sizes.with(axis, half);
     return [
       { bits: bits + 1, lows, sizes: halved },
@@ -96,16 +98,19 @@ export class MortonCurve {
   /** All keys that begin with the bits of a cell. */
   #rangeOf({ bits, lows }: Cell): Range {
     if (bits === 0) return fullRange;
+
     const from = this.#keyOfSteps(lows);
     const end = Array.from(from, (character) => character.charCodeAt(0));
     let at = (bits - 1) >> 3;
     end[at]! += 1 << (7 - ((bits - 1) & 7));
     end.fill(0, at + 1);
+
     for (; end[at]! > 255; at--) {
       if (at === 0) return { from, to: undefined };
       end[at]! -= 256;
       end[at - 1]!++;
     }
+
     return { from, to: keyOfBytes(Uint8Array.from(end)) };
   }
 

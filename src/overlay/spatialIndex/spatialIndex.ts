@@ -51,6 +51,7 @@ class Peer {
   constructor(context: Context<typeof ports.provides, typeof ports.requires>, mortonCurve: MortonCurve) {
     this.#context = context;
     this.#mortonCurve = mortonCurve;
+
     const { provides, requires } = context;
     provides.space.on.insert(({ entries, reply }) => this.#place('insert', entries, (missing) => reply.tell(missing)));
     provides.space.on.remove(({ entries, reply }) => this.#place('remove', entries, (missing) => reply.tell(missing)));
@@ -63,9 +64,11 @@ class Peer {
   #place(kind: 'insert' | 'remove', entries: readonly Entry[], done: (missing: KeySet) => void): void {
     const sorted = entries.map((one) => ({ key: this.#mortonCurve.keyOf(one.point), one }));
     sorted.sort((a, b) => (a.key < b.key ? -1 : 1));
+
     let open = Math.ceil(sorted.length / entriesMax);
     let missing: KeySet = [];
     if (open === 0) return done(missing);
+
     for (let at = 0; at < sorted.length; at += entriesMax) {
       const part = sorted.slice(at, at + entriesMax);
       const keys = keySetOf(part.map(({ key }) => ({ from: key, to: keyAfter(key) })));
@@ -117,11 +120,13 @@ class Peer {
   /** Another peer now holds some keys: sends it their points, and keeps them here until they have arrived. */
   #handOver({ self, predecessor }: Place): void {
     if (predecessor === undefined || predecessor.id === self.id) return;
+
     const held = arc(predecessor.id, self.id);
     const gone = [...this.#entries.values()].filter(
       ({ point }) => !held.some((range) => contains(range, this.#mortonCurve.keyOf(point))),
     );
     if (gone.length === 0) return;
+
     this.#place('insert', gone, (missing) => {
       if (missing.length === 0) for (const one of gone) this.#entries.delete(this.#nameOf(one));
     });

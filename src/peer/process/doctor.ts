@@ -60,6 +60,7 @@ export async function examineFolder(path: string): Promise<Result<FolderReport, 
     });
     const holder = OfflineFolder.holder(folder.path);
     if (holder !== undefined) return failure(`process ${holder} has started to use ${folder.path}: stop it first`);
+
     const { name, incarnation, format } = identity;
     const systemId = belonging === undefined || belonging === 'damaged' ? '' : belonging.systemId;
     const copied = folder.isCopy
@@ -120,6 +121,7 @@ function ofJournal({ recovery, isTorn, end }: OfflineJournal, found: Examination
       ),
     );
   }
+
   if (isTorn) {
     symptoms.push(
       note(
@@ -127,6 +129,7 @@ function ofJournal({ recovery, isTorn, end }: OfflineJournal, found: Examination
       ),
     );
   }
+
   if (recovery.damagedUpTo > trimmedTo) {
     symptoms.push(
       damage(`The journal is damaged before byte ${recovery.damagedUpTo}: synced records are missing. ${refetch}.`),
@@ -138,6 +141,7 @@ function ofJournal({ recovery, isTorn, end }: OfflineJournal, found: Examination
       ),
     );
   }
+
   if (unknownRecords > 0) {
     symptoms.push(
       damage(
@@ -145,6 +149,7 @@ function ofJournal({ recovery, isTorn, end }: OfflineJournal, found: Examination
       ),
     );
   }
+
   return symptoms;
 }
 
@@ -166,12 +171,15 @@ function ofCells({ cells, damagedCheckpoints }: Examination): Symptom[] {
         ),
       );
     }
+
     if (isBroken) {
       symptoms.push(damage(`The journal lacks records of cell ${cell} after index ${end}. ${refetch}.`));
     }
+
     if (status === 'damaged') {
       symptoms.push(damage(`The peer has already found cell ${cell} damaged and was fetching it again. ${refetch}.`));
     }
+
     if (status === 'installing') {
       symptoms.push(note(`Cell ${cell} was still being copied to this peer. The next start continues.`));
     }

@@ -42,6 +42,7 @@ export function makeLog(peer: string): Log {
   const logger = pino({ level: levels.includes(wanted) ? wanted : 'warn', base: { peer } }, out);
   if (!levels.includes(wanted))
     logger.warn({ topic: 'log' }, `invalid SELFMAN_LOG: ${wanted}. Use ${levels.join(', ')}`);
+
   const marks = process.env['SELFMAN_DIE_AT'];
   return {
     note: (level, topic, text) => {

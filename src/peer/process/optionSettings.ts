@@ -29,6 +29,7 @@ export function ignoredOptions(given: Pick<CheckedOptions, SettingOption>, polic
     given[name as SettingOption] !== undefined && set.has(setting) ? name : [],
   );
   if (ignored.length === 0) return undefined;
+
   const options = ignored.length === 1 ? `the option ${ignored[0]} is` : `the options ${ignored.join(', ')} are`;
   return `The policy sets the same for all peers, so ${options} ignored. selfman policy shows the values.`;
 }

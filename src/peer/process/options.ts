@@ -167,21 +167,26 @@ export function checkOptions(options: unknown): Result<CheckedOptions, string> {
   // Issues with their input tell missing options from invalid ones.
   const parsed = schema.safeParse(options, { reportInput: true });
   if (!parsed.success) return failure(parsed.error.issues.map(sentenceFor).join(' '));
+
   const { splitBytes, mergeBytes } = parsed.data;
   if (splitBytes !== undefined && mergeBytes !== undefined && mergeBytes > splitBytes / 2) {
     return failure(
       `Invalid option \`mergeBytes\`: ${mergeBytes}. Use at most half of \`splitBytes\`, or merged cells would be split again.`,
     );
   }
+
   const { listen, advertise } = parsed.data;
   if (isWildcard(listen.host) && advertise === undefined)
     return failure(
       `Invalid option \`listen\`: ${formatAddress(listen)}. ${sentence(dialledAdvice)} Or give that address in \`advertise\`.`,
     );
+
   const shared = sharedAddress(parsed.data);
   if (shared !== undefined) return failure(shared);
+
   const beginning = problemOfBeginning(parsed.data);
   if (beginning !== undefined) return failure(beginning);
+
   const withoutData = problemWithoutData(parsed.data);
   if (withoutData !== undefined) return failure(withoutData);
   if (parsed.data.secure && parsed.data.insecure)
@@ -213,6 +218,7 @@ function problemOfBeginning({ join, beginWith, listen, advertise, new: isNew }: 
   if (isNew && join.length > 0)
     return 'The options `new` and `join` exclude each other. Use `new` to create a system, or `join` to join one.';
   if (beginWith === undefined) return undefined;
+
   const addresses = join.map(formatAddress);
   const twice = addresses.find((one, i) => addresses.indexOf(one) !== i);
   if (twice !== undefined) return `The option \`join\` has ${twice} twice. Remove one of them.`;
@@ -225,6 +231,7 @@ function problemOfBeginning({ join, beginWith, listen, advertise, new: isNew }: 
     const count = `${addresses.length} ${addresses.length === 1 ? 'address' : 'addresses'}`;
     return `The option \`beginWith\` is ${beginWith}, but \`join\` has ${count}. ${advice}`;
   }
+
   if (listen.port === 0)
     return 'The option `listen` is missing. With `beginWith` it must be one of the addresses in `join`.';
   return undefined;
@@ -245,8 +252,10 @@ function problemWithoutData({ holds, join, beginWith, seats }: CheckedOptions): 
 function sentenceFor(issue: z.core.$ZodIssue): string {
   if (issue.code === 'unrecognized_keys') return `There is no option ${issue.keys.join(', ')}. Check its name.`;
   if (issue.path.length === 0) return 'The options must be an object, such as { name: "a", data: "./data" }.';
+
   const name = `\`${String(issue.path[0])}\``;
   if (issue.code === 'invalid_type' && issue.input === undefined) return `The option ${name} is missing.`;
+
   const isOfOtherType = issue.code === 'invalid_type' && issue.expected !== 'int';
   const advice = isOfOtherType ? `its type must be ${issue.expected}` : issue.message;
   return `Invalid option ${name}: ${textOf(issue.input)}. ${sentence(advice)}`;

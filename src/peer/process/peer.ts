@@ -75,9 +75,11 @@ export class Peer {
     this.#parts = parts;
     this.#systemId = (readNote(options.data) ?? { systemId: '' }).systemId;
     this.#policy = new SystemPolicy(root, this.name, settingsIn(options));
+
     const manager = new MaintenanceTerm(root, this.name);
     const self = { name: this.name, http: localAddress(options, options.http, this.http) };
     this.#fetch = peerFetchOf(self, parts.network.peers, security?.credential);
+
     const own = { by: this.name, status: () => this.status(), fetch: this.#fetch };
     this.#backups = new BackupSchedule(backupHost({ manager, policy: this.#policy, log, ...own }), backupCheckMs);
     this.#backupStatus = new BackupStatus(root.records, this.#policy);
@@ -98,9 +100,11 @@ export class Peer {
     );
     this.#apps = new HostedApps(runtime, root, manager, log, this.#data);
     this.#streams = new HostedStreams({ name: this.name, options, runtime, root, log }, parts.startupStatus.joined);
+
     this.#stopping = new Promise((resolve) => {
       this.#announceStop = () => resolve(undefined);
     });
+
     this.store = new Store(root.bridge, textKey, json());
     this.ended = parts.startupStatus.ended.then(async (endReason) => {
       if (endReason.kind === 'left') this.#note({ hasLeft: true });
@@ -117,12 +121,16 @@ export class Peer {
   static async start(options: PeerOptions, progress?: (text: string) => void): Promise<Peer> {
     const reason = reasonAgainst(process.platform);
     if (reason !== undefined) throw new StartError(reason, true);
+
     const checked = checkOptions(options);
     if (!checked.ok) throw new StartError(checked.error, true);
+
     const plan = planThreads(checked.value);
     if (!plan.ok) throw new StartError(plan.error, true);
+
     const budget = fileBudget(openFileLimit(), checked.value.seats);
     if (!budget.ok) throw new StartError(sentence(budget.error));
+
     const peer = await startPeer(Peer.of, checked.value, plan.value, budget.value, progress);
     void peer.#checkPolicy();
     return peer;
@@ -139,10 +147,12 @@ export class Peer {
     const peer = new Peer(parts);
     let systemId = '';
     peer.#note({ hasLeft: false });
+
     void parts.startupStatus.joined.then(async () => {
       systemId = peer.#systemId = (await root.state()).view?.systemId ?? '';
       if (peer.#stopped === undefined) peer.#note({ hasLeft: false });
     });
+
     const appStores = new AppStores(peer.store, root.records);
     const services = {
       root,
@@ -237,9 +247,11 @@ export class Peer {
     const state = await withTimeLimit(root.state(), reportMsMax);
     if (state?.view !== undefined && isLastPeer(state.withoutData.leaveOut(state.view))) return 'alone';
     if ((await this.#data.admin.onlyOn(this.name)).length > 0) return 'only copy';
+
     // The other peer threads leave first: after this peer has left, the process cannot be started again, and their data
     // would be unreachable.
     if ((await seats.leave()) === 'not yet') return 'not yet';
+
     root.send(root.lifecycle.leave);
     // Not `this.ended`: it waits for the HTTP server to close, which waits for the response to this very request.
     const endReason = await withTimeLimit(Promise.race([startupStatus.ended, this.#stopping]), leaveMsMax);

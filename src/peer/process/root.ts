@@ -59,6 +59,7 @@ export function machineRoot(system: System, init: RootInit): Root {
     () => root.state(),
     () => root.bridge.sleep(reportMsMax),
   );
+
   const definition = component('root', {
     setup: (context) => {
       let bridge!: PeerBridge;
@@ -73,6 +74,7 @@ export function machineRoot(system: System, init: RootInit): Root {
       );
       context.connect(peer.provides.access, users.requires.access);
       context.connect(peer.provides.records, records.requires.access);
+
       const loops = context.attach(peer.provides.loops).emit;
       const apps = context.attach(peer.provides.apps).emit;
       const { on, emit: lifecycle } = context.attach(peer.provides.lifecycle);
@@ -80,6 +82,7 @@ export function machineRoot(system: System, init: RootInit): Root {
       on.ready(init.ready);
       on.trouble(({ reason, isFinal }) => init.startupStatus(reason, isFinal));
       on.ended(({ kind, reason }) => init.endReason(kind === 'left' ? { kind } : { kind, reason }));
+
       // A component emits only in its own handlers.
       const tasks = context.ref<() => void>((task) => task());
       root = {
@@ -97,6 +100,7 @@ export function machineRoot(system: System, init: RootInit): Root {
       };
     },
   });
+
   const handle = system.create(definition);
   handle.start();
   return root!;

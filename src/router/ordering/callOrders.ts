@@ -25,15 +25,18 @@ export class CallOrders {
   /** Adds a call. Returns the number of the open write that a write must follow; 0 if there is none. */
   begin(order: number, sequence: number, isRead: boolean): number {
     if (order === 0) return 0;
+
     let line = this.#lines.get(order);
     if (line === undefined) {
       line = { writes: [], reads: [], isOvertaken: false, index: 0 };
       this.#lines.set(order, line);
     }
+
     if (isRead) {
       line.reads.push(sequence);
       return 0;
     }
+
     const after = line.writes.at(-1) ?? 0;
     line.writes.push(sequence);
     return after;
@@ -83,6 +86,7 @@ export class CallOrders {
   end(order: number, sequence: number, isRead: boolean): readonly number[] {
     const line = this.#lines.get(order);
     if (line === undefined) return none;
+
     let again = none;
     if (isRead) {
       const isFirst = line.reads[0] === sequence;
@@ -94,6 +98,7 @@ export class CallOrders {
     } else {
       take(line.writes, sequence);
     }
+
     if (line.writes.length === 0 && line.reads.length === 0) this.#lines.delete(order);
     return again;
   }

@@ -64,6 +64,7 @@ export class EventualWrites {
     // much.
     const isFull = this.#owed.size >= owedMax || this.#owedBytes + bytes > owedBytesMax;
     if (key === undefined || isFull || this.#host.isFull(command)) return call;
+
     const ticket = ++this.#lastTicket;
     const places = order === 0 ? [key, programs] : [order];
     for (const place of places) this.#strandAt(place).add(ticket);
@@ -72,6 +73,7 @@ export class EventualWrites {
     this.#figures.taken++;
     this.#figures.owed = this.#owed.size;
     call.reply.tell({ kind: 'done', tag: call.tag, answer: answerTo(command) });
+
     const own = this.#strandAt(places[0]!).order;
     return { command, timeoutMs: eventualPatienceMs, reply: this.#host.replies, tag: ticket, connectionOrder: own };
   }
@@ -97,6 +99,7 @@ export class EventualWrites {
     this.#owed.delete(reply.tag);
     this.#owedBytes -= bytes;
     this.#figures.owed = this.#owed.size;
+
     const reason = lossIn(reply);
     if (reason !== undefined) this.#lose(reason);
     for (const place of places) this.#end(place, reply.tag);

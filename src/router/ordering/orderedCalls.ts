@@ -32,12 +32,14 @@ class OrderedCalls {
   canStart(pending: Pending, destination: Destination): boolean {
     const first = this.#open[0];
     if (first === undefined) return true;
+
     if (this.#touches === undefined) {
       if (destination !== 'many cells' && destination === first.destination && pending.isRead === first.isRead)
         return true;
       this.#touches = new StringHashMap();
       for (const one of this.#open) this.#touch(one);
     }
+
     const keys = keysOf(pending);
     return this.#broad === 0 && keys !== undefined && !keys.some((key) => this.#isTaken(key, pending, destination));
   }
@@ -135,6 +137,7 @@ export class OrderedCallQueues {
   ): void {
     const orderedCalls = this.#orderedCallses.get(order);
     if (orderedCalls === undefined || orderedCalls.isPumping) return;
+
     orderedCalls.isPumping = true;
     let gone = 0;
     for (; gone < orderedCalls.waiting.length; gone++) {
@@ -144,6 +147,7 @@ export class OrderedCallQueues {
       orderedCalls.start(next, destination);
       go(next, destination);
     }
+
     if (gone > 0) orderedCalls.dequeue(gone);
     orderedCalls.isPumping = false;
     if (orderedCalls.isEmpty) this.#orderedCallses.delete(order);

@@ -48,6 +48,7 @@ export class CallTimeouts {
     const pending = must(route.writes.get(sequence), 'a write that is given up is not open');
     pending.isMoved = true;
     pending.isForwarded = true;
+
     const { session } = route;
     cancelWrite({ nowMs, ask: this.#host.ask }, { call: pending.call, obstacle }, { session, sequence }, (reply) => {
       const isOpen = route.writes.get(sequence) === pending;

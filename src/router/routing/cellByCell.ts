@@ -56,6 +56,7 @@ export class CellByCell {
   next(): void {
     const rest = this.#rest;
     if (rest === undefined) return this.#answer(this.#whole(false));
+
     const isDown = this.#command.kind === 'range' && this.#command.isDown;
     const part = this.#host.firstPart(rest, isDown);
     this.#rest = restOf(rest, part, isDown);

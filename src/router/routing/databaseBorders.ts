@@ -24,6 +24,7 @@ export class DatabaseBorders {
 
   #prepare(database: number): boolean {
     if (this.#ready.has(database)) return true;
+
     const { from, to } = rangeOfDatabase(database);
     const missing = [from, to!].find((at) => !this.#routes.hasBorder(at));
     if (missing === undefined) this.#ready.add(database);
@@ -31,6 +32,7 @@ export class DatabaseBorders {
       this.#requested.add(missing);
       this.#request(missing, () => this.#requested.delete(missing));
     }
+
     return missing === undefined;
   }
 }

@@ -111,8 +111,10 @@ export class Dispatcher {
       if (own !== undefined) return isTurnedAway(shunned, own) ? 'none yet' : own.hint;
       return this.#routes.spans(this.#routes.whole) === undefined ? 'none yet' : 'many cells';
     }
+
     const range = rangeOf(command);
     if (range !== undefined && reachesDatabases(range) && !this.#borders.admits(command)) return 'none yet';
+
     const route = this.#routes.locate(range);
     if (route === 'many cells' && runsCellByCell(command)) return this.#isDivided(command) ? route : 'none yet';
     if (typeof route === 'string') return route;
@@ -134,7 +136,9 @@ export class Dispatcher {
       this.#homeless.push(pending);
       return;
     }
+
     if (destination === 'many cells') return this.#spread(pending);
+
     const route = must(this.#routes.get(destination.cell), 'a call is for a cell without a route');
     // A cell with a full disk still serves reads and deletes. Other writes that were sent before may still be executed.
     if (route.hint.isFull && !needsNoSpace(pending.call.command))
@@ -147,6 +151,7 @@ export class Dispatcher {
     const { call } = pending;
     if (pending.isPart) return this.#host.done(pending, { kind: 'done', answer: movedAnswer });
     if (!runsCellByCell(call.command) && call.command.kind !== 'resolve') return this.#host.transact(pending);
+
     const ask = (part: Command, then: (reply: Reply) => void): void => this.#host.askPart(pending, part, then);
     const done = (reply: Reply): void => this.#host.done(pending, reply);
     if (call.command.kind === 'resolve') {
@@ -155,6 +160,7 @@ export class Dispatcher {
       const likely = cells.filter((from) => from === absorber);
       return new OutcomeSearch(call.command, [...new Set([...likely, ...cells])], { ask }, done).proceed();
     }
+
     const host = { firstPart: (range: Range, isDown: boolean) => this.#routes.firstPart(range, isDown), ask };
     new CellByCell(call, call.command, rangeOf(call.command) ?? this.#routes.whole, host, done).next();
   }

@@ -55,8 +55,10 @@ export class FollowerReadCalls {
     const { kind } = call.command;
     if (maxStalenessMs === undefined || !isRead || isDeclined || isPart || order !== 0) return false;
     if (kind === 'border' || kind === 'merge' || kind === 'changes') return false;
+
     const to = this.#nearest(route);
     if (to === undefined) return false;
+
     const id = ++this.#last;
     this.#sent.set(id, { pending, to, sentMs: this.#world.clock.monotonicMs() });
     this.#gather(route.hint.cell, to, maxStalenessMs, { id, command: pending.command });
@@ -68,6 +70,7 @@ export class FollowerReadCalls {
     for (const { id, result } of answers) {
       const read = this.#sent.get(id);
       if (read === undefined || read.to !== from) continue;
+
       this.#learn(from, this.#world.clock.monotonicMs() - read.sentMs);
       const decoded = result && decodeResult(result);
       const isAnswer = decoded?.kind === 'done' && !hasMoved(decoded);
@@ -103,8 +106,10 @@ export class FollowerReadCalls {
   #nearest({ hint: { members } }: Route): Address | undefined {
     const addresses = members.map(({ address }) => address);
     if (addresses.includes(this.#own)) return this.#own;
+
     const sinceMs = this.#world.clock.monotonicMs() - nearKnownMs;
     for (const [member, { atMs }] of this.#tookMs) if (atMs < sinceMs) this.#tookMs.delete(member);
+
     const took = (member: Address): number => this.#tookMs.get(member)?.ms ?? 0;
     return addresses.reduce<Address | undefined>(
       (best, one) => (best === undefined || took(one) < took(best) ? one : best),
@@ -125,6 +130,7 @@ export class FollowerReadCalls {
       fresh = { to, reads, message: { kind: 'followerRead', cell, reader: this.#reader, ageMaxMs, reads } };
       this.#fresh.set(key, fresh);
     }
+
     fresh.reads.push(read);
   }
 

@@ -21,13 +21,17 @@ export class LeaderTracker {
     const isMeant = (one: Route): boolean => session === '' || session === one.session;
     const route = this.#routes.find(cell, isMeant) ?? this.#routes.get(cell);
     if (route === undefined) return;
+
     const isTarget = from === route.target;
     if (isTarget) route.hasAnswered = true;
+
     // It leads, but is overloaded: the calls are repeated like those to a slow leader.
     if (leader === from) return;
+
     const { writes, reads } = route;
     const ids = message.ids.flatMap((id) => route.takeIndexBatch(id) ?? id);
     const back = [...message.sequences.map((id) => writes.get(id)), ...ids.map((id) => reads.get(id))];
+
     // Some calls may have been sent to another peer meanwhile.
     for (const pending of back) if (pending?.sentTo === from) markReturned(pending);
     // Without a known leader the next tick asks another member, which leaves time for the election.

@@ -25,6 +25,7 @@ export class LockRetries {
 
   add(route: Route, id: number, pending: Pending): void {
     if (pending.isWaitingForLock) return;
+
     pending.isWaitingForLock = true;
     const pauseMs = Math.min(heldMsMax, heldMs * 2 ** pending.lockRetries++);
     // From feature level 1 on leaders answer only when the lock is released or the wait was too long, so there is no

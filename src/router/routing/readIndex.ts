@@ -40,10 +40,12 @@ export class ReadIndex {
     const { hint, reader, reads, indexBatches } = route;
     if (ids.length < readIndexGetsMin || !this.#localReads.replicaOf(hint.cell)?.isFollowing(route.target))
       return undefined;
+
     const nowMs = this.#clock.monotonicMs();
     if (nowMs < route.readIndexFromMs || !ids.every((id) => reads.get(id)?.call.command.kind === 'get'))
       return undefined;
     if (indexBatches.size >= readIndexBatchesMax) return undefined;
+
     const id = route.holdForIndex(ids, nowMs);
     return { kind: 'read', cell: hint.cell, reader, reads: [{ id, command: readIndexCommand }] };
   }
@@ -55,11 +57,13 @@ export class ReadIndex {
     for (let i = 0; i < ids.length; i++) {
       const pending = route.reads.get(ids[i]!);
       if (pending === undefined) continue;
+
       const answer = find?.(pending.call.command as Get);
       if (answer === undefined) {
         route.readIndexFromMs = this.#clock.monotonicMs() + readIndexPauseMs;
         return this.#host.sendToLeader(route, ids.slice(i));
       }
+
       this.#host.onResult(route, ids[i]!, { kind: 'done', answer }, index);
     }
   }

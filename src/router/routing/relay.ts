@@ -35,6 +35,7 @@ class Detours {
   constructor(context: Ports, address: Address) {
     this.#ports = context;
     this.#address = address;
+
     const { network, relay, links, membership } = context.requires;
     const { access } = context.provides;
     access.on.send(({ to, message }) => this.#send(to, message));
@@ -43,6 +44,7 @@ class Detours {
     links.on.down(({ address: of }) => void this.#cut.add(of));
     links.on.up(({ address: of }) => void this.#cut.delete(of));
     membership.on.hint((fact) => this.#versions.learn(fact));
+
     membership.on.view((view) => {
       this.#view = view;
       const known = new Set(view.peers.map((peer) => peer.address));
@@ -64,6 +66,7 @@ class Detours {
     const peers = this.#view?.peers ?? [];
     const isThere = peers.some(({ address, status }) => address === to && status === 'alive');
     if (!isThere) return undefined;
+
     const helpers = peers.filter(
       ({ address, status }) =>
         status === 'alive' && address !== to && address !== this.#address && !this.#cut.has(address),

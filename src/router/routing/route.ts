@@ -135,6 +135,7 @@ export class Route {
     const known = new Set([...this.hint.members.map(({ address }) => address), this.hint.leaderAddress]);
     known.delete(this.#silent);
     if (known.size === 0) return;
+
     this.#nextMember = (this.#nextMember + 1) % known.size;
     this.target = [...known][this.#nextMember]!;
     this.hasAnswered = false;
@@ -187,8 +188,10 @@ export class Route {
     let operations: Operation[] = [];
     let size = 0;
     let untilMs = 0;
+
     const flush = (): void => {
       if (operations.length === 0) return;
+
       const group = encode(operationGroup, { session: this.session, acknowledgedBelow, operations });
       const timeoutMs = Math.max(0, Math.ceil(untilMs - nowMs));
       messages.push({ kind: 'forward', cell: this.hint.cell, timeoutMs, group });
@@ -196,9 +199,11 @@ export class Route {
       size = 0;
       untilMs = 0;
     };
+
     for (const sequence of sequences) {
       const pending = this.writes.get(sequence);
       if (pending === undefined || pending.isMoved) continue;
+
       if (size + pending.command.length > groupBytesMax || operations.length >= groupOperationsMax) flush();
       // The write that it followed was given up. That one may still be executed, but is not waited for any more: this
       // write follows the one before it instead.
@@ -209,6 +214,7 @@ export class Route {
       untilMs = Math.max(untilMs, pending.deadlineMs);
       this.#markSent(pending, nowMs);
     }
+
     flush();
     return messages;
   }
@@ -239,6 +245,7 @@ export class Route {
       const keepMs = this.#openFrom - sequence > keptResultsMax ? busyUnknownKeepMs : unknownKeepMs;
       return nowMs - sinceMs < keepMs;
     });
+
     let lowest = this.#openFrom;
     for (const { sequence } of this.#unknown) lowest = Math.min(lowest, sequence);
     return lowest;

@@ -65,6 +65,7 @@ export class Routes {
       this.#absorbers.set(hint.cell, absorber.hint.cell);
       return;
     }
+
     const route = new Route(hint, version, session);
     this.#routes.splice(countUpTo(this.#routes, hint.from), 0, route);
     this.#named.set(hint.cell, route);
@@ -82,10 +83,12 @@ export class Routes {
       this.#routes.splice(this.#routes.indexOf(route), 1);
       this.#named.delete(route.hint.cell);
     }
+
     for (const old of this.#old) {
       if (supersedes(hint, old.hint)) old.redirect(hint, version);
       else if (old.hint.cell === hint.cell && version > old.version) old.learn(hint, version);
     }
+
     this.#old.push(...gone);
     return gone;
   }
@@ -147,6 +150,7 @@ export class Routes {
       const part = intersection(this.#spanAt(i), range);
       if (part !== undefined) parts.push(part);
     }
+
     const part = isDown ? parts.at(-1) : parts[0];
     const isAtEnd = isDown ? part?.to === range.to : part?.from === range.from;
     return part !== undefined && isAtEnd ? part : range;

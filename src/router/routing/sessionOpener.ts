@@ -32,6 +32,7 @@ export class SessionOpener {
     if (route.isOpen && route.writes.size === 0 && now - route.lastUsedMs > sessionRenewMs) {
       route.resetSession(this.nameFor(route.hint.cell));
     }
+
     route.lastUsedMs = now;
     if (!route.isOpen && !route.isOpening && now >= route.refusedUntilMs) this.#open(route);
     return route.isOpen;
@@ -51,6 +52,7 @@ export class SessionOpener {
     const waiting = route.unopened;
     route.unopened = [];
     route.isOpening = false;
+
     const answer = reply.kind === 'done' ? reply.answer : undefined;
     if (answer?.kind === 'integer') route.aheadMs = Number(answer.value) - this.#world.clock.wallMs();
     if (answer?.kind === 'error') route.refusedUntilMs = this.#world.clock.monotonicMs() + refusalMs;
@@ -60,6 +62,7 @@ export class SessionOpener {
         route.resetSession(this.nameFor(route.hint.cell)).length === 0,
         'TX-2: a write was sent before its session',
       );
+
     for (const pending of waiting) this.#host.enqueue(route, pending);
   }
 }

@@ -75,6 +75,7 @@ export class SpanningScript {
   #commit(run: RemoteRun, { work, result }: RunEnd & { readonly kind: 'commit' }): void {
     const ran = { kind: 'done', answer: { kind: 'ran', result } } as const;
     if (work.checks.length === 0) return this.#end(ran);
+
     // These let the writes pass the script's own reservations.
     const renewals = work.commands.length === 0 ? [] : this.#reserved.map((key) => this.#renewal(key));
     const transaction = { kind: 'transaction', ...work, commands: [...renewals, ...work.commands] } as const;
@@ -113,6 +114,7 @@ export class SpanningScript {
         if (refused.length === 0) return this.begin(all);
         if (obstacles.every((one) => one === undefined || one.sinceMs > this.#sinceMs))
           return this.#pause(() => this.#reserve(refused));
+
         this.#release();
         this.#pause(() => this.#reserveAll(all));
       },
@@ -135,6 +137,7 @@ export class SpanningScript {
   #askAll(commands: readonly Command[], then: (answers: readonly Answer[]) => void): void {
     if (this.#host.nowMs >= this.#deadlineMs) return this.#giveUp();
     if (commands.length === 0) return then([]);
+
     const answers: Answer[] = [];
     let left = commands.length;
     let failure: Reply | undefined;

@@ -42,6 +42,7 @@ export class SpanningScripts {
       this.#waiting.push(script);
       return;
     }
+
     this.#running++;
     for (const key of keys) this.#taken.add(key);
     script.begin();

@@ -64,6 +64,7 @@ export class Commit {
     this.#outcomes = outcomes;
     this.#options = options;
     this.#then = then;
+
     const drawn = host.newId();
     const id = options.twoPhase === undefined ? drawn : twoPhaseId(host.address, drawn);
     this.#name = { id, beganMs: host.logMs, participants: options.cellPlan.participants };
@@ -83,6 +84,7 @@ export class Commit {
   #prepare(part: Part): void {
     const { pieces, checks, ranges } = part;
     this.#open++;
+
     const commands = part.commands.map(({ command }) => command);
     const how = { waits: this.#options.isOrdered, steps: this.#stepsOf(part) };
     const request = { kind: 'prepare', name: this.#name, pieces, checks, ranges, commands, how } as const;
@@ -118,10 +120,12 @@ export class Commit {
       this.#failures.push({ kind: 'unknown', operation: reply.operation });
       return;
     }
+
     if (reply.kind === 'refused') {
       this.#failures.push(reply);
       return;
     }
+
     const { answer } = reply;
     if (answer.kind === 'voted' && answer.vote === 'yes') {
       assert(answer.answers.length === part.commands.length, 'TX-9: a vote of yes was cast under another name');
@@ -140,10 +144,12 @@ export class Commit {
     const last = part.pieces.at(-1);
     const spans = first && last ? this.#host.spans({ from: first.from, to: last.to }) : undefined;
     const parts = spans === undefined ? undefined : divide(part, spans);
+
     if (parts === undefined || parts.length < 2) {
       this.#failures.push({ kind: 'busy' });
       return;
     }
+
     if (this.#options.isOrdered) this.#later.unshift(...parts);
     else for (const one of parts) this.#prepare(one);
   }
@@ -179,6 +185,7 @@ export class Commit {
     const { twoPhase } = this.#options;
     twoPhase?.end(this.#name);
     if (this.#failures.some(({ kind }) => kind === 'unknown')) return (twoPhase ?? this.#outcomes).finish(this.#name);
+
     const locked = this.#agreed();
     if (locked.length > 0) this.#outcomes.aborted(this.#name, locked.sort(byBeginning));
   }

@@ -49,6 +49,7 @@ export class ConsistentRead {
     const failures: Reply[] = [];
     let open = parts.length;
     if (open === 0) return then(answers);
+
     parts.forEach(({ checks, ranges, commands }, i) => {
       const command = { kind: 'transaction', checks, ranges, commands: commands.map((one) => one.command) } as const;
       this.#host.ask(command, this.#deadlineMs, (reply) => {

@@ -60,19 +60,23 @@ export class Coordinator {
     const { work, isRead } = multiCellCommand;
     const cellPlan = planByCell(work, this.#host.spans);
     if (cellPlan === 'indivisible') return this.#refuse(indivisible, 'apart');
+
     const { deadlineMs, bytes, twoPhase } = this.#options;
     const tries = ++this.#tries;
     // Missing information about the cells may still arrive.
     if (cellPlan === 'unknown') return this.#retry(multiCellCommand);
+
     if (isRead && tries <= freeReadsMax) {
       return new ConsistentRead(this.#host, { work, ...cellPlan }, deadlineMs, (verdict) =>
         this.#onRead(multiCellCommand, verdict),
       ).begin();
     }
+
     const isOrdered = tries - (isRead ? freeReadsMax : 0) > unorderedTriesMax;
     const told = (verdict: CommitVerdict): void => this.#onCommit(multiCellCommand, verdict);
     const isFirst = tries === 1 && !isRead && twoPhase === undefined;
     if (isFirst && this.#groupCommit.take({ work, cellPlan, deadlineMs, bytes, told })) return;
+
     const options = { work, cellPlan, deadlineMs, isOrdered, twoPhase };
     new Commit(this.#host, this.#outcomes, options, told).begin();
   }

@@ -85,6 +85,7 @@ export class GroupCommit {
     const likeness = this.#likenessOf(one);
     const open = this.#open.get(likeness);
     if (open !== undefined && this.#hasRoom(open, one, keys)) return open;
+
     if (this.#commitGroups.length === 0) this.#host.atTurnEnd(() => this.#flush());
     const commitGroup: CommitGroup = { tries: [], keys: new Set(), bytes: 0, hasSteps: false, wasBusy: false };
     this.#commitGroups.push(commitGroup);
@@ -137,6 +138,7 @@ export class GroupCommit {
     const { tries, keys, hasSteps } = commitGroup;
     const hold: Hold = { waiting: [] };
     for (const key of keys) this.#holds.set(key, hold);
+
     const { work, cellPlan, deadlineMs } = tries.length === 1 ? tries[0]! : joined(tries);
     const steps = hasSteps ? tries.map((one) => one.work.commands.length) : [];
     const options = {
@@ -154,11 +156,13 @@ export class GroupCommit {
     const { tries, keys, hasSteps } = commitGroup;
     const isBusy = verdict.kind === 'busy';
     if (isBusy) this.contested(keys);
+
     // The yes votes, or the outcome, lock these keys until the cells are told.
     if (hold.waiting.length > 0 || isBusy) this.#host.atTurnEnd(() => this.#outcomes.hurry());
     const isOver = !isBusy && this.#isTurnOver(keys);
     if (isOver) this.#host.after(turnPauseMs, () => this.#release(keys, hold));
     else this.#release(keys, hold);
+
     // All of them want the same keys: now they wait in order. Other groups are split, so that a conflict delays only
     // the transaction that has it.
     if (isBusy && !commitGroup.wasBusy && (hasSteps || tries.length === 1)) {
@@ -196,6 +200,7 @@ export class GroupCommit {
   /** Whether others should get the keys now, because this coordinator has used them for long enough. */
   #isTurnOver(keys: Iterable<Key>): boolean {
     if (this.#contests.size === 0) return false;
+
     const now = this.#host.nowMs;
     let isOver = false;
     for (const key of keys) {
@@ -206,6 +211,7 @@ export class GroupCommit {
       contest.hadSinceMs = undefined;
       isOver = true;
     }
+
     return isOver;
   }
 }

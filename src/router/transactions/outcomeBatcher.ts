@@ -81,9 +81,11 @@ export class OutcomeBatcher<T extends OutcomeMessage> {
     this.#turn++;
     this.#underWay += all.length;
     for (const open of all) this.#share(open, shares);
+
     for (const own of shares.values()) {
       for (let i = 0; i < own.length; i += gatheredMax) this.#say(own.slice(i, i + gatheredMax));
     }
+
     for (const open of all) this.#close(open);
   }
 
@@ -96,6 +98,7 @@ export class OutcomeBatcher<T extends OutcomeMessage> {
       pieces = this.#dividedOf(open);
       cells = pieces.map(this.#host.cellOf);
     }
+
     let last = '';
     let own: Range[] = [];
     for (let i = 0; i < pieces.length; i++) {
@@ -105,8 +108,10 @@ export class OutcomeBatcher<T extends OutcomeMessage> {
         own.push(piece);
         continue;
       }
+
       last = cell;
       own = [piece];
+
       const known = shares.get(cell);
       if (known === undefined) shares.set(cell, [{ open, pieces: own }]);
       else known.push({ open, pieces: own });
@@ -125,6 +130,7 @@ export class OutcomeBatcher<T extends OutcomeMessage> {
   #say(shares: readonly Share<T>[]): void {
     let whole = hullOf(shares[0]!.pieces);
     for (const { pieces } of shares) whole = enclosingRange(whole, hullOf(pieces));
+
     const items = shares.map(({ open }) => open.item);
     const command = this.#options.make(items, whole);
     this.#host.ask(command, this.#deadlineMs, (reply) => {

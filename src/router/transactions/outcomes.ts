@@ -56,6 +56,7 @@ export class Outcomes {
       waiting.push(then);
       return;
     }
+
     this.#finishing.set(name.id, [then]);
     const deadlineMs = this.#host.nowMs + finishPatienceMs;
     const inquire = (pieces: readonly Range[]) => ({ kind: 'inquire', name, pieces }) as const;
@@ -101,11 +102,14 @@ function decide(answers: readonly Answer[] | undefined): { outcome: Outcome; ver
   // If the transaction is committed in any cell, all participants voted yes, though some may have deleted the record.
   const committed = votes.find(({ vote }) => vote === 'committed');
   if (committed !== undefined) return { outcome: 'committed', version: committed.version };
+
   if (votes.length === 0 || votes.length !== answers?.length || votes.some(({ vote }) => vote === 'busy')) {
     return { outcome: 'unknown', version: 0 };
   }
+
   if (votes.every(({ vote }) => vote === 'yes')) {
     return { outcome: 'committed', version: votes.reduce((highest, { version }) => Math.max(highest, version), 0) };
   }
+
   return { outcome: votes.every(({ vote }) => vote === 'closed') ? 'forgotten' : 'aborted', version: 0 };
 }

@@ -87,11 +87,13 @@ export function wholePart(work: Work, pieces: readonly Range[]): Part {
 export function divide(part: Part, spans: readonly Range[], piecesIn = within): Part[] | undefined {
   const isWhole = part.commands.every(({ command }) => isDivisible(command, spans));
   if (!isWhole || !part.ranges.every((range) => isCountable(range, part.checks, spans))) return undefined;
+
   const parts: Part[] = [];
   for (const span of spans) {
     const pieces = piecesIn(part.pieces, span);
     if (pieces.length > 0) parts.push(partIn(part, pieces, span));
   }
+
   return parts;
 }
 
@@ -150,6 +152,7 @@ function joinRows(command: SimpleCommand & { kind: 'range' }, parts: readonly Pl
   const lowest = ({ command: one }: PlacedAnswer): Key => (one.kind === 'range' ? one.from : '');
   const inOrder = [...parts].sort((a, b) => (lowest(a) < lowest(b) ? -1 : 1));
   if (command.isDown) inOrder.reverse();
+
   const rows: (SimpleAnswer & { kind: 'rows' })['rows'][number][] = [];
   let bytes = 0;
   for (const { answer } of inOrder) {
@@ -162,6 +165,7 @@ function joinRows(command: SimpleCommand & { kind: 'range' }, parts: readonly Pl
     }
     if (answer.more) return { kind: 'rows', rows, more: true };
   }
+
   return { kind: 'rows', rows, more: false };
 }
 
@@ -171,11 +175,13 @@ function partIn(part: Part, pieces: readonly Range[], span: Range): Part {
     const own = commandIn(command, span);
     if (own !== undefined) commands.push({ place, command: own });
   }
+
   const ranges: RangeCheck[] = [];
   for (const range of part.ranges) {
     const own = rangeIn(range, part.checks, span);
     if (own !== undefined) ranges.push(own);
   }
+
   return { pieces, checks: part.checks.filter(({ key }) => contains(span, key)), ranges, commands };
 }
 
@@ -193,8 +199,10 @@ function isCountable(range: RangeCheck, checks: Work['checks'], spans: readonly 
 function rangeIn(range: RangeCheck, checks: Work['checks'], span: Range): RangeCheck | undefined {
   const own = partOfRange(range, span);
   if (own === undefined) return undefined;
+
   const isWhole = own.from === range.from && own.to === range.to;
   if (isWhole || range.count === 0) return { ...range, ...own };
+
   const held = checks.filter(({ key, version }) => version > 0 && contains(own, key));
   const newestVersion = held.reduce((newest, { version }) => Math.max(newest, version), 0);
   return { ...own, count: held.length, newestVersion };

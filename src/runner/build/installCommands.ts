@@ -45,8 +45,10 @@ export function packageManagerOf(folder: string, commands: readonly string[]): P
   const mayUse = (program: string): boolean =>
     pinned === undefined ? read('package-lock.json') === '' : pinned === program;
   if (mayUse('pnpm') && (pinned !== undefined || read('pnpm-lock.yaml') !== '')) return pnpm(read, versionOf('pnpm'));
+
   const isModernYarn = version === undefined ? /^__metadata:/m.test(read('yarn.lock')) : !version.startsWith('1.');
   if (mayUse('yarn') && isModernYarn) return modernYarn(read, version, existsSync(join(folder, '.yarn/cache')));
+
   const used = [...commands, ...Object.values(scripts)].join('\n');
   const tools = (['yarn', 'pnpm'] as const)
     .filter((program) => new RegExp(`(^|[\\s;&|("'])${program}(\\s|$)`).test(used))
@@ -61,11 +63,13 @@ function pnpm(read: (name: string) => string, pinned: string | undefined): Packa
   const lock = read('pnpm-lock.yaml');
   const format = /^lockfileVersion: '?(\d+)/m.exec(lock)?.[1];
   const version = pinned ?? (format === '5' ? '7' : format === '6' ? '8' : defaults.pnpm);
+
   // From version 10 on, pnpm runs only the install scripts that a project lists.
   const hasList = /(only|never|ignored)BuiltDependencies|allowBuilds/.test(
     read('package.json') + read('pnpm-workspace.yaml'),
   );
   const scripts = hasList ? '' : ' --config.dangerously-allow-all-builds=true';
+
   // Hard links would carry a patch into the store.
   const store = '--store-dir="$npm_config_cache/pnpm" --package-import-method=copy';
   const common = `pnpm install ${lock === '' ? '' : '--frozen-lockfile '}${store}${scripts}`;
@@ -87,6 +91,7 @@ function modernYarn(read: (name: string) => string, pinned: string | undefined, 
     `YARN_ENABLE_IMMUTABLE_INSTALLS=${pinned !== undefined && read('yarn.lock') !== ''}`,
     ...(hasOwnCache ? [] : ['YARN_ENABLE_GLOBAL_CACHE=true']),
   ];
+
   // Yarn does not read the settings of npm.
   const registry = [
     `url=$(npm config get registry); host=\${url#*://}`,
@@ -97,6 +102,7 @@ function modernYarn(read: (name: string) => string, pinned: string | undefined, 
     ...(/^npmRegistryServer:/m.test(read('.yarnrc.yml')) ? [] : registry),
     `${variables.join(' ')} yarn install`,
   ].join('; ');
+
   // Programs that are started without Yarn find their packages only in `node_modules`.
   const settings = ['YARN_NODE_LINKER=node-modules', 'YARN_ENABLE_TELEMETRY=0'];
   const tool = { program: 'yarn', name: '@yarnpkg/cli-dist', version, settings } as const;

@@ -70,6 +70,7 @@ function runInRepository(command: string): void {
 /** Saves the changes, and returns the commands that repeat them on a peer. */
 function saveChanges({ written, removed }: PackageChanges): readonly string[] {
   if (written.length + removed.length === 0) return [];
+
   mkdirSync(changesFolder, { recursive: true });
   for (const path of written) {
     const copy = join(changesFolder, path);
@@ -77,6 +78,7 @@ function saveChanges({ written, removed }: PackageChanges): readonly string[] {
     if (lstatSync(path).isSymbolicLink()) symlinkSync(readlinkSync(path), copy);
     else copyFileSync(path, copy);
   }
+
   write(removedFile, [...written, ...removed].map((path) => `./${path}\0`).join(''));
   // Peers of version 0.3 do not run the install script.
   replaceScripts('package.json', { postinstall: copyChanges });
@@ -86,18 +88,22 @@ function saveChanges({ written, removed }: PackageChanges): readonly string[] {
 function buildPackage({ build, commands }: BuildInput): void {
   const { tools, install, runOwnScripts } = packageManagerOf('.', [build, ...commands]);
   if (tools.length > 0) addTools(tools);
+
   const hasOwnScripts = suspendOwnScripts();
   run(install);
   restoreOwnScripts();
+
   const snapshot = new PackageSnapshot();
   // The installation may have written a lock file.
   const { installOnPeer } = packageManagerOf('.', []);
   if (hasOwnScripts) runInRepository(runOwnScripts);
   if (build !== 'npm install') run(build);
   suspendOwnScripts();
+
   const repeatChanges = saveChanges(snapshot.changes());
   for (const folder of [...snapshot.folders, `${toolsFolder}/node_modules`])
     rmSync(folder, { recursive: true, force: true });
+
   const steps = [...(tools.length > 0 ? [installTools] : []), installOnPeer, ...repeatChanges];
   if (existsSync(manifestsFolder)) steps.push(`cp -Rf ${manifestsFolder}/. .`);
   write(installScript, ['set -e', ...steps, ''].join('\n'));

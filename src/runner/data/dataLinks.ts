@@ -53,6 +53,7 @@ export class DataLinks {
     const relay = this.relays[peer];
     const link = relay ? await this.#dialer.connect({ peer, relay }, options).catch(() => undefined) : undefined;
     if (link === undefined) return undefined;
+
     const path = `/.data/${purpose}/${id}/${term}`;
     const headers = `host: peer\r\nconnection: upgrade\r\nupgrade: data\r\n${tokenHeader}: ${this.secretFor(path)}`;
     link.on('error', () => link.destroy()).write(`GET ${path} HTTP/1.1\r\n${headers}\r\n\r\n`);
@@ -65,6 +66,7 @@ export class DataLinks {
         else link.destroy();
         clearTimeout(timeout);
       };
+
       const timeout = setTimeout(() => link.destroy(), linkWaitMs + connectMsMax);
       link.on('data', onData).once('close', () => resolve(undefined));
       link.resume();
@@ -84,6 +86,7 @@ export class DataLinks {
 
   async #serve({ url = '', headers }: IncomingMessage, link: Duplex, accept: Acceptor): Promise<void> {
     if (!this.isSecretFor(url, String(headers[tokenHeader]))) return refuseUpgrade(link, '403 Forbidden');
+
     const [, purpose, id = '', term] = pathPattern.exec(url)!;
     const request = { purpose: purpose as LinkRequest['purpose'], id, term: Number(term) };
     for (const endMs = performance.now() + linkWaitMs; performance.now() < endMs; await pause(linkPollMs)) {
@@ -93,6 +96,7 @@ export class DataLinks {
       link.write(accepted);
       return take(link);
     }
+
     refuseUpgrade(link, '503 Service Unavailable');
   }
 }

@@ -63,26 +63,31 @@ export class DataTier {
     this.#order = order;
     this.#context.links.key = order.key;
     this.#context.links.relays = order.relays;
+
     const sets = [...order.databases, ...order.folders].map(({ record }) => record);
     const own = sets.filter(({ copies }) => copies.includes(order.self)).map(({ id }) => id);
     const surplus = [...order.deleted, ...sets.map(({ id }) => id).filter((id) => !own.includes(id))];
     for (const copies of [this.#databases, this.#folders])
       for (const [id, copy] of copies) if (!own.includes(id)) void this.#drop(copies, id, copy, surplus.includes(id));
+
     const idle = surplus.filter((id) => !this.#stopping.has(id));
     if (isFirst || isNews)
       void this.#context.machine.isAlone.then(() => removeCopies(this.#context.stores, idle, isFirst));
     this.#followDatabases(order, own);
+
     for (const one of order.folders.filter(({ record: { id } }) => own.includes(id) && !this.#stopping.has(id))) {
       const folder = this.#folders.get(one.record.id) ?? new KeptFolder(this.#context, this.#claims, one, order.self);
       this.#folders.set(one.record.id, folder);
       folder.follow(one);
     }
+
     this.#scheduleReport();
   }
 
   #followDatabases(order: DataMessage, own: readonly string[]): void {
     const { self, databases, backup } = order;
     for (const [name, gate] of this.#gates) if (databases.every(({ record }) => record.name !== name)) gate.follow();
+
     const archived = databases.filter(({ record, spec }) => record.archiver === self && spec && backup);
     for (const [id, archiver] of this.#archivers)
       if (archived.every(({ record }) => record.id !== id) && this.#archivers.delete(id)) archiver.stop();
@@ -94,10 +99,12 @@ export class DataTier {
         this.#databases.set(id, copy);
         copy.follow(one, order);
       }
+
       const local = primary === self ? this.#databases.get(id) : undefined;
       const isFull = local?.state.isFull ?? one.isFull;
       parts.gate.follow(one.spec && { record: one.record, local, isFull });
       if (!archived.includes(one)) continue;
+
       const archiver = this.#archivers.get(id) ?? new Archiver(parts, self);
       this.#archivers.set(id, archiver);
       archiver.follow(one.record, backup!);

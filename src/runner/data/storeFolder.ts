@@ -20,6 +20,7 @@ export class StoreFolder {
     makePassage(dirname(this.base));
     makePrivate(this.base);
     mkdirSync(this.own, { recursive: true, mode: privateDirectoryMode });
+
     // The isolation of the machine may have changed since the files were written.
     const owner = uid ?? process.getuid?.() ?? 0;
     if (lstatSync(this.own).uid !== owner) await handOver(this.own, owner);
@@ -55,6 +56,7 @@ export async function syncPath(path: string): Promise<void> {
 export async function replaceFile(path: string, text: string, uid: number | undefined): Promise<void> {
   const draft = `${path}.new`;
   await remove(draft);
+
   const handle = await open(draft, 'wx', 0o640);
   await handle
     .writeFile(text)

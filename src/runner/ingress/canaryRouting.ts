@@ -27,9 +27,11 @@ export function chooseRelease(
   const isPartOfPage = mode !== undefined && mode !== 'navigate';
   if (known !== 0 && (available.has(known) || isPartOfPage)) return { release: known, isPartOfPage, isNew: false };
   if (available.size < 2) return any;
+
   // A page without a cookie was loaded before the rollout.
   const old = [...available].find((release) => release !== target)!;
   if (isPartOfPage) return { release: old, isPartOfPage, isNew: true };
+
   const isCanary = route.canary !== 0 && Math.random() < route.canaryShare;
   return { release: route.canary === 0 ? 0 : isCanary ? route.canary : old, isPartOfPage, isNew: true };
 }

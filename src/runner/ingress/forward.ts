@@ -104,14 +104,17 @@ class Exchange implements Dispatcher.DispatchHandler {
     if (!isValidStatus(this.#response, status) || hasOtherCoding(upstream))
       return controller.abort(new errors.HTTPParserError('invalid status or transfer coding'));
     if (status < 200) return sendInterim(this.#response, status, withoutConnection(upstream));
+
     this.#hasResponse = true;
     this.#onResponse?.(status >= 500);
+
     const response = this.#response;
     const headers = withoutConnection(upstream, isLength);
     const ofRelease = response.getHeader('set-cookie');
     const ofInstance = this.#observer?.cookieFor(upstream);
     if (ofRelease !== undefined || ofInstance !== undefined)
       headers['set-cookie'] = [ofRelease, upstream['set-cookie'], ofInstance].flatMap((one) => one ?? []).map(String);
+
     // Last, because Node recodes a `Content-Disposition` that follows the length. Some frameworks send the length of a
     // body that they omit (RFC 9110, 8.6).
     const length = upstream['content-length'];
@@ -140,6 +143,7 @@ class Exchange implements Dispatcher.DispatchHandler {
       response
         .writeHead(502)
         .end(`The headers of the response are larger than ${responseHeaderBytesMax / 1_024} KB.\n`);
+
     const isDone = isOver(response) || response.headersSent;
     if (!this.#hasResponse) this.#onResponse?.(!isOver(response));
     if (isDone && !response.writableEnded) abortResponse(response);

@@ -28,6 +28,7 @@ const isReplacedForClient = (name: string): boolean => isReplacedForProxy(name) 
  */
 export function passedHeaders({ headers }: IncomingMessage, origin: Origin | undefined): IncomingHttpHeaders {
   if (origin === undefined) return withoutConnection(headers, isRelayOnly);
+
   const kept = withoutConnection(headers, origin.isProxied ? isReplacedForProxy : isReplacedForClient);
   const host = headers.host ?? headers[':authority'];
   if (host !== undefined) kept.host = String(host);
@@ -63,6 +64,7 @@ export function withoutConnection(
     const value = headers[name];
     if (value !== undefined) kept[name] = value;
   }
+
   return kept;
 }
 

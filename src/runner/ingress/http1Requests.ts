@@ -16,12 +16,14 @@ export function oneAtATime(listener: RequestListener): RequestListener {
   };
   return (request, response) => {
     if (response.socket !== null) return handle(request, response);
+
     const { socket } = request;
     const count = (waiting.get(socket) ?? 0) + 1;
     if (count > pipelinedMax) {
       socket.destroy();
       return;
     }
+
     waiting.set(socket, count);
     response.once('socket', () => {
       waiting.set(socket, waiting.get(socket)! - 1);
@@ -38,6 +40,7 @@ function refusalOf({ headers, rawHeaders, httpVersion }: IncomingMessage) {
   if (hosts > 1) return { status: 400, reason: 'The request has more than one Host header.' };
   if (headers['transfer-encoding'] === undefined) return undefined;
   if (httpVersion === '1.0') return { status: 400, reason: 'HTTP/1.0 has no Transfer-Encoding.' };
+
   return hasOtherCoding(headers)
     ? { status: 501, reason: 'The only supported Transfer-Encoding is chunked.' }
     : undefined;

@@ -103,6 +103,7 @@ export class Ingress {
       const name = request.headers[sessionHeader];
       if (name === undefined || request.headers[releaseHeader] !== undefined)
         return handlers.request(request, response);
+
       const route = this.#routeNamed(name);
       const owner = route && this.#sessions.get(route, String(name).split(' ')[2] ?? '');
       if (owner === undefined || isRemote(owner)) response.writeHead(404).end();
@@ -123,9 +124,11 @@ export class Ingress {
     const url = request.url ?? '';
     const domain = this.#table.domainBehindWww(host);
     if (domain === undefined && !isRedirected) return undefined;
+
     const name = domain ?? hostNameOf(host);
     const hasTls = isRedirected && this.certificates.contextFor(name) !== undefined;
     if (!url.startsWith('/') || (domain === undefined && !hasTls)) return undefined;
+
     const { scheme } = this.#proxies.originOf(request);
     if (hasTls && scheme === 'http') return `https://${name}${url}`;
     return domain && `${scheme}://${domain}${/:\d+$/.exec(host)?.[0] ?? ''}${url}`;
@@ -146,8 +149,10 @@ export class Ingress {
       request: (request, response) => {
         const isRepeated = isRelayed && isRepeatable(request);
         this.listeners.begin(response, isRepeated);
+
         const route = routeOf(request);
         if (route === undefined) return isRepeated ? abortResponse(response) : refuse(request, response, isUnknown());
+
         if (!isRelayed) this.#log.begin(route, request, response);
         const proxied = proxiedOf(request, route, () => isOver(response));
         this.#pass(proxied, response).catch((error) => {
@@ -160,6 +165,7 @@ export class Ingress {
         const route = routeOf(request);
         if (route === undefined)
           return refuseUpgrade(client, isUnknown() ? '404 Not Found' : '503 Service Unavailable');
+
         const proxied = proxiedOf(request, route, () => client.destroyed);
         this.#upgrade(proxied, client, head).catch((error) => {
           this.onFault(error);
@@ -246,6 +252,7 @@ export class Ingress {
   /** Chooses an instance that can take the request now; undefined if there is none, or the client has left. */
   #choose(proxied: ProxiedRequest, owner: Target | undefined, tried: readonly Target[]): Choice | undefined {
     if (proxied.isLeft()) return undefined;
+
     const { request, route, isRelayed, affinity } = proxied;
     const here = this.#backends(route.app).filter((one) => one.service === route.service && !tried.includes(one));
     const others = this.#links.to(route).filter((one) => !tried.includes(one));

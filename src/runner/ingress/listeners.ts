@@ -60,6 +60,7 @@ export class Listeners {
     const beganMs = performance.now();
     this.#isClosing = true;
     for (const { response, isRepeated } of this.#responses.values()) this.#finishEarly(response, isRepeated);
+
     let open = this.#servers.length;
     for (const server of this.#servers) server.close(() => open--);
     while (open + this.#adopted > 0 && performance.now() - beganMs < (this.#responses.size > 0 ? closeMsMax : lingerMs))

@@ -86,6 +86,7 @@ export class PeerLinks {
       if (found === undefined) throw new Error(`${peer} does not have the session`);
       return found;
     };
+
     return Promise.any([...new Set(targets.map(({ peer }) => peer))].map(findAt)).catch(() => undefined);
   }
 

@@ -63,8 +63,10 @@ export function openPort(handlers: Handlers, certificates: Certificates, timeout
       else done(null, context);
     },
   };
+
   const tls = createTlsServer(options, (socket) => (socket.alpnProtocol === 'h2' ? http2 : http1)(socket));
   tls.on('tlsClientError', (_error, socket) => socket.destroy());
+
   const connections = new SortedConnections();
   return port.on('connection', (tcp) => {
     tcp.on('error', () => tcp.destroy());
@@ -96,14 +98,17 @@ function serveHttp1(port: Server, handlers: Handlers, timeouts: Timeouts, maxHea
   const options = { ...limits, keepAliveTimeout: timeouts.idleMs, maxHeaderSize };
   const onRequest = oneAtATime((request, response) => handlers.request(inOriginForm(request), response));
   const server = createHttp1Server(options, onRequest);
+
   // Node enforces the header timeout only on a server that listens.
   server.emit('listening');
   port.once('close', () => server.close());
+
   const accept: Accept = (socket) => {
     server.emit('connection', socket);
     leaveUpgradeBodyUnread(socket);
     socket.resume();
   };
+
   // Java offers HTTP/2 with each first request. Such requests, and upgrades with a body, are parsed again without the
   // offer.
   server.on('upgrade', (request, client, head) => {
@@ -112,6 +117,7 @@ function serveHttp1(port: Server, handlers: Handlers, timeouts: Timeouts, maxHea
     client.unshift(Buffer.concat([headWithoutUpgrade(request), head]));
     accept(client);
   });
+
   return accept;
 }
 
@@ -158,10 +164,12 @@ function serveHttp2({ request }: Handlers, { idleMs }: Timeouts): Accept {
     request(incoming as unknown as IncomingMessage, response as unknown as ServerResponse),
   );
   server.on('sessionError', () => undefined);
+
   server.on('session', (session) => {
     session.setLocalWindowSize(connectionWindowBytes);
     closeWhenIdle(session, idleMs);
   });
+
   return (socket) => void server.emit('connection', socket);
 }
 

@@ -20,6 +20,7 @@ export class RequestLog {
     // The query may contain secrets.
     const queryAt = url.indexOf('?');
     const path = url.slice(0, queryAt < 0 ? pathShownMax : Math.min(queryAt, pathShownMax));
+
     response.on('close', () => {
       const ms = Math.round(performance.now() - beganMs);
       const outcome = response.writableEnded ? response.statusCode : 'not completed';

@@ -22,6 +22,7 @@ export class RequestTracker {
     this.#lastMs = beganMs;
     this.#requests++;
     this.inFlight++;
+
     const isWarm = this.#requests > warmRequests;
     return (isFailure) => {
       if (isFailure) this.#failures++;

@@ -53,8 +53,10 @@ export class Affinity {
     const { url = '', headers } = request;
     this.#request = request;
     this.#cookieName = `selfman-instance-${service}`;
+
     const cookie = headers.cookie?.split(/;\s*/).find((one) => one.startsWith(`${this.#cookieName}=`));
     this.key = cookie?.slice(this.#cookieName.length + 1) ?? '';
+
     // Applications choose the path of Socket.IO, but not its query.
     const query = /[?&]EIO=/.test(url) ? new URLSearchParams(url.slice(url.indexOf('?'))) : undefined;
     const session = query?.get('sid') ?? '';

@@ -35,6 +35,7 @@ export function choose(request: IncomingMessage, route: Route, candidates: Candi
   const ready: readonly Target[] = [...here.filter(({ isReady }) => isReady), ...others];
   if (owner !== undefined && ready.includes(owner))
     return { target: owner, releaseChoice: fixedRelease(owner.release) };
+
   const releaseChoice = chooseRelease(request, route, new Set(ready.map(({ release }) => release)));
   const isWanted = ({ release }: Target): boolean => releaseChoice.release === 0 || release === releaseChoice.release;
   const ending = releaseChoice.isPartOfPage ? here.filter((one) => one.isEnding && isWanted(one)) : [];

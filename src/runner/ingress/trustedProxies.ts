@@ -45,6 +45,7 @@ export class TrustedProxies {
     const host = headers.host ?? (headers[':authority'] as string | undefined);
     const scheme = 'encrypted' in socket ? 'https' : 'http';
     if (!this.#isTrusted(sender)) return { address: sender, scheme, host, isProxied: false };
+
     // Each proxy appends its sender. Entries before the last untrusted one may be forged.
     const chain = listIn(headers['x-forwarded-for'] ?? headers['x-real-ip']).map(withoutPort);
     const client = chain.findLast((address) => !this.#isTrusted(address)) ?? chain[0] ?? '';

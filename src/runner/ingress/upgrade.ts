@@ -47,6 +47,7 @@ export async function passUpgrade(
       client.write(headOf(statusOf(response), response.headers));
       client.write(first);
       target.write(head);
+
       const endStream = backend.tracker.stream(() => client.destroy());
       client.once('close', endStream);
       joinStreams(client, target);

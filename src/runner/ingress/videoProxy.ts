@@ -75,6 +75,7 @@ export class VideoProxy {
           client.on('error', () => undefined),
           '403 Forbidden',
         );
+
       const {
         [tokenHeader]: _token,
         [peerHeader]: peer,

@@ -44,6 +44,7 @@ export class Command extends Instance {
   ): Promise<{ readonly code: number; readonly problem: string }> {
     const services = await this.machine.servicesFor(this.task);
     if (this.isStopping) return { code: 1, problem: 'it was stopped before it began' };
+
     const isBuilding = this.task.buildIn !== '';
     const home = this.machine.makeHome(this.task, this.#folder, isBuilding);
     const env = environmentOf(this.task, { port: 0, release, home, services });
@@ -51,8 +52,10 @@ export class Command extends Instance {
       this.#errorTail.append(chunk);
       return print(chunk, isError);
     };
+
     this.#group = this.machine.start(this.task, { release, home, env, input, isBuilding }, onOutput);
     this.setState('ready', '', this.sinceMs);
+
     const { code, text } = await this.#group.ended;
     await this.#group.end(this.task.stopMs);
     return { code, problem: code === 0 ? '' : this.#errorTail.explain(text) };

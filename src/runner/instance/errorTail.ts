@@ -24,9 +24,11 @@ export class ErrorTail {
   explain(ending: string): string {
     const lines = this.#text.split('\n').map((line) => line.trim());
     this.#text = '';
+
     const printed = lines.filter((line) => line !== '' && !line.startsWith('npm notice'));
     const reason = printed.findLast((line) => error.test(line)) ?? printed.at(-1);
     if (reason === undefined) return ending;
+
     const hint = advice.find(([pattern]) => pattern.test(reason))?.[1];
     return `${ending}, ${reason.slice(0, errorLengthMax)}${hint === undefined ? '' : `. ${hint}`}`;
   }

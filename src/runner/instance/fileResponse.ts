@@ -28,30 +28,36 @@ export async function send(found: FoundFile, request: IncomingMessage, response:
   // Clients revalidate each time, so they see a new release at once.
   const headers = { etag, 'cache-control': 'no-cache', ...typeOf(found) };
   const { 'if-match': required, 'if-none-match': known } = request.headers;
+
   if (required !== undefined && required !== '*' && !required.split(/\s*,\s*/).includes(etag)) {
     response.writeHead(412).end();
     return;
   }
+
   // The client may list several ETags, and that of a compressed response is weak.
   if (known === '*' || known?.includes(etag)) {
     response.writeHead(304, headers).end();
     return;
   }
+
   const range = rangeOf(request.headers, found);
   if (range === undefined) return sendWhole(found, 200, headers, request, response);
   if (range.start >= bytes) {
     response.writeHead(416, { 'content-range': `bytes */${bytes}` }).end();
     return;
   }
+
   response.writeHead(206, {
     ...headers,
     'content-range': `bytes ${range.start}-${range.end}/${bytes}`,
     'content-length': range.end - range.start + 1,
   });
+
   if (request.method === 'HEAD') {
     response.end();
     return;
   }
+
   await pipeline(found.file.createReadStream(range), response);
 }
 
@@ -100,10 +106,12 @@ async function sendWhole(
       ? { 'content-encoding': 'gzip', etag: `W/${etag}` }
       : { 'accept-ranges': 'bytes', 'content-length': bytes }),
   });
+
   if (request.method === 'HEAD' || bytes === 0) {
     response.end();
     return;
   }
+
   if (isCompressed) await pipeline(file.createReadStream(), createGzip(), response);
   else await pipeline(file.createReadStream({ end: bytes - 1 }), response);
 }

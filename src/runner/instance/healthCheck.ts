@@ -37,23 +37,28 @@ export async function runHealthChecks(
   let respondedMs = beganMs;
   const start = new StartupCheck(path, port, group, startMsMax);
   let hosts = loopbackHosts;
+
   while (!group.hasEnded) {
     const workerStatus = performance.now() - beganMs > workerMs ? 200 : 0;
     const { status, host } =
       path === '' ? { status: workerStatus, host: hosts[0]! } : await firstStatus(hosts, port, path);
     if (status > 0) hosts = [host];
+
     const isReady = status > 0 && status < 500;
     failures = isReady ? 0 : failures + 1;
     if (status > 0) respondedMs = performance.now();
     if (isReady) onResult(true, '', host);
     else if (wasReady && failures >= failuresMax) onResult(false, `it does not answer ${path}`, host);
     wasReady ||= isReady;
+
     const problem = wasReady ? undefined : start.problem(status);
     if (problem !== undefined) return problem;
+
     const isHung = wasReady && failures >= failuresMax && performance.now() - respondedMs > hungMsMax;
     if (isHung) return `it did not answer ${path} for ${hungMsMax / 1_000} s`;
     await pause(wasReady ? healthCheckMs : startupCheckMs);
   }
+
   // The exit of its processes gives a better reason.
   return new Promise(() => undefined);
 }
@@ -83,10 +88,12 @@ class StartupCheck {
     const others = listeningPorts(this.#group);
     const isFaulty = status === 0 ? others.length > 0 && !others.includes(this.#port) : status !== 503;
     this.#faultyMs = isFaulty ? Math.min(this.#faultyMs, nowMs) : Number.POSITIVE_INFINITY;
+
     if (nowMs - this.#faultyMs > faultyMsMax)
       return status === 0
         ? `it listens on port ${others.join(' and ')}, and not on PORT, which is ${this.#port}`
         : `it answers ${this.#path} with status ${status}`;
+
     return nowMs - this.#beganMs > this.#msMax
       ? `it did not answer ${this.#path} within ${this.#msMax / 1_000} s. If it needs longer, set start_timeout in selfman.yaml`
       : undefined;
@@ -111,6 +118,7 @@ function statusOf(host: string, port: number, path: string): Promise<number> {
       response.destroy();
       resolve(response.statusCode ?? 500);
     });
+
     request.on('timeout', () => request.destroy());
     request.on('error', () => resolve(0));
   });

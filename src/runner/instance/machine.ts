@@ -118,6 +118,7 @@ export class Machine implements ReleaseFoldersHost {
       if (uid !== undefined)
         for (const path of [...files.map(([name]) => join(home, name)), home]) lchownSync(path, uid, uid);
     }
+
     makePrivate(folder, uid);
     return home;
   }
@@ -137,16 +138,19 @@ export class Machine implements ReleaseFoldersHost {
     const command = installCommand(release);
     return this.lend(task, release, async () => {
       if (command === '') return;
+
       const home = this.makeHome(task, scratch, true);
       let output = '';
       const request = { release, home, env: baseEnvironment(release, home), isBuilding: true };
       const group = this.start({ ...task, command }, request, (chunk) => {
         output = (output + String(chunk)).slice(-installErrorLengthMax);
       });
+
       const timeout = setTimeout(() => {
         output = `it took more than ${installMsMax / 60_000} minutes`;
         void group.end(0);
       }, installMsMax);
+
       const { code } = await group.ended;
       clearTimeout(timeout);
       await group.end(0);
@@ -163,6 +167,7 @@ export class Machine implements ReleaseFoldersHost {
       throw new Error(
         `this machine cannot keep it apart from its peer: ${this.#launcher.advice}, or write isolation: none in selfman.yaml`,
       );
+
     const packages = isBuilding ? this.#cacheOf(task) : undefined;
     const authorities = join(home, authoritiesName);
     const { env: launchEnv, ...launch } = this.#launcher.launch({

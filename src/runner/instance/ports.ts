@@ -29,12 +29,14 @@ function isFree(host: string, port: number): Promise<boolean> {
 export function listeningPorts(group: ProcessGroup): readonly number[] {
   const own = group.membersIn(processes());
   if (own.length === 0) return [];
+
   const sockets = new Set(own.flatMap(({ pid }) => socketsOf(pid)));
   const tables = ['tcp', 'tcp6'].flatMap((name) => tableOf(name).split('\n').slice(1));
   const ports = tables.flatMap((line) => {
     const [, local = '', , state, , , , , , inode = ''] = line.trim().split(/\s+/);
     return state === '0A' && sockets.has(inode) ? [Number.parseInt(local.split(':')[1]!, 16)] : [];
   });
+
   return [...new Set(ports)];
 }
 

@@ -62,16 +62,20 @@ export class ProcessGroup {
     this.#guard = guard;
     this.#child = child;
     this.#isJailed = isJailed;
+
     const first = processWith(this.id);
     this.#startTicks = first?.startTicks ?? 0;
+
     // Marks are read from the process table.
     this.#mark = first && mark;
     if (child.pid !== undefined) guard.add(child.pid, this.#mark);
+
     // Both are missing if this process cannot open more files.
     for (const stream of [child.stdout, child.stderr])
       stream?.on('data', (chunk: Buffer) => {
         const taken = print(chunk, stream === child.stderr);
         if (taken === undefined) return;
+
         stream.pause();
         this.#untaken++;
         void taken.then(() => {
@@ -79,6 +83,7 @@ export class ProcessGroup {
           stream.resume();
         });
       });
+
     // If the program closes its input, the rest is dropped.
     if (child.stdin !== null) input?.pipe(child.stdin).once('error', () => input.resume());
     this.outputEnded = new Promise((resolve) => child.once('close', () => resolve()));
@@ -132,6 +137,7 @@ export class ProcessGroup {
     const endMs = performance.now() + graceMs;
     if (!this.#isTerminating) this.#terminate();
     while (this.#programs().length > 0 && performance.now() < endMs) await pause(exitPollMs);
+
     // A process may fork between the reading of the table and the signal.
     for (let round = 0; round < killRoundsMax && this.#kill(); round++) await pause(exitPollMs);
     this.#isOver = true;
@@ -151,6 +157,7 @@ export class ProcessGroup {
     this.#isTerminating = true;
     const all = processes();
     const programs = this.#programs(all);
+
     // The jail would exit with its first program, such as a shell, and kill the others.
     if (this.#isJailed && programs.length > 0 && !this.hasEnded) signal(this.id, 'SIGSTOP');
     const isPassingOn = (pid: number): boolean =>

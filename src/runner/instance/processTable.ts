@@ -38,6 +38,7 @@ export function readProcFile(pid: number | 'self', name: string): string {
 export function processWith(pid: number): Process | undefined {
   const stat = readProcFile(pid, 'stat');
   if (stat === '') return undefined;
+
   // The name of the program is in parentheses, and may itself contain parentheses.
   const end = stat.lastIndexOf(')');
   const fields = stat.slice(end + 2).split(' ');

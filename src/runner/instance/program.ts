@@ -103,11 +103,14 @@ export class Program extends Instance implements Backend {
     const members = this.#group?.membersIn(all) ?? [];
     const cpuMs = members.reduce((sum, one) => sum + one.cpuMs, 0);
     this.#cpuMs = Math.max(this.#cpuMs, cpuMs);
+
     const bytes = memoryUseOf(members, this.task.memoryBytes);
     this.#memoryBytes = bytes;
     this.#largeMeasures = bytes > this.task.memoryBytes ? this.#largeMeasures + 1 : 0;
+
     const mustKill = bytes > this.#hardLimitBytes;
     if (this.#largeMeasures < measuresMax && !mustKill) return;
+
     this.#largeMeasures = 0;
     this.#endedFor = this.#memoryProblem(bytes);
     void this.#group?.end(mustKill ? 0 : this.task.stopMs);
@@ -132,14 +135,18 @@ export class Program extends Instance implements Backend {
     this.isStopping = true;
     const hasServed = this.isReady;
     this.#update('stopping');
+
     // The successor of an instance with a folder waits for its end.
     if (hasServed) await this.tracker.drain(this.#claim && 0);
     // Open responses may continue until the program exits.
     void this.#pool?.close().catch(() => undefined);
+
     const group = this.#group;
     if (group === undefined) return;
+
     await group.end(this.task.stopMs);
     this.#group = undefined;
+
     // Its last output arrives a moment later.
     await Promise.race([group.outputEnded, pause(outputMsMax)]);
     this.#log.note('The instance was stopped.');
@@ -158,6 +165,7 @@ export class Program extends Instance implements Backend {
       const beganMs = performance.now();
       const problem = await this.#run().catch((error: Error) => error.message);
       if (this.isStopping) return;
+
       this.#ending = problem;
       this.#update('failing', problem);
       this.#log.note(`The instance ended: ${problem}`);
@@ -175,13 +183,17 @@ export class Program extends Instance implements Backend {
     const kept = await this.#claim?.open(release, (problem) => this.isStopping || this.#update('preparing', problem));
     this.#port = await freePort();
     if (this.task.isOnce) await this.machine.isAlone;
+
     // A process that starts after `stop` would never be stopped.
     if (this.isStopping) return '';
+
     const group = this.#start(release, services, kept);
     this.#group = group;
     this.#update('starting', '');
+
     const failure = await this.#failureOf(group);
     if (this.isStopping) return '';
+
     const wasKilled = this.#memoryGroup?.wasExceeded ?? false;
     const problem = this.#endedFor || (wasKilled ? this.#memoryProblem(this.#hardLimitBytes) : failure);
     this.#update('failing', problem);
@@ -196,14 +208,18 @@ export class Program extends Instance implements Backend {
     this.#endedFor = '';
     const home = this.machine.makeHome(this.task, this.#folder);
     this.#reachAt('127.0.0.1');
+
     const env = environmentOf(this.task, { port: this.#port, release, home, services });
     this.#memoryGroup?.remove();
+
     const memoryGroup = this.machine.memoryGroups?.create(this.#hardLimitBytes);
     this.#memoryGroup = memoryGroup;
+
     const group = this.machine.start(this.task, { release, home, env, memoryGroup, kept }, (chunk) => {
       this.#errorTail.append(chunk);
       this.#log.write(chunk);
     });
+
     void group.isGone.then(() => this.isStopping && memoryGroup?.remove());
     return group;
   }

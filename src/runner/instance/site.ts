@@ -73,11 +73,13 @@ export class Site {
 
   async #find(path: string): Promise<FoundFile | undefined> {
     if (hidden.test(path)) return undefined;
+
     const bare = path.replace(/\/$/, '');
     for (const end of ends) {
       const found = (bare !== '' && (await this.#open(bare + end))) || (await this.#open(`${bare}/index${end}`));
       if (found) return found;
     }
+
     const { fallback } = this.#place;
     // A path with an extension is a missing file, not a page of the application.
     return fallback === '' || /\.\w+$/.test(path) ? undefined : this.#open(fallback);
@@ -86,12 +88,14 @@ export class Site {
   async #open(name: string): Promise<FoundFile | undefined> {
     const real = await this.#realPathOf(name);
     if (real === undefined) return undefined;
+
     const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK } = constants;
     const file = await open(real, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
     const stats = await file.stat();
     const content = this.#place.files + real.slice(this.#release.length);
     const etag = `"${createHash('sha256').update(content).digest('base64url')}"`;
     if (stats.isFile()) return { file, name, bytes: stats.size, etag };
+
     await file.close();
     return undefined;
   }

@@ -32,12 +32,14 @@ export class AppUsers {
     // Other peers on this machine start at a different ID.
     const start = createHash('sha256').update(`${this.#folder} ${app}`).digest().readUInt32BE();
     makePrivate(this.#folder);
+
     for (let i = 0; i < count; i++) {
       const uid = this.#range.first + ((start + i) % count);
       const file = join(this.#folder, String(uid));
       if (!existsSync(file)) writeFileSync(file, app, { mode: privateFileMode });
       if (readFileSync(file, 'utf8') === app) return uid;
     }
+
     throw new Error(`no user ID is left for it: remove ${this.#folder} and restart the peer`);
   }
 

@@ -37,6 +37,7 @@ export function jailArguments(places: Places, etc = '/etc', uid = 1000): readonl
   const { release, own, provided, packages, readOnly = [], kept } = places;
   const prefix = dirname(dirname(process.execPath));
   const node = prefix.startsWith('/usr') ? [] : ['bin', 'lib', 'include', 'ssl'].map((name) => join(prefix, name));
+
   // They may contain the token of a registry.
   const npmSettings = [join(etc, 'npmrc'), join(prefix, 'etc/npmrc')];
   return [

@@ -60,6 +60,7 @@ export class Launcher {
       .filter((path) => path !== apps && path !== join(data, storesName));
     const jailError = this.#bwrap === undefined ? undefined : this.#probe('jail', apps, others);
     this.advice = jailAdvice(jailError);
+
     if (jailError === '') this.isolation = 'jail';
     else if (process.getuid?.() !== 0) this.isolation = 'none';
     else {
@@ -104,11 +105,14 @@ export class Launcher {
       const words = [this.#bwrap!, ...jailArguments(places, undefined, isNobody ? nobodyUid : undefined)];
       return { words, uid: undefined, isJailed: true };
     }
+
     const uid = isNobody && isolation === 'user' ? nobodyUid : this.uidOf(app, isolation);
     const mark: Mark = { kind: 'variable', id: randomInt(10 ** 13, 10 ** 14) };
     if (uid === undefined || this.#setpriv === undefined) return { words: [], uid, mark };
+
     const setpriv = [this.#setpriv, '--no-new-privs'];
     if (!this.#canSetGroups) return { words: setpriv, uid, mark };
+
     // A process cannot drop a supplementary group.
     const id = this.#users.newGroup();
     const words = [...setpriv, `--reuid=${uid}`, `--regid=${uid}`, `--groups=${id}`, '--'];
@@ -122,6 +126,7 @@ export class Launcher {
       place = mkdtempSync(join(apps, 'run', 'probe-'));
       const owner = this.uidOf(probeApp, isolation);
       if (owner !== undefined) lchownSync(place, owner, owner);
+
       const paths = Object.fromEntries(others.map((path, i) => [`OTHER${i}`, path]));
       const checks = Object.keys(paths).map((name) => `[ ! -r "$${name}" ] && `);
       const { words, uid, env } = this.launch({

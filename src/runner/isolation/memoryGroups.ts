@@ -51,10 +51,12 @@ export class MemoryGroups {
     return attempt(() => {
       const members = read('cgroup.procs').split('\n').filter(Boolean);
       if (!read('cgroup.controllers').split(' ').includes('memory') || !members.every(isOfPeer())) return undefined;
+
       const limit = read('memory.max');
       mkdirSync(join(path, peerName), { recursive: true });
       for (const pid of members) writeFileSync(join(path, peerName, 'cgroup.procs'), pid);
       writeFileSync(join(path, 'cgroup.subtree_control'), '+memory');
+
       // `process.constrainedMemory()` reads the leaf.
       writeFileSync(join(path, peerName, 'memory.max'), limit);
       for (const name of readdirSync(path))

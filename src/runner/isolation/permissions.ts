@@ -39,6 +39,7 @@ export function restrictAppsFolder(folder: string): void {
   for (const path of [folder, releases, run]) makePassage(path);
   makePrivate(join(folder, 'npm'));
   for (const path of pathsIn(releases)) closeToOthers(path);
+
   for (const path of pathsIn(run)) {
     const stats = lstatSync(path, { throwIfNoEntry: false });
     // Earlier versions let programs write here, so they may have left links.
@@ -76,8 +77,10 @@ export async function takeBack(path: string, uid: number | undefined): Promise<v
   const stats = await lstat(path);
   // A hard link may lead to the file of another user.
   if (stats.uid !== (uid ?? ownUid)) return;
+
   if (uid !== undefined) await lchown(path, ownUid, uid);
   if (stats.isSymbolicLink()) return;
+
   const mode = stats.isDirectory() || (stats.mode & 0o111) !== 0 ? 0o750 : 0o640;
   await chmod(path, uid === undefined ? mode & privateDirectoryMode : mode);
   if (stats.isDirectory()) await forEntries(path, (inner) => takeBack(inner, uid));

@@ -16,17 +16,20 @@ export async function unpack(archive: string | Uint8Array, folder: string): Prom
   // Loaded on demand: most peers never need it.
   const { extract } = await import('tar');
   makePrivate(folder);
+
   const filter = (_path: string, entry: unknown): boolean => {
     const read = entry as ReadEntry;
     read.mode = read.type === 'Directory' || isExecutable(read.mode) ? privateDirectoryMode : privateFileMode;
     return true;
   };
+
   const source = typeof archive === 'string' ? createReadStream(archive) : Readable.from([Buffer.from(archive)]);
   await new Promise((resolve, reject) => {
     const target = extract({ cwd: folder, preserveOwner: false, dmode: privateDirectoryMode, filter });
     target.once('close', resolve).on('error', reject);
     source.on('error', reject).pipe(target as unknown as NodeJS.WritableStream);
   });
+
   dropClientDependency(folder);
 }
 
@@ -46,6 +49,7 @@ export async function pack(folder: string, bytesMax: number): Promise<Uint8Array
     },
     ['.'],
   );
+
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of archive) {
@@ -53,5 +57,6 @@ export async function pack(folder: string, bytesMax: number): Promise<Uint8Array
     bytes += chunk.length;
     if (bytes > bytesMax) break;
   }
+
   return Buffer.concat(chunks);
 }

@@ -18,6 +18,7 @@ export function installClientPackage(apps: string): string {
   const target = join(packages, name);
   const files = readdirSync(compiled).filter((file) => /\.js(on)?$/.test(file));
   const isCurrent = files.every((file) => textAt(join(target, file)) === textAt(join(compiled, file)));
+
   // On a full disk applications that do not import it must still run. The next start tries again.
   if (!isCurrent)
     attempt(() => {
@@ -26,6 +27,7 @@ export function installClientPackage(apps: string): string {
       copyPublic(compiled, `${target}.new`);
       renameSync(`${target}.new`, target);
     });
+
   return packages;
 }
 
@@ -38,6 +40,7 @@ function copyPublic(source: string, target: string): void {
       copyPublic(from, to);
       continue;
     }
+
     copyFileSync(from, to);
     chmodSync(to, 0o644);
   }
@@ -56,11 +59,13 @@ export function dropClientDependency(folder: string): void {
   const path = join(folder, 'package.json');
   const isFile = (file: string) => lstatSync(join(folder, file), { throwIfNoEntry: false })?.isFile();
   if (!isFile('package.json') || isFile('pnpm-lock.yaml') || isFile('.yarnrc.yml')) return;
+
   const manifest = manifestAt(path) as Record<string, Record<string, unknown> | undefined>;
   const lock = isFile('package-lock.json') ? manifestAt(join(folder, 'package-lock.json')) : {};
   const locked = (lock as { packages?: Record<string, { integrity?: string }> }).packages?.[`node_modules/${name}`];
   const fields = dependencyFields.filter((field) => isOutOfReach(manifest[field]?.[name], locked?.integrity));
   if (fields.length === 0) return;
+
   for (const field of fields) delete manifest[field]?.[name];
   // A new file, because the old one may be a hard link.
   rmSync(path);

@@ -9,6 +9,7 @@ export function installCommand(folder: string): string {
   if (has('node_modules') || !has('package.json')) return '';
   if (has(installScript)) return `sh ${installScript}`;
   if (has('package-lock.json') || !has('pnpm-lock.yaml')) return npmInstall(folder, 'omit');
+
   // Only version 0.3 stored releases for pnpm without a script.
   const install = 'pnpm install --frozen-lockfile --store-dir="$npm_config_cache/pnpm" --prod';
   return `npx --yes --package=pnpm@10 --call='${install}'`;

@@ -38,10 +38,12 @@ export class ReleaseFolders {
     const known = this.#installing.get(folder);
     if (known !== undefined) return known.done;
     if (existsSync(folder)) return folder;
+
     const done = this.#install(task, folder).finally(() => {
       this.#installing.delete(folder);
       this.#host.changed();
     });
+
     this.#installing.set(folder, { files: task.files, done });
     this.#host.changed();
     return done;
@@ -51,6 +53,7 @@ export class ReleaseFolders {
     const scratch = `${folder}.new`;
     const release = join(scratch, 'app');
     await this.#host.isAlone;
+
     // A runner that crashed may have left one.
     await remove(scratch);
     makePrivate(scratch);

@@ -123,6 +123,7 @@ export class AppOperators implements AppMachines {
   #actLater(): void {
     this.#subject().after(this.#random.fraction() * 2 * actMs, () => {
       if (!this.#isRunning) return;
+
       const name = this.#random.pick(names);
       const what = this.#random.pick(['deploy', 'deploy', 'break', 'restart', 'stop', 'start'] as const);
       this.#subject().note('operator', what, () => name);
@@ -131,6 +132,7 @@ export class AppOperators implements AppMachines {
         if (what === 'restart') return { ...app, restarts: app.restarts + 1 };
         return { ...app, isStopped: what === 'stop' };
       });
+
       this.#actLater();
     });
   }
@@ -151,6 +153,7 @@ export class AppOperators implements AppMachines {
     const again = (): void => this.#subject().after(pollMs, () => this.#change(name, change));
     this.#ask({ kind: 'get', key }, (answer) => {
       if (answer?.kind !== 'value' && answer?.kind !== 'missing') return again();
+
       const [app, version] = answer.kind === 'value' ? [parsed<App>(answer.value), answer.version] : [newApp(name), 0];
       const value = bytesOfText(JSON.stringify(change(app)));
       const when = version === 0 ? ({ kind: 'absent' } as const) : ({ kind: 'version', version } as const);

@@ -82,6 +82,7 @@ export class LargeSystem implements AppMachines {
       this.#runUntil(name, isDone);
       onPhase(name);
     };
+
     until('the peers have joined', () => subject.isWhole() && subject.disagreements().length === 0);
     let open = peers;
     this.#spread(0, () => open--);
@@ -113,6 +114,7 @@ export class LargeSystem implements AppMachines {
     const manager = nameOfPeer(cells.find(({ to }) => to === undefined)!.leader!);
     const hit = new Set<CellReport>();
     let candidates = this.#running.map(({ name }) => name);
+
     for (let i = 0; i < count; i++) {
       assert(candidates.length > 0, 'too few peers can crash without a loss of quorum');
       const name = i === 0 ? manager : this.#random.pick(candidates);
@@ -122,6 +124,7 @@ export class LargeSystem implements AppMachines {
       for (const cell of own) hit.add(cell);
       this.subject.crash(this.#running.find((host) => host.name === name)!);
     }
+
     return hit.size;
   }
 
@@ -171,8 +174,10 @@ export class LargeSystem implements AppMachines {
     const names = this.subject.hosts.map(({ name }) => name);
     const wanted = new Set([names[range]!]);
     while (wanted.size < 3) wanted.add(this.#random.pick(names));
+
     const place = (): void => this.#place(keyOf(range, 0), [...wanted], done);
     if (range === names.length - 1) return place();
+
     this.#insist({ kind: 'border', at: keyOf(range + 1, 0) }, names[0]!, () => {
       place();
       this.#spread(range + 1, done);
@@ -184,10 +189,12 @@ export class LargeSystem implements AppMachines {
     const again = (): void => this.subject.after(pollMs, () => this.#place(at, wanted, done));
     const cell = this.subject.leaders().find(({ from }) => from === at);
     if (cell === undefined) return again();
+
     const members = membersOf(cell);
     const to = wanted.find((name) => !members.includes(name));
     const from = members.find((name) => !wanted.includes(name));
     if (to === undefined || from === undefined) return done();
+
     this.subject.ask(
       { kind: 'arrange', at, wish: { kind: 'move', from, to } },
       timeoutMs,
@@ -241,6 +248,7 @@ export class LargeSystem implements AppMachines {
     const records = this.#recordsOf(host);
     const own = { name: host.name, login: this.#random.hex(32), publicKey: this.#random.hex(62) };
     this.#write(records, putOf(systemRecords.peers.at(this.#random.hex(32)), own));
+
     const authority = new RecordMirror(records, systemRecords.authority);
     const peers = new RecordMirror(records, systemRecords.peers);
     const read = (): void => {
@@ -248,6 +256,7 @@ export class LargeSystem implements AppMachines {
       authority.readWith(peers, (found) => found && this.#knownPeers.set(host.name, found[1].size));
       this.subject.after(peerReadMs, read);
     };
+
     this.subject.after(this.#random.below(peerReadMs), read);
   }
 }

@@ -104,6 +104,7 @@ export class SimulatedRunner implements Runner {
     const instance: Instance = { task, state: 'preparing', sinceMs: nowMs(), restarts: 0, problem: '' };
     this.#instances.set(name, instance);
     if (task.kind !== 'run') return this.#start(instance);
+
     stage.begin(task.app, task.id, peer);
     this.#become(instance, 'ready');
     this.#after(behaviour.runMs, () => this.#become(instance, 'ended', behaviour.fault?.(task) ?? ''));
@@ -114,8 +115,10 @@ export class SimulatedRunner implements Runner {
     this.#become(instance, 'starting');
     this.#after(behaviour.startMs, () => {
       if (instance.state !== 'starting') return;
+
       const fault = behaviour.fault?.(instance.task);
       if (fault === undefined) return this.#become(instance, 'ready');
+
       this.#become(instance, 'failing', fault);
       this.#after(restartMs, () => {
         if (instance.state !== 'failing') return;

@@ -38,15 +38,18 @@ export function dependencyEdges(records: readonly TransactionRecord[], initial: 
       if (writer === undefined && text !== initial(key)) {
         anomalies.push({ index: readers[0]!, text: `${text} was read of ${key}, which nobody wrote` });
       }
+
       if (successors.length > 1) {
         anomalies.push({
           index: successors[1]!,
           text: `an update was lost: two that read ${text} of ${key} wrote to it`,
         });
       }
+
       const write = (from: number | undefined, to: number, why: string): void => {
         if (from !== undefined && from !== to) edges.push({ from, to, why });
       };
+
       for (const reader of readers) write(writer, reader, `which read its ${text} of ${key}`);
       const [next] = successors;
       if (next === undefined) continue;
@@ -54,6 +57,7 @@ export function dependencyEdges(records: readonly TransactionRecord[], initial: 
     }
     addFirstWrites(key, versions, initial(key), edges);
   }
+
   addTimes(records, edges);
   return { edges, anomalies };
 }
@@ -67,6 +71,7 @@ function versionsOf(records: readonly TransactionRecord[]): ReadonlyMap<string, 
     versions.set(text, version);
     return version;
   };
+
   for (const [index, { writes }] of records.entries()) for (const [key, text] of writes) at(key, text, index);
   for (const [index, { reads, writes }] of records.entries()) {
     for (const [key, text] of reads) {
@@ -75,6 +80,7 @@ function versionsOf(records: readonly TransactionRecord[]): ReadonlyMap<string, 
       if (writes.has(key)) version.successors.push(index);
     }
   }
+
   return keys;
 }
 
@@ -117,14 +123,17 @@ function addTimes(records: readonly TransactionRecord[], edges: DependencyEdge[]
 export function findCycle(edges: readonly DependencyEdge[], nodes: number): DependencyEdge[] | undefined {
   const out: DependencyEdge[][] = Array.from({ length: nodes }, () => []);
   for (const edge of edges) out[edge.from]!.push(edge);
+
   const state = new Uint8Array(nodes); // 0: not seen, 1: on the path, 2: leads to no cycle
   for (let start = 0; start < nodes; start++) {
     if (state[start] !== 0) continue;
+
     const path: { readonly node: number; readonly by: DependencyEdge | undefined; next: number }[] = [];
     const enter = (node: number, by: DependencyEdge | undefined): void => {
       state[node] = 1;
       path.push({ node, by, next: 0 });
     };
+
     enter(start, undefined);
     for (let top = path.at(-1); top !== undefined; top = path.at(-1)) {
       const edge = out[top.node]![top.next++];
@@ -139,5 +148,6 @@ export function findCycle(edges: readonly DependencyEdge[], nodes: number): Depe
       }
     }
   }
+
   return undefined;
 }

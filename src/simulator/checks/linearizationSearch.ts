@@ -114,17 +114,21 @@ class Search<S> {
     const state = this.#state;
     const older = this.#olderTwins[index];
     if (older !== undefined && !this.#operationSet.has(older)) return false;
+
     const result = this.#judge.after(state, index);
     if (result === undefined || this.#isGuessIdle(index, result.next)) return false;
+
     const { mayNeverHappen } = this.#spans[index]!;
     const isForced = this.#judge.isRead(index) && this.#judge.text(result.next) === this.#judge.text(state);
     if (mayNeverHappen && (isForced || this.#isTooFar(result.next))) return false;
+
     const guess = mayNeverHappen ? { index, before: state } : undefined;
     this.#operationSet.take(index);
     if (!isForced && !this.#isNew(result.next, guess)) {
       this.#operationSet.giveBack(index);
       return false;
     }
+
     this.#choices.push({ call, state, guess: this.#guess, isForced });
     this.#state = result.next;
     this.#guess = guess;
@@ -151,12 +155,15 @@ class Search<S> {
   #isGuessIdle(index: number, next: S): boolean {
     const guess = this.#guess;
     if (guess === undefined) return false;
+
     const judge = this.#judge;
     const without = judge.after(guess.before, index);
     if (without === undefined) return false;
+
     const text = judge.text(next);
     if (judge.text(without.next) === text) return true;
     if (this.#spans[index]!.mayNeverHappen && guess.index < index) return false;
+
     const behind = judge.after(without.next, guess.index);
     return behind !== undefined && judge.text(behind.next) === text;
   }
@@ -204,6 +211,7 @@ function linkMoments(spans: readonly Span[]): Moment {
     call.match = makeMoment(index, false);
     moments.push({ moment: call.match, timeMs: returnedMs });
   });
+
   // A call at the same moment as a return counts as concurrent with it: clients cannot tell the difference.
   moments.sort((a, b) => a.timeMs - b.timeMs || Number(b.moment.isCall) - Number(a.moment.isCall));
   const head = makeMoment(-1, true);
@@ -213,6 +221,7 @@ function linkMoments(spans: readonly Span[]): Moment {
     moment.previous = last;
     last = moment;
   }
+
   return head;
 }
 

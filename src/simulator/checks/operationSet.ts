@@ -36,11 +36,13 @@ export class OperationSet {
       this.#optionals[number] = 1;
       return;
     }
+
     this.#isTaken[number] = 1;
     if (number !== this.#low) {
       this.#beyond++;
       return;
     }
+
     this.#low++;
     while (this.#isTaken[this.#low] === 1) {
       this.#low++;
@@ -54,11 +56,13 @@ export class OperationSet {
       this.#optionals[number] = 0;
       return;
     }
+
     this.#isTaken[number] = 0;
     if (number > this.#low) {
       this.#beyond--;
       return;
     }
+
     this.#beyond += this.#low - number - 1;
     this.#low = number;
   }

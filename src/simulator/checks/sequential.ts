@@ -93,8 +93,10 @@ function assertData(value: unknown): void {
 /** Whether two values are the same data. A missing field equals one that is undefined. */
 function isSameData(a: unknown, b: unknown): boolean {
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return Object.is(a, b);
+
   assertData(a);
   assertData(b);
+
   const one = a as Readonly<Record<string, unknown>>;
   const other = b as Readonly<Record<string, unknown>>;
   for (const name in one) if (!isSameData(one[name], other[name])) return false;

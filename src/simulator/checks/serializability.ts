@@ -40,8 +40,10 @@ export function strictlySerializable<Call, Answer>(model: TransactionModel<Call,
     const initial = (key: string): string => textOf(model.initial?.(key));
     const [records, sentences] = recordsOf(model, exchanges, initial);
     if (sentences.length > 0) return sentences;
+
     const found = dependencyEdges(records, initial);
     if (found.anomalies.length > 0) return found.anomalies.map((one) => sayAnomaly(one, records));
+
     const cycle = findCycle(found.edges, records.length);
     if (cycle !== undefined) return [sayCycle(cycle, records)];
     return search(records, initial);
@@ -63,6 +65,7 @@ function recordsOf<Call, Answer>(
   const all = exchanges.flatMap((exchange) => {
     const done = transaction(exchange.call, exchange.answer);
     if (done === undefined) return [];
+
     const texts = (pairs: ReadsAndWrites['reads']) => new Map(pairs.map(([key, value]) => [key, textOf(value)]));
     const { invokedMs, returnedMs } = exchange;
     const reads = texts(isAnswered(exchange) ? done.reads : []);
@@ -70,6 +73,7 @@ function recordsOf<Call, Answer>(
     if (torn !== undefined) sentences.push(`${torn[0]} was read with two values in one: ${exchangeText(exchange)}`);
     return [{ exchange, invokedMs, returnedMs, reads, writes: texts(done.writes) }];
   });
+
   const seen = new Set(all.flatMap(({ reads }) => [...reads].map(placeOf)));
   const writers = new Set<string>();
   for (const { writes, exchange } of all) {
@@ -82,6 +86,7 @@ function recordsOf<Call, Answer>(
       writers.add(place);
     }
   }
+
   return [
     all.filter(({ exchange, writes }) => isAnswered(exchange) || [...writes].some((one) => seen.has(placeOf(one)))),
     sentences,
@@ -111,6 +116,7 @@ function judgeOf(records: readonly TransactionRecord[], initial: (key: string) =
   const placed = (texts: ReadonlyMap<string, string>) =>
     [...texts].map(([key, text]) => [places.get(key)!, text] as const);
   const all = records.map(({ reads, writes }) => ({ reads: placed(reads), writes: placed(writes) }));
+
   return {
     initial: keys.map(initial),
     after: (state, index) => {

@@ -43,6 +43,7 @@ export class DataMachine implements PostgresHost {
 
   start(): void {
     if (this.boot !== undefined) return;
+
     const server = new PostgresModel(this);
     const records: RecordClient = new RecordClient((call) => this.#send(call, records));
     let id: string | undefined;
@@ -60,6 +61,7 @@ export class DataMachine implements PostgresHost {
         if (order !== undefined) server.follow(order);
       },
     });
+
     this.boot = { peer, server };
     const reconcile = (): void => peer.reconcile((hasChanged) => this.#after(hasChanged ? 0 : peer.pauseMs, reconcile));
     const step = (): void => {
@@ -67,6 +69,7 @@ export class DataMachine implements PostgresHost {
       server.step();
       this.#after(stepMs, step);
     };
+
     this.#after(this.random.below(stepMs), step);
     this.#after(this.random.below(stepMs), reconcile);
   }
@@ -114,8 +117,10 @@ export class DataMachine implements PostgresHost {
     const backMs = delayOf();
     let answer: Answer | undefined;
     if (this.hasStore) this.#network.universe.after(thereMs, () => void (answer = this.#network.execute(command)));
+
     const giveUp = (): void => records.onReply({ kind: 'refused', tag, reason: 'timeout' });
     if (thereMs + backMs >= timeoutMs) return this.#after(timeoutMs, giveUp);
+
     this.#after(thereMs + backMs, () => {
       if (answer !== undefined && this.hasStore) records.onReply({ kind: 'done', tag, answer });
       else this.#after(random.below(timeoutMs), giveUp);

@@ -52,6 +52,7 @@ export class DataRun implements DataNetwork {
       universe.runFor(universe.random.below(faultPauseMsMax));
       this.#inject();
     }
+
     universe.runFor(faultMsMax);
     const before = this.#commits;
     const isWell = (): boolean => this.#commits > before + 20 && Boolean(this.#database?.sync);
@@ -82,10 +83,12 @@ export class DataRun implements DataNetwork {
 
   execute(command: Command): Answer | undefined {
     if (this.#outages > 0) return undefined;
+
     const answer = this.#records.execute(command, this.universe.nowMs);
     const record = systemRecords.data.at(`database/${databaseName}`);
     const isDecision = command.kind === 'transaction' && command.checks.some(({ key }) => key === record.key);
     if (answer.kind !== 'executed' || !isDecision) return answer;
+
     const database = this.#records.read(record) as Database;
     const { term, primary, sync, next, isAlone, isMoving, copies } = database;
     this.universe.note('', 'record', () => JSON.stringify({ term, primary, sync, next, isAlone, isMoving, copies }));
@@ -101,6 +104,7 @@ export class DataRun implements DataNetwork {
     if (position > last.position) this.#last = { position, entry: log[position - 1] };
     if (position > last.position && log[last.position - 1] !== last.entry)
       this.#violations.add(`PG-2: the primary of term ${term} lacks a commit that was acknowledged before`);
+
     // A reply may leave a former primary late, but only for a commit that its successor has.
     const current = this.#database!;
     if (term !== current.term && this.#logOf(current.primary)[position - 1] !== log[position - 1])
@@ -129,15 +133,18 @@ export class DataRun implements DataNetwork {
     const one = machines.find(({ name }) => name === role) ?? random.pick(machines);
     const others = machines.filter((other) => other !== one).map(({ name }) => name);
     const lastsMs = random.below(faultMsMax);
+
     const during = (set: (isOn: boolean) => void): void => {
       set(true);
       universe.after(lastsMs, () => set(false));
     };
+
     const cut = (peers: readonly string[], isFromStore: boolean) => () =>
       during((isOn) => {
         if (isFromStore) one.hasStore = !isOn;
         for (const peer of peers) one.cutFrom[isOn ? 'add' : 'delete'](peer);
       });
+
     const crash = (victims: readonly DataMachine[]) => () =>
       during((isOn) => victims.map((victim) => (isOn ? (victim.boot = undefined) : victim.start())));
     const faults = {
@@ -159,6 +166,7 @@ export class DataRun implements DataNetwork {
           one.start();
         }),
     };
+
     const [name, inject] = random.pick(Object.entries(faults));
     universe.note(one.name, 'fault', () => `${name} for ${lastsMs} ms`);
     inject();

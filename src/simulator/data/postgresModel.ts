@@ -59,6 +59,7 @@ export class PostgresModel {
   get state(): DatabaseState | undefined {
     const { disk } = this.#host;
     if (this.#order === undefined) return undefined;
+
     const { lineage, term } = this.#order.record;
     const nowMs = this.#host.nowMs();
     return {
@@ -97,6 +98,7 @@ export class PostgresModel {
   step(): void {
     const host = this.#host;
     if (this.#order === undefined) return;
+
     const { record } = this.#order;
     const isPrimary = record.primary === host.name;
     if (!record.copies.includes(host.name)) host.disk = undefined;
@@ -105,6 +107,7 @@ export class PostgresModel {
     if (this.#role === 'stopped' || this.#role === 'failed')
       return this.#begin(host.disk?.lineage === record.lineage ? 'starting' : 'copying');
     if (host.nowMs() < this.#dueMs) return;
+
     if (this.#role === 'copying') this.#makeFiles(record);
     else if (!isPrimary) this.#standBy(record);
     else if (this.#role !== 'primary') this.#promote(record);
@@ -123,6 +126,7 @@ export class PostgresModel {
       if (this.#host.disk?.lineage === record.lineage) this.#begin('starting');
       return;
     }
+
     this.#host.disk = { lineage: record.lineage, log: [...source.log], timeline: source.timeline, promotedIn: 0 };
     this.#begin('starting');
   }
@@ -141,6 +145,7 @@ export class PostgresModel {
     this.#role = 'standby';
     this.#receives = primary === undefined ? 0 : disk.timeline;
     if (primary === undefined) return;
+
     const { log, timeline } = primary.disk;
     if (disk.log.at(-1) === log[disk.log.length - 1]) {
       if (random.chance(0.8)) disk.log.push(...log.slice(disk.log.length, disk.log.length + random.between(1, 20)));
@@ -148,10 +153,12 @@ export class PostgresModel {
       primary.server.#flushed.set(name, { position: disk.log.length, atMs });
       return;
     }
+
     // The trap: it replays nothing, and the primary takes its replies for confirmations.
     primary.server.#flushed.set(name, { position: log.length, atMs });
     this.#trappedMs ??= atMs;
     if (atMs - this.#trappedMs < trapMs) return;
+
     this.stop();
     this.#begin('copying');
   }
@@ -172,6 +179,7 @@ export class PostgresModel {
     const hasFlushed = (peer: string, position: number): boolean =>
       (this.#flushed.get(peer)?.position ?? -1) >= position;
     const names = namesOf(record);
+
     if (JSON.stringify(names) !== JSON.stringify(this.#names)) {
       this.#reloadMs ??= host.nowMs() + host.random.below(reloadMsMax);
       if (host.nowMs() >= this.#reloadMs) {
@@ -184,6 +192,7 @@ export class PostgresModel {
       this.#confirmed = version;
       this.#isOpen = true;
     }
+
     if (this.#isOpen && this.#waiting.length < 8) this.#waiting.push(log.push(host.newEntry()));
     while (this.#waiting.length > 0 && this.#names.every((peer) => hasFlushed(peer, this.#waiting[0]!)))
       host.onAcknowledged(this.#leadsIn, log, this.#waiting.shift()!);

@@ -26,6 +26,7 @@ export class RecordModel {
     if (command.kind !== 'transaction') return this.#execute(command, nowMs);
     if (command.checks.some(({ key, version }) => (this.#rows.get(key)?.version ?? 0) !== version))
       return { kind: 'notDone' };
+
     return {
       kind: 'executed',
       answers: command.commands.map((one) => this.#execute(one, nowMs)),

@@ -29,9 +29,11 @@ export async function exploreFile(
   const file = module instanceof URL ? fileURLToPath(module) : module;
   const trial = await loadTrial(file);
   if (!trial.ok) return trial;
+
   const jobs = Array.from({ length: seeds }, (_, i): TrialJob => {
     return { file, seed: seed + i, isRepeated: i % repeatEverySeeds === 0 };
   });
+
   const verdicts: Verdict[] = [];
   let failed = 0;
   const crew = {
@@ -39,11 +41,13 @@ export async function exploreFile(
     isEnough: () => failed >= failuresMax,
     ...(threads === undefined ? {} : { threads }),
   };
+
   await overWorkers<TrialJob, Verdict>(crew, jobs, (verdict) => {
     verdicts.push(verdict);
     if (verdict.violations.length > 0) failed++;
     onProgress(verdicts.length, failed);
   });
+
   return success(summed(verdicts));
 }
 

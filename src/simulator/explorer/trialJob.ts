@@ -25,13 +25,16 @@ export interface TrialJob {
 /** Loads the trial that a module exports as `trial`, or returns why that is impossible. */
 export async function loadTrial(file: string): Promise<Result<AnyTrial, string>> {
   if (!existsSync(file)) return failure(`There is no file ${file}: name the module that exports the trial.`);
+
   const module = await importOf(file);
   if (!module.ok) return module;
+
   const { trial } = module.value as { readonly trial?: Partial<AnyTrial> };
   const isTrial = typeof trial?.name === 'string' && typeof trial.peers === 'number' && Array.isArray(trial.checks);
   if (!isTrial || trial.program === undefined || trial.course === undefined) {
     return failure(`${file} exports no trial: write export const trial = { name, peers, program, course, checks }.`);
   }
+
   return success(trial as AnyTrial);
 }
 

@@ -26,10 +26,12 @@ export async function overWorkers<Job, Outcome>(
         void worker.terminate();
         resolve();
       };
+
       worker.on('message', (outcome: Outcome) => {
         done(outcome);
         give();
       });
+
       worker.on('error', reject);
       worker.on('exit', (code) => reject(new Error(`a worker thread exited during a job, with code ${code}`)));
       give();

@@ -88,11 +88,13 @@ function corruptDisk(
   const mayHappen =
     kind === 'wipe' ? faultTarget.diskDamageLimit.mayWipe() : faultTarget.diskDamageLimit.mayDamage(host);
   if (!mayHappen) return 'not now';
+
   faultTarget.crash(host);
   if (!isSpoiled(kind, host)) {
     faultTarget.start(host);
     return 'not now';
   }
+
   if (kind !== 'wipe') faultTarget.diskDamageLimit.note(host);
   return startAgain(faultTarget, host);
 }
@@ -161,6 +163,7 @@ function split(faultTarget: FaultTarget, fault: Extract<Fault, { kind: 'partitio
     if (bridge === undefined) return 'not now';
     network.partitionWithBridge(left, bridge, right);
   }
+
   return () => network.heal();
 }
 
@@ -191,11 +194,13 @@ function blackout(faultTarget: FaultTarget, fault: Extract<Fault, { kind: 'black
   const maySpoil = spoiled !== undefined && faultTarget.diskDamageLimit.mayDamage(spoiled);
   const hosts = hostsOf(faultTarget, fault.peers);
   for (const host of hosts) if (host.isRunning) faultTarget.crash(host);
+
   // The last records of one peer are not only torn but corrupt. The other members hold them.
   if (maySpoil) {
     spoiled.disk.corruptRecord(3);
     faultTarget.diskDamageLimit.note(spoiled);
   }
+
   // The peers come back one after the other: a majority continues before the last one is there.
   return () => {
     fault.backMs ??= hosts.map(() => random.between(0, 4_000));

@@ -84,6 +84,7 @@ export class Nemesis {
     const { universe, hosts } = this.#faultTarget;
     universe.network.heal();
     universe.network.restoreConditions();
+
     for (const host of hosts) {
       host.disk.heal();
       host.clock.setDrift(0);
@@ -115,8 +116,10 @@ export class Nemesis {
     const { universe } = this.#faultTarget;
     const { fault, lastsMs } = step;
     universe.note('nemesis', 'fault', () => `${faultText(fault)} for ${lastsMs} ms`);
+
     const undo = injectFault(this.#faultTarget, fault, lastsMs, this.#random);
     if (undo === 'not now') return;
+
     this.#record(step);
     this.counts.set(fault.kind, (this.counts.get(fault.kind) ?? 0) + 1);
     if (undo !== undefined) {

@@ -11,6 +11,7 @@ export function drawFaults(weights: FaultWeights, random: Random): (random: Rand
   const drawn = all.filter(() => random.chance(faultKeptProbability));
   const kinds = drawn.length > 0 ? drawn : all;
   const total = kinds.reduce((sum, [, weight]) => sum + weight, 0);
+
   return (from) => {
     let draw = from.fraction() * total;
     for (const [kind, weight] of kinds) {

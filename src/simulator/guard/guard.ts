@@ -29,12 +29,15 @@ let isOnGuard = false;
  */
 export function runGuarded<T>(run: () => T): Guarded<T> {
   if (isOnGuard) throw new Error('a guarded run may not start another one');
+
   const watch = new Watch();
   isOnGuard = true;
+
   const traps = trapsOf((what, trap) => watch.see(what, trap));
   const stopHook = promiseHooks.onInit(function onInit() {
     watch.see('a promise', onInit);
   });
+
   try {
     for (const trap of traps) trap.set();
     // Modules that import a function by name hold a copy of it, which changes only with this call.
@@ -69,11 +72,14 @@ class Watch {
   see(what: string, trap: (...words: never[]) => unknown): void {
     // Reading the stack may itself use a file or a clock, for example to apply source maps.
     if (this.#isInspecting) return;
+
     this.#isInspecting = true;
     const holder: { stack?: string } = {};
     Error.captureStackTrace(holder, trap);
+
     const stack = (holder.stack ?? '').split('\n').slice(1).join('\n');
     this.#isInspecting = false;
+
     const place = `${what}\n${stack}`;
     const known = this.#nondeterminisms.get(place);
     if (known !== undefined) known.times++;

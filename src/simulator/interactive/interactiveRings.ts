@@ -60,20 +60,24 @@ export class InteractiveRings implements InteractiveRun<RingScene, RingIntervent
     this.#subject = new RingPeers({ seed, shape, trace: {} });
     this.#isClean = rings === 1 && links === 'all';
     this.#isGrowing = rings === 1;
+
     const isGrowing = (): boolean => this.#isGrowing && this.#subject.movesOn === 0;
     this.#oracle = new RingOracle(this.#subject, () => this.#isClean, isGrowing);
     this.#chronicle = new RingTrace(this.#subject);
     this.#manualFaults = new ManualFaults(this.#subject, 'Two peers');
     this.#scenes = new RingScenes(this.#subject);
+
     const { universe } = this.#subject;
     this.#random = universe.random.fork();
     for (let i = 0; i < rings; i++) this.#births.set(this.#subject.found().name, i);
     for (let i = rings; i < peers; i++)
       universe.after(this.#random.fraction() * ringJoinMs, () => this.#bear(i % rings));
+
     this.#nemesis = new Nemesis(this.#subject, this.#random.fork(), scenarioOfRings.nemesis, ({ fault }) => {
       if (!harmless.has(fault.kind)) this.#isClean = false;
       if (fault.kind !== 'join') this.#isGrowing = false;
     });
+
     if (faults === 'chance') universe.after(ringJoinMs + settleMs, () => this.#nemesis.start());
   }
 
@@ -98,8 +102,10 @@ export class InteractiveRings implements InteractiveRun<RingScene, RingIntervent
     if (intervention.kind === 'introduce') return this.#introduce(intervention.peer, intervention.to);
     if (intervention.kind === 'join') return this.#join(intervention.beside);
     if (intervention.kind === 'quieten') return this.#quieten();
+
     this.#isGrowing = false;
     if (intervention.kind === 'cut' || intervention.kind === 'stall') this.#isClean = false;
+
     const refusal = this.#manualFaults.perform(intervention);
     this.#watch();
     return refusal;
@@ -156,6 +162,7 @@ export class InteractiveRings implements InteractiveRun<RingScene, RingIntervent
     if (one === undefined || other === undefined) return `${one === undefined ? name : to} does not run.`;
     if (one === other) return 'A peer cannot be introduced to itself.';
     if (!this.#subject.canTalk(one.host, other.host)) return `${name} and ${to} cannot talk to each other.`;
+
     this.#subject.universe.note('nemesis', 'introduce', () => `${name} to ${to}`);
     this.#subject.introduce(one, other);
     return undefined;

@@ -53,6 +53,7 @@ export class InteractiveStore implements InteractiveRun<Scene, Intervention> {
   constructor({ seed, peers }: { readonly seed: number; readonly peers: number }) {
     this.#subject = new SimulatedSystem({ seed, peers, reads: 'lease', trace: {} });
     this.#manualFaults = new ManualFaults(this.#subject, 'Three peers');
+
     const { universe } = this.#subject;
     const home = { subject: this.#subject, history: this.#history, record: () => undefined };
     const calls = { timeoutMs: 2_000, pauseMs: 400 };
@@ -91,6 +92,7 @@ export class InteractiveStore implements InteractiveRun<Scene, Intervention> {
     const residents = this.#subject.witnesses();
     const known = residents.flatMap(({ view }) => view?.peers ?? []);
     for (const { name, seat } of known) this.#places.set(name, placeOf(seat));
+
     const { done, refused, unknown } = this.#workload;
     return {
       atMs: this.nowMs,

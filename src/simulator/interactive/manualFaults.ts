@@ -32,12 +32,15 @@ export class ManualFaults {
   perform(manualFault: ManualFault): string | undefined {
     const { universe } = this.#faultTarget;
     if (manualFault.kind === 'heal') return this.#heal();
+
     const { kind, peer } = manualFault;
     const host = universe.hosts.get(peer);
     if (host === undefined) return `There is no peer ${peer}.`;
+
     // A peer that is down can be cut off too. Otherwise its return would connect both sides of a partition.
     if (kind !== 'cut' && host.isRunning === (kind === 'start'))
       return `${peer} ${host.isRunning ? 'runs' : 'is down'} already.`;
+
     universe.note('nemesis', 'fault', () => `${kind} peer=${peer}`);
     switch (manualFault.kind) {
       case 'crash':

@@ -81,12 +81,14 @@ export class GossipOracle {
       this.#enter(one, observation);
     else if (observation.open !== undefined && observation.open.nonce !== view.question?.message.nonce)
       this.#close(one, observation, isHearing);
+
     observation.held = heldBy(view);
     const { question } = view;
     if (question !== undefined && observation.open === undefined) {
       const offered = question.message.mass.means[loadAt]!;
       observation.open = { nonce: question.message.nonce, offered, taken: undefined };
     }
+
     for (const [asker, answer] of view.answers) {
       if (observation.answered.get(asker) === answer.nonce) continue;
       observation.answered.set(asker, answer.nonce);
@@ -136,6 +138,7 @@ export class GossipOracle {
       open.taken ??= { by, due: (held - open.offered) / 2 };
       return;
     }
+
     const name = nameOf(asker, epoch, nonce);
     const offered = this.#forsaken.get(name);
     if (offered !== undefined) this.#add(epoch, (offered - held) / 2);
@@ -152,7 +155,9 @@ export class GossipOracle {
     for (const observation of this.#observations.values()) {
       if (observation.epoch === epoch) sum += (observation.held ?? 0) + (observation.open?.taken?.due ?? 0);
     }
+
     if (Math.abs(sum - expected) <= 1e-6 * (1 + Math.abs(expected))) return;
+
     const { nowMs } = this.#subject.universe;
     this.violations.push(
       `at ${nowMs.toFixed(1)} GOS-1: the load of epoch ${epoch} adds up to ${sum}, not to ${expected}`,

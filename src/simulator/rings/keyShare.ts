@@ -20,6 +20,7 @@ export function coverageOf(
 ): { readonly twice: number; readonly never: number } {
   const ends = [...new Set(keyShares.flatMap(({ behind, upTo }) => [behind, upTo]))].sort((a, b) => a - b);
   if (ends.length === 0) return { twice: 0, never: 1 };
+
   let twice = 0;
   let never = 0;
   for (const [i, end] of ends.entries()) {
@@ -29,6 +30,7 @@ export function coverageOf(
     if (holders > 1) twice += share;
     if (holders === 0) never += share;
   }
+
   return { twice, never };
 }
 

@@ -70,10 +70,12 @@ export class MulticastClients {
     const { universe, residents } = this.#subject;
     const one = this.#anybody();
     if (one === undefined) return;
+
     const words = [this.#say(one, false), this.#say(this.#random.pick(residents), true)];
     universe.runFor(spreadMs);
     universe.runFor(ringTalkMs, () => words.every(({ isQuery, gathered }) => !isQuery || gathered !== undefined));
     if (universe.isStopped) return;
+
     for (const word of words) {
       if (isExact) this.#judgeHearing(word, residents);
       if (isExact && isFirst && word.spreads !== residents.length - 1) {
@@ -138,12 +140,14 @@ export class MulticastClients {
     const word: Word = { isQuery, placed, heardBy: new Map(), spreads: 0, gathered: undefined };
     const payload = bytesOfText(String(this.#words.push(word) - 1));
     this.#subject.universe.note(self.address, 'says', () => `to all, as number ${textOfBytes(payload)}`);
+
     const ways = this.#subject.waysOf(host)?.group;
     const message = { topic, keys: [fullRange], payload };
     const done = (gathered: Gathered): void => {
       word.gathered = gathered;
       this.#judgeInPassing(word);
     };
+
     if (isQuery) ways?.ask.tell({ ...message, done });
     else ways?.tell.tell(message);
     return word;

@@ -44,11 +44,13 @@ export function mapRings(followers: readonly Follower[]): readonly MappedRing[] 
   const ends = new Map(living.map((one) => [one, endOf(one, next)]));
   const isFollowed = new Set(living.flatMap((one) => next.get(one) ?? []));
   const rings = new Map<Follower, Follower[]>();
+
   for (const one of living) {
     const end = ends.get(one)!;
     if (next.get(one) === undefined && !isFollowed.has(one)) continue;
     rings.set(end, [...(rings.get(end) ?? []), one]);
   }
+
   return [...rings.values()].map((ring) => mapped(ring, next, followers));
 }
 
@@ -82,10 +84,12 @@ function mapped(ring: readonly Follower[], open: Next, followers: readonly Follo
   const core = new Set(cycleFrom(order[0]!, closed));
   const places = new Set(ring.map(({ place }) => place));
   const isPlaced = new Set(followers.filter(({ isUp }) => isUp).map(({ place }) => place));
+
   const ghosts = followers.filter((one) => {
     const next = known(one).find((place) => isPlaced.has(place));
     return !one.isUp && next !== undefined && places.has(next);
   });
+
   return {
     names: [...ring, ...ghosts].sort(byPlace).map(({ name }) => name),
     hanging: order.filter((one) => !core.has(one)).map((one) => hangingOf(one, closed, core)),

@@ -46,6 +46,7 @@ export class RingOracle {
     this.#isClean = isClean;
     this.#isGrowing = isGrowing;
     subject.ears.departed = (one, beside) => this.#see(one, beside);
+
     subject.ears.lookedUp = ({ name }, hops) => {
       if (hops > lastHopsMax) this.#violate(`RING-24: ${name} received a lookup with ${hops} hops on branches`);
     };
@@ -55,6 +56,7 @@ export class RingOracle {
   observe(): boolean {
     const { changed } = this.#subject;
     if (changed.size === 0) return this.violations.length > 0;
+
     this.#checkDepartures();
     let isMoved = false;
     for (const one of changed) isMoved = this.#observePeer(one) || isMoved;
@@ -70,18 +72,22 @@ export class RingOracle {
       this.#looseSinceMs.delete(one);
       return this.#observations.delete(one);
     }
+
     const { self, successor, predecessor, successors } = view;
     if (successor !== undefined && successor.id !== self.id && !one.heard.has(successor.id)) {
       this.#violate(`RING-2: ${host.name} took ${successor.address} for its successor without having heard it`);
     }
+
     let before = self.id;
     for (const { id, address } of successors) {
       if (!isBetween(before, id, self.id)) this.#violate(`RING-9: ${host.name} lists ${address} out of order`);
       before = id;
     }
+
     this.#checkStranded(one);
     this.#checkSolid(one);
     this.#checkAdmitted(one);
+
     const known = this.#observations.get(one);
     const observation = { predecessor: predecessor?.id, successor: successor?.id };
     this.#observations.set(one, observation);
@@ -107,10 +113,12 @@ export class RingOracle {
       this.#subject.at(view.predecessor)?.view.successor?.id === self.id;
     const neighbours = [view.successor, view.predecessor].map((one) => this.#subject.at(one));
     const isDeaf = neighbours.some((other) => other !== undefined && !this.#subject.canTalk(host, other.host));
+
     if (view.phase !== 'solid' || host.isStalled || isKnown || isDeaf) {
       this.#looseSinceMs.delete(one);
       return;
     }
+
     const sinceMs = this.#looseSinceMs.get(one) ?? nowMs;
     this.#looseSinceMs.set(one, sinceMs);
     if (nowMs - sinceMs < solidMsMax) return;
@@ -124,16 +132,19 @@ export class RingOracle {
     const isAlive = (contact: Contact): boolean => this.#subject.at(contact) !== undefined;
     const isWell =
       view.predecessor === undefined || view.successor?.id === view.self.id || view.successors.some(isAlive);
+
     if (isWell) {
       this.#strandedSinceMs.delete(one);
       return;
     }
+
     const canReach = (other: RunningPeer): boolean =>
       other !== one && other.view.successor !== undefined && this.#subject.canTalk(host, other.host);
     if (host.isStalled || !this.#subject.residents.some(canReach)) {
       this.#strandedSinceMs.delete(one);
       return;
     }
+
     const sinceMs = this.#strandedSinceMs.get(one) ?? universe.nowMs;
     this.#strandedSinceMs.set(one, sinceMs);
     if (universe.nowMs - sinceMs < strandedMsMax) return;
@@ -167,10 +178,12 @@ export class RingOracle {
     const pairs = overlaps(placed);
     if (this.#overlapsSinceMs !== undefined) this.overlapMs += universe.nowMs - this.#overlapsSinceMs;
     this.#overlapsSinceMs = pairs.length > 0 ? universe.nowMs : undefined;
+
     const isClean = this.#isClean();
     for (const [one, other] of isClean || this.#isGrowing() ? pairs : []) {
       this.#violate(`RING-4: ${one.host.name} and ${other.host.name} hold the same keys, though only peers failed`);
     }
+
     if (isClean && placed.length > 0 && principals(placed) === 0)
       this.#violate('SufficientPrincipals: every peer is skipped by another one');
   }
@@ -199,10 +212,12 @@ export class RingOracle {
     if (placed.length > 1 && isBetween(self.id, before.id, next.self.id)) {
       found.push(`the keys that ${before.address} held before ${next.host.name} have no holder`);
     }
+
     if (placed.length > 1 && !this.#subject.hasGaps && view.phase !== 'solid')
       found.push(`${host.name} is ${view.phase}`);
     if (view.strangers > 0) found.push(`${host.name} still looks for ${view.strangers} peers of another ring`);
     if (placed.length === 1) return found;
+
     if (view.successor?.id !== next.self.id) {
       if (this.#subject.canTalk(host, next.host)) {
         found.push(`${host.name} takes ${view.successor?.address} for its successor, not ${next.host.name}`);
@@ -211,6 +226,7 @@ export class RingOracle {
     } else if (!this.#subject.hasGaps && view.successors.length < Math.min(successorsMax, placed.length - 1)) {
       found.push(`${host.name} knows only ${view.successors.length} peers after it`);
     }
+
     return found;
   }
 

@@ -96,6 +96,7 @@ export const GossipComponent = component('gossip', {
     connect(context.inner.requires.links, sampler.requires.links);
     connect(context.inner.requires.averages, aggregator.requires.network);
     connect(sampler.provides.sampling, aggregator.requires.sampling);
+
     const sampling = attach(sampler.provides.sampling);
     const aggregates = attach(aggregator.provides.aggregates);
     aggregates.on.estimated((estimate) => witness.estimated(estimate));
@@ -122,10 +123,12 @@ export const MulticastComponent = component('group', {
     connect(context.inner.requires.ring, peer.requires.ring);
     connect(context.inner.requires.groups, peer.requires.network);
     connect(context.inner.requires.links, peer.requires.links);
+
     const groups = attach(peer.provides.groups);
     context.requires.groups.on.received(({ message }) => {
       if (message.kind === 'spread') witness.spreads(message.payload);
     });
+
     groups.on.delivered((delivered) => witness.delivered(delivered));
     hand({
       tell: ref((message) => groups.emit.tell(message)),

@@ -35,6 +35,7 @@ export function ringPeerRoot({ platform, ringPeerOptions, witness, self, contact
       const peer = create(RingPeer, { world, self, contact, others, periods: undefined, show });
       connect(provides.ring, peer.requires.network);
       connect(provides.links, peer.requires.links);
+
       const ring = attach(peer.provides.ring);
       ring.on.moved(() => witness.moved(self.address));
       ring.on.outOfReach(({ near }) => witness.outOfReach(self.id, near));
@@ -43,13 +44,16 @@ export function ringPeerRoot({ platform, ringPeerOptions, witness, self, contact
         leave: ref(() => ring.emit.leave()),
         meet: ref((stranger) => ring.emit.meet({ stranger })),
       });
+
       if (ringPeerOptions.hasGroups) {
         const group = create(MulticastComponent, { world, self, witness, hand: (ways) => hand({ group: ways }) });
         connect(peer.provides.ring, group.requires.ring);
         connect(provides.groups, group.requires.groups);
         connect(provides.links, group.requires.links);
       }
+
       if (!ringPeerOptions.hasGossip) return;
+
       const isFirst = contact === undefined;
       const gossip = create(GossipComponent, { world, self, isFirst, witness, hand: (ways) => hand({ gossip: ways }) });
       connect(provides.sampling, gossip.requires.sampling);
@@ -69,11 +73,13 @@ export function virtualNodeRoot({ platform, ringPeerOptions, witness, self, cont
       const peer = create(VirtualNodePeer, { world, address, periods: undefined, show });
       connect(provides.seats, peer.requires.network);
       connect(provides.links, peer.requires.links);
+
       // Messages between virtual nodes of one peer are not encoded, so they are observed here and not when they are
       // decoded.
       attach(provides.seats).on.received(({ message }) => {
         if (message.kind === 'say') witness.heard(message.to, message.message);
       });
+
       const seats = attach(peer.provides.seats);
       seats.on.holds(({ seat }) => witness.moved(seat.address));
       seats.on.refused(({ id, near }) => witness.outOfReach(id, near));
@@ -84,6 +90,7 @@ export function virtualNodeRoot({ platform, ringPeerOptions, witness, self, cont
         giveUp: ref((id) => seats.emit.giveUp({ id })),
       });
       if (!ringPeerOptions.hasGossip) return;
+
       const isFirst = contacts.length === 0;
       const gossip = create(GossipComponent, { world, self, isFirst, witness, hand: (ways) => hand({ gossip: ways }) });
       connect(provides.sampling, gossip.requires.sampling);

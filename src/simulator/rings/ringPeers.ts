@@ -190,6 +190,7 @@ export class RingPeers implements FaultTarget {
 
   leave(host: SimulatedHost): boolean {
     if (this.#ways.size <= 2) return false;
+
     this.#gone.add(host);
     // Some peers say goodbye and end a moment later. Others end at once.
     const isPolite = this.#random.chance(0.5);
@@ -197,11 +198,13 @@ export class RingPeers implements FaultTarget {
     const { leave, giveUp } = this.#ways.get(host)!;
     if (isPolite) leave?.tell();
     for (const { self } of residents) giveUp?.tell(self.id);
+
     const ends = residents.map((one) => this.#departing(one));
     this.universe.after(goodbyeMs, () => {
       for (const end of ends) end();
       this.kill(host);
     });
+
     return true;
   }
 
@@ -306,11 +309,13 @@ export class RingPeers implements FaultTarget {
    */
   #moveOn(host: SimulatedHost, id: Key, near: Contact | undefined): void {
     if (!host.isRunning) return;
+
     this.movesOn++;
     if (this.ringPeerOptions.hasSeats) {
       for (const seat of this.seatsOf(host)) if (seat.self.id === id) this.#endSeat(seat);
       return this.takeSeat(host, this.#random, near);
     }
+
     if (near !== undefined) this.#nextPlaces.set(host, placeBefore(near.id, this.#random));
     this.kill(host);
     host.start();
@@ -320,12 +325,14 @@ export class RingPeers implements FaultTarget {
     const id = this.#nextPlaces.get(host) ?? this.#drawPlace(this.#random);
     this.#nextPlaces.delete(host);
     if (contacts.length === 0) this.#firsts.add(id);
+
     const self = { id, address: host.address };
     let ways: Partial<PeerRefs> = {};
     const hand = (given: Partial<PeerRefs>): void => {
       ways = { ...ways, ...given };
       this.#ways.set(host, ways);
     };
+
     const root = this.ringPeerOptions.hasSeats ? virtualNodeRoot : ringPeerRoot;
     const init = {
       platform,
@@ -346,11 +353,13 @@ export class RingPeers implements FaultTarget {
       if (!heard.has(address)) heard.set(address, new Set());
       return heard.get(address)!;
     };
+
     const admitted = new Set<string>();
     const touch = (address: string): void => {
       const resident = this.#byAddress.get(address);
       if (resident !== undefined) this.changed.add(resident);
     };
+
     return {
       heard: (address: string, message: RingMessage) => {
         if ('self' in message) heardBy(address).add(message.self.id);
@@ -391,9 +400,11 @@ export class RingPeers implements FaultTarget {
     const gossip = this.#ways.get(host)?.gossip;
     const gossiper = this.#gossipers.get(host);
     if (gossip === undefined || gossiper === undefined) return;
+
     const placed = this.seatsOf(host).filter(({ view }) => view.predecessor !== undefined);
     const gap = placed.reduce((sum, { self, view }) => sum + gapBetween(view.predecessor!.id, self.id), 0);
     gossip.report.tell({ gap: Math.min(1, gap), load: gossiper.load });
+
     const beside = placed.flatMap(({ view }) => [view.predecessor!, ...view.successors.slice(0, 1)]);
     gossip.introduce.tell(beside.map(({ id, address }) => ({ id, address: address.split('/')[0]! })));
   }

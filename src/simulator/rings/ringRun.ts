@@ -37,11 +37,14 @@ export class RingRun {
   ) {
     this.#scenario = scenario;
     this.#seed = seed;
+
     const shape = shapeOf(rings, seed);
     this.#subject = new RingPeers({ seed, shape, ...options });
     this.#random = this.#subject.universe.random.fork();
+
     const record = (step: FaultStep): void => void this.#steps.push(step);
     this.#nemesis = new Nemesis(this.#subject, this.#random.fork(), scenario.nemesis, record);
+
     const hasOnly = (kinds: ReadonlySet<string>): boolean =>
       [...this.#nemesis.counts.keys()].every((kind) => kinds.has(kind));
     const isClean = (): boolean => shape.rings === 1 && !this.#subject.hasGaps && hasOnly(harmless);
@@ -66,8 +69,10 @@ export class RingRun {
   follow(steps: readonly Step[]): void {
     const { universe } = this.#subject;
     this.#nemesis.follow();
+
     const faults = steps.filter((step) => step.kind === 'fault');
     for (const step of faults) universe.after(step.atMs - universe.nowMs, () => this.#nemesis.perform(step));
+
     const ends = faults.map(({ atMs, lastsMs }) => atMs + lastsMs);
     universe.run(Math.max(universe.nowMs, ...ends), () => this.#observe());
     this.#quieten();
@@ -115,13 +120,16 @@ export class RingRun {
       universe.after(this.#random.fraction() * ringJoinMs, () => this.#subject.join());
     universe.runFor(ringJoinMs + settleMs, () => this.#observe());
     this.#workloads.begin(this.#oracle.missing().length === 0);
+
     for (const founder of this.#founders) {
       universe.after(this.#random.fraction() * ringChaosMs, () => this.#introduce(founder));
     }
+
     const observeAgain = (): void => {
       this.#lookUp(() => undefined);
       universe.after(ringLookupEveryMs, observeAgain);
     };
+
     observeAgain();
   }
 
@@ -137,22 +145,28 @@ export class RingRun {
   #quieten(): void {
     const { universe } = this.#subject;
     if (universe.isStopped || this.#isWrong()) return;
+
     this.#nemesis.stop();
     this.#workloads.rest();
+
     const isWhole = (): boolean => this.#isWrong() || this.#oracle.missing().length === 0;
     // At least one round in any case. A ring may look complete before its broken links are noticed, and a peer that was
     // just started has no position yet.
     let spentMs = 0;
+
     do {
       for (const founder of this.#founders) this.#introduce(founder);
       universe.runFor(settleMs, () => this.#observe());
       spentMs += settleMs;
     } while (spentMs < ringQuietMsMax && !isWhole());
+
     if (universe.isStopped || this.#isWrong()) return;
+
     const missing = this.#oracle.missing();
     for (const text of missing)
       this.#violations.push(`liveness: ${ringQuietMsMax / 1000} s after the last fault ${text}`);
     if (missing.length > 0) return;
+
     this.#lookUpAll();
     if (!universe.isStopped && !this.#isWrong()) this.#workloads.end(() => this.#observe());
   }
@@ -175,6 +189,7 @@ export class RingRun {
     const { residents } = this.#subject;
     const placed = residents.filter(({ view }) => view.predecessor !== undefined);
     if (placed.length === 0) return;
+
     const one = from ?? this.#random.pick(placed);
     const reachable = placed.filter(({ host }) => this.#subject.canTalk(one.host, host));
     const key = keyOfBytes(Uint8Array.from({ length: 6 }, () => this.#random.below(256)));
@@ -182,6 +197,7 @@ export class RingRun {
       reachable.find(({ self, view: { predecessor } }) => predecessor && isWithin(predecessor.id, wanted, self.id));
     const wanted = holderOf(key) === undefined ? this.#random.pick([one, ...reachable]).self.id : key;
     const holderBefore = holderOf(wanted)?.self.id;
+
     this.#subject.find(one, wanted, (found) => {
       this.#lookups++;
       // A peer may join before the holder while the answer is on its way. Then the answer is still correct.

@@ -71,6 +71,7 @@ export class RingScenes {
     const { hosts, residents, universe } = this.#subject;
     if (this.#apart.size !== universe.hosts.size) this.#measureApart();
     for (const one of residents) this.#lastRuns.set(one.host.name, one);
+
     const names = new Map([...this.#lastRuns].map(([name, { self }]) => [self.id, name]));
     const lastRuns = hosts.flatMap(({ name }) => this.#lastRuns.get(name) ?? []);
     const { twice, never } = coverageOf(

@@ -58,6 +58,7 @@ export class RingWorkloads {
     this.#talk?.verifyQuiet({ isExact: !this.#subject.hasGaps, isFirst: false });
     const gossip = this.#gossip;
     if (gossip === undefined || this.violations.length > 0) return;
+
     const sinceEpoch = gossip.epoch;
     const { universe } = this.#subject;
     universe.runFor(quietMsMax, () => observe() || gossip.missing(sinceEpoch).length === 0);

@@ -32,6 +32,7 @@ export class VirtualNodeChurn {
   #move(): void {
     const { residents } = this.#subject;
     if (residents.length === 0) return;
+
     const seat = this.#random.pick(residents);
     const others = this.#subject.seatsOf(seat.host);
     const mayGoOn = others.length < ringSeatsMax && residents.some(({ view }) => view.predecessor !== undefined);

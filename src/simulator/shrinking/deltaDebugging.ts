@@ -54,6 +54,7 @@ export function minimise<S extends Timed, R extends Outcome>(
 ): Minimal<S, R> | undefined {
   const search = new Search(replayable, violations, options);
   if (!search.begin(steps, seed)) return undefined;
+
   const isFault = (step: S): boolean => replayable.isFault(step);
   search.reduceTime();
   search.reduce(isFault);
@@ -130,6 +131,7 @@ class Search<S extends Timed, R extends Outcome> {
       const name = this.#replayable.groupOf(step);
       groups.set(name, [...(groups.get(name) ?? []), step]);
     }
+
     const isNamed = (name: string): number =>
       Number(this.#violations.some((one) => one.includes(`history of ${name} `)));
     const names = [...groups.keys()].sort((a, b) => isNamed(b) - isNamed(a));
@@ -176,8 +178,10 @@ class Search<S extends Timed, R extends Outcome> {
     for (let i = 0; i < tries && this.#runs < this.#runsMax; i++) {
       const seed = firstSeed + i;
       this.#runs++;
+
       const report = this.#replayable.run(steps, seed);
       if (!report.violations.some((one) => this.#sorts.has(sortOf(one)))) continue;
+
       // The run ended at its violation, so later steps have no part in it.
       const before = steps.filter(({ atMs }) => atMs <= report.simulatedMs);
       this.#best = { steps: before, seed, report };

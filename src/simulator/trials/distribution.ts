@@ -43,6 +43,7 @@ export function zipf(count: number, skew = 1): Distribution {
   const sums: number[] = [];
   let sum = 0;
   for (let i = 1; i <= count; i++) sums.push((sum += i ** -skew));
+
   return (random) => {
     const draw = random.fraction() * sum;
     let low = 0;
@@ -52,6 +53,7 @@ export function zipf(count: number, skew = 1): Distribution {
       if (sums[middle]! <= draw) low = middle + 1;
       else high = middle;
     }
+
     return low;
   };
 }

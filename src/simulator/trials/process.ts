@@ -86,16 +86,20 @@ export function schedule<Call>(
   const terminations = parts.filter((part): part is Termination => 'terminates' in part);
   const known = new Map<string, Awaited>();
   const ended = new Set<string>();
+
   const check = (startCondition: StartCondition): void => {
     if (startCondition.kind === 'at') return;
+
     const { name, times } = startCondition.of;
     assert(
       known.get(name) === startCondition.of,
       () => `nothing can wait for ${name}: it must come earlier in the schedule`,
     );
+
     const hasEnd = startCondition.kind === 'start' || times !== undefined || ended.has(name);
     assert(hasEnd, () => `${name} has no end to wait for`);
   };
+
   for (const part of parts) {
     if ('does' in part) {
       assert(!known.has(part.name), () => `two processes are called ${part.name}`);
@@ -108,6 +112,7 @@ export function schedule<Call>(
       ended.add(name);
     }
   }
+
   check(terminates);
   return { processes, terminations, terminates };
 }

@@ -51,10 +51,12 @@ export class ProcessRunner<Call> {
         );
       });
     }
+
     for (const { terminates, at } of this.#course.terminations) this.#on(at, () => this.#end(terminates));
     this.#on(this.#course.terminates, () => {
       this.#isOver = true;
     });
+
     universe.run(trialMsMax, () => this.#isOver || isDone());
     const isEnded = this.#isOver || universe.isStopped || isDone();
     this.#isOver = true;

@@ -66,6 +66,7 @@ export function explore<Call, Answer, View>(
   const coverage: Record<string, number> = {};
   let simulatedMs = 0;
   let done = 0;
+
   for (; done < seeds && failures.length < failuresMax; done++) {
     const report = simulate(trial, seed + done);
     const violations = [
@@ -76,6 +77,7 @@ export function explore<Call, Answer, View>(
     for (const [name, count] of Object.entries(report.coverage)) coverage[name] = (coverage[name] ?? 0) + count;
     simulatedMs += report.simulatedMs;
   }
+
   return { seeds: done, failures, coverage, simulatedMs };
 }
 
@@ -133,6 +135,7 @@ export function shrinkTrial<Call, Answer, View>(
 ): ShrunkTrial<Call, Answer> | undefined {
   const { report, script } = recordTrial(trial, seed);
   if (report.violations.length === 0) return undefined;
+
   const found = minimise(
     script,
     {
@@ -145,6 +148,7 @@ export function shrinkTrial<Call, Answer, View>(
     { runsMax: trialShrinkRunsMax, tries: triesPerTrialCandidate, ...options },
   );
   if (found === undefined) return undefined;
+
   const { steps, seed: failing, report: failed, runs } = found;
   return { script: { ...script, steps, seed: failing }, report: failed, runs };
 }

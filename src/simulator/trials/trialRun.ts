@@ -52,6 +52,7 @@ export class TrialRun<Call, Answer, View> {
     this.#trial = trial;
     this.#seed = seed;
     this.#subject = new TrialSystem({ program, network, seed, peers, ...options });
+
     const random = this.#subject.universe.random.fork();
     this.#nemesis = new Nemesis(this.#subject, random, { weights: {}, pauseMs: 0 }, (step) => this.#steps.push(step));
     this.#nemesis.follow();
@@ -115,8 +116,10 @@ export class TrialRun<Call, Answer, View> {
     const { change, peer } = step;
     const make = this.#trial.changes?.[change];
     assert(make !== undefined, () => `${this.#trial.name} has no change ${change}: name it in its changes`);
+
     const run = universe.hosts.get(peer)?.currentRun;
     if (run === undefined) return;
+
     universe.note(peer, 'change', () => change);
     this.#steps.push(step);
     this.#changes++;
@@ -134,15 +137,19 @@ export class TrialRun<Call, Answer, View> {
       returnedMs: Number.POSITIVE_INFINITY,
       answer: undefined,
     };
+
     const isSent = this.#subject.ask(via, call, (answer) => {
       universe.note(`client-${client}`, 'told', () => `${JSON.stringify(call)}: ${JSON.stringify(answer)}`);
       exchange.answer = answer;
       exchange.returnedMs = universe.nowMs;
     });
+
     if (!isSent) return;
+
     universe.note(`client-${client}`, 'asks', () => `${JSON.stringify(call)} through ${via}`);
     this.#steps.push(step);
     this.#exchanges.push(exchange);
+
     const host = universe.hosts.get(via);
     const run = host?.currentRun;
     this.#waiting.set(client, (patienceMs) => {
@@ -155,9 +162,11 @@ export class TrialRun<Call, Answer, View> {
   #quieten(): void {
     const { universe } = this.#subject;
     if (universe.isStopped || this.#isWrong()) return;
+
     this.#nemesis.stop();
     const missing = (): string[] => this.#breaches((check) => check.kind === 'eventually');
     if (missing().length === 0) return;
+
     universe.runFor(this.#trial.quietMs ?? quietMsMax, () => this.#isWrong() || missing().length === 0);
     if (!this.#isWrong()) this.#violations.push(...missing());
   }

@@ -12,6 +12,7 @@ function digest(bytes: Bytes, seed: number, length: number): Bytes {
     result[i] = low >>> (8 * i);
     result[i + 4] = high >>> (8 * i);
   }
+
   return result;
 }
 

@@ -84,6 +84,7 @@ export class SimulatedAudience {
   join(site: Site, { rendition = 0, mayUpload = true, misconduct }: JoinOptions = {}): Watcher {
     const host = new SimulatedViewer(this.universe, this.peers, this.switchboard, site);
     if (misconduct !== undefined) host.tamper = (message) => tampered(message, misconduct);
+
     const playback = new Playback(host, {
       info: this.peers.info(this.#knownSites()),
       rendition,
@@ -127,6 +128,7 @@ function tampered(message: LinkMessage, misconduct: Misconduct): LinkMessage | u
   if (message.kind === 'piece')
     return misconduct === 'withholds' ? undefined : { ...message, bytes: flipped(message.bytes, 0) };
   if (message.kind !== 'group' || message.message.kind !== 'spread') return message;
+
   const { payload } = message.message;
   if (payload.length <= pieceBytes) return message;
   if (misconduct === 'withholds') return undefined;

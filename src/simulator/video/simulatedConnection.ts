@@ -73,9 +73,11 @@ export class SimulatedConnection implements Connection {
   accept(answer: string): void {
     const other = this.#switchboard.connections.get(answer);
     if (other === undefined || this.#self.side !== other.#self.side) return;
+
     const here = this.#self.site;
     const there = other.#self.site;
     if (here !== there && !(this.#usesStun && canConnect(here.access, there.access))) return;
+
     if (here !== there) this.#switchboard.remoteOpened++;
     const handshakeMs = handshakeRoundTrips * this.#lineTo(other).roundTripMs(other.#lineTo(this));
     this.#switchboard.universe.after(handshakeMs, () => {
@@ -89,10 +91,12 @@ export class SimulatedConnection implements Connection {
   send(original: LinkMessage): void {
     const message = this.#self.tamper(original);
     if (message === undefined) return;
+
     const spread = message.kind === 'group' && message.message.kind === 'spread' ? message.message : undefined;
     const payload = message.kind === 'piece' ? message.bytes : spread?.payload;
     if (this.#other !== undefined && this.#self.site !== this.#other.#self.site)
       this.#self.remoteBytes += payload?.length ?? 0;
+
     const bytes = message.kind === 'announce' ? message.announcement.length : (payload?.length ?? 0);
     this.#transmit(bytes, (listener) => listener.onMessage(message));
   }

@@ -71,10 +71,12 @@ export class SimulatedPeers {
     this.peers = Array.from({ length: peerCount }, () => this.#createPeer());
     this.startCoordinator();
     while (this.#next < (options.segments || playlistSegments)) this.#produce();
+
     const every = (periodMs: number, run: () => void): void => {
       universe.after(periodMs, () => every(periodMs, run));
       run();
     };
+
     if (options.segments === 0) every(segmentMs, () => this.#isIngesting && this.#produce());
     every(roundMs, () => this.aroundRound(() => this.coordinator?.round(1)));
   }
@@ -103,6 +105,7 @@ export class SimulatedPeers {
   serve({ path, range }: HttpRequest): Bytes | undefined {
     const [, rendition, from] = /^(\d)\.announcements\?from=(\d+)$/.exec(path) ?? [];
     if (rendition === undefined) return this.#files.get(path)?.subarray(range?.from, range?.to);
+
     const all = this.#timelines[Number(rendition)]!.last(this.#options.segments || playlistSegments);
     const page = all.filter(({ sequence }) => sequence >= Number(from)).slice(0, announcementsPerPage);
     return encode(
@@ -133,6 +136,7 @@ export class SimulatedPeers {
     for (const close of [...peer.sockets]) close();
     if (jobs.isCoordinator) this.stopCoordinator();
     if (jobs.isIngest) this.#isIngesting = false;
+
     this.#universe.after(takeoverMs, () => {
       if (jobs.isCoordinator) this.startCoordinator();
       if (jobs.isIngest) this.#epoch++;
@@ -153,6 +157,7 @@ export class SimulatedPeers {
         this.#pass(() => link === peer.toCoordinator && link?.onEvent(event));
       },
     });
+
     const line = new Line({ up: peerRate, down: peerRate }, peerDelayMs);
     const peer: SimulatedPeer = { line, hub, sockets: new Set(), isAlive: true, toCoordinator: undefined };
     return peer;
@@ -168,6 +173,7 @@ export class SimulatedPeers {
       const bytes = new Uint8Array(Math.round((bandwidth * segmentMs * (0.95 + this.#random.fraction() / 10)) / 8_000));
       for (let at = 0; at < bytes.length; at += pieceBytes)
         for (let i = 0; i < 8; i++) bytes[at + i] = this.#random.below(256);
+
       const epoch = this.#epoch;
       const init = Uint8Array.of(rendition);
       const entry = { rendition, epoch, sequence, discontinuity: epoch - 1, startMs: 0, durationMs: segmentMs, init };

@@ -101,20 +101,24 @@ export class SimulatedViewer implements ViewerHost, Endpoint {
       const bytes = videoBytes || encode(hubMessage, message).length;
       this.#download(peer, bytes + overheadBytes / 2, videoBytes, () => isOpen && listener.onMessage(message));
     };
+
     const closeAtPeer = (): void => {
       if (!this.#sockets.delete(closeAtPeer)) return;
       peer.sockets.delete(closeAtPeer);
       hub?.onClose();
       this.#download(peer, overheadBytes, 0, () => isOpen && listener.onClose());
     };
+
     let hub: SocketListener | undefined;
     for (const sockets of [this.#sockets, peer.sockets]) sockets.add(closeAtPeer);
+
     const openMs = socketRoundTrips * this.site.line.roundTripMs(peer.line);
     this.after(openMs, () => {
       if (!peer.isAlive || !isOpen) return closeAtPeer();
       hub = peer.hub.accept(this.network, { send, close: closeAtPeer, queuedBytes: 0 });
       listener.onOpen();
     });
+
     const upload = (arrive: () => void): void => this.site.line.send(this.#universe, peer.line, overheadBytes, arrive);
     return {
       send: (message) => upload(() => hub?.onMessage(message)),

@@ -58,8 +58,10 @@ export class VideoRun {
       universe.runFor(videoFaultMs * this.#random.fraction());
       this.#inject();
     }
+
     for (const { host } of this.#audience.watchers) host.side = 0;
     universe.runFor(quietMs);
+
     const before = new Map(this.#audience.watching.map((one) => [one, one.playback.stalls]));
     universe.runFor(quietMs);
     for (const [watcher, stalls] of before)
@@ -119,6 +121,7 @@ export class VideoRun {
     if (stallMs > stallMsMax) this.#violations.push(`TV-4: a viewer stalled for ${Math.round(stallMs)} ms`);
     if (finalStallMs === undefined && playback.startupMs === undefined)
       this.#violations.push('TV-4: a viewer never started');
+
     const seconds = (host.nowMs() - joinedMs) / 1_000 + uploadBurstSeconds;
     if (host.remoteBytes > (copiesMax * Math.max(...bandwidths) * seconds) / 8)
       this.#violations.push(`TV-7: a viewer sent ${host.remoteBytes} bytes to other sites`);

@@ -71,9 +71,11 @@ export abstract class Actor<S extends Subject = Subject> {
       this.unresolved--;
       if (answer?.kind === 'outcome') then(answer);
     };
+
     const ask = (): void => {
       if (this.subject.ask({ kind: 'resolve', session, sequence }, timeoutMs, done) === undefined) done('lost');
     };
+
     this.unresolved++;
     this.subject.after(resolveEveryMs, ask);
   }

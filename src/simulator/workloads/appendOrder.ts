@@ -46,11 +46,13 @@ export class Ledger {
 
   #told(key: string, reply: RedisReply | 'lost', growth: number): void {
     if (reply === 'lost' || reply.kind === 'error') return;
+
     const before = this.#lengths.get(key) ?? 0;
     const length = reply.kind === 'integer' ? Number(reply.text) : Number.NaN;
     if (!(length >= before + growth)) {
       this.#violations.push(`order of a pipeline: ${key} was ${before} long, and then ${JSON.stringify(reply)}`);
     }
+
     this.#lengths.set(key, length);
   }
 }

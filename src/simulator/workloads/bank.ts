@@ -145,12 +145,14 @@ export class Bank extends Actor {
     const limits = { rowsMax: 1000, bytesMax: 1_000_000, isDown: false, withValues: true };
     const range = { kind: 'range', from, to, ...limits } as const;
     const asOne = { kind: 'transaction', checks: [], ranges: [], commands: [range] } as const;
+
     this.#ask(this.#options.isDivided ? asOne : range, (told) => {
       const answer = told?.kind === 'executed' ? told.answers[0] : told;
       if (answer?.kind !== 'rows') {
         then(undefined);
         return;
       }
+
       const accounts = answer.rows.map(({ key, value, version }) => ({
         key,
         balance: Number(textOfBytes(value)),
@@ -163,10 +165,12 @@ export class Bank extends Actor {
 
   #judge(accounts: readonly Account[]): void {
     if (!this.#isOpen) return;
+
     this.audits++;
     const sum = accounts.reduce((total, { balance }) => total + balance, 0);
     const expected = this.#options.accounts * this.#options.balance;
     if (accounts.length === this.#options.accounts && sum === expected) return;
+
     const held = accounts.map(({ key, balance }) => `${key}=${balance}`).join(' ');
     this.violations.push(`at ${this.subject.nowMs.toFixed(1)} the bank holds ${sum}, not ${expected}: ${held}`);
   }

@@ -29,12 +29,14 @@ export const EmbeddedClient = component('caller', {
       waiting.delete(told.tag);
       ask?.done(told);
     });
+
     const take = context.ref<Ask>((ask) => {
       const tag = ++lastTag;
       waiting.set(tag, ask);
       const { command, timeoutMs, how } = ask;
       context.requires.access.emit.call({ command, timeoutMs, reply, tag, connectionOrder: 0, ...how });
     });
+
     hand(take);
   },
 });

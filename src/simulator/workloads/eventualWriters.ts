@@ -91,6 +91,7 @@ export class EventualWriters extends Actor<EventualSubject> {
     const again = (): void => this.pause(pauseMs, () => this.#go(diary));
     if (diary === undefined) return again();
     if (this.random.chance(1 - reads)) return this.#write(diary, again);
+
     const isOwn = this.random.chance(ownReads);
     this.#read(diary, isOwn ? diary.peer : undefined, isOwn ? 'answered' : 'seen', again);
   }
@@ -99,6 +100,7 @@ export class EventualWriters extends Actor<EventualSubject> {
     const peer = this.subject.serving(this.random.fraction());
     const figures = peer === undefined ? undefined : this.subject.eventualOf(peer);
     if (peer === undefined || figures === undefined) return undefined;
+
     const key = `e${String(this.#diaries.length).padStart(4, '0')}`;
     const diary = { key, peer, figures, written: 0, answered: 0, seen: 0, isUnsure: false };
     this.#diaries.push(diary);
@@ -110,6 +112,7 @@ export class EventualWriters extends Actor<EventualSubject> {
     const act = number % deletesEvery === 0 ? 'delete' : 'put';
     const command = commandFor(diary.key, act === 'put' ? { kind: act, value: String(number) } : { kind: act });
     const how = { isEventual: number % exactEvery !== 0 };
+
     this.#ask(diary.peer, command, how, (reply) => {
       const isDone = reply !== 'lost' && reply.kind === 'done' && reply.answer.kind !== 'error';
       if (isDone) diary.answered = number;

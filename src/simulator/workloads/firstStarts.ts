@@ -36,6 +36,7 @@ export class Beginnings {
         if (!host.isRunning) this.#subject.start(host);
       });
     }
+
     if (random.chance(0.6)) this.#cut(hosts);
     if (random.chance(0.5)) this.#slowDown(random.pick(hosts));
     if (random.chance(0.6)) this.#delay(hosts, lateStartMsMax + beginCutMsMax);
@@ -62,9 +63,11 @@ export class Beginnings {
     const others = hosts.filter((host) => host !== from);
     const lastsMs = random.fraction() * 1_000;
     for (const to of others) network.clog(from, to, random.fraction() * 6_000);
+
     this.#subject.after(lastsMs, () => {
       for (const to of others) network.healBetween(from, to);
     });
+
     if (leftMs > lastsMs) this.#subject.after(lastsMs, () => this.#delay(hosts, leftMs - lastsMs));
   }
 
@@ -83,6 +86,7 @@ export class Beginnings {
     const losesDisk = random.chance(0.5);
     const backMs = random.chance(0.5) ? 0 : random.fraction() * 3_000;
     const laterMs = random.chance(0.5) ? 0 : random.fraction() * 500;
+
     const strike = (): void => {
       this.#subject.note('nemesis', 'fault', () => `${victim.name} at ${failpoint}${losesDisk ? ', disk lost' : ''}`);
       if (victim.isRunning) this.#subject.crash(victim);
@@ -91,6 +95,7 @@ export class Beginnings {
         if (!victim.isRunning) this.#subject.start(victim);
       });
     };
+
     const wait = (): void =>
       void this.#subject.universe.atFailpoint(failpoint, (host) => {
         // Not at once: the universe is still notifying all listeners of this step.
@@ -98,6 +103,7 @@ export class Beginnings {
         else if (laterMs === 0) strike();
         else this.#subject.after(laterMs, strike);
       });
+
     wait();
   }
 

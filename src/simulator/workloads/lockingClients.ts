@@ -80,9 +80,11 @@ export class LockingClients extends Actor {
     const { order, isExclusive, sinceMs, editor } = plan;
     const key = order[at];
     if (key === undefined) return this.#think(attempt);
+
     const label = `editor ${editor}`;
     this.#ask({ kind: 'reserve', key, holder, label, sinceMs, isExclusive, leaseMs }, (answer) => {
       if (answer?.kind !== 'reserved') return this.#end(attempt);
+
       plan.sinceMs ??= answer.sinceMs;
       const { obstacle } = answer;
       if (obstacle !== undefined) {
@@ -91,6 +93,7 @@ export class LockingClients extends Actor {
         if (at > 0 && !isOlder) return this.#release(attempt, () => this.pause(pauseMs, () => this.#try(plan)));
         return this.subject.after(20 + 60 * this.random.fraction(), () => this.#reserve(attempt, at));
       }
+
       this.#ask({ kind: 'get', key }, (found) => {
         if (found?.kind !== 'value') return this.#end(attempt);
         read.set(key, Number(textOfBytes(found.value)));
@@ -109,6 +112,7 @@ export class LockingClients extends Actor {
       };
       this.subject.after(atMs, renewAll);
     }
+
     this.subject.after(thoughtMs, () => this.#commit(attempt));
   }
 
@@ -124,6 +128,7 @@ export class LockingClients extends Actor {
     const [from, to] = plan.order;
     const writes = plan.isExclusive ? [put(from!, read.get(from!)! - moved), put(to!, read.get(to!)! + moved)] : [];
     const commands = [...renewals, ...reads, ...writes];
+
     this.#ask({ kind: 'transaction', checks: [], ranges: [], commands }, (answer) => {
       if (answer?.kind === 'executed') this.#judge(attempt, answer.answers.slice(renewals.length));
       this.#end(attempt);
@@ -139,6 +144,7 @@ export class LockingClients extends Actor {
       if (now !== read.get(key))
         this.#wrong(`TX-20: ${key} was ${read.get(key)} when ${holder} had reserved it, and then ${now}`);
     }
+
     const sum = [...read.values()].reduce((total, counters) => total + counters, 0);
     const expected = wordsOfPage * documents.length;
     if (!plan.isExclusive && sum !== expected)

@@ -59,6 +59,7 @@ export class LoopInstances extends Actor {
     const decisions = records.map((record) => record?.decisions ?? 0);
     this.#decisionsAtEnd ??= decisions;
     for (const [i, name] of names.entries()) if (records[i]?.isHeld) this.#setHold(name, false);
+
     const isDone = decisions.every((count, i) => count > this.#decisionsAtEnd![i]! + 1);
     if (isDone) for (const { state } of this.#processes) state.isDead = true;
     then(isDone);
@@ -91,6 +92,7 @@ export class LoopInstances extends Actor {
       if (leftMs > 0) this.subject.after(leftMs, () => whenAwake(run));
       else if (!state.isDead) run();
     };
+
     const host: AppHost = {
       nowMs: () => this.subject.nowMs,
       uniqueText: () => String(++this.#ids),
@@ -105,6 +107,7 @@ export class LoopInstances extends Actor {
           whenAwake(() => this.request(command, timeoutMs, everyMs, (answer) => whenAwake(() => done(answer)))),
         ),
     };
+
     const instance = new AppInstance(host, 'web', timing);
     instance.open();
     for (const name of names) instance.runLoop(name, this.#programOn(host));
@@ -133,6 +136,7 @@ export class LoopInstances extends Actor {
       if (draw < 0.6) state.resumeMs = this.subject.nowMs + this.random.fraction() * stallMsMax;
       else if (draw < 0.8) state.isDead = true;
       else instance.close(() => {});
+
       if (draw >= 0.6) this.#processes[at] = this.#startProcess();
       this.#injectFault();
     });
@@ -167,6 +171,7 @@ function problemOf(before: ComponentRecord, after: ComponentRecord): string | un
     const isTakeover = after.token === before.token + 1 && decisions === 0 && after.isHeld === before.isHeld;
     return isTakeover ? undefined : 'APP-1: a commit under an old token';
   }
+
   if (decisions === 0 && after.isHeld !== before.isHeld) return undefined;
   if (before.isHeld && !(after.isHeld && after.loop?.output === safe)) return 'APP-2: a commit against a hold';
   return decisions === 1 ? undefined : 'APP-1: a commit based on an old record';

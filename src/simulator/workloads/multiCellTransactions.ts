@@ -121,16 +121,19 @@ export class MultiCellTransactions extends Actor {
       this.#settle(id, reply);
       then(reply);
     };
+
     const via = this.subject.ask(request.command, timeoutMs, done, at, { commit: this.#options.commit });
     if (via === undefined) {
       then('lost');
       return undefined;
     }
+
     this.subject.note(
       `crosser-${client}`,
       'asks',
       () => `${id}: ${JSON.stringify({ ...request, command: undefined })}`,
     );
+
     const open = { invokedMs: nowMs, returnedMs: Number.POSITIVE_INFINITY, answer: undefined };
     this.#exchanges.set(id, { client, call: request, via, ...open });
     return via;
@@ -142,8 +145,10 @@ export class MultiCellTransactions extends Actor {
       this.#exchanges.delete(id);
       return;
     }
+
     if (reply.kind === 'unknown')
       return this.resolve(reply.operation, timeoutMs, (outcome) => this.#learn(id, outcome));
+
     this.done++;
     this.#told(id, readIn(this.#exchanges.get(id)!.call, reply.answer));
   }

@@ -59,6 +59,7 @@ export class RedisClients {
   #connect(client: number): void {
     const { universe, hosts } = this.#home;
     if (!this.#isRunning) return;
+
     const reader = new ReplyReader();
     const expected: Expectation[] = [];
     const ledger = this.#appendOrder.open();
@@ -106,6 +107,7 @@ export class RedisClients {
         if (open === 0) then();
       });
     }
+
     this.#sendInParts(
       line.connection,
       commands.map(({ words }) => words),
@@ -135,6 +137,7 @@ export class RedisClients {
     const act: Act = { kind: 'increment', by: 1 };
     const operations = ['n0', 'n1'].map((key) => this.#history.begin(client, key, act, nowMs));
     const ignore = (): void => {};
+
     expected.push(ignore, ignore, ignore, (reply) => {
       const isList = reply !== 'lost' && reply.kind === 'list';
       // A key that an earlier attempt left watched has changed, so nothing happened.
@@ -147,6 +150,7 @@ export class RedisClients {
       }
       then();
     });
+
     connection.send(encodeCommands([['MULTI'], ['INCR', 'n0'], ['INCR', 'n1'], ['EXEC']]));
   }
 
@@ -158,14 +162,17 @@ export class RedisClients {
       this.#history.forget(operation);
       then();
     };
+
     const ignore = (): void => {};
     let isWatched = false;
     const watched: Expectation = (reply) => {
       isWatched = reply !== 'lost' && reply.kind === 'text';
     };
+
     expected.push(watched, (read) => {
       const isRead = read !== 'lost' && (read.kind === 'bulk' || read.kind === 'nil');
       if (!isWatched || !isRead || !connection.isOpen) return giveUp();
+
       const next = Number(stringIn(read) ?? '0') + 1;
       expected.push(ignore, ignore, (reply) => {
         if (reply === 'lost') this.#settle(operation, reply);
@@ -174,8 +181,10 @@ export class RedisClients {
         else this.#history.forget(operation);
         then();
       });
+
       connection.send(encodeCommands([['MULTI'], ['SET', key, String(next)], ['EXEC']]));
     });
+
     connection.send(
       encodeCommands([
         ['WATCH', key],
@@ -199,12 +208,14 @@ export class RedisClients {
       if (operation.act.kind === 'get') this.#history.forget(operation);
       return;
     }
+
     if (reply.kind === 'error') {
       this.#history.forget(operation);
       if (!/^(BUSY|CLUSTERDOWN|TRYAGAIN|RESERVED|EXECABORT)/.test(reply.text))
         this.#odd.push(`${operation.act.kind} was answered ${reply.text}`);
       return;
     }
+
     operation.seen = seenIn(operation.act, reply);
     operation.returnedMs = this.#home.universe.nowMs;
     if (operation.seen === undefined) this.#odd.push(`${operation.act.kind} was answered ${JSON.stringify(reply)}`);

@@ -79,19 +79,23 @@ export class RemoteClients implements Subject {
           isClosed = true;
           connection.close();
         };
+
         const onBroken = (): void => {
           if (isClosed) return;
           close();
           events.onClosed({ kind: 'unreachable', reason: 'it closed the connection' });
         };
+
         const connection = universe.connect(universe.hosts.get(address)!, {
           data: (bytes) => void (isClosed || events.onData(bytes)),
           closed: onBroken,
         });
+
         const write = (bytes: Uint8Array): void => {
           connection.send(bytes);
           if (this.#random.chance(breakProbability)) this.after(this.#random.fraction() * breakMsMax, onBroken);
         };
+
         return { write, close };
       },
     };
@@ -116,12 +120,15 @@ function partsOf(command: SimpleCommand): SimpleCommand[] {
 /** Gives the reply to `withSingleKeys(command)` the form of a reply to `command`. */
 function replyTo(command: Command, reply: Reply): Reply {
   if (reply.kind !== 'done' || reply.answer.kind !== 'executed') return reply;
+
   const rest = [...reply.answer.answers];
   const answerTo = (one: SimpleCommand): SimpleAnswer => {
     const answers = rest.splice(0, partsOf(one).length);
     return one.kind === 'getMany' ? { kind: 'many', answers: answers as PlainAnswer[] } : answers[0]!;
   };
+
   if (command.kind === 'getMany') return { ...reply, answer: answerTo(command) };
+
   return command.kind === 'transaction'
     ? { ...reply, answer: { ...reply.answer, answers: command.commands.map(answerTo) } }
     : reply;

@@ -124,8 +124,10 @@ export class ScriptClients {
     const host = this.#random.pick(hosts);
     const expected: ((reply: RedisReply | undefined) => void)[] = [];
     let isOpened = false;
+
     const send: Send = (call, requests, then) => {
       if (!connection.isOpen) return;
+
       const times = { invokedMs: universe.nowMs, returnedMs: Number.POSITIVE_INFINITY };
       const exchange: Open = { client, call, via: host.name, ...times, answer: undefined };
       this.#exchanges.push(exchange);
@@ -134,8 +136,10 @@ export class ScriptClients {
         if (exchange.answer !== undefined) exchange.returnedMs = universe.nowMs;
         then(exchange.answer);
       });
+
       connection.send(encodeCommands(requests));
     };
+
     const connection: SimulatedClient = universe.connect(host, {
       opened: () => {
         isOpened = true;
@@ -167,6 +171,7 @@ export class ScriptClients {
     const random = this.#random;
     const value = `v${this.#exchanges.length}`;
     if (random.chance(0.15)) return [{ reads: ['0/string'], writes: 1, value }, [['SET', 'lua/string', value, 'GET']]];
+
     const first = random.below(registers.length);
     const others = Array.from({ length: random.below(3) }, () => (random.chance(0.8) ? first + 1 : random.below(99)));
     const reads = [...new Set([first, ...others].map((i) => registers[i % registers.length]!))];

@@ -44,11 +44,13 @@ export class StaleReaders extends Actor {
     const chosen = this.random.shuffle(counters).slice(0, this.random.between(1, 3));
     const commands = chosen.map((key): SimpleCommand => ({ kind: 'increment', key, by: 1 }));
     for (const key of chosen) this.#begun.set(key, (this.#begun.get(key) ?? 0) + 1);
+
     const again = (): void => this.pause(pauseMs, () => this.#count());
     const via = this.subject.ask({ kind: 'transaction', checks: [], ranges: [], commands }, timeoutMs, (reply) => {
       this.#note(chosen, reply);
       again();
     });
+
     if (via === undefined) again();
   }
 
@@ -68,10 +70,12 @@ export class StaleReaders extends Actor {
     const key = this.random.chance(0.7) ? this.random.pick(counters) : undefined;
     const sentMs = this.subject.nowMs;
     const again = (): void => this.pause(pauseMs, () => this.#read());
+
     const done = (reply: Reply | 'lost'): void => {
       for (const [one, value] of valuesIn(key, reply)) this.#judge(one, value, sentMs, maxStalenessMs);
       again();
     };
+
     const via = this.subject.ask(key === undefined ? all : { kind: 'get', key }, timeoutMs, done, undefined, {
       maxStalenessMs,
     });
@@ -100,8 +104,10 @@ const all: Command = {
 /** The counters in an answer: one, or all. */
 function valuesIn(key: string | undefined, reply: Reply | 'lost'): (readonly [string, number])[] {
   if (reply === 'lost' || reply.kind !== 'done') return [];
+
   const { answer } = reply;
   if (key !== undefined) return [[key, answer.kind === 'value' ? Number(textOfBytes(answer.value)) : 0]];
+
   const rows = answer.kind === 'rows' ? answer.rows : [];
   return counters.map((one) => {
     const row = rows.find((found) => found.key === one);

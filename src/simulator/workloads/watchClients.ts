@@ -48,9 +48,11 @@ export class ChangeRecord {
   note(cell: string, index: number, changes: () => Bytes): void {
     const place = `${cell}/${index}`;
     if (this.#seen.has(place)) return;
+
     this.#seen.add(place);
     const parsed = parse(operationResult, changes());
     if (!parsed.ok || parsed.value.kind !== 'done' || parsed.value.answer.kind !== 'changes') return;
+
     for (const change of parsed.value.answer.changes) {
       // Clients are never told about the system's own records.
       if (change.key >= reservedFrom) continue;
@@ -140,10 +142,13 @@ export class WatchClients {
     const { locks } = rest;
     this.#ask(rest, undefined, (answer) => {
       if (answer === undefined) return this.#subject.after(retryMs, () => this.#begin(name, rest, known));
+
       const { from, to, next } = answer;
       known.push({ from, to, since: next });
+
       const behind = rangeBehind(rest, to);
       if (behind !== undefined) return this.#begin(name, { ...behind, locks }, known);
+
       const account: Account = { name, locks, begun: [...known], told: [] };
       this.#accounts.push(account);
       this.#pursue(account, new ChangeFeed(known), new Set());

@@ -93,10 +93,12 @@ export class Workload extends Actor {
     const draw = this.random.fraction();
     // Keys that expire are read more often than written, so that some reads see them expire.
     if (draw < (key < this.#options.keys ? 0.4 : 0.75)) return { kind: 'get' };
+
     const value = `v${++this.#values}`;
     if (key >= this.#options.keys) {
       return { kind: 'putExpiring', value: `~${value}`, afterMs: this.random.between(expiresMsMin, expiresMsMax) };
     }
+
     if (key % 4 === 0) return { kind: 'increment', by: this.random.between(1, 3) };
     if (key % 4 === 1) return { kind: 'append', value: `${value};` };
     if (draw < 0.8) return { kind: 'put', value };
@@ -107,13 +109,16 @@ export class Workload extends Actor {
   #run({ client, key, act, via }: Call, then: () => void): string | undefined {
     const operation = this.#history.begin(client, key, act, this.subject.nowMs);
     this.subject.note(`client-${client}`, 'asks', () => actText(key, act));
+
     const done = (reply: Reply | 'lost'): void => {
       this.subject.note(`client-${client}`, 'told', () => `${actText(key, act)}: ${replyText(reply)}`);
       this.#settle(operation, reply);
       then();
     };
+
     const sentVia = this.subject.ask(commandFor(key, act), this.#options.timeoutMs, done, via);
     if (sentVia !== undefined) return sentVia;
+
     this.#history.forget(operation);
     then();
     return undefined;

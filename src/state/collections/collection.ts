@@ -51,6 +51,7 @@ export class Collection {
     this.#kind = kind;
     this.#prefix = prefixOf(kind);
     this.#old = old;
+
     const { count, bytes, first } = isLive ? old!.collectionHeader : empty;
     this.#count = count;
     this.#bytes = bytes;
@@ -92,6 +93,7 @@ export class Collection {
   delete(row: Key): boolean {
     const old = this.get(row);
     if (old === undefined) return false;
+
     this.#beginChange();
     this.#count--;
     this.#bytes -= row.length + old.length;

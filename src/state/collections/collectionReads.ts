@@ -61,17 +61,21 @@ export function combine(data: StateData, keys: readonly Key[], how: Combination)
     if (set === undefined) return undefined;
     sets.push(set);
   }
+
   const [first, ...others] = sets;
   const rows = new Set<Key>();
   for (const set of how === 'union' ? sets : first === undefined ? [] : [first]) {
     for (const [row] of set.rows(fromPlace(0))) rows.add(row);
   }
+
   if (how === 'union') return rows;
+
   for (const row of rows) {
     const isIn = (set: Collection): boolean => set.get(row) !== undefined;
     const stays = how === 'intersection' ? others.every(isIn) : !others.some(isIn);
     if (!stays) rows.delete(row);
   }
+
   return rows;
 }
 
@@ -89,6 +93,7 @@ export function draw(collection: Collection, count: number, random: Random): Key
   if (count >= collection.count) return rowsOf(collection);
   // A log must have the same effect in every version of this program, so the choice for a given seed must never change.
   if (collection.count <= shuffledMax || 2 * count > collection.count) return shuffled(collection, count, random);
+
   const all = isWalked(collection, count) ? rowsOf(collection) : undefined;
   const drawn = new Set<Key>();
   let inVain = 0;
@@ -97,6 +102,7 @@ export function draw(collection: Collection, count: number, random: Random): Key
     inVain = drawn.has(row) ? inVain + 1 : 0;
     drawn.add(row);
   }
+
   // Names that were chosen for their checksum are all in one place, and most of them are never close to a random
   // position.
   return drawn.size < count ? shuffled(collection, count, random) : [...drawn];
@@ -217,11 +223,14 @@ function someOf(
 
 function contentsOf(data: StateData, key: Key, item: Item | undefined): SimpleAnswer {
   if (item === undefined) return { kind: 'missing' };
+
   const { version, expiresAtMs, kind, weight } = item;
   data.answerBytesLeft -= weight;
   if (data.answerBytesLeft < 0) return tooMuch;
+
   const expiry = expiresAtMs === noExpiry ? undefined : expiresAtMs;
   if (kind === 'plain') return { kind: 'value', value: item.value, version, expiresAtMs: expiry };
+
   // The order index of a sorted set can be rebuilt from its members.
   const rows = mapped(Collection.of(data, key, kind)!.rows(fullRange), ([name, value]) => ({ name, value }));
   return { kind: 'contents', of: kind, rows: [...rows], version, expiresAtMs: expiry };

@@ -99,8 +99,10 @@ function increment(collection: Collection, { name, by }: Edit & { readonly kind:
   const old = collection.get(row);
   const before = old === undefined ? 0 : parseInteger(old);
   if (before === undefined) return { kind: 'error', problem: 'notAnInteger', text: 'the value is not an integer' };
+
   const value = addIntegers(before, by);
   if (value === undefined) return { kind: 'error', problem: 'overflow', text: 'the sum does not fit 64 bits' };
+
   collection.set(row, bytesOfText(String(value)));
   return { kind: 'integer', value };
 }
@@ -109,13 +111,16 @@ export function replace(data: StateData, { key, of, rows, expiresAtMs }: Command
   const refused =
     validateKey(key) ?? firstProblem(rows, ({ name, value }) => validateElementOf(of, key, name, value.length));
   if (refused !== undefined) return refused;
+
   data.remove(key, data.find(key));
   if (of === 'sortedSet') return replaceSorted(data, key, rows, expiresAtMs);
+
   let bytes = 0;
   for (const { name, value } of rows) {
     data.elements.set(key, name, value.slice());
     bytes += name.length + value.length;
   }
+
   const head = { count: rows.length, bytes, first: of === 'list' ? firstOfRows(rows) : 0 };
   if (rows.length > 0) data.putHead(key, undefined, of, head, expiresAtMs ?? noExpiry);
   return { kind: 'ok', version: data.version };
@@ -141,9 +146,11 @@ function replaceSorted(
 export function combineInto(data: StateData, { keys, how, to }: CommandOf<'combineInto'>): SimpleAnswer {
   const combined = combine(data, keys, how);
   if (combined === undefined) return wrongType;
+
   const names = [...combined];
   const refused = validateKey(to) ?? firstProblem(names, (row) => validateElement(to, row, 0));
   if (refused !== undefined) return refused;
+
   data.remove(to, data.find(to));
   const target = Collection.of(data, to, 'set')!;
   for (const row of names) target.set(row, emptyBytes);
@@ -155,11 +162,14 @@ export function moveMember(data: StateData, { key, to, member }: CommandOf<'move
   const from = Collection.of(data, key, 'set');
   const target = Collection.of(data, to, 'set');
   if (from === undefined || (target === undefined && from.count > 0)) return wrongType;
+
   const row = rowOfName(member);
   if (target === undefined || from.get(row) === undefined) return { kind: 'integer', value: 0 };
   if (key === to) return { kind: 'integer', value: 1 };
+
   const refused = validateKey(to) ?? validateElement(to, row, 0);
   if (refused !== undefined) return refused;
+
   from.delete(row);
   from.close();
   if (target.get(row) === undefined) target.set(row, emptyBytes);
@@ -170,11 +180,14 @@ export function moveMember(data: StateData, { key, to, member }: CommandOf<'move
 export function copy(data: StateData, { key, to, replaces }: CommandOf<'copy'>): SimpleAnswer {
   const refused = validateKey(to);
   if (refused !== undefined) return refused;
+
   const item = data.live(key);
   const isTaken = !replaces && data.live(to) !== undefined;
   if (item === undefined || isTaken || key === to) return { kind: 'integer', value: 0 };
+
   const tooLong = item.isPlain ? undefined : validateRows(data, key, to);
   if (tooLong !== undefined) return tooLong;
+
   duplicate(data, key, item, to);
   return { kind: 'integer', value: 1 };
 }

@@ -83,10 +83,12 @@ export class Elements {
     const mayBulk = this.#trial === undefined || this.#bulkRemovals !== undefined;
     // Nothing may change while rows are read, and all their values together may not fit in memory.
     const rows: Key[] = [];
+
     for (const [row] of this.#rows.entries(range)) {
       rows.push(row);
       if (mayBulk && rows.length === bulkRemovalRowsMin) return this.#removeInBulk(owner, range);
     }
+
     for (const row of rows) {
       this.#remember(row);
       this.#rows.delete(row);
@@ -127,13 +129,16 @@ export class Elements {
     const before = this.#trial;
     assert(before !== undefined, 'a trial ends that did not begin');
     this.#trial = undefined;
+
     const removals = [...(this.#bulkRemovals ?? [])];
     this.#bulkRemovals = undefined;
+
     const writes: IntendedElement[] = removals.map(([owner]) => ({ owner, name: allElements, value: undefined }));
     for (const [row, old] of before) {
       writes.push({ ...namesIn(row), value: this.#rows.get(row) });
       this.#restore(row, old);
     }
+
     for (const [, revert] of removals) revert();
     return writes;
   }

@@ -59,15 +59,19 @@ export function positionsIn(
   const places: PlainAnswer[] = [];
   let walked = 0;
   let met = 0;
+
   for (const [, one] of list.rows({ from: '', to: undefined }, isDown)) {
     if (places.length >= countMax || (lengthMax > 0 && walked >= lengthMax)) break;
+
     const place = isDown ? list.count - 1 - walked : walked;
     walked++;
     if (!bytesEqual(one, value) || ++met < Math.abs(rank)) continue;
+
     data.answerBytesLeft -= answerOverheadBytes;
     if (data.answerBytesLeft < 0) return tooMuch;
     places.push({ kind: 'integer', value: place });
   }
+
   return { kind: 'many', answers: places };
 }
 
@@ -106,6 +110,7 @@ function pop(data: StateData, list: Collection, { count, atEnd }: Only<'pop'>): 
   const taken = { from: rowAt(list, from), to: rowAt(list, from + most) };
   const answer = elementsAnswer(data, elementsIn(list, taken, atEnd));
   if (answer.kind !== 'elements') return answer;
+
   cut(list, most, atEnd);
   return answer;
 }

@@ -11,12 +11,16 @@ export function moveElement(data: StateData, { key, to, fromEnd, toEnd }: Comman
   const from = Collection.of(data, key, 'list');
   if (from === undefined) return wrongType;
   if (from.count === 0) return { kind: 'missing' };
+
   const target = key === to ? from : Collection.of(data, to, 'list');
   if (target === undefined) return wrongType;
+
   const refused = validateKey(to) ?? validateElement(to, '', 0);
   if (refused !== undefined) return refused;
+
   const taken = editList(data, from, { kind: 'pop', count: 1, atEnd: fromEnd });
   if (taken.kind !== 'elements') return taken;
+
   const value = copyBytes(taken.elements[0]!.value);
   editList(data, target, { kind: 'push', values: [value], atEnd: toEnd, whenPresent: false });
   from.close();
@@ -30,10 +34,12 @@ export function popFirst(data: StateData, { keys, of, count, atEnd }: CommandOf<
     const held = Collection.of(data, key, of);
     if (held === undefined) return wrongType;
     if (held.count === 0) continue;
+
     const does = { kind: 'pop', count, atEnd } as const;
     const taken = of === 'list' ? editList(data, held, does) : editSortedSet(data, held, does);
     held.close();
     if (taken?.kind !== 'elements') return taken ?? wrongType;
+
     data.noteTaken(key);
     return { kind: 'popped', key, elements: taken.elements };
   }

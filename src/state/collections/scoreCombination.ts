@@ -50,9 +50,11 @@ function scoresOf(data: StateData, key: Key, weight: number): Scores | undefined
   const sorted = Collection.of(data, key, 'sortedSet');
   const rows = sorted ?? Collection.of(data, key, 'set');
   if (rows === undefined) return undefined;
+
   for (const [row, value] of rows.rows(fromPlace(0))) {
     scores.set(nameOfRow(row), numberOr0((sorted === undefined ? 1 : scoreIn(value)) * weight));
   }
+
   return scores;
 }
 

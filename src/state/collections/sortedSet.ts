@@ -93,16 +93,19 @@ export class SortedSet {
     const from = Math.max(0, first < 0 ? this.count + first : first);
     const to = Math.min(this.count - 1, last < 0 ? this.count + last : last);
     if (from > to) return;
+
     const isNear = from <= this.count - 1 - to;
     const skipped = isNear ? from : this.count - 1 - to;
     const found: Member[] = [];
     let walked = 0;
+
     for (const row of this.#rows.ordered({ from: '', to: undefined }, isNear === isDown)) {
       if (walked++ < skipped) continue;
       if (isNear) yield memberOf(row);
       else found.push(memberOf(row));
       if (walked - skipped > to - from) break;
     }
+
     yield* found.reverse();
   }
 
@@ -112,12 +115,14 @@ export class SortedSet {
     const [lowest] = this.#members({ from: '', to: undefined }, false);
     const [highest] = this.#members({ from: '', to: undefined }, true);
     if (lowest === undefined || highest === undefined) return;
+
     const before = spelledScore(lowest.score);
     if (lowest.score === highest.score) {
       const to = names.to === undefined ? undefined : before + names.to;
       yield* this.#members({ from: before + names.from, to }, isDown);
       return;
     }
+
     for (const member of this.#members({ from: '', to: undefined }, isDown)) {
       if (member.name >= names.from && (names.to === undefined || member.name < names.to)) yield member;
     }

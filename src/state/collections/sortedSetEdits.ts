@@ -51,12 +51,14 @@ function scoreAll(sorted: SortedSet, does: Scoring): SimpleAnswer {
     const old = sorted.scoreOf(name);
     const score = does.increments ? (old ?? 0) + given : given;
     if (Number.isNaN(score)) return notANumber;
+
     const isLeft = isLeftAlone(old, score, does);
     // Setting the same score again changes nothing, not even the version of the set.
     if (!isLeft && old !== score) {
       sorted.put(name, score);
       if (old === undefined || does.countsChanged) counted++;
     }
+
     if (does.increments) return isLeft ? { kind: 'missing' } : { kind: 'score', score: score === 0 ? 0 : score };
   }
   return { kind: 'integer', value: counted };

@@ -13,9 +13,11 @@ type Keep = SimpleCommand & { readonly kind: 'combineScoresInto' | 'keepSelected
 export function keepScores(data: StateData, command: Keep): SimpleAnswer {
   const members = membersOf(data, command);
   if (members === undefined) return wrongType;
+
   const { to } = command;
   const refused = validateKey(to) ?? firstProblem(members, ({ name }) => validateNamed(to, 'sortedSet', name, 0));
   if (refused !== undefined) return refused;
+
   data.remove(to, data.find(to));
   writeSorted(data, to, members);
   return { kind: 'integer', value: members.length };

@@ -164,6 +164,7 @@ export function wait(data: StateData, { key, of, waiter: id, leaseMs, target }: 
   const isValid = id.length <= waiterNameMax && leaseMs >= 0 && validateKey(key) === undefined;
   const isLocal = !data.isInTrial && (target === undefined || data.holds(target));
   if (data.level < levelWithWaiters || !isValid || !isLocal) return { kind: 'notDone' };
+
   data.waiters.current = id;
   const waiter = { id, of, untilMs: data.timeMs + Math.min(leaseMs, leaseMsMax) };
   const isRegistered = data.waiters.register(key, waiter, data.live(key)?.kind, data.timeMs);

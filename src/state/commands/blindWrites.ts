@@ -11,12 +11,14 @@ import { isBlind } from './writes.ts';
 export function blindWritesOf(commands: readonly SimpleCommand[]): readonly IntendedWrite[] | undefined {
   const [first] = commands;
   if (first !== undefined && commands.length === 1) return putsOf(first);
+
   const writes: IntendedWrite[] = [];
   for (const one of commands) {
     const puts = putsOf(one);
     if (puts === undefined) return undefined;
     for (const put of puts) writes.push(put);
   }
+
   return writes;
 }
 

@@ -8,6 +8,7 @@ const barred = encode(operationResult, { kind: 'barred' });
 export function resolveOutcome(sessions: Sessions, timeMs: number, id: string, sequence: number): Answer {
   const session = sessions.get(id);
   if (session === undefined) return outcome('unknownSession');
+
   const result = session.results.get(sequence);
   if (result === undefined) {
     if (sequence < session.floor) return outcome('forgotten');
@@ -15,13 +16,16 @@ export function resolveOutcome(sessions: Sessions, timeMs: number, id: string, s
     sessions.keep(session, sequence, barred);
     return outcome('never');
   }
+
   const parsed = parse(operationResult, result);
   assert(parsed.ok, 'TX-1: a result that was kept cannot be read');
   if (parsed.value.kind === 'barred') return outcome('never');
   if (parsed.value.kind === 'forgotten') return outcome('forgotten');
+
   assert(parsed.value.kind === 'done', 'TX-3: something else than results and bars was kept');
   const { answer } = parsed.value;
   if (answer.kind === 'error' && answer.problem === 'moved') return outcome('never');
+
   // For a transaction over several cells, its participants know the outcome, if this vote was yes.
   if (answer.kind === 'voted' && answer.vote !== 'yes') return outcome('never');
   return { kind: 'outcome', state: 'executed', answer: settled(answer) };

@@ -88,21 +88,25 @@ function answerRange(data: StateData, command: CommandOf<'range'>): SimpleAnswer
   for (const [key, item] of data.liveItems({ from: command.from, to: command.to }, command.isDown)) {
     // A range with values contains plain values only.
     if (command.withValues && !item.isPlain) continue;
+
     const value = command.withValues ? item.value : emptyBytes;
     const size = key.length + value.length + answerOverheadBytes;
     // The first row is always included, whatever its size. Otherwise reading page by page could get stuck.
     if (rows.length >= rowsMax || (size > bytesLeft && rows.length > 0)) return { kind: 'rows', rows, more: true };
+
     bytesLeft -= size;
     data.answerBytesLeft -= size;
     if (data.answerBytesLeft < 0) return tooMuch;
     rows.push({ key, value, version: item.version, expiresAtMs: shown(item) });
   }
+
   return { kind: 'rows', rows, more: false };
 }
 
 function answerPart(data: StateData, command: CommandOf<'part'>): SimpleAnswer {
   const item = data.live(command.key);
   if (item?.isPlain === false) return wrongType;
+
   const length = item?.valueLength ?? 0;
   const first = Math.max(0, command.first < 0 ? length + command.first : command.first);
   const last = Math.min(length - 1, Math.max(0, command.last < 0 ? length + command.last : command.last));
@@ -111,6 +115,7 @@ function answerPart(data: StateData, command: CommandOf<'part'>): SimpleAnswer {
   const value = isEmpty ? emptyBytes : item.value.subarray(first, last + 1);
   data.answerBytesLeft -= value.length;
   if (data.answerBytesLeft < 0) return tooMuch;
+
   return {
     kind: 'value',
     value,

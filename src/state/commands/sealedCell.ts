@@ -16,12 +16,14 @@ function opensSession(bytes: Bytes): boolean {
 export function answerAfterSeal(sessions: Sessions, bytes: Bytes): AppliedGroup | undefined {
   const parsed = parse(operationGroup, bytes);
   if (!parsed.ok) return undefined;
+
   const { session: id, operations } = parsed.value;
   const session = sessions.get(id);
   const resultOf = (sequence: number): Bytes => {
     if (session === undefined) return unknownSession;
     return session.results.get(sequence) ?? (sequence < session.floor ? forgotten : movedResult);
   };
+
   // A request to open a session is not answered. With an immediate answer the client would retry at once, before it
   // knows where the keys are now.
   const answered = session === undefined ? operations.filter((one) => !opensSession(one.command)) : operations;

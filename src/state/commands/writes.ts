@@ -101,12 +101,15 @@ function put(data: StateData, command: CommandOf<'put'>): SimpleAnswer {
   const refused = validateEntry(key, value.length, data.isReserved);
   if (refused !== undefined) return refused;
   if (isBlind(command) && data.putUnseen(key, value)) return done(data);
+
   const old = data.find(key);
   const current = old !== undefined && data.isLive(old) ? old : undefined;
   // The previous value is read before it is overwritten. Rows are never modified in place, so the view stays valid.
   const previous = command.returnPrevious ? valueOrMissing(data, current) : undefined;
+
   // A value that cannot be returned is not overwritten either, because it would be lost.
   if (previous?.kind === 'error') return previous;
+
   const holds = conditionHolds(command.when, current);
   if (holds) data.put(key, old, value, resolveExpiry(data, command.expiry, current));
   return previous ?? (holds ? done(data) : notDone);
@@ -150,13 +153,17 @@ function take(data: StateData, key: Key): SimpleAnswer {
 function increment(data: StateData, command: CommandOf<'increment'>): SimpleAnswer {
   const refused = validateEntry(command.key, 0, data.isReserved);
   if (refused !== undefined) return refused;
+
   const old = data.find(command.key);
   const current = old !== undefined && data.isLive(old) ? old : undefined;
   if (current?.isPlain === false) return wrongType;
+
   const before = current === undefined ? 0 : parseInteger(current.value);
   if (before === undefined) return problem('notAnInteger', 'the value is not an integer');
+
   const value = addIntegers(before, command.by);
   if (value === undefined) return problem('overflow', 'the sum does not fit 64 bits');
+
   data.put(command.key, old, bytesOfText(String(value)), current?.expiresAtMs ?? noExpiry);
   return { kind: 'integer', value };
 }
@@ -164,9 +171,11 @@ function increment(data: StateData, command: CommandOf<'increment'>): SimpleAnsw
 function incrementDecimal(data: StateData, { key, by }: CommandOf<'incrementDecimal'>): SimpleAnswer {
   const refused = validateEntry(key, 0);
   if (refused !== undefined) return refused;
+
   const old = data.find(key);
   const current = old !== undefined && data.isLive(old) ? old : undefined;
   if (current?.isPlain === false) return wrongType;
+
   const sum = decimalSum(current?.value, by, data.level);
   if (sum.kind === 'value') data.put(key, old, sum.value, current?.expiresAtMs ?? noExpiry);
   return sum;
@@ -192,6 +201,7 @@ function writeAt(data: StateData, key: Key, offset: number, value: Bytes): Simpl
   const length = Math.max(before.length, offset + value.length);
   const refused = validateEntry(key, length, data.isReserved);
   if (refused !== undefined) return refused;
+
   const whole = new Uint8Array(length);
   whole.set(before);
   whole.set(value, offset);
@@ -220,12 +230,15 @@ function getAndExpire(data: StateData, command: CommandOf<'getAndExpire'>): Simp
 function rename(data: StateData, command: CommandOf<'rename'>): SimpleAnswer {
   const refused = validateEntry(command.to, 0);
   if (refused !== undefined) return refused;
+
   const item = data.live(command.key);
   if (item === undefined) return missing;
   if (command.whenAbsent && data.live(command.to) !== undefined) return notDone;
   if (command.key === command.to) return done(data);
+
   const tooLong = item.isPlain ? undefined : validateRows(data, command.key, command.to);
   if (tooLong !== undefined) return tooLong;
+
   duplicate(data, command.key, item, command.to);
   data.remove(command.key, item);
   return done(data);

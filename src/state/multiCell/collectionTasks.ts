@@ -73,6 +73,7 @@ function keepTask(keys: readonly Key[], found: SimpleCommand, to: Key, of: Colle
   const again = (): MultiCellCommand => keepTask(keys, found, to, of);
   return reading([{ kind: 'versions', keys }, found], again, ([versions, combined]) => {
     if (versions?.kind !== 'versions' || combined?.kind !== 'elements') return combined ?? none;
+
     // The answer is valid during this turn only, so its values are copied.
     const rows = combined.elements.map(({ name, value }) => ({ name: rowOfName(name), value: copyBytes(value) }));
     const put: SimpleCommand = { kind: 'replace', key: to, of, rows, expiresAtMs: undefined };
@@ -100,8 +101,10 @@ export function moveMemberTask(command: CommandOf<'moveMember'>): MultiCellComma
       if (versions.versions[0] === 0) return none;
       if (target?.kind === 'error') return target;
       if (!held.flags[0]) return none;
+
       const refused = validateNamed(to, 'set', member, 0);
       if (refused !== undefined) return refused;
+
       const [ofKey, ofTarget] = versions.versions;
       const add = { kind: 'add', elements: [{ name: member, value: emptyBytes }], whenAbsent: true } as const;
       const commands: SimpleCommand[] = [
@@ -135,6 +138,7 @@ function writing(
   const rows = found.kind === 'contents' ? found.rows : [];
   const refused = validateContents(to, found.kind === 'contents' ? found.of : 'plain', rows);
   if (refused !== undefined) return refused;
+
   const checks = [{ key, version: found.version }, ...(whenAbsent ? [{ key: to, version: 0 }] : [])];
   return {
     work: { checks, ranges: [], commands: [putOf(to, found), ...further] },

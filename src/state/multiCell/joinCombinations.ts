@@ -18,6 +18,7 @@ export function joinResults(how: Combination, parts: Parts): SimpleAnswer {
       if (!stays) first.delete(name);
     }
   }
+
   const inPlace = [...first.values()].sort((a, b) => (rowOfName(a.name) < rowOfName(b.name) ? -1 : 1));
   return { kind: 'elements', elements: inPlace, next: undefined };
 }

@@ -13,13 +13,17 @@ export function moveElementTask(command: CommandOf<'moveElement'>): MultiCellCom
     { kind: 'collectionRead', key: to, of: 'list', at: { kind: 'size' } },
   ];
   const again = (): MultiCellCommand => moveElementTask(command);
+
   return reading(commands, again, ([versions, found, target]) => {
     if (versions?.kind !== 'versions' || found?.kind !== 'elements') return found ?? missing;
+
     const [first] = found.elements;
     if (first === undefined) return missing;
     if (target?.kind === 'error') return target;
+
     const refused = validateContents(to, 'list', [first]);
     if (refused !== undefined) return refused;
+
     // The answer is valid during this turn only, so the value is copied.
     const value = copyBytes(first.value);
     const pop: SimpleCommand = {
@@ -47,10 +51,12 @@ export function popFirstTask(command: CommandOf<'popFirst'>): MultiCellCommand {
   const again = (): MultiCellCommand => popFirstTask(command);
   return reading([{ kind: 'versions', keys }, ...sizes], again, ([versions, ...found]) => {
     if (versions?.kind !== 'versions') return versions ?? missing;
+
     const place = found.findIndex((one) => one.kind !== 'integer' || one.value !== 0);
     const holder = found[place];
     if (holder === undefined) return missing;
     if (holder.kind !== 'integer') return holder;
+
     const key = keys[place]!;
     const before = new Map(keys.slice(0, place + 1).map((one, i) => [one, versions.versions[i]!]));
     return {

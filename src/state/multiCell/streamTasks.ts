@@ -23,6 +23,7 @@ export function readGroupTask(command: CommandOf<'readGroup'>): MultiCellCommand
   } as const;
   const again = (): MultiCellCommand => readGroupTask(command);
   const lookups = sources.map(({ key }): SimpleCommand => ({ kind: 'streamRead', key, at }));
+
   return reading(lookups, again, (found) => {
     if (found.some(({ kind }) => kind === 'error')) return { kind: 'streams', results: found.map(resultOfLookup) };
     return {

@@ -43,6 +43,7 @@ export function readByScript(data: StateData, range: Range, request: ScriptReque
     if (obstacle !== undefined) throw new ScriptStop(obstacle);
     return executeInScript(data, command);
   };
+
   data.elements.presort();
   const end = runner && runUntilStop<Bytes>(runner, request, { nowMs: data.nowMs, execute });
   if (end instanceof ScriptStop) return end.reason;

@@ -91,10 +91,12 @@ export class EntryDraft {
           groups.push(bytes);
           continue;
         }
+
         const group = parsed.value;
         const operations = this.#take(group.session, group.operations);
         const left = group.operations.slice(operations.length);
         if (operations.length === 0 && left.length > 0) break;
+
         const { session, acknowledgedBelow } = group;
         groups.push(encode(operationGroup, { session, acknowledgedBelow, operations }));
         if (left.length > 0) return { groups, rest: encode(operationGroup, { ...group, operations: left }) };
@@ -124,6 +126,7 @@ export class EntryDraft {
       this.#unapplied.add(parsed.value);
       return bytes;
     }
+
     // The replicas repeat the result of an operation that they have executed.
     const isRepeated = this.#sessions.get(session)?.results.has(sequence) === true;
     const effects = isRepeated ? this.#effectsOf(parsed.value) : this.#run(parsed.value);
@@ -140,6 +143,7 @@ export class EntryDraft {
     this.#isClosed ||= this.#bytes > effectsBytesMax;
     if (bytes.length > commandBytesMax)
       return encode(command, { ...effects, checks: [], commands: [], result: undefined, stop: 'tooLarge' });
+
     const isAlone = this.#operations === 0 && this.#entry.inFlight.length === 0;
     return bytes.length <= effectsBytesMax || isAlone ? bytes : undefined;
   }
@@ -155,10 +159,12 @@ export class EntryDraft {
     if (this.#runner === undefined) return this.#effectsOf(request);
     if (!coversKeys(request, this.#range)) return { ...this.#effectsOf(request), stop: 'apart' };
     if (request.keys.some((key) => this.#isAwaited((keys) => keys.has(key)))) return undefined;
+
     const checks = new Map<Key, number>();
     const commands: SimpleCommand[] = [];
     const execute = (one: SimpleCommand): SimpleAnswer => this.#execute(one, checks, commands);
     this.#data.beginOperation();
+
     const end = runUntilStop<Stop>(this.#runner, request, { nowMs: this.#data.timeMs, execute });
     const hasEnded = end !== undefined && !(end instanceof ScriptStop) && !this.#data.isDamaged;
     if (hasEnded && !end.isAborted) {
@@ -167,6 +173,7 @@ export class EntryDraft {
       for (const [key, version] of checks) checked.push({ key, version });
       return this.#effectsOf(request, checked, commands, end.result);
     }
+
     const none = this.#effectsOf(request);
     // The trial contains writes that will not be applied.
     this.#isClosed ||= commands.length > 0;
@@ -179,8 +186,10 @@ export class EntryDraft {
   #execute(one: SimpleCommand, checks: Map<Key, number>, commands: SimpleCommand[]): SimpleAnswer {
     const obstacle = obstacleOf(this.#data, this.#range, one);
     if (obstacle !== undefined) throw new ScriptStop<Stop>(obstacle === movedResult ? 'apart' : one);
+
     const footprint = footprintOf(one);
     if (this.#isAwaited((keys) => keys.meets(footprint))) throw new ScriptStop<Stop>('wait');
+
     for (const keys of [footprint.reads, footprint.writes]) {
       for (const key of keys) {
         if (checks.has(key)) continue;
@@ -188,6 +197,7 @@ export class EntryDraft {
         checks.set(key, writer === undefined ? versionOf(this.#data, key) : versionOfPlace(writer));
       }
     }
+
     if (!isRead(one)) commands.push(one);
     return executeInScript(this.#data, one);
   }

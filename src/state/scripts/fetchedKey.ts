@@ -47,12 +47,14 @@ export class FetchedKey {
     for (let rest = range; ; ) {
       const known = this.#known.find((one) => (isDown ? holdsEnd(one, rest) : contains(one, rest.from)));
       if (known === undefined) return this.#pageAt(rest, isDown);
+
       const isWhole = contains(known, rest.from) && holdsEnd(known, rest);
       const part = isWhole ? rest : isDown ? { from: known.from, to: rest.to } : { from: rest.from, to: known.to };
       const rows: (readonly [Key, Bytes])[] = [];
       for (const row of isDown ? this.#rows.entriesDown(part.from, part.to) : this.#rows.entries(part.from, part.to)) {
         if (rows.push(row) === rowsMax) return { rows, more: true };
       }
+
       if (isWhole || rows.length > 0) return { rows, more: !isWhole };
       rest = isDown ? { from: rest.from, to: known.from } : { from: known.to!, to: rest.to };
     }

@@ -85,9 +85,12 @@ export class RemoteRun {
       for (const { key } of answer.rows) this.#bytes += key.length;
       return true;
     }
+
     if (read.kind === 'range' || answer.kind !== 'stored') return false;
+
     const fetched = this.#keys.get(read.key) ?? new FetchedKey(read.key, answer);
     if (fetched.version !== versionIn(answer)) return false;
+
     this.#keys.set(read.key, fetched);
     fetched.add(read, answer);
     this.#nowMs = Math.min(this.#nowMs, answer.nowMs);
@@ -100,10 +103,12 @@ export class RemoteRun {
   run(runner: ScriptRunner): RunEnd {
     this.#touched = new Set();
     this.#missing = new Map();
+
     const data = new StateData(this.#reader(), '', fullRange);
     Object.assign(data, { timeMs: this.#nowMs, version: this.#newestVersion, level: levelWithScripts });
     data.beginOperation();
     data.beginTrial();
+
     let guesses = 0;
     const execute = (one: SimpleCommand): SimpleAnswer => {
       // A key that is not fetched yet counts as missing for a while, so that one run finds many of them.
@@ -113,10 +118,12 @@ export class RemoteRun {
       for (const key of [...reads, ...writes]) this.#touch(key);
       return executeInScript(data, one);
     };
+
     const end = runUntilStop(runner, this.#request, { nowMs: this.#nowMs, execute });
     if (end === undefined) return { kind: 'later' };
     if (end instanceof ScriptStop || this.#missing.size > 0)
       return { kind: 'fetch', reads: [...this.#missing.values()].slice(0, fetchesMax) };
+
     const checks = Array.from(this.#touched, (key) => ({ key, version: this.#keys.get(key)!.version }));
     const commands = end.isAborted ? [] : commandsOf(data.endTrial());
     return { kind: 'commit', work: { checks, ranges: [], commands }, result: end.result };
@@ -139,6 +146,7 @@ export class RemoteRun {
     const isListed = (key: Key): boolean => contains(page, key) && databaseOfKey(key) === databaseOfRange(read);
     const own = [...this.#touched].filter((key) => isListed(key) && data.live(key) !== undefined);
     const keys = [...rows.map(({ key }) => key).filter((key) => !this.#touched.has(key)), ...own].sort();
+
     // The next page begins after the last key, so that one must stay.
     if (more && keys.length === 0) return this.#list(data, { ...read, from: page.to! });
     return { kind: 'rows', rows: keys.map(rowOfKey), more };
@@ -158,6 +166,7 @@ export class RemoteRun {
   /** A range of element rows lies within one collection. */
   #scan({ from, to }: Range, isDown: boolean, rowsMax: number): Scan {
     if (!from.startsWith(elementPrefix)) return noRows;
+
     const { owner, name } = namesIn(from.slice(elementPrefix.length));
     const prefix = from.slice(0, from.length - name.length);
     const names = { from: name, to: to?.startsWith(prefix) ? to.slice(prefix.length) : undefined };

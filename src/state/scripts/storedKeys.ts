@@ -7,6 +7,7 @@ export function readStored(data: StateData, { key, from, to, isDown, rowsMax }: 
   const rows: Element[] = [];
   const page = { kind: 'stored', item: item?.row, rows, nowMs: data.nowMs } as const;
   if (item === undefined || item.isPlain) return { ...page, more: false };
+
   let bytesLeft = storedPageBytesMax;
   for (const [name, value] of data.elements.entries(key, { from, to }, isDown)) {
     bytesLeft -= name.length + value.length + answerOverheadBytes;
@@ -14,6 +15,7 @@ export function readStored(data: StateData, { key, from, to, isDown, rowsMax }: 
       return { ...page, more: true };
     rows.push({ name, value });
   }
+
   return { ...page, more: false };
 }
 

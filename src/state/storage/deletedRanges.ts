@@ -19,6 +19,7 @@ export class DeletedRanges {
    */
   behind(range: Range, isDown: boolean): Range | undefined {
     if (this.#ends.size === 0) return range;
+
     const { from, to } = range;
     const [gap] = this.#ends.entriesDown('', isDown ? to : `${from}\0`);
     const [begin, end] = gap ?? ['', ''];
@@ -33,6 +34,7 @@ export class DeletedRanges {
     let begin = from;
     let end = to ?? endOfKeys;
     if (begin >= end) return;
+
     for (;;) {
       const [other] = this.#ends.entriesDown('', `${end}\0`);
       if (other === undefined || other[1] < begin) break;
@@ -40,14 +42,17 @@ export class DeletedRanges {
       if (other[0] < begin) begin = other[0];
       if (other[1] > end) end = other[1];
     }
+
     if (this.#ends.size >= rememberedGapsMax) this.#ends.clear();
     this.#ends.set(begin, end);
   }
 
   onInsert(key: Key): void {
     if (this.#ends.size === 0) return;
+
     const [gap] = this.#ends.entriesDown('', `${key}\0`);
     if (gap === undefined || gap[1] <= key) return;
+
     const [begin, end] = gap;
     this.#ends.delete(begin);
     if (begin < key) this.#ends.set(begin, key);

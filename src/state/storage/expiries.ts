@@ -37,10 +37,12 @@ export class Expiries {
     const due: Key[] = [];
     const { earliestMs } = this;
     if (earliestMs === undefined || earliestMs > timeMs) return due;
+
     for (const [entry] of this.#entries.entries(fullRange)) {
       if (due.length === keysMax || timeOf(entry) > timeMs) break;
       due.push(entry.slice(timeLength));
     }
+
     return due;
   }
 

@@ -72,6 +72,7 @@ export class Memtable<V> {
     const removed = this.#take(range);
     if (!wasCleared) this.bytes += clearedRangeBytes;
     this.clearedRanges.set(range.from, range);
+
     return () => {
       this.#take(range);
       for (const { key, value, isOwn } of removed) this.set(key, value, isOwn);

@@ -43,15 +43,18 @@ export function mergeStates(cell: string, position: LogPosition, lower: MergeSid
   const past = History.united(pastLower!, pastUpper!, position.index);
   lower.data.history = past;
   upper.data.history = past;
+
   const prefix = transactionPrefix(cell);
   const taken: CellRow[] = mergeTransactions(lower, upper).map((record) => ({
     key: prefix + record.name.id,
     value: bytesOfRecord(record),
   }));
+
   // One by one, because there may be millions, too many for the arguments of one call.
   for (const row of upper.data.expiryRows(expiryPrefix(cell))) taken.push(row);
   for (const row of upper.sessions.rows(sessionPrefix(cell))) taken.push(row);
   for (const row of upper.data.reservations.rows(reservationPrefix(cell))) taken.push(row);
+
   const gone = [...lower.data.intents.records].map(({ name }) => ({ key: prefix + name.id, value: undefined }));
   const figures = unitedFigures(lower.data.figures(), upper.data.figures());
   const own = lower.freeze();
@@ -66,6 +69,7 @@ export function mergeStates(cell: string, position: LogPosition, lower: MergeSid
   ];
   const items = theirs.rows.filter(({ key }) => isLaidOutByKey(key));
   for (const row of [...own.rows, ...items, ...gone, ...taken, ...meta]) rows.set(row.key, row);
+
   const clear = [...own.clear, ...theirs.clear.filter(({ from }) => isLaidOutByKey(from))];
   return { clear, rows: [...rows.values()], taken, past };
 }

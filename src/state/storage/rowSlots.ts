@@ -81,17 +81,22 @@ function scanParts(
   const [first] = parts;
   if (first === undefined) return { rows: [], more: false };
   if (parts.length === 1 && first.slot === 'lower') return scan(first, { rowsMax, bytesMax });
+
   const rows: Row[] = [];
   let bytes = 0;
   for (const part of parts) {
     if (rows.length >= rowsMax || (rows.length > 0 && bytes >= bytesMax)) return { rows, more: true };
+
     const page = scan(placed(part), { rowsMax: rowsMax - rows.length, bytesMax: bytesMax - bytes });
     if (page === 'damaged') return 'damaged';
+
     for (const { key, value } of page.rows) {
       rows.push({ key: logicalKey(part.slot, key), value });
       bytes += key.length + value.length;
     }
+
     if (page.more) return { rows, more: true };
   }
+
   return { rows, more: false };
 }

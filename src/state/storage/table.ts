@@ -85,11 +85,13 @@ export class Table<V> {
     const changed = this.#changes.get(key);
     if (changed !== undefined) return changed ?? undefined;
     if (this.#changes.hides(key)) return undefined;
+
     if (this.#frozen !== undefined) {
       const frozen = this.#frozen.get(key);
       if (frozen !== undefined) return frozen ?? undefined;
       if (this.#frozen.hides(key)) return undefined;
     }
+
     // A user may ask for a key that is too long, and the rows of the system's records may be on the same disk.
     if (key.length > userKeyBytesMax && !contains(this.#range, key)) return undefined;
     return this.#written?.get(key) ?? this.#cache.get(key) ?? this.#fetch(key);
@@ -165,12 +167,15 @@ export class Table<V> {
   *entries(range: Range, isDown = false): IterableIterator<readonly [Key, V]> {
     const wanted = intersection(range, this.#range);
     if (wanted === undefined) return;
+
     const within = this.#deletedRanges.behind(wanted, isDown);
     if (within === undefined) return;
+
     const layers = this.#layers(within, isDown);
     const heads = layers.map((layer) => layer.next());
     /** Removed keys before the first existing one. */
     let passed: number | undefined = within === wanted ? 0 : passedMin;
+
     for (;;) {
       const top = firstHead(heads, isDown);
       const key = top?.[0];
@@ -178,9 +183,11 @@ export class Table<V> {
         const head = heads[i]!;
         if (!head.done && head.value[0] === key) heads[i] = layers[i]!.next();
       }
+
       const value = top?.[1];
       if (value === null && passed !== undefined) passed++;
       if (value === null) continue;
+
       if (passed !== undefined && passed >= passedMin) this.#remember(wanted, key, isDown);
       passed = undefined;
       if (key === undefined || value === undefined) return;
@@ -206,6 +213,7 @@ export class Table<V> {
     if (isCleared || frozen?.isCleared) clear.push(rowRange(prefix, given));
     for (const layer of [frozen, this.#changes])
       for (const [, range] of layer?.clearedRanges.entries(from, given.to) ?? []) clear.push(rowRange(prefix, range));
+
     const latest = new Map<Key, V | null>();
     // Changes that are being committed stay here too: they reach the engine before these rows. An earlier split may
     // have handed some of them to another cell that has newer versions, so only this range is included.
@@ -228,6 +236,7 @@ export class Table<V> {
     this.#changes = new Memtable(codec.lengthOf);
     if (frozen.isCleared) clear.push(rowRange(prefix, this.#range));
     for (const [, range] of frozen.clearedRanges.entries()) clear.push(rowRange(prefix, range));
+
     for (const [key, value] of frozen.changes) {
       rows.push({ key: prefix + key, value: value === null ? undefined : codec.encode(value) });
     }
@@ -245,10 +254,12 @@ export class Table<V> {
   #layers(range: Range, isDown: boolean): Iterator<readonly [Key, V | null]>[] {
     const layers: Iterator<readonly [Key, V | null]>[] = [this.#changes.entries(range.from, range.to, isDown)];
     if (this.#changes.hides(range.from)) return layers;
+
     if (this.#frozen !== undefined) {
       layers.push(this.#frozen.entries(range.from, range.to, isDown));
       if (this.#frozen.hides(range.from)) return layers;
     }
+
     layers.push(this.#engineEntries(range, isDown));
     return layers;
   }
@@ -261,11 +272,13 @@ export class Table<V> {
       const limit = { rowsMax, bytesMax: tablePageBytesMax };
       const page: Scan | 'damaged' = isDown ? storage.scanDown(rest, limit) : storage.scan(rest, limit);
       if (page === 'damaged') return onDamage();
+
       for (const row of page.rows) {
         const value = codec.decode(row.value);
         if (value === undefined) return onDamage();
         yield [row.key.slice(prefix.length), value];
       }
+
       const last: Row | undefined = page.rows.at(-1);
       if (!page.more || last === undefined) return;
       rest = isDown ? { from: rest.from, to: last.key } : { from: `${last.key}\0`, to: rest.to };

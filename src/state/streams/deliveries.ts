@@ -33,6 +33,7 @@ export function readStreams(data: StateData, { sources, countMax }: CommandOf<'r
 function readStream(data: StateData, source: StreamSource, countMax: number): Found {
   const stream = Stream.of(data, source.key);
   if (stream === undefined) return resultWithout('wrongType', source.after);
+
   const after = source.from === 'id' ? source.after : stream.header.lastId;
   const found =
     source.from === 'last'
@@ -48,8 +49,10 @@ export function readGroup(data: StateData, command: ReadGroup): SimpleAnswer {
     stream === undefined ? 'wrongType' : Group.of(stream, command.group) ? 'nothing' : 'noGroup',
   );
   if (outcomes.some((outcome) => outcome !== 'nothing')) return answerOf(outcomes.map((one) => resultWithout(one)));
+
   const refused = firstProblem(streams.entries(), ([i, stream]) => validate(stream!, command.sources[i]!, command));
   if (refused !== undefined) return refused;
+
   const results: Found[] = [];
   let countLeft = deliveredEntriesMax;
   for (const source of command.sources) {
@@ -58,6 +61,7 @@ export function readGroup(data: StateData, command: ReadGroup): SimpleAnswer {
     countLeft -= result.entries.length;
     results.push(result);
   }
+
   return answerOf(results);
 }
 
@@ -75,6 +79,7 @@ function deliver(data: StateData, source: StreamSource, command: ReadGroup, coun
   const stream = Stream.of(data, source.key)!;
   const group = Group.of(stream, command.group);
   if (group === undefined) return resultWithout('noGroup');
+
   const isNew = source.from === 'new';
   const found = isNew
     ? entriesAfter(stream, group.record.lastId, countMax)
@@ -82,10 +87,12 @@ function deliver(data: StateData, source: StreamSource, command: ReadGroup, coun
   const result = resultOf(data, found, lowestId);
   const { entries } = result;
   if (entries.length === 0 && command.isRetry) return result;
+
   const { consumer, needsAck } = command;
   const nowMs = Math.floor(data.timeMs);
   group.touch(consumer, nowMs, isNew && needsAck && entries.length > 0);
   if (isNew) advance(stream, group, entries);
+
   for (const { id, fields } of entries) {
     if (isNew ? !needsAck : fields === undefined) continue;
     group.assign(id, {
@@ -94,6 +101,7 @@ function deliver(data: StateData, source: StreamSource, command: ReadGroup, coun
       deliveries: isNew ? 1 : (group.pendingOf(id)?.deliveries ?? 0) + 1,
     });
   }
+
   group.close();
   stream.close();
   return isNew || result.isCut ? result : { ...result, outcome: 'read' };

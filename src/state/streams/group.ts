@@ -118,6 +118,7 @@ export class Group {
     const old = this.pendingOf(id);
     this.#stream.rows.set(prefixes.pending + this.#scope + id, encode(pendingRecord, record));
     if (old?.consumer === record.consumer) return;
+
     if (old === undefined) this.update({ pendingCount: this.#record.pendingCount + 1 });
     else this.#disown(old.consumer, id);
     this.#stream.rows.set(this.#ownedPrefix(record.consumer) + id, emptyBytes);
@@ -137,6 +138,7 @@ export class Group {
   /** Returns the number of pending entries that are removed with the consumer. */
   removeConsumer(name: Key): number {
     if (this.consumer(name) === undefined) return 0;
+
     const ids = Array.from(this.ownedBy(name), ({ id }) => id);
     for (const id of ids) this.release(id);
     this.#changedConsumers.delete(name);

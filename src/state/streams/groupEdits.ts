@@ -11,11 +11,13 @@ type Creation = Extract<GroupEdit, { readonly kind: 'createGroup' }>;
 
 export function editGroup(data: StateData, stream: Stream, does: GroupEdit): SimpleAnswer {
   if (does.kind === 'createGroup') return create(data, stream, does);
+
   const group = Group.of(stream, does.group);
   if (group === undefined) {
     if (does.kind === 'acknowledge') return integer(0);
     return !stream.exists ? noStream : does.kind === 'removeGroup' ? integer(0) : noGroup;
   }
+
   const answer = validateConsumer(stream, group, does) ?? change(data, stream, group, does);
   group.close();
   return answer;

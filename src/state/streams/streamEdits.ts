@@ -32,8 +32,10 @@ const full = refusal(
 export function editStream(data: StateData, { key, does }: CommandOf<'streamEdit'>): SimpleAnswer {
   const refused = validateKey(key);
   if (refused !== undefined) return refused;
+
   const stream = Stream.of(data, key);
   if (stream === undefined) return wrongType;
+
   const answer = change(data, stream, does);
   stream.close();
   return answer;
@@ -57,13 +59,17 @@ function change(data: StateData, stream: Stream, does: StreamEdit): SimpleAnswer
 function add(data: StateData, stream: Stream, does: EditOf<'add'>): SimpleAnswer {
   const { lastId, length } = stream.header;
   if (!stream.exists && !does.creates) return { kind: 'missing' };
+
   const nextId = idAfter(lastId);
   if (nextId === undefined) return exhausted;
+
   const id = chooseId(does, nextId, data.timeMs);
   if (id <= lastId) return idTooLow;
+
   const refused = validateElement(stream.key, '', does.fields.length, streamRowPrefixes.entry + id);
   if (refused !== undefined) return refused;
   if (length >= elementsMax && (does.trim === undefined || trim(stream, does.trim) === 0)) return full;
+
   stream.append(id, does.fields);
   if (does.trim !== undefined) trim(stream, does.trim);
   return { kind: 'entryId', id };
@@ -81,6 +87,7 @@ function chooseId({ id, idFrom }: EditOf<'add'>, nextId: StreamId, timeMs: numbe
 function trim(stream: Stream, { lengthMax = 0, idMin, blockLimit }: StreamTrim): number {
   const last = idMin === undefined ? highestId : idBefore(idMin);
   if (last === undefined) return 0;
+
   const { length, entriesAdded } = stream.header;
   // Blocks are counted from the first entry that was ever added. The last block may be incomplete.
   const rounded = (count: number): number =>
@@ -90,6 +97,7 @@ function trim(stream: Stream, { lengthMax = 0, idMin, blockLimit }: StreamTrim):
   const countMax = rounded(Math.max(0, Math.min(length - lengthMax, blockLimit ?? length)));
   const isAll = countMax === length && (stream.edge(true)?.id ?? lowestId) <= last;
   if (isAll && stream.tryRemoveAll()) return length;
+
   const ids = Array.from(limited(stream.entries(lowestId, last), countMax), ({ id }) => id);
   ids.length = rounded(ids.length);
   for (const id of ids) stream.remove(id);
@@ -104,6 +112,7 @@ function remove(stream: Stream, ids: readonly StreamId[]): number {
 
 function setLastId(data: StateData, stream: Stream, does: EditOf<'setLastId'>): SimpleAnswer {
   if (!stream.exists) return noStream;
+
   const old = stream.header;
   const { lastId, entriesAdded = old.entriesAdded, maxDeletedId = old.maxDeletedId } = does;
   if (lastId < old.maxDeletedId)
@@ -112,6 +121,7 @@ function setLastId(data: StateData, stream: Stream, does: EditOf<'setLastId'>): 
     return refusal('invalidId', 'The ID specified in XSETID is smaller than the target stream top item');
   if (entriesAdded < old.length)
     return refusal('invalidId', 'The entries_added specified in XSETID is smaller than the target stream length');
+
   stream.update({ lastId, entriesAdded, maxDeletedId });
   return { kind: 'ok', version: data.version };
 }

@@ -21,6 +21,7 @@ export function queryStream(data: StateData, { key, at }: CommandOf<'streamRead'
   if (stream === undefined) return wrongType;
   if (at.kind === 'length') return integer(stream.header.length);
   if (!stream.exists) return at.kind === 'range' ? { kind: 'missing' } : noStream;
+
   const reader = new StreamReader(data, stream);
   const answer = reader.answer(at);
   return reader.isCut ? tooMuch : answer;

@@ -122,6 +122,7 @@ export class Intents {
   settle(id: string, version: number): Intended | undefined {
     const known = this.#records.get(id);
     if (known?.record.state !== 'prepared') return undefined;
+
     const { record } = known;
     assert(version === 0 || version >= record.version, 'TX-11: a transaction is older than one of its votes');
     this.#unlock(id, known);
@@ -173,7 +174,9 @@ export class Intents {
       const dueMs = state === 'prepared' ? sinceMs + overdueMs : state === 'committed' ? endOf(record) : Infinity;
       if (nowMs > dueMs) overdue.push(name);
     }
+
     if (overdue.length <= overdueMax) return overdue;
+
     this.#reported = (this.#reported + overdueMax) % overdue.length;
     return [...overdue.slice(this.#reported), ...overdue.slice(0, this.#reported)].slice(0, overdueMax);
   }
@@ -185,8 +188,10 @@ export class Intents {
       const { record } = known;
       if (record.state === 'prepared') this.#unlock(id, known);
       this.#drop(id, known);
+
       const upper = partOfRecord(record, { from, to: range.to });
       if (upper !== undefined) rows.push({ key: prefix + id, value: bytesOfRecord(upper) });
+
       const lower = partOfRecord(record, { from: range.from, to: from });
       if (lower !== undefined) this.add(lower);
     }
@@ -198,8 +203,10 @@ export class Intents {
     this.#gone.clear();
     for (const [id, known] of this.#records) {
       if (!known.isChanged) continue;
+
       const value = bytesOfRecord(known.record);
       rows.push({ key: prefix + id, value });
+
       // The write intents are views of a log entry, which the log may drop from now on.
       if (known.record.state === 'prepared') known.record = must(recordOf(value), 'a record cannot be read');
       known.isStored = true;
@@ -222,6 +229,7 @@ export class Intents {
   restore(id: string, row: Bytes): boolean {
     const record = recordOf(copyBytes(row));
     if (record?.name.id !== id) return false;
+
     this.add(record);
     const known = must(this.#records.get(id), 'a record that was added is not known');
     known.isStored = true;
@@ -235,6 +243,7 @@ export class Intents {
       const holder = this.#owners.set(key, id) ?? this.#readerOf(key);
       assert(holder === undefined, 'TX-10: a key is locked twice');
     }
+
     for (const key of sharedKeys) this.#readers.set(key, new Set(this.#readers.get(key)).add(id));
     if (sharedRanges.length > 0) this.#ranges.set(id, sharedRanges);
     this.#prepared++;
@@ -251,6 +260,7 @@ export class Intents {
       if (rest.size === 0) this.#readers.delete(key);
       else this.#readers.set(key, rest);
     }
+
     if (sharedRanges.length > 0) this.#ranges.delete(id);
     this.#prepared--;
     this.#bytes -= bytes;

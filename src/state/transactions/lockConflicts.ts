@@ -17,8 +17,10 @@ export function lockConflictOf(
   // A vote does not wait, unless the command says so.
   if (command.kind === 'prepare' && !command.how.waits) return undefined;
   if (waiters.blocks(command)) return locked;
+
   const footprint = footprintOf(command);
   if (intents.blocking(footprint) !== undefined) return locked;
+
   const rival = reservations.rivalOf(footprint, holdersIn(command));
   if (rival === undefined) return undefined;
   return encode(operationResult, { kind: 'reserved', label: rival.label, remainingMs: rival.untilMs - timeMs });

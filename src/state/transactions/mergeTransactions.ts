@@ -25,9 +25,11 @@ export function mergeTransactions(lower: TransactionSide, upper: TransactionSide
 function unite(id: string, lower: TransactionSide, upper: TransactionSide): TransactionRecord {
   const [a, b] = [lower, upper].map(({ data }) => data.intents.get(id));
   if (a !== undefined && b !== undefined) return uniteKnown(a, b, lower, upper);
+
   const [record, transactionSide, other] = a === undefined ? [b!, upper, lower] : [a, lower, upper];
   const isAlone = within(record.name.participants, other.range).length === 0;
   if (isAlone || record.state !== 'prepared') return record;
+
   // The other cell has not voted, so the transaction is not committed, and no client was told that it is. The vote
   // cannot follow later either: if a split separates the two again, the cell that has not voted has the cancellation
   // record.
@@ -55,11 +57,13 @@ function uniteKnown(
       elements: [...a.elements, ...b.elements],
     };
   }
+
   const [open, over, transactionSide] = a.state === 'prepared' ? [a, b, lower] : [b, a, upper];
   // One has committed it, the other has cancelled it. A commit needs all votes, so the cancellation came later: a cell
   // forgets a committed transaction when all participants have logged the outcome, and creates a cancellation record if
   // a slow peer asks afterwards. So it is committed in both, and further queries get that answer.
   if (open.state !== 'prepared') return a.state === 'committed' ? a : b;
+
   const version = over.state === 'committed' ? over.version : 0;
   transactionSide.data.intents.settle(open.name.id, version);
   if (version > 0) transactionSide.data.fulfil(open, version);

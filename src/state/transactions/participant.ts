@@ -51,17 +51,21 @@ function prepare(data: StateData, command: CommandOf<'prepare'>): Answer {
   const known = intents.get(name.id);
   if (known !== undefined) return voted(name, voteOf(known), known.version);
   if (!isTimely(data.timeMs, name)) return voted(name, 'closed', data.version);
+
   const isFull = intents.isFull || intents.bytes > transactionBytesMax;
   const footprint = footprintOfWork(command);
   data.holders = holdersIn(command);
+
   const isBlocked = intents.blocking(footprint) ?? data.reservations.rivalOf(footprint, data.holders);
   if (isFull || isBlocked !== undefined || data.waiters.blocks(command)) return voted(name, 'busy');
   if (!checksHold(data, command)) return voted(name, 'no');
+
   const { sharedKeys, ownKeys } = locksOf(data, footprint);
   const { version, timeMs: sinceMs } = data;
   const { answers, writes, elements } =
     command.how.steps.length === 0 ? tried(data, command.commands) : triedInSteps(data, command);
   if (sizeOfIntended({ writes, elements }) > intendedBytesMax) return tooMuchIntended;
+
   // Every field is named, here and where the outcome is delivered. Records are created for each vote, and spreading
   // costs ten times as much.
   const { ranges: sharedRanges } = footprint;
@@ -81,10 +85,12 @@ function isTimely(timeMs: number, { beganMs }: TransactionName): boolean {
 function tried(data: StateData, commands: readonly SimpleCommand[]): Intended & { answers: readonly SimpleAnswer[] } {
   const blind = blindWritesOf(commands);
   if (blind !== undefined) return { answers: commands.map(() => done(data)), writes: blind, elements: none };
+
   data.beginTrial();
   const answers = commands.map((one) => executeWrite(data, one));
   const { writes, elements } = data.endTrial();
   if (elements.length === 0) return { answers, writes, elements };
+
   // The elements of a deleted or overwritten key need not be listed. For a large collection they would not fit in a
   // row.
   const cleared = new Set(writes.filter(({ kind }) => kind === 'plain').map(({ key }) => key));
@@ -104,12 +110,14 @@ function triedInSteps(
   const answers: SimpleAnswer[] = [];
   const writes: IntendedWrite[] = [];
   let at = 0;
+
   steps.forEach((count, step) => {
     data.version = first + step;
     for (const one of commands.slice(at, at + count)) answers.push(executeWrite(data, one));
     writes.push(...data.endStep(step));
     at += count;
   });
+
   data.endTrial();
   return { answers, writes, elements: none };
 }

@@ -23,13 +23,16 @@ export function reserve(data: StateData, command: Reserve): Answer {
   const { key, holder, label, isExclusive, leaseMs } = command;
   const refused = refuse(command);
   if (refused !== undefined) return refused;
+
   const sinceMs = command.sinceMs ?? data.timeMs;
   const { reservations, timeMs } = data;
   const known = reservations.get(key);
   const others = (known?.holders ?? []).filter(({ id }) => id !== holder);
   if (others.length > 0 && (isExclusive || known?.isExclusive)) return answer(sinceMs, obstacleOf(others, timeMs));
+
   const isFull = known === undefined ? reservations.count >= reservationsMax : others.length >= sharersMax;
   if (isFull) return { kind: 'error', problem: 'tooLarge', text: 'too much is reserved here: try again later' };
+
   const wasExclusive = known?.isExclusive ?? false;
   const row = {
     isExclusive: isExclusive || wasExclusive,
@@ -48,6 +51,7 @@ export function renew(data: StateData, { key, holder, isExclusive, leaseMs }: Re
   if (row === undefined || own === undefined || !reservations.isHeld(key, holder, isExclusive)) {
     return answer(timeMs, obstacleOf(row?.holders ?? [], timeMs));
   }
+
   const untilMs = Math.max(own.untilMs, timeMs + Math.min(leaseMs, leaseMsMax));
   reservations.set(key, { ...row, holders: row.holders.map((one) => (one === own ? { ...own, untilMs } : one)) });
   return answer(own.sinceMs);
@@ -93,11 +97,13 @@ function free(data: StateData, key: Key, wasExclusive: boolean): void {
 function refuse({ key, label, holder, leaseMs }: Reserve): Answer | undefined {
   const refused = validateKey(key);
   if (refused !== undefined) return refused;
+
   const isNamed = holder.length <= reservationLabelMax && label.length <= reservationLabelMax;
   if (!isNamed || !(leaseMs > 0 && leaseMs <= leaseMsMax)) {
     const text = `a lease lasts for up to ${leaseMsMax} ms, and names of holders are of up to ${reservationLabelMax} characters`;
     return { kind: 'error', problem: 'malformed', text };
   }
+
   return undefined;
 }
 

@@ -70,6 +70,7 @@ export class Reservations {
   /** Ends the leases that are over at that log time. Returns the keys that were reserved exclusively. */
   sweep(timeMs: number): Key[] {
     if (timeMs < this.#endMs) return [];
+
     this.#endMs = Number.POSITIVE_INFINITY;
     const free: Key[] = [];
     for (const [key, row] of this.#rows) {
@@ -83,6 +84,7 @@ export class Reservations {
       this.delete(key);
       if (row.isExclusive) free.push(key);
     }
+
     // After a restart the order of the map is different, but all replicas must report the same order to change feeds
     // (TX-7).
     return free.sort();

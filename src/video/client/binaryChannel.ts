@@ -24,8 +24,10 @@ export class BinaryChannel<Out, In> implements Channel<Out> {
   attach(transport: WebSocket | RTCDataChannel): void {
     this.#transport = transport;
     transport.binaryType = 'arraybuffer';
+
     const onOpen = (): void => (this.#isClosed ? undefined : this.#listener.onOpen());
     transport.onopen = onOpen;
+
     // A data channel that the other side has created may be open already.
     if (transport.readyState === 'open') queueMicrotask(onOpen);
     transport.onclose = transport.onerror = () => this.fail();

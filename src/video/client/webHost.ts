@@ -128,6 +128,7 @@ export class WebHost implements ViewerHost {
       const response = await fetch(`${this.#urls[mirror]}${path}`, { ...ranged, signal: controller.signal });
       clearTimeout(timer);
       timer = setTimeout(() => controller.abort(), bodyMs);
+
       const body = new Uint8Array(await response.arrayBuffer());
       if (!response.ok) return undefined;
       // A proxy may ignore the range.

@@ -33,7 +33,9 @@ export function auction<Bidder>(offers: ReadonlyMap<Bidder, readonly Offer<Bidde
         bestProfit = profit;
       }
     }
+
     if (best === undefined) continue;
+
     best.price += bestProfit - secondProfit + bidStep;
     if (best.winner !== undefined) waiting.push(best.winner);
     best.winner = bidder;

@@ -73,12 +73,15 @@ export class Coordinator {
       onEvent: (event) => {
         const member = this.#members.get(event.viewer);
         if (event.kind === 'left') return member?.hub === hub ? this.#remove(member) : undefined;
+
         const { viewer, site, request } = event;
         if (request.kind !== 'report') return member?.hub === hub ? this.#onRequest(member, request) : undefined;
         if (request.rendition >= renditionsMax) return;
+
         const slots = Math.min(request.slots, copiesMax * stripeCount);
         const report = { ...request, slots, budgetMs: Math.min(request.budgetMs, budgetMsMax) };
         if (member?.hub === hub && member.report.rendition === report.rendition) return this.#update(member, report);
+
         if (member !== undefined) this.#remove(member);
         this.#add(new Member(viewer, site, hub, report));
       },
@@ -91,14 +94,17 @@ export class Coordinator {
   /** Call it every `roundMs`. `originSlots`: the number of viewers that get each stripe from a peer in any case. */
   round(originSlots: number): void {
     if (++this.#rounds <= warmUpRounds || !this.#info.isLive) return;
+
     for (const forest of this.#forests)
       forest.round(originSlots, this.#info.share === 'all', (id) => this.#members.get(id));
     for (const site of this.#sites.values()) {
       site.round();
       if (this.#rounds % meetEveryRounds === 0) site.introduceRings();
     }
+
     if (this.#rounds % reviewEveryRounds === 0) this.#review();
     if (this.#rounds % halfLifeRounds !== 0) return;
+
     this.#reachability.age();
     for (const member of this.#members.values()) member.complaints /= 2;
   }
@@ -183,12 +189,15 @@ export class Coordinator {
         if (other.slots > 0 && runsInclude(other.report.runs, position) && !member.avoids(other)) found.add(other);
       }
     };
+
     search(member.sources.map((id) => this.#members.get(id)));
     search(this.#siteOf(member).members);
     if (this.#info.share === 'all') search(this.#members.values());
+
     // Named viewers move to the end, so that the next search finds others.
     for (const other of found) if (this.#members.delete(other.id)) this.#members.set(other.id, other);
     member.sources = [...found].map(({ id }) => id);
+
     const isLocal = (id: string): boolean => this.#members.get(id)!.site === member.site;
     const remote = member.sources.filter((id) => !isLocal(id));
     member.send({ kind: 'sources', local: member.sources.filter(isLocal), remote });

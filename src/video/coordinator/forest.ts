@@ -30,12 +30,15 @@ export class Forest {
       // If the viewer has missed an assignment, the next round repeats it.
       if (known !== undefined) known.told = member.report.parents[stripe]!;
       if (known !== undefined) continue;
+
       const row = new Row(member, stripe, member.report.parents[stripe]!);
       member.rows.set(stripe, row);
       this.#trees[stripe]!.rows.add(row);
       if (row.told !== '') this.#claims.push(row);
     }
+
     if (owned.length === 0 || (!isNew && owned.includes(member.home))) return;
+
     member.home = owned.reduce((best, one) => (this.#homeSlots[one]! < this.#homeSlots[best]! ? one : best));
     this.#homeSlots[member.home]! += member.slots;
   }
@@ -71,6 +74,7 @@ export class Forest {
     if (!rows.has(row) || parent === undefined) return false;
     if (parent !== 'origin' && !(rows.has(parent) && parent.member.usedSlots < parent.member.slots)) return false;
     if (parent !== 'origin' && parent.childDelayMs > row.member.report.budgetMs * budgetSlack) return false;
+
     row.attach(parent);
     return true;
   }

@@ -114,6 +114,7 @@ export class Hub {
   onOrder({ viewer, order }: HubOrder): void {
     const socket = this.#sockets.get(viewer);
     if (socket === undefined) return;
+
     const { report } = socket;
     if (order.kind === 'assign' && report?.rendition === order.rendition && report.parents[order.stripe] !== undefined)
       socket.report = { ...report, parents: report.parents.with(order.stripe, order.parent) };
@@ -123,15 +124,18 @@ export class Hub {
 
   #receive(socket: Socket, message: ViewerMessage): void {
     if (socket.isClosed) return;
+
     const { ticket, messageLimit } = socket;
     const isAllowed = messageLimit.take(this.#host.nowMs(), 1, viewerMessagesPerSecond, viewerMessagesBurst);
     if (!isAllowed || (ticket === undefined) !== (message.kind === 'hello')) return this.#close(socket);
     if (message.kind === 'hello') return this.#welcome(socket, message);
     if (message.kind === 'subscribe' || message.kind === 'unsubscribe') return this.#subscribe(socket, message);
+
     if (message.kind === 'report') {
       if (message.parents.length > stripeCount) return this.#close(socket);
       socket.report = message;
     }
+
     this.#host.toCoordinator({ kind: 'request', viewer: ticket!.id, site: ticket!.site, request: message });
   }
 
@@ -140,6 +144,7 @@ export class Hub {
     const ticket = resumption ? this.#resumed(resumption) : { id: randomHex(idDigits), site: socket.site, publicKey };
     if (ticket === undefined || publicKey.length !== keyBytes || !bytesEqual(ticket.publicKey, publicKey))
       return this.#close(socket);
+
     const earlier = this.#sockets.get(ticket.id);
     if (earlier !== undefined) this.#close(earlier);
     socket.ticket = ticket;
@@ -176,8 +181,10 @@ export class Hub {
       const subscription = subscriptionOf(stripe);
       return subscription?.rendition === rendition && subscription.from <= sequence;
     };
+
     const { channel, pushLimit } = socket;
     if (![...socket.subscriptions.keys()].some(isWanted) || channel.queuedBytes > queuedBytesMax) return;
+
     const rate = (copiesMax * Math.max(...this.#host.info().renditions.map(({ bandwidth }) => bandwidth))) / 8;
     const nowMs = this.#host.nowMs();
     channel.send({ kind: 'announce', announcement: signed });
@@ -188,10 +195,12 @@ export class Hub {
 
   #close(socket: Socket): void {
     if (socket.isClosed) return;
+
     socket.isClosed = true;
     socket.channel.close();
     this.#subscribers.delete(socket);
     if (socket.ticket === undefined) return;
+
     this.#sockets.delete(socket.ticket.id);
     this.#host.toCoordinator({ kind: 'left', viewer: socket.ticket.id });
   }

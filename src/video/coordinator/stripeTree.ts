@@ -48,18 +48,22 @@ export class StripeTree {
     for (const seed of seeds) seed.updateDelays();
     this.#detachOverdue();
     this.#auction(this.#climbers(), false);
+
     let missingSeeds = originSlots - seeds.length;
     let isSpilling = false;
     for (let pass = 0, orphans = this.#orphans(); orphans.length > 0; pass++, orphans = this.#orphans()) {
       const bids = new Map(orphans.map((row) => [row, row.member.report.budgetMs]));
       if (missingSeeds <= 0 && pass < passesMax && this.#auction(bids, isSpilling)) continue;
+
       isSpilling = !isSpilling && missingSeeds <= 0;
       if (isSpilling) continue;
+
       const count = pass < passesMax ? Math.max(missingSeeds, orphans.length / rowsPerSeed) : orphans.length;
       for (const row of orphans.sort((a, b) => b.strength - a.strength).slice(0, Math.ceil(count)))
         row.attach('origin');
       missingSeeds = 0;
     }
+
     this.#auction(this.#surplusSeeds(seeds, originSlots), true);
   }
 
@@ -101,12 +105,15 @@ export class StripeTree {
   /** Runs one auction. With `isSpilling`, viewers also offer slots outside their home stripe. False if nothing moved. */
   #auction(bids: Bids, isSpilling: boolean): boolean {
     if (bids.size === 0) return false;
+
     const parents = this.#parents(isSpilling);
     const free = parents.filter(({ member }) => member.usedSlots < member.slots);
     const slots = new Map<Row, readonly Slot[]>();
     const offers = new Map<Row, Offer<Row>[]>();
+
     for (const [row, delayMsMax] of bids) {
       if (row.member.failures >= failuresMax) continue;
+
       const mayDisplace = row.parent !== 'origin' && row.strength > 0;
       const candidates = new Set([...this.#sample(free), ...(mayDisplace ? this.#sample(parents) : [])]);
       const acceptable: Offer<Row>[] = [];
@@ -117,8 +124,10 @@ export class StripeTree {
         slots.set(parent, all);
         acceptable.push({ value, lots: mayDisplace ? all : all.filter(({ child }) => child === undefined) });
       }
+
       offers.set(row, acceptable.sort((a, b) => b.value - a.value).slice(0, candidatesMax));
     }
+
     auction(offers);
     const won: Slot[] = [];
     for (const all of slots.values()) for (const slot of all) if (slot.winner !== undefined) won.push(slot);
@@ -143,6 +152,7 @@ export class StripeTree {
       if (winner === undefined || parent.childDelayMs > bids.get(winner)! || winner.contains(parent)) continue;
       // The subtree of a seed may have grown in this auction.
       if (winner.parent === 'origin' && parent.childDelayMs > winner.measure().slackMs) continue;
+
       child?.attach(undefined);
       winner.attach(parent);
       assert(parent.member.usedSlots <= parent.member.slots, 'TV-5: a parent has more children than slots');
@@ -160,12 +170,14 @@ export class StripeTree {
   #slotsOf(parent: Row): Slot[] {
     const { slots, usedSlots } = parent.member;
     if (usedSlots > slots) return [];
+
     const found: Slot[] = [];
     for (let i = usedSlots; i < slots; i++) found.push({ price: 0, child: undefined, parent, winner: undefined });
     for (const child of parent.children) {
       const price = (1 + child.strength) * qualityOf(parent) + displacementPrice;
       found.push({ price, child, parent, winner: undefined });
     }
+
     return found;
   }
 

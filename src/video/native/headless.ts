@@ -19,12 +19,15 @@ export async function startHeadless(
   const webRtc = await import('node-datachannel/polyfill').catch(() => undefined);
   if (webRtc === undefined)
     return failure('A headless viewer needs the optional package node-datachannel: npm install node-datachannel');
+
   const streamUrl = streamUrlOf(url);
   const found = await fetchInfo(streamUrl);
   if (!found.ok) return failure(found.error.message);
+
   const info = found.value;
   const highest = info.renditions.length - 1;
   if ((rendition ?? 0) > highest) return failure(`There is no rendition ${rendition}. Use 0 to ${highest}.`);
+
   // The polyfill uses this global when a channel fails, but does not define it.
   Object.assign(globalThis, { RTCError: webRtc.RTCError });
   const bound: object = bind === undefined ? {} : { bindAddress: bind };
@@ -32,6 +35,7 @@ export async function startHeadless(
     createSocket: (address: string) => new WebSocket(address, bind === undefined ? {} : { localAddress: bind }),
     createPeer: (configuration: object) => new webRtc.RTCPeerConnection({ ...configuration, ...bound }),
   };
+
   // libdatachannel asks only one STUN server, which cannot show the class of a NAT.
   const host = new WebHost(platform as unknown as WebPlatform, streamUrl, {
     ...info,

@@ -81,15 +81,18 @@ export class Playback {
 
   #advance(): void {
     if (this.#cancel !== undefined) return;
+
     const { info, rendition, onEnd } = this.#options;
     const sequence = info.isLive ? this.#nextLive(this.viewer.latency.targetMs) : this.#next;
     if (sequence === undefined) return;
+
     const nowMs = this.#world.nowMs();
     if ((this.#emptyMs ?? 0) - nowMs > bufferMs) return this.#advanceIn(waitMs);
     if (!info.isLive && sequence >= info.segments) {
       this.#emptyMs = undefined;
       return onEnd?.();
     }
+
     const dueMs = (): number => this.#emptyMs ?? nowMs;
     this.#cancel = this.viewer.request({ rendition, sequence, dueMs, done: (segment) => this.#append(segment) });
   }
@@ -100,11 +103,13 @@ export class Playback {
     const first = playlist[0]?.sequence;
     const newest = playlist.at(-1)?.sequence;
     if (first === undefined || newest === undefined) return undefined;
+
     if (this.#next === undefined || this.#next < first - 1) {
       const count = Math.min(playlist.length, Math.ceil(latencyMs / segmentMs));
       this.#next = newest + 1 - count;
       this.#skipMs = Math.max(0, count * segmentMs - latencyMs);
     }
+
     return this.#next >= first && this.#next <= newest ? this.#next : undefined;
   }
 
@@ -116,12 +121,14 @@ export class Playback {
   #append(segment: Segment | undefined): void {
     this.#cancel = undefined;
     if (segment === undefined) return this.#advanceIn(waitMs);
+
     const nowMs = this.#world.nowMs();
     const stallMs = this.#presentStallMs();
     if (stallMs > 0) this.stalls++;
     this.#stalledMs += stallMs;
     this.#longestStallMs = Math.max(this.#longestStallMs, stallMs);
     this.startupMs ??= nowMs - this.#createdMs;
+
     const startMs = Math.max(nowMs, this.#emptyMs ?? 0);
     const durationMs = segment.announcement.durationMs - this.#skipMs;
     const { isLive } = this.#options.info;

@@ -95,6 +95,7 @@ export class ServedStream {
     const info = this.#description;
     const isUsable = (url: string): boolean => url !== '' && (isLocal || !isLoopbackUrl(url));
     const at = this.#peers.findIndex(({ peer }) => peer === this.#services.peer);
+
     // Each peer names those that follow it, which spreads the viewers of a lost one.
     const urls = [...this.#peers.slice(at + 1), ...this.#peers.slice(0, Math.max(0, at))].map(({ url }) => url);
     const mirrors = [...new Set(urls)].filter((url) => isUsable(url) && url !== this.#peers[at]?.url);
@@ -114,10 +115,12 @@ export class ServedStream {
     this.#peers = peers;
     if (stream.isStopped) this.#closeSockets();
     this.coordination.follow(stream.isStopped ? '' : placement.coordinator, placement.originSlots);
+
     if (this.#media instanceof LiveMedia) {
       const isIngest = placement.ingest === peer && placement.ingestBootId === bootId;
       return this.#media.follow(placement.ingest, isIngest ? placement.epoch : undefined);
     }
+
     const action = placement.copies.includes(peer) ? 'store' : isSurplusCopy(peer, placed, peers) ? 'delete' : 'keep';
     this.#media.follow(action, holdersOf(stream, peers));
   }

@@ -49,14 +49,17 @@ export class VideoServer {
       peers: new PeerSockets(settings.peer, token),
       budget: new EgressBudget(settings.budgetBytesPerSecond),
     };
+
     const find = (name: string): ServedStream | undefined =>
       [...this.#streams.values()].find((one) => one.name === name && !one.isStopped);
     const requests = new ViewerRequests(find);
     this.#viewerSockets = new ViewerSockets(find);
+
     this.#http.on('request', (request, response) => {
       if (hasToken(request, token)) requests.serve(request, response);
       else response.writeHead(403).end();
     });
+
     this.#http.on('upgrade', (request, socket, head) => this.#onUpgrade(request, socket, head));
   }
 
@@ -87,11 +90,13 @@ export class VideoServer {
       served.close();
       this.#streams.delete(id);
     }
+
     for (const placed of order.streams) {
       const served = this.#streams.get(placed.stream.id) ?? new ServedStream(placed, this.#services);
       this.#streams.set(placed.stream.id, served);
       served.follow(placed, order.peers);
     }
+
     for (const name of readdirSync(media))
       if (!order.kept.includes(name) && !name.startsWith(removedName)) void remove(join(media, name));
   }
@@ -113,8 +118,10 @@ export class VideoServer {
   #onUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     socket.on('error', () => socket.destroy());
     if (!hasToken(request, this.#token)) return refuseSocket(socket, 403);
+
     const { url = '' } = request;
     if (!url.startsWith(peerPathPrefix)) return this.#viewerSockets.accept(request, socket, head);
+
     const [id = '', service = '', ...words] = url.slice(peerPathPrefix.length).split('/');
     const serve = this.#streams.get(id)?.peerService(service, words);
     if (serve === undefined) refuseSocket(socket, 404);

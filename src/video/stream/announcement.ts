@@ -43,9 +43,11 @@ export function announce(
 ): Announcement {
   const size = segment.length;
   assert(size > 0 && size <= segmentBytesMax, () => `a segment has ${size} bytes`);
+
   const pieceHashes = new Uint8Array(pieceCountOf({ size }) * hashBytes);
   for (const [index, piece] of piecesOf(segment).entries())
     pieceHashes.set(cryptography.hash(piece), index * hashBytes);
+
   const value = { ...entry, size, hash: cryptography.hash(segment), pieceHashes };
   return { ...value, signed: format.sign(cryptography, secretKey, value) };
 }

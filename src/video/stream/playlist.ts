@@ -26,6 +26,7 @@ export function mediaPlaylist(segments: readonly Announcement[], isoTime?: (ms: 
     `#EXT-X-MEDIA-SEQUENCE:${segments[0]?.sequence ?? 0}`,
     isoTime ? `#EXT-X-DISCONTINUITY-SEQUENCE:${segments[0]?.discontinuity ?? 0}` : '#EXT-X-PLAYLIST-TYPE:VOD',
   ];
+
   for (const [index, { discontinuity, init, hash, startMs, durationMs }] of segments.entries()) {
     const before = segments[index - 1];
     // Players count these tags. Several restarts may have passed between two segments.
@@ -35,6 +36,7 @@ export function mediaPlaylist(segments: readonly Announcement[], isoTime?: (ms: 
     if (isoTime) lines.push(`#EXT-X-PROGRAM-DATE-TIME:${isoTime(startMs)}`);
     lines.push(`#EXTINF:${(durationMs / 1_000).toFixed(3)},`, streamPaths.segment(hash));
   }
+
   if (!isoTime) lines.push('#EXT-X-ENDLIST');
   return `${lines.join('\n')}\n`;
 }

@@ -27,6 +27,7 @@ export class Timeline {
     else if (!this.#fits(announcement, newest)) return false;
     this.#announcements.set(sequence, announcement);
     if (epoch === newest.epoch ? sequence < newest.sequence : epoch < newest.epoch) return true;
+
     this.#newest = announcement;
     if (Number.isFinite(this.#windowSegments)) this.#remove((old) => old.sequence <= sequence - this.#windowSegments);
     return true;

@@ -76,6 +76,7 @@ export class FileSession implements Session {
     this.#position = sequence;
     if (links.open.some(({ has }) => has.rendition === rendition && runsInclude(has.runs, sequence))) return;
     if (!socket.isReady || (!isSeek && world.nowMs() - this.#queryMs < sourceQueryMs)) return;
+
     this.#queryMs = world.nowMs();
     this.#isAnswered = false;
     report();

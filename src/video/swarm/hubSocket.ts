@@ -76,6 +76,7 @@ export class HubSocket {
       this.#isPausing = false;
       this.#open();
     });
+
     this.#pauseMs = Math.min(2 * this.#pauseMs, reconnectMsMax);
   }
 

@@ -112,14 +112,18 @@ export class Links {
   onSignal(signed: Bytes): void {
     const { streamKey, ticket } = this.#credentials;
     if (!this.#signalLimit.take(this.#world.nowMs(), 1, signalsPerSecond, 2 * signalsPerSecond)) return;
+
     const [signal, sender] = openSignal(this.#world.cryptography, streamKey, signed) ?? [];
     if (signal?.to !== ticket.id || sender === undefined || sender.id === ticket.id) return;
+
     const isLocal = sender.site === ticket.site;
     if (this.#pauses.get(sender.id)?.untilMs === Number.POSITIVE_INFINITY) return;
     if (!isLocal && !this.#host.allowsRemote) return;
     if (signal.isOffer) return this.#answer(sender.id, signal, isLocal);
+
     const link = this.#links.get(sender.id);
     if (!link?.isCaller || link.nonce !== signal.nonce || link.isLocal !== undefined) return;
+
     link.isLocal = isLocal;
     link.connection.accept(signal.sdp);
   }
@@ -148,13 +152,17 @@ export class Links {
   #answer(id: string, offer: Signal, isLocal: boolean): void {
     const known = this.#links.get(id);
     if (known?.nonce === offer.nonce) return;
+
     // If both call at once, the offer of the lower id wins.
     if (known?.isCaller && known.isLocal === undefined && this.#credentials.ticket.id < id) return;
+
     if (known?.isOpen) this.#drop(known);
     else known?.connection.close();
     this.#links.delete(id);
+
     const link = this.#create(id, offer, false);
     if (link === undefined) return known?.isOpen === false ? this.#host.onClose(id, false) : undefined;
+
     link.isLocal = isLocal;
     link.pending.push(...(known?.pending ?? []));
     link.connection.answer(offer.sdp, (sdp) => this.#signal(link, sdp));
@@ -164,6 +172,7 @@ export class Links {
     const nowMs = this.#world.nowMs();
     if (!this.#makeRoom(nowMs) || !this.#connectionLimit.take(nowMs, 1, connectionsPerSecond, connectionsBurst))
       return undefined;
+
     const connection = this.#world.createConnection(usesStun, {
       onOpen: () => this.#onOpen(link),
       onMessage: (message) => this.#onMessage(link, message),

@@ -58,6 +58,7 @@ export class Sharing {
     this.#world = world;
     this.#host = host;
     this.#secretKey = Uint8Array.from({ length: keyBytes }, () => world.fraction() * 256);
+
     const socketHost = {
       onWelcome: (ticket: Bytes) => this.#onWelcome(ticket),
       onMessage: (message: HubMessage) => this.#onHubMessage(message),
@@ -110,9 +111,11 @@ export class Sharing {
   onMedia(segment: Segment, message: MediaMessage, source: Source): void {
     this.#session?.onMedia(message, source);
     if (message.kind === 'announce') return this.#member?.uploads.onAnnouncement(segment);
+
     this.#member?.uploads.onPiece(message);
     this.#host.counters.countPiece(source === 'http' && this.#session?.onFallback(message) === true);
     if (segment.missingCount > 0) return;
+
     this.#reported.hasNewSegments = !this.#host.info.isLive;
     this.#sendHave(this.links?.open ?? []);
   }
@@ -124,6 +127,7 @@ export class Sharing {
     this.#session?.tick();
     if (this.#session?.needsSocket !== false) this.#socketNeededMs = nowMs;
     this.#socket.setWanted(nowMs - this.#socketNeededMs < socketLingerMs);
+
     const { atMs, slots, hasNewSegments } = this.#reported;
     const isChanged = slots !== this.#member?.uploads.slots || (hasNewSegments && nowMs - atMs > sourceQueryMs / 2);
     if (isChanged || nowMs - atMs >= reportEveryMs) this.#report();
@@ -139,6 +143,7 @@ export class Sharing {
   #createMember(signedTicket: Bytes): Member | undefined {
     const ticket = ticketFormat.read(signedTicket);
     if (ticket === undefined) return undefined;
+
     const { info, mayUpload, streamRate, segments, counters } = this.#host;
     const links: Links = new Links(
       this.#world,
@@ -158,9 +163,11 @@ export class Sharing {
       },
       { streamKey: bytesOfHex(info.publicKey), secretKey: this.#secretKey, ticket, signedTicket },
     );
+
     const onUploaded = (bytes: number): void => {
       counters.uploaded += bytes;
     };
+
     const uploads = new Uploads(
       this.#world,
       { isLive: info.isLive, mayUpload, streamRate, onUploaded },
@@ -174,11 +181,13 @@ export class Sharing {
 
   #startSession(): void {
     if (this.#member === undefined || this.#selected === undefined) return;
+
     const { info, mechanisms, mayUpload, counters, downloads, segments, latency, mayRelay } = this.#host;
     const { rendition, position } = this.#selected;
     const { id, links } = this.#member;
     const report = (): void => this.#report();
     const parts = { world: this.#world, id, rendition, links, socket: this.#socket, latency, report };
+
     this.#session = !info.isLive
       ? new FileSession(parts, position)
       : new LiveSession(parts, {
@@ -196,6 +205,7 @@ export class Sharing {
             return segment !== undefined && mayRelay(segment, message);
           },
         });
+
     this.#report();
   }
 
@@ -253,6 +263,7 @@ export class Sharing {
     this.#world.after(reportDelayMs, () => {
       this.#isReportDue = false;
       if (this.#session === undefined || this.#member === undefined || this.#selected === undefined) return;
+
       if (this.#session.needsSocket) this.#socket.setWanted(true);
       const { info, segments, latency } = this.#host;
       const { rendition } = this.#selected;

@@ -37,6 +37,7 @@ export class SignalRouter {
     const { to, signal, visited } = relay;
     if (to === id) return links.onSignal(signal);
     if (visited.length >= signalHopsMax || !isId(to)) return;
+
     const pass = (next: Link | undefined, leg: Relay['leg']): void =>
       next && links.send(next, { ...relay, leg, visited: [...(leg === relay.leg ? visited : []), id] });
     const nearest = this.#nearestTo(to, visited);

@@ -24,6 +24,7 @@ export function openSignal(cryptography: Cryptography, streamKey: Bytes, signed:
   const signal = signalFormat.read(signed);
   const sender = signal && ticketFormat.read(signal.ticket);
   if (signal === undefined || sender === undefined) return undefined;
+
   const isValid =
     ticketFormat.isSignedBy(cryptography, streamKey, signal.ticket) &&
     signalFormat.isSignedBy(cryptography, sender.publicKey, signed);

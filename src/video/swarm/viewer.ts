@@ -57,11 +57,13 @@ export class Viewer {
     this.latency = new Latency(() => world.nowMs(), info.latencyMs);
     this.#segments = new Segments(world.cryptography, info);
     this.#mirrors = new Mirrors(world, info.mirrors.length + 1, () => this.#sharing?.onMirrorChange());
+
     const announcementsHost = {
       isOwner: () => !session()?.isInRing || stripes.some((stripe) => session()?.fetchesForSite(stripe)),
       onAnnouncement: (announcement: Bytes) => void this.#receive({ kind: 'announce', announcement }, 'http'),
     };
     this.#announcements = new AnnouncementFetcher(world, announcementsHost, this.#mirrors, this.#segments);
+
     const downloadsHost = {
       isLive: info.isLive,
       sharing: () => this.#sharing,
@@ -91,10 +93,12 @@ export class Viewer {
   /** Follows a rendition; undefined stops all traffic. */
   select(rendition: number | undefined): void {
     if (rendition === this.#rendition) return;
+
     this.#rendition = rendition;
     this.#timeout?.cancel();
     this.#sharing?.select(rendition, this.#position);
     if (rendition === undefined) return;
+
     this.#streamRate = must(this.#options.info.renditions[rendition], 'there is no such rendition').bandwidth / 8;
     this.#tick();
   }
@@ -156,6 +160,7 @@ export class Viewer {
     if (verdict === 'invalid') this.counters.rejected++;
     else if (isPiece) this.counters.received[source] += message.bytes.length;
     if (typeof verdict === 'string' || !verdict.isNew) return verdict;
+
     this.#sharing?.onMedia(verdict.segment, message, source);
     if (!isPiece) this.#onAnnouncement(verdict.segment);
     else if (verdict.segment.missingCount === 0) this.#downloads.onComplete(verdict.segment);

@@ -44,12 +44,14 @@ export function Shell(): JSX.Element {
   const [current, title, View] = views.find(([one]) => one === path) ?? views[0]!;
   const heading = useRef<HTMLHeadingElement>(null);
   const shown = useRef(current);
+
   useEffect(() => {
     document.title = `${title} · Selfman`;
     // Keyboard users continue in the new view.
     if (shown.current !== current) heading.current?.focus();
     shown.current = current;
   }, [current, title]);
+
   const health = problem === undefined ? overview?.health : ({ severity: 'bad', text: problem } as const);
   const links = views.map(([to, name]) =>
     h('a', { href: linkTo(to), 'aria-current': to === current ? 'page' : undefined }, name),

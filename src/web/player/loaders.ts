@@ -59,9 +59,11 @@ export function loaderOf<Context extends LoaderContext | FragmentLoaderContext>(
       this.#callbacks = undefined;
       if (loaded === undefined)
         return callbacks?.onError({ code: 503, text: 'No peer has delivered it' }, context, null, stats);
+
       const { data, transferMs } = loaded;
       stats.loaded = stats.total = typeof data === 'string' ? data.length : data.byteLength;
       stats.loading.end = performance.now();
+
       // hls.js chooses the rendition by these times. Neither a wait for the swarm nor a cache hit says anything.
       if (transferMs !== undefined) stats.loading.start = stats.loading.end - transferMs;
       stats.loading.first = stats.loading.start;

@@ -33,8 +33,10 @@ export class Panel {
       const name = styled('span', { flex: '1' }, label);
       return styled('div', { display: 'flex', alignItems: 'center', gap: '8px' }, dot, name, this.#amounts[i]!);
     });
+
     const box = Object.assign(styled('input', { margin: '0' }), { type: 'checkbox', checked: isSharing });
     box.addEventListener('change', () => onSwitch(box.checked));
+
     const row = { display: 'flex', flexWrap: 'wrap', alignItems: 'center', gap: '0 8px' };
     this.#sharing = styled(
       'div',
@@ -42,6 +44,7 @@ export class Panel {
       styled('label', row, box, 'Share with other viewers', this.#neighbours),
       styled('small', { opacity: '0.7' }, 'Viewers that you share with can see your IP address.'),
     );
+
     const parts = [styled('div', bar, ...this.#shares), ...rows, this.#sharing];
     this.element = styled('div', { display: 'grid', gap: '4px', marginTop: '8px' }, ...parts);
   }
@@ -54,6 +57,7 @@ export class Panel {
       this.#shares[i]!.style.width = `${percent}%`;
       this.#amounts[i]!.textContent = `${megabytes(stats[field])} (${Math.round(percent)}%)`;
     }
+
     this.#amounts[sources.length]!.textContent = megabytes(stats.uploadedBytes);
     this.#neighbours.textContent = `${stats.neighbours} connected`;
     this.#sharing.hidden = !isShared;

@@ -23,6 +23,7 @@ export class Player {
       this.swarm.sharing = isOn;
       withStorage((storage) => storage.setItem(sharingKey, isOn ? 'on' : 'off'));
     });
+
     // Browsers start a video by themselves only if it is muted.
     Object.assign(this.video, { controls: true, autoplay: true, muted: true, playsInline: true });
     this.video.addEventListener('playing', () => this.#showStatus(''));
@@ -47,6 +48,7 @@ export class Player {
   #load(HlsClass: typeof Hls, startPosition: number): void {
     const hls = this.swarm.attach(new HlsClass({ ...this.swarm.config, startPosition }));
     this.hls = hls;
+
     const { MANIFEST_LOAD_ERROR, LEVEL_LOAD_ERROR } = HlsClass.ErrorDetails;
     const isPlaylistLost = (details: string): boolean =>
       details === MANIFEST_LOAD_ERROR || details === LEVEL_LOAD_ERROR;
@@ -58,6 +60,7 @@ export class Player {
       hls.off(HlsClass.Events.ERROR);
       setTimeout(() => this.#load(HlsClass, position), retryMs * (0.5 + Math.random()));
     });
+
     hls.attachMedia(this.video);
   }
 

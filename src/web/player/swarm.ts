@@ -87,6 +87,7 @@ export class Swarm {
       this.#followPauses(hls, media);
       this.#keepLatency(hls, media);
     });
+
     hls.loadSource(new URL(streamPaths.master, this.#url).href);
     return hls;
   }
@@ -103,8 +104,10 @@ export class Swarm {
     let settledMs: number | undefined;
     media.addEventListener('timeupdate', () => {
       if (this.#hls !== hls || !this.info?.isLive || (media.playbackRate !== rate && media.playbackRate !== 1)) return;
+
       const { targetMs } = this.#stream!.viewer.latency;
       hls.config.liveSyncDuration = targetMs / 1_000;
+
       const excessMs = hls.latency * 1_000 - targetMs;
       settledMs ??= performance.now() + settleMs;
       if (performance.now() > settledMs) {
@@ -112,6 +115,7 @@ export class Swarm {
         // A slow start would take a minute to make up for.
         if (excessMs > startExcessMsMax) media.currentTime += excessMs / 1_000;
       }
+
       rate = playbackRateFor(hls.latency * 1_000, targetMs);
       if (media.playbackRate !== rate) media.playbackRate = rate;
     });
@@ -158,8 +162,10 @@ export class Swarm {
       url = new URL(mirror);
       found = await fetchInfo(url);
     }
+
     this.#problem = found.ok ? '' : found.error.message;
     if (!found.ok || this.#hls === undefined) return undefined;
+
     const info = found.value;
     const { type, saveData } = (navigator as { connection?: { type?: string; saveData?: boolean } }).connection ?? {};
     const viewer = new Viewer(new WebHost(platform, url, info), {
@@ -171,6 +177,7 @@ export class Swarm {
         queueMicrotask(() => this.#waiting.forEach((check) => void check()));
       },
     });
+
     this.#stream?.viewer.select(undefined);
     this.#stream = { info, viewer };
     this.#hls.config.liveSyncDuration = info.latencyMs / 1_000;
@@ -184,10 +191,12 @@ export class Swarm {
       const segments = viewer.playlist(rendition);
       return segments.length === 0 ? '' : mediaPlaylist(segments, (ms) => new Date(ms).toISOString());
     };
+
     const cancel = (): void => {
       clearTimeout(timer);
       this.#waiting.delete(check);
     };
+
     const serve = (data: string): void => {
       cancel();
       if (data !== this.#served.data) this.#served = { data, sinceMs: performance.now() };
@@ -196,12 +205,15 @@ export class Swarm {
       // An error makes the player load the stream again, and show why it has ended.
       done(data === '' || performance.now() - this.#served.sinceMs > staleMsMax ? undefined : { data, transferMs });
     };
+
     const check = (): void => {
       const data = current();
       if (data !== '' && data !== this.#served.data) serve(data);
     };
+
     const timer = setTimeout(() => serve(current()), reloadWaitMs * (current() === '' ? 3 : 1));
     this.#waiting.add(check);
+
     // The segments of a rendition that was not followed are outdated.
     if (viewer.rendition === rendition) check();
     else viewer.select(rendition);

@@ -23,6 +23,7 @@ export class Easing {
       const place = { x: from.x + (goal.x - from.x) * way, y: from.y + (goal.y - from.y) * way };
       places.set(name, isThere ? { x: goal.x, y: goal.y } : place);
     }
+
     this.#places = places;
     return places;
   }

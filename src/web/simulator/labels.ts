@@ -35,6 +35,7 @@ export function fitting(labels: readonly Label[], marks: Iterable<Point>, markRa
     taken.push(box);
     placed.push(label);
   }
+
   return placed;
 }
 

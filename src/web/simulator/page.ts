@@ -28,6 +28,7 @@ function summarise({ peers, commands, violations }: Scene): void {
   const leader = peers.find(({ role, isUp }) => role === 'leader' && isUp)?.name;
   const summary = element('summary');
   summary.dataset['state'] = violations.length > 0 ? 'bad' : leader === undefined ? 'warn' : 'good';
+
   const wrong = violations.length > 0 ? ` Violation: ${violations[0]}` : '';
   const { done, refused, unknown } = commands;
   summary.textContent =

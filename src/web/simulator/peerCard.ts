@@ -31,6 +31,7 @@ export class PeerCard {
         this.#withPeer(({ name }) => ({ kind: 'introduce', peer: name, to: this.#to.value })),
       ),
     ];
+
     const introduction = make('span', '', this.#others.at(-1)!, this.#to);
     introduction.className = 'pair';
     element('actions').replaceChildren(this.#crash, ...this.#others.slice(0, -1), introduction);
@@ -39,11 +40,13 @@ export class PeerCard {
   show(scene: RingScene, selected: string | undefined): void {
     this.#scene = scene;
     this.#selected = selected;
+
     const peer = this.#peer;
     element('nobody-chosen').hidden = peer !== undefined;
     element('chosen').hidden = peer === undefined;
     write(element('card-title'), peer === undefined ? 'Peer' : `Peer ${peer.name}`);
     if (peer === undefined) return;
+
     for (const [name, text] of factsOf(peer, scene)) write(this.#row(name), text);
     write(this.#crash, peer.isUp ? 'Crash' : 'Start');
     for (const one of this.#others) one.disabled = !peer.isUp;
@@ -86,6 +89,7 @@ export class PeerCard {
       ringOf(one) === own || ringOf(one) < 0 ? one : `${one}, ring ${ringOf(one) + 1}`,
     );
     if (texts.join() === this.#to.dataset['texts']) return;
+
     this.#to.dataset['texts'] = texts.join();
     this.#to.replaceChildren(...inOrder.map((one, i) => new Option(texts[i], one)));
   }

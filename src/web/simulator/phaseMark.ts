@@ -31,6 +31,7 @@ export function markOf({ phase }: RingPeerScene): Mark {
 export function drawMark(mark: Mark, x: number, y: number, r: number): Element[] {
   const outline = shape('path', { class: `mark ${mark}`, d: outlineOf(mark, x, y, r) });
   if (r < letteredRadiusMin) return [outline];
+
   const size = r * 1.25;
   const lift = mark === 'liquid3' ? 0.22 : 0.36;
   const letter = shape('text', { class: `letter ${mark}`, x, y: y + size * lift, 'font-size': size.toFixed(1) });

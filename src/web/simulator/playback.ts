@@ -61,8 +61,10 @@ export class Playback<Scene extends { readonly atMs: number }, Action> {
       this.#run.step();
       this.#remember();
     }
+
     const line = this.#lines[this.#cursor];
     if (line === undefined) return;
+
     this.#cursor++;
     this.#shownMs = line.atMs;
   }
@@ -114,11 +116,13 @@ export class Playback<Scene extends { readonly atMs: number }, Action> {
   #remember(): void {
     this.#lines.push(...this.#run.takeLines());
     this.#scenes.push(this.#run.snapshot());
+
     const surplus = this.#lines.length - linesMax;
     if (surplus > linesMax / 10) {
       this.#lines.splice(0, surplus);
       this.#cursor = Math.max(0, this.#cursor - surplus);
     }
+
     if (this.#scenes.length > scenesMax * 1.1) this.#scenes.splice(0, this.#scenes.length - scenesMax);
   }
 }

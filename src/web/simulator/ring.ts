@@ -30,6 +30,7 @@ function successorArrow(peer: WatchedPeer, places: ReadonlyMap<string, Point>): 
   const from = places.get(peer.name)!;
   const to = peer.isUp && peer.successor !== undefined ? places.get(peer.successor) : undefined;
   if (to === undefined) return [];
+
   const start = Math.atan2(from.y, from.x) + 0.1;
   const end = Math.atan2(to.y, to.x) - 0.12;
   const turn = (((end - start) % (2 * Math.PI)) + 2 * Math.PI) % (2 * Math.PI);

@@ -19,9 +19,11 @@ export class RingFigures {
     write(element('branches-count'), branches === 0 ? '0' : `${branches} (${peersText(onBranches.length)})`);
     write(element('twice'), percent(scene.heldTwice));
     write(element('nobody'), percent(scene.heldByNobody));
+
     for (const [mark, count] of this.#counts) {
       write(count, String(peers.filter((peer) => markOf(peer) === mark).length));
     }
+
     this.#summarise(scene);
     this.#judge(scene);
   }
@@ -38,6 +40,7 @@ export class RingFigures {
   #judge({ rings, missing, violations }: RingScene): void {
     const verdict = element('verdict');
     verdict.dataset['state'] = violations.length > 0 ? 'bad' : missing.length > 0 ? 'warn' : 'good';
+
     const [sentence, sentences] =
       violations.length > 0
         ? ['A rule was broken:', violations]
@@ -45,6 +48,7 @@ export class RingFigures {
           ? [rings.length === 1 ? 'One ring, not settled yet:' : 'Not one ring yet:', missing]
           : ['One whole ring: each key has one owner, and no rule is broken.', []];
     write(verdict, sentence);
+
     const rest = sentences.length - sentencesMax;
     const lines = [...sentences.slice(0, sentencesMax), ...(rest > 0 ? [`and ${rest} more`] : [])];
     const list = element('sentences');

@@ -54,9 +54,11 @@ export function layOut({ peers, rings }: RingScene, width: number, height: numbe
   ];
   const spots = new Map<string, Spot>();
   for (const circle of circles) for (const [name, spot] of spotsOf(circle)) spots.set(name, spot);
+
   for (const [i, { name }] of homeless.entries()) {
     spots.set(name, { ...slots[small.length + i]!, circle: undefined, orbit: 0 });
   }
+
   return { circles, spots, markRadius: markRadiusOf(circles) };
 }
 
@@ -75,6 +77,7 @@ function cell(
   const sizeIn = (columns: number): number => Math.min(width / columns, height / Math.ceil(count / columns));
   let columns = 1;
   for (let i = 2; i <= count; i++) if (sizeIn(i) > sizeIn(columns)) columns = i;
+
   const rows = Math.ceil(count / columns);
   const x = (width / columns) * ((index % columns) + 0.5);
   const y = (height / rows) * (Math.floor(index / columns) + 0.5);

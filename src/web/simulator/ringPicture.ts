@@ -48,6 +48,7 @@ export class RingPicture {
       nearest = name;
       leastPx = px;
     }
+
     return nearest;
   }
 
@@ -59,11 +60,13 @@ export class RingPicture {
   draw(scene: RingScene, messages: readonly Message[], shownMs: number, attention: Attention): boolean {
     const { clientWidth: width, clientHeight: height } = this.#svg;
     this.#svg.setAttribute('viewBox', `0 0 ${width} ${height}`);
+
     const layout = layOut(scene, width, height);
     const nowMs = performance.now();
     const passedMs = this.#doesEase ? nowMs - this.#drawnMs : Number.POSITIVE_INFINITY;
     this.#drawnMs = nowMs;
     this.#places = this.#easing.toward(goalsOf(layout), passedMs);
+
     const sheet = { scene, layout, places: this.#places, attention };
     this.#svg.replaceChildren(
       arrowHead('head'),
@@ -98,6 +101,7 @@ function drawCircle({ key, ring, isSmall }: Circle, { scene, places, layout }: S
   const middle = places.get(middleOf(key))!;
   const line = shape('circle', { class: 'key-space', cx: middle.x, cy: middle.y, r: places.get(radiusOf(key))!.x });
   if (isSmall) return [line];
+
   const big = layout.circles.filter((circle) => !circle.isSmall);
   const number = scene.rings.indexOf(ring) + 1;
   const running = scene.peers.filter(({ name, isUp }) => isUp && ring.names.includes(name)).length;
@@ -116,10 +120,12 @@ function successorLine({ name, isUp, successor }: RingPeerScene, sheet: Sheet): 
   const goal = successor === undefined ? undefined : layout.spots.get(successor);
   const isThere = sheet.scene.peers.some((peer) => peer.name === successor && peer.isUp);
   if (!isUp || !isThere || name === successor || !spot?.circle || !goal) return [];
+
   const from = places.get(name)!;
   const to = places.get(successor!)!;
   const attributes = { 'data-from': name, 'data-to': successor! };
   if (spot.orbit > 0) return [hangingLine(from, to, layout.markRadius, attributes)];
+
   const { d, lengthPx } = arc(from, to, places.get(middleOf(spot.circle.key))!, layout.markRadius);
   return [shape('path', { class: lengthPx < headedPx ? 'successor short' : 'successor', d, ...attributes })];
 }
@@ -168,6 +174,7 @@ export function drawMessage(message: Message, places: ReadonlyMap<string, Point>
   const from = places.get(message.from);
   const to = places.get(message.to);
   if (from === undefined || to === undefined) return [];
+
   const way = Math.min(1, (shownMs - message.sentMs) / Math.max(0.001, message.heardMs - message.sentMs));
   const x = from.x + (to.x - from.x) * way;
   const y = from.y + (to.y - from.y) * way;
@@ -183,15 +190,18 @@ function drawPeer(peer: RingPeerScene, { scene, layout, places, attention }: She
   const mark = markOf(peer);
   const group = shape('g', { class: 'peer', 'data-peer': peer.name, 'data-mark': mark });
   group.setAttribute('data-orbit', String(layout.spots.get(peer.name)!.orbit));
+
   if (peer.name === attention.selected) {
     group.append(shape('circle', { class: 'selected', cx: x, cy: y, r: markRadius * 1.7 + 2 }));
   }
+
   // A peer that is cut off from half of the others gets a ring. The others, each cut off from this one only, do not.
   const isCutOff = peer.cutFrom.length * 2 >= scene.peers.length;
   if (peer.isStalled || isCutOff) {
     const kind = peer.isStalled ? 'halo stalled' : 'halo cut-off';
     group.append(shape('circle', { class: kind, cx: x, cy: y, r: markRadius * 1.4 + 2.5 }));
   }
+
   group.append(...drawMark(mark, x, y, markRadius));
   return group;
 }
@@ -205,6 +215,7 @@ function drawNames({ scene, layout, places, attention }: Sheet): Element[] {
     ...besideMark(name, layout.spots.get(name)!, places, layout.markRadius),
     isTelling: phase !== 'solid',
   }));
+
   // If labels must be left out, start with those of solid peers.
   labels.sort((a, b) => Number(b.isTelling) - Number(a.isTelling));
   const spots = scene.peers.map(({ name }) => places.get(name)!);
@@ -216,6 +227,7 @@ function drawNames({ scene, layout, places, attention }: Sheet): Element[] {
 function besideMark(name: string, spot: Spot, places: ReadonlyMap<string, Point>, markRadius: number): Point {
   const { x, y } = places.get(name)!;
   if (spot.circle === undefined || spot.circle.isSmall) return { x, y: y + markRadius * 1.7 + 12 };
+
   const middle = places.get(middleOf(spot.circle.key))!;
   const distance = Math.max(1, Math.hypot(x - middle.x, y - middle.y));
   const out = { x: (x - middle.x) / distance, y: (y - middle.y) / distance };

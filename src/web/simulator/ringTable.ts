@@ -59,6 +59,7 @@ export class RingTable {
     row.addEventListener('pointerenter', () => this.#hover(name));
     row.addEventListener('pointerleave', () => this.#hover(undefined));
     this.#body.append(row);
+
     const made = { row, cells };
     this.#rows.set(name, made);
     return made;

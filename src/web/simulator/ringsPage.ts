@@ -37,6 +37,7 @@ function begin(): Playback<RingScene, RingIntervention> {
   table.clear();
   selected = undefined;
   hovered = undefined;
+
   const seed = urlOptions.number('seed', 1);
   const peers = urlOptions.number('peers', 16);
   const rings = urlOptions.number('rings', 2);
@@ -64,6 +65,7 @@ function showTip({ peers }: RingScene): void {
   const place = hovered === undefined ? undefined : picture.placeOf(hovered);
   tip.hidden = peer === undefined || place === undefined;
   if (peer === undefined || place === undefined) return;
+
   const apart = peer.apart.length === 0 ? '' : `\ncan never reach ${peer.apart.join(', ')}`;
   tip.textContent = `${peer.name}: ${stateText(peer)}${apart}`;
   tip.style.left = `${Math.min(place.x + 16, svg.clientWidth - tip.offsetWidth)}px`;

@@ -137,6 +137,7 @@ export class Committer {
         next = keys.length < commitSliceRows ? undefined : `${keys.at(-1)!.slice(rowPrefix.length)}\0`;
         sliceRows += keys.length;
         if (sliceRows < commitSliceRows) continue;
+
         sliceRows = 0;
         await this.#pacer.yield();
       }

@@ -146,6 +146,7 @@ export class EngineView implements Snapshot {
       if (value === 'damaged') return 'damaged';
       rows.push({ key: key.slice(rowPrefix.length), value });
     }
+
     return { rows, more: false };
   }
 }

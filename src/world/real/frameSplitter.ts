@@ -21,6 +21,7 @@ export class FrameSplitter {
   push(chunk: Bytes): readonly Bytes[] | undefined {
     let rest = this.#parts.length === 0 ? chunk : this.#join(chunk);
     if (rest === undefined) return [];
+
     const frames: Bytes[] = [];
     while (rest.length >= frameLengthBytes) {
       const length: number = frameLengthBytes + lengthAt(rest);
@@ -29,10 +30,13 @@ export class FrameSplitter {
         this.#wanted = length;
         break;
       }
+
       if (length === rest.length && frames.length === 0) return [rest];
+
       frames.push(rest.subarray(0, length));
       rest = rest.subarray(length);
     }
+
     if (rest.length > 0) this.#keep(rest);
     return frames;
   }
@@ -41,6 +45,7 @@ export class FrameSplitter {
   #join(chunk: Bytes): Bytes | undefined {
     this.#keep(chunk);
     if (this.#wanted !== undefined && this.#partsLength < this.#wanted) return undefined;
+
     const whole = concatBytes(this.#parts);
     this.#parts = [];
     this.#partsLength = 0;

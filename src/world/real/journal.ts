@@ -111,8 +111,10 @@ export class Journal {
     assert(record.length <= recordBytesMax, () => `a record of ${record.length} bytes is too long`);
     const bytes = recordHeaderBytes + record.length;
     if (this.#gathered > 0 && this.#gathered + bytes > segmentBytes) this.#closeGroup();
+
     const needed = this.#gathered + bytes + endMarkBytes;
     if (needed > this.#gather.length) this.#growTo(needed);
+
     const group = this.#end - this.#gathered;
     this.#gathered = writeRecord(this.#gather, this.#gathered, group, record, this.#salt);
     this.#end = group + this.#gathered;
@@ -217,7 +219,9 @@ export class Journal {
         await this.#wait(error as NodeJS.ErrnoException);
       }
     }
+
     if (this.#hasFailed) return;
+
     if (this.#isFull) this.#report({ kind: 'resumed' });
     this.#isFull = false;
     this.#durable = start + length;
@@ -251,9 +255,11 @@ export class Journal {
       if (start - open.start > open.sizeBytes / 2) this.#prepareSpare();
       return open;
     }
+
     const sizeBytes = Math.max(segmentBytes, length);
     const spare = await (sizeBytes === segmentBytes ? this.#takeSpare() : this.#makeLarge(sizeBytes));
     await this.#nameSegment(spare, start);
+
     const { file } = spare;
     await open?.file.close();
     this.#segments.push({ start, sizeBytes });

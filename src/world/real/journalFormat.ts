@@ -57,6 +57,7 @@ export function scanSegment(segment: Bytes, start: JournalPosition, salt: number
   const records: FoundRecord[] = [];
   let at = 0;
   let garbageFrom: number | undefined;
+
   while (at < segment.length) {
     const record = readRecord(segment, view, at, start, salt);
     if (record !== undefined && record.group < start) {
@@ -64,12 +65,14 @@ export function scanSegment(segment: Bytes, start: JournalPosition, salt: number
       at = record.end - start;
       continue;
     }
+
     if (record !== undefined) {
       records.push(record);
       at = record.end - start;
       garbageFrom = undefined;
       continue;
     }
+
     garbageFrom ??= at;
     const next = nextNonZero(segment, at + 1);
     // A header may begin with zeros, like that of an empty record. So the search continues a few bytes before the next
@@ -77,7 +80,9 @@ export function scanSegment(segment: Bytes, start: JournalPosition, salt: number
     at = Math.max(at + 1, next - 7);
     if (next === segment.length) break;
   }
+
   if (garbageFrom === undefined) return { records, hasGarbage: false };
+
   const mark = segment.subarray(garbageFrom, garbageFrom + endMarkBytes);
   return { records, hasGarbage: nextNonZero(mark, 0) < mark.length };
 }
@@ -90,9 +95,11 @@ function readRecord(
   salt: number,
 ): FoundRecord | undefined {
   if (at + recordHeaderBytes > segment.length) return undefined;
+
   const length = view.getUint32(at, true);
   const end = at + recordHeaderBytes + length;
   if (length > recordBytesMax || end > segment.length) return undefined;
+
   const group = view.getFloat64(at + 8, true);
   if (!(Number.isInteger(group) && group >= 0 && group <= start + at)) return undefined;
   if (crc32(segment.subarray(at + 8, end), (length ^ salt) >>> 0) !== view.getUint32(at + 4, true)) return undefined;

@@ -95,11 +95,14 @@ export async function readJournal(files: Pick<DiskFiles, 'list' | 'read'>, salt:
     const bytes = await files.read(name);
     segments.push({ start, sizeBytes: bytes.length });
     joiner ??= new Joiner(start);
+
     const { records, hasGarbage } = scanSegment(bytes, start, salt);
     for (const record of records) joiner.add(record);
     if (hasGarbage) joiner.meetGarbage();
   }
+
   if (joiner === undefined) return { segments, end: 0, recovery: { records: [], damagedUpTo: 0 }, isTorn: false };
+
   const { end, isTorn, records, damagedUpTo } = joiner;
   return { segments, end, recovery: { records, damagedUpTo }, isTorn };
 }
@@ -111,9 +114,11 @@ async function cutAt(files: DiskFiles, segments: readonly Segment[], end: Journa
       await files.remove(nameOfSegment(segment.start));
       continue;
     }
+
     kept.push(segment);
     const from = Math.max(0, end - segment.start);
     if (from >= segment.sizeBytes) continue;
+
     const file = await files.open(nameOfSegment(segment.start));
     await file.write(new Uint8Array(segment.sizeBytes - from), from);
     await file.close();

@@ -76,18 +76,22 @@ export class OutboundLink {
     const wayBack =
       this.#stream !== undefined || !this.#isUnreachable ? undefined : this.#surroundings.wayBack(this.#address);
     const queued = this.#waitingBytes + ((wayBack ?? this.#stream)?.writableLength ?? 0);
+
     if (queued + bytes > outboundBytesMax || this.#isClosed) {
       this.dropped++;
       return;
     }
+
     if (bytes >= largeFrameBytes) {
       this.#surroundings.report({ kind: 'busy', address: this.#address, lateMs: bytes / handledBytesPerMs });
     }
+
     const pieces = (wayBack ?? this.#stream)?.writableLength === 0 ? frame : frame.map(withoutOutboundSlab);
     if (wayBack === undefined) {
       this.#waiting.push(...pieces);
       this.#waitingBytes += bytes;
     } else for (const piece of pieces) wayBack.write(piece);
+
     if (this.#stream !== undefined) {
       this.#flushSoon();
       if (!this.#isDetour) this.#mindSilence();
@@ -139,6 +143,7 @@ export class OutboundLink {
     this.#idleMs += elapsedMs;
     if (this.#isDetour) return;
     if (stream === undefined || this.#idleMs <= linkIdleMs || !this.#dialsBack || stream.writableLength > 0) return;
+
     this.#socket = undefined;
     this.#stream = undefined;
     stream.end(() => stream.destroy());
@@ -163,14 +168,17 @@ export class OutboundLink {
       this.#lose(parsed.error);
       return;
     }
+
     const socket = connect({ ...parsed.value, noDelay: true, keepAlive: true, keepAliveInitialDelay: 5000 });
     this.#socket = socket;
+
     let reason = 'it closed the connection';
     const patience = setTimeout(() => {
       // The timeout was long enough as a pause, so the next try follows soon.
       this.#redialMs = redialFirstMs;
       socket.destroy(new Error('no answer'));
     }, connectTimeoutMs);
+
     socket.on('connect', () => {
       const open = (stream: Socket): void => {
         clearTimeout(patience);
@@ -180,9 +188,11 @@ export class OutboundLink {
       if (secure === undefined) open(socket);
       else secure(socket, open);
     });
+
     socket.on('error', (error) => {
       reason = error.message;
     });
+
     socket.on('close', () => {
       clearTimeout(patience);
       if (this.#socket === socket) this.#lose(reason);
@@ -200,17 +210,21 @@ export class OutboundLink {
     const now = performance.now();
     this.#unansweredSinceMs ??= now;
     if (this.#isKnocking || now - this.#unansweredSinceMs < silentMs) return;
+
     const parsed = parseAddress(this.#address);
     const socket = this.#socket;
     if (!parsed.ok) return;
+
     this.#isKnocking = true;
     probeReachable(parsed.value, (isReached) => {
       this.#isKnocking = false;
       const isSilent = this.#unansweredSinceMs !== undefined;
       this.#unansweredSinceMs = undefined;
       if (!isSilent || socket !== this.#socket) return;
+
       this.#vainKnocks = isReached ? this.#vainKnocks + 1 : 0;
       if (isReached && this.#vainKnocks < vainKnocksMax) return;
+
       this.#vainKnocks = 0;
       this.#surroundings.cutOff(this.#address);
       // Data that waits in the platform would arrive too late to be of use.
@@ -224,10 +238,12 @@ export class OutboundLink {
    */
   #flushSoon(): void {
     if (this.#isFlushDue) return;
+
     this.#isFlushDue = true;
     const untilMs = performance.now() + gatherMsMax;
     let turnsLeft = untilMs - this.#lastGatherEndMs > gatherMsMax ? 1 : turnsBeforeFlush;
     this.#lastGatherEndMs = untilMs;
+
     const onTurn = (): void => {
       turnsLeft--;
       if (turnsLeft > 0 && performance.now() < untilMs) {
@@ -237,6 +253,7 @@ export class OutboundLink {
       this.#isFlushDue = false;
       if (this.#stream !== undefined) this.#flush(this.#stream);
     };
+
     if (turnsLeft === 1) process.nextTick(onTurn);
     else setImmediate(onTurn);
   }
@@ -264,6 +281,7 @@ export class OutboundLink {
     this.#socket = undefined;
     this.#stream = undefined;
     if (this.#isClosed) return this.#forgetWaiting();
+
     const wayBack = this.#isUnreachable ? this.#surroundings.wayBack(this.#address) : undefined;
     if (wayBack === undefined) this.#surroundings.report({ kind: 'down', address: this.#address, reason });
     else for (const frame of this.#waiting) wayBack.write(frame);

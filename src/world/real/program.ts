@@ -39,11 +39,13 @@ export async function startProgram<Call, Answer, View>(
 ): Promise<Result<RunningProgram<Call, Answer>, string>> {
   const platform = await openPlatform({ data, name, listen, log });
   if (!platform.ok) return failure(platform.error);
+
   const { value } = platform;
   let halt: (fault: Fault) => void = () => {};
   const halted = new Promise<Fault>((resolve) => {
     halt = resolve;
   });
+
   const system = new System({
     scheduler: value.scheduler,
     onFault: ({ path, event, error }) => log.note('error', 'fault', () => `${path} at ${event}: ${String(error)}`),
@@ -51,11 +53,13 @@ export async function startProgram<Call, Answer, View>(
   });
   let ask: AskProgram<Call, Answer> | undefined;
   const init = { platform: value, peers, show: () => undefined };
+
   const root = system.create(
     programRoot(program, init, (ref) => {
       ask = ref;
     }),
   );
+
   root.start();
   return success({
     address: value.address,

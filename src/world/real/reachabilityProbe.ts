@@ -8,10 +8,12 @@ export function probeReachable(at: HostAndPort, tell: (isReached: boolean) => vo
   let isReached = false;
   // After a stall of this process the answer may have arrived but not been read yet, so the sockets are read once more.
   const patience = setTimeout(() => setImmediate(() => socket.destroy()), knockTimeoutMs);
+
   socket.on('connect', () => {
     isReached = true;
     socket.destroy();
   });
+
   // The reason does not matter: `close` follows.
   socket.on('error', () => undefined);
   socket.on('close', () => {

@@ -40,6 +40,7 @@ export class RealStorage implements Storage, ReportingDisk {
     this.#writer = openDatabase(stateFolder);
     this.#reader = openDatabase(stateFolder);
     this.#reserve = new DiskReserve(stateFolder, () => this.#engineSpace());
+
     const space = freeSpaceIn(stateFolder, () => this.freePageBytes);
     this.#committer = new Committer(this.#writer, this.#reader, space, report);
     this.#view = EngineView.latest(this.#reader);
@@ -60,6 +61,7 @@ export class RealStorage implements Storage, ReportingDisk {
         await journal.close();
         return failure(engineMissing(folder));
       }
+
       storage = new RealStorage(journal, stateFolder, report);
       for (const made of [stateFolder, folder]) syncNames(made);
       return success(storage);

@@ -58,6 +58,7 @@ export class TcpStreams implements ClientStreams {
     clientsMax = connectionsMax,
   ): Promise<Result<TcpStreams, string>> {
     if (address === undefined) return success(new TcpStreams(undefined, undefined, log, undefined));
+
     const server = createServer({
       noDelay: true,
       keepAlive: true,
@@ -65,6 +66,7 @@ export class TcpStreams implements ClientStreams {
       allowHalfOpen: true,
     });
     server.maxConnections = Math.min(connectionsMax, clientsMax + refusedClientsMax);
+
     const bound = await listenOn(server, address);
     return bound.ok ? success(new TcpStreams(server, bound.value, log, credential)) : failure(bound.error);
   }
@@ -76,9 +78,11 @@ export class TcpStreams implements ClientStreams {
   write(connection: ConnectionId, bytes: Bytes): void {
     const stream = this.#streams.get(connection);
     if (stream === undefined || !stream.socket.writable) return;
+
     stream.socket.write(stream.socket.writableLength === 0 ? bytes : withoutOutboundSlab(bytes));
     const waitingBytes = stream.socket.writableLength;
     if (stream.isCongested || waitingBytes <= outputHighBytes) return;
+
     stream.isCongested = true;
     this.#report({ kind: 'congested', connection, waitingBytes });
   }
@@ -90,11 +94,14 @@ export class TcpStreams implements ClientStreams {
   close(connection: ConnectionId): void {
     const socket = this.#streams.get(connection)?.socket;
     if (socket === undefined) return;
+
     socket.end();
     socket.removeAllListeners('data').resume();
+
     // A client that neither reads nor closes would keep its side open forever.
     const last = setTimeout(() => socket.destroy(), lingerMsMax);
     socket.setTimeout(lingerIdleMs, () => socket.destroy());
+
     // When all replies have left, a client that only keeps sending does not count as active.
     socket.once('finish', () => setTimeout(() => socket.destroy(), lingerSentMs).unref());
     socket.once('close', () => clearTimeout(last));
@@ -132,24 +139,29 @@ export class TcpStreams implements ClientStreams {
       socket.destroy();
       return;
     }
+
     const connection = ++this.#last;
     const readBackpressure = new ReadBackpressure(socket, clientInboundBytesMax);
     const stream: Stream = { socket, readBackpressure, isCongested: false };
     this.#streams.set(connection, stream);
     this.#report({ kind: 'opened', connection, remote: `${socket.remoteAddress}:${socket.remotePort}` });
+
     socket.on('data', (chunk: Buffer) => {
       readBackpressure.received(chunk.length);
       this.#report({ kind: 'data', connection, bytes: new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length) });
     });
+
     socket.on('drain', () => {
       if (!stream.isCongested) return;
       stream.isCongested = false;
       this.#report({ kind: 'drained', connection });
     });
+
     socket.on('end', () => this.#report({ kind: 'ended', connection }));
     socket.on('error', (error) =>
       this.#log.note('debug', 'listener', () => `connection ${connection}: ${error.message}`),
     );
+
     socket.on('close', () => {
       this.#streams.delete(connection);
       this.#report({ kind: 'closed', connection });

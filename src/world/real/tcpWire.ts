@@ -195,11 +195,13 @@ export class TcpWire implements Wire {
     const accept = (socket: TLSSocket): void => {
       socket.on('error', () => undefined);
       if (socket.getPeerCertificate()?.raw === undefined) return newcomer(socket);
+
       const objection = credential.objection(socket);
       if (objection !== undefined) {
         this.#object(`from ${socket.remoteAddress}`, objection);
         return refusePeer(socket, objection);
       }
+
       this.#accept(socket);
       welcomePeer(socket);
     };
@@ -215,11 +217,13 @@ export class TcpWire implements Wire {
       socket.destroy();
       return;
     }
+
     const protocol = protocolOf(bytes);
     if (protocol !== undefined) {
       socket.end(wrongPortReply(protocol), () => socket.destroy());
       return;
     }
+
     this.#refuse(socket, 'it does not use TLS, and this system does. Peers join it with the line of selfman invite');
   }
 
@@ -249,6 +253,7 @@ export class TcpWire implements Wire {
       if (from !== undefined) this.#outbound.get(from)?.heard(true);
       return from;
     });
+
     socket.on('error', (error) =>
       this.#log.note('debug', 'network', () => `a peer's connection broke: ${error.message}`),
     );
@@ -277,8 +282,10 @@ export class TcpWire implements Wire {
         `it speaks ${protocol}, but ${this.address} is for peers. Clients use the ${option} address of this peer`,
       );
     }
+
     this.#inbound.get(link)?.socket.destroy();
     if (this.#foreign.has(dialled)) return;
+
     this.#foreign.add(dialled);
     const advice = 'Use the --listen address of that peer for --join';
     this.#log.note('warn', 'network', () => `${dialled} speaks ${protocol} and is not an address for peers. ${advice}`);
@@ -289,6 +296,7 @@ export class TcpWire implements Wire {
     const link = ++this.#lastLink;
     const readBackpressure = new ReadBackpressure(socket, inboundBytesMax);
     this.#inbound.set(link, { socket, readBackpressure });
+
     const splitter = new FrameSplitter();
     let from: Address | undefined;
     let reportedMs = Number.NEGATIVE_INFINITY;
@@ -298,16 +306,20 @@ export class TcpWire implements Wire {
         this.#refuseForeign(link, chunk, dialled);
         return;
       }
+
       for (const bytes of frames) {
         from = identify(bytes);
         readBackpressure.received(bytes.length);
         this.#report({ kind: 'frame', link, sender: undefined, bytes, at: 0, end: bytes.length });
       }
+
       if (from === undefined || performance.now() - reportedMs < busyReportMs) return;
       if (splitter.largeBytes === 0 && !this.#outbound.get(from)?.isLate) return;
+
       reportedMs = performance.now();
       this.#report({ kind: 'busy', address: from, lateMs: splitter.largeBytes / handledBytesPerMs });
     });
+
     socket.on('close', () => this.#inbound.delete(link));
     // The handshake has paused it.
     socket.resume();

@@ -20,11 +20,13 @@ export class RealTimer implements Timer {
       this.#open.delete(cancel);
       notify.tellIf(undefined, () => isWanted);
     };
+
     const cancel = (): void => {
       isWanted = false;
       clearTimeout(handle);
       this.#open.delete(cancel);
     };
+
     this.#open.add(cancel);
     handle = setTimeout(wake, Math.min(delayMs < coarseDelayMs ? delayMs : delayMs + 1, platformDelayMaxMs));
     return { cancel };

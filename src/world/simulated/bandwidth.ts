@@ -31,6 +31,7 @@ export function fairShares(flows: readonly Flow[], bandwidthOf: (host: string) =
         growth = share;
       }
     }
+
     for (const index of open) shares[index]! += growth;
     if (full === undefined) return shares; // Their links are unlimited.
     for (const link of links) link.left = Math.max(0, link.left - growth * link.open.size);
@@ -39,6 +40,7 @@ export function fairShares(flows: readonly Flow[], bandwidthOf: (host: string) =
       for (const link of links) link.open.delete(index);
     }
   }
+
   return shares;
 }
 

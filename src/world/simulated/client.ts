@@ -30,6 +30,7 @@ export class SimulatedClient {
   constructor(universe: Universe, host: SimulatedHost, random: Random, ears: ClientEars) {
     this.#random = random;
     this.#ears = ears;
+
     const later = (run: () => void): void => void universe.after(clientLatencyMs, run);
     this.#toPeer = new Pipe(later, (item) => this.#arriveAtPeer(item));
     this.#toClient = new Pipe(later, (item) => this.#arriveAtClient(item));
@@ -44,11 +45,13 @@ export class SimulatedClient {
   /** Sends bytes. Before the connection is open, they wait for it. */
   send(bytes: Bytes): void {
     if (this.#isClosed) return;
+
     const own = copyBytes(bytes);
     if (own.length < 2 || !this.#random.chance(cutProbability)) {
       this.#toPeer.push(own);
       return;
     }
+
     const at = this.#random.between(1, own.length - 1);
     this.#toPeer.push(own.subarray(0, at));
     this.#toPeer.push(own.subarray(at));
@@ -106,6 +109,7 @@ export class SimulatedClient {
       this.#finish();
       return;
     }
+
     this.#number = this.#streams.open(this);
     this.#ears.opened?.();
     this.#toPeer.resume();

@@ -52,6 +52,7 @@ export class EventQueue {
       heap[at] = other;
       at = above;
     }
+
     heap[at] = scheduledEvent;
   }
 
@@ -76,6 +77,7 @@ export class EventQueue {
       heap[at] = other;
       at = below;
     }
+
     heap[at] = scheduledEvent;
   }
 }

@@ -102,6 +102,7 @@ export class SimulatedHost {
     this.clock.restart();
     this.#universe.network.begin(this);
     this.#note('start', () => `incarnation ${this.disk.incarnation}`);
+
     const running = this.#newRun();
     this.#running = running;
     this.#startPeer(running);
@@ -135,10 +136,12 @@ export class SimulatedHost {
    */
   stall(durationMs: number, options: { readonly isAsleep?: boolean } = {}): void {
     if (!this.isRunning) return;
+
     this.#note('stall', () => `${durationMs} ms${options.isAsleep ? ', asleep' : ''}`);
     this.#isStalled = true;
     this.#stalledUntilMs = Math.max(this.#stalledUntilMs, this.#universe.nowMs + durationMs);
     if (options.isAsleep) this.clock.setAsleep(true);
+
     this.#universe.after(durationMs, () => {
       if (this.#universe.nowMs >= this.#stalledUntilMs) this.wake();
     });
@@ -173,6 +176,7 @@ export class SimulatedHost {
   #end(topic: string, settle: (storage: SimulatedStorage) => void): void {
     const running = this.#running;
     if (running === undefined) return;
+
     this.#note(topic, () => `after ${running.system.eventsHandled} events`);
     this.#running = undefined;
     this.#heldTurns = [];
@@ -190,12 +194,14 @@ export class SimulatedHost {
     const storage = new SimulatedStorage(this.disk, { random: random.fork(), schedule, note });
     const streams = new SimulatedStreams();
     const timer = new SimulatedTimer(this.clock, schedule);
+
     const log = {
       note: (_level: string, topic: string, text: () => string): void => {
         note(topic, text);
         if (topic === failpointTopic && this.#running === running) this.#universe.reached(this, text());
       },
     };
+
     const wire = this.#makeWire(() => running);
     const platform: Platform = {
       identity: this.#makeIdentity(),
@@ -209,6 +215,7 @@ export class SimulatedHost {
       durability: durabilityOver(storage),
       meter: { read: () => ({ busyMs: this.#busyMs, cores: this.cores, ...this.disk.measured() }) },
     };
+
     const system = this.#makeSystem(() => running);
     const running: Running = { system, platform, storage, streams, protocols: {}, hear: undefined };
     return running;

@@ -38,6 +38,7 @@ export type Reach = 'direct' | 'punched' | 'foretold' | 'none';
 /** The result is the same for (a, b) and (b, a). Outsiders know a NAT's mapping only if it is endpoint-independent. */
 export function reachBetween(a: Access, b: Access): Reach {
   if (a === 'open' || b === 'open') return 'direct';
+
   const aIsKnown = a.mapping === 'endpoint';
   const bIsKnown = b.mapping === 'endpoint';
   if (aIsKnown && bIsKnown) return 'punched';

@@ -175,11 +175,13 @@ export class SimulatedNetwork {
       from.hearWire({ kind: 'down', address, reason: 'there is nobody at this address' });
       return;
     }
+
     const path = this.#path(from, to);
     if (path.isCut || this.#isShut(from, to) || this.#random.chance(this.#conditions.lossProbability)) {
       this.#drop(from, to, path, frame);
       return;
     }
+
     this.#deliverLater(from, to, path, frame);
     if (this.#random.chance(this.#conditions.duplicateProbability)) this.#deliverLater(from, to, path, frame);
   }
@@ -188,8 +190,10 @@ export class SimulatedNetwork {
     this.framesLost++;
     for (const message of this.#messages(from, 'lost', frame))
       this.#universe.note(from.name, 'lost', () => `> ${to.name}  ${message}`);
+
     const isShut = (): boolean => path.isCut || this.#isShut(from, to);
     if (!isShut() || path.isUp === false) return;
+
     this.#universe.after(linkTimeoutMs, () => {
       if (isShut() && path.isUp !== false) this.#lose(from, to, path, 'no answer');
     });
@@ -212,13 +216,16 @@ export class SimulatedNetwork {
       if (path.isUp !== false) this.#lose(from, to, path, 'connection refused');
       return;
     }
+
     if (!path.isUp) {
       path.isUp = true;
       from.hearWire({ kind: 'up', address: to.address });
     }
+
     this.#universe.trace.mixPart(frame);
     for (const message of this.#messages(to, 'hears', frame))
       this.#universe.note(to.name, 'hears', () => `${from.name} @ ${sentMs.toFixed(3)}  ${message}`);
+
     const { start, bytes, at, end } = frame;
     to.hearWire({ kind: 'frame', link: from.index, sender: start, bytes, at, end });
   };

@@ -47,8 +47,10 @@ export class Pipe {
       this.#held++;
       return;
     }
+
     const item = this.#items.shift();
     if (item === undefined) return;
+
     if (item !== 'end') this.#waitingBytes -= item.length;
     this.#deliver(item);
   }

@@ -140,11 +140,13 @@ export class SimulatedStorage implements Storage, ReportingDisk {
   endWithPower(): void {
     const kept = this.#host.random.below(this.#syncing.length + 1);
     this.#disk.keep(this.#syncing.slice(0, kept));
+
     const lost = this.#syncing.length - kept + this.#gathered.length;
     if (lost > 0) {
       this.#disk.tornWrites++;
       this.#host.note('disk', () => `${lost} records were not synced and are lost`);
     }
+
     this.#settle(this.#committing.slice(0, this.#host.random.below(2)));
   }
 
@@ -187,6 +189,7 @@ export class SimulatedStorage implements Storage, ReportingDisk {
     this.#isCommitDue = false;
     if (!this.#hasRoom()) return this.#commitSoon(diskRetryMs);
     if (this.#mustFail()) return;
+
     const commit = this.#committing.shift()!;
     this.#committed.push(commit);
     this.#report({ kind: 'committed', ticket: commit.ticket });

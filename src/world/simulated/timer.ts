@@ -25,6 +25,7 @@ export class SimulatedTimer implements Timer {
       if (earlyMs > 1e-6) this.#schedule(Math.max(wakeAgainMs, this.#clock.trueMs(earlyMs)), wake);
       else notify.tellIf(undefined, () => isWanted);
     };
+
     this.#schedule(this.#clock.trueMs(delayMs), wake);
     return {
       cancel: () => {

@@ -44,6 +44,7 @@ export class Transfers {
       queue.push(transfer);
       return;
     }
+
     this.#queues.set(pair, [transfer]);
     this.#pass();
     this.#share();
@@ -62,6 +63,7 @@ export class Transfers {
     this.#shares = heads.map((transfer, i) => ({ transfer, bytesPerMs: shares[i]! }));
     if (this.#next !== undefined) this.#next.run = undefined;
     this.#next = undefined;
+
     const waits = this.#shares.map(({ transfer, bytesPerMs }) => Math.max(0, transfer.leftBytes) / bytesPerMs);
     const waitMs = Math.min(...waits);
     if (Number.isFinite(waitMs)) this.#next = this.#clock.after(waitMs, () => this.#finish());
@@ -75,6 +77,7 @@ export class Transfers {
       done.push(queue.shift()!.done);
       if (queue.length === 0) this.#queues.delete(pair);
     }
+
     this.#share();
     for (const one of done) one();
   }

@@ -145,13 +145,16 @@ export class Universe {
   step(): boolean {
     const scheduledEvent = this.#eventQueue.take();
     if (scheduledEvent === undefined) return false;
+
     this.#nowMs = scheduledEvent.atMs;
     this.#happened++;
+
     const { run } = scheduledEvent;
     if (run !== undefined) {
       this.trace.mix(scheduledEvent.number ^ ((scheduledEvent.atMs * 1024) | 0));
       run(scheduledEvent.of);
     }
+
     return true;
   }
 

@@ -70,12 +70,14 @@ function draftOf(json: Readonly<Record<string, unknown>>, decode: Decode): objec
     const bytes = decode(json[field]);
     return bytes === undefined || bytes.length > streamNameBytesMax ? invalid : bytes.toString('latin1');
   };
+
   if ('fields' in json) {
     const fields = Array.isArray(json['fields']) ? json['fields'].map(decode) : [];
     const isValid =
       fields.length > 0 && fields.length % 2 === 0 && !fields.includes(undefined) && id('id') !== lowestId;
     return { kind: 'entry', id: id('id'), fields: isValid ? fields : invalid };
   }
+
   if (!('group' in json))
     return {
       kind: 'header',
@@ -83,6 +85,7 @@ function draftOf(json: Readonly<Record<string, unknown>>, decode: Decode): objec
       entriesAdded: count('entriesAdded'),
       maxDeletedId: id('maxDeletedId'),
     };
+
   const group = name('group');
   if (!('consumer' in json))
     return {
@@ -91,8 +94,10 @@ function draftOf(json: Readonly<Record<string, unknown>>, decode: Decode): objec
       lastId: id('lastId'),
       entriesRead: 'entriesRead' in json ? count('entriesRead') : undefined,
     };
+
   const consumer = name('consumer');
   if (!('id' in json)) return { kind: 'consumer', group, consumer };
+
   return {
     kind: 'pending',
     group,

@@ -40,11 +40,14 @@ function commandOf(key: Buffer, item: StreamItem): Words {
       'MAXDELETEDID',
       textOfId(item.maxDeletedId),
     ];
+
   const group = Buffer.from(item.group, 'latin1');
   if (item.kind === 'group')
     return ['XGROUP', 'CREATE', key, group, textOfId(item.lastId), 'ENTRIESREAD', String(item.entriesRead ?? -1)];
+
   const consumer = Buffer.from(item.consumer, 'latin1');
   if (item.kind === 'consumer') return ['XGROUP', 'CREATECONSUMER', key, group, consumer];
+
   const options = ['TIME', String(item.deliveredMs), 'RETRYCOUNT', String(item.deliveries), 'FORCE', 'JUSTID'];
   return ['XCLAIM', key, group, consumer, '0', textOfId(item.id), ...options];
 }

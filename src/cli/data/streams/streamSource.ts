@@ -16,9 +16,11 @@ export async function* streamPages(key: Buffer, ask: Ask): AsyncGenerator<Stream
   const range = (from: string): Words => ['XRANGE', key, from, textOfId(lastId), 'COUNT', String(streamPageEntries)];
   for await (const page of pagesOf(range, ask))
     yield page.map(([id, fields]) => ({ kind: 'entry', id: idIn(id), fields: itemsOf(fields).map(bytesOf) }));
+
   // Redis has these counters from version 7 on.
   const entriesAdded = numberIn(info.get('entries-added')) ?? numberIn(info.get('length')) ?? 0;
   yield [{ kind: 'header', lastId, entriesAdded, maxDeletedId: idIn(info.get('max-deleted-entry-id')) }];
+
   const nameOf = (fields: ReadonlyMap<string, RedisReply>): Buffer => bytesOf(fields.get('name'));
   for (const fields of groups) {
     const name = nameOf(fields);
@@ -31,6 +33,7 @@ export async function* streamPages(key: Buffer, ask: Ask): AsyncGenerator<Stream
         entriesRead: numberIn(fields.get('entries-read')),
       },
     ];
+
     const consumers = itemsOf(await ask(['XINFO', 'CONSUMERS', key, name])).map(fieldsOf);
     yield consumers.map((one) => ({ kind: 'consumer', group, consumer: nameOf(one).toString('latin1') }));
     for await (const page of pagesOf((from) => ['XPENDING', key, name, from, '+', String(scanElementsMax)], ask))

@@ -29,14 +29,17 @@ export function planBitfield(request: Request): Plan {
   const key = request.key(1);
   const operations = parseOperations(request);
   if (!Array.isArray(operations)) return operations;
+
   const isRead = operations.every(({ kind }) => kind === 'get');
   if (!isRead && request.word(0) === 'bitfield_ro') return fail('ERR BITFIELD_RO only supports the GET subcommand');
+
   return procedure(isRead ? 'read' : 'write', [key], (store, reply) => {
     const patch = new StringPatch(stringAt(store, key) ?? emptyBytes);
     const results = operations.map((operation, i) => {
       if (i % 256 === 255) store.checkTime();
       return apply(patch, operation);
     });
+
     patch.write(store, key);
     reply.array(results.length);
     for (const result of results) {
@@ -52,6 +55,7 @@ function parseOperations(request: Request): Operation[] | Failure {
     const kind = request.word(at);
     const next = at + (kind === 'overflow' ? 2 : kind === 'get' ? 3 : 4);
     if (next > request.count) return syntaxError;
+
     if (kind === 'overflow') {
       overflow = request.word(at + 1);
       if (!overflows.has(overflow)) return fail('ERR Invalid OVERFLOW type specified');
@@ -63,6 +67,7 @@ function parseOperations(request: Request): Operation[] | Failure {
       const { offset, width, isSigned } = field;
       operations.push({ offset, width, isSigned, kind, operand: BigInt(operand), overflow });
     } else return syntaxError;
+
     at = next;
   }
   return operations;
@@ -75,6 +80,7 @@ function fieldAt(request: Request, index: number): Field | Failure {
   const isUnsigned = type[0] === 0x75;
   const width = Number(parseInteger(type.subarray(1)) ?? 0);
   if (!(isSigned || isUnsigned) || width < 1 || width > (isSigned ? 64 : 63)) return invalidType;
+
   const offset = bitOffsetAt(request, index + 1, width);
   return offset === undefined ? invalidOffset : { offset, width, isSigned };
 }
@@ -87,8 +93,10 @@ function apply(patch: StringPatch, operation: Operation): bigint | undefined {
   const shift = BigInt((last + 1) * 8 - offset - width);
   let word = 0n;
   for (let at = first; at <= last; at++) word = (word << 8n) | BigInt(patch.get(at));
+
   const old = wrapped(word >> shift, operation);
   if (kind === 'get') return old;
+
   // Redis reads a negative value for an unsigned field as a very large one.
   const value = fitted(kind === 'incrby' ? old + operand : isSigned ? operand : BigInt.asUintN(64, operand), operation);
   // A failed operation makes the string longer too.

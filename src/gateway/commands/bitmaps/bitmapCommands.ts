@@ -36,6 +36,7 @@ function planSetBit(request: Request): Plan {
   const bit = numberAt(request, 3);
   if (offset === undefined) return invalidOffset;
   if (bit !== 0 && bit !== 1) return fail('ERR bit is not an integer or out of range');
+
   const at = offset >>> 3;
   const mask = 0x80 >>> (offset & 7);
   return procedure('write', [key], (store, reply) => {
@@ -52,9 +53,11 @@ function planSetBit(request: Request): Plan {
 function rangeAt(request: Request, index: number): BitRange | Failure {
   const given = request.count - index;
   if (given > 3) return syntaxError;
+
   const start = given > 0 ? numberAt(request, index) : 0;
   const end = given > 1 ? numberAt(request, index + 1) : -1;
   if (start === undefined || end === undefined) return notAnInteger;
+
   const unit = given > 2 ? request.word(index + 2) : 'byte';
   return unit === 'byte' || unit === 'bit' ? { start, end, unit: unit === 'bit' ? 1 : 8 } : syntaxError;
 }
@@ -78,10 +81,12 @@ function planFind(request: Request): Plan {
   const hasEnd = request.count > 4;
   if (bit === undefined) return notAnInteger;
   if (bit !== 0 && bit !== 1) return fail('ERR The bit argument must be 1 or 0.');
+
   return procedure('read', [key], (store, reply) => {
     const value = stringAt(store, key);
     if (value === undefined) return reply.integer(bit === 1 ? -1 : 0);
     if ('error' in range) return reply.error(range.error);
+
     const [from, to] = bitsIn(value, range);
     const found = findBit(value, bit, from, to);
     // Without an end, the string counts as followed by zeros.
@@ -119,6 +124,7 @@ function planCombine(request: Request): Plan {
   const combine = operators.get(name);
   if (combine === undefined) return syntaxError;
   if (name === 'not' && keys.length > 1) return fail('ERR BITOP NOT must be called with a single source key.');
+
   return procedure('write', [to, ...keys], (store, reply) => {
     let length = 0;
     for (const key of keys) length = Math.max(length, stringAt(store, key)?.length ?? 0);

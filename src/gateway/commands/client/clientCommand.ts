@@ -61,10 +61,12 @@ function planSetInfo(request: Request, client: Client): Plan {
   if (attribute !== 'lib-name' && attribute !== 'lib-ver') {
     return fail(`ERR Unrecognized option '${request.key(2).slice(0, 128)}'`);
   }
+
   const value = clientName(request, 3);
   if (value === undefined) {
     return fail(`ERR ${attribute} cannot contain spaces, newlines or special characters.`);
   }
+
   return replyWith((reply) => {
     if (attribute === 'lib-name') client.libraryName = value;
     else client.libraryVersion = value;

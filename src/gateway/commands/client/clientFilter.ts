@@ -21,12 +21,15 @@ const types: ReadonlyMap<string, ClientFilter> = new Map<string, ClientFilter>([
 /** LIST, LIST TYPE type, or LIST ID id ... */
 export function planList(request: Request, _client: Client, commandContext: CommandContext): Plan {
   if (request.count === 2) return listOf(all, commandContext);
+
   const option = request.word(2);
   if (option === 'type' && request.count === 4) {
     const clientFilter = typeAt(request, 3);
     return typeof clientFilter === 'function' ? listOf(clientFilter, commandContext) : clientFilter;
   }
+
   if (option !== 'id' || request.count === 3) return syntaxError;
+
   const ids = new Set<number | undefined>();
   for (let i = 3; i < request.count; i++) ids.add(numberAt(request, i));
   return ids.has(undefined) ? fail('ERR Invalid client ID') : listOf(({ id }) => ids.has(id), commandContext);
@@ -65,6 +68,7 @@ export function planKill(request: Request, client: Client, commandContext: Comma
 /** If a filter is given twice, the last one counts. */
 function choicesOf(request: Request, client: Client, context: CommandContext): ClientFilter[] | Failure {
   if (request.count % 2 !== 0) return syntaxError;
+
   const others: ClientFilter = (one) => one !== client;
   const clientFilters = new Map([['skipme', others]]);
   for (let i = 2; i < request.count; i += 2) {
@@ -74,6 +78,7 @@ function choicesOf(request: Request, client: Client, context: CommandContext): C
     if (typeof clientFilter !== 'function') return clientFilter;
     clientFilters.set(name, clientFilter);
   }
+
   return [...clientFilters.values()];
 }
 
@@ -91,7 +96,9 @@ function choiceAt(request: Request, index: number, name: string, { users }: Comm
     const exists = user === defaultUser || users?.rightsOf(user) !== undefined;
     return exists ? (one) => one.user === user : fail(`ERR No such user '${user.slice(0, 128)}'`);
   }
+
   if (name !== 'id') return syntaxError;
+
   const id = numberAt(request, index);
   return id === undefined || id < 1 ? fail('ERR client-id should be greater than 0') : (one) => one.id === id;
 }
@@ -113,7 +120,9 @@ export function planUnblock(request: Request, _client: Client, commandContext: C
   if (reason !== 'timeout' && reason !== 'error') {
     return fail('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
   }
+
   if (id === undefined) return notAnInteger;
+
   const error = reason === 'error' ? 'UNBLOCKED client unblocked via CLIENT UNBLOCK' : undefined;
   return replyWith((reply) => reply.integer(commandContext.blockedClients.release(id, error) ? 1 : 0));
 }

@@ -35,12 +35,16 @@ export function planRandom(
   const { read } = plansOf(of);
   return (request, client, { world }) => {
     if (pairs === undefined && request.count > 3) return syntaxError;
+
     const seed = (client.random ?? world.entropy).u32();
     if (request.count === 2) return read(request, { kind: 'random', count: 1, repeats: false, seed }, renderName);
+
     const given = numberAt(request, 2);
     if (given === undefined) return notAnInteger;
+
     const hasValues = pairs !== undefined && request.count === 4 && request.word(3) === pairs.option;
     if (request.count > 3 && !hasValues) return syntaxError;
+
     const count = Math.min(Math.abs(given), Number.MAX_SAFE_INTEGER);
     const isTooMany = (given < 0 && count > randomCountMax) || (hasValues && Math.abs(given) > randomPairsMax);
     if (isTooMany) return fail('ERR value is out of range');

@@ -14,23 +14,27 @@ const placesMax = 2 ** 32;
 export function planScanOf(request: Request, of: 'set' | 'hash' | 'sortedSet'): Plan {
   const options = parseScanOptions(request, 2, false);
   if ('kind' in options) return options;
+
   const { cursor } = options;
   const from = Math.min(cursor, placesMax - 1);
   const key = request.key(1);
   let rowsMax = Math.min(Math.max(options.count, smallMax), scanRowsMax);
   const page = (): Command => ({ kind: 'collectionRead', key, of, at: { kind: 'page', from, rowsMax } });
+
   // COUNT is only a hint. If that many elements are too large for one answer, the reply has fewer.
   const next = (answer: Answer): Command | undefined => {
     if (answer.kind !== 'error' || answer.problem !== 'tooLarge' || rowsMax === 1) return undefined;
     rowsMax = Math.ceil(rowsMax / 2);
     return page();
   };
+
   const renderReply = rendererOf('elements', (reply, answer) => {
     const isPast = cursor >= placesMax;
     const found = answer.elements.filter(({ name }) => !isPast && (options.glob?.matches(name) ?? true));
     reply.array(2);
     reply.bulkKey(String(isPast ? 0 : (answer.next ?? 0)));
     reply.array(of === 'set' ? found.length : 2 * found.length);
+
     for (const { name, value } of found) {
       reply.bulkKey(name);
       if (of === 'hash') reply.bulk(value);
@@ -38,5 +42,6 @@ export function planScanOf(request: Request, of: 'set' | 'hash' | 'sortedSet'): 
       if (of === 'sortedSet') reply.bulkKey(textOfMember(value));
     }
   });
+
   return { kind: 'ask', command: page(), renderReply, next };
 }

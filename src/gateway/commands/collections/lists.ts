@@ -101,9 +101,11 @@ function planPush(request: Request, atEnd: boolean, whenPresent: boolean): Plan 
 function planPop(request: Request, atEnd: boolean): Plan {
   if (request.count > 3) return wrongArity(request.word(0));
   if (request.count === 2) return edit(request, { kind: 'pop', count: 1, atEnd }, renderOne);
+
   const count = popCountOf(request);
   if (typeof count !== 'number') return count;
   if (count > 0) return edit(request, { kind: 'pop', count, atEnd }, renderTaken);
+
   return read(request, { kind: 'size' }, (reply, answer) => {
     if (answer.kind === 'integer' && answer.value !== 0) reply.array(0);
     else if (answer.kind === 'integer') reply.nilArray();

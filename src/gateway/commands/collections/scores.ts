@@ -32,6 +32,7 @@ export function textOfScore(score: number): string {
   if (score === Infinity) return 'inf';
   if (score === -Infinity) return '-inf';
   if (Number.isInteger(score) && Math.abs(score) < wholeMax) return String(BigInt(score));
+
   const [mantissa = '', power = ''] = Math.abs(score).toExponential().split('e');
   const digits = mantissa.replace('.', '');
   const sign = score < 0 ? '-' : '';
@@ -60,6 +61,7 @@ function spelled(digits: string, power: number): string {
     const rest = power < 0 ? '0'.repeat(-power - 1) + digits : digits.slice(power + 1);
     return `${whole}.${rest}`;
   }
+
   const fraction = digits.length > 1 ? `.${digits.slice(1)}` : '';
   return `${digits[0]}${fraction}e${power < 0 ? '-' : '+'}${Math.abs(power)}`;
 }

@@ -72,10 +72,12 @@ function wantedOf(request: Request, first: number, how: Combination, mayHaveScor
   if (count === undefined) return notAnInteger;
   if (count < 1) return fail(`ERR at least 1 input key is needed for '${request.word(0)}' command`);
   if (count > request.count - first - 1) return syntaxError;
+
   const keys = request.keys(first + 1).slice(0, count);
   let weights = keys.map(() => 1);
   let aggregate: Aggregate = 'sum';
   let withScores = false;
+
   for (let i = first + 1 + count; i < request.count; i++) {
     const option = request.word(i);
     const takesMore = how !== 'difference';
@@ -91,6 +93,7 @@ function wantedOf(request: Request, first: number, how: Combination, mayHaveScor
     } else if (option === 'withscores' && mayHaveScores) withScores = true;
     else return syntaxError;
   }
+
   return { keys, how, withScores, weights, aggregate };
 }
 
@@ -106,9 +109,11 @@ function planCard(request: Request): Plan {
   if (count === undefined) return notAnInteger;
   if (count < 1) return fail("ERR at least 1 input key is needed for 'zintercard' command");
   if (count > request.count - 2) return syntaxError;
+
   const keys = request.keys(2).slice(0, count);
   const render = limitedCountAt(request, 2 + count);
   if ('kind' in render) return render;
+
   const weights = keys.map(() => 1);
   return ask({ kind: 'combineScores', keys, weights, how: 'intersection', aggregate: 'sum' }, render);
 }

@@ -115,13 +115,16 @@ function wantedOf(
 ): { readonly selection: Selection; readonly withScores: boolean } | Failure {
   const options = optionsOf(request, first + 2, fixed, mayHaveScores);
   if ('kind' in options) return options;
+
   const { by = 'places', isDown = false, withScores, limit } = options;
   if (limit !== undefined && by === 'places') {
     return fail('ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX');
   }
+
   if (withScores && by === 'names') {
     return fail('ERR syntax error, WITHSCORES not supported in combination with BYLEX');
   }
+
   const span = spanAt(request, first, by, isDown);
   if (isFailure(span)) return span;
   return { selection: { span, isDown, ...pageOf(limit) }, withScores };
@@ -176,7 +179,9 @@ function spanAt(request: Request, first: number, by: By, isDown: boolean): Span 
     const to = numberAt(request, first + 1);
     return from === undefined || to === undefined ? notAnInteger : { kind: 'places', first: from, last: to };
   }
+
   if (by === 'names') return namesAt(request, low, high);
+
   const from = boundAt(request, low);
   const to = boundAt(request, high);
   if (from === undefined || to === undefined) return notARange;
@@ -188,6 +193,7 @@ function namesAt(request: Request, low: number, high: number): Span | Failure {
   const to = nameAt(request, high);
   if (from === undefined || to === undefined) return notAnItem;
   if (from === 'highest' || to === 'lowest') return nothing;
+
   const lowest = from === 'lowest' ? undefined : from;
   const highest = to === 'highest' ? undefined : to;
   return {

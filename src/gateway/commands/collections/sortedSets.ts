@@ -71,21 +71,26 @@ function planAdd(request: Request): Plan {
   const given = new Set<string>();
   let at = 2;
   while (at < request.count && addOptions.has(request.word(at))) given.add(request.word(at++));
+
   const isEven = at < request.count && (request.count - at) % 2 === 0;
   if (!isEven) return syntaxError;
+
   const increments = given.has('incr');
   const isAbsent = given.has('nx');
   if (isAbsent && given.has('xx')) return fail('ERR XX and NX options at the same time are not compatible');
   if ([isAbsent, given.has('gt'), given.has('lt')].filter(Boolean).length > 1) {
     return fail('ERR GT, LT, and/or NX options at the same time are not compatible');
   }
+
   if (increments && request.count - at > 2) return fail('ERR INCR option supports a single increment-element pair');
+
   const members: Scoring['members'][number][] = [];
   for (; at < request.count; at += 2) {
     const score = scoreAt(request, at);
     if (score === undefined) return notAFloat;
     members.push({ name: request.key(at + 1), score });
   }
+
   return edit(request, {
     kind: 'score',
     members,

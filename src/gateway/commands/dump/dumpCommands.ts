@@ -54,8 +54,10 @@ function optionsOf(request: Request): Options | Failure {
     const word = request.word(i);
     given.add(word);
     if (word === 'replace' || word === 'absttl') continue;
+
     const isKnown = (word === 'idletime' && !given.has('freq')) || (word === 'freq' && !given.has('idletime'));
     if (!isKnown || ++i === request.count) return syntaxError;
+
     const value = numberAt(request, i);
     if (value === undefined) return notAnInteger;
     if (word === 'idletime' && value < 0) return fail('ERR Invalid IDLETIME value, must be >= 0');
@@ -71,8 +73,10 @@ function restore(given: Restore, store: ProcedureStore, reply: ReplyWriter): voi
   if (old?.kind === 'type' && old.type !== undefined) return reply.error('BUSYKEY Target key name already exists.');
   if (typeof ttlMs !== 'number') return reply.error(notAnInteger.error);
   if (ttlMs < 0) return reply.error('ERR Invalid TTL value, must be >= 0');
+
   const value = valueOfPayload(payload);
   if (!value.ok) return reply.error(value.error);
+
   const expiresAtMs = ttlMs === 0 ? undefined : ttlMs + (isAbsolute ? 0 : store.nowMs);
   const isExpired = expiresAtMs !== undefined && expiresAtMs <= store.nowMs;
   const answer = store.execute(isExpired ? { kind: 'delete', keys: [key] } : writeOf(key, value.value, expiresAtMs));

@@ -44,6 +44,7 @@ export function readIntset(outer: RdbReader): Packed[] {
   const count = reader.unsigned(4);
   check(size === 2 || size === 4 || size === 8);
   outer.budget.spend(count, 0);
+
   const items = Array.from({ length: count }, () => reader.signed(size));
   check(reader.isAtEnd);
   return items;
@@ -55,12 +56,14 @@ function readItems(outer: RdbReader, skipped: number, read: (reader: RdbReader, 
   const reader = new RdbReader(bytes, outer.budget);
   check(reader.unsigned(4) === bytes.length);
   reader.take(skipped);
+
   const count = reader.unsigned(2);
   const items: Packed[] = [];
   for (let first = reader.byte(); first !== endMark; first = reader.byte()) {
     outer.budget.spend(1, 0);
     items.push(read(reader, first));
   }
+
   check(reader.isAtEnd && (count === unknownCount || count === items.length));
   return items;
 }
@@ -89,6 +92,7 @@ export function listpackOf(items: readonly Packed[]): Bytes {
     const groups = size < 0x80 ? 1 : size < 0x3fff ? 2 : size < 0x1f_ffff ? 3 : 4;
     for (let i = groups - 1; i >= 0; i--) writer.u8(((size >> (7 * i)) & 0x7f) | (i === groups - 1 ? 0 : 0x80));
   }
+
   writer.u8(endMark);
   const bytes = writer.take();
   const header = new DataView(bytes.buffer, bytes.byteOffset);

@@ -49,6 +49,7 @@ export function valueOfPayload(payload: Bytes): Result<Value, string> {
   const version = end < 0 ? Infinity : footer.unsigned(2);
   if (version > valkeyVersions.last || footer.signed(8) !== crc64(payload.subarray(0, end + 2)))
     return failure('ERR DUMP payload version or checksum are wrong');
+
   try {
     const reader = new RdbReader(payload.subarray(0, end));
     const type = reader.byte();

@@ -19,6 +19,7 @@ export function payloadOf(value: Value, onProgress: () => void): Bytes {
   if (value.of === 'plain') writeString(writer, value.value);
   else if (value.of === 'stream') writeStream(writer, streamOfRows(value.rows), onProgress);
   else writeElements(writer, value.of, value.rows);
+
   onProgress();
   writer.u16(value.of === 'stream' ? versions.stream : versions.usual);
   writer.i64(crc64(writer.peek()));

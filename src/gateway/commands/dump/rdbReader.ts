@@ -91,6 +91,7 @@ export class RdbReader {
     if (first < 0x40) return first;
     if (first < 0x80) return ((first & 0x3f) << 8) | this.byte();
     if (first === 0x80) return this.bigEndian32();
+
     check(first === 0x81);
     const value = Number(this.wide(first));
     check(Number.isSafeInteger(value));
@@ -109,6 +110,7 @@ export class RdbReader {
     const first = this.byte();
     this.budget.spend(1, 0);
     if (first >= 0xc0 && first <= 0xc2) return bytesOfKey(String(this.signed(1 << (first - 0xc0))));
+
     const stored = this.length(first === 0xc3 ? this.byte() : first);
     const length = first === 0xc3 ? this.length() : stored;
     const bytes = this.take(stored);
@@ -128,12 +130,15 @@ function expandLzf(input: Bytes, length: number): Bytes {
       for (let i = 0; i <= control; i++) output[end++] = input[at++]!;
       continue;
     }
+
     const count = 2 + (control >> 5) + (control >= 0xe0 ? (input[at++] ?? 0) : 0);
     check(at < input.length);
+
     let from = end - 1 - (((control & 0x1f) << 8) | input[at++]!);
     check(from >= 0 && end + count <= length);
     for (let i = 0; i < count; i++) output[end++] = output[from++]!;
   }
+
   check(end === length);
   return output;
 }

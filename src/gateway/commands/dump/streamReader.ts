@@ -25,10 +25,12 @@ export const sameFields = 2;
 export function readStream(reader: RdbReader, revision: number): StreamValue {
   const entries = reader.repeat(() => readNode(reader)).flat();
   check(reader.length() === entries.length && entries.every(({ id }, i) => id > (entries[i - 1]?.id ?? lowestId)));
+
   const lastId = readId(reader);
   const [, maxDeletedId, entriesAdded] =
     revision >= 2 ? [readId(reader), readId(reader), readCounter(reader)] : [lowestId, lowestId, entries.length];
   check(lastId >= (entries.at(-1)?.id ?? lowestId) && lastId >= maxDeletedId && entriesAdded >= entries.length);
+
   const groups = distinct(reader.repeat(() => [readName(reader), readGroup(reader, revision)]));
   return { entries, lastId, maxDeletedId, entriesAdded, groups };
 }
@@ -37,26 +39,31 @@ export function readStream(reader: RdbReader, revision: number): StreamValue {
 function readNode(reader: RdbReader): Entry[] {
   const base = keyOfBytes(reader.string());
   check(base.length === lowestId.length);
+
   const ms = msOfId(base);
   const sequence = sequenceOfId(base);
   const items = new Items(readListpack(reader));
   const liveCount = items.count();
+
   // The number of deleted entries.
   items.count();
   const names = items.strings(items.count());
   const nameBytes = names.reduce((sum, name) => sum + name.length, 0);
   check(items.count() === 0);
+
   const entries: Entry[] = [];
   while (!items.isAtEnd) {
     const flags = items.count();
     const id = idOf(BigInt.asUintN(64, ms + items.integer()), BigInt.asUintN(64, sequence + items.integer()));
     if (flags & sameFields) reader.budget.spend(0, nameBytes);
+
     const fields =
       flags & sameFields ? names.flatMap((name) => [name, ...items.strings(1)]) : items.strings(2 * items.count());
     items.count();
     check(fields.length > 0);
     if (!(flags & deleted)) entries.push({ id, fields });
   }
+
   check(entries.length === liveCount);
   return entries;
 }
@@ -65,16 +72,19 @@ function readGroup(reader: RdbReader, revision: number): Group {
   const lastId = readId(reader);
   const read = revision >= 2 ? reader.wide() : idPartMax;
   check(read === idPartMax || read <= restoredNumberMax);
+
   const unowned = distinct(
     reader.repeat(() => [readRawId(reader), { deliveredMs: readTime(reader) ?? 0, deliveries: readCounter(reader) }]),
   );
   const pending = new Map<StreamId, PendingRecord>();
+
   const assign = (consumer: Key): void => {
     const id = readRawId(reader);
     const delivery = unowned.get(id);
     check(delivery !== undefined && unowned.delete(id));
     pending.set(id, { consumer, ...delivery });
   };
+
   const consumers = distinct(
     reader.repeat(() => {
       const name = readName(reader);
@@ -84,6 +94,7 @@ function readGroup(reader: RdbReader, revision: number): Group {
       return [name, { seenMs, activeMs }];
     }),
   );
+
   // Here each pending entry has a consumer. Redis shows these with an empty name too.
   if (revision >= 5 && reader.repeat(() => assign('')).length > 0 && !consumers.has(''))
     consumers.set('', { seenMs: 0, activeMs: undefined });

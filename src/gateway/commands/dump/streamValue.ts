@@ -48,10 +48,12 @@ export function streamOfRows(rows: readonly Element[]): StreamValue {
     if (prefix === prefixes.group)
       groups.set(rest, { ...streamRecordOf(groupRecord, value), consumers: new Map(), pending: new Map() });
     if (prefix !== prefixes.consumer && prefix !== prefixes.pending) continue;
+
     const [group, last] = splitDelimited(rest);
     if (prefix === prefixes.consumer) groups.get(group)!.consumers.set(last, streamRecordOf(consumerRecord, value));
     else groups.get(group)!.pending.set(last, streamRecordOf(pendingRecord, value));
   }
+
   const header = streamRecordOf(streamHeader, rows.find(({ name }) => name === prefixes.header)!.value);
   return { ...header, entries, groups };
 }
@@ -72,14 +74,17 @@ function rowsOfGroup(name: Key, group: Group): Element[] {
   const owned = idsByConsumer(group);
   const record = { ...group, pendingCount: group.pending.size, consumerCount: group.consumers.size };
   const rows = [{ name: prefixes.group + name, value: encode(groupRecord, record) }];
+
   for (const [consumer, times] of group.consumers) {
     const value = encode(consumerRecord, { ...times, pendingCount: owned.get(consumer)!.length });
     rows.push({ name: prefixes.consumer + scope + consumer, value });
   }
+
   for (const [id, pending] of group.pending) {
     rows.push({ name: prefixes.pending + scope + id, value: encode(pendingRecord, pending) });
     rows.push({ name: prefixes.owned + scope + delimited(pending.consumer) + id, value: emptyBytes });
   }
+
   return rows;
 }
 

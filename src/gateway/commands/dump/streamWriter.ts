@@ -15,10 +15,12 @@ export function writeStream(writer: Writer, stream: StreamValue, onProgress: () 
     writeString(writer, bytesOfKey(entries[at]!.id));
     writeString(writer, listpackOf(itemsOfNode(entries.slice(at, at + streamBlockEntries))));
   }
+
   writeLength(writer, entries.length);
   for (const id of [lastId, entries[0]?.id ?? lowestId, maxDeletedId]) writeId(writer, id);
   writeLength(writer, entriesAdded);
   writeLength(writer, groups.size);
+
   for (const [name, group] of groups) {
     writeString(writer, bytesOfKey(name));
     writeGroup(writer, group);
@@ -30,12 +32,14 @@ function itemsOfNode(entries: readonly Entry[]): Packed[] {
   const ms = msOfId(base.id);
   const sequence = sequenceOfId(base.id);
   const names = base.fields.filter((_, i) => i % 2 === 0);
+
   const bodies = entries.flatMap(({ id, fields }) => {
     const isSame = fields.length === base.fields.length && names.every((name, i) => bytesEqual(name, fields[2 * i]!));
     const content = isSame ? fields.filter((_, i) => i % 2 === 1) : [fields.length / 2, ...fields];
     const items = [isSame ? sameFields : 0, msOfId(id) - ms, sequenceOfId(id) - sequence, ...content];
     return [...items, items.length];
   });
+
   return [entries.length, 0, names.length, ...names, 0, ...bodies];
 }
 
@@ -48,6 +52,7 @@ function writeGroup(writer: Writer, group: Group): void {
     writer.i64(BigInt(Math.floor(deliveredMs)));
     writeLength(writer, deliveries);
   }
+
   writeLength(writer, group.consumers.size);
   for (const [name, ids] of idsByConsumer(group)) {
     writeString(writer, bytesOfKey(name));

@@ -30,6 +30,7 @@ export function planLcs(request: Request): Plan {
     const length = matches.reduce((sum, match) => sum + match.length, 0);
     if (options.flags.has('len')) return reply.integer(length);
     if (options.flags.has('idx')) return sayMatches(reply, matches, length, options);
+
     const parts = matches.reverse().map((match) => [...first.subarray(match.inFirst, match.inFirst + match.length)]);
     reply.bulk(Uint8Array.from(parts.flat()));
   });
@@ -70,6 +71,7 @@ function matchesOf(store: ProcedureStore, first: Bytes, second: Bytes): Match[] 
     } else if (lengths[(i - 1) * width + j]! > lengths[i * width + j - 1]!) i--;
     else j--;
   }
+
   return matches;
 }
 
@@ -78,6 +80,7 @@ function lengthTable(store: ProcedureStore, first: Bytes, second: Bytes): Uint16
   const width = second.length + 1;
   if ((first.length + 1) * width > lcsPairsMax)
     throw new Refusal('ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len');
+
   const lengths = new Uint16Array((first.length + 1) * width);
   for (let i = 0; i < first.length; i++) {
     if (i % 256 === 0) store.checkTime();
@@ -86,6 +89,7 @@ function lengthTable(store: ProcedureStore, first: Bytes, second: Bytes): Uint16
         first[i] === second[j] ? lengths[diagonal]! + 1 : Math.max(lengths[diagonal + 1]!, lengths[diagonal + width]!);
     }
   }
+
   return lengths;
 }
 
@@ -95,6 +99,7 @@ function sayMatches(reply: ReplyWriter, matches: readonly Match[], total: number
   reply.map(2);
   reply.bulkKey('matches');
   reply.array(shown.length);
+
   for (const { inFirst, inSecond, length } of shown) {
     reply.array(hasLengths ? 3 : 2);
     for (const start of [inFirst, inSecond]) {
@@ -104,6 +109,7 @@ function sayMatches(reply: ReplyWriter, matches: readonly Match[], total: number
     }
     if (hasLengths) reply.integer(length);
   }
+
   reply.bulkKey('len');
   reply.integer(total);
 }

@@ -22,12 +22,14 @@ export function planRandomKey(_request: Request, client: Client, { users, world 
   const prefixes = random.shuffle([...new Set(patterns.map((pattern) => Glob.of(pattern)?.prefix ?? ''))]);
   const say = (reply: ReplyWriter, keys: readonly Key[]): void =>
     keys.length === 0 ? reply.nil() : reply.bulkKey(random.pick(keys));
+
   // EXEC has one command for it, and a script over several cells runs again after each new read.
   if (client.transaction !== undefined || client.isScript || prefixes.length === 0) {
     const command = keysOf(prefixRange(prefixes.length === 1 ? prefixes[0]! : ''), rangeRowsMax);
     const renderReply = rendererOf('rows', (reply, page) => say(reply, keysIn(page).filter(mayUse)));
     return { kind: 'ask', command, renderReply, isFiltered: true };
   }
+
   let found: Key[] = [];
   function* search(): Questions {
     for (const prefix of prefixes) {
@@ -37,6 +39,7 @@ export function planRandomKey(_request: Request, client: Client, { users, world 
       if (found.length > 0) return;
     }
   }
+
   const plan = askAll(
     search(),
     rendererOf('rows', (reply) => say(reply, found)),
@@ -61,14 +64,17 @@ function* sampleOf(whole: Range, random: Random): Reads<Key[]> {
     let shared = 0;
     while (shared < first.length && first[shared] === last[shared]) shared++;
     if (shared >= last.length) break;
+
     // -1 stands for the key that ends there.
     const low = shared < first.length ? first.charCodeAt(shared) : -1;
     const high = last.charCodeAt(shared);
     const byte = low + random.below(Math.max(1, high - low + 1));
     if (byte < 0) return [first];
+
     const from = first.slice(0, shared) + String.fromCharCode(byte);
     const page = keysIn(yield keysOf({ from, to: range.to }, randomKeyPageRows));
     if (page.length === 0) break;
+
     const prefix = page[0]!.slice(0, shared + 1);
     range = prefixRange(prefix);
     keys = page.filter((key) => key.startsWith(prefix));

@@ -23,6 +23,7 @@ export function planSort(request: Request): Plan {
   const key = request.key(1);
   const options = parseSortOptions(request);
   if ('error' in options) return options;
+
   const { to } = options;
   if (to === undefined) {
     return procedure('read', [key], (store, reply) => {
@@ -34,6 +35,7 @@ export function planSort(request: Request): Plan {
       }
     });
   }
+
   return procedure('write', [key, to], (store, reply) => {
     const values = resultOf(store, key, options).map((value) => bytesOfKey(value ?? ''));
     executeOrRefuse(store, { kind: 'delete', keys: [to] });
@@ -57,8 +59,10 @@ function select(store: ProcedureStore, key: Key, options: SortOptions): Key[] {
   const of = found.kind === 'type' ? found.type : undefined;
   if (of === undefined) return [];
   if (of !== 'list' && of !== 'set' && of !== 'sortedSet') throw new Refusal(wrongTypeText);
+
   const { isSorted, skip, count } = options;
   if (!isSorted && of !== 'set') return inOwnOrder(store, key, of, options);
+
   const elements = read(store, key, of, of === 'list' ? { kind: 'slice', first: 0, last: -1 } : { kind: 'elements' });
   // A set has no order of its own. Redis sorts it by name where the order matters: for STORE and in scripts.
   const rows = isSorted
@@ -66,10 +70,12 @@ function select(store: ProcedureStore, key: Key, options: SortOptions): Key[] {
     : elements.map((element) => ({ element, score: 0, text: element }));
   const sign = options.isDown ? -1 : 1;
   let comparisons = 0;
+
   rows.sort((a, b) => {
     if (++comparisons % 8192 === 0) store.checkTime();
     return sign * compareRows(a, b);
   });
+
   return rows.slice(skip, skip + count).map(({ element }) => element);
 }
 
@@ -85,6 +91,7 @@ function inOwnOrder(store: ProcedureStore, key: Key, of: Sortable, { isDown, ski
   const length = size.kind === 'integer' ? Number(size.value) : 0;
   const end = Math.min(length, skip + count);
   if (skip >= end) return [];
+
   const [first, last] = isDown ? [length - end, length - 1 - skip] : [skip, end - 1];
   const selection = { span: { kind: 'places', first, last }, isDown: false, skip: 0, countMax: undefined } as const;
   const elements = read(

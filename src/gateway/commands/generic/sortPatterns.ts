@@ -23,11 +23,13 @@ export class SortPatterns {
   valuesOf(pattern: Key, elements: readonly Key[]): (Key | undefined)[] {
     const star = pattern.indexOf('*');
     if (star < 0) return elements.map((element) => this.#counted(pattern === '#' ? element : undefined));
+
     const arrow = pattern.indexOf('->', star);
     const field = arrow < 0 ? '' : pattern.slice(arrow + 2);
     const before = pattern.slice(0, star);
     const after = pattern.slice(star + 1, field === '' ? undefined : arrow);
     const values: (Key | undefined)[] = [];
+
     for (let at = 0; at < elements.length; at += sortedBatchKeys) {
       const keys = elements.slice(at, at + sortedBatchKeys).map((element) => before + element + after);
       const answers = this.#read(keys.filter(isUserKey), field);
@@ -37,6 +39,7 @@ export class SortPatterns {
         values.push(this.#counted(found?.kind === 'value' ? keyOfBytes(found.value) : undefined));
       }
     }
+
     return values;
   }
 

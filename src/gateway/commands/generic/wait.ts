@@ -20,11 +20,13 @@ export function planWaitForDisks(request: Request, client: Client, context: Comm
   if (local === undefined) return notAnInteger;
   if (local !== 0 && local !== 1) return fail('ERR value is out of range, value must between 0 and 1');
   if (replicas === undefined || replicas < 0) return fail('ERR value is out of range, must be positive');
+
   const say = (reply: ReplyWriter, copies: number): void => {
     reply.array(2);
     reply.integer(Math.min(1, copies));
     reply.integer(Math.max(0, copies - 1));
   };
+
   return refuseTimeout(request, 3) ?? planCopies(client, context, say);
 }
 

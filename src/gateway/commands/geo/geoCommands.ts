@@ -38,12 +38,14 @@ function planAdd(request: Request): Plan {
   while (at < request.count && ['nx', 'xx', 'ch'].includes(request.word(at))) given.add(request.word(at++));
   if (at === request.count || (request.count - at) % 3 !== 0 || (given.has('nx') && given.has('xx')))
     return syntaxError;
+
   const members: { name: Key; score: number }[] = [];
   for (; at < request.count; at += 3) {
     const point = pointAt(request, at);
     if ('error' in point) return point;
     members.push({ name: request.key(at + 2), score: scoreOfPoint(point) });
   }
+
   const when = given.has('nx') ? 'absent' : given.has('xx') ? 'present' : 'always';
   return edit(request, { ...plainly, members, when, countsChanged: given.has('ch') });
 }

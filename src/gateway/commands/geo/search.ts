@@ -27,9 +27,11 @@ type Read = (at: CollectionQuery) => SimpleAnswer;
 export function planSearch(request: Request): Plan {
   const search = parseSearch(request);
   if ('error' in search) return search;
+
   const { key, to } = search;
   if (to === undefined)
     return procedure('read', [key], (store, reply) => sayMatches(reply, find(store, search), search));
+
   return procedure('write', [key, to], (store, reply) => {
     const members = find(store, search).map(({ name, score, distance }) => ({
       name,
@@ -47,6 +49,7 @@ function find(store: ProcedureStore, search: Search): Match[] {
   const read: Read = (at) => executeOrRefuse(store, { kind: 'collectionRead', key, of: 'sortedSet', at });
   const size = read({ kind: 'size' });
   if (size.kind !== 'integer' || size.value === 0) return [];
+
   const matches = collect(read, search, Number(size.value), flags.has('any') ? count : Infinity);
   const order = search.order ?? (count < Infinity && !flags.has('any') ? 'asc' : undefined);
   if (order !== undefined)
@@ -59,6 +62,7 @@ function collect(read: Read, search: Search, size: number, countMax: number): Ma
   const center = centerOf(read, search);
   const { shape, unitMeters } = search.area;
   const matches: Match[] = [];
+
   // Smaller tiles cost more reads, and save members.
   const times = size > geoPageRowsMax ? 2 : 0;
   for (const tile of coveringTiles(shape, center).flatMap((one) => partsInReach(shape, center, one, times))) {
@@ -68,6 +72,7 @@ function collect(read: Read, search: Search, size: number, countMax: number): Ma
         return matches;
     }
   }
+
   return matches;
 }
 
@@ -86,12 +91,14 @@ function* membersIn(read: Read, tile: Tile): Generator<Member> {
     const span = { kind: 'scores', from, withoutFrom: false, to, withoutTo: true } as const;
     const page = read({ kind: 'selected', selection: { span, isDown: false, skip, countMax } });
     if (page.kind !== 'elements') return;
+
     for (const { name, value } of page.elements) {
       const score = scoreOf(value)!;
       skip = score === from ? skip + 1 : 1;
       from = score;
       yield { name, score };
     }
+
     if (page.elements.length < countMax) return;
   }
 }

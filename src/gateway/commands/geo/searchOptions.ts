@@ -33,11 +33,13 @@ export function parseSearch(request: Request): Search | Failure {
   while (typeof at === 'number' && at < request.count)
     at = parseOption(request, at, name, draft) ?? parsePlace(request, at, name, draft);
   if (typeof at !== 'number') return at;
+
   const { center, area, flags, to, count } = draft;
   if (to !== undefined && detailFlags.some((flag) => flags.has(flag))) {
     const subject = isStore ? 'GEOSEARCHSTORE' : 'STORE option in GEORADIUS';
     return fail(`ERR ${subject} is not compatible with WITHDIST, WITHHASH and WITHCOORD options`);
   }
+
   if (center === undefined)
     return fail(`ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for ${request.key(0)}`);
   if (area === undefined) return fail(`ERR exactly one of BYRADIUS and BYBOX can be specified for ${request.key(0)}`);
@@ -50,9 +52,11 @@ function parseCircle(request: Request, draft: Draft): number | Failure {
   const isByMember = request.word(0).startsWith('georadiusbymember');
   const center = isByMember ? request.key(2) : pointAt(request, 2);
   if (typeof center !== 'string' && 'error' in center) return center;
+
   const at = isByMember ? 3 : 4;
   const area = circleAt(request, at);
   if ('error' in area) return area;
+
   Object.assign(draft, { center, area });
   return at + 2;
 }
@@ -84,16 +88,19 @@ function parsePlace(request: Request, at: number, name: string, draft: Draft): n
     draft.center = request.key(at + 1);
     return at + 2;
   }
+
   if (word === 'fromlonlat' && left >= 2 && typeof draft.center !== 'string') {
     const point = pointAt(request, at + 1);
     if ('error' in point) return point;
     draft.center = point;
     return at + 3;
   }
+
   const isCircle = word === 'byradius' && left >= 2 && draft.area?.shape.kind !== 'box';
   const isBox = word === 'bybox' && left >= 3 && draft.area?.shape.kind !== 'circle';
   const area = isCircle ? circleAt(request, at + 1) : isBox ? boxAt(request, at + 1) : syntaxError;
   if ('error' in area) return area;
+
   draft.area = area;
   return at + (isCircle ? 3 : 4);
 }

@@ -29,6 +29,7 @@ export function distanceBetween(a: Point, b: Point): number {
   const second = b.latitude * radiansPerDegree;
   const across = Math.sin((b.longitude * radiansPerDegree - a.longitude * radiansPerDegree) / 2);
   if (across === 0) return earthRadius * Math.abs(second - first);
+
   const along = Math.sin((second - first) / 2);
   const haversine = along * along + Math.cos(first) * Math.cos(second) * across * across;
   return 2 * earthRadius * Math.asin(Math.min(1, Math.sqrt(haversine)));
@@ -53,6 +54,7 @@ export function coveringTiles(shape: Shape, center: Point): Tile[] {
   const isTooSmall =
     above.north < bounds.north || above.east < bounds.east || below.south > bounds.south || below.west > bounds.west;
   if (isTooSmall && tile.depth > 1) tile = tileOf(center, tile.depth - 1);
+
   const own = edgesOf(tile);
   const tiles = new Map<string, Tile>();
   for (const [east, north] of neighbors) {
@@ -64,6 +66,7 @@ export function coveringTiles(shape: Shape, center: Point): Tile[] {
     const one = moved(tile, east, north);
     if (!isBeyond || tile.depth === 1) tiles.set(`${one.column} ${one.row}`, one);
   }
+
   return [...tiles.values()];
 }
 
@@ -76,6 +79,7 @@ export function partsInReach(shape: Shape, center: Point, tile: Tile, times: num
   const reach = shape.kind === 'circle' ? shape.radius : (shape.width + shape.height) / 2;
   if (distanceBetween(center, middle) > reach + degrees * radiansPerDegree * earthRadius) return [];
   if (times === 0 || tile.depth === fullDepth) return [tile];
+
   const { column, row, depth } = tile;
   return [0, 1, 2, 3].flatMap((i) =>
     partsInReach(shape, center, { column: 2 * column + (i >> 1), row: 2 * row + (i & 1), depth: depth + 1 }, times - 1),

@@ -91,6 +91,7 @@ function encodeSparse(registers: Registers): Bytes | undefined {
     const first = index;
     const end = rank === 0 ? registerCount : Math.min(registerCount, first + 4);
     while (index < end && registers[index] === rank) index++;
+
     const more = index - first - 1;
     if (rank > 0) value[at++] = 0x80 | ((rank - 1) << 2) | more;
     else if (more < 0x40) value[at++] = more;
@@ -98,6 +99,7 @@ function encodeSparse(registers: Registers): Bytes | undefined {
       value[at++] = 0x40 | (more >>> 8);
       value[at++] = more;
     }
+
     if (rank > sparseValueMax || at > sparseBytesMax) return undefined;
   }
   return value.slice(0, at);

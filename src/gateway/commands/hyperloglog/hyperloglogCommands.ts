@@ -58,6 +58,7 @@ function planAdd(request: Request): Plan {
       if (i % 1024 === 1023) store.checkTime();
       if (addElement(registers, element)) isChanged = true;
     }
+
     const before = old ?? emptyValue;
     if (isChanged) write(store, key, old, encodeRegisters(registers, before, isDense(before)));
     reply.integer(isChanged ? 1 : 0);
@@ -92,6 +93,7 @@ function planMerge(request: Request): Plan {
       registersOf(value, registers);
       hasDense ||= value !== undefined && isDense(value);
     }
+
     const old = valueAt(store, to);
     write(store, to, old, encodeRegisters(registers, old ?? emptyValue, hasDense));
     reply.ok();
@@ -106,11 +108,14 @@ function planDebug(request: Request): Plan {
   return procedure(action === 'encoding' ? 'read' : 'write', [key], (store, reply) => {
     const value = valueAt(store, key);
     if (value === undefined) return reply.error('ERR The specified key does not exist');
+
     const wasDense = isDense(value);
     const registers = action === 'encoding' ? undefined : registersOf(value);
     if (registers === undefined) return reply.simple(wasDense ? 'dense' : 'sparse');
+
     if (!wasDense) write(store, key, value, encodeRegisters(registers, value, true));
     if (action === 'todense') return reply.integer(wasDense ? 0 : 1);
+
     reply.array(registerCount);
     for (const rank of registers) reply.integer(rank);
   });
@@ -121,6 +126,7 @@ function planSelfTest(): Plan {
   const registers = new Uint8Array(registerCount);
   const count = 1_000;
   for (let i = 0; i < count; i++) addElement(registers, bytesOfKey(String(i)));
+
   const isKept = (mustBeDense: boolean): boolean =>
     bytesEqual(registersOf(encodeRegisters(registers, emptyValue, mustBeDense)), registers);
   if (!isKept(false) || !isKept(true)) return fail('TESTFAILED dense/sparse disagree');

@@ -47,6 +47,7 @@ export function murmurHash(bytes: Bytes): { readonly high: number; readonly low:
     const { high, low } = new Word().xorBytes(bytes, at, 8).multiply().fold().multiply();
     hash.xor(high, low).multiply();
   }
+
   if (at < bytes.length) hash.xorBytes(bytes, at, bytes.length - at).multiply();
   return hash.fold().multiply().fold();
 }

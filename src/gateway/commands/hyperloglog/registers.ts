@@ -16,6 +16,7 @@ export function addElement(registers: Registers, element: Bytes): boolean {
   const rest = low >>> indexBits;
   const rank = 1 + (rest !== 0 ? trailingZeros(rest) : 32 - indexBits + trailingZeros(high));
   if (rank <= registers[index]!) return false;
+
   registers[index] = rank;
   return true;
 }

@@ -29,6 +29,7 @@ export class StringPatch {
     for (let last = places.length - 1; last >= 0; ) {
       let first = last;
       while (first > 0 && places[first]! - places[first - 1]! <= patchGapBytesMax) first--;
+
       const offset = places[first]!;
       const value = new Uint8Array(places[last]! - offset + 1).map((_, i) => this.get(offset + i));
       const execute = last === places.length - 1 ? executeOrRefuse : executeOrAbort;

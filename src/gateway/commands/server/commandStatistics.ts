@@ -33,6 +33,7 @@ export class CommandStatistics {
       counts = { calls: 0, rejected: 0, failed: 0, totalMs: 0 };
       this.commands.set(name, counts);
     }
+
     counts.totalMs += tookMs;
     if (isRejected) counts.rejected++;
     else counts.calls++;

@@ -55,11 +55,13 @@ function planConfigGet(request: Request, _client: Client, context: CommandContex
   const settings = settingsOf(context);
   const patterns = request.keys(2);
   if (patterns.reduce((sum, { length }) => sum + length, 0) > patternBytesMax) return longPatterns;
+
   const named = new Set<string>();
   for (const pattern of patterns) {
     const glob = new Glob(pattern.toLowerCase());
     for (const name of settings.keys()) if (glob.matches(name)) named.add(name);
   }
+
   const say = (reply: ReplyWriter): void => {
     reply.map(named.size);
     for (const [name, value] of settingsOf(context)) {
@@ -68,6 +70,7 @@ function planConfigGet(request: Request, _client: Client, context: CommandContex
       reply.bulkKey(value);
     }
   };
+
   return named.has(eventsSetting)
     ? deferred<void>((done) => context.keyspaceEvents.refresh(done), say)
     : replyWith(say);
@@ -83,6 +86,7 @@ function planConfigSet(request: Request, _client: Client, context: CommandContex
   if (users !== undefined && request.count === 4 && request.word(2) === 'requirepass')
     return setDefaultPassword(request.key(3), users);
   if (request.count % 2 !== 0) return fail("ERR wrong number of arguments for 'config|set' command");
+
   let flags: string | undefined;
   let bytesMax: number | undefined;
   for (let i = 2; i < request.count; i += 2) {
@@ -92,18 +96,23 @@ function planConfigSet(request: Request, _client: Client, context: CommandContex
       if (flags === undefined) return setFailure(name, "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
       continue;
     }
+
     if (name === 'maxmemory') {
       bytesMax = parseMemory(request.text(i + 1));
       if (bytesMax === undefined) return setFailure(name, 'argument must be a memory value');
       continue;
     }
+
     if (encodingLimit.test(name)) continue;
+
     const value = settingsOf(context).get(name);
     if (value === undefined) {
       return fail(`ERR Unknown option or number of arguments for CONFIG SET - '${request.key(i).slice(0, 128)}'`);
     }
+
     if (value !== request.key(i + 1)) return setFailure(name, "can't set immutable config");
   }
+
   if (flags !== undefined && bytesMax !== undefined) return setFailure('maxmemory', 'set it with a command of its own');
   if (bytesMax !== undefined) return planAnnouncement({ kind: 'memoryLimit', bytesMax }, context);
   return flags === undefined ? sayOk : planEventsSetting(flags, context);
@@ -116,6 +125,7 @@ function setFailure(name: string, reason: string): Plan {
 /** The setting belongs to the system: it is stored with its records, and announced to all peers. */
 function planEventsSetting(flags: string, { level, askRecords, broker }: CommandContext): Plan {
   if (level() < levelWithScripts) return flags === '' ? sayOk : { kind: 'postponed', level: levelWithScripts };
+
   const { key } = systemRecords.keyspaceEvents;
   const when = { kind: 'always' } as const;
   const expiry = { kind: 'never' } as const;
@@ -127,5 +137,6 @@ function planEventsSetting(flags: string, { level, askRecords, broker }: Command
       }),
     (reply, isDone) => (isDone ? reply.ok() : reply.error(noRecords)),
   );
+
   return { ...plan, isExclusive: true };
 }

@@ -49,16 +49,21 @@ interface Options {
 function planAdd(request: Request): Plan {
   const options = optionsOf(request, true);
   if ('error' in options) return options;
+
   const { end, creates } = options;
   if (end >= request.count) return wrongArity('xadd');
+
   const newId = newIdOf(request.text(end));
   if (newId === undefined) return invalidId;
+
   const trim = trimOf(options);
   if (trim !== undefined && 'error' in trim) return trim;
+
   const count = request.count - end - 1;
   if (count < 2 || count % 2 === 1) return wrongArity('xadd');
   if (newId.idFrom === 'given' && newId.id === lowestId)
     return fail('ERR The ID specified in XADD must be greater than 0-0');
+
   const fields = encode(
     entryFields,
     Array.from({ length: count }, (_, i) => request.view(end + 1 + i)),
@@ -103,6 +108,7 @@ function optionsOf(request: Request, isAdd: boolean): Options | Failure {
 function readThreshold(request: Request, options: Options, word: 'maxlen' | 'minid'): Failure | undefined {
   if (options.threshold !== undefined)
     return fail('ERR syntax error, MAXLEN and MINID options at the same time are not compatible');
+
   const sign = options.end + 2 < request.count ? request.word(options.end + 1) : '';
   options.isApproximate = sign === '~';
   options.end += sign === '~' || sign === '=' ? 2 : 1;
@@ -110,8 +116,10 @@ function readThreshold(request: Request, options: Options, word: 'maxlen' | 'min
     options.threshold = { lengthMax: undefined, idMin: idAt(request, options.end) };
     return options.threshold.idMin === undefined ? invalidId : undefined;
   }
+
   const lengthMax = counterAt(request, options.end);
   if (lengthMax === undefined) return notAnInteger;
+
   options.threshold = { lengthMax, idMin: undefined };
   return lengthMax < 0 ? fail('ERR The MAXLEN argument must be >= 0.') : undefined;
 }
@@ -129,8 +137,10 @@ function trimOf({ threshold, isApproximate, limit }: Options): StreamTrim | Fail
 function planRange(request: Request, isDown: boolean): Plan {
   const first = boundAt(request, isDown ? 3 : 2, 'start');
   if (typeof first !== 'string') return first;
+
   const last = boundAt(request, isDown ? 2 : 3, 'end');
   if (typeof last !== 'string') return last;
+
   let countMax = streamCounterMax;
   for (let i = 4; i < request.count; i += 2) {
     if (request.word(i) !== 'count' || i + 1 === request.count) return syntaxError;
@@ -138,11 +148,13 @@ function planRange(request: Request, isDown: boolean): Plan {
     if (count === undefined) return notAnInteger;
     countMax = Math.max(0, count);
   }
+
   const render: RenderReply = (reply, answer) => {
     if (answer.kind === 'missing') reply.array(0);
     else if (answer.kind === 'entries' && countMax === 0) reply.nilArray();
     else renderAnswer(reply, answer);
   };
+
   return planQuery(request.key(1), { kind: 'range', first, last, countMax, isDown }, render);
 }
 
@@ -150,6 +162,7 @@ function planRange(request: Request, isDown: boolean): Plan {
 function planSetId(request: Request): Plan {
   const lastId = idAt(request, 2);
   if (lastId === undefined) return invalidId;
+
   let entriesAdded: number | undefined;
   let maxDeletedId: StreamId | undefined;
   for (let i = 3; i < request.count; i += 2) {
@@ -165,5 +178,6 @@ function planSetId(request: Request): Plan {
       maxDeletedId = id === lowestId ? undefined : id;
     } else return syntaxError;
   }
+
   return planEdit(request.key(1), { kind: 'setLastId', lastId, entriesAdded, maxDeletedId });
 }

@@ -57,10 +57,12 @@ function planPosition(request: Request, isCreate: boolean): Plan {
       entriesRead = count < 0 ? undefined : count;
     } else return subcommandError(request);
   }
+
   const word = request.word(4);
   const isEdge = !isCreate && (word === '-' || word === '+');
   const id = word === '$' ? lowestId : isEdge ? boundAt(request, 4, 'start') : (idAt(request, 4) ?? invalidId);
   if (typeof id !== 'string') return id;
+
   const position = { group: request.key(3), lastId: word === '$' ? undefined : id, entriesRead };
   return plan(request, isCreate ? { kind: 'createGroup', ...position, creates } : { kind: 'moveGroup', ...position });
 }

@@ -44,10 +44,13 @@ export const infoCommand: CommandEntry = entriesOf('stream', [2, 2, 1])(
 /** STREAM key [FULL [COUNT count]] */
 function planStream(request: Request): Plan {
   if (request.count === 3) return planQuery(request.key(2), { kind: 'summary' }, renderSummary);
+
   const hasCount = request.count === 6 && request.word(4) === 'count';
   if (request.word(3) !== 'full' || (request.count !== 4 && !hasCount)) return subcommandError(request);
+
   const count = hasCount ? counterAt(request, 5) : describedEntriesUsual;
   if (count === undefined) return notAnInteger;
+
   const countMax = count === 0 ? streamCounterMax : count < 0 ? describedEntriesUsual : count;
   return planQuery(request.key(2), { kind: 'full', countMax }, renderFull);
 }

@@ -43,16 +43,20 @@ function planPending(request: Request): Plan {
   const group = request.key(2);
   if (request.count === 3) return planQuery(key, { kind: 'group', group }, withGroupError(request, renderSummary));
   if (request.count < 6 || request.count > 9) return syntaxError;
+
   const at = request.word(3) === 'idle' ? 5 : 3;
   const idleMsMin = at === 5 ? numberAt(request, 4) : 0;
   if (idleMsMin === undefined) return notAnInteger;
   if (request.count < at + 3) return syntaxError;
+
   const count = counterAt(request, at + 2);
   if (count === undefined) return notAnInteger;
+
   const first = boundAt(request, at, 'start');
   const last = boundAt(request, at + 1, 'end');
   if (typeof first !== 'string') return first;
   if (typeof last !== 'string') return last;
+
   const consumer = at + 3 < request.count ? request.key(at + 3) : undefined;
   const query = { kind: 'pending', group, consumer, first, last, countMax: Math.max(0, count), idleMsMin } as const;
   return planQuery(key, query, withGroupError(request));
@@ -66,7 +70,9 @@ const renderSummary = rendererOf('streamInfo', (reply, { groups }) => {
     if (edge === undefined) reply.nil();
     else sayId(reply, edge.id);
   }
+
   if (pendingCount === 0) return reply.nilArray();
+
   const owners = consumers.filter((consumer) => consumer.pendingCount > 0);
   reply.array(owners.length);
   for (const owner of owners) {
@@ -83,6 +89,7 @@ const renderClaimedIds = rendererOf('claimed', (reply, answer) => sayClaimed(rep
 function planClaim(request: Request): Plan {
   const idleMsMin = numberAt(request, 4);
   if (idleMsMin === undefined) return fail('ERR Invalid min-idle-time argument for XCLAIM');
+
   const ids = leadingIds(request, 5);
   let claim: Claim = {
     kind: 'claim',
@@ -97,6 +104,7 @@ function planClaim(request: Request): Plan {
     isForced: false,
     lastId: lowestId,
   };
+
   for (let i = 5 + ids.length; i < request.count; i++) {
     const word = request.word(i);
     const option =
@@ -104,6 +112,7 @@ function planClaim(request: Request): Plan {
     if ('error' in option) return option;
     claim = { ...claim, ...option };
   }
+
   return planEdit(request.key(1), claim, withGroupError(request, claim.withFields ? renderAnswer : renderIds));
 }
 
@@ -114,8 +123,10 @@ function claimOptionAt(request: Request, index: number): Partial<Claim> | Failur
     const lastId = idAt(request, index + 1);
     return lastId === undefined ? invalidId : { lastId };
   }
+
   if (!['idle', 'time', 'retrycount'].includes(word))
     return fail(`ERR Unrecognized XCLAIM option '${request.key(index).slice(0, 128)}'`);
+
   const value = counterAt(request, index + 1);
   if (value === undefined) return fail(`ERR Invalid ${word.toUpperCase()} option argument for XCLAIM`);
   if (word === 'retrycount') return { deliveries: value < 0 ? undefined : value };
@@ -126,8 +137,10 @@ function claimOptionAt(request: Request, index: number): Partial<Claim> | Failur
 function planAutoClaim(request: Request): Plan {
   const idleMsMin = numberAt(request, 4);
   if (idleMsMin === undefined) return fail('ERR Invalid min-idle-time argument for XAUTOCLAIM');
+
   const first = boundAt(request, 5, 'start');
   if (typeof first !== 'string') return first;
+
   let countMax = claimedEntriesUsual;
   let withFields = true;
   for (let i = 6; i < request.count; i++) {
@@ -138,6 +151,7 @@ function planAutoClaim(request: Request): Plan {
       if (countMax < 1 || numberAt(request, i)! > claimCountMax) return fail('ERR COUNT must be > 0');
     } else return syntaxError;
   }
+
   const does = {
     kind: 'claimNext',
     group: request.key(2),

@@ -53,8 +53,10 @@ export function streamKeysOf(request: Request): Key[] | undefined {
 function planRead(request: Request, isGroup: boolean): Plan {
   const options = optionsOf(request, isGroup);
   if ('error' in options) return options;
+
   const { keysAt, countMax, needsAck, waitMs, reader } = options;
   if (isGroup && reader === undefined) return fail('ERR Missing GROUP option for XREADGROUP');
+
   const count = (request.count - keysAt) / 2;
   const sources: StreamSource[] = [];
   for (let i = keysAt; i < keysAt + count; i++) {
@@ -62,6 +64,7 @@ function planRead(request: Request, isGroup: boolean): Plan {
     if ('error' in start) return start;
     sources.push({ key: request.key(i), ...start });
   }
+
   const command: SimpleCommand =
     reader === undefined
       ? { kind: 'readStreams', sources, countMax }
@@ -111,12 +114,14 @@ function startAt(request: Request, index: number, isGroup: boolean): Omit<Stream
     return fail(
       'ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.',
     );
+
   if (word === '+' && !isGroup) return { from: 'last', after: lowestId };
   if (word === '$' || word === '+')
     return fail(
       `ERR The ${word} ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by ` +
         `specifying a proper ID, or use the > ID to get new messages. The ${word} ID would just return an empty result set.`,
     );
+
   const after = idAt(request, index);
   return after === undefined ? invalidId : { from: 'id', after };
 }
@@ -124,12 +129,14 @@ function startAt(request: Request, index: number, isGroup: boolean): Omit<Stream
 function rendererFor(sources: readonly StreamSource[], group: Key | undefined): RenderReply {
   return (reply, answer) => {
     if (answer.kind !== 'streams') return answer.kind === 'missing' ? reply.nilArray() : renderAnswer(reply, answer);
+
     const { results } = answer;
     const failed = results.findIndex(({ outcome }) => outcome === 'wrongType' || outcome === 'noGroup');
     // One cell may have delivered entries while another lacks the group. An error would lose them.
     const hasDelivered = group !== undefined && results.some(({ entries }) => entries.length > 0);
     if (failed < 0 || hasDelivered) return sayResults(reply, sources, results);
     if (results[failed]!.outcome === 'wrongType') return reply.error(wrongTypeText);
+
     reply.error(
       `NOGROUP No such key '${sources[failed]!.key}' or consumer group '${group}' in XREADGROUP with GROUP option`,
     );

@@ -82,6 +82,7 @@ export class FingerTable {
       this.#list.length = Math.min(this.#list.length, index);
       return false;
     }
+
     const former = this.#list[index];
     if (former !== undefined && former.id !== found.id) this.#before.delete(former.id);
     this.#list[index] = found;

@@ -68,8 +68,10 @@ export class FullView {
   moved(place: Place): void {
     const former = this.#place?.predecessor;
     this.#place = place;
+
     const { predecessor } = place;
     if (!this.#isOn || former === undefined || predecessor === undefined || former.id === predecessor.id) return;
+
     const ttl = ttlFor(this.fullViewTable.size);
     if (isBetween(former.id, predecessor.id, this.#self.id) || former.id === this.#self.id) {
       this.fullViewTable.add(predecessor);

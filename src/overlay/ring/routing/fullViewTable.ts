@@ -45,6 +45,7 @@ export class FullViewTable {
     const isNew = !this.#addresses.has(id);
     this.#addresses.set(id, address);
     if (!isNew) return false;
+
     this.#ids.splice(this.#indexFrom(id), 0, id);
     this.#changedMs.set(bucketOf(id), this.#nowMs());
     return true;

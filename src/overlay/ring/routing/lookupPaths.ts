@@ -85,8 +85,10 @@ export class LookupPaths {
   heard({ token, holds, holder, nearest }: RingMessageOf<'way'>): void {
     const asking = this.#open.get(token);
     if (asking === undefined) return;
+
     this.#open.delete(token);
     asking.timeout.cancel();
+
     const { walk, whom, isLast } = asking;
     if (!holds) {
       if (isLast) walk.back = holder;
@@ -97,6 +99,7 @@ export class LookupPaths {
       this.#learn(walk, nearest);
       return this.#step(walk);
     }
+
     walk.quest.claims.push({ owner: whom, hops: walk.hops });
     this.#end(walk);
   }
@@ -111,6 +114,7 @@ export class LookupPaths {
     const isLast = walk.holder !== undefined;
     const next = this.#choose(walk);
     if (next === undefined || walk.hops >= walkAsksMax) return this.#end(walk);
+
     const isBack = next === walk.back;
     if (isLast) walk.holder = undefined;
     if (isBack) walk.back = undefined;
@@ -138,6 +142,7 @@ export class LookupPaths {
       this.#open.delete(token);
       this.#step(walk);
     });
+
     this.#open.set(token, { walk, whom, isLast, timeout });
     this.#effects.ask(whom, walk.quest.key, token, isLast);
   }
@@ -155,11 +160,13 @@ export class LookupPaths {
   #end({ quest }: Walk): void {
     quest.open--;
     if (quest.open > 0) return;
+
     let best = quest.claims[0];
     for (const claim of quest.claims) {
       const isNearer = best !== undefined && isNearerBehind(quest.key, claim.owner.id, best.owner.id);
       if (isNearer) best = claim;
     }
+
     quest.reply.tell(best === undefined ? { kind: 'lost' } : { kind: 'found', ...best });
   }
 }

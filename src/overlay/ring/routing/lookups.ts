@@ -47,6 +47,7 @@ export class Lookups {
       this.#open.delete(token);
       return search.reply.tell({ kind: 'lost' });
     }
+
     search.triesLeft--;
     search.timeout = this.#later(token);
     // After one try without an answer, the holder may be unable to reach this peer directly.

@@ -41,16 +41,19 @@ export class MembershipEvents {
   take(self: Contact, fullViewTable: FullViewTable): readonly EventBatch[] {
     const items = this.#items;
     this.#items = [];
+
     const eventBatches: EventBatch[] = [];
     for (let ttl = 0; 2 ** ttl < fullViewTable.size; ttl++) {
       const receiver = fullViewTable.behind(2 ** ttl);
       // Peers up to the subject of an event, including the subject, know it already or are told by others.
       const told = items.filter((one) => one.ttl > ttl && !isWithin(self.id, one.subject, receiver.id));
       if (told.length === 0) continue;
+
       const joined = told.flatMap((one) => one.joined ?? []);
       const left = told.filter((one) => one.joined === undefined).map(({ subject }) => subject);
       eventBatches.push({ places: 2 ** ttl, message: { kind: 'news', ttl, joined, left } });
     }
+
     return eventBatches;
   }
 }

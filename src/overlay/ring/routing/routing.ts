@@ -88,6 +88,7 @@ export class Routing {
       (key, token, isBack) => this.#route(lookupOf(this.#self, key, token, isBack)),
       (token) => effects.after(lookupMs, () => this.#lookups.retry(token)),
     );
+
     const ask = ({ address }: Contact, key: Key, token: number, isLast: boolean): void =>
       effects.send(address, { kind: 'askWay', key, token, isLast });
     this.#fullView = new FullView(this.#self, effects);
@@ -114,8 +115,10 @@ export class Routing {
   setPeersEstimated(peers: number): void {
     const isSmall = peers > 0 && peers <= fullViewPeersMax + (this.#isSmall ? fullViewPeersSlack : 0);
     if (isSmall === this.#isSmall) return;
+
     this.#isSmall = isSmall;
     if (isSmall) return this.#fullView.switchOn();
+
     this.refresh();
     this.#effects.after(pointersFirstMs, () => {
       if (!this.#isSmall) this.#fullView.switchOff();
@@ -172,6 +175,7 @@ export class Routing {
       const { origin, token, hops, way, isBack } = lookup;
       return this.#effects.send(from, { kind: 'badPointer', key, origin, token, hops, way, isBack, self });
     }
+
     if (isLast > 0 && lookup.token !== 0) this.#sayWhoIsNearer(before, key, from);
     this.#route(lookup);
   }
@@ -187,11 +191,13 @@ export class Routing {
   #route(lookup: RingMessageOf<'lookup'>): void {
     // If no peer holds the key, the question would go round forever, and be duplicated on the way.
     if (lookup.hops >= hopsMax || lookup.isLast >= lastHopsMax) return;
+
     // The peers before the first believed holder may still lead to the holder.
     const way = lookup.way.slice(lookup.way.length - lookup.isLast);
     const next = this.#next(lookup.key, lookup.isLast > 0, { way, isTrusting: !lookup.isBack });
     if (next === undefined) return;
     if (next === 'here') return this.#answer(lookup);
+
     const to = next === 'onward' ? this.#nearestBefore(lookup.key) : next.to;
     const isLast = next !== 'onward' && next.isLast ? lookup.isLast + 1 : 0;
     const wholeWay = [...lookup.way, this.#self.address];
@@ -205,6 +211,7 @@ export class Routing {
   #next(key: Key, isLast: boolean, { way, isTrusting }: { way: readonly Address[]; isTrusting: boolean }) {
     const next = this.#ring.next(key, isLast, way);
     if (next !== 'onward' || !isTrusting) return next;
+
     const { isReady, fullViewTable } = this.#fullView;
     const to = isReady ? fullViewTable.holderOf(key) : this.#fingerTable.holderOf(key);
     return to === undefined || to.id === this.#self.id || this.#suspects.has(to)
@@ -280,6 +287,7 @@ export class Routing {
     const { successor } = this.#ring.neighbours;
     const question = successor && this.#fingerTable.question(index, successor);
     if (question === undefined) return;
+
     this.#effects.send(question.whom.address, { kind: 'askPointer', doublings: question.doublings, index });
     this.#pointerPatience = this.#effects.after(answerMs, () => {
       this.#suspects.add(question.whom);

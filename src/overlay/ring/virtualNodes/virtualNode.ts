@@ -56,12 +56,15 @@ export const VirtualNode = component('seat', {
         ways = given;
       },
     });
+
     const peer = context.create(RingPeer, { ...init, ...(show && { show }) });
     context.connect(network.provides.network, peer.requires.network);
     context.connect(network.provides.links, peer.requires.links);
+
     const ring = context.attach(peer.provides.ring);
     ring.on.moved((place) => moved.tell(place));
     ring.on.outOfReach((told) => outOfReach.tell(told));
+
     const find = context.ref((request: { readonly key: Key; readonly reply: Ref<Found> }) => ring.emit.find(request));
     const meet = context.ref((stranger: Contact) => ring.emit.meet({ stranger }));
     const replaced = context.ref((told: Replaced) => ring.emit.replaced(told));

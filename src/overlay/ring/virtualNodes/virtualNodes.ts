@@ -61,9 +61,11 @@ export const VirtualNodePeer = component('seats', {
 /** The keys of a position as ranges that do not wrap; none if it holds no keys. */
 export function rangesOf({ self, predecessor }: Place): readonly Range[] {
   if (predecessor === undefined) return [];
+
   const from = keyAfter(predecessor.id);
   const to = keyAfter(self.id);
   if (predecessor.id < self.id) return [{ from, to }];
+
   return [
     { from: lowestKey, to },
     { from, to: undefined },
@@ -85,6 +87,7 @@ class VirtualNodeHub {
   constructor(context: Context<typeof ports.provides, typeof ports.requires>, init: VirtualNodesInit) {
     this.#context = context;
     this.#init = init;
+
     const { seats } = context.provides;
     const { network, links } = context.requires;
     seats.on.take(({ id, contact }) => this.#take(id, contact));
@@ -94,11 +97,13 @@ class VirtualNodeHub {
     network.on.received(({ from, message }) => this.#receive(from, message));
     links.on.down(({ address, reason }) => this.#break(address, reason));
     links.on.up(({ address }) => void this.#broken.delete(address));
+
     const { timer, entropy } = init.world;
     const meet = context.ref(() => {
       this.#meetEachOther();
       timer.after(seatsMeetEveryMs, meet);
     });
+
     context.onStart(() => void timer.after(seatsMeetEveryMs * entropy.fraction(), meet));
   }
 
@@ -106,6 +111,7 @@ class VirtualNodeHub {
     const { world, address, periods, show } = this.#init;
     const { provides, create, ref } = this.#context;
     if (this.#seats.size >= seatsMax) return provides.seats.emit.refused({ id, near: undefined });
+
     const name = world.entropy.hex(seatNameDigits);
     const self = { id, address: `${address}/${name}` };
     let ways: VirtualNodeRefs | undefined;
@@ -128,6 +134,7 @@ class VirtualNodeHub {
         ways = given;
       },
     };
+
     const part = create(VirtualNode, init, { name: `seat-${name}` });
     this.#seats.set(self.address, { self, ways: ways!, part });
   }
@@ -162,6 +169,7 @@ class VirtualNodeHub {
   #giveUp(id: Key): void {
     const seat = [...this.#seats.values()].find(({ self }) => self.id === id);
     if (seat === undefined) return;
+
     this.#seats.delete(seat.self.address);
     seat.ways.leave.tell();
     this.#init.world.timer.after(
@@ -177,6 +185,7 @@ class VirtualNodeHub {
       for (const own of this.#seats.keys()) told.add(`${own} ${seat}`);
       this.#tellDown(seat, reason);
     }
+
     this.#spokenTo.delete(address);
     this.#broken.delete(address);
     this.#broken.set(address, told);
@@ -194,12 +203,14 @@ class VirtualNodeHub {
   #send(from: Address, { to, message }: Outgoing<RingMessage>): void {
     const host = hostOf(to);
     this.#tellBroken(from, to);
+
     let seats = this.#spokenTo.get(host);
     if (seats === undefined) {
       seats = new Set();
       this.#spokenTo.set(host, seats);
       if (this.#spokenTo.size > seatHostsMax) this.#spokenTo.delete(this.#spokenTo.keys().next().value!);
     }
+
     if (seats.size < seatsMax) seats.add(to);
     this.#context.requires.network.emit.send({ to: host, message: { kind: 'say', to, from, message } });
   }
@@ -207,9 +218,11 @@ class VirtualNodeHub {
   #receive(from: Address, message: SeatMessage): void {
     this.#broken.delete(from);
     if (message.kind === 'gone') return this.#tellGone(message);
+
     const { to, from: asker } = message;
     const seat = this.#seats.get(to);
     if (seat !== undefined) return seat.ways.received.tell({ from: asker, message: message.message });
+
     const gone = { kind: 'gone', seat: to, asker, instead: this.#any?.self } as const;
     this.#context.requires.network.emit.send({ to: from, message: gone });
   }

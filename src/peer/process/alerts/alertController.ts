@@ -34,13 +34,16 @@ export class AlertController {
 
   async reconcile(): Promise<void> {
     if (this.#isChecking) return;
+
     const values = this.#peer.policy.lastValues;
     if (values !== undefined && values.alertWebhook !== this.#state.webhook) {
       // A new webhook gets the current problems too.
       this.#save({ webhook: values.alertWebhook, firing: [] });
       this.#notifier = undefined;
     }
+
     if (this.#state.webhook === undefined) return;
+
     this.#isChecking = true;
     await this.#check(this.#state.webhook).catch((error: Error) => this.#onFailure(error.message));
     this.#isChecking = false;
@@ -52,10 +55,12 @@ export class AlertController {
       this.#notifier = undefined;
       return;
     }
+
     const [{ observeRecords, observeStatus }, { Notifier }] = await Promise.all([
       import('./conditions.ts'),
       import('./notifier.ts'),
     ]);
+
     this.#notifier ??= new Notifier(this.#state.firing, {
       signal: this.#stopping.signal,
       onChange: (firing) => {
@@ -64,6 +69,7 @@ export class AlertController {
       },
       onFailure: (reason) => this.#onFailure(reason),
     });
+
     const status = await this.#peer.status.get();
     const delivery = { webhook, isSender, systemId: status.systemId, peer: status.self.name };
     await this.#notifier.update(observeStatus(status, this.#peer.policy.lastValues), delivery);

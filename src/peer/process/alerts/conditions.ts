@@ -25,6 +25,7 @@ export interface Observation {
 export function observeStatus(status: StatusReport, policy: GivenSettings | undefined): Observation {
   // The peer was too busy to report its state.
   if (status.cells.length === 0) return { kinds: [], conditions: [] };
+
   const conditions: Condition[] = [];
   const lost = unavailableCells(status);
   if (lost.length > 0) {
@@ -34,8 +35,10 @@ export function observeStatus(status: StatusReport, policy: GivenSettings | unde
     const cause = away.length > 0 ? ` Peer ${status.self.name} cannot reach ${away.join(', ')}.` : '';
     conditions.push({ kind: 'majority', subject: '', text: `${subject} majority.${cause}` });
   }
+
   const backup = status.backups && backupWarning(status.backups);
   if (backup !== undefined) conditions.push({ kind: 'backup', subject: '', text: backup });
+
   // After a start it takes a moment, and a majority, to learn the state of the backups.
   const knowsBackups = status.backups !== undefined || (policy !== undefined && policy.backup === undefined);
   return { kinds: knowsBackups ? ['majority', 'backup'] : ['majority'], conditions };
@@ -53,12 +56,14 @@ export async function observeRecords({ apps }: Pick<PeerServices, 'apps'>): Prom
 
 export function appConditions({ name, rollout, release, services, isStopped }: AppReport): Condition[] {
   if (isStopped) return [];
+
   const conditions: Condition[] = [];
   if (rollout?.phase === 'back' || rollout?.phase === 'failing') {
     const outcome = rollout.phase === 'back' ? `was rolled back to v${release}` : 'does not start';
     const text = `Release v${rollout.to} of ${name} ${outcome}: ${rollout.reason.replace(/\.$/, '')}.`;
     conditions.push({ kind: 'rollback', subject: name, text });
   }
+
   for (const { name: service, data } of services) {
     if (data?.state !== 'unavailable') continue;
     const subject = `${name}.${service}`;
@@ -68,6 +73,7 @@ export function appConditions({ name, rollout, release, services, isStopped }: A
       text: `The ${data.kind} ${subject} is unavailable: ${data.problem}.`,
     });
   }
+
   return conditions;
 }
 

@@ -55,6 +55,7 @@ export class Notifier {
         if (problem.isAboutBody) continue;
         return;
       }
+
       if (status === 'firing') this.#firing.set(alert.id, alert);
       else this.#firing.delete(alert.id);
       this.#host.onChange([...this.#firing.values()]);
@@ -67,6 +68,7 @@ export class Notifier {
     );
     const isOver = (id: string): boolean => !current.has(id) && kinds.some((kind) => id.split('/')[0] === kind);
     for (const id of this.#since.keys()) if (isOver(id)) this.#since.delete(id);
+
     const begun: FiringAlert[] = [];
     for (const [id, { kind, text }] of current) {
       const isConfirmed = this.#since.has(id) || !confirmedKinds.includes(kind);
@@ -74,6 +76,7 @@ export class Notifier {
       this.#since.set(id, since);
       if (isConfirmed && !this.#firing.has(id)) begun.push({ id, text: text.slice(0, alertTextMax), since });
     }
+
     return { begun, ended: [...this.#firing.values()].filter(({ id }) => isOver(id)) };
   }
 
@@ -91,6 +94,7 @@ export class Notifier {
       const reason = `it answered with status ${response.status}`;
       if (bodyStatuses.includes(response.status))
         return { reason: reason + (await explanationIn(response, webhook)), isAboutBody: true };
+
       await response.body?.cancel();
       return response.ok ? undefined : { reason };
     } catch (error) {
@@ -108,6 +112,7 @@ async function explanationIn({ body }: Response, webhook: string): Promise<strin
   const reader = body?.getReader();
   const start = (await reader?.read())?.value?.subarray(0, refusalTextMax);
   await reader?.cancel();
+
   const { pathname, search } = new URL(webhook);
   const text = new TextDecoder()
     .decode(start)

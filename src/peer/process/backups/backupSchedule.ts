@@ -78,6 +78,7 @@ export class BackupSchedule {
       this.#unreadable = found.error;
       return false;
     }
+
     this.#unreadable = '';
     const nowMs = Date.now();
     // A time in the far future comes from a clock that was wrong.
@@ -111,6 +112,7 @@ export class BackupSchedule {
       fetch: this.#host.fetch,
       onWait: () => undefined,
     };
+
     let restedMs = performance.now();
     const write = async (bytes: Uint8Array): Promise<void> => {
       await sink.write(bytes);
@@ -121,6 +123,7 @@ export class BackupSchedule {
       }
       signal.throwIfAborted();
     };
+
     try {
       const { keys, bytes, warning } = await writeBackup(entry, { write }, () => undefined);
       const warnings = [warning, await sink.finish()].filter((one) => one !== undefined);

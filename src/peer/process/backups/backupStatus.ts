@@ -25,13 +25,16 @@ export class BackupStatus {
   async #read(): Promise<void> {
     const policy = await this.#policy.read(policyMsMax);
     if (!policy.ok) return;
+
     const everyMs = policy.value?.values.backup?.everyMs;
     if (everyMs === undefined) {
       this.report = undefined;
       return;
     }
+
     const found = await this.#records.get(systemRecords.backups);
     if (!found.ok) return;
+
     const { saved, failed } = found.value ?? {};
     const isOverdue = Date.now() - (saved?.atMs ?? policy.value!.atMs) > 2 * everyMs + (saved?.tookMs ?? 0);
     this.report = { ...(saved && { savedAtMs: saved.atMs }), ...(failed && { failed }), isOverdue };

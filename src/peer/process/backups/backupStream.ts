@@ -47,17 +47,21 @@ function* piecesOf(pinnedSnapshot: PinnedSnapshot): Generator<BackupRecord, void
   const { at } = pinnedSnapshot;
   const { cell } = at;
   yield { kind: 'cell', cell: { ...at, to: userEnd(at.to) } };
+
   let keys = 0;
   for (let last: string | undefined, more = true; more; ) {
     const page = pinnedSnapshot.read(last, { rowsMax: backupRowsMax, bytesMax: pieceBytesGoal });
     // The error aborts the stream. If the cell is damaged, the log of this peer says so.
     if (typeof page === 'string') throw new Error(`cell ${cell} cannot be read to its end: it is ${page}`);
+
     keys += page.rows.length;
     ({ last, more } = page);
+
     const plain = page.rows.filter(({ kind }) => kind === 'plain');
     if (plain.length > 0) yield { kind: 'rows', rows: plain };
     for (const row of page.rows) yield* elementsOf(pinnedSnapshot, row);
   }
+
   pinnedSnapshot.close();
   yield { kind: 'cellEnd', cell, keys };
 }

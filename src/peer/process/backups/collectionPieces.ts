@@ -34,5 +34,6 @@ export function* collectionRecords(saved: Saved, pages: Iterable<readonly Elemen
     // The values are views of the page, which the next page overwrites.
     elements = elements.map(({ name, value }) => ({ name, value: copyBytes(value) }));
   }
+
   if (elements.length > 0) yield { kind: 'elements', ...saved, at, elements };
 }

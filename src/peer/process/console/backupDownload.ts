@@ -10,6 +10,7 @@ export function downloadBackup({ status, fetch }: PeerServices, { req }: Context
   const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>();
   const writer = writable.getWriter();
   const entry = { status: () => status.get(), fetch, onWait: () => undefined };
+
   // The body of a response to HEAD is never read.
   if (req.raw.method === 'HEAD') void readable.cancel();
   void writeBackup(entry, { write: (bytes) => writer.write(bytes.slice()) }, () => undefined)

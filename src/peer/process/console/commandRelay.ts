@@ -29,6 +29,7 @@ export function parseCommands(body: string): Result<readonly Command[], string> 
     return failure(
       `Invalid body. Use JSON such as [["GET", "a"]], with up to ${commandsMax} commands and one character for each byte.`,
     );
+
   const other = commands.find((command) => !isAllowed(command));
   return other === undefined
     ? success(commands)
@@ -57,16 +58,19 @@ export function relayCommands(
     const reader = new ReplyReader();
     const replies: RedisReply[] = [];
     let bytes = 0;
+
     const finish = (result: Result<readonly CommandReply[], string>): void => {
       clearTimeout(timer);
       socket.destroy();
       resolve(result);
     };
+
     const fail = (reason: string): void =>
       finish(failure(`${reason}.${mayChange ? ' Changes may have been made.' : ''}`));
     const timer = setTimeout(() => fail('The store did not reply in time'), commandsMsMax).unref();
     socket.on('error', (error) => fail(`The Redis port does not answer: ${error.message}`));
     socket.on('close', () => fail('The Redis port closed the connection'));
+
     socket.on('data', (chunk) => {
       bytes += chunk.length;
       if (bytes > relayedBytesMax) return fail(tooLarge);
@@ -79,6 +83,7 @@ export function relayCommands(
       if (json === undefined) fail(tooLarge);
       else finish(success(json));
     });
+
     socket.write(encodeCommands(requests));
   });
 }
@@ -104,6 +109,7 @@ function fitted(replies: readonly RedisReply[], bytes: number): CommandReply[] |
         return reply.text;
     }
   };
+
   const json = replies.map(jsonOf);
   return left > commandsBytesMax ? undefined : json;
 }

@@ -47,6 +47,7 @@ export class ConsoleService {
         await monitor.history.read(app, nowMs, { rangeMs: minutes * 60_000, endMs: nowMs - ago * 60_000 }),
       );
     }
+
     const [other] = peersNamed(await this.#peer.status.get(), [name]);
     const query = new URLSearchParams({ minutes: String(minutes), ago: String(ago), ...(app && { app }) });
     const body = other && (await readFromPeer(this.#peer, other, `/history?${query}`));
@@ -55,16 +56,19 @@ export class ConsoleService {
         `The history of peer ${name} is not available. That peer must run this version and be reachable.`,
         503,
       );
+
     return new Response(new Uint8Array(body), { headers: { 'content-type': 'application/json' } });
   }
 
   async commands(context: Context): Promise<Response> {
     const commands = parseCommands(await context.req.text());
     if (!commands.ok) return reply(commands.error, 400);
+
     const address = this.#peer.monitor.localRedis;
     if (address === '') return reply('This peer has no Redis port. Use another peer.', 409);
     if (this.#commandRequests >= commandRequestsMax)
       return reply('Too many requests. Nothing was changed. Try again.', 503);
+
     this.#commandRequests++;
     const replies = await relayCommands(address, loginOf(context), commands.value).finally(
       () => this.#commandRequests--,

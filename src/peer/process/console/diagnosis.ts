@@ -12,22 +12,27 @@ import { namesShownMax, slowSyncAloneMs } from './limits.ts';
 export function healthOf({ peers, cells, reservedCell, troubles }: StatusReport): Finding {
   if (troubles.length > 0) return bad(troubles.join(' '));
   if (cells.length === 0) return warn('This peer is joining a system.');
+
   const least = (some: typeof cells): number =>
     some.reduce((min, cell) => Math.min(min, cell.survivesFailuresNow), Number.POSITIVE_INFINITY);
   const survives = least(cells);
   if (survives < 0) return bad('A cell has lost its majority: its keys are unavailable until peers come back.');
+
   if ((reservedCell?.survivesFailuresNow ?? 0) < 0)
     return bad(
       'The cell with the applications, users and policy has lost its majority. selfman status says what to do.',
     );
+
   if (cells.some(({ isFull }) => isFull))
     return bad('A disk is full, so some keys cannot be written. Free some space on it.');
+
   const present = peers.filter(({ status }) => status === 'alive' || status === 'suspected').length;
   const all = present === 1 ? '1 peer is one system' : `${present} peers are one system`;
   // Keys that are configured to have a single copy never survive a failure.
   const shared = cells.filter(({ replicas }) => replicas > 1);
   const failures = shared.length === 0 ? survives : least(shared);
   if (failures === 0) return warn(`${all}, which works but survives no failure now.`);
+
   const except = survives < failures ? ', except for keys with a single copy' : '';
   return {
     severity: 'good',

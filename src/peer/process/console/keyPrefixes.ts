@@ -26,12 +26,14 @@ export async function prefixesBelow(
     );
     if (!reply.ok) return reply;
     if (reply.value.kind !== 'rows') return failure('the store sent no keys');
+
     let next: Key | undefined;
     for (const { key } of reply.value.rows) {
       const segment = /^[^:/]*[:/]/.exec(key.slice(prefix.length))?.[0];
       if (segment !== undefined) found.add(prefix + segment);
       next = segment === undefined ? keyAfter(key) : prefixRange(prefix + segment).to;
     }
+
     range = reply.value.more && next !== undefined ? intersection(range, { from: next, to: undefined }) : undefined;
   }
   return success({

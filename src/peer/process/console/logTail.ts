@@ -14,6 +14,7 @@ export function tailLog(peer: PeerServices, app: string, part: string | undefine
     if (polls++ % pollsPerPeerSearch === 0 || hosts.length === 0) hosts = await hostsOf(peer, app, hosts);
     return hosts;
   };
+
   const host = { peers, bytesAt: (other: PeerReport, path: string) => readFromPeer(peer, other, path) };
   const follower = new LogFollower(app, part, { lines: tailLinesMax, sinceMs: 0 }, host);
   let total = 0;
@@ -44,9 +45,11 @@ async function hostsOf(peer: PeerServices, app: string, known: readonly PeerRepo
       status,
       status.peers.map(({ name }) => name),
     );
+
   const apps = await peer.apps.list();
   const report = apps.ok ? apps.value.find(({ name }) => name === app) : undefined;
   if (report === undefined) return known;
+
   const names = new Set([...report.instances, ...report.runs].map((one) => one.peer));
   return peersNamed(status, [...names].slice(0, tailPeersMax));
 }

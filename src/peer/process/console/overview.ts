@@ -28,12 +28,14 @@ export class Overview {
   get(): Promise<OverviewReport> {
     const beganMs = performance.now();
     if (this.#last !== undefined && beganMs < this.#keptUntilMs) return this.#last;
+
     this.#keptUntilMs = Number.POSITIVE_INFINITY;
     this.#last = this.#make().finally(() => {
       const nowMs = performance.now();
       this.#costMs = Math.min(nowMs - beganMs, 2 * this.#costMs + 1);
       this.#keptUntilMs = nowMs + Math.min(overviewRestMsMax, this.#costMs * overviewRestFactor);
     });
+
     return this.#last;
   }
 
@@ -45,6 +47,7 @@ export class Overview {
     ]);
     const peers = overviewPeers(report, loads);
     this.#refreshSlowFindings(report, peers);
+
     const measured = peers.flatMap(({ id, name, load }) => (load ? [{ name, load: loads.get(id)! }] : []));
     const findings = [
       ...monitor.surgeDetector.surges.map((surge) => surgeFinding(report.self.name, surge)),
@@ -68,6 +71,7 @@ export class Overview {
   #refreshSlowFindings(report: StatusReport, peers: readonly OverviewPeer[]): void {
     const ageMs = performance.now() - this.#slowReadMs;
     if (ageMs < slowFindingsMs) return;
+
     // No client has watched for a while.
     if (ageMs > 2 * overviewRestMsMax) this.#slowFindings = [];
     this.#slowReadMs = performance.now();
@@ -86,12 +90,14 @@ export class Overview {
       report,
       busiest.map(({ name }) => name),
     );
+
     const found = reached.map(async (other) => {
       const body = await readFromPeer(this.#peer, other, '/surges');
       return (
         attempt(() => (JSON.parse(String(body)) as SurgeReport[]).map((surge) => surgeFinding(other.name, surge))) ?? []
       );
     });
+
     return (await Promise.all(found)).flat();
   }
 }

@@ -10,6 +10,7 @@ export function overviewPeers({ peers, cells }: StatusReport, loads: ReadonlyMap
     for (const name of members) copies.set(name, (copies.get(name) ?? 0) + 1);
     leads.set(leader, (leads.get(leader) ?? 0) + 1);
   }
+
   const shown = peers.filter(({ isHidden, isReplaced }) => !isHidden && !isReplaced);
   return shown
     .sort((a, b) => (a.name < b.name ? -1 : 1))

@@ -67,18 +67,22 @@ export class DataAdmin {
   async check(app: string, { services }: AppPlan): Promise<Result<string, string>> {
     const { root } = this.#host;
     if (!services.some(dataKindOf)) return success('');
+
     // A new system reaches the level a moment after its start.
     if (!(await poll(async () => (await root.state()).versions.level >= dataLevel || undefined, levelMsMax)))
       return failure('postgres and keep need version 0.4.0 on all peers. Upgrade them first');
+
     const known = (await this.#read())?.sets ?? [];
     const isNew = (service: string): boolean =>
       !known.some(({ kind, name }) => kind === 'database' && name === dataNameOf(app, service));
     if (!services.some(({ engine, name }) => engine !== undefined && isNew(name))) return success('');
+
     const hosts = await this.#survey();
     if (hosts.length === 0)
       return failure(
         `no peer has reported within ${surveyMsMax / 60_000} minutes whether it has PostgreSQL. Check selfman status and the logs of the peers`,
       );
+
     const lacking = hosts.filter(({ majors }) => majors.length === 0).map(({ peer }) => peer);
     const able = hosts.filter(({ majors }) => majors.length > 0);
     const advice = `PostgreSQL 13 or later is missing on ${lacking.join(', ')}. Install it there (${packages})`;
@@ -103,11 +107,13 @@ export class DataAdmin {
     const survey = { kind: 'survey' } as const;
     await this.#host.root.records.put(systemRecords.data.at(idOfRecord(survey)), survey, { expiresAfterMs: surveyMs });
     this.#host.changed();
+
     let hosts: readonly DataPeerReport[] = [];
     await poll(async () => {
       hosts = [...((await this.#read())?.hosts.values() ?? [])];
       return hosts.length === (await this.#host.members()).length || undefined;
     }, 2 * dataPeersKnownMs);
+
     return hosts;
   }
 
@@ -117,10 +123,12 @@ export class DataAdmin {
       if (!set.copies.includes(peer) || !hosts.has(peer))
         return failure(`${peer} is no running peer with a copy. The copies are on ${set.copies.join(', ')}`);
       if (peer === set.primary) return success(set);
+
       const host = hosts.get(set.primary);
       const isUp = set.kind === 'folder' ? host?.folders[set.id]?.hasData : host?.databases[set.id]?.role === 'primary';
       if (set.kind === 'database' && isUp) return success({ ...set, preferred: peer });
       if (isUp) return failure('a folder moves only with its instance');
+
       const { databases, folders } = hosts.get(peer)!;
       const hasData = set.kind === 'folder' ? folders[set.id]?.hasData : databases[set.id]?.lineage === set.lineage;
       if (!hasData) return failure(`the copy on ${peer} is not complete`);
@@ -139,9 +147,11 @@ export class DataAdmin {
       if (!isUsed(set, specs) || !hasOpened(set)) return failure(`${name} does not run. Deploy its application first`);
       if (backupFolder === undefined) return failure('the policy names no backup.folder');
       if (atMs > Date.now()) return failure(`${new Date(atMs).toISOString()} is in the future. Times are in UTC`);
+
       const able = [set.archiver, ...set.copies].filter((one) => hosts.get(one)?.hasBackupFolder);
       const [peer] = able;
       if (peer === undefined) return failure(`no peer with PostgreSQL ${set.major} has the folder ${backupFolder}`);
+
       const copies = [...new Set([...set.copies, peer])];
       return success({ ...set, copies, restore: { lineage: newDataId(), peer, atMs } });
     });
@@ -161,25 +171,31 @@ export class DataAdmin {
   async #change(name: string, change: Change, prefersUsed = true): Promise<Result<Data, string>> {
     const snapshot = await this.#read();
     if (snapshot === undefined) return failure(unreachable);
+
     const named = snapshot.sets.filter((set) => set.name === name);
     const found = named.find((set) => isUsed(set, snapshot.specs) === prefersUsed) ?? named[0];
     const unknown = failure(`there is no database or folder ${name}. selfman apps data lists them`);
     if (found === undefined) return unknown;
+
     const record = systemRecords.data.at(idOfRecord(found));
     const done = await this.#host.root.records.transact(async (tx) => {
       const set = (await tx.get(record)) as Data | undefined;
       if (set === undefined) return unknown;
+
       const specs = [...(await tx.list(systemRecords.apps)).values()].flatMap(dataSpecsOf);
       const changed = change(set, { ...snapshot, specs });
       if (!changed.ok) return changed;
+
       const deleted = { kind: 'deleted', id: set.id, name } as const;
       if (changed.value !== undefined) tx.put(record, changed.value);
       else {
         tx.delete(record);
         tx.put(systemRecords.data.at(idOfRecord(deleted)), deleted, { expiresAfterMs: deletedKeptMs });
       }
+
       return success(changed.value ?? set);
     });
+
     this.#host.changed();
     return done.ok ? done.value : done;
   }
@@ -189,12 +205,15 @@ export class DataAdmin {
     const { records } = this.#host.root;
     const found = await records.list(systemRecords.data);
     if (!found.ok) return undefined;
+
     const all = [...found.value.values()];
     if (all.length === 0) return { sets: [], hosts: new Map(), specs: [], backupFolder: undefined };
+
     const [apps, members, backupFolder] = await Promise.all([
       ...([records.list(systemRecords.apps), this.#host.members(), this.#host.backupFolder()] as const),
     ]);
     if (!apps.ok) return undefined;
+
     return {
       sets: all.filter((one) => one.kind === 'database' || one.kind === 'folder'),
       hosts: new Map(

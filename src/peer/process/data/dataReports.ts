@@ -45,6 +45,7 @@ function databaseDetails(database: Database, { hosts, backupFolder }: DataSnapsh
       const isFollowing = own?.standbys.includes(peer) && timeline === own.timeline;
       return { peer, state: isFollowing ? 'following' : 'behind', ...(lag !== undefined && { lag }) };
     });
+
   const backup = stateOf(archiver)?.backup;
   const noArchiver = backupFolder !== undefined && !hosts.get(archiver)?.hasBackupFolder;
   const backupProblem = noArchiver
@@ -99,6 +100,7 @@ function folderDetails({ id, name, primary, copies: all, current }: Folder, { ho
       if (lag !== undefined) return { peer, state: 'following', lag };
       return { peer, state: stateOf(peer)?.problem ? 'failed' : own?.settled.includes(peer) ? 'stopped' : 'copying' };
     });
+
   const isExposed = !current.some((peer) => hosts.has(peer));
   const failing = all.find((peer) => stateOf(peer)?.problem);
   const problems = [

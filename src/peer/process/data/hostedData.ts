@@ -43,7 +43,9 @@ export class HostedData {
       },
       changed: () => this.#reconcile(),
     });
+
     if (runner === undefined) return;
+
     this.#peer = new DataPeer({
       name,
       records: recordClientOf(root.recordBridge),
@@ -61,6 +63,7 @@ export class HostedData {
       },
       report: () => runner.data.report,
     });
+
     runner.data.onChange = () => this.#reconcile();
     void joined.then(() => {
       if (this.#state === 'joining') this.#state = 'idle';
@@ -95,6 +98,7 @@ export class HostedData {
     if (this.#state === 'running') this.#state = 'due';
     const peer = this.#peer;
     if (this.#state !== 'idle' || peer === undefined) return;
+
     this.#state = 'running';
     clearTimeout(this.#timer);
     peer.reconcile((hasChanged) => {

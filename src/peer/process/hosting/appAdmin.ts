@@ -66,10 +66,12 @@ export class AppAdmin {
   async deploy(name: string, { plan, packed }: Deployment): Promise<Result<number, string>> {
     if (packed.length > releaseBytesMax)
       return failure(`the files are larger than ${releaseBytesMax / 1_048_576} MB when they are packed`);
+
     // Hashes outside the thread of the store.
     const files = Buffer.from(await subtle.digest('SHA-256', packed)).toString('hex');
     const checked = await this.checkSecrets(name, plan);
     if (!checked.ok) return checked;
+
     const saved = await this.#store.saveFiles(files, packed);
     const released = saved.ok
       ? await this.#release(name, (app) => ({ ...plan, files, bytes: packed.length, secrets: app.secrets }))
@@ -82,9 +84,11 @@ export class AppAdmin {
   async checkSecrets(name: string, plan: AppPlan): Promise<Result<readonly string[], string>> {
     const apps = await this.#store.apps();
     if (apps === undefined) return failure(unreachable);
+
     const known = Object.keys(apps.find((app) => app.name === name)?.secrets ?? {});
     const missing = listedSecrets(plan).filter((secret) => !known.includes(secret));
     if (missing.length === 0) return success(unusedSecrets(plan, known));
+
     return failure(
       missing.length === 1
         ? `the secret ${missing[0]} has no value yet. Run: selfman secrets set ${name} ${missing[0]} < FILE`
@@ -102,7 +106,9 @@ export class AppAdmin {
       dropped = app.releases.map((release) => release.files).filter((one) => !files.has(one));
       return next;
     });
+
     if (!done.ok) return done;
+
     this.#changed();
     if (dropped.length > 0) void this.#store.removeFiles(dropped);
     return success(done.value!.rollout!.to);
@@ -112,6 +118,7 @@ export class AppAdmin {
   async rollback(name: string, to: number | undefined, rolledBackBy: string): Promise<Result<Changed, string>> {
     const done = await this.#store.change(name, (app) => {
       if (app === undefined) throw new Error(unknown(name));
+
       // During a rollout the release before is the one that still serves.
       const latest = isRollingOut(app) ? app.live : app.live - 1;
       const earlier = app.releases.filter(({ wasLive, number }) => wasLive && number <= latest);
@@ -122,6 +129,7 @@ export class AppAdmin {
             ? `${name} has no earlier release that ran`
             : `${name} has no release v${to}. There are ${app.releases.map(({ number }) => `v${number}`).join(', ')}`,
         );
+
       const nowMs = Date.now();
       const rollout = { to: target.number, phase: 'replacing', sinceMs: nowMs, beganMs: nowMs, reason: '' } as const;
       return { ...app, rollout: { ...rollout, rolledBackBy }, secrets: target.secrets };
@@ -147,9 +155,11 @@ export class AppAdmin {
       if (found === undefined)
         throw new Error(`${name} has no service ${service}. There are ${services.map((one) => one.name).join(', ')}`);
       if (found.keep !== undefined) throw new Error(`${service} keeps a folder, so it has one instance`);
+
       const next = { ...app, overrides: { ...app.overrides, [service]: { count, instead: found.instances } } };
       const problem = problemWith(next, found, hosts);
       if (problem !== undefined) throw new Error(problem);
+
       allowed = countOf(next, found);
       return next;
     });
@@ -166,6 +176,7 @@ export class AppAdmin {
       const all = { ...app.secrets, ...Object.fromEntries(sealed) };
       return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)) as App['secrets'];
     };
+
     const done = await this.#store.change(name, (known) => {
       const app = known ?? newApp(name);
       const last = app.releases.at(-1);
@@ -175,11 +186,14 @@ export class AppAdmin {
       if (lost !== undefined) throw new Error(`${name} uses the secret ${lost}. Deploy it without that first`);
       return { ...app, secrets };
     });
+
     if (!done.ok) return done;
+
     // A release that does not start may be waiting for just this secret.
     const app = done.value!;
     const last = releaseOf(app, isRollingOut(app) ? app.rollout!.to : app.live);
     if (last === undefined) return success({});
+
     const { number: _number, atMs: _at, wasLive: _was, ...same } = last;
     const released = await this.#release(name, ({ secrets }) => ({ ...same, secrets }));
     const unused = unusedSecrets(last, Object.keys(values)).filter((secret) => values[secret] !== undefined);
@@ -202,8 +216,10 @@ export class AppAdmin {
       files = app.releases.map((release) => release.files);
       return undefined;
     });
+
     this.#changed();
     if (!done.ok) return done;
+
     void this.#store.removeFiles(files);
     return success({});
   }
@@ -212,10 +228,12 @@ export class AppAdmin {
   async commandFor(name: string, command: string): Promise<Result<Assignment, string>> {
     const apps = await this.#store.apps();
     if (apps === undefined) return failure(unreachable);
+
     const app = apps.find((one) => one.name === name);
     const release = app && releaseOf(app, app.live);
     if (app === undefined || release === undefined)
       return failure(app === undefined ? unknown(name) : `${name} does not run`);
+
     const id = `run-${randomBytes(idBytes).toString('hex')}`;
     return success(runOf(app, release, { id, command }));
   }
@@ -231,8 +249,10 @@ function problemWith(app: App, service: Service, hosts: readonly Host[]): string
   const most = countOf(app, service).max;
   if (min > most)
     return `the policy allows ${most} instances of a service (guardrails.instances), and ${service.name} was to get ${min}`;
+
   const fit = roomFor(app, service, hosts);
   if (min <= fit || hosts.length === 0) return undefined;
+
   const free = freeBytesOn(hosts).reduce((sum, one) => sum + one, 0);
   const needed = min * memoryOf(app, service);
   const peers = hosts.length === 1 ? '1 peer' : `${hosts.length} peers`;

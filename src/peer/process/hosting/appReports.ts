@@ -28,6 +28,7 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
     const release = releaseOf(app, baseOf(app)) ?? releases.at(-1);
     const placed = placements.get(name) ?? noPlacements;
     const statuses = jobStatusesOf(app, placed);
+
     return {
       name,
       isStopped,

@@ -28,6 +28,7 @@ export class AppRuntime {
     this.isSecured = credential !== undefined;
     this.seal = new SecretSeal(credential);
     if (!hosts) return;
+
     const settings = {
       folder: this.folder,
       ingress,
@@ -35,14 +36,17 @@ export class AppRuntime {
       relayHost: listen.host,
       keys: credential === undefined ? '' : resolve(data),
     };
+
     const storeUrl = (app: string, service: string): string => {
       const user = `${app}.${service}`;
       return `redis://${user}:${this.#passwordOf(user)}@${this.redis}`;
     };
+
     const runner = new HostRunner({ settings, seal: this.seal, advertisedHost: advertise?.host, storeUrl });
     if (credential !== undefined)
       credential.onChange = (admission) =>
         runner.secure({ admission, authority: idOfAuthority(credential.keys.authority) });
+
     this.runner = runner;
   }
 

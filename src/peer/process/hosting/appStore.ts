@@ -64,8 +64,10 @@ export class AppStore {
       } catch (error) {
         return failure((error as Error).message);
       }
+
       if (known === undefined && (await tx.list(apps)).size >= appsMax)
         return failure(`a system has at most ${appsMax} applications. Remove one first`);
+
       if (app === undefined) tx.delete(record);
       else tx.put(record, app);
       return success(app);
@@ -100,6 +102,7 @@ export class AppStore {
   async removeFiles(hashes: readonly string[]): Promise<void> {
     const all = await this.apps();
     if (all === undefined) return;
+
     const used = new Set(all.flatMap(({ releases }) => releases.map((release) => release.files)));
     const parts = this.#records.byName(files.codec);
     for (const hash of hashes) {

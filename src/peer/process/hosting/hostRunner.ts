@@ -96,10 +96,12 @@ export class HostRunner implements Runner {
   #removeLeft(): void {
     const { folder } = this.#init.settings;
     if (!existsSync(folder)) return;
+
     restrictAppsFolder(folder);
     for (const place of [folder, join(folder, 'releases')])
       for (const name of readdirSync(place))
         if (name.startsWith(buildName) || name.startsWith(removedName)) void remove(join(place, name));
+
     // The runner removes old logs, also those of applications that are gone, and deleted data.
     const stores = join(folder, '..', storesName);
     const hasCopies = existsSync(stores) && readdirSync(stores).length > 0;
@@ -131,9 +133,11 @@ export class HostRunner implements Runner {
 
   follow(order: RunnerOrder): void {
     if (this.#isOver) return;
+
     const { assignments, standby = [], routes } = order;
     this.#followed = order;
     this.data.specs = order.data ?? [];
+
     const tasks = { tasks: this.#tasksOf(assignments), standby: this.#tasksOf(standby) };
     this.#tasks = new Map(tasks.tasks.map((task) => [nameOf(task), task]));
     this.#withhold(assignments.filter((one) => !this.#tasks.has(nameOf(one)) && !this.#canOpen(one)));
@@ -250,6 +254,7 @@ export class HostRunner implements Runner {
     const warn = (problem: string): void =>
       this.#log?.note('warn', 'applications', () => `this peer does not serve applications: ${problem}`);
     if (this.#process !== undefined) return this.#process;
+
     this.#process = new RunnerProcess(this.#init.settings, this.sockets, () => this.#changed(), warn);
     this.#process.onFault = (text) => this.#log?.note('error', 'ingress', () => text);
     this.#process.onData = (report) =>
@@ -276,6 +281,7 @@ export class HostRunner implements Runner {
   #fetch(hash: string): Promise<void> {
     const known = this.#fetching.get(hash);
     if (known !== undefined) return known;
+
     const fetching = this.#keep(hash).then(
       () => {
         this.#fetching.delete(hash);
@@ -286,6 +292,7 @@ export class HostRunner implements Runner {
         setTimeout(() => this.#fetching.delete(hash), filesAgainMs).unref();
       },
     );
+
     this.#fetching.set(hash, fetching);
     return fetching;
   }

@@ -45,6 +45,7 @@ export class HostedApps {
     this.admin = new AppAdmin(this.#store, seal, () => root.send(root.apps.reconcile));
     this.certificates = new CertificateRecords(root.records, seal);
     if (runner === undefined) return;
+
     runner.open(this.#store, log);
     void this.#learnKey();
     this.#certificateController = new CertificateController({
@@ -85,12 +86,15 @@ export class HostedApps {
   ): Promise<Result<number, string>> {
     const unused = await this.admin.checkSecrets(name, deployment.plan);
     if (!unused.ok) return unused;
+
     const warning = await this.#data.admin.check(name, deployment.plan);
     if (!warning.ok) return warning;
+
     for (const line of [unused.value.length > 0 ? unusedText(unused.value) : '', warning.value].filter(Boolean))
       await client.print({ bytes: Buffer.from(`${line}\n`).toString('base64'), isError: false });
     if (build === '') return this.admin.deploy(name, deployment);
     if (this.runner === undefined) return failure('this peer runs no applications: deploy through another one');
+
     try {
       const packed = await buildRelease(this.runner, this.#runtime.folder, { ...deployment, app: name, build }, client);
       if (client.left.aborted) return failure('the client has left');
@@ -143,8 +147,10 @@ export class HostedApps {
       if (this.#isOver) return;
       await pause(deployKeyRetryMs, undefined, { ref: false });
     }
+
     this.#runtime.deployKey = key;
     if (this.#runtime.isSecured) return;
+
     const file = join(this.#runtime.folder, '..', deployKeyFile);
     rmSync(file, { force: true });
     writeFileSync(file, key, { mode: 0o600 });

@@ -43,6 +43,7 @@ export class InstanceLogs {
     const path = this.#fileOf(app, id);
     const found = await lstat(path);
     if (!found.isFile()) return undefined;
+
     const file = await open(path, readFlags);
     try {
       return { id, bytes: found.size, atMs: found.mtimeMs, from: await beginOf(file, found.size, lines) };
@@ -55,6 +56,7 @@ export class InstanceLogs {
 /** Where the last lines of a file begin. */
 async function beginOf(file: FileHandle, bytes: number, lines: number): Promise<number> {
   if (!(lines > 0)) return bytes;
+
   const piece = Buffer.alloc(logPieceBytes);
   let left = lines;
   // No line begins after the end of the last one.
@@ -63,5 +65,6 @@ async function beginOf(file: FileHandle, bytes: number, lines: number): Promise<
     await file.read(piece, 0, end - from, from);
     for (let at = end - from - 1; at >= 0; at--) if (piece[at] === lineFeed && --left === 0) return from + at + 1;
   }
+
   return 0;
 }

@@ -32,6 +32,7 @@ export async function buildRelease(
   const place = join(outer, 'app');
   makePassage(folder);
   makePrivate(outer);
+
   try {
     await unpack(packed, place);
     const command = await buildCommand(place, { build, commands: commandsOf(plan) });

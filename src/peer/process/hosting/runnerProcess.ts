@@ -72,9 +72,11 @@ export class RunnerProcess {
   follow(order: TaskOrder): void {
     const names = new Set(order.tasks.map(({ app, id }) => `${app} ${id}`));
     for (const name of this.#lostRuns.keys()) if (!names.has(name)) this.#lostRuns.delete(name);
+
     const tasks = order.tasks.filter(({ app, id }) => !this.#lostRuns.has(`${app} ${id}`));
     const next = { ...order, tasks };
     if (JSON.stringify(next) === JSON.stringify(this.#order)) return;
+
     this.#order = next;
     if (this.#process.connected) this.#process.send(next);
   }
@@ -87,10 +89,12 @@ export class RunnerProcess {
   /** Runs a command until it ends or its client leaves, and returns its exit code. */
   run(task: Task, { print, left, begun }: Client): Promise<number> {
     if (!this.#process.connected) return Promise.reject(new Error('the runner of this peer starts again: try again'));
+
     const { id } = task;
     const tell = (news: ClientEvent): void => {
       if (this.#commands.has(id) && this.#process.connected) this.#process.send(news);
     };
+
     left.addEventListener('abort', () => tell({ kind: 'left', id }));
     return new Promise((resolve) => {
       this.#commands.set(id, ({ output, hasRead, code }) => {
@@ -133,10 +137,12 @@ export class RunnerProcess {
       if (message.kind === 'connect' || message.kind === 'use') return this.#sockets.onRequest(message);
       if (message.kind === 'fault') return this.onFault(message.text);
       if (message.kind === 'data') return this.onData(message.data);
+
       if (message.problem !== this.#report.problem && message.problem !== '') this.#warn(message.problem);
       this.#report = message;
       this.#changed();
     });
+
     // Without a pid the process has not started, because the machine lacks the resources for another one.
     child.on('error', () => child.pid === undefined && this.#ended('it cannot begin'));
     child.once('exit', (code, signal) => this.#ended(signal ?? `exit code ${code}`));
@@ -149,20 +155,24 @@ export class RunnerProcess {
     const output = { bytes: Buffer.from('The runner ended.\n').toString('base64'), isError: true };
     for (const [id, told] of this.#commands) told({ kind: 'command', id, output, code: 1 });
     if (this.#isOver) return;
+
     // A runner that keeps failing at its start is reported once.
     if (this.#report !== nothing || !this.#hasFailed)
       this.#warn(`the process that runs them ended (${how}), and starts again`);
     this.#hasFailed = true;
+
     const runs = this.#report.instances.filter(({ service, state }) => service === '' && state !== 'ended');
     for (const run of runs) {
       const lost = { ...run, state: 'ended', problem: 'the runner of its peer ended' } as const;
       this.#lostRuns.set(`${run.app} ${run.id}`, lost);
     }
+
     const isLost = ({ app, id }: Task): boolean => this.#lostRuns.has(`${app} ${id}`);
     this.#order = { ...this.#order, tasks: this.#order.tasks.filter((task) => !isLost(task)) };
     this.#report = nothing;
     this.onData(undefined);
     this.#changed();
+
     setTimeout(() => {
       if (!this.#isOver) this.#process = this.#start();
     }, runnerRestartMs);

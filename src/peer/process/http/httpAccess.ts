@@ -55,17 +55,21 @@ export function accessControl(
     // Only readers learn that a path does not exist.
     const { role = 'read', keys, isUnaudited, isAuditedRead, mayEndLogin } = operationOf(context) ?? {};
     if (role === 'open') return next();
+
     const login = loginIn(context.req.header('authorization'));
     if (login === undefined) return refuseLogin(context);
+
     const rights = (await users.accepts(login.name, login.password)) ? directory.rightsOf(login.name) : undefined;
     if (rights === undefined) {
       directory.report({ user: login.name, host: hostOf(context), what: 'wrong password' });
       await pause(directory.loginDelays.wrong(hostOf(context), performance.now()));
       return refuseLogin(context);
     }
+
     const permission = permissionOf(role, keys, context);
     const missing = missingPermission(rights, permission);
     if (missing !== undefined) return context.text(`User ${login.name} may not do this: ${missing}.\n`, 403);
+
     (context as unknown as Accessed).set('rights', rights);
     // The peer that forwards a read has recorded it, with the address of the client.
     const isOfClient = login.name !== localUser && !isFromPeer((context.env as HttpBindings).incoming.socket);

@@ -28,6 +28,7 @@ export function routes(peer: PeerServices, own: AllowedHosts): Hono {
     const reason = originProblem(req.method, (name) => req.header(name), own);
     return reason === undefined ? next() : reply(reason, 403);
   });
+
   if (peer.security !== undefined) app.use(accessControl(peer.security, operationOf));
   app.use(systemCheck(peer));
   for (const operation of operations) {
@@ -35,6 +36,7 @@ export function routes(peer: PeerServices, own: AllowedHosts): Hono {
     if (operation.isForwardable) app.on(method, path, requestForwarding(peer));
     if (operation.needsDeployKey) app.on(method, path, deployKeyCheck(peer));
     if (operation.bodyBytesMax !== undefined) app.on(method, path, bodyLimit({ maxSize: operation.bodyBytesMax }));
+
     app.on(method, path, async (context) => {
       const input = parseInput(operation, (name) => context.req.query(name));
       if (!input.ok) return reply(input.error, 400);
@@ -44,6 +46,7 @@ export function routes(peer: PeerServices, own: AllowedHosts): Hono {
       return response;
     });
   }
+
   return app.onError(failureReply).notFound(notFound);
 }
 

@@ -51,6 +51,7 @@ export async function serveHttp(
     );
     return listener;
   };
+
   // TCP keep-alive detects clients of a watch that have disappeared.
   const alive = { keepAlive: true, keepAliveInitialDelay: httpAliveMs };
   const limits = { maxHeaderSize: httpHeaderBytesMax, connectionsCheckingInterval: httpHeadersMs / 10 };
@@ -59,17 +60,21 @@ export async function serveHttp(
     if (handle !== undefined) return handle(request, response);
     response.writeHead(503).end(notLoaded);
   });
+
   server.headersTimeout = httpHeadersMs;
   const secured = credential && secureAcceptor(server, credential);
   const acceptor = secured?.acceptor ?? server;
   acceptor.maxConnections = Math.min(httpConnectionsMax, connectionsMax);
+
   if (acceptor !== server) {
     // Node enforces the header timeout only on a server that listens.
     server.emit('listening');
     acceptor.once('close', () => server.close());
   }
+
   const listening = await listen(acceptor, at);
   if (!listening.ok) return listening;
+
   // The server reports an error when it cannot accept more connections, and continues.
   acceptor.on('error', () => undefined);
   return success({

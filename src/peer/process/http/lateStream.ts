@@ -29,11 +29,13 @@ export function lateStream(first: Promise<WatchBegin>, begin: () => Promise<Watc
         if (watch.ok) watch.value.close();
         return;
       }
+
       if (!watch.ok && watch.error.kind === 'invalid') throw new Error(watch.error.message);
       if (!watch.ok) {
         await new Promise((resolve) => setTimeout(resolve, watchAgainMs));
         return isCancelled ? undefined : controller.enqueue(heartbeat);
       }
+
       events = watchStream(watch.value, watchQuietMs).getReader();
     }
     const { done, value } = await events.read();
@@ -41,9 +43,11 @@ export function lateStream(first: Promise<WatchBegin>, begin: () => Promise<Watc
     if (done) controller.close();
     else controller.enqueue(value);
   };
+
   const cancel = async (): Promise<void> => {
     isCancelled = true;
     await events?.cancel();
   };
+
   return new ReadableStream({ start: (controller) => controller.enqueue(heartbeat), pull, cancel });
 }

@@ -16,12 +16,14 @@ export function lines(
   return stream(context, async (out) => {
     const left = new AbortController();
     out.onAbort(() => left.abort());
+
     const say = async (line: DeployLine): Promise<void> => void (await out.write(`${JSON.stringify(line)}\n`));
     let isOver = false;
     const heartbeat = setTimeout(async () => {
       await say({ kind: 'text', text: '' });
       if (!isOver) heartbeat.refresh();
     }, intervalMs);
+
     await act(say, left.signal).finally(() => {
       isOver = true;
       clearTimeout(heartbeat);

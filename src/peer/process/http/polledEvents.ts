@@ -17,6 +17,7 @@ export function polledEvents(poll: () => Promise<Result<unknown, string>>, inter
     const { signal } = cancelled;
     if (last !== undefined) await pause(intervalMs, undefined, { signal, ref: false }).catch(() => undefined);
     if (signal.aborted) return;
+
     const result = await poll();
     const event = result.ok
       ? `data: ${JSON.stringify(result.value)}`

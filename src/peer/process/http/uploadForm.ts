@@ -23,6 +23,7 @@ export async function uploadFormIn({ headers, body }: Request): Promise<UploadFo
       // The form has the same error.
       file.on('error', () => undefined);
     });
+
     await pipeline(Readable.fromWeb(body as ReadableStream), form);
     return { fields, files };
   } catch {

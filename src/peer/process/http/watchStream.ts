@@ -19,10 +19,13 @@ export function watchStream(watch: Watch<Bytes, Bytes>, quietMs: number): Readab
         // Skipped while the client does not read.
         if ((controller.desiredSize ?? 0) > 0) controller.enqueue(begun());
       }, quietMs);
+
       const { done, value } = await changes.next().finally(() => clearInterval(quiet));
       if (done) return controller.close();
+
       // A final error ends the stream. The client reconnects and gets the error as the response.
       if (!value.ok) return controller.error(new Error(value.error.message));
+
       const { resume, ...change } = value.value;
       controller.enqueue(encoder.encode(`id: ${resume}\ndata: ${JSON.stringify(spelledChange(change))}\n\n`));
     },

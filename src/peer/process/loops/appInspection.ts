@@ -43,13 +43,16 @@ export async function inspectApp(
 ): Promise<Result<AppNodesReport | undefined, string>> {
   const found = await stores.read(app);
   if (!found.ok) return found;
+
   const used = found.value.filter(({ view }) => view.holders.length > 0);
   if (used.length === 0) return success(undefined);
+
   const all = [];
   for (const result of await Promise.all(used.map((store) => responsesIn(stores, store, request)))) {
     if (!result.ok) return result;
     all.push(...[...result.value].map(([holder, response]) => ({ instance: printable(instanceOf(holder)), response })));
   }
+
   const nodes = all.flatMap(({ instance, response }) => response?.nodes.map((node) => ({ ...node, instance })) ?? []);
   return success({
     found: all.reduce((sum, { response }) => sum + (response?.found ?? 0), 0),
@@ -67,6 +70,7 @@ async function responsesIn(
   const id = randomBytes(8).toString('hex');
   const written = await stores.store.put(prefix + requestKey(id), request, { expiresAfterMs: inspectionMs });
   if (!written.ok) return failure(written.error.message);
+
   const endMs = performance.now() + inspectionMsMax;
   for (;;) {
     await delay(inspectionPollMs);
@@ -76,6 +80,7 @@ async function responsesIn(
       (one) => [one, responseSchema.safeParse(values.get(responseKey(id, one))).data] as const,
     );
     if (performance.now() < endMs && responses.some(([, response]) => response === undefined)) continue;
+
     await stores.store.delete(prefix + requestKey(id));
     return rows.ok ? success(new Map(responses)) : rows;
   }

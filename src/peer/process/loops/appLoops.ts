@@ -44,12 +44,14 @@ export class AppLoops {
     const [app = '', name = '*'] = subject.split('/');
     const stores = await this.#stores.read(app);
     if (!stores.ok) return stores;
+
     const decisions: LoopDecision[] = [];
     for (const { prefix } of stores.value) {
       const rows = await this.#stores.rows(prefix, decisionPrefix);
       if (!rows.ok) return rows;
       decisions.push(...rows.value.flatMap(({ value }) => decisionIn(jsonIn(value)) ?? []));
     }
+
     const wanted = decisions.filter((one) => name === '*' || one.name === name);
     const newest = wanted.sort((a, b) => b.atMs - a.atMs || b.number - a.number).slice(0, limit);
     return success(newest.map((decision) => decisionReportOf(app, decision)));
@@ -60,6 +62,7 @@ export class AppLoops {
     const [app = '', wanted] = pattern.split('/');
     const found = await this.#stores.read(app);
     if (!found.ok) return found;
+
     const loops = found.value.flatMap(({ prefix, view }) =>
       view.names
         .filter((name) => (wanted === '*' || name === wanted) && view.recordOf(name)?.loop)

@@ -27,6 +27,7 @@ export class AppStores {
   async read(app?: string): Promise<Result<readonly AppStore[], string>> {
     const apps = await this.#records.list(systemRecords.apps);
     if (!apps.ok) return apps;
+
     const found: AppStore[] = [];
     for (const one of [...apps.value.values()].filter(({ name }) => (app ?? name) === name)) {
       for (const prefix of prefixesOf(one)) {
@@ -35,6 +36,7 @@ export class AppStores {
         found.push({ app: one.name, prefix, view: new RecordView(rows.value) });
       }
     }
+
     return success(found);
   }
 

@@ -43,17 +43,21 @@ export class LoopAdmin {
     const isFiltered = subject !== undefined || loop !== undefined;
     const pageRows = isFiltered ? decisionsPageMax : Math.min(limit, decisionsPageMax);
     let after: string | undefined;
+
     for (let read = 0; read < decisionsReadMax && found.length < limit; read += pageRows) {
       const page = await store.range({ prefix, reverse: true, limit: pageRows, ...(after && { after }) });
       if (!page.ok) return failure(page.error.message);
+
       for (const { value } of page.value.entries) {
         const isMeant = subject === undefined || concerns(value, subject);
         if (isMeant && (loop === undefined || value.loop === loop) && found.length < limit)
           found.push(asOf(value, Date.now()));
       }
+
       after = page.value.entries.at(-1)?.key;
       if (!page.value.hasMore || after === undefined) break;
     }
+
     return success(found);
   }
 

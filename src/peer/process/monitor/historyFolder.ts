@@ -31,6 +31,7 @@ export class HistoryFolder {
       await mkdir(this.#path, 0o700).catch(() => undefined);
       await this.#peer.add(atMs, peer);
     });
+
     for (const [app, values] of apps) await this.#apps.get(app)!.add(atMs, values);
     if (hasNewApp || Math.abs(atMs - this.#prunedMs) >= pruneEveryMs) await this.#prune(atMs);
   }

@@ -29,6 +29,7 @@ export class MetricHistory {
     const row = this.#metrics.map((metric) => values[metric] ?? Number.NaN);
     const step = Math.floor(atMs / coarse.stepMs);
     const ratio = coarse.stepMs / fine.stepMs;
+
     // After a restart the step may have rows already.
     if (this.#current?.step !== step) this.#current = { step, rows: [...(await this.#fine.read(step * ratio, ratio))] };
     const fineStep = Math.floor(atMs / fine.stepMs);
@@ -66,6 +67,7 @@ export class MetricHistory {
         sum += value;
         peak = Math.max(peak, value);
       }
+
       return count > 0 && peakMetrics.has(metric) ? peak : sum / count;
     });
   }

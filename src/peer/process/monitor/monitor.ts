@@ -90,6 +90,7 @@ export class Monitor {
     const now = this.totals();
     const sample = sampleBetween(before, now);
     this.surgeDetector.add(sample);
+
     // A sample is dropped while the disk still writes the one before.
     this.#writing ??= this.history
       ?.add(Date.now(), sample)
@@ -97,6 +98,7 @@ export class Monitor {
       .finally(() => {
         this.#writing = undefined;
       });
+
     void this.#alerts?.reconcile();
     this.#schedule(now);
   }

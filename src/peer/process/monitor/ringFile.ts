@@ -27,6 +27,7 @@ export class RingFile {
     slot.writeUInt32LE(step);
     for (const [i, value] of row.entries()) slot.writeFloatLE(value, 4 + 4 * i);
     slot.writeUInt32LE(checksumOf(slot), slot.length - 4);
+
     const file = await open(this.#path, constants.O_WRONLY | constants.O_CREAT, 0o600);
     try {
       await file.write(slot, 0, slot.length, (step % this.#slots) * slot.length);

@@ -34,6 +34,7 @@ function appSample(app: string, before: Totals, now: Totals, seconds: number): R
   let cpuMs = 0;
   let requests = 0;
   let failures = 0;
+
   for (const traffic of now.traffic.filter((one) => one.app === app)) {
     const earlier = before.traffic.find((one) => isContinuedBy(one, traffic));
     cpuMs += traffic.cpuMs - (earlier?.cpuMs ?? 0);
@@ -41,6 +42,7 @@ function appSample(app: string, before: Totals, now: Totals, seconds: number): R
     failures += traffic.failures - (earlier?.failures ?? 0);
     for (const [i, count] of traffic.latencies.entries()) latencies[i]! += count - (earlier?.latencies[i] ?? 0);
   }
+
   return {
     cpu: Math.max(0, cpuMs) / 1_000 / seconds,
     memoryBytes: now.appMemory.reduce((sum, one) => sum + (one.app === app ? one.bytes : 0), 0),

@@ -12,7 +12,9 @@ export function adminReplyOf(reply: Reply, what: string): Result<Answer, string>
     const advice = 'Check selfman status, then run the same command again: it continues where it was';
     return failure(`no leader confirmed in time that the cell has ${what}. ${advice}`);
   }
+
   if (reply.kind === 'refused') return failure(reply.reason);
+
   const { answer } = reply;
   if (answer.kind === 'declined') return failure(answer.reason);
   return answer.kind === 'error' ? failure(answer.text) : success(answer);

@@ -158,11 +158,14 @@ async function deploy(apps: HostedApps, context: Context): Promise<Response> {
   const form = await uploadFormIn(context.req.raw);
   if (!appNamePattern.test(name))
     return reply(`Invalid name ${name}. Use small letters, digits and dashes, a letter first.`, 400);
+
   const parsed = planSchema.safeParse(valueIn(form?.fields.get('plan')));
   const packed = form?.files.get('files');
   if (!parsed.success || packed === undefined) return reply('Invalid form. Use the fields plan, build and files.', 400);
+
   const isOpen = parsed.data.services.some(({ isolation }) => isolation === 'none');
   if (isOpen && !isAdmin(context)) return reply('Only an administrator may deploy services with isolation: none.', 403);
+
   const build = form?.fields.get('build') ?? '';
   return lines(context, async (say, left) => {
     const decoder = new TextDecoder();

@@ -84,6 +84,7 @@ export const cellOperations: readonly Operation[] = [
         const usage = `POST /replicas?prefix=PREFIX&n=N with ${degreesAllowed.join(', ')}`;
         return reply(`Invalid n: ${n}. Use ${usage}, or 0 to remove the setting.`, 400);
       }
+
       const keys = prefix === '' ? 'all keys' : `keys with the prefix ${textOfKey(prefix)}`;
       const count = replicas === 1 ? 'one replica' : `${replicas} replicas`;
       const text = replicas === 0 ? `There is no setting for ${keys} now` : `The setting for ${keys} is ${count} now`;

@@ -85,6 +85,7 @@ async function restore(peer: PeerServices, records: readonly SystemRecord[], isC
       `The policy in the backup is invalid in this version:\n${values.error.map(textOfProblem).join('\n')}`,
       400,
     );
+
   const others = isCheck ? [] : records.filter((one) => one !== policy);
   let stored: Result<unknown, string> = await restoreRecords(peer.root, others);
   if (stored.ok && peer.security !== undefined) stored = await peer.security.reseal();

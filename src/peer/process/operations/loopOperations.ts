@@ -31,13 +31,16 @@ export const loopOperations: readonly Operation[] = [
           ? eventStream(valueEvents(changes.value, reportOf, watchQuietMs))
           : reply(`Cannot watch the decisions: ${changes.error}.`, 503);
       }
+
       const found = await loops.decisions(query);
       if (!found.ok) return reply(`Cannot read the decisions: ${found.error}.`, 503);
+
       const reports = found.value.map(reportOf);
       const ofApp = query.loop?.includes('/') === false ? undefined : (query.loop ?? query.subject);
       const own = ofApp === undefined ? success([]) : await appLoops.decisions(ofApp, query.limit);
       if (!own.ok) return reply(`Cannot read the decisions: ${own.error}.`, 503);
       if (own.value.length === 0) return Response.json(reports);
+
       // A busy loop must not hide why its application was scaled or released.
       const shown = reports.slice(0, Math.max(query.limit - own.value.length, Math.floor(query.limit / 2)));
       return Response.json(

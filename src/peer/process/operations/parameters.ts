@@ -69,14 +69,17 @@ export function parseInput(operation: Operation, query: (name: string) => string
 export function usageOf(operation: Operation, { withOptional = false } = {}): string {
   const all = parametersOf(operation);
   if (operation.isForwardable) all.push([atParameter, optional('PEER')]);
+
   const shown = [
     ...all.filter(([, one]) => !one.isOptional),
     ...all.filter(([, one]) => one.isOptional && withOptional),
   ];
+
   const query = shown.map(([name, { placeholder, isOptional }], i) => {
     const text = `${i === 0 ? '?' : '&'}${name}${placeholder && `=${placeholder}`}`;
     return isOptional ? `[${text}]` : text;
   });
+
   return operation.route.replace(/:(\w+)/g, (_, name: string) => name.toUpperCase()) + query.join('');
 }
 

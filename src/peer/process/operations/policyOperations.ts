@@ -53,6 +53,7 @@ export const policyOperations: readonly Operation[] = [
       const text = await textIn(req.raw.body);
       if (!text.ok) return reply(text.error, 400);
       if (text.value.trim() === '') return reply(empty, 400);
+
       const values = parsePolicy(text.value);
       if (!values.ok) return reply(values.error.map(textOfProblem).join('\n'), 400);
       if (test) return dryRun(peer, values.value);
@@ -60,6 +61,7 @@ export const policyOperations: readonly Operation[] = [
         const current = await peer.policy.read(policyMsMax);
         return current.ok ? reply(listOfChanges(current.value?.values, values.value)) : unavailable(current.error);
       }
+
       const stored = await peer.policy.write(text.value, values.value);
       return stored.ok ? reply(textOfChange(stored.value)) : unavailable(stored.error);
     },
@@ -70,14 +72,17 @@ async function dryRun({ policy, loops }: PeerServices, values: GivenSettings): P
   const minutes = await loops.minutes(Date.now() - dayMs);
   if (!minutes.ok) return unavailable(minutes.error);
   if (minutes.value.length === 0) return reply('Nothing was measured yet. Try again in two minutes.', 503);
+
   const { settings } = effectiveSettings(values, policy.options);
   const found = replay(minutes.value, settings, await loops.replicas());
   const firstMs = minutes.value[0]!.atMs;
   const head = `With this policy the loops would have done ${found.length === 0 ? 'nothing' : 'this'} since ${timeOf(firstMs)}:`;
+
   const lines = found.map(({ atMs, loop, isAdvice, proposal }) => {
     const advice = isAdvice ? ' (advice only)' : '';
     return `${timeOf(atMs)}  ${loop.padEnd(10)}  ${textOfProposal({ ...proposal, loop })}${advice}`;
   });
+
   return reply([found.length === 0 ? head.replace(/:$/, '.') : head, ...lines].join('\n'));
 }
 

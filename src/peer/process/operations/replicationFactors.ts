@@ -28,15 +28,18 @@ export async function setDegree(bridge: Bridge, prefix: Key, replicas: number): 
   const untilMs = performance.now() + arrangeMsMax;
   const request = { kind: 'degree', prefix, replicas } as const;
   let at: Key = prefix;
+
   while (performance.now() < untilMs) {
     const reply = await bridge.call({ kind: 'arrange', at, wish: request }, untilMs - performance.now());
     const outcome = adminReplyOf(reply, 'stored the setting');
     if (!outcome.ok) return outcome;
     if (outcome.value.kind !== 'arranged')
       return failure('the leader of a cell runs another version. Upgrade all peers, then try again');
+
     const { upTo } = outcome.value;
     if (upTo === undefined || (end !== undefined && upTo >= end)) return success(undefined);
     at = upTo;
   }
+
   return failure('some cells did not store it in time. Run the same command again');
 }

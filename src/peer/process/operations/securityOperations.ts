@@ -38,6 +38,7 @@ export const securityOperations: readonly Operation[] = [
       const given = authoritiesIn(text)?.authority;
       if (text !== '' && given === undefined)
         return reply('That is no key and certificate of a system. Use what selfman ca --new prints.', 400);
+
       const begun = await security.rotate(given);
       return begun.ok
         ? reply('The key of the system is being replaced.')

@@ -11,12 +11,14 @@ export async function restoreRecords(
   records: readonly SystemRecord[],
 ): Promise<Result<unknown, string>> {
   if (!(await hasRecordCell(root))) return failure(noRecordCell);
+
   const nowMs = Date.now();
   // Files are found by their hash: it does no harm if only some are stored.
   for (const { name, value } of records.filter(isOfFiles)) {
     const stored = await root.records.byName(bytes).put(name, value);
     if (!stored.ok) return failure(stored.error.message);
   }
+
   const others = records.filter((record) => !isOfFiles(record) && !isOfPeers(record));
   const current = others.filter(({ expiresAtMs }) => expiresAtMs === undefined || expiresAtMs > nowMs);
   const stored = await root.records.byName(text).transact(async (tx) => {
@@ -29,5 +31,6 @@ export async function restoreRecords(
     };
     await Promise.all(current.map(restoreOne));
   });
+
   return stored.ok ? stored : failure(stored.error.message);
 }

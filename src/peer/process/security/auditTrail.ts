@@ -51,6 +51,7 @@ export class AuditTrail {
   async #write(): Promise<void> {
     const entries = [...this.#waiting];
     if (entries.length === 0) return;
+
     this.#waiting = new Map();
     const written = await this.#records.transact(async (tx) => {
       let number = (await tx.get(auditCount)) ?? 0;
@@ -60,6 +61,7 @@ export class AuditTrail {
       }
       tx.put(auditCount, number);
     });
+
     // They are retried with the next batch.
     if (!written.ok) this.#waiting = new Map([...entries, ...this.#waiting].slice(0, auditWaitingMax));
   }

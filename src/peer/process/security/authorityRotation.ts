@@ -44,6 +44,7 @@ export class AuthorityRotation {
       if (isBehind(keys, { current })) return 'this peer has not received the current key yet. Try again';
       if (listOf(keys).some((one) => idOfAuthority(one) === id))
         return 'the system has had this key before. Use a new one';
+
       // An attacker with the old key may have created and redeemed invitations.
       const { invitations, peers } = systemRecords;
       for (const invitation of (await tx.list(invitations)).keys()) tx.delete(invitations.at(invitation));
@@ -51,9 +52,11 @@ export class AuthorityRotation {
         if (peer.name === '') tx.delete(peers.at(key));
         else if (needsEnvelope(peer, id)) tx.put(peers.at(key), withEnvelope(peer, authorities));
       }
+
       tx.put(systemRecords.authority, { id, isResealed: false });
       return undefined;
     });
+
     if (!done.ok) return done;
     return done.value === undefined ? success(undefined) : failure(done.value);
   }
@@ -63,14 +66,18 @@ export class AuthorityRotation {
     const { current, peers } = snapshot;
     const { credential, name } = this.#host;
     if (current === undefined || idOfAuthority(credential.keys.authority) !== current.id) return;
+
     const { waitingFor } = reportOf(snapshot, alive);
     // One peer is enough. If two both do it, their transactions have the same effect.
     if (alive.filter((one) => !waitingFor.includes(one)).sort()[0] !== name) return;
+
     for (const [key, peer] of peers) if (needsEnvelope(peer, current.id)) await this.#send(key, current.id);
     if (current.isResealed || waitingFor.length > 0) return;
+
     const changed = await this.#host.reseal();
     // Another pass follows until one finds nothing.
     if (!changed.ok || changed.value > 0) return;
+
     await this.#records.transact(async (tx) => {
       const latest = await tx.get(systemRecords.authority);
       if (latest?.id === current.id) tx.put(systemRecords.authority, { ...latest, isResealed: true });

@@ -55,10 +55,12 @@ export class InvitationService {
     const marked = await this.#records.transact(async (tx) => {
       const record = await tx.get(invitations.at(id));
       if (record === undefined || record.secretHash !== hashOf(secret) || (record.usedBy ?? key) !== key) return false;
+
       const peer = await tx.get(peers.at(key));
       // Any client can name the key of a peer.
       if (peer !== undefined && !(isProven && isPresent(peer))) return false;
       if (record.usedBy !== undefined) return isProven;
+
       tx.put(invitations.at(id), { ...record, usedBy: key }, { expiresAfterMs: invitationMs });
       // Where peers were expelled only known keys may connect. The newcomer completes this when it has started.
       if (peer === undefined) tx.put(peers.at(key), invitedPeer);

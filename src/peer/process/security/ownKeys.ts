@@ -23,12 +23,15 @@ export function ownKeys(options: CheckedOptions): Result<PeerKeys | undefined, s
   const known = readKeys(data);
   if (!known.ok) return known;
   if (known.value !== undefined) return checkedKeys(known.value, options);
+
   const note = readNote(data);
   if (note?.isSecured && note.systemId !== '' && options.authority === undefined) return failure(lostKeys(data));
   if (insecure || !(options.secure || options.authority !== undefined || isOpen(options))) return success(undefined);
   if (join.length > 0 && options.authority === undefined) return failure(withoutInvitation(options));
+
   const authorities = firstAuthorities(options);
   if (!authorities.ok) return authorities;
+
   const keys = { ...authorities.value, key: newKey() };
   writeKeys(data, keys);
   return success(keys);

@@ -59,6 +59,7 @@ export class PeerRegister {
     const number = ++this.#readsBegun;
     const read = await this.#readPeers();
     if (!read.ok || number < this.#readApplied) return read;
+
     this.#readApplied = number;
     this.#follow(read.value);
     await this.#register(read.value);
@@ -73,13 +74,16 @@ export class PeerRegister {
       const present = peers.filter(({ peer }) => isPresent(peer) && peer.name !== '');
       const meant = present.filter(({ peer }) => peer.name === name || peer.name.startsWith(`${name}/`));
       if (meant.length > 0 && meant.length === present.length) return 'last';
+
       const mark = { expelledAtMs: Date.now(), ...(current && { exposed: current.id }) };
       for (const { key, peer } of meant)
         tx.put(systemRecords.peers.at(key), { name: peer.name, login: peer.login, ...mark });
       return meant.length > 0;
     });
+
     if (!done.ok) return done;
     if (done.value === 'last') return failure('it is the only peer of the system');
+
     await this.reconcile();
     return success(done.value);
   }
@@ -89,8 +93,10 @@ export class PeerRegister {
     const { credential, login } = this.#host;
     const present = [...snapshot.peers.values()].filter(isPresent);
     this.#host.onLogins([...new Set([login, ...present.map((peer) => peer.login)])].filter((hash) => hash !== ''));
+
     const { isClosed, ...peers } = admissionOf(snapshot, false);
     if (peers.expelled.includes(this.#key)) return credential.onExpelled();
+
     const wanted = { ...this.#withEnvelope(credential.keys, snapshot), peers };
     const isSame = JSON.stringify(wanted) === JSON.stringify(credential.keys);
     // A new authority is used after it is stored. Expulsions count at once.
@@ -115,17 +121,21 @@ export class PeerRegister {
     const isWritten = known?.name === name && known.login === login && known.authority === id;
     const missing = seats.filter((seat) => !peers.has(seat));
     if (isWritten && missing.length === 0) return;
+
     const own = { name, login, publicKey: publicKeyOf(key).toString('base64'), authority: id };
     const written = await this.#records.transact(async (tx) => {
       const record = await tx.get(systemRecords.peers.at(this.#key));
       if (record !== undefined && !isPresent(record)) return false;
+
       const envelope = record?.envelope?.authority === own.authority ? undefined : record?.envelope;
       tx.put(systemRecords.peers.at(this.#key), { ...own, ...(envelope && { envelope }) });
       for (const seat of missing)
         if ((await tx.get(systemRecords.peers.at(seat))) === undefined)
           tx.put(systemRecords.peers.at(seat), invitedPeer);
+
       return !record?.name;
     });
+
     if (written.ok && written.value) this.#host.onJoined();
   }
 }

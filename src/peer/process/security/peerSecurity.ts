@@ -116,6 +116,7 @@ export class PeerSecurity {
     const trail = new AuditTrail(records, name, host.log);
     directory.watch((event) => trail.note(event));
     credential.onExpelled = () => this.#onExpelled(host);
+
     const register = new PeerRegister(records, {
       credential,
       name,
@@ -154,10 +155,12 @@ export class PeerSecurity {
     const { host, register, rotation } = this.services;
     if ((await host.membership()).level < levelOfRotation)
       return failure('some peers run an older version. Upgrade them first: selfman status shows the versions');
+
     const known = await register.reconcile();
     if (!known.ok) return known;
     if (given === undefined && known.value.current?.isResealed === false && !isExposed(known.value))
       return success(undefined);
+
     const next = given === undefined ? createAuthority(Date.now()) : success(given);
     return next.ok ? rotation.begin(next.value) : next;
   }
@@ -193,8 +196,10 @@ export class PeerSecurity {
     const { host, register, rotation } = this.services;
     const { level, alive } = await host.membership();
     this.#hasOlderPeers = level < levelOfBoundIds;
+
     const known = await register.reconcile();
     if (!known.ok || this.#isReconciling) return;
+
     this.#isReconciling = true;
     await rotation.reconcile(known.value, alive).finally(() => {
       this.#isReconciling = false;

@@ -19,12 +19,15 @@ export async function resealRecords(records: RecordStore, seal: SecretSeal): Pro
   for (const prefix of prefixes) {
     for await (const row of texts.scan({ prefix })) {
       if (!row.ok) return failure(row.error.message);
+
       const { key, value } = row.value;
       if (seal.resealed(value) === value) continue;
+
       const stored = await texts.transact(async (tx) => {
         const latest = await tx.get(key);
         if (latest !== undefined) tx.put(key, seal.resealed(latest));
       });
+
       if (!stored.ok) return failure(stored.error.message);
       changed++;
     }

@@ -61,17 +61,21 @@ export async function startPeer(
   const { security, platform } = await openMachine(options, budget, log);
   const progress = onProgress ?? (() => {});
   progress(`Peer ${platform.identity.name} has opened ${options.data} and listens at ${platform.address}.`);
+
   const startupStatus = new StartupStatus(progress, onProgress ?? ((text) => log.note('warn', 'start', () => text)));
   const own = parseAddress(platform.address);
   assert(own.ok, () => `${platform.address} is where this peer listens`);
+
   const join = [own.value, ...options.join];
   for (const { data } of plan) security?.share(data);
+
   const seats = new PeerThreads(
     plan.map((seat) => ({ ...seat, join, beginWith: undefined, new: false })),
     budget,
     progress,
   );
   void seats.failed.then((reason) => startupStatus.end({ kind: 'failed', reason: sentence(reason) }));
+
   try {
     return await assemble(create, { options, platform, security, startupStatus, seats, budget });
   } catch (thrown) {
@@ -85,6 +89,7 @@ async function assemble(create: CreatePeer, foundation: Foundation): Promise<Pee
   const { options, platform, security, startupStatus, budget } = foundation;
   const runtime = new AppRuntime(options, security?.credential);
   const meters = metersOf(foundation, runtime);
+
   // Nothing is awaited between listening and `create`, so no request arrives before `services` exists.
   const http = await openHttp(foundation, () => services);
   const network = new NetworkService({
@@ -98,6 +103,7 @@ async function assemble(create: CreatePeer, foundation: Foundation): Promise<Pee
     onFault: (fault) => platform.world.log.note('error', 'fault', () => describe(fault)),
     onHalt: (fault) => startupStatus.end({ kind: 'failed', reason: `A bug stopped this peer, at ${describe(fault)}` }),
   });
+
   const root = machineRoot(system, {
     platform,
     users: security?.directory,
@@ -130,10 +136,12 @@ async function assemble(create: CreatePeer, foundation: Foundation): Promise<Pee
     },
     endReason: (endReason) => startupStatus.end(endReason),
   });
+
   const { peer, services } = create({ ...foundation, ...meters, runtime, system, root, http, network });
   // A peer that restarts without a majority never gets ready, and must report that.
   meters.monitor.start(services);
   await untilReady(peer, foundation);
+
   const advice = joinWarning(await peer.status(), options.join.map(formatAddress));
   if (advice !== undefined) startupStatus.progress(advice);
   void http?.load();

@@ -20,6 +20,7 @@ export async function openMachine(options: CheckedOptions, budget: FileBudget, l
   const { data, name, listen, advertise, redis } = options;
   const found = PeerSecurity.of(options);
   if (!found.ok) throw new StartError(sentence(found.error), true);
+
   const security = found.value;
   const opened = await openPlatform({
     data,
@@ -33,6 +34,7 @@ export async function openMachine(options: CheckedOptions, budget: FileBudget, l
   });
   const misfit = opened.ok ? misfitOf(options, opened.value, security) : new StartError(sentence(opened.error));
   if (opened.ok && misfit === undefined) return { security, platform: opened.value };
+
   if (opened.ok) await opened.value.close();
   security?.removeNewKeys();
   throw misfit;
@@ -47,8 +49,10 @@ function misfitOf(
     return new StartError(
       `${data} has data of a system. Use an empty folder for a peer without data, or start this peer with data.`,
     );
+
   const wasSecured = readNote(data)?.isSecured;
   if (!security?.isNew || wasSecured || !hasCompanions(platform)) return undefined;
+
   // Notes of version 0.3.0 do not say whether the system has TLS.
   const text =
     wasSecured === false

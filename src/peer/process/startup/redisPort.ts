@@ -21,6 +21,7 @@ function speaksRedis(at: HostAndPort): Promise<boolean> {
       resolve(/^[+-]/.test(answer.toString('latin1')));
       socket.destroy();
     });
+
     socket.once('timeout', () => socket.destroy());
     socket.once('error', () => socket.destroy());
     socket.once('close', () => resolve(false));

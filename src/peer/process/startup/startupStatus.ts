@@ -22,9 +22,11 @@ export class StartupStatus {
     this.ended = new Promise((resolve) => {
       this.end = resolve;
     });
+
     this.joined = new Promise((resolve) => {
       this.becomeJoined = resolve;
     });
+
     this.ready = new Promise((resolve, reject) => {
       this.becomeReady = () => {
         this.#hasBegun = true;

@@ -13,6 +13,7 @@ export function missingPeers({
       `If this lasts, its data may be damaged: stop the peer and run selfman doctor ${self.data}.`
     );
   }
+
   const missing = stuck.repairs.length === 0 ? '' : ` (${stuck.repairs.join(', ')})`;
   return (
     `Waiting for a majority of the members of cell ${stuck.cell}${missing}. Start them. ` +

@@ -35,12 +35,14 @@ export class CachedReport {
     const drop = (): void => {
       made.untilMs = 0;
     };
+
     const hold = ({ systemId }: StatusReport): void => {
       // The report is useless if the peer has not joined yet or was too busy to report its state.
       if (systemId === '') return drop();
       const nowMs = performance.now();
       made.untilMs = nowMs + Math.min(reportHeldMsMax, (nowMs - beganMs) * reportHeldTimes);
     };
+
     void made.report.then(hold, drop);
     return made;
   }

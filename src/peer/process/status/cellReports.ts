@@ -22,6 +22,7 @@ export function cellReports(
     const target = state.replicaTarget ?? Math.max(usualReplicas, hint.members.length);
     return cellReport(hint, replica, leaderOf(hint, replica, state.view?.self), around, target);
   };
+
   const reserved = hints.find(isReservedCell);
   const cells = hints.filter((hint) => !isReservedCell(hint)).map(reportOf);
   return { cells, reservedCell: reserved && reportOf(reserved) };
@@ -63,6 +64,7 @@ function cellReport(
   const alive = members.map(({ id }) => id).filter((id) => around.isAlive(id));
   const missing = members.filter(({ id }) => !around.isAlive(id)).map(({ id }) => around.absenceText(id));
   const isFull = hint.isFull && leader !== '';
+
   // A leader without a majority cannot do anything, but still considers itself the leader. This uses the failure
   // detector, so that a single late heartbeat does not count.
   const canLead = tolerableFailures({ members }, alive) >= 0;

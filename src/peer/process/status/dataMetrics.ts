@@ -5,6 +5,7 @@ import type { DataReport } from '../../../httpApi/index.ts';
 export function addDataMetrics(registry: Registry, reports: readonly DataReport[]): void {
   const used = reports.filter(({ state }) => state !== 'unused');
   if (used.length === 0) return;
+
   const gauge = (name: string, help: string, ...more: readonly string[]): Gauge =>
     new Gauge({ name: `selfman_data_${name}`, help, labelNames: ['app', 'service', ...more], registers: [registry] });
   const available = gauge('available', 'Whether a database or a kept folder has a primary that accepts clients');
@@ -15,6 +16,7 @@ export function addDataMetrics(registry: Registry, reports: readonly DataReport[
   const lagSeconds = gauge('lag_seconds', 'Age of a copy of a kept folder', 'peer');
   const sizes = gauge('bytes', 'Size of a database or a kept folder');
   const backups = gauge('last_backup_timestamp_seconds', 'When the last base backup of a database ended; 0: never');
+
   for (const { app, service, kind, state, primary, copies, bytes, backupAtMs = 0 } of used) {
     const labels = { app, service };
     available.set(labels, Number(state !== 'unavailable'));
@@ -22,6 +24,7 @@ export function addDataMetrics(registry: Registry, reports: readonly DataReport[
     primaries.set({ ...labels, peer: primary }, 1);
     sizes.set(labels, bytes);
     if (kind === 'database') backups.set(labels, backupAtMs / 1_000);
+
     for (const { peer, state, lag } of copies) {
       following.set({ ...labels, peer }, Number(state === 'following'));
       if (lag !== undefined && kind === 'database') lagBytes.set({ ...labels, peer }, lag);

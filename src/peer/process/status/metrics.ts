@@ -55,6 +55,7 @@ export async function metricsOf(
   if (totals !== undefined) addResourceMetrics(registry, totals);
   addCells(registry, report);
   addBackups(registry, report);
+
   const peers = new Gauge({
     name: 'selfman_peers',
     help: 'Peers as this peer sees them, by status',
@@ -62,6 +63,7 @@ export async function metricsOf(
     registers: [registry],
   });
   for (const { status } of report.peers) peers.inc({ status });
+
   const seats = new Gauge({
     name: 'selfman_program_seats',
     help: 'Peers in the process of this peer, by status. Each has its own metrics',
@@ -79,6 +81,7 @@ export async function metricsOf(
 /** Adds the instances of this peer. Requests count at the peer whose instance has handled them. */
 function addApps(registry: Registry, { instances, traffic }: Pick<RunnerReport, 'instances' | 'traffic'>): void {
   if (instances.length + traffic.length === 0) return;
+
   const running = new Gauge({
     name: 'selfman_app_instances',
     help: 'Instances on this peer, by their state',
@@ -86,6 +89,7 @@ function addApps(registry: Registry, { instances, traffic }: Pick<RunnerReport, 
     registers: [registry],
   });
   for (const { app, service, state } of instances) if (service !== '') running.inc({ app, service, state });
+
   const labelNames = ['app', 'service', 'release'] as const;
   const counter = (name: string, help: string) =>
     new Counter({ name: `selfman_app_${name}_total`, help, labelNames, registers: [registry] });
@@ -98,6 +102,7 @@ function addApps(registry: Registry, { instances, traffic }: Pick<RunnerReport, 
     labelNames,
     registers: [registry],
   });
+
   for (const { app, service, release, latencies, ...counts } of traffic) {
     const labels = { app, service, release };
     requests.inc(labels, counts.requests);
@@ -109,6 +114,7 @@ function addApps(registry: Registry, { instances, traffic }: Pick<RunnerReport, 
 
 function addBackups(registry: Registry, { backups }: StatusReport): void {
   if (backups === undefined) return;
+
   const level = (name: string, help: string, value: number): void =>
     new Gauge({ name: `selfman_backup_${name}`, help, registers: [registry] }).set(value);
   const { savedAtMs = 0, failed, isOverdue } = backups;
@@ -149,6 +155,7 @@ function addCells(registry: Registry, report: StatusReport): void {
   const { cells } = report;
   const unavailable = unavailableCells(report).length;
   const help = 'Cells that are unavailable as this peer sees them, also those of which it holds no copy';
+
   // 0 would mean that all cells are available, which a peer without any known cell cannot say.
   if (cells.length > 0) new Gauge({ name: 'selfman_cells_unavailable', help, registers: [registry] }).set(unavailable);
   const gauge = (name: string, help: string): Gauge<'cell'> =>
@@ -158,6 +165,7 @@ function addCells(registry: Registry, report: StatusReport): void {
   const keys = gauge('keys', 'Keys');
   const bytes = gauge('bytes', 'Bytes of keys and values');
   const held = cells.filter(({ copy }) => copy !== undefined);
+
   for (const report of held) {
     const labels = { cell: report.cell };
     survives.set(labels, report.survivesFailuresNow);
@@ -165,6 +173,7 @@ function addCells(registry: Registry, report: StatusReport): void {
     keys.set(labels, report.keys ?? 0);
     bytes.set(labels, report.bytes ?? 0);
   }
+
   addCopies(registry, held);
 }
 

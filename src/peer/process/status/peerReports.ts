@@ -17,6 +17,7 @@ export function peerReports(state: Seen, nowMs: number): PeerReport[] {
   const absentSinceMs = (id: string): number => state.absences.sinceMs(id) ?? Number.POSITIVE_INFINITY;
   const latestMs = new Map<string, number>();
   for (const { id, name } of peers) latestMs.set(name, Math.max(latestMs.get(name) ?? 0, absentSinceMs(id)));
+
   return peers.map((peer) => {
     const { id, name, address, redis, http, zone, host, status } = peer;
     const absentMs = nowMs - absentSinceMs(id);

@@ -12,6 +12,7 @@ export function reasonNotReady({
 }: Pick<StatusReport, 'systemId' | 'troubles' | 'cells'>): string | undefined {
   if (systemId === '') return troubles[0] ?? 'it has not joined a system yet';
   if (cells.length === 0) return 'it does not know any cell yet';
+
   const shared = cells.filter(({ members }) => members.length > 1);
   const telling = shared.length > 0 ? shared : cells;
   // A peer that is cut off still reports the last known leader, or itself.

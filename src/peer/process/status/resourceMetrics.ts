@@ -14,6 +14,7 @@ export function addResourceMetrics(registry: Registry, totals: Totals): void {
   level('selfman_disk_sync_seconds', 'Recent time of a synced write; 0 while unknown', totals.syncMs / 1_000);
   level('selfman_disk_used_ratio', 'Used share of the disk', totals.diskUsedBytes / totals.diskBytes || 0);
   if (totals.appMemory.length === 0) return;
+
   const help = 'Memory of the instances on this peer';
   const memory = new Gauge({ name: 'selfman_app_memory_bytes', help, labelNames: ['app'], registers });
   for (const { app, bytes } of totals.appMemory) memory.inc({ app }, bytes);
@@ -28,6 +29,7 @@ export function latencyMetric({ latencies, latencySumMs }: Totals): string {
     total += count;
     if (i % bucketsPerBound === 0) lines.push(`${name}_bucket{le="${bucketEndMs(i) / 1_000}"} ${total}`);
   }
+
   lines.push(`${name}_bucket{le="+Inf"} ${total}`, `${name}_sum ${latencySumMs / 1_000}`, `${name}_count ${total}`);
   return `\n${lines.join('\n')}\n`;
 }

@@ -32,9 +32,11 @@ export class PeerThread {
     this.ready = new Promise((resolve) => {
       this.#isReady = resolve;
     });
+
     this.ended = new Promise((resolve) => {
       this.#isEnded = resolve;
     });
+
     this.#worker = new Worker(new URL('./threadMain.js', import.meta.url), { workerData });
     this.#worker.on('message', (word: ThreadEvent) => this.#hear(word));
     this.#worker.on('error', (error) => this.#end({ kind: 'failed', reason: `its thread died: ${error.message}` }));
@@ -65,6 +67,7 @@ export class PeerThread {
     this.#hasNotLeft();
     if (this.#serves) this.#order({ kind: 'stop' });
     else await this.#worker.terminate();
+
     const insist = setTimeout(() => void this.#worker.terminate(), seatStopMsMax);
     await this.#gone;
     clearTimeout(insist);

@@ -15,6 +15,7 @@ async function run(): Promise<void> {
     if (kind === 'stop') void peer.stop().then(() => port.close());
     else void peer.leave().then((outcome) => outcome !== 'left' && tell({ kind: 'notYetLeft' }));
   });
+
   const { address, redis, http } = peer;
   tell({ kind: 'ready', address, redis, http });
   tell({ kind: 'ended', endReason: await peer.ended });

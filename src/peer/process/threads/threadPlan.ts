@@ -18,23 +18,28 @@ export function planThreads(given: CheckedOptions): Result<CheckedOptions[], str
   const notes = new Map(seatsIn(data).map((seat) => [seat, readNote(seatFolder(data, seat))]));
   const known = [...notes].filter(([, note]) => note?.hasLeft === false).map(([seat]) => seat);
   if (known.length >= seats) return failure(tooFew(options, known));
+
   const planned = [...known];
   for (let seat = 2; planned.length < seats - 1 && seat <= seatsMax; seat++) {
     if (!planned.includes(seat) && notes.get(seat)?.hasLeft !== true) planned.push(seat);
   }
+
   if (planned.length < seats - 1) {
     return failure(
       `Folders of peers that have left, below ${data}/seats, leave no room for ${seats} peers. Delete them.`,
     );
   }
+
   const made = planned.sort((a, b) => a - b).map((seat) => seatOptions(options, seat));
   const beyond = made
     .flatMap(({ listen, redis, http }) => [listen, redis, http])
     .find((at) => (at?.port ?? 0) > portMax);
+
   if (beyond !== undefined)
     return failure(
       `A peer thread of ${name} would need port ${beyond.port}. Use lower ports: the maximum is ${portMax}.`,
     );
+
   const twice = neededTwice([options, ...made]);
   return twice === undefined
     ? success(made)

@@ -32,11 +32,13 @@ export class HostedStreams {
       follow: (snapshot) => video?.follow(snapshot),
       report: () => video?.report,
     });
+
     const local = video && { video, uploads: new Uploads(runtime.folder) };
     const reconcile = (): Promise<void> => {
       this.#peer.wantCounters();
       return this.#reconcile();
     };
+
     this.admin = new StreamAdmin({ name, root, seal: runtime.seal, peer: this.#peer, local, reconcile });
     if (video !== undefined) void joined.then(() => this.#reconcile());
   }

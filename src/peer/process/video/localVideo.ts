@@ -65,12 +65,16 @@ export class LocalVideo {
 
   #update(): void {
     if (this.#isOver || this.#snapshot === undefined) return;
+
     const needed = this.#snapshot.streams.filter(({ stream }) => needsVideoProcess(stream));
     if (needed.length + this.#pending.size === 0) return this.#end();
+
     this.process ??= this.#start();
     this.#runner.routeVideo(this.process.route);
+
     const streams = needed.flatMap((placed) => this.#open(placed));
     this.#opened = new Map(streams.map(({ stream }) => [stream.id, stream]));
+
     const { ingress, tunnel = '' } = this.#runner.report;
     const kept = [...this.#pending, ...needed.map(({ stream }) => stream.id)];
     this.process.follow({ kind: 'order', streams, peers: this.#snapshot.peers, kept, ingress, tunnel });
@@ -82,6 +86,7 @@ export class LocalVideo {
     const known = this.#opened.get(stream.id);
     if (known !== undefined) return [{ stream: { ...known, isStopped }, placement }];
     if (!seal.canOpen(secretKey)) return [];
+
     const plain = source.kind === 'url' ? { ...source, url: seal.open(source.url) } : source;
     return [{ stream: { ...stream, source: plain, secretKey: seal.open(secretKey) }, placement }];
   }

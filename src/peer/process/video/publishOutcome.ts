@@ -15,11 +15,13 @@ export function publishOutcome(
 ): Result<StreamReport, string> | undefined {
   const placed = streams.find(({ stream }) => stream.id === id);
   if (placed === undefined) return isLate ? failure('the stream was removed, or the store is unreachable') : undefined;
+
   const { source } = placed.stream;
   const report = streamReport(placed, peers, self);
   if (report.state === 'stopped') return success(report);
   if (report.state === 'failing') return failure(report.problem);
   if (report.state === 'starting' || report.coordinator === '') return undefined;
+
   if (source.kind === 'file') {
     const wanted = Math.min(fileCopies, peers.length);
     const unable = peers.filter(
@@ -32,6 +34,7 @@ export function publishOutcome(
     if (peers.length - unable.length < wanted) return failure(`the file needs ${wanted} copies. Peer ${reasons[0]}`);
     if (report.copies.length < wanted) return undefined;
   }
+
   const isServed = peers.every(({ streams }) => (report.state === 'waiting' ? streams[id] : streams[id]?.renditions));
   return isServed || isLate ? success(report) : undefined;
 }

@@ -57,13 +57,16 @@ export class StreamAdmin {
   async publish(name: string, request: PublishRequest, left: AbortSignal): Promise<Result<StreamReport, string>> {
     const obstacle = await this.#obstacleOf(name);
     if (obstacle !== '') return failure(obstacle);
+
     const id = randomBytes(8).toString('hex');
     const release = this.#host.local!.video.hold(id);
     try {
       const stream = await this.#create(name, id, request, left);
       if (!stream.ok) return stream;
+
       const stored = await this.#store(stream.value);
       if (!stored.ok) return stored;
+
       const started = await this.#untilServed(stream.value);
       if (!started.ok) await this.remove(name, id);
       return started;
@@ -102,11 +105,13 @@ export class StreamAdmin {
   async #obstacleOf(name: string): Promise<string> {
     const { root, local } = this.#host;
     if (local === undefined) return noHost;
+
     // A new system reaches the level a moment after its start.
     const hasLevel = async (): Promise<true | undefined> =>
       (await root.state()).versions.level >= streamLevel || undefined;
     if (!(await poll(hasLevel, levelMsMax)))
       return `video needs feature level ${streamLevel}, and a peer still runs an older version. Upgrade all peers first`;
+
     const found = await root.records.list(streams);
     return found.ok ? conflictOf(name, found.value) : unreachable;
   }
@@ -125,6 +130,7 @@ export class StreamAdmin {
     if (requested.kind === 'test') return of(requested);
     if (requested.kind === 'url') return of({ kind: 'url', url: seal.seal(requested.url) });
     if (requested.kind === 'listen') return of({ ...requested, peer: this.#host.name });
+
     const { video, uploads } = local!;
     const converted = await uploads.consume(requested.upload, async (path) => {
       await this.#host.reconcile();
@@ -132,6 +138,7 @@ export class StreamAdmin {
       if (process === undefined || left.aborted) return failure('the video process of this peer does not start');
       return process.convert({ id, path, heights, secretKey: hexOf(key) }, left);
     });
+
     return converted.ok ? of(converted.value) : converted;
   }
 
@@ -148,6 +155,7 @@ export class StreamAdmin {
     const { peer, name } = this.#host;
     const limitMs = publishMsMax + (source.kind === 'file' ? (1_000 * source.bytes) / copyBytesPerSecondMin : 0);
     await poll(() => peer.isComplete || undefined, videoPeersKnownMs);
+
     const outcome = (isLate: boolean): Result<StreamReport, string> | undefined =>
       publishOutcome(id, peer.snapshot, name, isLate);
     const late = 'the peers did not serve it in time. Check selfman status';

@@ -39,6 +39,7 @@ function stateOf(placed: PlacedStream, peers: readonly VideoPeer[]): Pick<Stream
   const { stream, placement } = placed;
   if (stream.isStopped) return { state: 'stopped', problem: '' };
   if (stream.source.kind === 'file') return fileStateOf(placed, peers);
+
   const ingest = peers.find(({ peer }) => peer === placement.ingest);
   const state = ingest?.streams[stream.id];
   const problem = ingest === undefined ? ingestProblemOf(placed, peers) : (state?.problem ?? '');

@@ -32,12 +32,14 @@ export class Uploads {
     const upload = this.#uploads.get(id) ?? (offset === 0 ? this.#begin(id) : undefined);
     if (upload === undefined && offset === 0) return failure(`this peer has ${uploadsMax} uploads. Try again later`);
     if (upload?.bytes !== offset || upload.isBusy) return failure('the upload was interrupted. Try again');
+
     upload.isBusy = true;
     const problem = await this.#write(id, offset, part).catch(storageProblemOf);
     upload.isBusy = false;
     upload.bytes += part.length;
     upload.expiry.refresh();
     if (problem === '') return success(undefined);
+
     this.#remove(id);
     return failure(problem);
   }
@@ -60,10 +62,13 @@ export class Uploads {
 
   async #write(id: string, offset: number, part: Uint8Array): Promise<string> {
     if (offset + part.length > uploadBytesMax) return `the file is larger than ${uploadBytesMax / 1024 ** 3} GiB`;
+
     if (offset === 0) prepareFolders(this.#apps);
     if (freeBytesIn(this.#folder) < part.length) return storageProblemOf({ code: 'ENOSPC' });
+
     const path = join(this.#folder, id);
     await appendFile(path, part);
+
     // ffmpeg may run as another user, and reopens its standard input. The folder keeps other users out.
     await chmod(path, 0o644);
     return '';

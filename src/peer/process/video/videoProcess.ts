@@ -105,12 +105,14 @@ export class VideoProcess {
     for (const reply of this.#requests.values()) reply(undefined);
     this.#requests.clear();
     if (this.#isOver) return;
+
     this.#host.warn(`the video process ended (${how}), and starts again`);
     // A process that fails at its start is retried less often.
     const pauseMs = this.report === undefined ? 10 * videoRestartMs : videoRestartMs;
     this.report = undefined;
     this.route = newRoute();
     this.#host.onChange();
+
     setTimeout(() => {
       if (!this.#isOver) this.#process = this.#start();
     }, pauseMs).unref();

@@ -30,6 +30,7 @@ export function startCopier(machine: Machine, { owner, folder, words, link, onSt
   const command = `exec ${[...program, ...words].map(shellWord).join(' ')}`;
   let rest = '';
   const request = { release: folder.base, home: folder.own, env: {}, input: link, isForData: true };
+
   const group = machine.start({ ...owner, command }, request, (chunk, isError) => {
     if (!isError) return new Promise((resolve) => link?.write(chunk, () => resolve()));
     const lines = (rest + String(chunk)).split('\n');
@@ -37,6 +38,7 @@ export function startCopier(machine: Machine, { owner, folder, words, link, onSt
     for (const line of lines) onStatus(statusIn(line));
     return undefined;
   });
+
   link?.once('close', () => void group.kill());
   void group.ended.then(() => link?.destroy()).then(() => group.kill());
   return group;
@@ -75,10 +77,12 @@ function install(provided: string): string {
 function installDriver(packages: string): void {
   const main = attempt(() => createRequire(import.meta.url).resolve(sqlitePackage));
   if (main === undefined) return;
+
   const source = join(dirname(main), '..');
   for (const part of ['package.json', 'dist', `prebuilds/${process.platform}-${process.arch}`, 'build/Release'])
     if (existsSync(join(source, part)))
       cpSync(join(source, part), join(packages, sqlitePackage, part), { recursive: true });
+
   const loader = dirname(createRequire(main).resolve('node-gyp-build'));
   cpSync(loader, join(packages, 'node-gyp-build'), { recursive: true });
 }

@@ -40,6 +40,7 @@ export class CopyLink {
         await pause(linkRetryMs);
         continue;
       }
+
       await this.#run(link).catch((error: Error) => void (this.problem = error.message));
       link.destroy();
       failures = this.mark === undefined ? failures + 1 : 0;

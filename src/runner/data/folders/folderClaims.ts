@@ -57,6 +57,7 @@ export class FolderClaims {
     const claim: Claim = { token: randomBytes(8).toString('hex'), owner: task, isOpen: false };
     this.#queues.set(name, [...(this.#queues.get(name) ?? []), claim]);
     this.#context.changed();
+
     return {
       open: (release, onWait) => this.#open(name, claim, placeIn(release, keep), onWait),
       release: () => {
@@ -77,10 +78,12 @@ export class FolderClaims {
         onWait(answer.reason);
         continue;
       }
+
       if (this.#context.machine.shownIsolation(claim.owner) !== 'jail') {
         makeLink(place, answer.files, name);
         return undefined;
       }
+
       makeMountPoint(place);
       return { source: answer.files, target: place };
     }

@@ -62,6 +62,7 @@ export class KeptFolder {
     const senders = [...this.#senders];
     const linked = senders.filter(([, { mark }]) => mark !== undefined);
     this.#bytes = linked[0]?.[1].bytes ?? this.#bytes;
+
     const lag = Object.fromEntries(linked.map(([peer, one]) => [peer, Math.round(performance.now() - one.syncedMs)]));
     return {
       term: this.#term,
@@ -177,9 +178,12 @@ export class KeptFolder {
       if (this.#isInUse) return;
       await this.#prepare();
     }
+
     if (!this.#isPrimary || this.#prepared !== this.#wanted) return;
+
     const seed = this.#claims.of(this.name)?.seed;
     if (this.#order.record.isNew && seed !== undefined && !existsSync(this.#files)) await this.#create(seed.path);
+
     const mark = this.#mark;
     if (mark !== this.#writtenMark) await replaceFile(this.#markFile, mark, this.#uid);
     this.#writtenMark = mark;
@@ -199,9 +203,11 @@ export class KeptFolder {
     const wanted = this.#wanted;
     const { term } = this.#order.record;
     await this.#folder.prepare(this.#uid);
+
     const recovery = this.#start(['recover', this.#folder.own], this.#onStatus);
     const { code, text } = await recovery.ended;
     if (code !== 0) throw new Error(this.#problem || `the copier ended with ${text}`);
+
     this.#prepared = wanted;
     this.#term = term;
     this.#writtenMark = '';
@@ -224,6 +230,7 @@ export class KeptFolder {
     const { record, spec } = this.#order;
     const isIdle = spec === undefined && this.#claims.of(this.name) === undefined;
     this.#settled = new Set(isIdle ? this.#settledCopies.filter((peer) => record.copies.includes(peer)) : []);
+
     const wanted = record.copies.filter((peer) => peer !== record.primary && !this.#settled.has(peer));
     for (const [peer, sender] of this.#senders)
       if (!wanted.includes(peer) && this.#senders.delete(peer)) await sender.stop();

@@ -33,6 +33,7 @@ export function makeLink(place: string, files: string, name: string): void {
   const stats = lstatSync(place, { throwIfNoEntry: false });
   const target = stats?.isSymbolicLink() ? readlinkSync(place) : '';
   if (target === files) return;
+
   const stores = join(target, '../../..');
   const owner = basename(dirname(dirname(target)));
   // Without isolation, applications with the same files share the folder of their release.
@@ -40,6 +41,7 @@ export function makeLink(place: string, files: string, name: string): void {
     throw new Error(
       'another application has the same files and keeps this folder. Change any file, or install bubblewrap',
     );
+
   if (stats?.isDirectory()) renameSync(place, place + seedSuffix);
   else rmSync(place, { force: true });
   symlinkSync(files, place);

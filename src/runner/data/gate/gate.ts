@@ -95,6 +95,7 @@ export class Gate {
     const role = roleOf(this.#name);
     if (![role, superuser].includes(user) || !this.#links.isSecretFor(this.#purposeOf(user), password))
       return refuse(client, '28P01', 'password authentication failed. Use the address in DATABASE_URL');
+
     const startup = startupMessage(version, parameters);
     // A standby continues where it was. A base backup would start again.
     const isResumable = isStandbyName(parameters.get('application_name') ?? '');
@@ -102,6 +103,7 @@ export class Gate {
     if (parameters.has('replication')) return refuse(client, '42501', 'applications may not use replication');
     if ((parameters.get('database') || user) !== role)
       return refuse(client, '3D000', `the only database here is ${role}`);
+
     const gate = this;
     const session = new Session(client, startup, {
       dial: (waitMs) => this.#dial('client', waitMs, () => client.destroyed),
@@ -126,6 +128,7 @@ export class Gate {
       client.end(noPrimary, () => client.destroy());
       return;
     }
+
     const { link, term } = upstream;
     this.#adminLinks.set(link, term);
     link.once('close', () => this.#adminLinks.delete(link)).write(startup);
@@ -141,6 +144,7 @@ export class Gate {
       client.destroy();
       return;
     }
+
     upstream.link.once('close', () => client.destroy()).resume();
     upstream.link.write(message('', int32(requestCodes.cancel), session!.serverKey!));
   }
@@ -161,6 +165,7 @@ export class Gate {
         await pause(linkPollMs);
         continue;
       }
+
       const { id, term } = route.record;
       const request = { purpose, id, term };
       const link = route.local
@@ -182,8 +187,10 @@ export class Gate {
     let isDone = false;
     const dialled = this.#links.dial(record.primary, request, options).finally(() => void (isDone = true));
     while (!isDone && isCurrent()) await Promise.race([dialled, pause(linkPollMs)]);
+
     const link = isDone ? await dialled : undefined;
     if (isCurrent()) return link;
+
     void dialled.then((late) => late?.destroy());
     return undefined;
   }

@@ -22,20 +22,25 @@ export async function readGreeting(client: Socket): Promise<Greeting | undefined
     client.write('N');
     body = await readBody(client);
   }
+
   if (body === undefined || body.length < 4) {
     client.destroy();
     return undefined;
   }
+
   const version = body.readUInt32BE();
   if (version === requestCodes.cancel) return { kind: 'cancel', key: body.subarray(4) };
+
   const parameters = version >>> 16 === 3 ? parametersIn(body.subarray(4)) : undefined;
   if (parameters === undefined) return refuse(client, '08P01', 'invalid startup message');
+
   client.write(askForPassword);
   const password = String(await readBytes(client, 1)) === 'p' ? await readBody(client) : undefined;
   if (password === undefined) {
     client.destroy();
     return undefined;
   }
+
   return { kind: 'login', version, parameters, password: password.toString('latin1').replace(/\0$/, '') };
 }
 

@@ -37,6 +37,7 @@ export class MessageScanner {
         if (this.#left < 0) return false;
         this.#wanted = Math.min(this.#left, this.#bodyBytesMax(this.#type));
       }
+
       const size = Math.min(this.#left, chunk.length - at);
       const kept = Math.min(size, this.#wanted);
       if (kept > 0) this.#parts.push(chunk.subarray(at, at + kept));
@@ -44,6 +45,7 @@ export class MessageScanner {
       this.#left -= size;
       at += size;
       if (this.#left > 0) return true;
+
       const parts = this.#parts;
       if (parts.length > 0) this.#parts = [];
       this.#headerLength = 0;

@@ -89,11 +89,14 @@ export class Session {
     this.upstream = undefined;
     this.#client.pause();
     old.off('data', this.#onReplies);
+
     const state = this.#canMove ? await saveSession(old) : undefined;
     old.end(message('X'), () => old.destroy());
     if (state === undefined) return this.#end(cannotMove);
+
     const upstream = await this.#host.dial(heldSessionMsMax);
     if (upstream === undefined) return this.#end(noPrimary);
+
     for (const request of [this.#startup, ...state]) {
       const replies = await exchange(upstream.link, request);
       this.serverKey = replies?.key ?? this.serverKey;
@@ -101,6 +104,7 @@ export class Session {
       upstream.link.destroy();
       return this.#end(cannotMove);
     }
+
     this.#attach(upstream);
     this.moveIfIdle();
   }
@@ -111,6 +115,7 @@ export class Session {
       link.destroy();
       return this.#end();
     }
+
     this.upstream = upstream;
     link.on('drain', () => this.upstream === upstream && this.#client.resume());
     link.once('close', () => this.upstream === upstream && this.#end());

@@ -37,6 +37,7 @@ export async function saveSession(server: Duplex): Promise<readonly Buffer[] | u
   const isObstacle = ([kind, text]: readonly Buffer[]): boolean =>
     String(kind) === 'obstacle' || (String(kind) === 'function' && hasHiddenSetting(String(text)));
   if (rows === undefined || rows.some(isObstacle)) return undefined;
+
   const zero = Buffer.alloc(1);
   const settings = rows.flatMap(([kind, text]) => (String(kind) === 'setting' ? [text!, Buffer.from(';')] : []));
   const statements = rows.flatMap(([kind, name, text, types]) => {
@@ -44,6 +45,7 @@ export async function saveSession(server: Duplex): Promise<readonly Buffer[] | u
     const oids = String(types).split(' ').filter(Boolean).map(Number);
     return [message('P', name!, zero, text!, zero, int32(oids.length).subarray(2), ...oids.map(int32))];
   });
+
   return [message('Q', ...settings, zero), Buffer.concat([...statements, message('S')])];
 }
 
@@ -58,6 +60,7 @@ export function exchange(server: Duplex, request: Buffer): Promise<Replies | und
       server.pause().off('data', onData).off('close', fail);
       resolve(replies);
     };
+
     const fail = (): void => end();
     const onData = (chunk: Buffer): void => {
       seen.bytes += chunk.length;
@@ -69,6 +72,7 @@ export function exchange(server: Duplex, request: Buffer): Promise<Replies | und
         else if (type === 'Z') end({ rows, key: seen.key });
       });
     };
+
     const timeout = setTimeout(fail, loginMsMax);
     server.on('data', onData).once('close', fail).resume().write(request);
   });

@@ -78,6 +78,7 @@ export class Archiver {
       } finally {
         attempt.abort();
       }
+
       if (performance.now() - beganMs > dataRetryMsMax) failures = 0;
       await pause(Math.min(dataRetryMsMax, dataRetryMs * 2 ** failures));
     }
@@ -88,9 +89,11 @@ export class Archiver {
     const prefix = `${lineage}-${standbyNameOf(this.#self)}-`;
     const chains = await chainsIn(folder);
     if (!this.#isChainBroken && basename(chains[0] ?? '').startsWith(prefix)) return chains[0]!;
+
     const used = new Set((await baseBackupsIn(folder)).map(({ chain }) => chain));
     // A chain without a base backup cannot be restored.
     for (const chain of chains) if (!used.has(chain)) await rm(chain, { recursive: true, force: true });
+
     const chain = join(folder, prefix + Date.now());
     await mkdir(join(chain, logFolderName), { recursive: true, mode: privateDirectoryMode });
     this.#isChainBroken = false;
@@ -104,6 +107,7 @@ export class Archiver {
     const bases = await baseBackupsIn(folder);
     let lastMs = bases.find((one) => one.chain === chain)?.atMs ?? 0;
     this.#atMs = bases[0]?.atMs ?? 0;
+
     for (; ; await pause(baseBackupPollMs, undefined, { signal })) {
       if (Date.now() - lastMs >= everyMs) {
         // The log must begin before the base backup does.
@@ -141,10 +145,12 @@ export class Archiver {
     const command = `exec ${[path, ...words, '--no-password'].map(shellWord).join(' ')}`;
     const request = { release: '/', home: '/', env: await gate.adminLogin(), isForData: true };
     const tail = new ErrorTail();
+
     const group = context.machine.start({ app: name, isolation: 'none', command }, request, (chunk) => {
       tail.append(chunk);
       this.#isChainBroken ||= program === 'pg_receivewal' && brokenChainPattern.test(String(chunk));
     });
+
     await outcomeOf(group, tail, program!, signal);
   }
 }

@@ -18,10 +18,12 @@ export async function createDirectory(home: PostgresHome, lineage: string, signa
   const draft = home.pathOf(draftName);
   await remove(draft);
   await home.folder.prepare(home.uid && nobodyUid);
+
   // Other collations differ between versions of the C library, and would corrupt the indexes of standbys.
   const locale = ['--encoding=UTF8', '--locale=C.UTF-8', '--lc-collate=C'];
   const initdb = ['initdb', '-D', draft, '-U', superuser, '--auth=trust', '--data-checksums', ...locale];
   await home.run(initdb, { isNobody: true }, signal);
+
   const role = `"${roleOf(home.name)}"`;
   const input = Readable.from([`create role ${role} login\ncreate database ${role} owner ${role}\n`]);
   const single = ['postgres', '--single', '-D', draft, '-c', 'exit_on_error=on', 'postgres'];
@@ -44,6 +46,7 @@ export async function copyDirectory(
   await remove(draft);
   await home.folder.prepare(home.uid);
   if (spaceOf(home.folder.base).free < bytes + diskReserveBytes) throw new Error('the disk has no room for a copy');
+
   try {
     const words = ['pg_basebackup', '-D', draft, '--checkpoint=fast', '--no-manifest', '--no-password'];
     await home.run(words, { env: login }, signal);
@@ -51,10 +54,12 @@ export async function copyDirectory(
     await remove(draft);
     throw error;
   }
+
   if (existsSync(path)) {
     await remove(path + replacedSuffix);
     renameSync(path, path + replacedSuffix);
   }
+
   await renameDurably(draft, path);
 }
 

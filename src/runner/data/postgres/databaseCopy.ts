@@ -121,6 +121,7 @@ export class DatabaseCopy {
     const before = this.#order;
     this.#order = order;
     this.#orderedMs = performance.now();
+
     const { record, spec } = order;
     if (record.term !== before.record.term || (spec === undefined) !== (before.spec === undefined)) {
       this.#work.abort();
@@ -130,6 +131,7 @@ export class DatabaseCopy {
       for (const link of this.#links.keys()) link.destroy();
       this.#alarm.ring();
     } else if (order.version !== before.version) this.#alarm.ring();
+
     this.#restorer.follow(record.restore?.peer === this.#self && spec ? order : undefined, backup);
   }
 
@@ -145,8 +147,10 @@ export class DatabaseCopy {
     const { record } = this.#order;
     const { control, server, leadsIn } = this.#running ?? {};
     if (control === undefined || leadsIn !== term || record.term !== term) return undefined;
+
     const isClient = purpose === 'client';
     if (isClient && (!control.state.isOpen || record.isMoving || this.#isCutOff(control))) return undefined;
+
     const link = server!.connect();
     this.#links.set(link, isClient);
     return link.on('error', () => link.destroy()).once('close', () => this.#links.delete(link));
@@ -195,16 +199,19 @@ export class DatabaseCopy {
     const isDeposed = running !== undefined && running.leadsIn !== 0 && running.leadsIn !== record.term;
     if (running?.lineage !== record.lineage || isDeposed || this.#mustCopy) await this.#end('kill');
     this.#movingSinceMs = record.isMoving && isPrimary ? (this.#movingSinceMs ?? performance.now()) : undefined;
+
     if (spec === undefined || this.#isDrained) {
       await this.#end('stop');
       this.#idleRole = 'stopped';
       return dataRetryMsMax;
     }
+
     const ending = this.#running?.server.ending;
     if (ending !== undefined) {
       this.#mustCopy = !isPrimary && (this.#failures + 1) % standbyExitsMax === 0;
       throw new Error(`the server ended with ${ending}`);
     }
+
     if (this.#running === undefined) await this.#start(order, signal);
     return isPrimary ? this.#lead(this.#running!, order) : this.#standBy(this.#running!);
   }
@@ -224,9 +231,11 @@ export class DatabaseCopy {
       await this.#makeDirectory(home, order, signal);
     await home.folder.prepare(home.uid);
     if (!isPrimary) this.#checkRoom();
+
     const directory = home.pathOf(record.lineage);
     const wasPromoted = isPrimary && this.#promotion.isOf(record);
     if (!wasPromoted) await replaceFile(join(directory, 'standby.signal'), '', home.uid);
+
     const server = new PostgresServer(home, directory);
     const running: Running = {
       home,
@@ -238,10 +247,12 @@ export class DatabaseCopy {
     const names = wasPromoted ? namesOf(record) : [''];
     const upstream = isPrimary ? {} : await this.#upstream();
     signal.throwIfAborted();
+
     await server.start({ synchronous_standby_names: synchronousNames(names), ...upstream }, (text) => {
       const isFollowing = this.#running === running && this.#order.record.primary !== this.#self;
       if (running.leadsIn === 0 && isFollowing && divergedPattern.test(text)) this.#mustCopy = true;
     });
+
     if (wasPromoted) running.control = new PrimaryControl(server, names);
     this.#running = running;
   }
@@ -251,6 +262,7 @@ export class DatabaseCopy {
     this.#idleRole = 'copying';
     this.#mustCopy = false;
     this.#parts.context.changed();
+
     if (primary !== this.#self) {
       await this.#parts.gate.whenReachable(signal);
       await copyDirectory(home, { lineage, bytes, login: await this.#parts.gate.adminLogin() }, signal);
@@ -258,6 +270,7 @@ export class DatabaseCopy {
     else if (origin !== '' && hasDirectory(home.folder.own, origin))
       await renameDurably(home.pathOf(origin), home.pathOf(lineage));
     else throw new Error(`its files are missing in ${home.folder.own}`);
+
     this.#idleRole = 'starting';
   }
 
@@ -275,6 +288,7 @@ export class DatabaseCopy {
     running.timeline = rows?.[0]?.timeline ?? 0;
     if (running.timeline === 0)
       return rows === undefined || this.#order.record.sync === '' ? busyServerPollMs : serverPollMs;
+
     this.#onHealthy(running, this.#order.record);
     return serverPollMs;
   }
@@ -289,6 +303,7 @@ export class DatabaseCopy {
       await this.#promote(running, order.record);
       return running.control === undefined ? busyServerPollMs : 0;
     }
+
     await control.step(order, spaceOf(this.#folder.base).free);
     if (this.#isCutOff(control)) for (const [link, isClient] of this.#links) if (isClient) link.destroy();
     if (control.state.isOpen && server.ending === undefined) this.#onHealthy(running, order.record);
@@ -316,6 +331,7 @@ export class DatabaseCopy {
   async #end(how: 'stop' | 'kill'): Promise<void> {
     const running = this.#running;
     if (running === undefined) return;
+
     for (const [link, isClient] of this.#links) if (isClient && how === 'kill') link.destroy();
     await running.server[how]();
     touchDirectory(running.home, running.lineage);

@@ -23,6 +23,7 @@ export async function outcomeOf(group: ProcessGroup, tail: ErrorTail, program: s
   const kill = (): void => void group.kill();
   signal.addEventListener('abort', kill);
   if (signal.aborted) kill();
+
   const { code, text } = await group.ended;
   signal.removeEventListener('abort', kill);
   await group.kill();
@@ -48,6 +49,7 @@ export class PostgresHome {
       throw new Error(
         `PostgreSQL does not run as root, and this machine cannot isolate it: ${machine.advice}, or let other users pass through the parents of the peer's folder`,
       );
+
     this.context = context;
     this.name = record.name;
     this.folder = new StoreFolder(context.stores, record);
@@ -78,6 +80,7 @@ export class PostgresHome {
     const readOnly = ['bin', 'lib', 'share'].map((name) => join(dirname(this.#programs), name));
     const env = { HOME: own, PATH: '/usr/bin:/bin', LANG: 'C.UTF-8', ...options.env };
     const request = { ...options, release: base, home: own, env, readOnly, isForData: true };
+
     return this.context.machine.start({ ...this.#owner, command }, request, (chunk, isError) => {
       if (!isError) return;
       onOutput(chunk);

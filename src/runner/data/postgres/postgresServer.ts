@@ -45,12 +45,14 @@ export class PostgresServer {
     const home = this.#home;
     await replaceFile(String(this.#common['hba_file']), accessRules, home.uid);
     await this.#write(settings);
+
     const memoryGroup = home.context.machine.memoryGroups?.create(hardMemoryFactor * home.memoryBytes);
     const words = ['postgres', '-D', this.#directory, '-c', `config_file=${this.#settingsPath}`];
     const group = home.start(words, { memoryGroup }, (chunk) => {
       this.#tail.append(chunk);
       onOutput(String(chunk));
     });
+
     this.#group = group;
     void group.ended.then(({ text }) => void (this.ending = this.#tail.explain(text)));
     void group.isGone.then(() => memoryGroup?.remove());
@@ -88,6 +90,7 @@ export class PostgresServer {
         this.#client = await this.#login(queryMsMax);
         this.#acceptedMs = performance.now();
       }
+
       const { rows } = await this.#client.query(text);
       this.#answeredMs = performance.now();
       this.#probeIfDue();
@@ -142,10 +145,12 @@ export class PostgresServer {
       query_timeout: timeoutMs,
     });
     client.on('error', () => socket.destroy());
+
     await client.connect().catch((error: Error) => {
       socket.destroy();
       throw error;
     });
+
     return client;
   }
 

@@ -78,11 +78,14 @@ export class PrimaryControl {
       this.#isInEffect = false;
       this.#mark = undefined;
     }
+
     const readOnly = { default_transaction_read_only: isFull ? 'on' : 'off' };
     await this.#server.configure({ synchronous_standby_names: synchronousNames(this.#names), ...readOnly });
     if ((isFull && !this.state.isFull) || freeBytes < diskReserveBytes / 4) await this.#endWriters();
+
     const [status] = (await this.#server.query<Status>(statusQuery)) ?? [];
     if (status === undefined) return;
+
     const confirmed = await this.#confirm(order, status);
     const isOpen = this.state.isOpen || confirmed === order.version || (this.#isInEffect && this.#names.length === 0);
     this.state = { ...this.#standbysIn(order, status), timeline: status.timeline, confirmed, isOpen, isFull };
@@ -98,8 +101,10 @@ export class PrimaryControl {
       // The mark must be read after that.
       return 0;
     }
+
     const [first = ''] = this.#names;
     if (first === '' || synchronousNames(namesOf(record)) !== status.names) return 0;
+
     if (this.#barrier === 'needed') void this.#passBarrier();
     if (this.#barrier !== 'none') return 0;
     if (this.#mark?.version !== version) {
@@ -107,6 +112,7 @@ export class PrimaryControl {
       this.#mark = row && { version, position: row.position };
       return 0;
     }
+
     const { position } = this.#mark;
     const sender = status.senders.find(({ name }) => name === standbyNameOf(first));
     return this.state.confirmed === version || (sender?.flushed ?? -1) >= position ? version : 0;
@@ -129,6 +135,7 @@ export class PrimaryControl {
         before.get(pid)?.at === at ? before.get(pid)! : { at, seenMs: nowMs },
       ]),
     );
+
     const standbys: string[] = [];
     const lag: Record<string, number> = {};
     for (const peer of record.copies) {
@@ -139,6 +146,7 @@ export class PrimaryControl {
       if (sender.state === 'streaming' && nowMs - seenMs < standbyReplyMsMax) standbys.push(peer);
       if (peer === record.sync) this.syncSeenMs = seenMs;
     }
+
     return { standbys, figures: { bytes: this.#bytes, lag } };
   }
 

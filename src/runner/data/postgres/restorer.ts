@@ -40,11 +40,13 @@ export class Restorer {
   follow(order: DatabaseOrder | undefined, backup: DataOrder['backup']): void {
     const restore = order?.record.restore?.outcome === undefined ? order?.record.restore : undefined;
     if (restore?.lineage === this.#lineage || (restore !== undefined && backup === undefined)) return;
+
     this.#work.abort();
     this.#work = new AbortController();
     this.#lineage = restore?.lineage;
     this.outcome = undefined;
     if (restore === undefined) return;
+
     const { signal } = this.#work;
     this.#ended = this.#ended.then(async () => {
       const outcome = await this.#restore(order!, restore, backup!.folder, signal).catch(({ message }: Error) => ({
@@ -64,10 +66,12 @@ export class Restorer {
     await this.#parts.context.machine.isAlone;
     const home = await PostgresHome.of(this.#parts, order);
     if (hasDirectory(home.folder.own, restore.lineage)) return { problem: '' };
+
     const base = await baseFor(join(folder, home.name), restore.atMs);
     await home.folder.prepare(home.uid);
     if (spaceOf(home.folder.base).free < order.bytes + 2 * diskReserveBytes)
       throw new Error('the disk has no room for a second copy');
+
     // The database's user cannot change the files here while the peer writes them.
     const unpacked = join(home.folder.base, 'unpacked');
     const draft = home.pathOf('restoring');
@@ -76,8 +80,10 @@ export class Restorer {
       await unpackBackup(base, unpacked);
       if (home.uid !== undefined) await handOver(unpacked, home.uid);
       await renameDurably(unpacked, draft);
+
       const outcome = await replay(home, draft, restore.atMs, base, signal);
       if (outcome.problem !== '') return outcome;
+
       await renameDurably(draft, home.pathOf(restore.lineage));
       return outcome;
     } finally {
@@ -90,6 +96,7 @@ async function baseFor(folder: string, atMs: number): Promise<BaseBackup> {
   const all = await baseBackupsIn(folder);
   const base = all.find((one) => one.atMs <= atMs);
   if (base !== undefined) return base;
+
   const first = all.at(-1);
   throw new Error(
     first ? `its backups begin at ${new Date(first.atMs).toISOString()}` : `there is no backup in ${folder}`,
@@ -99,9 +106,11 @@ async function baseFor(folder: string, atMs: number): Promise<BaseBackup> {
 async function unpackBackup({ chain, path }: BaseBackup, directory: string): Promise<void> {
   const log = join(directory, 'pg_wal');
   await mkdir(log, { recursive: true, mode: privateDirectoryMode });
+
   const options = { strict: true, preserveOwner: false };
   await extract({ ...options, file: join(path, 'base.tar'), cwd: directory });
   await extract({ ...options, file: join(path, 'pg_wal.tar'), cwd: log });
+
   const first = await readFile(join(path, firstSegmentName), 'utf8');
   const own = await namesIn(log);
   for (const name of await namesIn(join(chain, logFolderName))) {
@@ -110,10 +119,12 @@ async function unpackBackup({ chain, path }: BaseBackup, directory: string): Pro
     // A base backup ends with a complete segment.
     if (!segmentPattern.test(name) || segment < first || (name !== segment && own.includes(segment))) continue;
     if (spaceOf(log).free < 2 * diskReserveBytes) throw new Error('the disk has no room for the log of the backup');
+
     const copy = (from: string): Promise<void> => copyFile(join(chain, logFolderName, from), join(log, segment));
     // The archiver may have completed the segment meanwhile.
     await copy(name).catch(() => copy(segment));
   }
+
   await writeFile(join(directory, 'recovery.signal'), '');
 }
 
@@ -129,6 +140,7 @@ async function replay(
   const target = { recovery_target_time: new Date(atMs).toISOString().replace('T', ' ').replace('Z', '+00') };
   const first = await recover(home, directory, { ...common, ...target, recovery_target_action: 'promote' }, signal);
   if (!first.hasEndedEarly) return { problem: first.problem };
+
   // The times of PostgreSQL are more exact.
   const endMs = Math.max((first.lastCommitMs ?? 0) + 1, base.atMs);
   const [newest] = await chainsIn(dirname(base.chain));

@@ -27,14 +27,17 @@ export async function convertFile(
     interruption = reason;
     run?.kill();
   };
+
   const watchdog = setTimeout(() => interrupt('ffmpeg makes no progress with the file'), conversionStallMs);
   left.addEventListener('abort', () => interrupt('the client has left'));
   try {
     run = startOn(conversion.path, ffmpeg, probeWords, 1);
     const tracks = await readTracks(run.outputs[0]!);
     if (tracks === undefined) throw unreadable(await run.ended);
+
     run.kill();
     if (interruption !== '') throw new Error(interruption);
+
     const ladder = ladderFor(tracks, conversion.heights);
     const onProgress = (): void => void watchdog.refresh();
     let timing = { longestGap: 0, audioExcess: 0 };
@@ -46,6 +49,7 @@ export async function convertFile(
       timing = await timingIn(createInterface({ input, signal: closed.signal }), onProgress);
       if (interruption !== '') throw new Error(interruption);
     }
+
     run = startOn(conversion.path, ffmpeg, conversionWords(ladder, timing), ladder.length);
     return success(await store(run, ladder, bytesOfHex(conversion.secretKey), folder, onProgress));
   } catch (thrown) {
@@ -87,6 +91,7 @@ async function store(
   let durationMs = 0;
   let bytes = 0;
   let indexBytes = 0;
+
   for await (const fragments of alignedFragments(run.outputs)) {
     const set = signedSet(secretKey, ladder, fragments, { epoch: 0, sequence, discontinuity: 0, startMs: 0 });
     for (const [rendition, { announcement, init, content }] of set.segments.entries()) {
@@ -95,19 +100,24 @@ async function store(
       bytes += content.length;
       indexBytes += announcement.length;
     }
+
     if (indexBytes > indexBytesMax) throw new Error('the video is too long. Split it, or use fewer renditions');
+
     // The bandwidth of a complete playlist must cover its peak (RFC 8216, 4.3.4.2). A short last segment is no peak.
     renditions = set.renditions.map((one, i) => {
       const { content, durationMs } = fragments[i]!;
       const rate = Math.ceil((8_000 * content.length) / Math.max(durationMs, segmentMs / 2));
       return { ...one, bandwidth: Math.max((renditions[i] ?? one).bandwidth, rate) };
     });
+
     durationMs += fragments[0]!.durationMs;
     sequence++;
     onProgress();
   }
+
   const error = await run.ended;
   if (error !== '' || sequence === 0) throw unreadable(error);
+
   const index = encode(indexFormat, { renditions, announcements });
   await folder.write(hashOf(index), index);
   await folder.markComplete();

@@ -79,8 +79,10 @@ export async function timingIn(lines: AsyncIterable<string>, onProgress: () => v
   for await (const line of lines) {
     const [, described, numerator, denominator] = /^#tb ([01]): (\d+)\/([1-9]\d*)/.exec(line) ?? [];
     if (described !== undefined) tracks[Number(described)]!.secondsPerTick = Number(numerator) / Number(denominator);
+
     const [, index, decoded, shown, duration] = /^([01]), +(-?\d+), +(-?\d+), +(\d+),/.exec(line) ?? [];
     if (index === undefined) continue;
+
     const track = tracks[Number(index)]!;
     // A missing time is printed as the lowest number.
     const seconds = Math.max(0, Number(decoded), Number(shown)) * track.secondsPerTick;
@@ -89,6 +91,7 @@ export async function timingIn(lines: AsyncIterable<string>, onProgress: () => v
     track.end = Math.max(track.end, seconds + Number(duration) * track.secondsPerTick);
     onProgress();
   }
+
   const [video, audio] = tracks;
   return { longestGap, audioExcess: audio.end - video.end };
 }

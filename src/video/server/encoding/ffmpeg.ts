@@ -53,6 +53,7 @@ export class Ffmpeg {
    */
   start(words: readonly string[], outputs: number, ...inputs: readonly (number | 'pipe')[]): FfmpegRun {
     if (this.problem !== '') throw new Error(this.problem);
+
     const program = realpathSync(findProgram('ffmpeg')!);
     const { homes } = videoFolders(this.#settings.apps);
     const home = mkdtempSync(join(homes, 'ffmpeg-'));
@@ -75,15 +76,18 @@ export class Ffmpeg {
     const ended = endOf(child).finally(() => void remove(home));
     const { pid } = child;
     if (pid === undefined) throw new Error('the peer cannot start another process');
+
     this.#guard ??= new Guard(homes);
     this.#guard.add(pid, mark);
     child.once('exit', () => this.#guard?.remove(pid, mark));
+
     // A broken pipe means that ffmpeg has ended, which `ended` reports.
     for (const pipe of child.stdio) pipe?.on('error', () => undefined);
     const kill = (): void => {
       if (child.exitCode === null && child.signalCode === null) signal(-pid, 'SIGKILL');
       for (const pipe of child.stdio) if (pipe !== child.stderr) pipe?.destroy();
     };
+
     return { child, outputs: child.stdio.slice(firstOutput, firstOutput + outputs) as Readable[], ended, kill };
   }
 

@@ -47,6 +47,7 @@ async function* boxesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
       const all = parts.length === 1 ? parts[0]! : Buffer.concat(parts);
       const size = all.readUInt32BE(0);
       if (size < headerBytes || size > segmentBytesMax) throw new Error(`an MP4 box has ${size} bytes`);
+
       const isWhole = length >= size;
       if (isWhole) yield all.subarray(0, size);
       parts = [isWhole ? all.subarray(size) : all];
@@ -80,11 +81,13 @@ function initOf(content: Buffer): InitSection {
   const entries = childrenOf(moov, 'trak').map((trak) => find(trak, 'mdia', 'minf', 'stbl', 'stsd').subarray(8));
   const [video] = entries.flatMap((one) => childrenOf(one, 'avc1'));
   const hasAudio = entries.some((one) => childrenOf(one, 'mp4a').length > 0);
+
   // A visual sample entry has 78 bytes before its boxes. Profile, constraints and level name the codec (RFC 6381).
   const avc = video && `avc1.${find(video.subarray(78), 'avcC').toString('hex', 1, 4)}`;
   const header = find(moov, 'trak', 'mdia', 'mdhd');
   const timescale = header.readUInt32BE(header[0] === 1 ? 20 : 12);
   if (timescale === 0) throw new Error('an MP4 track has no timescale');
+
   const codecs = [...(avc ? [avc] : []), ...(hasAudio ? ['mp4a.40.2'] : [])].join(',');
   return { content, width: video?.readUInt16BE(24) ?? 0, height: video?.readUInt16BE(26) ?? 0, codecs, timescale };
 }
@@ -95,6 +98,7 @@ function ticksOf(traf: Buffer): number {
   const has = (box: Buffer, flag: number): number => Number((box.readUInt32BE(0) & flag) !== 0);
   const usual = has(tfhd, 0x8) ? tfhd.readUInt32BE(8 + 8 * has(tfhd, 0x1) + 4 * has(tfhd, 0x2)) : 0;
   let ticks = 0;
+
   for (const trun of childrenOf(traf, 'trun')) {
     const samples = trun.readUInt32BE(4);
     const first = 8 + 4 * (has(trun, 0x1) + has(trun, 0x4));
@@ -102,5 +106,6 @@ function ticksOf(traf: Buffer): number {
     if (!has(trun, 0x100)) ticks += samples * usual;
     else for (let i = 0; i < samples; i++) ticks += trun.readUInt32BE(first + i * stride);
   }
+
   return ticks;
 }

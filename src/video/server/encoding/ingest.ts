@@ -68,14 +68,17 @@ export class Ingest {
       const { input, ladder } = testPlan(heights);
       return this.#encode(this.#start([...input, ...outputWords(ladder, 'test')], ladder.length), ladder);
     }
+
     // A pushed source can be opened only once. So one ffmpeg reads it and lists its tracks, and another encodes them.
     const reader = this.#start(readerWords(source), 1);
     if (source.kind === 'listen') this.#expectListening();
     else this.#expectSegment(firstSegmentMsMax);
+
     const tracks = await readTracks(reader.outputs[0]!);
     this.isListening = false;
     if (tracks === undefined)
       return `ffmpeg cannot read the source: ${(await reader.ended) || 'it has no video or audio'}`;
+
     const known = this.#host.window.renditions.map(({ height }) => height).filter((height) => height > 0);
     const planned = ladderFor(tracks, known.length > 0 ? known : heights);
     // Viewers refer to renditions by index, so their number must not change with the source.
@@ -93,11 +96,13 @@ export class Ingest {
     for await (const fragments of alignedFragments(encoder.outputs)) {
       const { newest } = window;
       if (this.#isStopped || (newest?.epoch ?? 0) > this.epoch) return 'another peer has taken over the ingest';
+
       const { durationMs } = fragments[0]!;
       next ??= {
         discontinuity: newest === undefined ? 0 : newest.discontinuity + 1,
         startMs: Math.max(Date.now() - durationMs, newest === undefined ? 0 : newest.startMs + newest.durationMs),
       };
+
       const position = { epoch: this.epoch, sequence: (newest?.sequence ?? -1) + 1 };
       const entry = { ...position, discontinuity: next.discontinuity, startMs: Math.round(next.startMs) };
       this.#host.add(signedSet(this.#settings.secretKey, ladder, fragments, entry));
@@ -106,6 +111,7 @@ export class Ingest {
       this.#pauseMs = retryMs;
       this.#expectSegment(stallMs);
     }
+
     const error = await encoder.ended;
     if (error !== '') return `ffmpeg cannot encode the source: ${error}`;
     return this.#settings.source.kind === 'listen' ? '' : 'the source has ended';

@@ -70,9 +70,11 @@ export class LiveWindow {
       files.set(hexOf(one.init), init).set(hexOf(one.hash), content);
       return hexOf(one.init) === hashOf(init) && hexOf(one.hash) === hashOf(content) ? [one] : [];
     });
+
     const [first] = announcements;
     const isWhole = announcements.length === set.segments.length && announcements.length === set.renditions.length;
     if (first === undefined || !isWhole || !this.#timeline.add(first)) return [];
+
     this.#entries.set(first, { set, announcements, files });
     for (const old of this.#entries.keys()) if (this.#timeline.get(old.sequence) !== old) this.#entries.delete(old);
     return announcements;

@@ -15,10 +15,13 @@ export class SegmentCache {
       this.#contents.set(hash, known);
       return known;
     }
+
     const running = this.#loads.get(hash);
     if (running !== undefined || this.#loads.size >= loadsMax) return running;
+
     const loading = load();
     this.#loads.set(hash, loading);
+
     const content = await loading.finally(() => this.#loads.delete(hash));
     if (content !== undefined) this.#add(hash, content);
     return content;

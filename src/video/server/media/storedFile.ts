@@ -108,6 +108,7 @@ export class StoredFile implements Media {
         : ((await this.#readLocal(this.#init.index)) ?? (await this.#fetch(this.#init.index)));
       this.#index ??= content && readIndex(content);
       if (this.#index === undefined || !this.#mustCopy) continue;
+
       this.#problem = await this.#copy(this.#index).then(() => '', storageProblemOf);
       this.#attemptedMs = performance.now();
     }

@@ -35,8 +35,10 @@ export class FileRequests {
   fetch(peer: string, hash: string): Promise<Bytes | undefined> {
     const connection = this.#connections.get(peer) ?? this.#open(peer);
     if (connection === undefined) return Promise.resolve(undefined);
+
     const { socket, waiting } = connection;
     if (!waiting.has(hash)) sendToPeer(socket, encode(text, hash));
+
     const timer = setTimeout(() => socket.terminate(), fetchMsMax);
     const fetched = new Promise<Bytes | undefined>((done) => waiting.set(hash, [...(waiting.get(hash) ?? []), done]));
     return fetched.finally(() => clearTimeout(timer));
@@ -49,19 +51,23 @@ export class FileRequests {
   #open(peer: string): Connection | undefined {
     const socket = this.#peers.dial(peer, `${this.#id}/files`);
     if (socket === undefined) return undefined;
+
     const connection: Connection = { socket, waiting: new Map() };
     const { waiting } = connection;
     socket.once('open', () => {
       for (const hash of waiting.keys()) sendToPeer(socket, encode(text, hash));
     });
+
     onMessages(socket, fileResponse, ({ hash, content }) => {
       for (const done of waiting.get(hash) ?? []) done(content.length > 0 ? content : undefined);
       waiting.delete(hash);
     });
+
     socket.once('close', () => {
       this.#connections.delete(peer);
       for (const done of [...waiting.values()].flat()) done(undefined);
     });
+
     this.#connections.set(peer, connection);
     return connection;
   }

@@ -41,6 +41,7 @@ export class PeerSockets {
     const relay = this.#relays.get(peer) ?? '';
     const address = peer === this.self ? this.#own : relay && this.#tunnel;
     if (address === '') return undefined;
+
     const headers = { [tokenHeader]: this.#token, [peerHeader]: peer, [relayHeader]: relay };
     const url = `ws://${address}${peerPathPrefix}${path}`;
     const socket = new WebSocket(url, { ...options, headers, handshakeTimeout: dialMsMax });

@@ -8,6 +8,7 @@ export function bytesOfAddress(address: string): Buffer {
   const bare = address.replace(/%.*/, '');
   if (isIPv4(bare)) return Buffer.from(bare.split('.').map(Number));
   if (!isIPv6(bare)) return Buffer.alloc(0);
+
   // The URL parser replaces a dotted ending by two groups.
   const [head = [], tail = []] = new URL(`http://[${bare}]`).hostname
     .slice(1, -1)

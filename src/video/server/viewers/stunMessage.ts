@@ -31,6 +31,7 @@ export function attributesOfRequest(datagram: Buffer): readonly number[] | undef
   if (datagram.length < headerBytes || datagram.length % 4 !== 0) return undefined;
   if (datagram.readUInt16BE(0) !== bindingRequest || datagram.readUInt32BE(4) !== magicCookie) return undefined;
   if (datagram.readUInt16BE(2) !== datagram.length - headerBytes) return undefined;
+
   const types: number[] = [];
   let at = headerBytes;
   for (; at < datagram.length; at += 4 + padded(datagram.readUInt16BE(at + 2))) types.push(datagram.readUInt16BE(at));
@@ -41,6 +42,7 @@ export function attributesOfRequest(datagram: Buffer): readonly number[] | undef
 export function errorResponse(request: Buffer, attributes: readonly number[]): Buffer | undefined {
   const unknown = [...new Set(attributes)].filter((type) => type < optionalFrom && !ignored.includes(type));
   if (unknown.length === 0) return undefined;
+
   // The reason phrase is empty, so that the response is hardly larger than the request.
   const response = Buffer.alloc(headerBytes + 12 + padded(2 * unknown.length));
   writeHeader(response, bindingError, request);
@@ -62,6 +64,7 @@ export function bindingResponse(request: Buffer, address: string, port: number):
   response.writeUInt16BE(4 + plain.length, 22);
   response.writeUInt16BE(plain.length === 4 ? 1 : 2, 24);
   response.writeUInt16BE(port ^ (magicCookie >>> 16), 26);
+
   // The mask is the cookie followed by the transaction id.
   for (const [i, byte] of plain.entries()) response[28 + i] = byte ^ request[4 + i]!;
   return response;

@@ -16,9 +16,11 @@ export class StunServer {
   /** Listens for UDP at `host:port`; an empty address closes the port. A port in use is tried again at the next call. */
   follow(address: string): void {
     if (address === this.#address) return;
+
     this.#close();
     this.#address = address;
     if (address === '') return;
+
     const { host, port } = splitAddress(address);
     const socket = createSocket(host.includes(':') ? 'udp6' : 'udp4');
     this.#socket = socket;
@@ -32,6 +34,7 @@ export class StunServer {
     const attributes = attributesOfRequest(datagram);
     if (port === 0 || attributes === undefined || !this.#networks.take(networkOf(address), nowMs)) return;
     if (!this.#total.take(nowMs, 1, stunTotalPerSecond, stunTotalPerSecond)) return;
+
     const response = errorResponse(datagram, attributes) ?? bindingResponse(datagram, address, port);
     // The client repeats a request whose response is lost.
     socket.send(response, port, address, () => undefined);

@@ -69,15 +69,19 @@ export class ViewerRequests {
     const { method } = request;
     if (method === 'OPTIONS') return { status: 204, headers: preflight, body: nothing };
     if (method !== 'GET' && method !== 'HEAD') return refusal(405, 'Use GET.', { allow: methods });
+
     const { name, resource, query } = targetOf(request);
     const file = name !== '' && resource === '' ? playerFile(name) : undefined;
     if (file !== undefined) return fileReply(request, file);
+
     const stream = this.#find(name);
     if (stream === undefined) return refusal(404, 'There is no such stream, or it has stopped.');
     if (resource === '') return pageReply(request, stream);
+
     const reply = await this.#resourceOf(stream, resource, query, request);
     const bytes = method === 'HEAD' ? 0 : reply.body.length;
     if (reply.status < 300 && stream.egress.take(bytes, 'response')) return reply;
+
     const refused = reply.status < 300 ? overBudget : reply;
     if (method !== 'HEAD') stream.egress.count(refused.body.length);
     return refused;
@@ -93,13 +97,17 @@ export class ViewerRequests {
         ? content('application/json', JSON.stringify(info))
         : content(playlistType, masterPlaylist(info.renditions));
     }
+
     const [, hash] = /^([0-9a-f]{64})\.(?:mp4|m4s)$/.exec(resource) ?? [];
     if (hash !== undefined) return segmentReply(await media.read(hash), request.headers.range);
+
     const [, rendition, kind] = /^(\d)\.(m3u8|announcements)$/.exec(resource) ?? [];
     if (!(Number(rendition) < media.renditions.length)) return notFound;
     if (kind === 'm3u8') return this.#playlistOf(media, Number(rendition));
+
     const from = new URLSearchParams(query).get('from') ?? '0';
     if (!/^\d{1,15}$/.test(from)) return refusal(400, 'Invalid from. Use a sequence number.');
+
     const all = media.playlist(Number(rendition));
     const at = Math.max(0, Number(from) - (all[0]?.sequence ?? 0));
     const page = all.slice(at, at + announcementsPerPage).map(({ signed }) => signed);
@@ -113,6 +121,7 @@ export class ViewerRequests {
         playlistType,
         mediaPlaylist(all, (ms) => new Date(ms).toISOString()),
       );
+
     const reply = this.#playlists.get(all) ?? content(playlistType, mediaPlaylist(all));
     this.#playlists.set(all, reply);
     return reply;
@@ -155,10 +164,12 @@ function pageReply(request: IncomingMessage, stream: ServedStream): Reply {
 function segmentReply(found: Awaited<ReturnType<Media['read']>>, header: string | undefined): Reply {
   if (found === 'unknown') return notFound;
   if (found === 'unavailable') return refusal(503, 'No peer with this segment answers now.');
+
   const headers = { 'cache-control': 'public, max-age=31536000, immutable', 'accept-ranges': 'bytes' };
   const range = rangeIn(header, found.length);
   if (range === undefined) return content('video/mp4', found, headers);
   if (range === 'unsatisfiable') return refusal(416, 'Invalid range.', { 'content-range': `bytes */${found.length}` });
+
   const part = { ...headers, 'content-range': `bytes ${range.from}-${range.to - 1}/${found.length}` };
   return { ...content('video/mp4', found.subarray(range.from, range.to), part), status: 206 };
 }

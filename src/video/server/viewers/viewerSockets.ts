@@ -29,6 +29,7 @@ export class ViewerSockets {
     const { name, resource } = targetOf(request);
     const stream = resource === streamPaths.socket ? this.#find(name) : undefined;
     if (stream === undefined) return refuseSocket(tcp, 404);
+
     // The ingress has replaced this header.
     const network = networkOf(String(request.headers['x-forwarded-for']));
     const hasRoom = this.#server.clients.size < socketsMax && stream.media.renditions.length > 0;
@@ -54,6 +55,7 @@ function serve({ coordination, egress, sockets }: ServedStream, network: string,
   const hello = setTimeout(() => socket.terminate(), helloMsMax);
   sockets.add(socket);
   closeWhenDead(socket);
+
   // Viewers send no pings, and each would cost a pong outside all limits.
   socket.once('ping', () => socket.terminate()).once('message', () => clearTimeout(hello));
   onMessages(socket, viewerMessage, (message) => listener.onMessage(message));

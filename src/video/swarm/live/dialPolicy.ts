@@ -26,6 +26,7 @@ export class DialPolicy {
    */
   filter(message: RingMessage, nowMs: number): RingMessage {
     if (message.kind !== 'pointer' || message.to === undefined || message.index >= linksMax) return message;
+
     const former = this.#pointers.get(message.index);
     const isKept =
       former !== undefined &&
@@ -33,6 +34,7 @@ export class DialPolicy {
       !this.#isConnected(message.to.address) &&
       !this.#changeLimit.take(nowMs, 1, pointerChangesPerSecond, pointerChangesBurst);
     if (isKept) return { ...message, to: former };
+
     this.#pointers.set(message.index, message.to);
     return message;
   }

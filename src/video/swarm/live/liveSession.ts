@@ -42,11 +42,13 @@ export class LiveSession implements Session {
     this.#mayUpload = host.mayUpload;
     this.#waitsUntilMs = parts.world.nowMs() + coordinatorWaitMs;
     this.#parents = new Parents(parts.world, { ...host, onChange: parts.report }, parts);
+
     const onOwnership: SiteRingHost['onOwnership'] = (isOwned) => {
       this.#parents.own(isOwned);
       if (!this.#wasPlaced) parts.report();
       this.#wasPlaced = true;
     };
+
     this.#ring = new SiteRing(parts.world, { ...host, onOwnership }, parts);
   }
 
@@ -98,6 +100,7 @@ export class LiveSession implements Session {
     if (order.kind === 'latency' && !this.#ring.hasOthers) this.#parts.latency.raise(order.latencyMs);
     if (!('rendition' in order) || order.rendition !== this.#parts.rendition) return;
     if (order.kind === 'assign') return this.#parents.assign(order.stripe, order.parent);
+
     if (!this.#hasContacts || this.#mechanisms.merge !== false)
       this.#ring.onContacts(this.#mayUpload ? order.viewers : []);
     this.#hasContacts = true;

@@ -79,7 +79,9 @@ export class Parents {
       const orphan = { current: '', assigned: '', orphanedMs: this.#world.nowMs(), lateSequence: 0, lateCount: 0 };
       this.#stripes[stripe] = owned === undefined ? orphan : undefined;
     }
+
     if (!isChanged) return;
+
     this.#bridge();
     this.#host.onChange();
   }
@@ -87,8 +89,10 @@ export class Parents {
   assign(stripe: number, parent: string): void {
     const owned = this.#stripes[stripe];
     if (owned === undefined) return;
+
     owned.assigned = parent;
     if (parent === origin) return this.#switch(stripe, owned);
+
     const link = this.#links.connect(parent, true);
     if (link === undefined) this.#lose(parent, 'lost');
     else if (link.isOpen) this.#switch(stripe, owned);
@@ -120,6 +124,7 @@ export class Parents {
     const owned = this.#stripes[stripe];
     if (owned === undefined || owned.current === '') return false;
     if (sequence <= owned.lateSequence) return owned.lateCount > 0;
+
     owned.lateCount = sequence === owned.lateSequence + 1 ? owned.lateCount + 1 : 1;
     owned.lateSequence = sequence;
     if (owned.lateCount >= lateSegmentsMax && owned.current !== origin) this.#lose(owned.current, 'late');
@@ -151,8 +156,10 @@ export class Parents {
 
   #switch(stripe: number, owned: OwnedStripe): void {
     if (owned.current === owned.assigned) return;
+
     this.#unsubscribe(stripe, owned.current);
     owned.current = owned.assigned;
+
     // The parent is not to blame for the segments before it.
     owned.lateCount = 0;
     owned.lateSequence = this.#host.newestSequence();

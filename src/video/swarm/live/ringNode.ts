@@ -66,6 +66,7 @@ const Bridge = component('bridge', {
     ring.on.moved((place) => host.onMoved(place));
     ring.on.phase(({ phase }) => host.onPhase(phase));
     groups.on.delivered(({ reply }) => reply?.tell(encode(audience, host.count())));
+
     const inlet: Inlet = {
       ring: (from, message) => provides.ringNetwork.emit.received({ from, message }),
       group: (from, message) => provides.groupNetwork.emit.received({ from, message }),
@@ -78,6 +79,7 @@ const Bridge = component('bridge', {
       },
       leave: () => ring.emit.leave(),
     };
+
     onInlet(ref((call) => call(inlet)));
   },
 });
@@ -91,6 +93,7 @@ const Root = component('site', {
   setup: (context, init: BridgeInit & Pick<RingInit, 'world' | 'self' | 'contact' | 'others'>) => {
     const ring = context.create(RingPeer, { ...init, periods: ringPeriods });
     ring.attributes.arity.set(2);
+
     const groups = context.create(MulticastPeer, { world: init.world, address: init.self.address });
     const bridge = context.create(Bridge, init);
     context.connect(bridge.provides.ringNetwork, ring.requires.network);
@@ -118,15 +121,18 @@ export class RingNode {
     const wake = (): void => {
       this.#isAwake = true;
     };
+
     this.#system = new System({ scheduler: { nowMs, after, wake }, onHalt: () => host.onHalt() });
     const world: RingInit['world'] = {
       clock: { monotonicMs: nowMs },
       entropy: { fraction: () => viewer.fraction() },
       timer: { after: (delayMs, notify) => after(delayMs, () => notify.tell()) },
     };
+
     const onInlet: BridgeInit['onInlet'] = (enter) => {
       this.#enter = enter;
     };
+
     this.#system.create(Root, { world, self: { id, address: id }, contact, others, host, onInlet }).start();
   }
 
@@ -141,13 +147,16 @@ export class RingNode {
 
   #run(begin: () => void): void {
     if (this.#isStopped) return;
+
     begin();
     if (this.#isRunning) return;
+
     this.#isRunning = true;
     while (this.#isAwake && !this.#isStopped) {
       this.#isAwake = false;
       this.#system.run();
     }
+
     this.#isRunning = false;
   }
 }

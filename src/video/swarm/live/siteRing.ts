@@ -80,7 +80,9 @@ export class SiteRing {
       for (const id of contacts) this.#started().call((inlet) => inlet.meet({ id, address: id }));
       return;
     }
+
     if (contacts.length === 0) return this.#beAlone();
+
     this.#state = 'joining';
     this.#joinedMs = this.#world.nowMs();
     this.#started(contacts).call(() => undefined);
@@ -121,6 +123,7 @@ export class SiteRing {
     const waitedMs = nowMs - this.#joinedMs;
     if (this.#state === 'joining' && waitedMs > (this.#hasHeard ? joinMsMax : connectMs)) this.#beAlone();
     if (!isCounting || !this.hasOthers || nowMs < this.#nextCountMs) return;
+
     this.#nextCountMs = nowMs + countMs;
     this.#node?.call((inlet) =>
       inlet.count((counts) => {

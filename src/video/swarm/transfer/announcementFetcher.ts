@@ -40,6 +40,7 @@ export class AnnouncementFetcher {
       const page = body && parse(announcementPage, body);
       const found = page?.ok ? page.value : [];
       this.#nextMs = found.length > 0 ? 0 : this.#world.nowMs() + pauseMs;
+
       const timeline = this.#segments.timelines[rendition];
       const before = timeline?.newest;
       for (const signed of found) this.#host.onAnnouncement(signed);
@@ -52,6 +53,7 @@ export class AnnouncementFetcher {
     const run = this.#segments.timelines[rendition]!.last(2);
     const newest = run.at(-1);
     if (newest === undefined) return this.fetch(rendition, 0);
+
     const ageMs = this.#world.nowMs() - this.#segments.get(rendition, newest.sequence)!.announcedMs;
     // The age of a fetched announcement counts from its late arrival. A second grace would add to that delay (TV-4).
     const graceMs =
@@ -59,6 +61,7 @@ export class AnnouncementFetcher {
         ? -announcementLateMs
         : announcementLateMs * (this.#host.isOwner() ? 1 : 1.5);
     const lateMs = ageMs - Math.max(segmentMs, newest.durationMs) - graceMs;
+
     // A stream that has stalled is polled less and less often.
     if (lateMs > 0) this.fetch(rendition, newest.sequence + 1, Math.min(2 * segmentMs, httpRetryMs + lateMs / 4));
     else if (run.length === 1 && this.#filled !== newest && !this.#isFetching) {

@@ -156,12 +156,15 @@ export class Downloads {
     if (segment === undefined) return this.#awaitAnnouncement(download, nowMs - progress.startMs);
     if (segment.missingCount === 0) return this.#end(download, segment);
     if (progress.failures >= httpFailuresMax) return this.#end(download, undefined);
+
     const fetching = this.#fetching.get(segment);
     const missing = segment.missing().filter((index) => {
       const isOwn = download.done !== undefined || this.#host.sharing()?.feeds(segment.stripeOf(index));
       return isOwn && !fetching?.has(index);
     });
+
     if (missing.length === 0) return;
+
     const holder = this.#holderOf(download, progress);
     const late = missing.filter(this.#isLate(download, progress, holder !== undefined));
     if (late.length > 0 && nowMs >= progress.nextFetchMs) {
@@ -169,15 +172,19 @@ export class Downloads {
         progress.pulledFrom.slowUntilMs = nowMs + slowSourceMs;
       return this.#fetch(segment, late, progress);
     }
+
     const quietMs = progress.pulledFrom === undefined ? (this.#host.sharing()?.session?.pullAfterMs ?? 0) : pullRetryMs;
     if (holder === undefined || nowMs < progress.nextPullMs || nowMs - segment.lastPieceMs < quietMs) return;
+
     const isEarly = !holder.isLocal && download.dueMs() - nowMs > fallbackMs + fallbackSpreadMs + remotePullMs;
     const pieces = missing.filter(
       (index) => !isEarly || !this.#host.sharing()?.session?.isFed(segment.stripeOf(index)),
     );
     if (pieces.length === 0) return;
+
     progress.nextPullMs = nowMs + pullRetryMs;
     progress.pulledFrom = holder;
+
     const { rendition, sequence } = download;
     this.#host.sharing()?.links?.send(holder, { kind: 'want', rendition, sequence, pieces });
   }
@@ -199,15 +206,18 @@ export class Downloads {
     const leftMs = download.dueMs() - nowMs;
     const sharing = this.#host.sharing();
     if (sharing === undefined) return () => true;
+
     if (!this.#host.isLive) {
       const isShared = hasHolder || sharing.expectsSources;
       const isLate = !isShared || (leftMs < fallbackMs && (!isDueAtOnce || nowMs - startMs > sourceWaitMs));
       return () => isLate;
     }
+
     const isLate = stripes.map((stripe) => {
       if (sharing.session?.isCutOff(stripe) && !hasHolder) return true;
       return leftMs < fallbackMs + fallbackSpreadMs * (sharing.feeds(stripe) ? 1 : -jitter);
     });
+
     return (index) => isLate[stripeOf(download.sequence, index)]!;
   }
 
@@ -225,6 +235,7 @@ export class Downloads {
         bestScore = score;
       }
     }
+
     return best;
   }
 
@@ -234,6 +245,7 @@ export class Downloads {
     const fetching = this.#fetching.get(segment) ?? new Set();
     this.#fetching.set(segment, fetching);
     for (const index of indexes) fetching.add(index);
+
     for (const [first, end] of adjacentRuns(indexes)) {
       const range = { from: first * pieceBytes, to: Math.min(size, end * pieceBytes) };
       const mirror = this.#mirrors.current;
@@ -247,6 +259,7 @@ export class Downloads {
         for (let index = first; index < end; index++) fetching.delete(index);
         if (fetching.size === 0) this.#fetching.delete(segment);
         if (isDone || this.#world.nowMs() < progress.nextFetchMs) return;
+
         this.#mirrors.fail(mirror);
         progress.nextFetchMs = this.#world.nowMs() + httpRetryMs * ++progress.failures;
       });

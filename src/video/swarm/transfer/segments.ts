@@ -97,12 +97,15 @@ export class Segments {
   addAnnouncement(signed: Bytes, nowMs: number): Verdict {
     const announcement = readAnnouncement(signed);
     if (announcement === undefined) return 'invalid';
+
     const timeline = this.timelines[announcement.rendition];
     if (timeline === undefined) return 'ignored';
+
     const known = this.get(announcement.rendition, announcement.sequence);
     if (known !== undefined && bytesEqual(known.announcement.signed, signed)) return { segment: known, isNew: false };
     if (!isAuthentic(this.#cryptography, this.#publicKey, announcement)) return 'invalid';
     if (!timeline.add(announcement)) return 'ignored';
+
     const segment = new Segment(announcement, nowMs);
     this.#segments.set(announcement, segment);
     if (this.#isLive) for (const one of this.#segments.keys()) if (!this.#isCurrent(one)) this.#segments.delete(one);
@@ -114,6 +117,7 @@ export class Segments {
     if (segment?.announcement.epoch !== epoch) return 'ignored';
     if (!isPieceOf(this.#cryptography, segment.announcement, index, bytes)) return 'invalid';
     if (segment.pieces[index] !== undefined) return { segment, isNew: false };
+
     segment.transferMs += Math.min(nowMs - segment.lastPieceMs, pieceGapMsMax);
     segment.pieces[index] = bytes;
     segment.missingCount--;

@@ -56,10 +56,12 @@ export class Uplink {
   onPong(child: string, number: number, arrivedMs: number): void {
     const probe = this.#probes.get(number);
     if (probe?.child !== child || !Number.isFinite(arrivedMs)) return;
+
     this.#probes.delete(number);
     const after = this.#probes.get(number + 1);
     if (probe.bytes === 0 && after !== undefined && after.bytes > 0) after.startMs = arrivedMs;
     if (probe.startMs === undefined) return;
+
     this.#samples.push((probe.bytes * 1_000) / Math.max(transferMsMin, arrivedMs - probe.startMs));
     if (this.#samples.length > rateSamples) this.#samples.shift();
     this.#rate = this.#samples.toSorted((a, b) => a - b)[(this.#samples.length - 1) >> 1];

@@ -69,9 +69,11 @@ export class Uploads {
     const { rendition, stripe, from } = subscription;
     const children = this.#children[stripe];
     if (children === undefined) return;
+
     // A displaced child stays until its new parent is connected, so the slots may be exceeded for a moment.
     const used = this.#children.reduce((sum, { size }) => sum + size, 0);
     if (!children.has(link) && used >= 2 * this.slots) return this.#links.send(link, { kind: 'refuse', stripe });
+
     children.set(link, subscription);
     for (const segment of this.#segments.from(rendition, from)) {
       this.#links.send(link, { kind: 'announce', announcement: segment.announcement.signed });
@@ -125,6 +127,7 @@ export class Uploads {
     const allowed = links.filter((link) => this.#maySend(link, piece, burstShare));
     const bytes = allowed.length * piece.bytes.length;
     if (bytes === 0) return;
+
     // The first piece of each stripe measures the uplink.
     const probed =
       piece.index < stripeCount && bytes >= pieceBytes ? allowed[piece.sequence % allowed.length] : undefined;
@@ -147,11 +150,13 @@ export class Uploads {
   /** Links within the site are fast. Pieces for other sites wait in a queue. */
   #enqueue(links: readonly Link[], piece: Piece | undefined, reason: Reason): void {
     if (piece === undefined || links.length === 0) return;
+
     const remote = links.filter(({ isLocal }) => !isLocal);
     const untilMs = this.#world.nowMs() + (reason === 'pull' ? pullRetryMs : uploadWaitMsMax);
     if (remote.length < links.length)
       this.#sendBurst({ links: links.filter(({ isLocal }) => isLocal), piece, burstShare: 1, untilMs });
     if (remote.length === 0) return;
+
     this.#queue.add(
       { links: remote, piece, burstShare: reason === 'pull' ? pullBurstShare : 1, untilMs },
       reason === 'push',
@@ -168,6 +173,7 @@ export class Uploads {
       if (burst === undefined) break;
       this.#sendBurst(burst);
     }
+
     this.#timeout?.cancel();
     const waitMs = this.#uplink.busyMs(nowMs) - uplinkQueueMs / 2;
     this.#timeout = this.#queue.isEmpty ? undefined : this.#world.after(waitMs, () => this.#drain());

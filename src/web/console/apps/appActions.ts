@@ -67,10 +67,12 @@ export function primaryButton(
     fields: [{ label: 'New primary', choices }],
     command: `selfman apps lead ${app} ${service} PEER`,
   };
+
   const move = async ([peer]: readonly string[]): Promise<string> => {
     await withDeployKey(login, 'POST', pathWith(`app-data/${app}/${service}/lead`, { peer }));
     return `Peer ${peer} is becoming the primary of ${app}.${service}.`;
   };
+
   const isPossible = kind === 'database' && state !== 'unused' && choices.length > 0;
   return isPossible && login.mayOperate && login.hasAllKeys && action('Move', question, move);
 }

@@ -22,6 +22,7 @@ export function AppLog({ app, part, login }: LogProps): JSX.Element {
   const box = useRef<HTMLPreElement>(null);
   const state = useRef({ total: 0, isAtEnd: true }).current;
   const path = pathWith(`apps/${encodeURIComponent(app)}/tail`, { part: part || undefined });
+
   useStream<{ readonly total: number; readonly lines: readonly string[] }>(login.mayOperate ? path : undefined, {
     isPolled: true,
     onOpen: () => {
@@ -36,13 +37,16 @@ export function AppLog({ app, part, login }: LogProps): JSX.Element {
       setLog(({ value = [] }) => ({ value: [...value, ...gap, ...lines].slice(-linesMax) }));
     },
   });
+
   useLayoutEffect(() => {
     if (state.isAtEnd && box.current) box.current.scrollTop = box.current.scrollHeight;
   }, [log, filter]);
+
   const onScroll = (): void => {
     const { scrollTop, scrollHeight, clientHeight } = box.current!;
     state.isAtEnd = scrollHeight - scrollTop - clientHeight < 20;
   };
+
   const onInput = (event: Event): void => setFilter((event.target as HTMLInputElement).value);
   const linesBox = (lines: readonly string[]): JSX.Element =>
     h(

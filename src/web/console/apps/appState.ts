@@ -10,6 +10,7 @@ export function readyInstances({ instances }: AppReport, service: Service): numb
 export function stateOf(app: AppReport): Finding {
   const { isStopped, rollout, instances, services } = app;
   if (isStopped) return { severity: 'warn', text: 'stopped' };
+
   const failing = instances.find(({ state }) => state === 'failing');
   if (failing !== undefined) return { severity: 'bad', text: `failing on ${failing.peer}: ${failing.problem}` };
   if (services.some(({ data }) => data?.state === 'unavailable')) return { severity: 'bad', text: 'data unavailable' };
@@ -17,6 +18,7 @@ export function stateOf(app: AppReport): Finding {
   if (rollout?.phase === 'back') return { severity: 'warn', text: `v${rollout.to} was rolled back: ${rollout.reason}` };
   if (rollout !== undefined && rollout.phase !== 'live')
     return { severity: 'warn', text: `v${rollout.to} is being rolled out` };
+
   const isWhole = services.every(
     (service) => service.kind === 'store' || readyInstances(app, service) >= service.wanted,
   );

@@ -28,6 +28,7 @@ export function ChangeFeed({ prefix }: { readonly prefix: string }): JSX.Element
   const [total, setTotal] = useState(0);
   const [state, setState] = useState('Connecting …');
   const isOver = total >= changesMax;
+
   useStream<ChangeEvent>(isOver ? undefined : pathWith('watch', { prefix: escaped(prefix) }), {
     onOpen: () => setState('Watching.'),
     onProblem: () => setState('Cannot watch: the peer does not answer, or you may not read all keys with this prefix.'),
@@ -36,10 +37,12 @@ export function ChangeFeed({ prefix }: { readonly prefix: string }): JSX.Element
       feed.total++;
     },
   });
+
   useEffect(() => {
     const timer = setInterval(() => setTotal(feed.total), renderMs);
     return () => clearInterval(timer);
   }, []);
+
   const rows = table(
     'Changes',
     ['Time', 'Change', 'Key', 'Value'],

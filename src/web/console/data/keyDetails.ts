@@ -23,6 +23,7 @@ export function KeyDetails(props: KeyProps): JSX.Element {
   const [cursor, pager] = usePager();
   const loaded = useLoaded(`${cursor} ${everyMs}`, () => readKey(inDatabase(database), name, cursor), everyMs);
   const exists = loaded.value !== undefined && loaded.value.type !== 'none';
+
   return card(
     keyText(name) || '(empty key)',
     mayWrite && exists && keyButtons(props),
@@ -78,6 +79,7 @@ function elementTable(
     const text =
       type === collectionTypes['list'] ? 'The first element with this value is removed.' : 'This cannot be undone.';
     const removal = type.remove(name, element);
+
     return [
       type.editedAs &&
         typeof seen === 'string' &&

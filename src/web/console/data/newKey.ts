@@ -17,6 +17,7 @@ export function newKeyButton(database: string, prefix: string): JSX.Element {
     ];
     const [name, type = ''] = (await ask({ title: 'New key', verb: 'Continue', fields })) ?? [];
     if (name === undefined) return;
+
     const collection = collectionTypes[type];
     const values = await ask({
       title: `New ${type} ${name}`,
@@ -24,6 +25,7 @@ export function newKeyButton(database: string, prefix: string): JSX.Element {
       fields: inputFields(collection?.inputs ?? ['Value']),
     });
     if (values === undefined) return;
+
     const key = unescaped(name);
     const bytes = values.map(bytesOfText);
     await perform(async () => {
@@ -33,6 +35,7 @@ export function newKeyButton(database: string, prefix: string): JSX.Element {
           ? await runCommands(database, collection?.add(key, bytes) ?? ['SET', key, ...bytes, 'NX'])
           : [null];
       if (reply === null) throw new Error(`The key ${name} exists already. Nothing was changed.`);
+
       navigateWith({ key: keyText(key) });
       return 'The key is created.';
     });

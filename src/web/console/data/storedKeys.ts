@@ -31,6 +31,7 @@ export async function readKeys(run: RunCommands, prefix: string, cursor: string)
   let [next, names] = await scan(cursor, keysPerPage);
   for (let i = 0; i < scansMax && names.length === 0 && next !== '0'; i++)
     [next, names] = await scan(next, keysPerSearch);
+
   const types = names.length === 0 ? [] : await run(...names.map((key) => ['TYPE', key]));
   return { keys: names.map((key, i) => ({ key, type: String(types[i]) })), next: next === '0' ? undefined : next };
 }
@@ -41,6 +42,7 @@ export async function readKey(run: RunCommands, key: string, cursor: string | un
   const collection = collectionTypes[empty.type];
   if (collection !== undefined)
     return { ...empty, ...(await readElements(run, collection, key, cursor ?? collection.first)) };
+
   const [length, start] = await run(['STRLEN', key], ['GETRANGE', key, '0', String(stringBytesMax - 1)]);
   const bytes = Number(length) > stringBytesMax ? wholeCharacters(String(start)) : String(start);
   return { ...empty, length: Number(length), bytes };

@@ -43,6 +43,7 @@ function Editor({ stored }: { readonly stored: string }): JSX.Element {
   const text = draft ?? stored;
   const send = async (query: string): Promise<string> =>
     (await request(`policy${query}`, { method: 'PUT', body: text })).text();
+
   /** Shows the response or the problems of the document. Resolves with the response if it is valid. */
   const preview = async (query: string): Promise<string | undefined> => {
     try {
@@ -54,6 +55,7 @@ function Editor({ stored }: { readonly stored: string }): JSX.Element {
       return undefined;
     }
   };
+
   const apply = async (): Promise<void> => {
     const diff = await preview('?check');
     if (diff === undefined) return;
@@ -66,14 +68,17 @@ function Editor({ stored }: { readonly stored: string }): JSX.Element {
       }))
     )
       return;
+
     await perform(async () => {
       const outcome = await send('');
       // A kept draft would hide later changes by others, and undo them.
       setDraft(undefined);
       return outcome;
     });
+
     setOutput('');
   };
+
   const onInput = (event: Event): void => setDraft((event.target as HTMLTextAreaElement).value);
   return h(
     'div',

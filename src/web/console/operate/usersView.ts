@@ -39,12 +39,14 @@ function Users(): JSX.Element {
     ],
     command: 'selfman user add NAME --role ROLE --keys PATTERNS',
   };
+
   const add = async ([name = '', role, keys = '']: readonly string[]): Promise<string> => {
     const password = newPassword();
     await runCommands('0', setUserCommand(name, password, keys, rulesOfRole[role as Role]).map(bytesOfText));
     setSecret(`User: ${name}\nPassword: ${password}`);
     return `User ${name} is stored.`;
   };
+
   const rowOf = ({ name, rules }: ReturnType<typeof userInLine>) => [
     shown(name),
     h('span', { class: 'text value' }, shown(rules.join(' '))),
@@ -62,6 +64,7 @@ function Users(): JSX.Element {
       },
     ),
   ];
+
   return card(
     'Users',
     action('Add', question, add),

@@ -39,6 +39,7 @@ export function HistoryCard({ title, charts, peers, app, decisions, query, tools
   const minutes = Number(ranges.find(([one]) => one === query['minutes'])?.[0] ?? 60);
   const ago = Math.max(0, Math.min(historyMinutesMax - minutes, Math.round(Number(query['ago'])) || 0));
   const load = (): Promise<readonly PeerHistory[]> => readHistories(peers, { minutes, ago, app });
+
   // A range has some hundred values, so a long one changes rarely.
   const loaded = useLoaded(`${peers} ${minutes} ${ago} ${app}`, load, Math.max(10_000, minutes * 200));
   const shift = (by: number): void => navigateWith({ ago: ago + by > 0 ? String(ago + by) : undefined });
@@ -48,6 +49,7 @@ export function HistoryCard({ title, charts, peers, app, decisions, query, tools
     button('Earlier', () => shift(minutes / 2)),
     ago > 0 && [button('Later', () => shift(-minutes / 2)), button('Now', () => shift(-ago))],
   ];
+
   return card(
     title,
     controls,
@@ -83,10 +85,12 @@ function Charts({
   const [selected, setSelected] = useState<readonly number[]>([]);
   const lines = useMemo(() => charts.map(([metric]) => linesOf(histories, metric)), [charts, histories]);
   if (histories.length === 0) return note('Nothing was measured yet.');
+
   const { fromMs, stepMs } = histories[0]!;
   const spanMs = (lines[0]![0]!.values.length - 1) * stepMs;
   // The last step has only begun, and the next report may be some seconds away.
   const shown = decisions.filter(({ atMs }) => atMs >= fromMs && atMs < fromMs + spanMs + 3 * stepMs);
+
   const markOf = (group: readonly DecisionReport[]): JSX.Element => {
     const { atMs, number } = group[0]!;
     const isSelected = selected.includes(number);
@@ -99,6 +103,7 @@ function Charts({
     };
     return h('button', { type: 'button', ...attributes }, group.length > 99 ? '99+' : group.length);
   };
+
   const marksIn = (width: number): JSX.Element =>
     h('div', { class: 'marks' }, width > 0 && markGroups(shown, (spanMs * markWidth) / width).map(markOf));
   const marks = markGroups(shown, spanMs / 40).map(([first]) => first!.atMs);

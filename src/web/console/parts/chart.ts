@@ -40,11 +40,13 @@ export function Chart(props: ChartProps): JSX.Element {
   const plot = useRef<uPlot | undefined>(undefined);
   const latest = useRef(props);
   latest.current = props;
+
   useLayoutEffect(() => {
     const observer = new ResizeObserver(() => setWidth(box.current?.clientWidth ?? 0));
     observer.observe(box.current!);
     return () => observer.disconnect();
   }, []);
+
   const layout = `${width} ${useShared(isDark)} ${lines.length}`;
   useEffect(() => {
     if (width === 0) return;
@@ -56,11 +58,13 @@ export function Chart(props: ChartProps): JSX.Element {
     plot.current = made;
     return () => made.destroy();
   }, [layout]);
+
   useEffect(() => plot.current?.setData(dataOf(props)), [lines, props.marks.join()]);
   const entries = lines.map(({ name, values }, i) => {
     const value = (index === null ? values.slice(-3).findLast((one) => one !== null) : values[index]) ?? null;
     return h('li', {}, h('i', { class: `line-${i}` }), `${name} `, h('b', {}, value === null ? '–' : format(value)));
   });
+
   return h(
     'figure',
     { 'aria-label': title },
@@ -90,10 +94,12 @@ function optionsOf(width: number, current: () => ChartProps, onCursor: (index: n
     ticks: { show: false },
     font: '11px system-ui, sans-serif',
   };
+
   const lineOf = (_: Line, i: number): uPlot.Series => {
     const stroke = colour(`line-${i}`);
     return { stroke, width: 1.6, points: { show: false, filter: isolatedPoints, size: 4, fill: stroke } };
   };
+
   return {
     width,
     height,
@@ -142,11 +148,13 @@ function drawMarks(plot: uPlot, marks: readonly number[], colour: string): void 
   Object.assign(ctx, { strokeStyle: colour, lineWidth: 1, globalAlpha: 0.6 });
   ctx.setLineDash([3, 3]);
   ctx.beginPath();
+
   for (const atMs of marks) {
     const x = Math.min(bbox.left + bbox.width, plot.valToPos(atMs / 1_000, 'x', true));
     ctx.moveTo(x, bbox.top);
     ctx.lineTo(x, bbox.top + bbox.height);
   }
+
   ctx.stroke();
   ctx.restore();
 }

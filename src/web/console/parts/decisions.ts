@@ -23,12 +23,14 @@ export function useDecisions({ hasAllKeys }: LoginReport): Loaded<readonly Decis
     onProblem: () => setProblem('The actions of the loops cannot be read now.'),
     onMessage: (decision) => setNews((last) => [...last.slice(-keptMax), decision]),
   });
+
   // The list is read after each connection, so that no decision falls between the two.
   const { value } = useJson<readonly DecisionReport[]>(
     connections > 0 ? `decisions?limit=${keptMax}#${connections}` : undefined,
   );
   if (!hasAllKeys) return { problem: 'The decisions of the loops need access to all keys.' };
   if (value === undefined) return { problem };
+
   const byNumber = new Map([...value, ...news].map((decision) => [decision.number, decision]));
   return { value: [...byNumber.values()].sort((a, b) => b.atMs - a.atMs), problem };
 }

@@ -43,16 +43,19 @@ function Modal({ question }: { readonly question: OpenQuestion }): JSX.Element {
   const { title, verb, text, command, fields = [], resolve } = question;
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => dialog.current!.showModal(), []);
+
   const finish = (values?: readonly string[]): void => {
     dialog.current?.close();
     if (open.value === question) open.set(undefined);
     resolve(values);
   };
+
   const onSubmit = (event: Event): void => {
     event.preventDefault();
     const controls = dialog.current!.querySelectorAll<HTMLInputElement>('input, select, textarea');
     finish([...controls].map(({ value }) => value));
   };
+
   return h(
     'dialog',
     { ref: dialog, 'aria-label': title, onClose: () => finish() },

@@ -41,20 +41,24 @@ function follow<T>(path: string, { onMessage, onOpen, onProblem, isPolled }: Str
       open();
     }, ms);
   };
+
   const onAlive = (): void => (isPolled ? reopenAfter(silentMsMax) : clearTimeout(timer));
   const open = (): void => {
     source?.close();
     source = new EventSource(path);
+
     const on = (name: string, handle: (event: MessageEvent<string>) => void): void =>
       source!.addEventListener(name, (event) => {
         onAlive();
         handle(event);
       });
+
     onAlive();
     on('open', () => onOpen?.());
     on('message', ({ data }) => onMessage(JSON.parse(data)));
     on('problem', ({ data }) => onProblem?.(JSON.parse(data)));
     on('unchanged', () => undefined);
+
     on('error', () => {
       onProblem?.(noAnswer);
       // Browsers reconnect by themselves, but not after an error status.
@@ -64,6 +68,7 @@ function follow<T>(path: string, { onMessage, onOpen, onProblem, isPolled }: Str
       request('whoami').catch(() => undefined);
     });
   };
+
   open();
   return () => {
     clearTimeout(timer);

@@ -33,8 +33,10 @@ export async function request(path: string, init: RequestInit = {}): Promise<Res
   );
   if (response === undefined) throw new Error(noAnswer);
   if (response.ok) return response;
+
   const { status, headers } = response;
   if (status === 401) isLoggedOut.set(true);
+
   const text = await response.text();
   const isFromProxy = text === '' || headers.get('content-type')?.startsWith('text/html');
   throw new Refusal(status, isFromProxy ? `A proxy in front of the peer answered with status ${status}.` : text);
@@ -59,6 +61,7 @@ export function useLoaded<T>(key: string | undefined, load: () => Promise<T>, ev
   const isActive = useIsActive();
   useEffect(() => {
     if (key === undefined || !isActive) return;
+
     let timer: number | undefined;
     let isOver = false;
     const run = async (): Promise<void> => {
@@ -67,16 +70,19 @@ export function useLoaded<T>(key: string | undefined, load: () => Promise<T>, ev
         (error: Error) => ({ problem: error.message }),
       );
       if (isOver) return;
+
       setState((last) => ({ key, value: last.key === key ? last.value : undefined, ...next }));
       const delayMs = next.problem === undefined ? everyMs : retryMs;
       if (delayMs !== undefined) timer = setTimeout(run, delayMs);
     };
+
     void run();
     return () => {
       isOver = true;
       clearTimeout(timer);
     };
   }, [key, changeCount, isActive]);
+
   return state.key === key ? state : {};
 }
 

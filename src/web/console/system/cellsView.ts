@@ -22,6 +22,7 @@ export function CellsView({ overview }: ViewProps): JSX.Element {
     value: filter,
     onInput,
   });
+
   return stack(
     whenLoaded(status, ({ peers, cells, reservedCell }) => {
       const all = reservedCell ? [...cells, { ...reservedCell, databaseRange: 'records of the system' }] : cells;

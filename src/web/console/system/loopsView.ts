@@ -16,6 +16,7 @@ export function LoopsView({ login, query }: ViewProps): JSX.Element {
   const { subject, loop, all } = query;
   const loops = useJson<LoopsReport>('loops', refreshMs);
   const path = pathWith('decisions', { limit: all ? listedMax : listed, subject, loop });
+
   // A filter may make the peer search all decisions, so only the short list without one is refreshed.
   const decisions = useJson<readonly DecisionReport[]>(
     login.hasAllKeys ? path : undefined,

@@ -14,15 +14,19 @@ export function adoptFolder(path: string): Result<string, string> {
   try {
     const found = identityIn(folder);
     if (!found.ok) return found;
+
     const { record, isCopy } = found.value;
     if (!isCopy) return failure(`${folder} is the original folder of peer ${record.name}: start the peer with it`);
+
     const lock = FolderLock.take(folder);
     if (!lock.ok) return lock;
+
     try {
       writeIdentity(folder, record);
     } finally {
       lock.value.release();
     }
+
     return success(record.name);
   } catch (error) {
     return failure(sentenceOf(error as NodeJS.ErrnoException, folder));

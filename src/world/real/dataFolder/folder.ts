@@ -71,8 +71,10 @@ export class Folder implements Identity {
       makeFolder(folder);
       const known = readIdentity(folder);
       if (!known.ok) return known;
+
       const lock = FolderLock.take(folder);
       if (!lock.ok) return lock;
+
       try {
         const record = known.value ?? writeIdentity(folder, newIdentity(name));
         return success(new Folder(folder, lock.value, record));
@@ -171,6 +173,7 @@ function readIdentity(folder: string): Result<IdentityRecord | undefined, string
   if (!names.includes(identityName)) {
     return failure(`${folder} holds files that are not a peer's: choose an empty folder, or the folder of one peer`);
   }
+
   const found = identityIn(folder);
   if (!found.ok) return found;
   if (found.value.isCopy) {
@@ -179,6 +182,7 @@ function readIdentity(folder: string): Result<IdentityRecord | undefined, string
       `If this is the original after a move or a new mount, run selfman adopt ${folder}`;
     return failure(`${folder} is a copy of another peer's folder, and two peers cannot be the same: ${advice}`);
   }
+
   return success(found.value.record);
 }
 
@@ -191,17 +195,20 @@ export function identityIn(
 ): Result<{ readonly record: IdentityRecord; readonly isCopy: boolean }, string> {
   const file = join(folder, identityName);
   if (!existsSync(file)) return failure(`${folder} is not the data folder of a peer: pass a peer's --data folder`);
+
   const record = parseIdentity(readFileSync(file, 'utf8'));
   if (record === undefined) {
     return failure(
       `${file} is damaged: start with an empty folder and --join, and the peer gets its data from the others. If there are no others, restore a backup`,
     );
   }
+
   if (record.format > folderFormat) {
     return failure(
       `${folder} was written by a newer version (format ${record.format}): start it with that version, which selfman status shows on another peer`,
     );
   }
+
   return success({ record, isCopy: record.inode !== statSync(file).ino });
 }
 
@@ -229,6 +236,7 @@ export function writeIdentity(folder: string, record: IdentityRecord): IdentityR
   } finally {
     closeSync(file);
   }
+
   renameSync(written, join(folder, identityName));
   syncNames(folder);
   return kept;

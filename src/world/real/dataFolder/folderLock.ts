@@ -61,12 +61,15 @@ export class FolderLock {
     const path = join(folder, lockName);
     const other = earlierHolder(folder) ?? otherNoted(path);
     if (other !== undefined) return refusal(folder, other);
+
     rmSync(join(folder, earlierLockName), { recursive: true, force: true });
     const isNew = !hasDatabase(path);
     if (isNew) checkSpace(path);
     else if (!isSound(path)) return failure(damaged(folder));
+
     const reader = read(path);
     if (typeof reader === 'number') return refusal(folder, reader);
+
     if (isNew) syncAll(path);
     writeNote(path);
     return success(new FolderLock(path, reader));
@@ -90,10 +93,13 @@ export class FolderLock {
     if (this.#reader === undefined) return undefined;
     if (!existsSync(join(this.#path, 'lock.mdb'))) return 'removed';
     if (!this.#isListed || this.#kernelLock.isHeld()) return undefined;
+
     close(this.#reader);
     this.#reader = undefined;
+
     const reader = read(this.#path);
     if (typeof reader === 'number') return reader;
+
     this.#reader = reader;
     return undefined;
   }

@@ -43,9 +43,11 @@ export class OfflineFolder {
       if (holder !== undefined) {
         return failure(`${folder} is in use by process ${holder}: stop that peer first, or ask it with selfman status`);
       }
+
       const identity = identityIn(folder);
       if (!identity.ok) return identity;
       if (!existsSync(join(folder, 'state/data.mdb'))) return failure(engineMissing(folder));
+
       const salt = Number.parseInt(identity.value.record.incarnation.slice(0, 8), 16);
       const journal = await readJournal(readingFiles(join(folder, 'journal')), salt);
       const database = openDatabase(join(folder, 'state'), { readOnly: true });

@@ -73,10 +73,12 @@ export class DiskReserve {
 
   async #check(): Promise<void> {
     if (await this.#holdsFile()) return;
+
     const disk = diskSpaceOf(this.#folder);
     const bytes = Math.min(reserveBytesMax, disk.totalBytes * reserveShareMax);
     // Deleting the keys of a smaller engine would free too little to matter.
     if (!this.#isTight && this.#engine().fileBytes < bytes / 2) return;
+
     this.#isTight = !(await this.#create(disk, bytes));
     const pagesMin = this.isInUse ? bytes / 2 : bytes / 4;
     this.isInUse = this.#isTight && (disk.freeBytes < bytes / 8 || this.#engine().freeBytes < pagesMin);

@@ -19,12 +19,14 @@ export class SyncTime {
   async measure(write: () => Promise<void>): Promise<void> {
     const nowMs = performance.now();
     if (nowMs - this.#sampledMs < syncSampleMs) return write();
+
     this.#sampledMs = nowMs;
     const written = write();
     let controlMs: number | undefined;
     randomFill(new Uint8Array(1), () => {
       controlMs = performance.now();
     });
+
     await written;
     this.#samples.push(controlMs === undefined ? 0 : performance.now() - controlMs);
     if (this.#samples.length > syncSamplesKept) this.#samples.shift();

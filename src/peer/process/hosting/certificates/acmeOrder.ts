@@ -30,6 +30,7 @@ async function loadLibrary(): Promise<AcmeLibrary> {
   axios.interceptors.request.clear();
   axios.interceptors.response.clear();
   axios.defaults.timeout = acmeRequestMsMax;
+
   axios.interceptors.response.use(
     (response) => {
       const { status, data, headers } = response;
@@ -41,6 +42,7 @@ async function loadLibrary(): Promise<AcmeLibrary> {
       throw new Error(`the authority cannot be reached: ${message || code}`);
     },
   );
+
   return loaded;
 }
 

@@ -53,8 +53,10 @@ export class CertificateController {
     const { records, use, manage } = this.#host;
     const [certificates, challenges] = await Promise.all([records.forIngress(), records.challenges()]);
     if (certificates === undefined || challenges === undefined) return;
+
     this.#hasRead = true;
     use(certificates, challenges);
+
     const fenced = await manage();
     if (fenced !== undefined) await this.#orderDue(fenced);
   }
@@ -62,10 +64,12 @@ export class CertificateController {
   async #orderDue(records: CertificateRecords): Promise<void> {
     const account = await records.account();
     if (account === undefined) return;
+
     // An order that ends during the reads may be missing from them.
     const busy = new Set(this.#ordering);
     const [apps, renewals, failed] = await Promise.all([this.#host.apps(), records.renewals(), records.failedOrders()]);
     if (apps === undefined || renewals === undefined || failed === undefined) return;
+
     const domains = domainsOf(apps);
     for (const domain of failed.keys()) if (!domains.has(domain)) await records.setFailedOrders(domain, undefined);
     for (const domain of domains) {

@@ -156,6 +156,7 @@ function expiryOf(domain: string, certificate: string, key: string): Result<numb
     if (!read.checkPrivateKey(createPrivateKey(key))) return failure('the key does not belong to the certificate');
     if (read.checkHost(domain) === undefined)
       return failure(`the certificate is for ${read.subjectAltName?.replaceAll('DNS:', '') ?? read.subject}`);
+
     const expiresMs = Date.parse(read.validTo);
     return expiresMs > Date.now() ? success(expiresMs) : failure(`the certificate has expired on ${read.validTo}`);
   } catch (error) {

@@ -55,9 +55,11 @@ export function encodeMessage(value: unknown, bytes: Buffer = noBytes): Buffer {
 export function readMessage<T>(descriptor: number): { readonly value: T; readonly bytes: Buffer } | undefined {
   const head = readExactly(descriptor, 8);
   if (head === undefined) return undefined;
+
   const jsonLength = head.readUInt32BE();
   const length = head.readUInt32BE() + head.readUInt32BE(4);
   if (length > messageBytesMax) throw new Error(`a message has ${length} bytes`);
+
   const body = readExactly(descriptor, length);
   return body && { value: JSON.parse(body.toString('utf8', 0, jsonLength)), bytes: body.subarray(jsonLength) };
 }

@@ -106,6 +106,7 @@ export class Receiver {
     const { bavail, bsize } = statfsSync(this.#own);
     // Applying the update may need as much space again.
     if (bytes?.length && bavail * bsize < this.#draft.bytes + reserveBytes) throw new Error('the disk is nearly full');
+
     const encoded = encodeMessage(request, bytes);
     writeAll(this.#draft.descriptor, encoded, this.#draft.bytes);
     this.#draft.bytes += encoded.length;
@@ -125,6 +126,7 @@ export class Receiver {
   #applyUpdate(): void {
     const update = openSync(join(this.#own, updateName), 'r');
     mkdirSync(join(this.#own, filesName), { recursive: true });
+
     const folders = new Set<string>();
     for (let next = readMessage<Change>(update); next !== undefined; next = readMessage<Change>(update)) {
       const { value: change, bytes } = next;
@@ -133,12 +135,14 @@ export class Receiver {
         writeFileSync(join(this.#own, versionName), String(change.version), { flush: true });
         continue;
       }
+
       const path = this.#tree.pathOf(change.path);
       folders.add(dirname(change.path));
       if (change.kind === 'remove') rmSync(path, { recursive: true, force: true });
       else if (change.kind === 'write') withFile(path, (descriptor) => writeAll(descriptor, bytes, change.offset));
       else put(path, change.entry);
     }
+
     closeSync(update);
     rmSync(join(this.#own, updateName));
     // An update that came back after a crash would overwrite the writes of an instance.

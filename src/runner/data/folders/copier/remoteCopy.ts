@@ -68,11 +68,13 @@ export class RemoteCopy {
   /** Makes the changes since the last call part of the update, or drops them. Returns `isValid`. */
   end(isValid: boolean): boolean {
     if (this.#staged.size === 0 && !this.#hasStagedWrites) return isValid;
+
     this.#link.send({ kind: isValid ? 'keep' : 'drop' });
     for (const [path, known] of isValid ? this.#staged : []) {
       if (known === undefined) this.known.delete(path);
       else this.known.set(path, known);
     }
+
     this.#hasChanges ||= isValid;
     this.#staged = new Map();
     this.#hasStagedWrites = false;

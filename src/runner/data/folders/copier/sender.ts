@@ -39,6 +39,7 @@ export class Sender {
     if (isScanDue) this.#sendTree(skipped);
     this.#copy.commit(wallMs);
     this.#unstable = new Map(skipped.map((path) => [path, (this.#unstable.get(path) ?? 0) + 1]));
+
     const stuck = skipped.find((path) => this.#unstable.get(path)! > unstableReadsMax);
     const problem = stuck === undefined ? this.#unreadable : `${textOf(stuck)} is locked and changes all the time`;
     return { isComplete: isScanDue && skipped.length === 0, isStuck: stuck !== undefined, bytes: this.#bytes, problem };
@@ -49,11 +50,13 @@ export class Sender {
     const copy = this.#copy;
     const beganMs = performance.now();
     this.#unreadable = '';
+
     const found = this.#tree.scan(this.#onUnreadable);
     this.#scanDueMs = beganMs + (performance.now() - beganMs) / scanShareMax;
     for (const [path, database] of this.#databases)
       if (found.get(path)?.entry.type !== 'file' && this.#databases.delete(path)) database.close();
     this.#bytes = 0;
+
     // A database comes before its companions, and a folder before its content.
     for (const [path, one] of [...found].sort(([a], [b]) => a.length - b.length)) {
       this.#bytes += one.entry.type === 'file' ? one.entry.size : 0;
@@ -61,8 +64,10 @@ export class Sender {
       const hasLog = companionSuffixes.some((suffix) => found.has(path + suffix)) && hasSqliteLog(this.#tree, path);
       if (!this.#sendEntry(path, one, hasLog)) skipped.push(path);
     }
+
     // A file that was skipped may be the new name of one that is gone.
     if (skipped.some((path) => found.has(path) && !copy.known.has(path))) return;
+
     for (const path of [...copy.known.keys()]) {
       if (found.has(path) || this.#isCompanion(path)) continue;
       copy.remove(path);
@@ -85,17 +90,21 @@ export class Sender {
     const copy = this.#copy;
     const known = copy.known.get(path);
     if (known?.stamp === stamp && !hasLog) return true;
+
     if (known?.entry.type !== entry.type) copy.remove(path);
     if (entry.type !== 'file') copy.put(path, { entry, stamp });
     copy.end(true);
     if (entry.type !== 'file') return true;
+
     const descriptor = this.#tree.open(path, this.#onUnreadable);
     if (descriptor === undefined) return true;
+
     try {
       if (!hasLog && !isSqlite(descriptor)) return this.#sendFile(path, descriptor);
     } finally {
       closeSync(descriptor);
     }
+
     this.#databases.set(path, new SqliteFile(path, this.#tree, copy));
     return this.#databases.get(path)!.update();
   }
@@ -105,19 +114,24 @@ export class Sender {
     const stats = fstatSync(descriptor);
     const { entry, stamp } = fileOf(stats);
     const known = copy.known.get(path);
+
     // After a new connection, size and time tell whether the copy has the file.
     if (known?.stamp === undefined && JSON.stringify(known?.entry) === JSON.stringify(entry)) {
       copy.known.set(path, { entry, stamp });
       return true;
     }
+
     const isYoung = Math.abs(Date.now() - stats.ctimeMs) < fileClockMs;
     copy.prepare(path);
+
     const hashes = copy.writeFile(path, descriptor, entry.size);
     const after = fileOf(fstatSync(descriptor));
     const isSame = after.stamp === stamp;
+
     // Another time makes sure that the file is sent again, also over another connection.
     const unsure = { entry: { ...entry, mtimeMs: entry.mtimeMs - 1 }, stamp: '' };
     copy.put(path, { ...(isSame && !isYoung ? { entry, stamp } : unsure), hashes });
+
     const isOverdue = (this.#unstable.get(path) ?? 0) >= unstableReadsMax;
     return copy.end(isSame || after.entry.size > entry.size || isOverdue);
   }

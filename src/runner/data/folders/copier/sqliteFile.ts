@@ -60,6 +60,7 @@ export class SqliteFile {
       isDone = this.#pass(isLast);
       isLast ||= this.#descriptor === undefined;
     }
+
     const size = this.#descriptor === undefined ? 0 : fstatSync(this.#descriptor).size;
     const logBytes = this.#sent?.log?.offset ?? 0;
     const mayHold = isDone && size > largeDatabaseBytes && logBytes !== before && logBytes > 0;
@@ -81,9 +82,11 @@ export class SqliteFile {
     return this.#withLog((descriptor) => {
       if (sent.log === undefined) return logStartOf(descriptor) === undefined && stamp === sent.stamp;
       if (descriptor === undefined || !hasPrefix(descriptor, sent.log)) return false;
+
       const log = lastCommitOf(descriptor, sent.log);
       if (log !== sent.log) this.#sendLog(descriptor, sent.log.offset, log);
       if (!this.#copy.end(hasPrefix(descriptor, log))) return false;
+
       this.#sent = { ...sent, log };
       return true;
     });
@@ -94,25 +97,31 @@ export class SqliteFile {
     const copy = this.#copy;
     this.close();
     copy.prepare(path);
+
     const descriptor = (this.#descriptor = this.#tree.open(path));
     if (descriptor === undefined) return false;
+
     const hasLog = bytesAt(descriptor, 18, 1)[0] === 2;
     if (hasLog || mustLock) this.#unlock = lockForReading(String(this.#tree.pathOf(path)));
+
     const stats = fstatSync(descriptor);
     const { entry, stamp } = fileOf(stats);
     // Without the lock, a transaction may have changed the file in part. Its journal undoes that.
     const journal = this.#unlock === undefined ? this.#tree.find(`${path}-journal`) : undefined;
     const isYoung = journal !== undefined || Date.now() - stats.ctimeMs < fileClockMs;
     if (isYoung && this.#unlock === undefined) sleep(fileClockMs);
+
     const start = this.#withLog(logStartOf);
     copy.put(path, { entry, stamp, hashes: copy.writeFile(path, descriptor, entry.size) });
     for (const suffix of companionSuffixes) copy.remove(path + suffix);
     if (journal !== undefined) this.#sendJournal();
+
     const { log, isWhole } = this.#withLog((logDescriptor) => this.#sendWholeLog(logDescriptor));
     const isSameJournal = this.#unlock !== undefined || this.#tree.find(`${path}-journal`)?.stamp === journal?.stamp;
     const stampAfter = this.#tree.find(path)?.stamp;
     const isSameLog = log !== undefined && start?.header.equals(log.header) && stampAfter?.startsWith(`${stats.ino} `);
     if (!copy.end(isWhole && (isSameLog === true || (stampAfter === stamp && isSameJournal)))) return false;
+
     // A journal in the copy must go when its transaction has ended, and a young file may change without a new time.
     this.#sent = { inode: stats.ino, stamp: isYoung ? '' : stamp, log };
     return true;
@@ -136,6 +145,7 @@ export class SqliteFile {
     const path = `${this.#path}-journal`;
     const descriptor = this.#tree.open(path);
     if (descriptor === undefined) return;
+
     const { entry } = fileOf(fstatSync(descriptor));
     for (const [offset, bytes] of partsOf(descriptor, 0, entry.size)) this.#copy.write(path, offset, bytes);
     this.#copy.put(path, { entry });

@@ -31,6 +31,7 @@ export function lastCommitOf(descriptor: number, from: LogEnd): LogEnd {
   const frameBytes = frameHeaderBytes + header.readUInt32BE(8);
   let committed = from;
   let { offset, sums } = from;
+
   for (;;) {
     const frame = bytesAt(descriptor, offset, frameBytes);
     if (frame.length < frameBytes || !frame.subarray(8, 16).equals(header.subarray(16, 24))) return committed;
