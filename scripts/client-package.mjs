@@ -5,7 +5,7 @@ import { dirname, join, relative } from 'node:path';
 import { rolldown } from 'rolldown';
 
 /** The entry points of the package, with their folders in dist. */
-const entries = { client: 'client/node', app: 'app', component: 'component' };
+const entries = { client: 'client/node', app: 'appSdk', component: 'component' };
 
 export async function buildClientPackage(root) {
   const dist = join(root, 'dist');

@@ -26,7 +26,7 @@ describe('reports one planted violation of each rule', () => {
     ['function length', 'src/router/long.ts', `export function f() {${'\n'.repeat(61)}}`],
     ['layer', 'src/router/up.ts', "import { Peer } from '../peer/index.ts';"],
     ['layer', 'src/peer/beside.ts', "import { Store } from '../client/index.ts';"],
-    ['entry point', 'src/router/deep.ts', "import { Overlay } from '../membership/overlay.ts';"],
+    ['entry point', 'src/router/deep.ts', "import { Overlay } from '../membership/membershipPeer.ts';"],
     ['allowed environment', 'src/router/later.ts', "import { exclusive } from '../component/async/index.ts';"],
     ['restricted package', 'src/peer/world.ts', "import { openFolder } from '../world/real/index.ts';"],
     ['restricted package', 'src/peer/process/world.ts', "import { Universe } from '../../world/simulated/index.ts';"],

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { Peer } from '../dist/peer/process/index.js';
-import { loop, openApp } from '../src/app/index.ts';
+import { loop, openApp } from '../src/appSdk/index.ts';
 import { bytes, bytesKey, connect, json, must, Queue, text, textKey, tupleKey } from '../src/client/node/index.ts';
 import { component, state } from '../src/component/index.ts';
 import { rulesOfRole } from '../src/gateway/index.ts';

@@ -1,4 +1,6 @@
-import { LargeSystem } from '../../dist/simulator/apps/largeSystem.js';
+import { importTestModule } from '../shared/testModule.mjs';
+
+const { LargeSystem } = await importTestModule('rigs/largeSystem.ts');
 
 const sizes = [
   { peers: 30, cellsPerPeer: 10, apps: 10 },

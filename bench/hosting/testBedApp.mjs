@@ -1,24 +1,14 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { build } from 'rolldown';
-
-const root = join(import.meta.dirname, '../..');
+import { importTestModule } from '../shared/testModule.mjs';
 
 /** Responds with the address of its machine. */
 const server = `const { address } = require('os').networkInterfaces().eth0[0];
 require('http').createServer((request, response) => response.end(address)).listen(process.env.PORT, process.env.HOST);`;
 
-/** Node 20 runs no TypeScript. The bundle is as deep in the checkout as its source, so it finds the same root. */
-async function importTestBed() {
-  const file = join(root, '.cache/testBed/testBed.mjs');
-  await build({ input: join(root, 'test/testBed/testBed.ts'), platform: 'node', output: { file } });
-
-  return import(file);
-}
-
 /** Runs an experiment on a test bed, and removes the test bed whatever happens. */
 export async function withTestBed(layout, experiment) {
-  const { TestBed } = await importTestBed();
+  const { TestBed } = await importTestModule('testBed/testBed.ts');
   const bed = new TestBed(layout);
 
   try {

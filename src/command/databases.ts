@@ -1,6 +1,6 @@
 import { intersection, type Key, prefixRange, type Range } from '../base/index.ts';
 
-// Redis databases as ranges of keys (docs/internals/databases.md). Database 0 is every key outside the others.
+// Redis databases as ranges of keys (docs/internals/redis-databases.md). Database 0 is every key outside the others.
 
 export const databaseCount = 16;
 

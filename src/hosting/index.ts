@@ -91,12 +91,13 @@ export { Apps, type ServiceFigures } from './port.ts';
 export { type ReleaseContent, withRelease } from './rollout/newRelease.ts';
 export { bucketOf, endOf as bucketEndMs, latencyBuckets, quantile } from './scaling/latency.ts';
 export { shellWord } from './shellWord.ts';
+export { isPassable, unusedSecrets, unusedText, urlVariablesOf, variablePattern } from './variables.ts';
 export {
   fileCopies,
   streamLevel,
   streamsMax,
   videoPeersKnownMs,
-} from './streams/limits.ts';
+} from './video/limits.ts';
 export {
   audienceOf,
   type FileSource,
@@ -111,6 +112,5 @@ export {
   type StreamState,
   streamNamePattern,
   type VideoPeer,
-} from './streams/stream.ts';
-export { type Standing, StreamPeer } from './streams/streamPeer.ts';
-export { isPassable, unusedSecrets, unusedText, urlVariablesOf, variablePattern } from './variables.ts';
+} from './video/stream.ts';
+export { type Standing, StreamPeer } from './video/streamPeer.ts';

@@ -6,8 +6,8 @@
 export { beginFailpoints, firstMembers, reachBegin } from './founding.ts';
 export { foundingProtocol } from './foundingMessages.ts';
 export { type Fact, Membership, type PeerId, type PeerInfo, type PeerStatus, type View } from './membership.ts';
+export { Overlay, type OverlayInit } from './membershipPeer.ts';
 export { overlayProtocol } from './messages.ts';
-export { Overlay, type OverlayInit } from './overlay.ts';
 export { nameOfPeer, processOf, seatName } from './peerNames.ts';
 export { levelWithoutData, PeersWithoutData, withoutDataHint } from './peersWithoutData.ts';
 export { isPresent } from './peerTable.ts';

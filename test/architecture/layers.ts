@@ -20,9 +20,9 @@ export const layers: readonly (readonly string[])[] = [
   ['router'],
   ['records'],
   ['httpApi', 'backup', 'autopilot'],
-  ['gateway', 'app/core', 'client/remote', 'httpApi/client', 'hosting', 'autopilot/document'],
+  ['gateway', 'appSdk/core', 'client/remote', 'httpApi/client', 'hosting', 'autopilot/document'],
   ['peer', 'client', 'hosting/document', 'runner'],
-  ['layers', 'app', 'backup/writer', 'video/server', 'video/native'],
+  ['client/layers', 'appSdk', 'backup/writer', 'video/server', 'video/native'],
   ['simulator', 'client/node'],
   ['peer/process', 'web/console', 'web/player', 'simulator/guard'],
   ['simulator/explorer', 'web/simulator'],
@@ -34,9 +34,9 @@ export type Environment = 'pure' | 'promises' | 'web' | 'node' | 'browser';
 
 export const environments: Readonly<Record<string, Environment>> = {
   client: 'promises',
-  layers: 'promises',
+  'client/layers': 'promises',
   'client/node': 'node',
-  app: 'node',
+  appSdk: 'node',
   'component/async': 'promises',
   'component/worker': 'node',
   'autopilot/document': 'node',

@@ -7,7 +7,7 @@ export const appMutants: readonly Mutant[] = [
   {
     name: 'commit without a fence',
     about: "An instance writes a loop's record without checking that it is unchanged (APP-1).",
-    file: 'app/core/appInstance.ts',
+    file: 'appSdk/core/appInstance.ts',
     find: 'const checks = [{ key, version: this.#view.versionOf(name) }];',
     replace: 'const checks = [{ key, version: this.#view.versionOf(name) }].slice(1);',
     ...seeds,
@@ -15,7 +15,7 @@ export const appMutants: readonly Mutant[] = [
   {
     name: 'decide although held',
     about: 'A held loop still decides (APP-2).',
-    file: 'app/core/loopRunner.ts',
+    file: 'appSdk/core/loopRunner.ts',
     find: "measured: record.isHeld ? 'held' :",
     replace: 'measured: record.isHeld ? { ok: true, value: 1 } :',
     ...seeds,

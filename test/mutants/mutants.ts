@@ -251,7 +251,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'stay buried',
     about: 'A peer that was taken for dead does not object when it hears of it (MEM-2).',
-    file: 'membership/overlay.ts',
+    file: 'membership/membershipPeer.ts',
     find: 'this.#restate({}, revision);',
     replace: 'void revision;',
     scenario: 'partition',

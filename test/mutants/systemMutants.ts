@@ -5,7 +5,7 @@ export const systemMutants: readonly Mutant[] = [
   {
     name: 'still empty',
     about: 'A peer that is about to belong to a system says that it belongs to none (FND-2).',
-    file: 'membership/overlay.ts',
+    file: 'membership/membershipPeer.ts',
     find: '    this.#founding?.done();\n    this.#belonging = { systemId',
     replace: '    this.#belonging = { systemId',
     scenario: 'beginning',

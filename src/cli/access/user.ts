@@ -3,13 +3,13 @@ import { type Role, roles, rulesOfRole } from '../../gateway/index.ts';
 import { passwordBytes, type StatusReport, setUserCommand, userInLine } from '../../httpApi/index.ts';
 import { type RedisReply, stringIn } from '../../resp/index.ts';
 import { textOfLogin } from '../../security/index.ts';
-import { redisAddresses } from '../data/redisAddresses.ts';
-import { RedisConnection, type Words } from '../data/redisConnection.ts';
 import { Exit } from '../exit.ts';
 import { printJson } from '../format.ts';
 import { dataWords, fetchJson, type PeerFlags } from '../httpClient.ts';
 import { contactsMax } from '../limits.ts';
 import { authorityHash } from '../peerLogin.ts';
+import { redisAddresses } from '../transfer/redisAddresses.ts';
+import { RedisConnection, type Words } from '../transfer/redisConnection.ts';
 
 interface AddFlags extends PeerFlags {
   readonly role: string;

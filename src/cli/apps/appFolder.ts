@@ -12,8 +12,8 @@ import {
   planFrom,
   withBuild,
 } from '../../hosting/document/index.ts';
-import { textOf } from '../data/utf8.ts';
 import { Exit } from '../exit.ts';
+import { textOf } from '../transfer/utf8.ts';
 import { filesIn, uncommittedIn } from './deployedFiles.ts';
 
 /** Names of an application file. The first one is written for new applications. */

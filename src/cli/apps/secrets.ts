@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { unusedText } from '../../hosting/index.ts';
-import { textOf } from '../data/utf8.ts';
 import { Exit } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';
+import { textOf } from '../transfer/utf8.ts';
 import { textIn } from './appFolder.ts';
 import { appNamed, change } from './apps.ts';
 import { parseEnvFile } from './envFile.ts';

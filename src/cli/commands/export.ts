@@ -1,11 +1,11 @@
 import { amountIn } from '../../backup/index.ts';
 import { drain, openSource } from '../../backup/writer/index.ts';
 import { encodeCommands } from '../../resp/index.ts';
-import { jsonLineOf, type Row } from '../data/jsonLine.ts';
-import { save } from '../data/output.ts';
-import { rowsIn } from '../data/pieceRows.ts';
-import { commandsOfRow } from '../data/redisWriter.ts';
 import type { PeerFlags } from '../httpClient.ts';
+import { jsonLineOf, type Row } from '../transfer/jsonLine.ts';
+import { save } from '../transfer/output.ts';
+import { rowsIn } from '../transfer/pieceRows.ts';
+import { commandsOfRow } from '../transfer/redisWriter.ts';
 
 interface ExportFlags extends PeerFlags {
   /** Write Redis commands instead of JSON. */

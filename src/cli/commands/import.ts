@@ -1,14 +1,14 @@
-import { bulkWrite, type FillingFlags, filledWords } from '../data/bulkWrite.ts';
-import { csvColumnsOf, csvEntriesOf } from '../data/csvFile.ts';
-import { FileSource } from '../data/fileSource.ts';
-import { refuseForeign } from '../data/foreignFile.ts';
-import { type Entry, entriesOf } from '../data/jsonFile.ts';
-import type { Row } from '../data/jsonLine.ts';
-import { RedisSource } from '../data/redisSource.ts';
-import { RowOrder } from '../data/rowOrder.ts';
 import { Exit } from '../exit.ts';
 import { shellWord } from '../format.ts';
 import { errorsCountedMax, errorsShownMax } from '../limits.ts';
+import { bulkWrite, type FillingFlags, filledWords } from '../transfer/bulkWrite.ts';
+import { csvColumnsOf, csvEntriesOf } from '../transfer/csvFile.ts';
+import { FileSource } from '../transfer/fileSource.ts';
+import { refuseForeign } from '../transfer/foreignFile.ts';
+import { type Entry, entriesOf } from '../transfer/jsonFile.ts';
+import type { Row } from '../transfer/jsonLine.ts';
+import { RedisSource } from '../transfer/redisSource.ts';
+import { RowOrder } from '../transfer/rowOrder.ts';
 
 interface ImportFlags extends FillingFlags {
   /** The column with the keys of a CSV file. Without it the file is JSON. */

@@ -1,9 +1,9 @@
 import { createReadStream } from 'node:fs';
 import { type PolicyReport, policyBytesMax, type SettingReport } from '../../httpApi/index.ts';
-import { utf8Of } from '../data/utf8.ts';
 import { Exit } from '../exit.ts';
 import { table } from '../format.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
+import { utf8Of } from '../transfer/utf8.ts';
 
 interface PolicyFlags extends PeerFlags {
   readonly json?: boolean;

@@ -1,15 +1,15 @@
 import { splitAddress } from '../../base/index.ts';
 import type { StatusReport } from '../../httpApi/index.ts';
 import { encodeCommands, type RedisReply, ReplyReader } from '../../resp/index.ts';
-import { redisAddresses } from '../data/redisAddresses.ts';
-import { bareReply, formatReply } from '../data/redisReply.ts';
-import { openRedisSocket, type RedisAddress } from '../data/redisSocket.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, presentPeers } from '../httpClient.ts';
 import { portMax, redisReplyMsMax } from '../limits.ts';
 import { dataDefault } from '../localPeers.ts';
 import { useLogin } from '../peerLogin.ts';
 import { readLogin } from '../storedLogin.ts';
+import { redisAddresses } from '../transfer/redisAddresses.ts';
+import { bareReply, formatReply } from '../transfer/redisReply.ts';
+import { openRedisSocket, type RedisAddress } from '../transfer/redisSocket.ts';
 
 interface RedisFlags {
   /** Missing: a peer here, or one of the system for which this machine has a login. */

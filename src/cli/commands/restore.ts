@@ -1,12 +1,12 @@
 import type { SystemRecord } from '../../backup/index.ts';
-import { type Contents, checkedRecords, checkHead, recordsOf, verify } from '../data/backupFile.ts';
-import { bulkWrite, type FillingFlags, filledWords } from '../data/bulkWrite.ts';
-import { FileSource } from '../data/fileSource.ts';
-import { refuseForeign } from '../data/foreignFile.ts';
-import type { Row } from '../data/jsonLine.ts';
-import { rowsIn } from '../data/pieceRows.ts';
-import { sendRecords } from '../data/systemRecords.ts';
 import { Exit } from '../exit.ts';
+import { type Contents, checkedRecords, checkHead, recordsOf, verify } from '../transfer/backupFile.ts';
+import { bulkWrite, type FillingFlags, filledWords } from '../transfer/bulkWrite.ts';
+import { FileSource } from '../transfer/fileSource.ts';
+import { refuseForeign } from '../transfer/foreignFile.ts';
+import type { Row } from '../transfer/jsonLine.ts';
+import { rowsIn } from '../transfer/pieceRows.ts';
+import { sendRecords } from '../transfer/systemRecords.ts';
 
 interface RestoreFlags extends FillingFlags {
   /** Restore the system's own records too. */

@@ -2,16 +2,6 @@
 
 export { type Bytes, type Key, orThrow as must, type Range, type Result } from '../../base/index.ts';
 export type { Integer, OperationId, Problem } from '../../command/index.ts';
-export {
-  Blobs,
-  deleteRange,
-  type IndexedEntry,
-  IndexedTable,
-  Pages,
-  type Places,
-  Queue,
-  type TokenPage,
-} from '../../layers/index.ts';
 export type { CommitWay } from '../../router/index.ts';
 export {
   type AffectedKeys,
@@ -46,6 +36,16 @@ export {
   type Watch,
   type WatchQuery,
 } from '../index.ts';
+export {
+  Blobs,
+  deleteRange,
+  type IndexedEntry,
+  IndexedTable,
+  Pages,
+  type Places,
+  Queue,
+  type TokenPage,
+} from '../layers/index.ts';
 export type { PhaseName, PhaseState } from '../remote/index.ts';
 export { type Client, ConnectError, type ConnectOptions, connect } from './connect.ts';
 export type { Phase } from './phase.ts';

@@ -7,7 +7,7 @@ import {
   jsonIn,
   type LoopProgram,
   putJson,
-} from '../../app/core/index.ts';
+} from '../../appSdk/core/index.ts';
 import { failure, success } from '../../base/index.ts';
 import { seededRandom } from '../seededDraw.ts';
 import { Actor, answerIn, type Subject } from './actor.ts';

@@ -10,7 +10,7 @@ import {
   printable,
   requestKey,
   responseKey,
-} from '../../../app/core/index.ts';
+} from '../../../appSdk/core/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
 import type { AppNodesReport } from '../../../httpApi/index.ts';
 import { inspectionMsMax, inspectionPollMs } from '../limits.ts';

@@ -10,7 +10,7 @@ import {
   type LoopDecision,
   type LoopState,
   printable,
-} from '../../../app/core/index.ts';
+} from '../../../appSdk/core/index.ts';
 import { failure, type Key, type Result, success } from '../../../base/index.ts';
 import type { AppLoopReport, DecisionReport } from '../../../httpApi/index.ts';
 import type { AppStores } from './appStores.ts';

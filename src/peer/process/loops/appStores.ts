@@ -1,4 +1,4 @@
-import { RecordView, readAll, recordPrefix } from '../../../app/core/index.ts';
+import { RecordView, readAll, recordPrefix } from '../../../appSdk/core/index.ts';
 import { failure, type Key, type Result, success } from '../../../base/index.ts';
 import { ask, bridgeOf, type Store } from '../../../client/index.ts';
 import type { RowAnswer } from '../../../command/index.ts';

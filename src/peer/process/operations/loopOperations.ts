@@ -1,4 +1,4 @@
-import type { InspectionRequest } from '../../../app/core/index.ts';
+import type { InspectionRequest } from '../../../appSdk/core/index.ts';
 import { type Decision, type Question, textOfDecision } from '../../../autopilot/index.ts';
 import { success } from '../../../base/index.ts';
 import { parsePath } from '../../../component/index.ts';

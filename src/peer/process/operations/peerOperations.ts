@@ -1,4 +1,4 @@
-import { findNodes, setAttributes } from '../../../app/core/index.ts';
+import { findNodes, setAttributes } from '../../../appSdk/core/index.ts';
 import { usableKeys } from '../http/httpAccess.ts';
 import { pageFile, pagePaths } from '../http/pageFiles.ts';
 import type { LeaveOutcome } from '../leaveOutcome.ts';

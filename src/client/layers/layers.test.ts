@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { StateBridge } from '../../test/stateBridge.ts';
-import { TimedBridge } from '../../test/timedBridge.ts';
-import { bytesEqual } from '../base/index.ts';
-import { bytes, bytesKey, json, Store, type Tuple, textKey, tupleKey } from '../client/index.ts';
+import { StateBridge } from '../../../test/stateBridge.ts';
+import { TimedBridge } from '../../../test/timedBridge.ts';
+import { bytesEqual } from '../../base/index.ts';
+import { bytes, bytesKey, json, Store, type Tuple, textKey, tupleKey } from '../index.ts';
 import { Blobs, deleteRange, IndexedTable, Pages, Queue } from './index.ts';
 import { partBytes } from './limits.ts';
 

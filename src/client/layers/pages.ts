@@ -1,5 +1,5 @@
-import { type Bytes, keyOfBytes, type Result, success } from '../base/index.ts';
-import type { Entry, KeyCodec, RangeQuery, Store, StoreError } from '../client/index.ts';
+import { type Bytes, keyOfBytes, type Result, success } from '../../base/index.ts';
+import type { Entry, KeyCodec, RangeQuery, Store, StoreError } from '../index.ts';
 
 /** A page, and the token for the next one; undefined if this is the last page. */
 export interface TokenPage<K, V> {

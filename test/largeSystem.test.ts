@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LargeSystem } from './largeSystem.ts';
+import { LargeSystem } from './rigs/largeSystem.ts';
 
 function idleRowsOf(peers: number, apps: number): number {
   const system = new LargeSystem({ peers, cellsPerPeer: 1, apps }, 1);

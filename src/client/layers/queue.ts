@@ -1,13 +1,5 @@
-import { type Result, success } from '../base/index.ts';
-import {
-  json,
-  type Store,
-  type StoreError,
-  type StoreView,
-  type Transaction,
-  type Tuple,
-  tupleKey,
-} from '../client/index.ts';
+import { type Result, success } from '../../base/index.ts';
+import { json, type Store, type StoreError, type StoreView, type Transaction, type Tuple, tupleKey } from '../index.ts';
 
 /**
  * A queue: first in, first out, in the order of commits. Its keys are numbers, and a new item gets the next one after

@@ -1,5 +1,5 @@
-import { type Bytes, concatBytes, emptyBytes, type Result, success } from '../base/index.ts';
-import { bytes, bytesKey, type RangeQuery, type Store, type StoreError } from '../client/index.ts';
+import { type Bytes, concatBytes, emptyBytes, type Result, success } from '../../base/index.ts';
+import { bytes, bytesKey, type RangeQuery, type Store, type StoreError } from '../index.ts';
 import { deletedPerTransaction } from './limits.ts';
 
 /**

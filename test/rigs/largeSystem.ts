@@ -1,15 +1,15 @@
-import { assert, type Bytes, parse, Random } from '../../base/index.ts';
-import type { CellReport } from '../../cell/index.ts';
-import { type Answer, type Command, operationResult } from '../../command/index.ts';
-import { newApp, type Runner, withRelease } from '../../hosting/index.ts';
-import { nameOfPeer } from '../../membership/index.ts';
-import { putOf, RecordClient, RecordMirror, systemRecords } from '../../records/index.ts';
-import type { SimulatedHost } from '../../world/simulated/index.ts';
-import { type AppMachines, SimulatedSystem } from '../simulatedSystem.ts';
-import { answerIn } from '../workloads/actor.ts';
-import { program } from './appOperators.ts';
-import { SimulatedRunner } from './simulatedRunner.ts';
-import { Stage } from './stage.ts';
+import { assert, type Bytes, parse, Random } from '../../src/base/index.ts';
+import type { CellReport } from '../../src/cell/index.ts';
+import { type Answer, type Command, operationResult } from '../../src/command/index.ts';
+import { newApp, type Runner, withRelease } from '../../src/hosting/index.ts';
+import { nameOfPeer } from '../../src/membership/index.ts';
+import { putOf, RecordClient, RecordMirror, systemRecords } from '../../src/records/index.ts';
+import { program } from '../../src/simulator/apps/appOperators.ts';
+import { SimulatedRunner } from '../../src/simulator/apps/simulatedRunner.ts';
+import { Stage } from '../../src/simulator/apps/stage.ts';
+import { type AppMachines, SimulatedSystem } from '../../src/simulator/simulatedSystem.ts';
+import { answerIn } from '../../src/simulator/workloads/actor.ts';
+import type { SimulatedHost } from '../../src/world/simulated/index.ts';
 
 export interface SystemSize {
   readonly peers: number;

@@ -1,5 +1,5 @@
-import { type Bytes, failure, type Result, success } from '../base/index.ts';
-import { bytes, json, type Store, type StoreError, type StoreView, type Tuple, tupleKey } from '../client/index.ts';
+import { type Bytes, failure, type Result, success } from '../../base/index.ts';
+import { bytes, json, type Store, type StoreError, type StoreView, type Tuple, tupleKey } from '../index.ts';
 import { deleteRange } from './deleteRange.ts';
 import { partBytes, partsPerTransaction, triesMax } from './limits.ts';
 

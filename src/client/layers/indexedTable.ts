@@ -1,13 +1,5 @@
-import { type Result, success } from '../base/index.ts';
-import {
-  json,
-  type Store,
-  type StoreError,
-  type StoreView,
-  type Transaction,
-  type Tuple,
-  tupleKey,
-} from '../client/index.ts';
+import { type Result, success } from '../../base/index.ts';
+import { json, type Store, type StoreError, type StoreView, type Transaction, type Tuple, tupleKey } from '../index.ts';
 
 /** A row that was found through an index. */
 export interface IndexedEntry<V> {
