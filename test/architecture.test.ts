@@ -22,8 +22,8 @@ describe('reports one planted violation of each rule', () => {
     ['package', 'src/unlisted/box.ts', ''],
     ['file name', 'src/router/Store_Thing.ts', ''],
     ['file name', 'src/router/keyUtils.ts', ''],
-    ['file length', 'src/router/long.ts', '\n'.repeat(601)],
-    ['function length', 'src/router/long.ts', `export function f() {${'\n'.repeat(61)}}`],
+    ['file length', 'src/router/long.ts', 'f();\n'.repeat(601)],
+    ['function length', 'src/router/long.ts', `export function f() {${'f();\n'.repeat(61)}}`],
     ['layer', 'src/router/up.ts', "import { Peer } from '../peer/index.ts';"],
     ['layer', 'src/peer/beside.ts', "import { Store } from '../client/index.ts';"],
     ['entry point', 'src/router/deep.ts', "import { Overlay } from '../membership/membershipPeer.ts';"],
@@ -40,11 +40,23 @@ describe('reports one planted violation of each rule', () => {
     ['impure', 'src/router/global.ts', 'export const all = globalThis;'],
     ['await', 'src/gateway/wait.ts', 'export async function wait() {}'],
     ['default export', 'src/router/nameless.ts', 'export default 1;'],
+    ['tuple assignment', 'src/router/packed.ts', 'const [a, b] = [1, 2] as const;'],
+    ['tuple assignment', 'src/router/packed.ts', '[a, b] = [b, a + b];'],
+    ['literal spread', 'src/router/packed.ts', 'const a = { ...{ b, c }, d };'],
+    ['return void', 'src/router/packed.ts', 'function f() { return void g(); }'],
     ['erasable', 'src/router/colour.ts', 'export enum Colour { Red }'],
   ];
   test.each(planted)('%s: %s', (rule, path, source) => {
     expect(check(path, source).map((violation) => violation.rule)).toContain(rule);
   });
+});
+
+test.each([
+  ['a swap', '[a[i], a[j]] = [a[j]!, a[i]!];'],
+  ['a conditional field', 'const a = { ...(b && { b }) };'],
+  ['any number of comments and blank lines', `function f() {${'\n// é\n/*\n */\n'.repeat(601)}}`],
+])('allows %s', (_name, source) => {
+  expect(check('src/router/plain.ts', source)).toEqual([]);
 });
 
 describe('the compiler and the linter enforce purity too', () => {

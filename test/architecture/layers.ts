@@ -78,6 +78,7 @@ export const onlyFrom: Readonly<Record<string, readonly string[]>> = {
   'world/simulated': ['simulator'],
 };
 
+/** Neither limit counts comments or blank lines. */
 export const fileLinesMax = 600;
 export const functionLinesMax = 60;
 

@@ -60,18 +60,61 @@ export function check(path: string, source: string): Violation[] {
   if (pkg === undefined) report('package', 'the file is in no package: add its folder to test/architecture/layers.ts');
   checkName(path, report);
   const isTest = path.endsWith('.test.ts');
-  const lines = source.split('\n').length - 1;
+  const { program, comments, errors } = parseSync(path, source);
+  const code = withoutComments(source, comments);
+  const lines = linesIn(code);
   if (lines > fileLinesMax) report('file length', `${lines} lines, the limit is ${fileLinesMax}`);
-  const { program, errors } = parseSync(path, source);
   for (const error of errors) report('syntax', error.message);
   const environment = environments[pkg ?? ''] ?? 'pure';
   walk(program as unknown as Tree, (tree, parent) => {
     checkImport(path, pkg, isTest, tree, report);
+    checkPacking(code, tree, parent, report);
     if (isTest) return;
-    checkShape(source, tree, report);
+    checkShape(code, tree, report);
     if (environment === 'pure' || environment === 'promises') checkPurity(environment, tree, parent, report);
   });
   return violations;
+}
+
+/** Replaces comments by spaces, so that all offsets stay. */
+function withoutComments(source: string, comments: readonly Pick<Tree, 'start' | 'end'>[]): string {
+  let code = '';
+  for (const { start, end } of comments)
+    code += source.slice(code.length, start) + source.slice(start, end).replace(/./g, ' ');
+  return code + source.slice(code.length);
+}
+
+function linesIn(code: string): number {
+  return code.split('\n').filter((line) => line.trim() !== '').length;
+}
+
+/** Refuses the idioms that only pack several steps into one line. */
+function checkPacking(code: string, tree: Tree, parent: Tree | undefined, report: Report): void {
+  const argument = unwrapped(tree['argument']);
+  if (tree.type === 'SpreadElement' && parent?.type === 'ObjectExpression' && argument?.type === 'ObjectExpression')
+    report('literal spread', 'write the fields without ...{ }');
+  if (tree.type === 'ReturnStatement' && argument?.['operator'] === 'void')
+    report('return void', 'write the step and the return as two statements');
+  if (tree.type !== 'VariableDeclarator' && tree.type !== 'AssignmentExpression') return;
+
+  const target = unwrapped(tree['id'] ?? tree['left']);
+  const value = unwrapped(tree['init'] ?? tree['right']);
+  if (target?.type !== 'ArrayPattern' || value?.type !== 'ArrayExpression') return;
+
+  const elementsOf = (list: Tree): string[] =>
+    (list['elements'] as (Tree | null)[])
+      .map((one) => (one ? code.slice(one.start, one.end).replaceAll('!', '') : ''))
+      .sort();
+  const isSwap = elementsOf(target).join() === elementsOf(value).join();
+  const readsIterable = elementsOf(value).some((text) => text.startsWith('...'));
+  if (!isSwap && !readsIterable) report('tuple assignment', 'give each assignment a statement of its own');
+}
+
+/** Returns an expression without its parentheses and type assertions. */
+function unwrapped(node: unknown): Tree | undefined {
+  const tree = (node ?? undefined) as Tree | undefined;
+  const isWrapper = /^(Parenthesized|TSAs|TSSatisfies)Expression$/.test(tree?.type ?? '');
+  return isWrapper ? unwrapped(tree!['expression']) : tree;
 }
 
 function checkName(path: string, report: Report): void {
@@ -115,13 +158,13 @@ function importedFrom(tree: Tree): string | undefined {
   return source?.value;
 }
 
-function checkShape(source: string, tree: Tree, report: Report): void {
+function checkShape(code: string, tree: Tree, report: Report): void {
   if (tree.type === 'ExportDefaultDeclaration') report('default export', 'use a named export');
   const isNamespace = tree.type === 'TSModuleDeclaration' && tree['declare'] !== true;
   if (tree.type === 'TSEnumDeclaration' || isNamespace)
     report('erasable', 'enums and namespaces are not erasable syntax');
   if (!/^(FunctionDeclaration|FunctionExpression|ArrowFunctionExpression)$/.test(tree.type)) return;
-  const lines = source.slice(tree.start, tree.end).split('\n').length;
+  const lines = linesIn(code.slice(tree.start, tree.end));
   if (lines > functionLinesMax) report('function length', `${lines} lines, the limit is ${functionLinesMax}`);
 }
 
