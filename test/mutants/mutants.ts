@@ -63,6 +63,7 @@ export const mutants: readonly Mutant[] = [
       this.#raise(record.ballot);
       return true;
     }
+
     if (record.kind === 'sync') {
       this.#raise(record.ballot);
       this.#accepted = record.ballot;
@@ -119,6 +120,7 @@ export const mutants: readonly Mutant[] = [
     about: 'A member appends entries although it missed those before them (CELL-3).',
     file: 'cell/consensus/voter.ts',
     find: `    if (first > log.end + 1) return this.#host.fetch(to);
+
     const known = log.end + 1 - first;`,
     replace: '    const known = Math.max(0, log.end + 1 - first);',
     scenario: 'partition',

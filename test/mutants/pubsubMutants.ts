@@ -6,8 +6,8 @@ export const pubsubMutants: readonly StoryMutant[] = [
     name: 'publish outside the store',
     about: "A store's client publishes to the channels of the system (PUB-1).",
     file: 'gateway/pubsub/pubsubCommands.ts',
-    find: '[topicOf(kind, space, name), request.copy(2)]',
-    replace: '[topicOf(kind, space.slice(0, 0), name), request.copy(2)]',
+    find: 'channel = topicOf(kind, space, name)',
+    replace: 'channel = topicOf(kind, space.slice(0, 0), name)',
     story: 'gateway/pubsub/pubsubCommands.test.ts',
   },
   {

@@ -16,8 +16,8 @@ export const scriptMutants: readonly Mutant[] = [
     name: 'the trial of a leader leaves a trace',
     about: 'The leader gives other versions to later writes than its followers do (SCRIPT-2).',
     file: 'state/stateData.ts',
-    find: '= [timeMs, version, added];',
-    replace: '= [timeMs, Math.max(version, this.version), added];',
+    find: '= version;\n    this.#expiries.added',
+    replace: '= Math.max(version, this.version);\n    this.#expiries.added',
     ...seeds,
   },
   {
