@@ -42,9 +42,9 @@ export function advance(snapshot: AppSnapshot, traffic: TrafficHistory, slow: Sl
       // Services that must not run twice have no canary.
       return to(release.services.some((one) => needed(one) > 0 && !isOnceIn(release, one)) ? 'judging' : 'replacing');
     case 'judging': {
-      const bad = analyseCanary(snapshot, traffic, slow);
-      if (bad === undefined) return app;
-      return bad === '' ? to('replacing') : end(app, rollout, bad, nowMs);
+      const verdict = analyseCanary(snapshot, traffic, slow);
+      if (verdict.kind === 'undecided') return app;
+      return verdict.kind === 'passed' ? to('replacing') : end(app, rollout, verdict.fault, nowMs);
     }
     default: {
       const bad = app.live === 0 ? undefined : faultOf(comparison(snapshot, traffic));
@@ -141,22 +141,29 @@ function comparison({ app }: AppSnapshot, traffic: TrafficHistory): { readonly n
   return { next: sum(to), old: sum(app.live) };
 }
 
-/** Canary analysis. Returns the fault, an empty text if the canary passes, or undefined if too little is known. */
-function analyseCanary(snapshot: AppSnapshot, traffic: TrafficHistory, slow: SlowPasses): string | undefined {
+type CanaryVerdict =
+  | { readonly kind: 'undecided' }
+  | { readonly kind: 'passed' }
+  | { readonly kind: 'failed'; readonly fault: string };
+
+function analyseCanary(snapshot: AppSnapshot, traffic: TrafficHistory, slow: SlowPasses): CanaryVerdict {
   const { app, nowMs } = snapshot;
   const { to, sinceMs } = app.rollout!;
   const { next, old } = comparison(snapshot, traffic);
   const fault = faultOf({ next, old });
-  if (fault !== undefined) return fault;
+  if (fault !== undefined) return { kind: 'failed', fault };
 
   const name = `${app.name} ${to}`;
   const slowFor = isSlower({ next, old }) ? (slow.get(name) ?? 0) + 1 : 0;
   slow.set(name, slowFor);
-  if (slowFor >= slowPasses) return slowness({ next, old });
+  if (slowFor >= slowPasses) return { kind: 'failed', fault: slowness({ next, old }) };
 
   // A manager that has just taken over knows nothing of the time before.
   const forMs = Math.min(nowMs - sinceMs, traffic.ageMs(nowMs));
-  return canPromote({ next, old, forMs }) ? (faultOf({ next, old }, true) ?? '') : undefined;
+  if (!canPromote({ next, old, forMs })) return { kind: 'undecided' };
+
+  const lastFault = faultOf({ next, old }, true);
+  return lastFault === undefined ? { kind: 'passed' } : { kind: 'failed', fault: lastFault };
 }
 
 function slowness({ next, old }: { readonly next: Figures; readonly old: Figures }): string {
