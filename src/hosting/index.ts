@@ -37,17 +37,20 @@ export {
 } from './data/dataOrder.ts';
 export { DataPeer, textWithoutFigures } from './data/dataPeer.ts';
 export {
+  blockAllCommits,
   type Database,
   type DatabaseState,
   type DataPeerReport,
   type DataRecord,
   type Folder,
   type FolderState,
+  hasNamedStandby,
   hasOpened,
   idOfRecord,
   isOnlyCopy,
   type MachineData,
   namesOf,
+  noPeer,
   type Restore,
   type RestoreOutcome,
   withPrimary,

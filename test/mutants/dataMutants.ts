@@ -17,8 +17,8 @@ export const dataMutants: readonly Mutant[] = [
     name: 'commits wait only for the next standby',
     about: 'The named standby misses commits while the record still names it (PG-3).',
     file: 'hosting/data/dataRecords.ts',
-    find: "[next, sync].filter((name) => name !== '');",
-    replace: "[next, sync].filter((name) => name !== '').slice(0, 1);",
+    find: '[next, sync].filter((name) => name !== noPeer);',
+    replace: '[next, sync].filter((name) => name !== noPeer).slice(0, 1);',
     ...seeds,
   },
   {
@@ -52,8 +52,8 @@ export const folderMutants: readonly StoryMutant[] = [
     name: 'send a database unchecked',
     about: 'A database that changed while it was read reaches the copy (KEEP-5).',
     file: 'runner/data/folders/copier/sqliteFile.ts',
-    find: 'isSameLog === true ||',
-    replace: 'isSameLog !== null ||',
+    find: '(isSameLog ||',
+    replace: '(isSameLog !== null ||',
     story: 'runner/data/folders/copier/sender.test.ts',
   },
 ];

@@ -10,10 +10,12 @@ import {
   type Folder,
   idOfRecord,
   type MachineData,
+  noPeer,
   withoutFigures,
 } from './dataRecords.ts';
 import { decideAsStandby, finishRestore, newDatabase } from './failoverRules.ts';
 import { decideFolder, newFolder } from './folderRules.ts';
+import { assertDatabaseStep, assertFolderStep } from './invariants.ts';
 import {
   blindMsMax,
   busyDataTickMs,
@@ -95,7 +97,7 @@ export class DataPeer {
     const isChanging = (set: Database | Folder): boolean =>
       set.kind === 'folder'
         ? set.openFor === '' && [...this.#hosts.values()].some(({ claims }) => set.name in claims)
-        : set.isMoving || set.next !== '' || (set.sync === '' && !set.isAlone && !set.isWaiting);
+        : set.isMoving || set.next !== noPeer || (set.sync === noPeer && !set.isAlone && !set.isWaiting);
     const isBusy = this.sets.some((set) => specOf(set, specs) !== undefined && isChanging(set));
     return Math.min(dataReportMs, Math.max(isBusy ? busyDataTickMs : dataTickMs, dataTickMsPerPeer * this.#hosts.size));
   }
@@ -286,11 +288,18 @@ function decide(
   isWanted: boolean,
   situation: Situation,
 ): Step<Database | Folder> | undefined {
-  if (set.kind === 'folder') return decideFolder(set, situation);
+  if (set.kind === 'folder') {
+    const step = decideFolder(set, situation);
+    if (step !== undefined) assertFolderStep(set, step.record, situation);
+    return step;
+  }
+
   const { peer } = situation.self;
   if (!isWanted || !set.copies.includes(peer)) return undefined;
-  return (
+
+  const step =
     finishRestore(set, situation) ??
-    (set.primary === peer ? decideAsPrimary(set, version, situation) : decideAsStandby(set, situation))
-  );
+    (set.primary === peer ? decideAsPrimary(set, version, situation) : decideAsStandby(set, situation));
+  if (step !== undefined) assertDatabaseStep(set, step.record, version, situation);
+  return step;
 }

@@ -155,23 +155,33 @@ export function idOfRecord(record: DataRecord): string {
   return `${record.kind}/${record.kind === 'peer' ? record.peer : record.kind === 'deleted' ? record.id : record.name}`;
 }
 
+/** The stored value of `sync`, `next`, `preferred` and `archiver` while no peer has that role. */
+export const noPeer = '';
+
+/** A list with a standby that does not exist, so that all commits wait (PG-5). */
+export const blockAllCommits: readonly string[] = [noPeer];
+
+export function hasNamedStandby({ sync }: Database): boolean {
+  return sync !== noPeer;
+}
+
 /**
- * Returns the standbys for which each commit waits (PG-3). An empty text stands for a standby that does not exist
- * (PG-5). The next standby comes first, so that the change moves the priority of both.
+ * Returns the standbys for which each commit waits (PG-3). The next standby comes first, so that the change moves the
+ * priority of both.
  */
 export function namesOf({ sync, next, isAlone }: Database): readonly string[] {
-  const names = [next, sync].filter((name) => name !== '');
-  return names.length > 0 || isAlone ? names : [''];
+  const names = [next, sync].filter((name) => name !== noPeer);
+  return names.length > 0 || isAlone ? names : blockAllCommits;
 }
 
 /** Whether a database has accepted clients at some time. */
 export function hasOpened({ term, sync, isAlone }: Database): boolean {
-  return term > 1 || sync !== '' || isAlone;
+  return term > 1 || sync !== noPeer || isAlone;
 }
 
 /** Returns the record for the next primary. Its commits wait until it has a standby or goes on alone. */
 export function withPrimary(database: Database, primary: string): Database {
-  const reset = { sync: '', next: '', isAlone: false, isMoving: false, isWaiting: false, preferred: '' };
+  const reset = { sync: noPeer, next: noPeer, isAlone: false, isMoving: false, isWaiting: false, preferred: noPeer };
   return { ...database, ...reset, term: database.term + 1, primary };
 }
 

@@ -1,5 +1,5 @@
 import { bestHost, firstCopies, hasRoomFor } from './copyPlacement.ts';
-import { type Database, withPrimary } from './dataRecords.ts';
+import { type Database, noPeer, withPrimary } from './dataRecords.ts';
 import { moveMsMax, primaryAbsentMs, primaryDownMs } from './limits.ts';
 import { ifAllowed, type Situation, type Step } from './situation.ts';
 
@@ -29,13 +29,13 @@ export function newDatabase(name: string, situation: Situation): Database | unde
     copies: firstCopies(primary, able, situation),
     lineage: situation.newId(),
     origin: 'new',
-    sync: '',
-    next: '',
+    sync: noPeer,
+    next: noPeer,
     isAlone: false,
     isMoving: false,
     isWaiting: false,
-    preferred: '',
-    archiver: '',
+    preferred: noPeer,
+    archiver: noPeer,
   };
 }
 
@@ -53,7 +53,7 @@ export function decideAsStandby(database: Database, situation: Situation): Step<
     return ifAllowed({ record: { ...withPrimary(database, self.peer), lineage: situation.newId() }, note }, situation);
   if (sync === self.peer && own?.lineage === lineage && own.role === 'standby')
     return ifAllowed({ record: withPrimary(database, self.peer), note }, situation);
-  if (sync !== '' || database.isWaiting || situation.hosts.has(primary)) return undefined;
+  if (sync !== noPeer || database.isWaiting || situation.hosts.has(primary)) return undefined;
 
   return ifAllowed(
     { record: { ...database, isWaiting: true }, note: { change: 'wait', peer: primary, reason } },

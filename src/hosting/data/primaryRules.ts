@@ -1,5 +1,5 @@
 import { placeCopies } from './copyPlacement.ts';
-import { type Database, type DatabaseState, hasOpened, withPrimary } from './dataRecords.ts';
+import { type Database, type DatabaseState, hasOpened, noPeer, withPrimary } from './dataRecords.ts';
 import {
   aloneAfterMs,
   betterStandbyMs,
@@ -30,7 +30,9 @@ export function decideAsPrimary(database: Database, version: number, situation: 
 
   const followers = database.copies.filter((peer) => isFollowing(peer, database, own, situation));
   const primary = { database, own, followers, situation };
-  const naming = database.next === '' ? replaceStandby(primary) : confirmStandby(primary, version);
+
+  // Commits wait for the naming of a standby, and a move needs a named one. So that comes first.
+  const naming = database.next === noPeer ? replaceStandby(primary) : confirmStandby(primary, version);
   return (
     naming ??
     beginMove(primary) ??
@@ -61,21 +63,21 @@ function isFollowing(peer: string, { id, lineage }: Database, own: DatabaseState
 function confirmStandby({ database, own, situation }: Primary, version: number): Step<Database> | undefined {
   const { next, sync, isAlone } = database;
   if (own.confirmed === version) {
-    const record = { ...database, sync: next, next: '', isAlone: false };
-    if (sync === '' && !isAlone) return { record };
+    const record = { ...database, sync: next, next: noPeer, isAlone: false };
+    if (sync === noPeer && !isAlone) return { record };
     const cause = own.standbys.includes(sync) ? `it replaces ${sync}` : `${sync} does not answer any more`;
     return { record, note: { change: 'standby', peer: next, reason: isAlone ? 'it has caught up' : cause } };
   }
   const isSilent = situation.hasLasted(`silent ${next}`, !own.standbys.includes(next), standbySilentMs);
-  return isSilent ? { record: { ...database, next: '' } } : undefined;
+  return isSilent ? { record: { ...database, next: noPeer } } : undefined;
 }
 
 /** Begins to name a standby if none is named or the named one is lost. Without any, the primary goes on alone. */
 function replaceStandby({ database, own, followers, situation }: Primary): Step<Database> | undefined {
-  const { id, sync, preferred, primary, copies } = database;
-  const { self, hosts, hasLasted } = situation;
+  const { sync, preferred } = database;
+  const { hosts, hasLasted } = situation;
   const isSilent = hasLasted(`silent ${sync}`, !own.standbys.includes(sync), standbySilentMs);
-  const isLost = sync === '' || isSilent || hosts.get(sync)?.isLeaving === true;
+  const isLost = sync === noPeer || isSilent || hosts.get(sync)?.isLeaving === true;
   if (followers.includes(preferred) && sync !== preferred) return { record: { ...database, next: preferred } };
   if (!isLost) return undefined;
 
@@ -84,8 +86,19 @@ function replaceStandby({ database, own, followers, situation }: Primary): Step<
     situation,
   );
   if (next !== undefined) return { record: { ...database, next } };
+  return goOnAlone(database, situation);
+}
+
+/**
+ * PG-3: commits stop waiting only after this write, which also takes the right to take over from the named standby. If
+ * that standby has taken over first, the version of the record has changed, and this write fails.
+ */
+function goOnAlone(database: Database, situation: Situation): Step<Database> | undefined {
+  const { id, primary, copies } = database;
+  const { self, hosts, hasLasted } = situation;
   if (database.isAlone || self.isLeaving) return undefined;
 
+  // A copy of an existing database may take hours, so only a new database waits for one.
   const isNew = !hasOpened(database);
   const coming = isNew ? ['stopped', 'copying', 'starting', 'standby'] : ['stopped', 'starting', 'standby'];
   const isComing = (peer: string): boolean =>
@@ -96,13 +109,13 @@ function replaceStandby({ database, own, followers, situation }: Primary): Step<
   if (!isLate && copies.some(isComing)) return undefined;
 
   const note = { change: 'alone', peer: primary, reason: 'no standby follows it' } as const;
-  return { record: { ...database, sync: '', isAlone: true }, note };
+  return { record: { ...database, sync: noPeer, isAlone: true }, note };
 }
 
 /** Begins to name a standby that is nearer, or in another failure domain. The first one is named for being ready first. */
 function improveStandby({ database, followers, situation }: Primary): Step<Database> | undefined {
   const { sync, next, preferred } = database;
-  if (next !== '' || preferred !== '' || !followers.includes(sync)) return undefined;
+  if (next !== noPeer || preferred !== noPeer || !followers.includes(sync)) return undefined;
 
   const best = bestStandby([sync, ...followers], situation) ?? sync;
   const isDue = situation.hasLasted(`better ${best}`, best !== sync, betterStandbyMs);
@@ -112,8 +125,9 @@ function improveStandby({ database, followers, situation }: Primary): Step<Datab
 
 function beginMove({ database, followers, situation }: Primary): Step<Database> | undefined {
   const { sync, next, preferred } = database;
-  if (situation.hasLasted('preferred', preferred !== '', moveMsMax)) return { record: { ...database, preferred: '' } };
-  const isDue = next === '' && followers.includes(sync) && reasonToMove(database, situation) !== undefined;
+  if (situation.hasLasted('preferred', preferred !== noPeer, moveMsMax))
+    return { record: { ...database, preferred: noPeer } };
+  const isDue = next === noPeer && followers.includes(sync) && reasonToMove(database, situation) !== undefined;
   return isDue ? { record: { ...database, isMoving: true } } : undefined;
 }
 
@@ -144,7 +158,7 @@ function placeStandbys({ database, own, followers, situation }: Primary): Step<D
   const health: Parameters<typeof placeCopies>[1] = {
     bytes: own.figures.bytes,
     healthy: [primary, ...followers],
-    pinned: [primary, sync, next, preferred, restorer ?? ''],
+    pinned: [primary, sync, next, preferred, restorer ?? noPeer],
     isFailing: ({ databases }) => databases[id]?.role === 'failed',
     canHold: (host) => host.architecture === architecture && host.majors.includes(major),
   };
@@ -158,6 +172,6 @@ function chooseArchiver(database: Database, situation: Situation): Step<Database
     .filter((host) => host.hasBackupFolder && host.architecture === architecture && host.majors.includes(major))
     .flatMap(({ peer, isLeaving }) => (isLeaving ? [] : [peer]));
   const next = able.find((peer) => peer !== primary) ?? able[0];
-  const isLost = situation.hasLasted('archiver', !able.includes(archiver), archiver === '' ? 0 : aloneAfterMs);
+  const isLost = situation.hasLasted('archiver', !able.includes(archiver), archiver === noPeer ? 0 : aloneAfterMs);
   return isLost && next !== undefined ? { record: { ...database, archiver: next } } : undefined;
 }

@@ -1,3 +1,4 @@
+import { AssertionError } from '../../base/index.ts';
 import type { Answer, Command } from '../../command/index.ts';
 import type { Database } from '../../hosting/index.ts';
 import { systemRecords } from '../../records/index.ts';
@@ -47,6 +48,15 @@ export class DataRun implements DataNetwork {
   }
 
   improvise(): void {
+    try {
+      this.#runFaults();
+    } catch (error) {
+      if (!(error instanceof AssertionError)) throw error;
+      this.#violations.add(error.message);
+    }
+  }
+
+  #runFaults(): void {
     const { universe } = this;
     while (universe.nowMs < chaosMs && !universe.isStopped) {
       universe.runFor(universe.random.below(faultPauseMsMax));
