@@ -17,7 +17,7 @@ import {
   removeOldBackups,
   segmentPattern,
 } from './backupChains.ts';
-import { noCopy } from './databaseCopy.ts';
+import { noCopy } from './copyPhase.ts';
 import { type DatabaseParts, outcomeOf } from './postgresHome.ts';
 import { standbyNameOf } from './settings.ts';
 

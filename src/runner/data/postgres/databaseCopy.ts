@@ -1,11 +1,15 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
+import { assert } from '../../../base/index.ts';
 import {
+  blockAllCommits,
   type Database,
   type DatabaseOrder,
   type DatabaseState,
   type DataOrder,
   drainSessionsMs,
+  hasNamedStandby,
   namesOf,
 } from '../../../hosting/index.ts';
 import { joinStreams } from '../../../network/index.ts';
@@ -24,6 +28,15 @@ import { Alarm } from '../dataContext.ts';
 import type { LinkRequest } from '../dataLinks.ts';
 import { renameDurably, replaceFile, StoreFolder, spaceOf } from '../storeFolder.ts';
 import {
+  assertTransition,
+  isDeposed,
+  noCopy,
+  type Phase,
+  type PhaseOf,
+  reportOf,
+  type ServerRun,
+} from './copyPhase.ts';
+import {
   copyDirectory,
   createDirectory,
   hasDirectory,
@@ -41,51 +54,33 @@ import { type Settings, standbyNameOf, synchronousNames } from './settings.ts';
 const divergedPattern =
   /forked off current database|not a child of this server|not in this server's history|has already been removed|system identifier differs|of the primary is behind|ahead of the WAL flush position/;
 
-export const noCopy: DatabaseState = {
-  lineage: '',
-  term: 0,
-  role: 'stopped',
-  timeline: 0,
-  standbys: [],
-  confirmed: 0,
-  isOpen: false,
-  isFull: false,
-  problem: '',
-  figures: { bytes: 0, lag: {} },
-};
+/** The pause after a step whose successor is due at once. */
+const noPause = 0;
 
-/** A server with the record for which it was started or promoted. */
-interface Running {
-  readonly home: PostgresHome;
-  readonly server: PostgresServer;
-  readonly lineage: string;
-  /** The term in which it leads or is being promoted; 0 for a standby. */
-  leadsIn: number;
-  control?: PrimaryControl;
-  /** The timeline that it receives as a standby. */
-  timeline: number;
-}
-
-/** The copy of a database on this machine. It takes the role that the record gives to its peer. */
+/**
+ * The copy of a database on this machine: a state machine that takes the role which the record gives to its peer. Only
+ * `#supervise` changes the phase, one step at a time. A new order cancels the step in progress.
+ */
 export class DatabaseCopy {
   readonly #parts: DatabaseParts;
   readonly #folder: StoreFolder;
   readonly #promotion: Promotion;
   readonly #restorer: Restorer;
   readonly #alarm = new Alarm();
-  /** The connections to this primary. The value is true for those of applications. */
-  readonly #links = new Map<Duplex, boolean>();
+  /** The connections to this primary. */
+  readonly #links = new Map<Duplex, LinkRequest['purpose']>();
   readonly #ended: Promise<void>;
   readonly #self: string;
   #order: DatabaseOrder;
-  #orderedMs = 0;
+  #orderedMs = Number.NEGATIVE_INFINITY;
+  #phase: Phase = { kind: 'starting' };
   /** Cancels the work for an earlier term. */
   #work = new AbortController();
-  #running: Running | undefined;
-  #idleRole: 'stopped' | 'starting' | 'copying' | 'failed' = 'starting';
-  #problem = '';
+  /** The last failure, and their number since the copy was healthy. */
+  #problem: string | undefined;
   #failures = 0;
-  #mustCopy = false;
+  /** Why the files of this standby must be copied again; undefined while they are usable. */
+  #copyReason: string | undefined;
   #movingSinceMs: number | undefined;
   #tidiedMs = Number.NEGATIVE_INFINITY;
   #isOver = false;
@@ -97,40 +92,31 @@ export class DatabaseCopy {
     this.#folder = new StoreFolder(parts.context.stores, order.record);
     this.#promotion = new Promotion(this.#folder.base);
     this.#restorer = new Restorer(parts);
+
+    // The server of an earlier runner may still use the files.
     this.#ended = parts.context.machine.isAlone.then(() => this.#supervise());
   }
 
   get state(): DatabaseState {
-    const { lineage, term } = this.#order.record;
-    const running = this.#running?.lineage === lineage ? this.#running : undefined;
-    const isUp = running?.server.isResponding === true;
-    const control = isUp && running.leadsIn === term ? running.control : undefined;
-    const isStandby = isUp && running.leadsIn === 0;
+    const { record } = this.#order;
     return {
-      ...noCopy,
-      term,
-      lineage: hasDirectory(this.#folder.own, lineage) ? lineage : '',
-      problem: this.#problem,
-      role: control ? 'primary' : isStandby ? 'standby' : this.#running ? 'starting' : this.#idleRole,
-      ...(isStandby ? { timeline: running.timeline } : control?.state),
+      ...reportOf(this.#phase, record),
+      term: record.term,
+      lineage: hasDirectory(this.#folder.own, record.lineage) ? record.lineage : noCopy.lineage,
+      problem: this.#problem ?? noCopy.problem,
       ...(this.#restorer.outcome && { restored: this.#restorer.outcome }),
     };
   }
 
   follow(order: DatabaseOrder, { backup }: DataOrder): void {
     const before = this.#order;
+    const { record, spec } = order;
     this.#order = order;
     this.#orderedMs = performance.now();
 
-    const { record, spec } = order;
-    if (record.term !== before.record.term || (spec === undefined) !== (before.spec === undefined)) {
-      this.#work.abort();
-      this.#work = new AbortController();
-      this.#failures = 0;
-      this.#mustCopy = false;
-      for (const link of this.#links.keys()) link.destroy();
-      this.#alarm.ring();
-    } else if (order.version !== before.version) this.#alarm.ring();
+    const hasNewRole = record.term !== before.record.term || (spec === undefined) !== (before.spec === undefined);
+    if (hasNewRole) this.#cancelWork();
+    if (hasNewRole || order.version !== before.version) this.#alarm.ring();
 
     this.#restorer.follow(record.restore?.peer === this.#self && spec ? order : undefined, backup);
   }
@@ -145,14 +131,15 @@ export class DatabaseCopy {
   /** Opens a connection to the server, if that is the primary of the term and may serve the request now. */
   connect({ purpose, term }: LinkRequest): Duplex | undefined {
     const { record } = this.#order;
-    const { control, server, leadsIn } = this.#running ?? {};
-    if (control === undefined || leadsIn !== term || record.term !== term) return undefined;
+    const phase = this.#phase;
+    if (phase.kind !== 'primary' || phase.term !== term || record.term !== term) return undefined;
 
-    const isClient = purpose === 'client';
-    if (isClient && (!control.state.isOpen || record.isMoving || this.#isCutOff(control))) return undefined;
+    // PG-6: standbys connect before clients, because their confirmation opens the database.
+    const acceptsClients = phase.control.state.isOpen && !record.isMoving && !this.#isCutOff(phase.control);
+    if (purpose === 'client' && !acceptsClients) return undefined;
 
-    const link = server!.connect();
-    this.#links.set(link, isClient);
+    const link = phase.run.server.connect();
+    this.#links.set(link, purpose);
     return link.on('error', () => link.destroy()).once('close', () => this.#links.delete(link));
   }
 
@@ -161,117 +148,149 @@ export class DatabaseCopy {
     return server && ((link) => joinStreams(link, server));
   }
 
-  /** Without the records and without its standby, it cannot know whether another peer leads. Its data may be old. */
-  #isCutOff({ syncSeenMs }: PrimaryControl): boolean {
-    const nowMs = performance.now();
-    const isSilent = this.#order.record.sync !== '' && nowMs - syncSeenMs > standbyReplyMsMax;
-    return isSilent && nowMs - this.#orderedMs > orderAgeMsMax;
+  #cancelWork(): void {
+    this.#work.abort();
+    this.#work = new AbortController();
+
+    // These concerned the former primary. The files may be able to follow the new one, or must now lead.
+    this.#failures = 0;
+    this.#copyReason = undefined;
+
+    for (const link of this.#links.keys()) link.destroy();
   }
 
   async #supervise(): Promise<void> {
-    let reported = '';
+    let reported: string | undefined;
     while (!this.#isOver) {
       const { signal } = this.#work;
       const pauseMs = await this.#step(this.#order, signal).catch((error: Error) => this.#fail(error, signal));
-      const text = JSON.stringify({ ...this.state, figures: 0 });
+
+      const text = JSON.stringify({ ...this.state, figures: undefined });
       if (text !== reported) this.#parts.context.changed();
       reported = text;
+
       await this.#alarm.pause(pauseMs);
     }
-    await this.#end('stop');
-  }
-
-  /** Returns the pause before the next attempt. */
-  async #fail({ message }: Error, signal: AbortSignal): Promise<number> {
-    await this.#end('kill');
-    if (signal.aborted) return 0;
-    if (message !== this.#problem) this.#parts.context.log(this.#order.record.name, Buffer.from(`${message}\n`));
-    this.#idleRole = 'failed';
-    this.#problem = message;
-    return Math.min(dataRetryMsMax, dataRetryMs * 2 ** this.#failures++);
+    await this.#endServer('stop');
   }
 
   /** Takes one step towards the order. Returns the pause before the next one. */
   async #step(order: DatabaseOrder, signal: AbortSignal): Promise<number> {
     const { record, spec } = order;
     const isPrimary = record.primary === this.#self;
-    const running = this.#running;
-    const isDeposed = running !== undefined && running.leadsIn !== 0 && running.leadsIn !== record.term;
-    if (running?.lineage !== record.lineage || isDeposed || this.#mustCopy) await this.#end('kill');
-    this.#movingSinceMs = record.isMoving && isPrimary ? (this.#movingSinceMs ?? performance.now()) : undefined;
 
+    // A clean shutdown would add a checkpoint to the log, after which a former primary could not follow the new one.
+    const isOutdated = this.#phase.run?.lineage !== record.lineage || isDeposed(this.#phase, record);
+    if (isOutdated || this.#copyReason !== undefined) await this.#endServer('kill');
+
+    // In a planned move the shutdown is clean, so the standbys get the whole log before one of them takes over.
+    this.#movingSinceMs = record.isMoving && isPrimary ? (this.#movingSinceMs ?? performance.now()) : undefined;
     if (spec === undefined || this.#isDrained) {
-      await this.#end('stop');
-      this.#idleRole = 'stopped';
+      await this.#endServer('stop');
+      this.#enter({ kind: 'stopped' });
       return dataRetryMsMax;
     }
 
-    const ending = this.#running?.server.ending;
+    const phase = this.#phase;
+    const ending = phase.run?.server.ending;
     if (ending !== undefined) {
-      this.#mustCopy = !isPrimary && (this.#failures + 1) % standbyExitsMax === 0;
+      if (!isPrimary && (this.#failures + 1) % standbyExitsMax === 0) this.#copyReason = 'the standby keeps failing';
       throw new Error(`the server ended with ${ending}`);
     }
 
-    if (this.#running === undefined) await this.#start(order, signal);
-    return isPrimary ? this.#lead(this.#running!, order) : this.#standBy(this.#running!);
+    switch (phase.kind) {
+      case 'standby':
+        return isPrimary ? this.#beginPromotion(phase, record) : this.#standBy(phase);
+      case 'promoting':
+        return this.#promote(phase, record);
+      case 'primary':
+        return this.#lead(phase, order);
+      default:
+        return this.#start(order, signal);
+    }
   }
 
-  /** Whether a planned move may stop the primary. */
-  get #isDrained(): boolean {
-    if (this.#movingSinceMs === undefined) return false;
-    return ![...this.#links.values()].includes(true) || performance.now() - this.#movingSinceMs > drainSessionsMs;
+  /** Returns the pause before the next attempt. */
+  async #fail({ message }: Error, signal: AbortSignal): Promise<number> {
+    await this.#endServer('kill');
+    if (signal.aborted) return noPause;
+
+    if (message !== this.#problem) this.#log(message);
+    this.#problem = message;
+    this.#enter({ kind: 'failed' });
+    return Math.min(dataRetryMsMax, dataRetryMs * 2 ** this.#failures++);
   }
 
-  /** PG-1: a copy starts as a standby, unless it was promoted in this very term. */
-  async #start(order: DatabaseOrder, signal: AbortSignal): Promise<void> {
+  async #start(order: DatabaseOrder, signal: AbortSignal): Promise<number> {
     const { record } = order;
-    const home = await PostgresHome.of(this.#parts, order);
+    const { lineage, term } = record;
     const isPrimary = record.primary === this.#self;
-    if (this.#mustCopy || !hasDirectory(home.folder.own, record.lineage))
+
+    const home = await PostgresHome.of(this.#parts, order);
+    if (this.#copyReason !== undefined || !hasDirectory(home.folder.own, lineage))
       await this.#makeDirectory(home, order, signal);
     await home.folder.prepare(home.uid);
     if (!isPrimary) this.#checkRoom();
 
-    const directory = home.pathOf(record.lineage);
+    // PG-1: a copy starts as a standby, unless it was promoted in this very term. So each term has its own timeline.
     const wasPromoted = isPrimary && this.#promotion.isOf(record);
-    if (!wasPromoted) await replaceFile(join(directory, 'standby.signal'), '', home.uid);
+    const standbySignal = join(home.pathOf(lineage), 'standby.signal');
+    if (!wasPromoted) await replaceFile(standbySignal, '', home.uid);
 
-    const server = new PostgresServer(home, directory);
-    const running: Running = {
-      home,
-      server,
-      lineage: record.lineage,
-      leadsIn: wasPromoted ? record.term : 0,
-      timeline: 0,
-    };
-    const names = wasPromoted ? namesOf(record) : [''];
+    // PG-5: a standby has this setting from its start, so no commit slips through after its promotion.
+    const names = wasPromoted ? namesOf(record) : blockAllCommits;
     const upstream = isPrimary ? {} : await this.#upstream();
+
     signal.throwIfAborted();
+    assert(term === this.#order.record.term, 'PG-1: a server starts only for the newest term that its peer has read');
+    assert(wasPromoted || existsSync(standbySignal), 'PG-1: a copy that was not promoted starts as a standby');
 
-    await server.start({ synchronous_standby_names: synchronousNames(names), ...upstream }, (text) => {
-      const isFollowing = this.#running === running && this.#order.record.primary !== this.#self;
-      if (running.leadsIn === 0 && isFollowing && divergedPattern.test(text)) this.#mustCopy = true;
-    });
+    this.#log(
+      wasPromoted
+        ? `Starting as the primary, because this copy was promoted in term ${term}.`
+        : `Starting as a standby, because this copy was not promoted in term ${term}.`,
+    );
+    const server = new PostgresServer(home, home.pathOf(lineage));
+    const run = { home, server, lineage };
+    await server.start({ synchronous_standby_names: synchronousNames(names), ...upstream }, (text) =>
+      this.#onOutput(run, text),
+    );
 
-    if (wasPromoted) running.control = new PrimaryControl(server, names);
-    this.#running = running;
+    if (wasPromoted) this.#enter({ kind: 'primary', run, term, control: new PrimaryControl(server, names) });
+    else this.#enter({ kind: 'standby', run, timeline: undefined });
+    return noPause;
+  }
+
+  #onOutput(run: ServerRun, text: string): void {
+    // A standby that is about to lead may have the only copy of some commits.
+    const isFollowing = this.#phase.kind === 'standby' && this.#order.record.primary !== this.#self;
+    if (isFollowing && this.#phase.run === run && divergedPattern.test(text))
+      this.#copyReason = 'this copy cannot follow the log of the primary';
   }
 
   async #makeDirectory(home: PostgresHome, { record, bytes }: DatabaseOrder, signal: AbortSignal): Promise<void> {
     const { lineage, origin, primary } = record;
-    this.#idleRole = 'copying';
-    this.#mustCopy = false;
+    const reason = this.#copyReason ?? 'this peer has no current copy';
+    this.#copyReason = undefined;
+    this.#enter({ kind: 'copying' });
     this.#parts.context.changed();
 
     if (primary !== this.#self) {
       await this.#parts.gate.whenReachable(signal);
+      this.#log(`Copying the database from ${primary}, because ${reason}.`);
       await copyDirectory(home, { lineage, bytes, login: await this.#parts.gate.adminLogin() }, signal);
-    } else if (origin === 'new') await createDirectory(home, lineage, signal);
-    else if (origin !== '' && hasDirectory(home.folder.own, origin))
+    } else if (origin === 'new') {
+      this.#log('Creating the database, because it is new.');
+      await createDirectory(home, lineage, signal);
+    } else if (origin !== '' && hasDirectory(home.folder.own, origin)) {
+      this.#log('Continuing from this copy, because an operator gave up the last commits.');
       await renameDurably(home.pathOf(origin), home.pathOf(lineage));
-    else throw new Error(`its files are missing in ${home.folder.own}`);
+    } else {
+      // An empty database must never take the place of one with data.
+      throw new Error(`its files are missing in ${home.folder.own}`);
+    }
 
-    this.#idleRole = 'starting';
+    this.#enter({ kind: 'starting' });
   }
 
   /** A standby reaches the primary through the gate, so a failover changes none of its settings. */
@@ -281,61 +300,104 @@ export class DatabaseCopy {
     return { primary_conninfo: `${login} application_name=${standbyNameOf(this.#self)}` };
   }
 
-  async #standBy(running: Running): Promise<number> {
+  /** PG-4: the timeline that the standby itself receives is the proof that it follows. */
+  async #standBy({ run }: PhaseOf<'standby'>): Promise<number> {
     this.#checkRoom();
-    const query = "select received_tli as timeline from pg_stat_wal_receiver where status = 'streaming'";
-    const rows = await running.server.query<{ timeline: number }>(query);
-    running.timeline = rows?.[0]?.timeline ?? 0;
-    if (running.timeline === 0)
-      return rows === undefined || this.#order.record.sync === '' ? busyServerPollMs : serverPollMs;
 
-    this.#onHealthy(running, this.#order.record);
+    const query = "select nullif(received_tli, 0) as timeline from pg_stat_wal_receiver where status = 'streaming'";
+    const rows = await run.server.query<{ timeline: number | null }>(query);
+    const timeline = rows?.[0]?.timeline ?? undefined;
+    this.#enter({ kind: 'standby', run, timeline });
+
+    const { record } = this.#order;
+    if (timeline === undefined) return rows === undefined || !hasNamedStandby(record) ? busyServerPollMs : serverPollMs;
+
+    this.#onHealthy(run, record);
     return serverPollMs;
+  }
+
+  /** The phase changes before the request. If its reply is lost, the server must still count as one that has led. */
+  #beginPromotion({ run }: PhaseOf<'standby'>, { term }: Database): number {
+    this.#log(`Promoting this copy, because it is the primary of term ${term}.`);
+    this.#enter({ kind: 'promoting', run, term });
+    return noPause;
+  }
+
+  async #promote({ run, term }: PhaseOf<'promoting'>, record: Database): Promise<number> {
+    assert(record.primary === this.#self && record.term === term, 'PG-2: only the primary of the record is promoted');
+
+    const query = 'select case when pg_is_in_recovery() then pg_promote(false) end as "isPromoting"';
+    const [row] = (await run.server.query<{ isPromoting: boolean | null }>(query)) ?? [];
+    const hasLeftRecovery = row?.isPromoting === null;
+    if (!hasLeftRecovery) return busyServerPollMs;
+
+    // The note follows the promotion. After a crash between the two, the copy is promoted again, which loses nothing.
+    await this.#promotion.note(record);
+    this.#enter({ kind: 'primary', run, term, control: new PrimaryControl(run.server, blockAllCommits) });
+    return noPause;
+  }
+
+  async #lead({ run, term, control }: PhaseOf<'primary'>, order: DatabaseOrder): Promise<number> {
+    const { record } = order;
+    assert(record.primary === this.#self && record.term === term, 'PG-2: only the primary of the record leads');
+
+    await control.step(order, spaceOf(this.#folder.base).free);
+
+    if (this.#isCutOff(control)) this.#closeClients();
+    if (control.state.isOpen && run.server.ending === undefined) this.#onHealthy(run, record);
+    return control.isBusy(order) ? busyServerPollMs : serverPollMs;
+  }
+
+  /** Without the records and without its standby, it cannot know whether another peer leads. Its data may be old. */
+  #isCutOff({ syncSeenMs }: PrimaryControl): boolean {
+    const nowMs = performance.now();
+    const isSilent = hasNamedStandby(this.#order.record) && nowMs - syncSeenMs > standbyReplyMsMax;
+    return isSilent && nowMs - this.#orderedMs > orderAgeMsMax;
+  }
+
+  /** Whether a planned move may stop the primary. */
+  get #isDrained(): boolean {
+    if (this.#movingSinceMs === undefined) return false;
+
+    const hasClients = [...this.#links.values()].includes('client');
+    return !hasClients || performance.now() - this.#movingSinceMs > drainSessionsMs;
   }
 
   #checkRoom(): void {
     if (spaceOf(this.#folder.base).free < diskReserveBytes / 2) throw new Error('the disk is nearly full');
   }
 
-  async #lead(running: Running, order: DatabaseOrder): Promise<number> {
-    const { server, control } = running;
-    if (control === undefined) {
-      await this.#promote(running, order.record);
-      return running.control === undefined ? busyServerPollMs : 0;
-    }
-
-    await control.step(order, spaceOf(this.#folder.base).free);
-    if (this.#isCutOff(control)) for (const [link, isClient] of this.#links) if (isClient) link.destroy();
-    if (control.state.isOpen && server.ending === undefined) this.#onHealthy(running, order.record);
-    return control.isBusy(order) ? busyServerPollMs : serverPollMs;
-  }
-
-  /** PG-5: the settings of a standby name a server that does not exist, so its commits wait after the promotion. */
-  async #promote(running: Running, record: Database): Promise<void> {
-    running.leadsIn = record.term;
-    const query = 'select case when pg_is_in_recovery() then pg_promote(false) end as "isPromoting"';
-    const [row] = (await running.server.query<{ isPromoting: boolean | null }>(query)) ?? [];
-    if (row?.isPromoting !== null) return;
-    await this.#promotion.note(record);
-    running.control = new PrimaryControl(running.server, ['']);
-  }
-
-  #onHealthy({ home, lineage }: Running, { sync }: Database): void {
+  #onHealthy({ home, lineage }: ServerRun, record: Database): void {
     this.#failures = 0;
-    this.#problem = '';
-    if (sync === '' || performance.now() - this.#tidiedMs < logCleanupMs) return;
+    this.#problem = undefined;
+
+    // Older files go only while two machines have all commits.
+    if (!hasNamedStandby(record) || performance.now() - this.#tidiedMs < logCleanupMs) return;
     this.#tidiedMs = performance.now();
     tidyDirectories(home, lineage);
   }
 
-  async #end(how: 'stop' | 'kill'): Promise<void> {
-    const running = this.#running;
-    if (running === undefined) return;
+  async #endServer(how: 'stop' | 'kill'): Promise<void> {
+    const { run } = this.#phase;
+    if (run === undefined) return;
 
-    for (const [link, isClient] of this.#links) if (isClient && how === 'kill') link.destroy();
-    await running.server[how]();
-    touchDirectory(running.home, running.lineage);
-    this.#running = undefined;
-    this.#idleRole = 'starting';
+    if (how === 'kill') this.#closeClients();
+    await run.server[how]();
+
+    touchDirectory(run.home, run.lineage);
+    this.#enter({ kind: 'starting' });
+  }
+
+  #closeClients(): void {
+    for (const [link, purpose] of this.#links) if (purpose === 'client') link.destroy();
+  }
+
+  #enter(phase: Phase): void {
+    assertTransition(this.#phase, phase);
+    this.#phase = phase;
+  }
+
+  #log(line: string): void {
+    this.#parts.context.log(this.#order.record.name, Buffer.from(`${line}\n`));
   }
 }

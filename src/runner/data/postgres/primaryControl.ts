@@ -1,4 +1,13 @@
-import { type DatabaseOrder, type DatabaseState, namesOf } from '../../../hosting/index.ts';
+import { assert } from '../../../base/index.ts';
+import {
+  blockAllCommits,
+  type Database,
+  type DatabaseOrder,
+  type DatabaseState,
+  hasNamedStandby,
+  namesOf,
+  noPeer,
+} from '../../../hosting/index.ts';
 import { databaseSizeMs, diskReserveBytes, standbyReplyMsMax } from '../../limits.ts';
 import type { PostgresServer } from './postgresServer.ts';
 import { standbyNameOf, synchronousNames } from './settings.ts';
@@ -28,6 +37,9 @@ const statusQuery = `select current_setting('synchronous_standby_names') as name
     'priority', sync_priority, 'flushed', flush_lsn - '0/0', 'repliedAt', reply_time) order by backend_start desc), '[]')
     from pg_stat_replication) as senders`;
 
+/** No record has this version. */
+const noVersion = 0;
+
 /** Makes the standbys reply, which releases the commits that wait. */
 const nudge = "select pg_logical_emit_message(true, 'selfman', '')";
 
@@ -48,7 +60,7 @@ export class PrimaryControl {
   state: Pick<DatabaseState, 'timeline' | 'standbys' | 'confirmed' | 'isOpen' | 'isFull' | 'figures'> = {
     timeline: 0,
     standbys: [],
-    confirmed: 0,
+    confirmed: noVersion,
     isOpen: false,
     isFull: false,
     figures: { bytes: 0, lag: {} },
@@ -64,21 +76,15 @@ export class PrimaryControl {
 
   /** Whether a change is in progress. */
   isBusy({ record }: DatabaseOrder): boolean {
-    return !this.#isInEffect || !this.state.isOpen || record.next !== '' || record.isMoving;
+    return !this.#isInEffect || !this.state.isOpen || record.next !== noPeer || record.isMoving;
   }
 
   async step(order: DatabaseOrder, freeBytes: number): Promise<void> {
+    const { record, version } = order;
+    this.#followNames(record);
+
     // Writes continue only with twice the reserve, so that the state does not flap.
     const isFull = freeBytes < (this.state.isFull ? 2 : 1) * diskReserveBytes;
-    const names = namesOf(order.record);
-    // A process that has missed one change could act on older names after the next one.
-    if (this.#isInEffect && synchronousNames(names) !== synchronousNames(this.#names)) {
-      if (this.#names.length === 0 && this.#barrier === 'none') this.#barrier = 'needed';
-      this.#names = names;
-      this.#isInEffect = false;
-      this.#mark = undefined;
-    }
-
     const readOnly = { default_transaction_read_only: isFull ? 'on' : 'off' };
     await this.#server.configure({ synchronous_standby_names: synchronousNames(this.#names), ...readOnly });
     if ((isFull && !this.state.isFull) || freeBytes < diskReserveBytes / 4) await this.#endWriters();
@@ -86,36 +92,66 @@ export class PrimaryControl {
     const [status] = (await this.#server.query<Status>(statusQuery)) ?? [];
     if (status === undefined) return;
 
-    const confirmed = await this.#confirm(order, status);
-    const isOpen = this.state.isOpen || confirmed === order.version || (this.#isInEffect && this.#names.length === 0);
-    this.state = { ...this.#standbysIn(order, status), timeline: status.timeline, confirmed, isOpen, isFull };
+    // PG-6: recovery makes commits visible that no standby has. A client must not read what a failover could undo.
+    const isConfirmed = await this.#confirm(order, status);
+    const opens = !this.state.isOpen && (isConfirmed || (this.#isInEffect && this.#names.length === 0));
+    assert(!opens || isConfirmed || record.isAlone, 'PG-6: clients are admitted after a standby has confirmed');
+
+    this.state = {
+      ...this.#standbysIn(order, status),
+      timeline: status.timeline,
+      confirmed: isConfirmed ? version : noVersion,
+      isOpen: this.state.isOpen || opens,
+      isFull,
+    };
     await this.#endDuplicates(status);
     await this.#measure();
   }
 
-  /** Returns the version of the record if its first standby has all commits that did not wait for it. */
-  async #confirm({ record, version }: DatabaseOrder, status: Status): Promise<number> {
+  #followNames(record: Database): void {
+    const isCovered = !hasNamedStandby(record) || this.#names.includes(record.sync) || this.#names === blockAllCommits;
+    assert(isCovered, 'PG-3: commits wait for a standby before the record names it, and as long as it does');
+
+    // One change at a time: a process that has missed one could act on older names after the next one.
+    const names = namesOf(record);
+    if (!this.#isInEffect || synchronousNames(names) === synchronousNames(this.#names)) return;
+    assert(names.length > 0 || record.isAlone, 'PG-5: commits wait unless the record lets the primary go on alone');
+
+    if (this.#names.length === 0 && this.#barrier === 'none') this.#barrier = 'needed';
+    this.#names = names;
+    this.#isInEffect = false;
+    this.#mark = undefined;
+  }
+
+  /**
+   * Returns whether the first standby of the record has all commits that did not wait for it. Each call advances by at
+   * most one stage. A mark that was read before the first two could lie before such a commit.
+   */
+  async #confirm({ record, version }: DatabaseOrder, status: Status): Promise<boolean> {
+    // 1. All senders, which release the commits, have read the names.
     if (!this.#isInEffect) {
       this.#isInEffect = isInEffect(this.#names, status);
       if (this.#isInEffect) await this.#server.query(nudge);
-      // The mark must be read after that.
-      return 0;
+      return false;
     }
 
-    const [first = ''] = this.#names;
-    if (first === '' || synchronousNames(namesOf(record)) !== status.names) return 0;
+    const [first = noPeer] = this.#names;
+    if (first === noPeer || synchronousNames(namesOf(record)) !== status.names) return false;
 
+    // 2. All sessions know that commits wait at all.
     if (this.#barrier === 'needed') void this.#passBarrier();
-    if (this.#barrier !== 'none') return 0;
+    if (this.#barrier !== 'none') return false;
+
+    // 3. The end of the log is marked. `status` may be older than the barrier, so it is read again.
     if (this.#mark?.version !== version) {
       const [row] = (await this.#server.query<Status>(statusQuery)) ?? [];
       this.#mark = row && { version, position: row.position };
-      return 0;
+      return false;
     }
 
-    const { position } = this.#mark;
-    const sender = status.senders.find(({ name }) => name === standbyNameOf(first));
-    return this.state.confirmed === version || (sender?.flushed ?? -1) >= position ? version : 0;
+    // 4. The standby has flushed the log up to the mark.
+    const flushed = status.senders.find(({ name }) => name === standbyNameOf(first))?.flushed ?? undefined;
+    return this.state.confirmed === version || (flushed !== undefined && flushed >= this.#mark.position);
   }
 
   /** The checkpointer reads its settings between two checkpoints. */

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { partsOfDataName } from '../../../hosting/index.ts';
+import { noPeer, partsOfDataName } from '../../../hosting/index.ts';
 import { connectionsMax, keptLogBytesMax, keptLogShareMax } from '../../limits.ts';
 
 /** No application can have this name. */
@@ -18,7 +18,7 @@ export function roleOf(name: string): string {
 
 /** Returns the `application_name` of a peer's standby. PostgreSQL would cut long names, and ignores their case. */
 export function standbyNameOf(peer: string): string {
-  return peer === '' ? 'nobody' : `s${createHash('sha256').update(peer).digest('hex').slice(0, 20)}`;
+  return peer === noPeer ? 'nobody' : `s${createHash('sha256').update(peer).digest('hex').slice(0, 20)}`;
 }
 
 export function isStandbyName(name: string): boolean {
