@@ -4,6 +4,7 @@ import { cp, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
+import { assert } from '../../../base/index.ts';
 import { type FolderOrder, type FolderState, partsOfDataName } from '../../../hosting/index.ts';
 import type { Owner } from '../../instance/machine.ts';
 import type { ProcessGroup } from '../../instance/processGroup.ts';
@@ -32,13 +33,13 @@ export class KeptFolder {
   #order: FolderOrder;
   readonly #self: string;
   #isolation: Owner['isolation'] = 'any';
-  /** The term and the isolation for which the folder is prepared; empty while it is not. */
-  #prepared = '';
+  /** The term and the isolation for which the folder is prepared; undefined while it is not. */
+  #prepared: string | undefined;
   #term = 0;
   #receiver: ProcessGroup | undefined;
   /** Changes whenever an instance has ended. A copy is settled after a complete round with the current mark. */
   #mark = '';
-  #writtenMark = '';
+  #writtenMark: string | undefined;
   /** The copies that were settled when their senders stopped. */
   #settled = new Set<string>();
   #version = 0;
@@ -115,6 +116,7 @@ export class KeptFolder {
     }
     return (link) => {
       try {
+        assert(!this.#isInUse, 'KEEP-1: no instance writes to a copy that receives');
         const receiver = (this.#receiver = this.#start(['receive', this.#folder.own], this.#onStatus, link));
         void receiver.isGone.then(() => void (this.#receiver = undefined));
       } catch (error) {
@@ -210,7 +212,7 @@ export class KeptFolder {
 
     this.#prepared = wanted;
     this.#term = term;
-    this.#writtenMark = '';
+    this.#writtenMark = undefined;
     this.#settled.clear();
     this.#context.changed();
   }
@@ -248,7 +250,7 @@ export class KeptFolder {
   async #stopCopiers(): Promise<void> {
     const senders = [...this.#senders.values()];
     this.#senders.clear();
-    this.#prepared = '';
+    this.#prepared = undefined;
     await Promise.all([this.#receiver?.kill(), ...senders.map((sender) => sender.stop())]);
   }
 }

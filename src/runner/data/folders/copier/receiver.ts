@@ -1,3 +1,4 @@
+import { ok } from 'node:assert';
 import {
   chmodSync,
   closeSync,
@@ -38,7 +39,7 @@ const draftName = 'update.new';
 const updateName = 'update';
 const versionName = 'version';
 
-/** Updates a copy. It takes all of an update or nothing, also across a crash (KEEP-4). */
+/** Updates a copy. It takes all of an update or nothing, also across a crash (KEEP-4, checked by sender.test.ts). */
 export class Receiver {
   readonly #own: string;
   readonly #tree: FileTree;
@@ -114,11 +115,16 @@ export class Receiver {
 
   #commit(): true {
     const { descriptor, bytes } = this.#draft!;
+    const update = join(this.#own, updateName);
+    ok(!existsSync(update), 'KEEP-4: an update is applied whole before the next one is stored');
+
+    // Until the rename is durable a crash drops the update. Afterwards the next start repeats it.
     ftruncateSync(descriptor, bytes);
     fsyncSync(descriptor);
-    renameSync(join(this.#own, draftName), join(this.#own, updateName));
+    renameSync(join(this.#own, draftName), update);
     this.close();
     syncPath(this.#own);
+
     this.#applyUpdate();
     return true;
   }

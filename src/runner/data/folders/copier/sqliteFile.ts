@@ -12,6 +12,19 @@ export function isSqlite(descriptor: number): boolean {
   return bytesAt(descriptor, 0, 16).toString('latin1') === 'SQLite format 3\0';
 }
 
+/** The offset of the file format's write version in the header of a database, and its value with a write-ahead log. */
+const writeVersionAt = 18;
+const walVersion = 2;
+
+function isWalMode(descriptor: number): boolean {
+  return bytesAt(descriptor, writeVersionAt, 1)[0] === walVersion;
+}
+
+/** Whether a stamp is of the same file, and not of another one that was renamed to its path. */
+function hasInode(stamp: string | undefined, inode: number): boolean {
+  return stamp?.startsWith(`${inode} `) ?? false;
+}
+
 /** Whether a file has a valid log or journal beside it, as an empty or encrypted database can. */
 export function hasSqliteLog(tree: FileTree, path: string): boolean {
   return Object.entries({ '-wal': /^377f068[23]/, '-journal': /^d9d505f920a163d7/ }).some(([suffix, magic]) => {
@@ -26,7 +39,8 @@ export function hasSqliteLog(tree: FileTree, path: string): boolean {
 /** The state of a database that the copy has. */
 interface Sent {
   readonly inode: number;
-  readonly stamp: string;
+  /** Undefined if an equal stamp would not prove that the file is unchanged. */
+  readonly stamp: string | undefined;
   readonly log: LogEnd | undefined;
 }
 
@@ -34,6 +48,8 @@ interface Sent {
  * Keeps the copy of one SQLite database consistent (KEEP-5). A pass reads the file and then its log. That is valid if the
  * file did not change meanwhile, or if the log did not start again, since the log then has every page that changed. A
  * read lock makes one of the two true. After a pass only the new commits in the log follow.
+ *
+ * Only SQLite can tell whether the result is whole: sender.test.ts checks copies that were made during writes.
  */
 export class SqliteFile {
   readonly #path: string;
@@ -61,6 +77,7 @@ export class SqliteFile {
       isLast ||= this.#descriptor === undefined;
     }
 
+    // The lock keeps the log from starting again, which would cost a large database a whole pass.
     const size = this.#descriptor === undefined ? 0 : fstatSync(this.#descriptor).size;
     const logBytes = this.#sent?.log?.offset ?? 0;
     const mayHold = isDone && size > largeDatabaseBytes && logBytes !== before && logBytes > 0;
@@ -78,7 +95,7 @@ export class SqliteFile {
   #sendNewCommits(): boolean {
     const sent = this.#sent;
     const stamp = this.#tree.find(this.#path)?.stamp;
-    if (sent === undefined || !stamp?.startsWith(`${sent.inode} `)) return false;
+    if (sent === undefined || !hasInode(stamp, sent.inode)) return false;
     return this.#withLog((descriptor) => {
       if (sent.log === undefined) return logStartOf(descriptor) === undefined && stamp === sent.stamp;
       if (descriptor === undefined || !hasPrefix(descriptor, sent.log)) return false;
@@ -92,38 +109,47 @@ export class SqliteFile {
     });
   }
 
+  /** Sends the file and its log. Returns false, and drops what it has sent, if the two may not fit together. */
   #pass(mustLock: boolean): boolean {
     const path = this.#path;
     const copy = this.#copy;
     this.close();
     copy.prepare(path);
 
-    const descriptor = (this.#descriptor = this.#tree.open(path));
+    const descriptor = this.#tree.open(path);
+    this.#descriptor = descriptor;
     if (descriptor === undefined) return false;
 
-    const hasLog = bytesAt(descriptor, 18, 1)[0] === 2;
-    if (hasLog || mustLock) this.#unlock = lockForReading(String(this.#tree.pathOf(path)));
+    // Without a write-ahead log a reader blocks the application's writes, so there the lock is the last resort.
+    if (isWalMode(descriptor) || mustLock) this.#unlock = lockForReading(String(this.#tree.pathOf(path)));
+    const isLocked = this.#unlock !== undefined;
 
+    // Note the state before the read. Without the lock, a transaction may be half written; its journal undoes that.
     const stats = fstatSync(descriptor);
     const { entry, stamp } = fileOf(stats);
-    // Without the lock, a transaction may have changed the file in part. Its journal undoes that.
-    const journal = this.#unlock === undefined ? this.#tree.find(`${path}-journal`) : undefined;
-    const isYoung = journal !== undefined || Date.now() - stats.ctimeMs < fileClockMs;
-    if (isYoung && this.#unlock === undefined) sleep(fileClockMs);
+    const journal = isLocked ? undefined : this.#tree.find(`${path}-journal`);
 
-    const start = this.#withLog(logStartOf);
+    // File times are coarse. After this pause any further write changes the stamp.
+    const isYoung = journal !== undefined || Date.now() - stats.ctimeMs < fileClockMs;
+    if (isYoung && !isLocked) sleep(fileClockMs);
+    const logBefore = this.#withLog(logStartOf);
+
+    // The log is read after the file, so it has each page that a checkpoint has written meanwhile.
     copy.put(path, { entry, stamp, hashes: copy.writeFile(path, descriptor, entry.size) });
     for (const suffix of companionSuffixes) copy.remove(path + suffix);
     if (journal !== undefined) this.#sendJournal();
-
     const { log, isWhole } = this.#withLog((logDescriptor) => this.#sendWholeLog(logDescriptor));
-    const isSameJournal = this.#unlock !== undefined || this.#tree.find(`${path}-journal`)?.stamp === journal?.stamp;
+
+    // KEEP-5: compare with the state before the read.
+    const isSameJournal = isLocked || this.#tree.find(`${path}-journal`)?.stamp === journal?.stamp;
     const stampAfter = this.#tree.find(path)?.stamp;
-    const isSameLog = log !== undefined && start?.header.equals(log.header) && stampAfter?.startsWith(`${stats.ino} `);
-    if (!copy.end(isWhole && (isSameLog === true || (stampAfter === stamp && isSameJournal)))) return false;
+    const isUnchanged = stampAfter === stamp && isSameJournal;
+    const hasSameHeader = log !== undefined && logBefore?.header.bytes.equals(log.header.bytes) === true;
+    const isSameLog = hasSameHeader && hasInode(stampAfter, stats.ino);
+    if (!copy.end(isWhole && (isSameLog || isUnchanged))) return false;
 
     // A journal in the copy must go when its transaction has ended, and a young file may change without a new time.
-    this.#sent = { inode: stats.ino, stamp: isYoung ? '' : stamp, log };
+    this.#sent = { inode: stats.ino, stamp: isYoung ? undefined : stamp, log };
     return true;
   }
 

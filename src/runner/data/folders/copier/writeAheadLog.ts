@@ -1,25 +1,53 @@
 import { bytesAt } from './fileTree.ts';
 
-/** The end of a committed prefix of SQLite's write-ahead log (https://sqlite.org/fileformat2.html#walformat). */
-export interface LogEnd {
-  /** The header, which changes whenever the log starts again. */
-  readonly header: Buffer;
-  readonly offset: number;
-  /** The checksum of everything up to the offset. */
-  readonly sums: readonly [number, number];
+type Checksum = readonly [number, number];
+
+/** The header of SQLite's write-ahead log (https://sqlite.org/fileformat2.html#walformat). */
+interface LogHeader {
+  /** All of it. It changes whenever the log starts again. */
+  readonly bytes: Buffer;
+  /** The byte order of the words in checksums. All fields are big-endian. */
+  readonly isLittleEndian: boolean;
+  readonly pageBytes: number;
+  /** Repeated in each frame that was written since the log started. */
+  readonly salt: Buffer;
 }
 
-const headerBytes = 32;
-const frameHeaderBytes = 24;
+/** The end of a committed prefix of the log. */
+export interface LogEnd {
+  readonly header: LogHeader;
+  readonly offset: number;
+  /** The checksum of everything up to the offset. */
+  readonly checksum: Checksum;
+}
+
+/** The offsets of the fields in the header, and in a frame. `pagesAfterCommit` is zero except in a commit's last frame. */
+const headerAt = { magic: 0, pageBytes: 8, salt: 16, checksum: 24, end: 32 } as const;
+const frameAt = { pagesAfterCommit: 4, salt: 8, checksum: 16, page: 24 } as const;
 const littleEndianMagic = 0x377f_0682;
+const bigEndianMagic = 0x377f_0683;
+const pageBytesMax = 65_536;
 
 /** Returns the start of a log; undefined if it has no valid header. */
 export function logStartOf(descriptor: number | undefined): LogEnd | undefined {
-  const header = descriptor === undefined ? Buffer.alloc(0) : bytesAt(descriptor, 0, headerBytes);
-  if (header.length < headerBytes || (header.readUInt32BE() & ~1) !== littleEndianMagic) return undefined;
-  const sums = sum(header, header.subarray(0, 24), [0, 0]);
-  const isValid = hasSums(header, 24, sums) && header.readUInt32BE(8) <= 65_536;
-  return isValid ? { header, offset: headerBytes, sums } : undefined;
+  const header = descriptor === undefined ? undefined : headerOf(bytesAt(descriptor, 0, headerAt.end));
+  if (header === undefined) return undefined;
+
+  const checksum = extend([0, 0], header.bytes.subarray(0, headerAt.checksum), header);
+  return hasChecksum(header.bytes, headerAt.checksum, checksum)
+    ? { header, offset: headerAt.end, checksum }
+    : undefined;
+}
+
+function headerOf(bytes: Buffer): LogHeader | undefined {
+  if (bytes.length < headerAt.end) return undefined;
+
+  const magic = bytes.readUInt32BE(headerAt.magic);
+  const pageBytes = bytes.readUInt32BE(headerAt.pageBytes);
+  if ((magic !== littleEndianMagic && magic !== bigEndianMagic) || pageBytes > pageBytesMax) return undefined;
+
+  const salt = bytes.subarray(headerAt.salt, headerAt.checksum);
+  return { bytes, isLittleEndian: magic === littleEndianMagic, pageBytes, salt };
 }
 
 /**
@@ -28,37 +56,46 @@ export function logStartOf(descriptor: number | undefined): LogEnd | undefined {
  */
 export function lastCommitOf(descriptor: number, from: LogEnd): LogEnd {
   const { header } = from;
-  const frameBytes = frameHeaderBytes + header.readUInt32BE(8);
+  const frameBytes = frameAt.page + header.pageBytes;
+  let { offset, checksum } = from;
   let committed = from;
-  let { offset, sums } = from;
 
   for (;;) {
     const frame = bytesAt(descriptor, offset, frameBytes);
-    if (frame.length < frameBytes || !frame.subarray(8, 16).equals(header.subarray(16, 24))) return committed;
-    sums = sum(header, frame.subarray(frameHeaderBytes), sum(header, frame.subarray(0, 8), sums));
-    if (!hasSums(frame, 16, sums)) return committed;
+    const salt = frame.subarray(frameAt.salt, frameAt.checksum);
+    if (frame.length < frameBytes || !salt.equals(header.salt)) return committed;
+
+    checksum = extend(checksum, frame.subarray(0, frameAt.salt), header);
+    checksum = extend(checksum, frame.subarray(frameAt.page), header);
+    if (!hasChecksum(frame, frameAt.checksum, checksum)) return committed;
+
     offset += frameBytes;
-    if (frame.readUInt32BE(4) !== 0) committed = { header, offset, sums };
+    const isCommit = frame.readUInt32BE(frameAt.pagesAfterCommit) !== 0;
+    if (isCommit) committed = { header, offset, checksum };
   }
 }
 
-/** Whether the log still begins with the prefix. */
-export function hasPrefix(descriptor: number, { header, offset, sums }: LogEnd): boolean {
-  const lastFrame = offset - frameHeaderBytes - header.readUInt32BE(8);
-  const isThere = offset === headerBytes || hasSums(bytesAt(descriptor, lastFrame, frameHeaderBytes), 16, sums);
-  return isThere && bytesAt(descriptor, 0, headerBytes).equals(header);
+/** Whether the log still begins with the prefix. The checksum of its last frame covers all earlier ones. */
+export function hasPrefix(descriptor: number, { header, offset, checksum }: LogEnd): boolean {
+  if (offset > headerAt.end) {
+    const lastFrame = bytesAt(descriptor, offset - frameAt.page - header.pageBytes, frameAt.page);
+    if (!hasChecksum(lastFrame, frameAt.checksum, checksum)) return false;
+  }
+
+  // SQLite replaces the header before it overwrites any frame, so the header is read last.
+  return bytesAt(descriptor, 0, headerAt.end).equals(header.bytes);
 }
 
-function hasSums(bytes: Buffer, at: number, [a, b]: LogEnd['sums']): boolean {
+function hasChecksum(bytes: Buffer, at: number, [a, b]: Checksum): boolean {
   return bytes.length >= at + 8 && bytes.readUInt32BE(at) === a && bytes.readUInt32BE(at + 4) === b;
 }
 
-function sum(header: Buffer, bytes: Buffer, [a, b]: LogEnd['sums']): LogEnd['sums'] {
+/** Continues a checksum over further bytes. */
+function extend([a, b]: Checksum, bytes: Buffer, { isLittleEndian }: LogHeader): Checksum {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  const isLittle = header.readUInt32BE() === littleEndianMagic;
   for (let at = 0; at + 8 <= bytes.length; at += 8) {
-    a = (a + view.getUint32(at, isLittle) + b) >>> 0;
-    b = (b + view.getUint32(at + 4, isLittle) + a) >>> 0;
+    a = (a + view.getUint32(at, isLittleEndian) + b) >>> 0;
+    b = (b + view.getUint32(at + 4, isLittleEndian) + a) >>> 0;
   }
   return [a, b];
 }
