@@ -21,7 +21,7 @@ import { probeNat } from './natProbe.ts';
 import { nobleCryptography } from './nobleCryptography.ts';
 
 /** The parts that Node does not have built in. */
-export interface WebPlatform {
+export interface WebPlatform extends Pick<ViewerHost, 'onDebug'> {
   createSocket(url: string): WebSocket;
   createPeer(configuration: RTCConfiguration): RTCPeerConnection;
 }
@@ -54,12 +54,14 @@ export async function fetchInfo(streamUrl: URL): Promise<Result<StreamInfo, Info
 /** Runs a viewer on real HTTP, WebSockets and WebRTC. */
 export class WebHost implements ViewerHost {
   readonly cryptography = nobleCryptography;
+  readonly onDebug: ViewerHost['onDebug'];
   readonly #platform: WebPlatform;
   readonly #urls: readonly string[];
   readonly #stunUrls: readonly string[];
   #nat: NatClass | undefined;
 
   constructor(platform: WebPlatform, streamUrl: URL, { mirrors, stunUrls }: StreamInfo) {
+    this.onDebug = platform.onDebug;
     this.#platform = platform;
     this.#urls = [streamUrl.href, ...mirrors];
     this.#stunUrls = stunUrls;

@@ -37,6 +37,8 @@ export interface HttpRequest {
 export interface ViewerHost {
   readonly cryptography: Cryptography;
   readonly nat: NatClass;
+  /** Gets a line for each change of a parent, each ban, and each fallback to HTTP. */
+  readonly onDebug?: ((line: string) => void) | undefined;
   /** A monotonic clock. */
   nowMs(): number;
   after(delayMs: number, run: () => void): Timeout;

@@ -130,6 +130,7 @@ export class Links {
 
   /** The viewer has sent forged data. */
   ban(link: Link): void {
+    this.#world.onDebug?.(`banned viewer ${link.id}, which sent forged data`);
     this.#pause(link.id, Number.POSITIVE_INFINITY);
     this.#drop(link);
   }

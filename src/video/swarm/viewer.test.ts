@@ -65,8 +65,11 @@ test.each(layouts)('forged pieces are rejected in %s, and their sender is banned
   const forger = audience.join(site, { misconduct: 'corrupts' });
   universe.runFor(5_000);
   const honest = [1, 2, 3].map(() => audience.join(isOneSite ? site : audience.addSite()));
+  const lines = [];
+  for (const { host } of honest) host.onDebug = (line) => lines.push(line);
   universe.runFor(30_000);
   expect(audience.violations).toEqual([]);
+  for (const event of ['banned viewer', 'by HTTP', 'the parent is']) expect(lines.join()).toContain(event);
   expect(honest.some(({ playback }) => playback.viewer.stats.rejected > 0)).toBe(true);
   expect(forger.playback.viewer.stats.neighbours).toBeLessThan(3);
   expect(stallsOf(audience)).toBe(0);

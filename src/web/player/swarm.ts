@@ -16,6 +16,8 @@ import { type Load, type Loaded, loaderOf } from './loaders.ts';
 export interface SwarmOptions {
   /** With false the viewer gets everything from the peers, and reveals its address to no other viewer. Default: true. */
   readonly sharing?: boolean;
+  /** Gets a line for each change of a parent, each ban, and each fallback to HTTP. For example `console.debug`. */
+  readonly onDebug?: (line: string) => void;
 }
 
 const platform: WebPlatform = {
@@ -28,6 +30,7 @@ export class Swarm {
   /** Pass it to the constructor of hls.js. It needs no worker, which a content security policy might forbid. */
   readonly config: Partial<HlsConfig>;
   readonly #url: URL;
+  readonly #platform: WebPlatform;
   #stream: { readonly info: StreamInfo; readonly viewer: Viewer } | undefined;
   #hls: Hls | undefined;
   #isSharing: boolean;
@@ -39,9 +42,10 @@ export class Swarm {
   #announcedMs = 0;
   #pauseTimer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(url: string | URL, { sharing = true }: SwarmOptions = {}) {
+  constructor(url: string | URL, { sharing = true, onDebug }: SwarmOptions = {}) {
     // A page that is rendered on a server has no location.
     this.#url = streamUrlOf(new URL(url, globalThis.location?.href));
+    this.#platform = { ...platform, onDebug };
     this.#isSharing = sharing;
     this.config = {
       pLoader: loaderOf<PlaylistLoaderContext>((context, done) => this.#loadPlaylist(context, done)),
@@ -168,7 +172,7 @@ export class Swarm {
 
     const info = found.value;
     const { type, saveData } = (navigator as { connection?: { type?: string; saveData?: boolean } }).connection ?? {};
-    const viewer = new Viewer(new WebHost(platform, url, info), {
+    const viewer = new Viewer(new WebHost(this.#platform, url, info), {
       info,
       mayUpload: type !== 'cellular' && saveData !== true,
       // A page of announcements is complete before the playlist is built.

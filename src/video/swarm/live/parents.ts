@@ -182,6 +182,7 @@ export class Parents {
   }
 
   #subscribe(stripe: number, parent: string): void {
+    this.#world.onDebug?.(`stripe ${stripe}: the parent is ${parent === origin ? 'a peer' : `viewer ${parent}`}`);
     const from = this.#host.firstLacking(stripe);
     this.#send(parent, { kind: 'subscribe', rendition: this.#rendition, stripe, from });
   }

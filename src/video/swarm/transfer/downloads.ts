@@ -242,6 +242,8 @@ export class Downloads {
   /** Fetches each run of adjacent pieces with one request. */
   #fetch(segment: Segment, indexes: readonly number[], progress: Progress): void {
     const { rendition, epoch, sequence, hash, size } = segment.announcement;
+    this.#world.onDebug?.(`segment ${sequence}: fetching ${indexes.length} of its pieces by HTTP`);
+
     const fetching = this.#fetching.get(segment) ?? new Set();
     this.#fetching.set(segment, fetching);
     for (const index of indexes) fetching.add(index);
