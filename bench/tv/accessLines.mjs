@@ -9,6 +9,9 @@ const lines = [
   { up: 4_280_818, down: 8_165_793, weight: 258 },
 ];
 
+export const linesNote =
+  'Lines and NAT types are those of bench/tv/accessLines.mjs: OECD figures of 2011, without the slowest 31% of the lines, which cannot receive 664 kb/s. Links lose no packets.';
+
 /** The shares of NAT types in percent, from the defaults of nat-traverser (SICS and KTH), summed over port allocation. */
 const nats = [
   { mapping: 'endpoint', filtering: 'port', weight: 57.1 },
@@ -28,8 +31,11 @@ function weighted(random, items) {
   return items.at(-1);
 }
 
-/** Adds a viewer who is alone behind a NAT, on a line drawn from the table. */
-export function joinAtHome(audience) {
+/** Adds a viewer alone behind a NAT, on a random line, unless that receives less than `downMin` bytes a second. */
+export function joinAtHome(audience, downMin = 0) {
   const { random } = audience.universe;
-  return audience.join(audience.addSite(weighted(random, lines), { ...weighted(random, nats), allocation: 'random' }));
+  const line = weighted(random, lines);
+  const nat = { ...weighted(random, nats), allocation: 'random' };
+
+  return line.down < downMin ? undefined : audience.join(audience.addSite(line, nat));
 }

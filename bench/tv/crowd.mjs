@@ -1,6 +1,6 @@
 import { SimulatedAudience } from '../../dist/simulator/video/simulatedAudience.js';
 import { Universe } from '../../dist/world/simulated/index.js';
-import { joinAtHome } from './accessLines.mjs';
+import { joinAtHome, linesNote } from './accessLines.mjs';
 
 const viewers = 10_000;
 const flashShare = 0.2;
@@ -64,7 +64,7 @@ function run({ seed }) {
   const saved = savedSince(times.window);
   return {
     method:
-      `Simulated: ${viewers.toLocaleString('en')} viewers, each alone behind a NAT, watch 664 kb/s. Lines and NAT types are those of bench/tv/accessLines.mjs. ` +
+      `Simulated: ${viewers.toLocaleString('en')} viewers, each alone behind a NAT, watch 664 kb/s. ${linesNote} ` +
       `${100 * (1 - flashShare)}% arrive in the first ${times.arrived} s, and the others between ${times.flash} and ${times.flashEnd} s. ` +
       `From ${times.arrived} s on, ${100 * churnPerMinute}% are replaced each minute, half of them by a silent crash. ` +
       `From ${times.cut} to ${times.cutEnd} s a random ${100 * cutShare}% cannot reach the other viewers. Origin bytes include all control messages. ` +

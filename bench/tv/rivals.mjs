@@ -12,7 +12,7 @@ const variantsWith = (announceTrackers) => [
   { name: 'Selfman, one site', kind: 'site' },
   { name: 'Selfman, separate sites', kind: 'sites' },
   { name: 'plain HTTP', kind: 'plain' },
-  { name: 'p2p-media-loader, default', kind: 'rival', config: { announceTrackers } },
+  { name: 'p2p-media-loader, untuned at 5 s latency', kind: 'rival', config: { announceTrackers } },
   { name: 'p2p-media-loader, tuned', kind: 'rival', config: { announceTrackers, highDemandTimeWindow: 2 } },
 ];
 
@@ -78,7 +78,7 @@ async function run() {
     method:
       `Headless viewers in one process play the test stream from three real peers, 5 s behind the live edge, on node-datachannel. They join 250 ms apart. After ${warmUpMs / 1_000} s, ` +
       `the peers' own counters are read before and after ${segments} segments. They include playlists and our control messages, but not the traffic of the other's tracker. ` +
-      `p2p-media-loader is version ${rivalVersion}; tuned means a highDemandTimeWindow of 2 s instead of 15 s. The links have no limit and no delay.`,
+      `p2p-media-loader is version ${rivalVersion}; tuned means a highDemandTimeWindow of 2 s instead of 15 s. Untuned, it loads the next 15 s over HTTP, so it shares nothing at this latency. Its plug-in for hls.js normally plays further behind the edge, which is not measured here. The links have no limit and no delay.`,
     columns: ['player', 'viewers', 'origin copies', 'stalls', 'CPU of a viewer, % of a core'],
     rows: results.map(({ name, count, copies, stalls, cpu }) => [name, count, copies, stalls, cpu]),
     goals: goalsOf(results),
