@@ -14,7 +14,7 @@ const value = Buffer.from('x'.repeat(64));
 
 const cases = [
   // It was hidden before it started, so it opened all of its connections itself.
-  { name: 'behind a translator: nobody can dial e', cut: (network) => network.hide(5), works: all },
+  { name: 'behind NAT: no peer can dial e', cut: (network) => network.hide(5), works: all },
   { name: 'one way: nothing from b reaches c', cut: (network) => network.cutOneWay(2, 3), works: all },
   {
     name: 'a bridge: a and b reach d and e only through c, which reaches all',
@@ -96,7 +96,7 @@ async function runCase(hosts, { name, cut, works }, index) {
   const names = (list) => list.map((host) => hosts.names[host - 1]).join(' ') || 'nobody';
   console.log(`\n${name}`);
   console.log(`  writes went on through ${names(goesOn)} while it was cut`);
-  console.log(`  ${healedMs} ms behind the healing all saw one ring and one table of cells`);
+  console.log(`  ${healedMs} ms after the healing all saw one ring and one table of cells`);
   console.log(`  ${written} writes were acknowledged, ${lost} of them are missing`);
   const stuck = works.filter((host) => !goesOn.includes(host));
   if (stuck.length > 0) console.log(`  FAILED: nothing could be written through ${names(stuck)}`);
@@ -114,7 +114,7 @@ try {
   hosts.network.hide(5);
   for (const host of all) await hosts.start(host);
   const formedMs = await hosts.until('one ring', healMsMax, () => hosts.agree(all));
-  console.log(`Five peers in five namespaces are one ring, and nobody could dial e (${formedMs} ms behind its start).`);
+  console.log(`Five peers in five namespaces are one ring, and no peer could dial e (${formedMs} ms after its start).`);
   for (const [index, one] of cases.entries()) isGood = (await runCase(hosts, one, index)) && isGood;
 } finally {
   await hosts.end();

@@ -61,7 +61,7 @@ try {
   mkdirSync(join(folder, 'peers'));
   cluster = await startPeers(join(folder, 'peers'), 7710);
   await run(cluster, { inFlight: 1 });
-  say('# More than the store can do\n');
+  say('# Overload\n');
   say(`Command: \`npm run bench -- overload --seconds ${flags.seconds} --save\`\n`);
   say(
     `Machine: ${cpus().length} cores (${cpus()[0].model}), Linux ${release()}, Node ${process.versions.node}; load of the machine before the run ${loadavg()[0].toFixed(1)}.\n`,
@@ -70,10 +70,10 @@ try {
     `Three peers and the generator on the cores of one machine, ${connections} connections spread over the peers, SETs of 128 bytes, synced at a majority.`,
   );
   say(
-    'Closed: each connection has so many under way. Open: so many a second are sent, each at its moment, whatever became of those before it; times count from that moment.',
+    'Closed loop: a fixed number of requests is in flight. Open loop: requests are sent at a fixed rate, and latency counts from the scheduled time.',
   );
   say(
-    `Each line is ${flags.seconds} s behind ${warmMs / 1000} s of the same load. The best is the most that is done of the open loads up to the rate of the closed one. That is less work, as its connections send and hear many at once.\n`,
+    `Each line is ${flags.seconds} s after ${warmMs / 1000} s of the same load. The best is the highest throughput of the open loads up to the rate of the closed one. The closed loop costs less, because its requests and replies come in batches.\n`,
   );
   say(
     '| load | offered /s | done /s | refused /s | other errors /s | of the best | p50 ms | p99 ms | refused after ms (p50) | memory MiB | generator |',
@@ -90,7 +90,7 @@ try {
     last = await run(cluster, { rate: times * best });
     row(`open, ${times} times`, last, best);
   }
-  row('open, 0.5 times, behind it', await run(cluster, { rate: best / 2 }), best);
+  row('open, 0.5 times, afterwards', await run(cluster, { rate: best / 2 }), best);
   const share = last.rate / best;
   const ofClosed = ((100 * last.rate) / closed.rate).toFixed(0);
   say(

@@ -106,7 +106,7 @@ ${new Date().toISOString().slice(0, 10)}, ${cpus().length} cores (${cpus()[0].mo
 ${keys.toLocaleString('en')} values of ${valueBytes} bytes, written further until the peers ended. Times are from the start of the processes, of the slowest peer.
 Command: \`npm run bench -- restart --gigabytes ${gigabytes} --tries ${tries}\`
 
-| behind | clients can connect | a write and a read are answered | acknowledged and lost |
+| after | clients can connect | a write and a read are answered | acknowledged and lost |
 |---|---|---|---|
 ${rows.map(line).join('\n')}
 

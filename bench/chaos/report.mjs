@@ -33,7 +33,7 @@ ${load.workloads.map(workloadRow).join('\n')}
 |---|---|
 ${[...nemesis.counts].map(([name, count]) => `| ${name} | ${count} |`).join('\n')}
 
-${processTable(gauges.rows)}All was well again ${(healedMs / 1000).toFixed(1)} s behind the last fault. ${violations.length === 0 ? 'Nothing that was acknowledged is missing, and no history is wrong.' : `**${violations.length} violations.**`}
+${processTable(gauges.rows)}All was well again ${(healedMs / 1000).toFixed(1)} s after the last fault. ${violations.length === 0 ? 'Nothing that was acknowledged is missing, and no history is wrong.' : `**${violations.length} violations.**`}
 `;
   if (isKept) appendFileSync(join(import.meta.dirname, '../results/chaos.md'), text);
   return text;

@@ -22,13 +22,14 @@ function approach(seed, count) {
 }
 
 export const experiment = {
-  title: 'A big ring from nothing',
+  title: 'Bootstrapping a large ring',
   run({ seed }) {
     const runs = counts.map((count) => approach(seed, count));
     return {
-      method: `Peers that start at once, each with twenty others by chance, look for those who stand next to them on the ring (T-Man): one exchange a round of ${roundMs} ms.
-A peer counts as arrived when it says so, five rounds behind the last that brought somebody nearer, and names the right one behind it.`,
-      columns: ['peers', 'rounds until all arrived', 'named somebody wrong at the end', 'frames a peer, with sampling'],
+      method: `All peers start at once, each with twenty random contacts, and search for their ring neighbours (T-Man), with
+one exchange per round of ${roundMs} ms. A peer has arrived when five rounds have brought no nearer neighbour, and its
+successor is correct.`,
+      columns: ['peers', 'rounds until all arrived', 'incorrect successors at the end', 'frames a peer, with sampling'],
       rows: runs.map(({ count, points, frames }) => [count, points.at(-1).round, points.at(-1).wrong * count, frames]),
       goals: [],
       plots: {

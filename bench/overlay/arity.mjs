@@ -42,10 +42,10 @@ export const experiment = {
     const of = (arity, lifetimeMs) => results.find((one) => one.arity === arity && one.lifetimeMs === lifetimeMs);
     const spread = arities.map((arity) => of(arity, lifetimesMs[0]).right - of(arity, lifetimesMs.at(-1)).right);
     return {
-      method: `${peers} simulated peers with lives of ${lifetimesMs.map((lifetimeMs) => lifetimeMs / 60_000).join(', ')} minutes on the average come and go for
-${churnMs / 1_000} s, all with one arity; ${lookupsPerSecond} keys are looked up in a second. Pointers are asked for every 5 s, neighbours every second. Bytes
-are all frames and 40 B each for IP and TCP, lookups too; hops are those right after the churn. The question is whether a peer should choose
-its arity by the churn that it sees: it should if the best arity were another one with short lives than with long ones.`,
+      method: `${peers} simulated peers with mean lifetimes of ${lifetimesMs.map((lifetimeMs) => lifetimeMs / 60_000).join(', ')} minutes join and leave for ${churnMs / 1_000} s. All use the same arity, and ${lookupsPerSecond}
+keys are looked up per second. Pointers are refreshed every 5 s, and neighbours every second. Bytes include
+all frames, also of lookups, and 40 B each for IP and TCP. Hops are measured directly after the churn.
+Adapting the arity to churn would help only if the best arity depended on the lifetime.`,
       columns: ['lives, min', 'k', 'B/s a peer', 'hops', 'right', 'wrong'],
       rows: results.map(({ arity, lifetimeMs, bytes, hops, right, wrong }) => [
         lifetimeMs / 60_000,
@@ -57,7 +57,7 @@ its arity by the churn that it sees: it should if the best arity were another on
       ]),
       goals: [
         {
-          what: 'what short lives take from the lookups that are right: least and most of all arities',
+          what: 'correct lookups lost to short lifetimes: minimum and maximum over all arities',
           figure: `${percent(Math.min(...spread))} and ${percent(Math.max(...spread))}`,
           goal: 'apart by less than 2%: churn does not choose the arity',
           isMet: Math.max(...spread) - Math.min(...spread) < 0.02,

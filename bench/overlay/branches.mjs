@@ -137,12 +137,11 @@ export const experiment = {
     const suspicion = suspected(seed);
     return {
       method:
-        `${peers.toLocaleString('en')} peers join one after the other, each through the holder of its place: the way there is ` +
-        'left out, as the paper does. A pair can talk with the given probability, for ever or never; only a joiner and the holder of its place always can, as in the paper. Messages are those of ' +
-        'joining and of hints, sent whether they arrive or not. A peer on a branch is one ' +
-        'that the cycle of successors does not pass. Overlaps are pairs of neighbours that hold some key both, looked for after each join. ' +
-        `For false suspicion, ${suspecting.pairs} of ${suspecting.peers} links between neighbours of a whole ring fail for ` +
-        `${suspecting.cutMs / 1_000} s: at most ${suspicion.most} pairs held a key both meanwhile, and ${suspicion.left} in the end.`,
+        `${peers.toLocaleString('en')} peers join in sequence, each directly at the owner of its position, as in the paper. Each pair is
+permanently connected with the given probability; a joining peer always reaches that owner. Messages are joins
+and hints, delivered or not. A peer is on a branch if the cycle of successors omits it. An overlap is a pair
+of neighbours that own the same key, checked after each join. To test false suspicion, ${suspecting.pairs} of ${suspecting.peers} links between
+neighbours of a complete ring fail for ${suspecting.cutMs / 1_000} s: at most ${suspicion.most} pairs overlapped meanwhile, and ${suspicion.left} at the end.`,
       columns: [
         'connectivity',
         'branches',

@@ -125,20 +125,20 @@ function described(chord, ring, churns) {
   const ringWorst = Math.max(...ring.flatMap(({ most, last }) => [most, last]));
   const churnText = churns.map(
     ({ name, lifetimeMs, overlapping: mean, overlappingMost, bytes, sent, right, wrong }) =>
-      `${name}, lives of ${lifetimeMs / 60_000} min: on the average ${mean.toFixed(2)} pairs both took a key (${overlappingMost} at most), \
+      `${name}, lives of ${lifetimeMs / 60_000} min: on the average ${mean.toFixed(2)} pairs overlapped (${overlappingMost} at most), \
 ${bytes.toFixed(0)} B/s a peer, of ${sent} lookups ${right} right and ${wrong} wrong`,
   );
   return {
     method: `Chord (Stoica and others 2001) as components in the same simulated world: \`join\` finds the successor, \`stabilise\` and
-\`notify\` do the rest; all peers stabilise once every s joins. Overlapping are peers whose successor is not the next peer though
-somebody points to them, as the relaxed ring's authors count: two peers then say different things of one key. First, ${settledJoins} peers
+\`notify\` do the rest; all peers stabilise once every s joins. A peer overlaps if another points to it and its successor
+is not the next peer, as the relaxed ring's authors count: two peers then disagree about a key. First, ${settledJoins} peers
 join a settled ring, one after the other. Then a ring grows from one peer with joins every 10, 1 and 0.1 ms, a message takes 0.4 ms on the
 average, and joiners are routed over successors, as in the authors' simulator (CiNiSMO). Its joins did not wait for one another
-either, in wall-clock time; how many were under way at once is not known, and the published 485 overlapping peers of 10,000 at s = 8 hang on
+either, in wall-clock time; how many were concurrent is not known, and the published 485 overlapping peers of 10,000 at s = 8 depend on
 it: with joins that end before the next begins there are about two for each join since the last round. So we vary it, with
-${grownPeers.toLocaleString('en')} peers because Chord's messages grow with the square. For the relaxed ring overlapping are peers that both
-hold a key by their predecessors. Under churn both stabilise once a second; Chord mends one finger a second, the relaxed ring asks for
-all pointers every 5 s; bytes are all frames and 40 B each for IP and TCP; lookups of Chord are asked once, ours up to eight times.
+${grownPeers.toLocaleString('en')} peers because Chord's messages grow with the square. For the relaxed ring two peers overlap if both
+own a key according to their predecessors. Under churn both stabilise once a second; Chord fixes one finger a second, the relaxed ring refreshes
+all pointers every 5 s; bytes are all frames and 40 B each for IP and TCP; lookups of Chord are sent once, ours up to eight times.
 
 ${churnText.map((line) => `- ${line}`).join('\n')}`,
     columns: ['ring', 's', 'overlapping, most seen', 'overlapping at the end', 'frames'],

@@ -83,7 +83,7 @@ function published(trips, measures, random) {
 const percent = (part) => `${(part * 100).toFixed(1)}%`;
 
 export const experiment = {
-  title: 'Coordinates that foretell round trips',
+  title: 'Coordinates that predict round trips',
   run({ seed }) {
     const trips = matrix(seed);
     const latency = (from, to) => trips[from.index][to.index] / 2;
@@ -99,17 +99,21 @@ export const experiment = {
     const { median, ninth, seconds } = points.at(-1);
     const before = published(trips, seconds, new Random(seed + 1));
     return {
-      method: `${count.toLocaleString('en')} peers stand in the biggest cities of the world. Round trips are those of glass on the great circle, ${detour} times as long, times a factor of
-each pair (log-normal, sigma ${pairSigma}: detours that break the triangle inequality), plus the access of both (log-normal, median ${accessMedianMs} ms, sigma ${accessSigma}). Measured delays
-between real hosts, as in the paper (King, 1,740 hosts), were not at hand: sigma is chosen so that Vivaldi as published, in two dimensions and a height, comes near to the 11% that it had there; run
-beside ours on the same delays, with as many measurements, it has ${percent(before.median)} (ninth of ten ${percent(before.ninth)}). Ours has three dimensions and a height, because the world is a ball; every peer measures one
-peer of its sample a second, by three pings. Error: of 20,000 pairs by chance, most of which never measured each other.`,
-      columns: ['seconds', 'median error', 'ninth of ten'],
+      method: `${count.toLocaleString('en')} peers are in the largest cities of the world. A round trip is that of fibre on ${detour} times the great circle.
+It is multiplied by a factor per pair (log-normal, sigma ${pairSigma}), which breaks the triangle inequality. Both
+access delays are added (log-normal, median ${accessMedianMs} ms, sigma ${accessSigma}).
+
+The measured delays of the paper (King, 1,740 hosts) were not available. Sigma is chosen so that published
+Vivaldi, with two dimensions and a height, comes near its 11% there. With the same delays and number of
+measurements as ours, its error is ${percent(before.median)} (p90 ${percent(before.ninth)}). Ours has three dimensions and a height, because the Earth is a
+sphere. Each peer measures one peer of its sample per second, with three pings. The error is that of 20,000
+random pairs, most of which never measured each other.`,
+      columns: ['seconds', 'median error', 'p90'],
       rows: points.map((point) => [point.seconds, percent(point.median), percent(point.ninth)]),
       goals: [
         {
           what: 'latency coordinates, median error',
-          figure: `${percent(median)} (ninth of ten ${percent(ninth)})`,
+          figure: `${percent(median)} (p90 ${percent(ninth)})`,
           goal: `11%, and no more than Vivaldi as published on the same delays (${percent(before.median)})`,
           isMet: median <= 0.11 && median <= before.median,
         },

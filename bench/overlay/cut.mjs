@@ -69,7 +69,7 @@ function report({ cluster, victims, changes, suspectedMs, quiet, stormy, curve }
   const rows = [
     ['changes of the view, fewest and most of all peers', `${Math.min(...counts)} and ${most}`],
     [
-      "a crashed peer is suspected in somebody's view, ms: median, last",
+      "a crashed peer is suspected in any view, ms: median, last",
       `${seen[5].toFixed(0)}, ${seen.at(-1).toFixed(0)}`,
     ],
     [
@@ -98,9 +98,9 @@ function report({ cluster, victims, changes, suspectedMs, quiet, stormy, curve }
 }
 
 const method =
-  `${peers} simulated peers with full views on a LAN (0.2 ms and an exponential tail of 0.2 ms each way, no loss). Ten of them lose power at ` +
-  'once. Counted are changes of the number of the view or of who is dead in it, at each of the other peers. Traffic is bytes of frames ' +
-  "that the overlay sent, with the frames' own headers and without those of TCP and IP; one KB is 1,000 bytes.";
+  `${peers} simulated peers have full views on a LAN (0.2 ms and an exponential tail of 0.2 ms each way, no loss). Ten
+lose power at once. Each other peer counts the changes of its view number or of its set of dead peers. Traffic
+is the frames of the overlay with their headers, without TCP and IP. One KB is 1,000 bytes.`;
 
 function plot(values) {
   return {

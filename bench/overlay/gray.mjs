@@ -88,10 +88,10 @@ function report(deaf, lossy) {
 }
 
 const method =
-  `${peers} simulated peers with full views on a LAN. Three of them get no frame for 20 s, then all of them for 20 s, then none for 20 s. After they ` +
-  'have recovered, three others lose 80% of the frames that they send and of those sent to them, for 60 s. Removed is who was dead in the view of ' +
-  'any healthy peer at a change of its number. A peer that was removed and learns of it comes back with another life, so the ' +
-  'deaf ones return when they hear again, and are removed again.';
+  `${peers} simulated peers have full views on a LAN. Three receive no frames for 20 s, all for 20 s, and none for
+another 20 s. After they have recovered, three others lose 80% of their frames in both directions for 60 s. A
+peer counts as removed if a new view of any healthy peer lists it as dead. It rejoins when it learns that, so
+the first three return and are removed again.`;
 
 function plot(values) {
   return {
@@ -105,4 +105,4 @@ function plot(values) {
   };
 }
 
-export const experiment = { title: 'One in a hundred peers is half there', run };
+export const experiment = { title: 'Gray failures of one peer in a hundred', run };

@@ -73,7 +73,7 @@ export const experiment = {
       measured(cluster, 'broadcast', [fullRange], peers, false),
       measured(cluster, `message for a range of ${inRange} peers`, range(cluster), inRange, false),
       measured(cluster, `message for ${keysInSet} keys`, set.keys, set.wanted, false),
-      measured(cluster, 'question to everybody', [fullRange], peers, true),
+      measured(cluster, 'question to all peers', [fullRange], peers, true),
       measured(cluster, `question to a range of ${inRange} peers`, range(cluster), inRange, true),
     ];
     for (const percent of crashes) {
@@ -92,12 +92,12 @@ function described(results) {
   const duplicates = results.reduce((sum, one) => sum + one.duplicates, 0);
   const all = queries.filter(({ reached, wanted, missing }) => reached >= wanted && missing === 0);
   return {
-    method: `${peers.toLocaleString('en')} simulated peers with pointers of arity 4 that have settled. Messages are those of group
-communication alone, counted where they arrive; in questions the answers count too. Depth is the most messages in a row from
-the sender to a peer. With crashes, half of the stated part of the peers dies right before the message is sent, so that pointers still
-lead to them, and half a millisecond later, while it is on its way; then the ring has ${mendMs / 1_000} s to mend before the
-next. Wanted is who lives at the end. A broadcast is not repeated: it misses whoever was to hear of it through the dead. A question
-goes around them, and is asked again for keys that nobody answered for.`,
+    method: `${peers.toLocaleString('en')} simulated peers have settled pointers of arity 4. Only messages of group communication count, on arrival,
+including answers. Depth is the longest chain of messages from the sender. Half of the crashes happen just
+before the message is sent, so pointers still lead to those peers. The other half happen a millisecond later,
+while it is in flight. The ring then has ${mendMs / 1_000} s to heal. "Wanted" is the number of peers alive at the end. A
+broadcast is not retried, so it misses the subtrees of dead peers. A question is routed around them, and
+retried for unanswered keys.`,
     columns: ['what', 'wanted', 'reached', 'delivered twice', 'messages', 'depth', 'answers', 'ranges missing', 'ms'],
     rows: results.map(({ name, wanted, reached, duplicates: twice, messages, depth, answers, missing, ms }) => [
       name,
@@ -125,7 +125,7 @@ goes around them, and is asked again for keys that nobody answered for.`,
       },
       { what: 'delivered twice, in all cases', figure: duplicates, goal: '0', isMet: duplicates === 0 },
       {
-        what: 'questions that reached everybody who lives, crashes or not',
+        what: 'questions that reached all live peers, crashes or not',
         figure: `${all.length} of ${queries.length}`,
         goal: 'all',
         isMet: all.length === queries.length,

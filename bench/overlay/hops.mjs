@@ -37,11 +37,11 @@ export const experiment = {
     const [uniform4, skewed2] = [of('uniform', 4), of('skewed', 2)];
     const isAllRight = results.every(({ right }) => right === lookups);
     return {
-      method: `${peers.toLocaleString('en')} simulated peers join in waves; then each arity is set at run time on all of them, and pointers
-are asked for every ${roundMs / 1_000} s until the tables are full (six rounds at first). ${lookups.toLocaleString('en')} keys are looked up from
-peers drawn evenly. A hop is a message that a lookup travels by; the answer is none. Skewed: places and keys are u^8, u even from 0 to
-1, with Chord# order (keys are never hashed). The table counts pointers and the successor; each peer knows 7 more successors from
-stabilisation, and uses them for the last hop; and who is pointed to said, when it was asked for the next pointer, which keys it holds.`,
+      method: `${peers.toLocaleString('en')} simulated peers join in waves. Each arity is then set at run time, and pointers are refreshed every ${roundMs / 1_000} s
+until the tables are full (six rounds at first). ${lookups.toLocaleString('en')} keys are looked up from random peers. The reply does not
+count as a hop. Skewed positions and keys are u^8, with u uniform from 0 to 1, in Chord# order (keys are never
+hashed). The table size counts pointers and the successor. Each peer also knows 7 more successors from
+stabilisation, which it uses for the last hop, and the key range of the target of each pointer.`,
       columns: ['keys', 'k', 'mean hops', 'most hops', 'table', 'right', '(k-1)/k log_k N'],
       rows: results.map(({ name, arity, hops, hopsMost, table, right }) => [
         name,

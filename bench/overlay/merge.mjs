@@ -109,11 +109,12 @@ export const experiment = {
     rows.push([peersMost, 3, 'false alarm', Math.round(alarm.units), 15, `${alarm.messages} in all`, '128 in all', 0]);
     return {
       method:
-        'Two perfect rings of half of the peers each, with settled pointers; so many peers of one are told of a peer of the other. Every ' +
-        'message takes one unit of time; a stranger is looked for at once, and those that come meanwhile together a unit later. Time is until every successor and every predecessor is ' +
-        'right; messages are all those of merging, from the first to the last, acknowledgements and goodbyes counted. The figures beside ' +
-        'ours are of a bare simulation of the published algorithm (Shafaat, Ghodsi and Haridi 2009), in which peers adopt whom they never heard. ' +
-        'A merge of 10,240 peers with fan-out 1 and one detector takes thousands of units, as theirs does, and is not run again each time.',
+        `Two perfect rings with settled pointers have half of the peers each. A detector is a peer that is told of a
+peer in the other ring. Each message takes one unit of time. The first unknown peer is looked up at once, and
+further ones together a unit later. Time runs until all successors and predecessors are correct. All messages
+of the merge count, including acknowledgements and goodbyes. "Theirs" is a minimal simulation of the published
+algorithm (Shafaat, Ghodsi and Haridi 2009), in which peers adopt neighbours that they have never heard from.
+A merge of 10,240 peers with fan-out 1 and one detector takes thousands of units in both, and is left out.`,
       columns: ['peers', 'fan-out', 'detectors', 'units', 'theirs', 'messages a peer', 'theirs', 'misplaced'],
       rows,
       goals: goalsOf(measured, alarm),

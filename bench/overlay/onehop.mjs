@@ -97,14 +97,18 @@ export const experiment = {
     ]);
     const hops = ({ quiet, after }) => [quiet.hops, after.hops];
     return {
-      method: `${peers.toLocaleString('en')} simulated peers whose lives last ${lifetimeMs / 60_000} minutes on the average: as many come and go in a
-second (5.6) as among 10,000 with lives of an hour, for which the floor of ${lowerBoundKbits} kbit/s stands (40 B for each event, received once). 10,000
-full views of 10,000 peers do not fit into the memory of one machine; what the scale changes is named here. News go out every 2.5 s, the interval
-for 10,000 peers and one hour. A newcomer fetches a twentieth of the table, twenty times as often. News have 9 steps to go in place of 14: so a few
-of the rarest messages are missing. Bytes are those that a peer sends, which on the average it receives, for ${periodsOfView.churnMs / 1_000} s of churn
-(with pointers ${periodsOfPointers.churnMs / 1_000} s), with frame headers and 40 B each for IP and TCP. Beside it the same ring with pointers of arity 4 that are asked for every 5 s. Both stabilise every 5 s,
-and 20 keys are looked up in a second. Right after churn hops say what the scale does: in the 8 s that news take one peer in
-eleven is new or gone here, and one in two hundred of 10,000.`,
+      method: `${peers.toLocaleString('en')} simulated peers have a mean lifetime of ${lifetimeMs / 60_000} minutes. That gives 5.6 joins and leaves per second, as with
+10,000 peers that live for an hour. The lower bound for that rate is ${lowerBoundKbits} kbit/s (40 B per event, received
+once).
+
+The run is scaled down, because 10,000 full views do not fit into the memory of one machine. Updates are sent
+every 2.5 s, the interval for the full size. A new peer fetches a twentieth of the table, twenty times as
+often. Updates travel 9 steps instead of 14, so a few of the rarest messages are missing. Hops after churn are
+higher: in the 8 s that an update takes, one peer in 11 changes, against one in 200 at full size.
+
+Bytes are those that a peer sends in ${periodsOfView.churnMs / 1_000} s of churn (${periodsOfPointers.churnMs / 1_000} s with pointers), with frame headers and 40 B each for
+IP and TCP. The baseline is the same ring with pointers of arity 4, refreshed every 5 s. Both stabilise every
+5 s, and look up 20 keys per second.`,
       columns: ['kbit/s a peer', 'full view', 'pointers'],
       rows: [
         ...rows,

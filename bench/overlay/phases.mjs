@@ -110,10 +110,11 @@ export const experiment = {
     const half = (rates.length - 1) / 2;
     return {
       method:
-        `A ring of ${peers} peers. Each second so many of a hundred are replaced: one is killed without a word, another joins at another ` +
-        `place. The rate rises and falls in steps of ${stepMs / 1_000} s; the share of peers that are not solid is the mean of the ` +
-        `last ${(stepMs - settleMs) / 1_000} s of a step. A joiner counts as gas until it has a place, and is shown another way in where the first one died before. Hysteresis is the area between the way up and the way down over the area below their mean. No plot of ` +
-        'the papers (Paul, Van Roy and Vlassov 2016) could be had: the goal is ours.',
+        `In a ring of ${peers} peers, the given percentage is replaced each second: one peer crashes, and another joins
+elsewhere. The rate rises and falls in steps of ${stepMs / 1_000} s. The share of peers that are not solid is the mean of the
+last ${(stepMs - settleMs) / 1_000} s of a step. A joining peer counts as gas until it has a position, and gets another contact if its
+first one dies. Hysteresis is the area between the rising and the falling curve, divided by the area below
+their mean. The plots of Paul, Van Roy and Vlassov (2016) were not available, so the goal is ours.`,
       columns: ['replaced a second, %', 'not solid on the way up', 'on the way down'],
       rows: rates.slice(0, half + 1).map((rate, i) => [rate, steps[i], steps[rates.length - 1 - i]]),
       goals: [

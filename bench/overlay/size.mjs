@@ -65,15 +65,16 @@ export const experiment = {
     const at = (cycle) => points.find((point) => point.cycle === cycle);
     const kills = [5].map((cycle) => halved(seed, cycle));
     const worst = Math.max(...kills.map(({ atEnd }) => atEnd.bias));
-    const behind = Math.max(...kills.map(({ next }) => next.bias));
+    const after = Math.max(...kills.map(({ next }) => next.bias));
     return {
-      method: `${count.toLocaleString('en')} peers average the gaps between their places by push and pull, one exchange a cycle of 1 s, with partners from
-their Cyclon samples, whose frames take 0.2 to 2 ms. Cycles count from when all have begun the epoch. Spread: the deviation of all estimates; bias: how far their mean is from the truth. In the second part
-half of the peers crash in the middle of an epoch, and those that are left report their new gaps.`,
+      method: `${count.toLocaleString('en')} peers average the gaps between their positions by push and pull, with one exchange per cycle of 1 s.
+Partners come from Cyclon samples, and frames take 0.2 to 2 ms. Cycles count from the moment when all peers
+have begun the epoch. Spread is the deviation of the estimates, and bias is the error of their mean. In the
+second part half of the peers crash during an epoch, and the survivors report their new gaps.`,
       columns: ['case', 'bias', 'spread'],
       rows: [
         ...[1, 5, 10, 15, 20].map((cycle) => [
-          `behind ${cycle} cycles`,
+          `after ${cycle} cycles`,
           percent(at(cycle).bias),
           percent(at(cycle).spread),
         ]),
@@ -107,7 +108,7 @@ half of the peers crash in the middle of an epoch, and those that are left repor
           what: 'half of the peers killed: bias one epoch later',
           figure: percent(behind),
           goal: 'right (0.1%)',
-          isMet: behind <= 0.001,
+          isMet: after <= 0.001,
         },
       ],
       plots: {

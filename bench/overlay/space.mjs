@@ -106,10 +106,11 @@ export const experiment = {
     });
     const deepest = Math.max(...results.map(({ depth }) => depth));
     return {
-      method: `${cities.length.toLocaleString('en')} cities of GeoNames (each ${step}th of those with 1,000 people or more) are put into an index over
-a ring of ${peers} simulated peers, whose places are drawn among the keys of cities. Two axes are longitude and latitude, the third is the number of
-people as a power of ten. Each question comes from a peer drawn by lot. Holders are peers that were asked because ranges of the box meet their keys;
-messages are all of group communication, answers too; depth is the most messages in a row until a holder was reached.`,
+      method: `${cities.length.toLocaleString('en')} cities of GeoNames (every ${step}th with at least 1,000 people) are indexed on a ring of ${peers} simulated peers,
+whose positions are drawn from the keys of the cities. The axes are longitude, latitude and the logarithm of
+the population. Each query starts at a random peer. Holders are the peers whose keys intersect the ranges of
+the box. All messages of group communication count, including answers. Depth is the longest chain of messages
+to a holder.`,
       columns: ['box', 'axes', 'in it', 'found', 'exactly those', 'holders asked', 'messages', 'depth', 'ms'],
       rows: results.map(({ name, axes, wanted, found, isExact, reached, messages, depth, ms }) => [
         name,

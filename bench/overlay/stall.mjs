@@ -115,15 +115,15 @@ function deadIn({ peers: known }) {
 function report({ seen, stalls, careful, careless }) {
   const [p50, p99] = [0.5, 0.99].map((share) => quantile(seen.first, share));
   const rows = [
-    ['a crash is seen by somebody, ms: p50, p99', `${p50.toFixed(0)}, ${p99.toFixed(0)}`],
+    ['a crash is seen by the first peer, ms: p50, p99', `${p50.toFixed(0)}, ${p99.toFixed(0)}`],
     ['and by any one peer, ms: p50, p99', [0.5, 0.99].map((share) => quantile(seen.all, share).toFixed(0)).join(', ')],
-    [`peers cut out for a stall of 2 s, in ${rounds} stalls`, stalls.cut],
+    [`peers removed for a stall of 2 s, in ${rounds} stalls`, stalls.cut],
     ["healthy peers falsely suspected in a view, with Lifeguard's multiplier", careful],
     ['and without it', careless],
   ];
   const goals = [
     { what: 'a crash is seen, ms, p99', figure: Math.round(p99), goal: '< 1000', isMet: p99 < 1_000 },
-    { what: 'cut out for a stall of 2 s', figure: stalls.cut, goal: '0', isMet: stalls.cut === 0 },
+    { what: 'removed for a stall of 2 s', figure: stalls.cut, goal: '0', isMet: stalls.cut === 0 },
     {
       what: 'false suspicions without and with Lifeguard',
       figure: `${careless} and ${careful}`,
@@ -136,10 +136,11 @@ function report({ seen, stalls, careful, careless }) {
 }
 
 const method =
-  `${peers} simulated peers with full views on a LAN. A crash is a peer that all frames to and from which are lost, so that no broken link tells of ` +
-  `it; seen is suspected in a view; ${rounds} of them, one after the other. Then ${rounds} stalls of 2 s, one after the other. Then, of ${fewPeers} peers, one ` +
-  `hears everything up to ${slowMsMax} ms late, changing every second, for ten minutes; the same with a build in which the local health ` +
-  'multiplier is always one. Counted is each view in which a peer that is not slow became suspected.';
+  `${peers} simulated peers have full views on a LAN. A crash drops all frames of a peer, so no closed connection
+reveals it. It is seen when a view suspects that peer. There are ${rounds} crashes in sequence, and then ${rounds} stalls of
+2 s. Finally one of ${fewPeers} peers receives all frames up to ${slowMsMax} ms late for ten minutes, with a new delay each
+second. That part is repeated with the local health multiplier fixed at one. Each view that newly suspects a
+healthy peer counts as a false suspicion.`;
 
 function plot(values) {
   return {

@@ -41,7 +41,7 @@ function lookUp(cluster, manner) {
 }
 
 export const experiment = {
-  title: 'Peers on the way that swallow lookups, or lie',
+  title: 'Peers that drop lookups or lie',
   run: ({ seed }) => {
     const results = [...measured(seed, swallow), ...measured(seed, claim)];
     const of = (wickedness, share, manner) =>
@@ -49,11 +49,11 @@ export const experiment = {
     const gain = (wickedness) => [of(wickedness, 10, 'recursive').right, of(wickedness, 10, 'disjoint').right];
     const percent = (part) => `${(part * 100).toFixed(1)}%`;
     return {
-      method: `${peers} simulated peers with settled pointers of arity 4. A part of them swallows lookups, or claims to hold whatever it
-is asked for, and answers all else as it should, so that nobody takes it for gone. ${lookups.toLocaleString('en')} places of honest peers are looked up by
-honest peers, for ${timeoutMs / 1_000} s: a recursive lookup is asked four times by then, mostly over the same peers; a walk goes around who does
-not answer for 750 ms. Two ways share nobody but the holder, and of two claims the one
-nearer behind the key holds.`,
+      method: `${peers} simulated peers have settled pointers of arity 4. Some drop lookups, or claim to own every key. They answer
+all other messages, so they are not suspected. Honest peers look up ${lookups.toLocaleString('en')} positions of honest peers, with a
+timeout of ${timeoutMs / 1_000} s. A recursive lookup is sent four times within it, mostly over the same peers. An iterative one
+bypasses a peer that is silent for 750 ms. Disjoint paths share only the owner. Of two claims, the one that
+follows the key more closely wins.`,
       columns: ['they', 'part', 'manner', 'right', 'wrong', 'mean hops'],
       rows: results.map(({ wickedness, share, manner, right, wrong, hops }) => [
         `${wickedness}`,

@@ -25,19 +25,19 @@ async function run(lab) {
   ])
     await lab.measure(ours, { ...job, durationMs: warmUpMs });
   const pairs = [
-    ['put, as users see it', 'exact', put, 'eventual', { ...put, setup: eventual }],
+    ['put, equal callers', 'linearizable', put, 'eventual', { ...put, setup: eventual }],
     [
-      'put, as many on their way',
-      `exact, ${asManyCallers} callers`,
+      'put, equal writes in flight',
+      `linearizable, ${asManyCallers} callers`,
       { ...put, callers: asManyCallers },
       `eventual, ${callers} callers`,
       { ...put, setup: eventual },
       catsPrices.put,
     ],
-    ['get, as users see it', 'exact, any peer', get, 'of any age, any peer', { ...get, setup: anyAge }],
+    ['get, equal callers', 'linearizable, any peer', get, 'of any age, any peer', { ...get, setup: anyAge }],
     [
-      'get, over the same way',
-      "exact, the leader's peer",
+      'get, at the leader',
+      "linearizable, the leader's peer",
       { ...get, addresses: leader },
       "of any age, the leader's peer",
       { ...get, addresses: leader, setup: anyAge },
@@ -67,7 +67,7 @@ async function measurePair(lab, [what, dearName, dear, cheapName, cheap, goal], 
   rows.push([what, cheapName, ...cells(other), '', '', noteOf(other)]);
   if (goal === undefined) return;
   goals.push({
-    what: `${what}: price of exactness in throughput`,
+    what: `${what}: price of linearizability in throughput`,
     figure: percent(price),
     goal: `at most ${goal}% (CATS)`,
     isMet: price <= goal,
@@ -77,10 +77,13 @@ async function measurePair(lab, [what, dearName, dear, cheapName, cheap, goal], 
 const percent = (value) => `${value.toFixed(1)}%`;
 
 const method =
-  `${callers} callers unless said otherwise, over three connections, one a peer. A price is what the exact way reaches less in throughput, and takes longer at the median; below 0 it reaches more. ` +
-  'An eventual put goes the same way through the log as an exact one, and is answered before: so callers see the price of waiting, and with as many on their way the price of all that is done ' +
-  'beside the log, which is what CATS means: the same messages to the same replicas, with and without what makes them exact. ' +
-  'A get of any age asks no leader: at any peer that saves two message steps. Over the same way, at the peer that leads, the lease is what is left of the price. ' +
-  'Of copies: two cells of the same cluster, with three members and with one. CPU is that of all peers for one operation.';
+  `${callers} callers, unless stated otherwise, use one connection to each of three peers. The price is the loss of
+throughput and the rise of the median latency with the stronger guarantee. A negative price is a gain.
 
-export const measurement = { title: 'The price of exactness, and of copies', run };
+An eventual put goes through the same log as a linearizable one, but is acknowledged earlier. With equal
+callers, the price is that of waiting. With equal writes in flight, it is the work outside the log, as CATS
+measures it. A get of any age does not ask the leader, which saves two message steps at other peers. At the
+leader, only the check of the lease differs. Copies are compared on two cells of one cluster, with three
+members and with one. CPU is that of all peers for one operation.`;
+
+export const measurement = { title: 'The price of linearizability, and of copies', run };
