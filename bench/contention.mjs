@@ -111,8 +111,6 @@ Command: \`node bench/contention.mjs --rounds ${rounds} --seconds ${seconds} --c
 ${rows.join('\n')}
 
 ${wrong === 0 ? 'All sums are right.' : `${wrong} sums are WRONG.`}
-
-**What limits it.** Each peer coordinates its own clients, so a commit group has at most a third of them. It takes a log entry in each cell, while one entry serves all clients in a single cell. Handing the keys to another peer takes three entries in a row. [Alternatives](../../docs/decisions/0069-group-commit.md#alternatives).
 `;
 console.log(report);
 if (options.save) {

@@ -35,7 +35,7 @@ export const experiment = {
       return { what, figure, goal: `≤ ${most}`, isMet: figure <= most };
     };
     return {
-      method: `${machineOf('.')}\n\nThree peers without TLS and applications have answered some HTTP requests, and rest for ${restSeconds} s. CPU time is that of the next ${seconds} s. Mapped files, mostly Node itself, are shared with other processes.\n\n**What limits it.** A peer wakes up about 90 times a second, with cold processor caches: for heartbeats, probes and their timers. A bare Node program that only exchanges as many messages takes 1 % of a core. Fewer heartbeats would delay failovers, and let read leases run out.`,
+      method: `${machineOf('.')}\n\nThree peers without TLS and applications have answered some HTTP requests, and rest for ${restSeconds} s. CPU time is that of the next ${seconds} s. Mapped files, mostly Node itself, are shared with other processes.`,
       columns: ['peer', 'resident MB', 'of which mapped files', '% of a core'],
       rows,
       goals: [goal('resident MB', 1, megabytesMax), goal('% of a core', 3, percentMax)],

@@ -133,7 +133,7 @@ export const experiment = {
     await apps.stop();
     rmSync(folder, { recursive: true });
     return {
-      method: `wrk keeps one request for ${text.length} bytes in flight on each of ${connections} HTTP/1.1 connections. Behind each proxy is one Node server on the same machine. The proxies take turns of ${seconds} s; medians of ${rounds} rounds. Only ours writes an access log. CPU time is that of the proxy alone.\n\n**What limits it.** A proxy of five lines on the HTTP server of Node and undici already takes more than half of our CPU time. The largest single cost is the two writes to sockets; TLS adds its own work to each read and write.`,
+      method: `wrk keeps one request for ${text.length} bytes in flight on each of ${connections} HTTP/1.1 connections. Behind each proxy is one Node server on the same machine. The proxies take turns of ${seconds} s; medians of ${rounds} rounds. Only ours writes an access log. CPU time is that of the proxy alone.`,
       columns: ['scheme', 'proxy', 'requests/s', 'CPU µs a request', 'ours / this'],
       rows,
       goals,

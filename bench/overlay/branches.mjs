@@ -136,8 +136,7 @@ export const experiment = {
     const measured = connectivities.map((connectivity) => joined(seed, connectivity));
     const suspicion = suspected(seed);
     return {
-      method:
-        `${peers.toLocaleString('en')} peers join in sequence, each directly at the owner of its position, as in the paper. Each pair is
+      method: `${peers.toLocaleString('en')} peers join in sequence, each directly at the owner of its position, as in the paper. Each pair is
 permanently connected with the given probability; a joining peer always reaches that owner. Messages are joins
 and hints, delivered or not. A peer is on a branch if the cycle of successors omits it. An overlap is a pair
 of neighbours that own the same key, checked after each join. To test false suspicion, ${suspecting.pairs} of ${suspecting.peers} links between

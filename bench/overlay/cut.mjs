@@ -68,10 +68,7 @@ function report({ cluster, victims, changes, suspectedMs, quiet, stormy, curve }
   const most = Math.max(...counts);
   const rows = [
     ['changes of the view, fewest and most of all peers', `${Math.min(...counts)} and ${most}`],
-    [
-      "a crashed peer is suspected in any view, ms: median, last",
-      `${seen[5].toFixed(0)}, ${seen.at(-1).toFixed(0)}`,
-    ],
+    ['a crashed peer is suspected in any view, ms: median, last', `${seen[5].toFixed(0)}, ${seen.at(-1).toFixed(0)}`],
     [
       'the cut is in the view, ms: first peer, median, last',
       `${cutMs[0].toFixed(0)}, ${quantile(cutMs, 0.5).toFixed(0)}, ${cutMs.at(-1).toFixed(0)}`,
@@ -97,8 +94,7 @@ function report({ cluster, victims, changes, suspectedMs, quiet, stormy, curve }
   return { method, columns: ['what', 'figure'], rows, goals, plots: { views: plot(curve) } };
 }
 
-const method =
-  `${peers} simulated peers have full views on a LAN (0.2 ms and an exponential tail of 0.2 ms each way, no loss). Ten
+const method = `${peers} simulated peers have full views on a LAN (0.2 ms and an exponential tail of 0.2 ms each way, no loss). Ten
 lose power at once. Each other peer counts the changes of its view number or of its set of dead peers. Traffic
 is the frames of the overlay with their headers, without TCP and IP. One KB is 1,000 bytes.`;
 

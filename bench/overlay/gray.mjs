@@ -87,8 +87,7 @@ function report(deaf, lossy) {
   return { method, columns, rows, goals, plots: { removed: plot(values) } };
 }
 
-const method =
-  `${peers} simulated peers have full views on a LAN. Three receive no frames for 20 s, all for 20 s, and none for
+const method = `${peers} simulated peers have full views on a LAN. Three receive no frames for 20 s, all for 20 s, and none for
 another 20 s. After they have recovered, three others lose 80% of their frames in both directions for 60 s. A
 peer counts as removed if a new view of any healthy peer lists it as dead. It rejoins when it learns that, so
 the first three return and are removed again.`;

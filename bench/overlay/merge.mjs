@@ -108,8 +108,7 @@ export const experiment = {
     });
     rows.push([peersMost, 3, 'false alarm', Math.round(alarm.units), 15, `${alarm.messages} in all`, '128 in all', 0]);
     return {
-      method:
-        `Two perfect rings with settled pointers have half of the peers each. A detector is a peer that is told of a
+      method: `Two perfect rings with settled pointers have half of the peers each. A detector is a peer that is told of a
 peer in the other ring. Each message takes one unit of time. The first unknown peer is looked up at once, and
 further ones together a unit later. Time runs until all successors and predecessors are correct. All messages
 of the merge count, including acknowledgements and goodbyes. "Theirs" is a minimal simulation of the published

@@ -109,8 +109,7 @@ export const experiment = {
     const area = hysteresis(steps);
     const half = (rates.length - 1) / 2;
     return {
-      method:
-        `In a ring of ${peers} peers, the given percentage is replaced each second: one peer crashes, and another joins
+      method: `In a ring of ${peers} peers, the given percentage is replaced each second: one peer crashes, and another joins
 elsewhere. The rate rises and falls in steps of ${stepMs / 1_000} s. The share of peers that are not solid is the mean of the
 last ${(stepMs - settleMs) / 1_000} s of a step. A joining peer counts as gas until it has a position, and gets another contact if its
 first one dies. Hysteresis is the area between the rising and the falling curve, divided by the area below

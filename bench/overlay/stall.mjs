@@ -135,8 +135,7 @@ function report({ seen, stalls, careful, careless }) {
   return { method, columns: ['what', 'figure'], rows, goals, plots: { seen: plot(values) } };
 }
 
-const method =
-  `${peers} simulated peers have full views on a LAN. A crash drops all frames of a peer, so no closed connection
+const method = `${peers} simulated peers have full views on a LAN. A crash drops all frames of a peer, so no closed connection
 reveals it. It is seen when a view suspects that peer. There are ${rounds} crashes in sequence, and then ${rounds} stalls of
 2 s. Finally one of ${fewPeers} peers receives all frames up to ${slowMsMax} ms late for ten minutes, with a new delay each
 second. That part is repeated with the local health multiplier fixed at one. Each view that newly suspects a

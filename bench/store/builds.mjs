@@ -18,8 +18,6 @@ const method =
 const firstRelease = {
   commit: '0e9e201',
   ratioMin: 1.05,
-  limits:
-    '**What limits it.** With few callers most of the time goes to system calls, the event loop and waiting for other processes, which both builds pay alike. Each command now also passes the checks for databases, pauses and subscriptions, and is counted for statistics and the history.',
 };
 
 /**
@@ -40,8 +38,8 @@ export async function compareBuilds(results, commit, measurements, { seconds, ro
   const command = `npm run bench -- store ${names} --against ${commit} --seconds ${seconds} --rounds ${rounds}`;
   const measurement = { title: `This build beside ${commit}` };
   if (commit === firstRelease.commit && names === 'basics') {
-    const [figure, { ratioMin, limits }] = [Number(geometricMean(ratios).toFixed(3)), firstRelease];
-    result.method += `\n\n${limits}`;
+    const figure = Number(geometricMean(ratios).toFixed(3));
+    const { ratioMin } = firstRelease;
     result.goals = [{ what: 'geometric mean', figure, goal: `at least ${ratioMin}`, isMet: figure >= ratioMin }];
     await writeResult(results, 'firstRelease', measurement, result, command, spent);
   }
@@ -51,9 +49,6 @@ export async function compareBuilds(results, commit, measurements, { seconds, ro
 
 /** How much of its speed the store keeps with TLS, for each work and number of callers. */
 const tlsGoals = { put: { 64: 0.85 }, get: { 64: 0.8 }, increment: { 64: 0.85 } };
-
-const tlsLimits =
-  '**What limits it.** The cost is that of each read and write, not of the bytes: both pass through OpenSSL, and Node completes an encrypted write in a callback of its own. So the ratio rises with the number of callers that share a write. The load generator pays for TLS too, on the same two cores.';
 
 /** Compares peers with TLS and passwords with those without, and writes the result. */
 export async function compareTls(results, { jobs }, { seconds, rounds }) {
@@ -69,7 +64,7 @@ export async function compareTls(results, { jobs }, { seconds, rounds }) {
   });
   const command = `npm run bench -- store basics --tls --seconds ${seconds} --rounds ${rounds}`;
   const measurement = { title: 'TLS and passwords beside none' };
-  const whole = { ...result, method: `${result.method}\n\n${tlsLimits}`, goals };
+  const whole = { ...result, goals };
   console.log(printed(measurement, whole, command, spent));
   await writeResult(results, 'tls', measurement, whole, command, spent);
 }

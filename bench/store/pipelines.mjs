@@ -45,8 +45,7 @@ async function run(lab) {
   const method =
     'Through the Redis protocol, with connections of their own. Redis Cluster and Valkey run with appendfsync always, Valkey without a replica. At Redis Cluster, what a connection writes in one turn is followed by ' +
     'one WAIT for a replica, which is no consensus: a master that fails may lose what it acknowledged. Its clients know which master has a key, and use its three masters. ' +
-    'The load with 50 connections comes from redis-benchmark, which cannot send WAIT.\n\n' +
-    '**What limits it.** The three peers and the client share two cores, so the rate follows the CPU time of all peers. Each of them applies each put, and the two followers take half of that time. Writes to sockets and to the journal, cache misses in the lookup of keys, and garbage collection take up to a tenth each; no other function takes more than 4 %. Gets are limited by the one thread of their peer, where cache misses take a fifth and writes to sockets an eighth. At another peer each get is also tracked until the leader has sent its log index. These gained nothing: larger entries with only one or two in flight, and a direct-mapped cache in front of the lookup.';
+    'The load with 50 connections comes from redis-benchmark, which cannot send WAIT.';
   return { method, columns, rows, goals };
 }
 

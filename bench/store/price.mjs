@@ -76,8 +76,7 @@ async function measurePair(lab, [what, dearName, dear, cheapName, cheap, goal], 
 
 const percent = (value) => `${value.toFixed(1)}%`;
 
-const method =
-  `${callers} callers, unless stated otherwise, use one connection to each of three peers. The price is the loss of
+const method = `${callers} callers, unless stated otherwise, use one connection to each of three peers. The price is the loss of
 throughput and the rise of the median latency with the stronger guarantee. A negative price is a gain.
 
 An eventual put goes through the same log as a linearizable one, but is acknowledged earlier. With equal

@@ -21,7 +21,7 @@ async function run(lab) {
     goals.push({ what, figure, goal: `at least ${goal}`, isMet: figure >= goal });
   }
   const columns = ['keys', ...['script', 'INCR', 'script in Redis'].flatMap(cellNames), 'generator'];
-  const method = `${callers} callers run a rate limiter by EVALSHA: SET NX EX, INCRBY and PTTL. Redis is one server with appendfsync always, and has no replica.\n\n**What limits it.** The leader runs each script and its three commands in a trial, which is a third of its CPU, and the profile of the rest is flat: no function but the socket writes takes 2 %. Keeping the SET NX that changes nothing out of the log makes no measurable difference.`;
+  const method = `${callers} callers run a rate limiter by EVALSHA: SET NX EX, INCRBY and PTTL. Redis is one server with appendfsync always, and has no replica.`;
   return { method, columns, rows, goals };
 }
 
