@@ -65,7 +65,7 @@ export const experiment = {
     const at = (cycle) => points.find((point) => point.cycle === cycle);
     const kills = [5].map((cycle) => halved(seed, cycle));
     const worst = Math.max(...kills.map(({ atEnd }) => atEnd.bias));
-    const after = Math.max(...kills.map(({ next }) => next.bias));
+    const nextBias = Math.max(...kills.map(({ next }) => next.bias));
     return {
       method: `${count.toLocaleString('en')} peers average the gaps between their positions by push and pull, with one exchange per cycle of 1 s.
 Partners come from Cyclon samples, and frames take 0.2 to 2 ms. Cycles count from the moment when all peers
@@ -106,9 +106,9 @@ second part half of the peers crash during an epoch, and the survivors report th
         },
         {
           what: 'half of the peers killed: bias one epoch later',
-          figure: percent(behind),
+          figure: percent(nextBias),
           goal: 'right (0.1%)',
-          isMet: after <= 0.001,
+          isMet: nextBias <= 0.001,
         },
       ],
       plots: {

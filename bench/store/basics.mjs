@@ -26,7 +26,7 @@ async function run(lab) {
   }
   const columns = ['work', 'callers', ...cellNames('selfman'), ...cellNames('etcd'), 'ratio', 'generator'];
   return {
-    method: 'An increment of etcd reads, compares and puts, again until nobody came between.',
+    method: 'An increment of etcd reads, compares and puts, and retries after a conflict.',
     columns,
     rows,
     goals,

@@ -39,7 +39,7 @@ async function run(lab) {
 }
 
 const method =
-  'ZooKeeper: one session a member, on which requests follow each other without waiting; a get is a sync and a read behind it, an increment reads and writes ' +
+  'ZooKeeper: one session a member, on which requests follow each other without waiting; a get is a sync and then a read, an increment reads and writes ' +
   'if the version is still the same, a pair is a multi of two writes. Galera (MariaDB): a connection a caller, 64 at most, as each takes one statement at a time; ' +
   'a get waits until its member has caught up (wsrep_sync_wait), an increment and a pair are one statement each. It acknowledges what its own member has synced and ' +
   'the others have received, which is less than synced at a majority. A pair of ours is in two cells, which warm up after the split, and each of its callers has a connection of its own; both others have one group. ' +
