@@ -6,14 +6,26 @@ const script = document.currentScript as HTMLScriptElement;
 // The page of a stream is the same for all streams.
 const isPage = script.dataset['stream'] === undefined;
 const name = script.dataset['stream'] ?? decodeURIComponent(location.pathname.split('/').findLast(Boolean) ?? '');
-const player = new Player(new URL(encodeURIComponent(name), script.src));
+const url = new URL(encodeURIComponent(name), script.src);
+const player = new Player(url);
 Object.assign(script, { player });
 if (isPage) document.title = document.querySelector('h1')!.textContent = name;
 if (document.head.contains(script)) addEventListener('DOMContentLoaded', () => document.body.append(player.element));
 else script.after(player.element);
 
+// Two tabs cannot demonstrate sharing, because browsers do not play muted video in a hidden tab.
+const players = [player];
+if (isPage && new URLSearchParams(location.search).has('pair')) {
+  const second = new Player(url);
+  players.push(second);
+  player.element.after(second.element);
+  document.body.classList.add('pair');
+}
+
 const library = document.createElement('script');
 library.src = new URL('hls.js', script.src).href;
 library.nonce = script.nonce;
-library.onload = library.onerror = () => player.start((window as { Hls?: typeof Hls }).Hls);
+library.onload = library.onerror = () => {
+  for (const one of players) one.start((window as { Hls?: typeof Hls }).Hls);
+};
 document.head.append(library);
