@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Peer } from '../dist/peer/process/index.js';
+import { jobsOf } from '../src/autopilot/index.ts';
 
 const anywhere = '127.0.0.1:0';
 let folder: string;
@@ -38,7 +39,7 @@ test('an operator gets the template, sets a value, compares and stores it', asyn
   expect((await selfman([])).said).toMatch(/^goals\.cpu +70% +default$[\s\S]*No policy is set/m);
   const file = join(folder, 'policy.yaml');
   writeFileSync(file, (await selfman(['--text'])).said.replace('#tune: act', 'tune: advise'));
-  const change = 'loops.tune: act (default) -> advise';
+  const change = `loops.tune: act (default) -> advise\nWith loops.tune: advise, these stop: ${jobsOf('tune')}.`;
   expect(await selfman(['diff', file])).toEqual({ said: change, code: 0 });
   expect(await selfman(['set', file])).toEqual({
     said: `${change}\nVersion 1 of the policy is stored for all peers.`,

@@ -94,5 +94,9 @@ test('a Redis client is told who holds a key, also for the commands queued behin
   expect(replies).toMatchObject([refusal, refusal]);
   connection.send(bytesOfText('SET k2 mine\r\nGET k\r\nGET k2\r\n'));
   subject.universe.runFor(8_000, () => replies.length === 5);
-  expect(replies.slice(2)).toEqual([{ kind: 'text', text: 'OK' }, { kind: 'nil' }, { kind: 'text', text: 'mine' }]);
+  expect(replies.slice(2)).toEqual([
+    { kind: 'text', text: 'OK' },
+    { kind: 'nil' },
+    { kind: 'bulk', bytes: bytesOfText('mine') },
+  ]);
 });
