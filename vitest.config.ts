@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { defaultExclude, defineConfig } from 'vitest/config';
 import { hangMs } from './test/hangLimit.ts';
+import { slowTests } from './test/slowTests.ts';
 
 /** Unit tests that need a process of their own. */
 const isolated = [
@@ -25,13 +26,14 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: ['src/**/*.test.ts', 'test/*.test.ts'],
-          exclude: [...defaultExclude, ...isolated],
+          exclude: [...defaultExclude, ...isolated, ...slowTests],
           // Loading the modules anew for each file would take a quarter of the time.
           isolate: false,
           ...patience,
         },
       },
       { test: { name: 'isolated', include: isolated, ...patience } },
+      { test: { name: 'slow', include: slowTests, isolate: false, ...patience } },
       {
         test: {
           name: 'mutants',

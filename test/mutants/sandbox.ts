@@ -53,6 +53,7 @@ export class Sandbox {
       join(root, 'node_modules/vitest/vitest.mjs'),
       'run',
       '--project=unit',
+      '--project=slow',
       '--project=isolated',
       join('src', story),
     ];
