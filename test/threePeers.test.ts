@@ -1,8 +1,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { Peer } from '../src/peer/process/index.ts';
+import { hangMs } from './hangLimit.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'selfman-three-'));
 const peers: Peer[] = [];
@@ -31,8 +32,12 @@ test('three real peers have direct paths, over which one answers for another', a
 test('they keep an acknowledged write, and take new ones, after the leader has stopped', async () => {
   for (const peer of peers) await expect.poll(async () => (await peer.status()).cells[0]?.survivesFailuresNow).toBe(1);
 
-  const { cells } = await peers[0]!.status();
-  const leader = peers.find(({ name }) => name === cells[0]!.leader)!;
+  // A change of members leaves the cell without a known leader for a moment.
+  const findLeader = async () => {
+    const { cells } = await peers[0]!.status();
+    return peers.find(({ name }) => name === cells[0]!.leader);
+  };
+  const leader = await vi.waitUntil(findLeader, { timeout: hangMs });
   const [writer, reader] = peers.filter((peer) => peer !== leader);
   expect(await leader.store.put('before', 1)).toMatchObject({ ok: true });
 
