@@ -110,6 +110,8 @@ export const returnMs = 600_000;
 export const minuteMs = 60_000;
 export const cellsPerMinute = 500;
 export const minutesKeptMs = 25 * 3_600_000;
-/** The interval at which the loops of hosting read the policy, and at which they repeat the same advice. */
+/** The interval at which the loops of hosting read the policy. */
 export const hostingPolicyMs = 10_000;
-export const hostingAdviceMs = 3_600_000;
+/** The same advice counts as new after this time without it. A repair is proposed in each pass while it is needed. */
+export const healingAdviceGapMs = 10_000;
+export const adviceGapMs = 3_600_000;

@@ -1,7 +1,7 @@
 import type { RecordClient } from '../records/index.ts';
 import { Governor } from './governor.ts';
 import { type HostingLoopName, hostingLoops } from './hostingLoops.ts';
-import { hostingAdviceMs, hostingPolicyMs } from './limits.ts';
+import { adviceGapMs, healingAdviceGapMs, hostingPolicyMs } from './limits.ts';
 import { operatorRestraintOf, type Proposal } from './loop.ts';
 import type { Settings } from './policy/settings.ts';
 import type { LoopReport } from './port.ts';
@@ -25,8 +25,8 @@ export class LoopControl {
   readonly log: DecisionLog;
   readonly #host: LoopControlHost;
   readonly #governor: Governor;
-  /** When each recent advice was recorded. */
-  readonly #advisedMs = new Map<string, number>();
+  /** Until when each advice counts as a repetition. */
+  readonly #advisedUntilMs = new Map<string, number>();
   #readMs = Number.NEGATIVE_INFINITY;
 
   constructor(host: LoopControlHost) {
@@ -66,15 +66,16 @@ export class LoopControl {
     if (!this.isAdvising(loop)) return;
 
     const nowMs = this.#host.nowMs();
-    for (const [key, atMs] of this.#advisedMs) if (nowMs - atMs >= hostingAdviceMs) this.#advisedMs.delete(key);
+    for (const [key, untilMs] of this.#advisedUntilMs) if (nowMs >= untilMs) this.#advisedUntilMs.delete(key);
 
     const key = JSON.stringify(action);
-    if (this.#advisedMs.has(key)) return;
-    this.#advisedMs.set(key, nowMs);
+    const isRepeated = this.#advisedUntilMs.has(key);
+    this.#advisedUntilMs.set(key, nowMs + (hostingLoops[loop].axis === 'heal' ? healingAdviceGapMs : adviceGapMs));
+    if (isRepeated) return;
 
     this.log.begin({ name: loop, ...hostingLoops[loop] }, { action, evidence, expected: {} }, 'advice', (open) => {
       // The failure that needs the advice may also have cost the store its leader.
-      if (open === undefined) this.#advisedMs.delete(key);
+      if (open === undefined) this.#advisedUntilMs.delete(key);
     });
   }
 
