@@ -115,8 +115,14 @@ test('with loops.heal: advise the policy names what stops, and a failover is onl
   await expect
     .poll(() => atStandby('why', 'shop'), patience)
     .toMatch(new RegExp(`${standby} leads the database db.*Advice only`));
+
+  const other = apps.running.find(({ name }) => name !== primary && name !== standby).name;
+  await expect(atStandby('apps', 'lead', 'shop', 'db', other)).rejects.toThrow(`Choose ${standby}, which has them all`);
+  await atStandby('apps', 'lead', 'shop', 'db', standby);
+  await expect.poll(() => atStandby('why', 'shop'), patience).toContain('an operator replaced the failed primary');
+
   apps.resume(apps.peer(primary));
-  expect(await apps.untilWhole()).toMatchObject({ primary });
+  await apps.untilWhole();
 
   await setHeal('act');
   for (const at of apps.running)

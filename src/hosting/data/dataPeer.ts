@@ -114,6 +114,14 @@ export class DataPeer {
     return this.#host.nowMs() - this.#readMs < blindMsMax && this.sets.some((set) => hasRole(set) && hasHeir(set));
   }
 
+  /** `set`: the record that an operator has written. */
+  recordManualFailover(set: Database | Folder): void {
+    const change = set.kind === 'folder' ? 'hold' : 'lead';
+    this.#control.record(
+      actionOf(set, { change, peer: set.primary, reason: 'an operator replaced the failed primary' }),
+    );
+  }
+
   /** Runs one pass. `done` gets true if it has changed a record. Without the store the runner keeps its last order. */
   reconcile(done: (hasChanged: boolean) => void): void {
     this.#sets.readWith(this.#survey, (found) => {

@@ -33,6 +33,8 @@ export interface DataAdminHost {
   backupFolder(): Promise<string | undefined>;
   /** Makes this peer read the records at once. */
   changed(): void;
+  /** An operator has replaced a primary that was down. */
+  onFailover(set: Data): void;
 }
 
 type Data = Database | Folder;
@@ -118,8 +120,10 @@ export class DataAdmin {
   }
 
   /** Moves the primary of a database. `mayLose`: a copy takes over at once, whatever it lacks. */
-  lead(name: string, peer: string, mayLose: boolean): Promise<Result<Data, string>> {
-    return this.#change(name, (set, { hosts }) => {
+  async lead(name: string, peer: string, mayLose: boolean): Promise<Result<Data, string>> {
+    let termBefore: number | undefined;
+    const led = await this.#change(name, (set, { hosts }) => {
+      termBefore = set.term;
       if (!set.copies.includes(peer) || !hosts.has(peer))
         return failure(`${peer} is no running peer with a copy. The copies are on ${set.copies.join(', ')}`);
       if (peer === set.primary) return success(set);
@@ -133,11 +137,20 @@ export class DataAdmin {
       const hasData = set.kind === 'folder' ? folders[set.id]?.hasData : databases[set.id]?.lineage === set.lineage;
       if (!hasData) return failure(`the copy on ${peer} is not complete`);
       if (set.kind === 'database' && peer === set.sync) return success(withPrimary(set, peer));
+      if (!mayLose && set.kind === 'database' && hosts.has(set.sync))
+        return failure(
+          `${peer} may lack the last writes of ${set.primary}. Choose ${set.sync}, which has them all, or add --lose-commits`,
+        );
       if (!mayLose)
         return failure(`${peer} may lack the last writes of ${set.primary}. To go on without them, add --lose-commits`);
       if (set.kind === 'folder') return success(withHolder(set, peer));
       return success({ ...withPrimary(set, peer), lineage: newDataId(), origin: set.lineage });
     });
+
+    // A database that has given up commits is recorded by its new primary.
+    const isFailover = led.ok && led.value.term !== termBefore;
+    if (isFailover && (led.value.kind === 'folder' || led.value.origin === '')) this.#host.onFailover(led.value);
+    return led;
   }
 
   /** Begins to restore a database to a time. It serves until the restored copy is ready. */

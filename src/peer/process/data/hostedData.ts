@@ -41,6 +41,7 @@ export class HostedData {
         const found = await policy.read(policyMsMax);
         return found.ok ? found.value?.values.backup?.folder : undefined;
       },
+      onFailover: (set) => this.#peer?.recordManualFailover(set),
       changed: () => this.#reconcile(),
     });
 
