@@ -53,6 +53,13 @@ export function peerFetchOf(
     }
 
     const headers = { host: 'localhost', ...(login && { authorization: authorizationOf(login) }), ...init.headers };
-    return responseTo(request({ agent, host: peer.name, path, headers, signal: init.signal }).end());
+    const { signal } = init;
+    const response = responseTo(request({ agent, host: peer.name, path, headers, signal }).end());
+
+    // Node reports an abort only after the stream is open.
+    return new Promise((resolve, reject) => {
+      signal.addEventListener('abort', () => reject(signal.reason), { once: true });
+      response.then(resolve, reject);
+    });
   };
 }
