@@ -84,7 +84,7 @@ export interface Release extends AppPlan {
 /**
  * `preparing`: its prepare command runs. `first`: one instance of each service starts. `judging`: the canary phase, in
  * which it gets some of the requests. `replacing`: the rolling update. `back`: the old release serves all requests
- * again. `failing`: there is no old one, and it is retried. These names are stored.
+ * again. `failing`: there is no old one, and its instances are retried. These names are stored.
  */
 export type RolloutPhase = 'preparing' | 'first' | 'judging' | 'replacing' | 'live' | 'back' | 'failing';
 
@@ -98,6 +98,8 @@ export interface Rollout {
   readonly reason: string;
   /** The requester, if it is a rollback. */
   readonly rolledBackBy?: string;
+  /** In the phase `failing`: its prepare command has not succeeded. */
+  readonly isUnprepared?: boolean;
 }
 
 /** The range that an operator set with `selfman scale`, and the range in the file at that time. */
@@ -161,10 +163,15 @@ export function isRollingOut({ rollout }: App): boolean {
   return rollout !== null && !['live', 'back'].includes(rollout.phase);
 }
 
+/** Whether the new release waits for the success of its prepare command. Until then nothing else of it runs. */
+export function isUnprepared({ phase, isUnprepared = false }: Rollout): boolean {
+  return phase === 'preparing' || (phase === 'failing' && isUnprepared);
+}
+
 /** The release whose number of instances counts: during the first steps of a rollout that is the old one. */
 export function baseOf({ live, rollout }: App): number {
   if (rollout === null || rollout.phase === 'back') return live;
-  const isTried = ['preparing', 'first', 'judging'].includes(rollout.phase);
+  const isTried = isUnprepared(rollout) || ['first', 'judging'].includes(rollout.phase);
   return isTried ? live : rollout.to;
 }
 

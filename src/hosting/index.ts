@@ -13,6 +13,7 @@ export {
   entryOf,
   isKeyStore,
   isRollingOut,
+  isUnprepared,
   type Job,
   memoryOf,
   newApp,

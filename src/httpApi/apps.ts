@@ -12,6 +12,8 @@ export interface AppReport {
   readonly rollout?: {
     readonly to: number;
     readonly phase: 'preparing' | 'first' | 'judging' | 'replacing' | 'live' | 'back' | 'failing';
+    /** Its `release` command has not succeeded, so none of its instances and jobs starts. */
+    readonly isUnprepared?: boolean;
     readonly tookMs: number;
     /** Why it went back, or fails. */
     readonly reason: string;

@@ -150,9 +150,10 @@ export class AppCluster {
     this.changes.push(...changes);
     for (const [peer, runner] of this.#runners) {
       for (const run of this.placed.runs) {
-        const state = runner.report.instances.find(({ id }) => id === run.id)?.state;
+        const { state, problem } = runner.report.instances.find(({ id }) => id === run.id) ?? {};
         if (run.peer === peer && run.state === 'placed') this.#write(run.id, { state: 'begun' });
-        if (run.peer === peer && run.state === 'begun' && state === 'ended') this.#write(run.id, { state: 'done' });
+        if (run.peer === peer && run.state === 'begun' && state === 'ended')
+          this.#write(run.id, { state: problem ? 'failed' : 'done', problem });
       }
       const begun = new Set(this.placed.runs.map(({ id }) => `shop ${id}`));
       runner.follow(orderFor(peer, [{ app: this.app, placed: this.placed }], hosts, begun));

@@ -46,9 +46,16 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags): P
     if (rollout.phase === 'live') return console.log(liveText(app, await addressesOf(app, flags)));
     if (rollout.phase === 'back')
       throw new Exit(1, `v${release} was taken back: ${rollout.reason}.\nv${app.release} serves all requests.`);
-    if (rollout.phase === 'failing') throw new Exit(1, `v${release}: ${rollout.reason}. It is tried again and again.`);
+    if (rollout.phase === 'failing') throw new Exit(1, failureText(name, rollout));
   }
   throw new Exit(1, `v${release} is not live after ${deployMsMax / 60_000} minutes. selfman apps shows more.`);
+}
+
+function failureText(name: string, { to, reason, isUnprepared }: Rollout): string {
+  const next = isUnprepared
+    ? `Nothing starts before the release command has succeeded. See selfman logs ${name} prepare, fix the cause and deploy again.`
+    : 'The peers keep trying to start its instances.';
+  return `v${to}: ${reason}.\n${next}`;
 }
 
 /** Returns the message for a release that has become live. */

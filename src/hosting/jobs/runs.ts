@@ -1,4 +1,4 @@
-import { type App, baseOf, type Job, releaseOf } from '../app.ts';
+import { type App, baseOf, isUnprepared, type Job, releaseOf } from '../app.ts';
 import type { AppPlacements, Host, Run } from '../instance.ts';
 import { onceStartMs, runLateMsMax, runsKept } from '../limits.ts';
 import type { AppSnapshot } from '../placement.ts';
@@ -60,7 +60,7 @@ interface Due extends Pick<Run, 'id' | 'release' | 'command'> {
 }
 
 function preparation(app: App): readonly Due[] {
-  if (app.isStopped || app.rollout?.phase !== 'preparing') return [];
+  if (app.isStopped || app.rollout === null || !isUnprepared(app.rollout)) return [];
   const { number, prepare: command } = releaseOf(app, app.rollout.to)!;
   return [{ id: preparationOf(number), release: number, command, isJob: false }];
 }

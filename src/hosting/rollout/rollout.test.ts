@@ -107,6 +107,37 @@ test('a release is prepared once, before it gets requests; if that fails, the ol
   cluster.deploy({ prepare: 'migrate' });
   cluster.run(10);
   expect([cluster.app.live, cluster.stage.runs]).toEqual([1, ['shop prepare@v1']]);
+
+  cluster.deploy({ prepare: 'bad' });
+  cluster.run(10);
+  expect([cluster.app.rollout?.phase, cluster.shown]).toEqual(['back', '1av1 2bv1']);
+});
+
+test('no instance and no job of a first release starts after its release command has failed', () => {
+  const cluster = new AppCluster('abc', { fault: ({ command }) => (command === 'bad' ? 'exit code 1' : undefined) });
+  cluster.deploy({ prepare: 'bad', jobs: [{ ...web, name: 'report', schedule: '* * * * *' }] });
+  expect(cluster.steps(70)).toEqual(['']);
+
+  cluster.takeOver();
+  expect(cluster.steps(70)).toEqual(['']);
+  expect([cluster.app.rollout?.phase, cluster.stage.runs]).toEqual(['failing', ['shop prepare@v1']]);
+
+  cluster.deploy({ prepare: 'migrate' });
+  cluster.run(10);
+  expect(cluster.app.live).toBe(2);
+});
+
+test('a first release that lacked memory for a while still waits for its release command', () => {
+  const cluster = new AppCluster('abc', { runMs: 60_000 });
+  cluster.deploy({ prepare: 'migrate', services: [{ ...web, memoryBytes: 2 ** 40 }] });
+  cluster.run(20);
+  expect(cluster.app.rollout?.phase).toBe('failing');
+
+  cluster.allowed = { instances: 2, memoryBytes: 2 ** 20 };
+  expect(cluster.steps(30)).toEqual(['']);
+
+  cluster.run(20);
+  expect(cluster.app.live).toBe(1);
 });
 
 test('releases that never start do not push out those that served', () => {

@@ -1,6 +1,7 @@
 import {
   type App,
   isRollingOut,
+  isUnprepared,
   memoryOf,
   type Release,
   type Rollout,
@@ -31,9 +32,9 @@ export function advance(snapshot: AppSnapshot, traffic: TrafficHistory, slow: Sl
   if (fault !== undefined) return end(app, rollout, fault, nowMs);
 
   const to = (phase: RolloutPhase): App => enter(app, rollout, phase, nowMs);
+  if (isUnprepared(rollout)) return afterPreparation(snapshot, release, to);
+
   switch (rollout.phase) {
-    case 'preparing':
-      return afterPreparation(snapshot, release, to);
     case 'first':
       if (
         !release.services.every((one) => isOnceIn(release, one) || readyOf(snapshot, release, one.name) >= needed(one))
@@ -62,9 +63,10 @@ function enter(app: App, rollout: Rollout, phase: RolloutPhase, sinceMs: number,
   return { ...app, rollout: { ...rollout, phase, sinceMs, reason } };
 }
 
-/** Rolls back to the release before. Without one, the new one is retried. */
+/** Rolls back to the release before. Without one, the new one stays, but its prepare command is not repeated. */
 function end(app: App, rollout: Rollout, reason: string, nowMs: number): App {
-  return enter(app, rollout, app.live === 0 ? 'failing' : 'back', nowMs, reason);
+  if (app.live !== 0) return enter(app, rollout, 'back', nowMs, reason);
+  return enter(app, { ...rollout, isUnprepared: isUnprepared(rollout) }, 'failing', nowMs, reason);
 }
 
 function live(app: App, { number }: Release, nowMs: number): App {
@@ -75,7 +77,9 @@ function live(app: App, { number }: Release, nowMs: number): App {
 function afterPreparation({ placed, app }: AppSnapshot, { number }: Release, to: (phase: RolloutPhase) => App): App {
   const run = placed.runs.find(({ id }) => id === preparationOf(number));
   if (run?.state !== 'done') return app;
-  return to(app.live === 0 ? 'replacing' : 'first');
+
+  const hasCanary = app.live !== 0 && app.rollout?.rolledBackBy === undefined;
+  return to(hasCanary ? 'first' : 'replacing');
 }
 
 /** The name of the run that prepares a release. */

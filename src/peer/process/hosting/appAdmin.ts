@@ -131,7 +131,8 @@ export class AppAdmin {
         );
 
       const nowMs = Date.now();
-      const rollout = { to: target.number, phase: 'replacing', sinceMs: nowMs, beganMs: nowMs, reason: '' } as const;
+      const phase = target.wasLive || target.prepare === '' ? 'replacing' : 'preparing';
+      const rollout = { to: target.number, phase, sinceMs: nowMs, beganMs: nowMs, reason: '' } as const;
       return { ...app, rollout: { ...rollout, rolledBackBy }, secrets: target.secrets };
     });
     this.#changed();
@@ -224,13 +225,13 @@ export class AppAdmin {
     return success({});
   }
 
-  /** A command with the files and settings of the release that serves. */
+  /** A command with the files and settings of the release that serves, or of a first one that fails. */
   async commandFor(name: string, command: string): Promise<Result<Assignment, string>> {
     const apps = await this.#store.apps();
     if (apps === undefined) return failure(unreachable);
 
     const app = apps.find((one) => one.name === name);
-    const release = app && releaseOf(app, app.live);
+    const release = app && releaseOf(app, app.rollout?.phase === 'failing' ? app.rollout.to : app.live);
     if (app === undefined || release === undefined)
       return failure(app === undefined ? unknown(name) : `${name} does not run`);
 

@@ -5,6 +5,7 @@ import {
   countOf,
   dataKindOf,
   type HostReport,
+  isUnprepared,
   jobStatusesOf,
   noPlacements,
   releaseOf,
@@ -35,7 +36,13 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
       release: live,
       deployedAtMs: release?.atMs ?? 0,
       ...(rollout !== null && {
-        rollout: { to: rollout.to, phase: rollout.phase, tookMs: tookMs(rollout), reason: rollout.reason },
+        rollout: {
+          to: rollout.to,
+          phase: rollout.phase,
+          tookMs: tookMs(rollout),
+          reason: rollout.reason,
+          ...(isUnprepared(rollout) && { isUnprepared: true }),
+        },
       }),
       releases: releases.map(({ number, atMs, wasLive }) => ({ number, atMs, wasLive })),
       services: (release?.services ?? []).map((service) => {
