@@ -28,6 +28,8 @@ export interface Service {
   readonly backlog?: { readonly keys: readonly string[]; readonly perInstance: number } | undefined;
   /** The path of the health check. An instance is ready when it responds there with a status below 500. */
   readonly check: string;
+  /** The file names `check`, so a status from 400 on fails a new release. */
+  readonly isCheckExplicit?: true | undefined;
   /** Services whose addresses it gets. */
   readonly uses: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
@@ -79,6 +81,8 @@ export interface Release extends AppPlan {
   readonly secrets: Readonly<Record<string, string>>;
   /** All its instances were ready once. */
   readonly wasLive: boolean;
+  /** Missing if it was deployed when health checks sent no domain. It may run although it would fail them. */
+  readonly hasStrictChecks?: true;
 }
 
 /**

@@ -13,6 +13,7 @@ import { type DataSpec, dataSpecsOf } from './data/dataOrder.ts';
 import type { AppPlacements, Host, HostReport, InstanceReport, Run, Traffic } from './instance.ts';
 import { canaryShare, standbyPeersMax } from './limits.ts';
 import { isOnceIn } from './placement.ts';
+import { type CheckRules, checkRulesOf } from './rollout/checkRules.ts';
 import { asUsed, type UsedService } from './variables.ts';
 
 /** An instance or a run that the runner of a peer is to run. */
@@ -32,6 +33,8 @@ export interface Assignment {
   readonly path: string;
   /** The path of the health check; empty: it is ready when it has run for some seconds. */
   readonly check: string;
+  /** Missing for a run. */
+  readonly checkRules?: CheckRules;
   readonly environment: Readonly<Record<string, string>>;
   /** Sealed values. */
   readonly secrets: Readonly<Record<string, string>>;
@@ -195,6 +198,7 @@ function assignmentOf(app: App, release: Release, service: Service, id: string):
     isolation,
     memoryBytes: memoryOf(app, service),
     check: isWorker(release, service) ? '' : check,
+    checkRules: checkRulesOf(release, service),
     ...surroundings(release, service),
     isOnce: isOnceIn(release, service),
     keep: service.keep,

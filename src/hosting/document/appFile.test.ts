@@ -43,6 +43,7 @@ test('a file describes services, jobs and what runs before a release', () => {
         instances: { min: 2, max: 10 },
         goalMs: 250,
         check: '/healthz',
+        isCheckExplicit: true,
         uses: ['api', 'data'],
         environment: { LOG_LEVEL: 'info' },
         secrets: ['STRIPE_KEY'],

@@ -232,7 +232,7 @@ function readService(reading: Reading, name: string, group: Value): void {
     backlog: { alsoCalled: ['queue', 'queues'], read: (value) => addBacklog(reading, service, value) },
     check: {
       alsoCalled: ['healthcheck', 'health', 'healthz'],
-      read: take((text) => (/^\/\S*$/.test(text) ? void (service.check = text) : 'Use a path such as /healthz.')),
+      read: take((text) => readCheck(text, service)),
     },
     stop_grace_period: { read: time(grace, (ms) => (service.stopMs = ms)) },
     start_timeout: {
@@ -400,4 +400,12 @@ function readJob(reading: Reading, name: string, group: Value): void {
       group.report(`Job ${name} has no ${field}.`);
 
   reading.jobs.push(job);
+}
+
+function readCheck(text: string, service: { check: string; isCheckExplicit?: true | undefined }): string | undefined {
+  if (!/^\/\S*$/.test(text)) return 'Use a path such as /healthz.';
+
+  service.check = text;
+  service.isCheckExplicit = true;
+  return undefined;
 }

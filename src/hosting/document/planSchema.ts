@@ -36,6 +36,7 @@ export const planSchema = z.object({
         folder: path.refine(isWithin),
         path,
         check: path,
+        isCheckExplicit: z.literal(true).optional(),
         fallback: path.refine(isWithin),
         domains: z.array(path).max(partsMax),
         instances: z.object({ min: count, max: count }),

@@ -1,4 +1,6 @@
+import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { expect, test } from 'vitest';
 import { Guard } from './guard.ts';
@@ -31,6 +33,23 @@ test('the error for a slow start names the setting that extends the timeout', as
   const group = new ProcessGroup(launch, { cwd: folder, env: {} }, new Guard(folder), () => undefined);
   const check = { path: '/', port: await freePort(), group, startMsMax: 100, hungMsMax: 1_000 };
   expect(await runHealthChecks(check, () => undefined)).toMatch(/within 0.1 s.* set start_timeout/);
+  await group.end(0);
+  rmSync(folder, { recursive: true });
+});
+
+test('a new release fails to start if its explicit check gets status 404', async () => {
+  const folder = mkdtempSync(`${tmpdir()}/selfman-ready-`);
+  const server = createServer((_request, response) => response.writeHead(404).end());
+  const port = await freePort();
+  await once(server.listen(port, '127.0.0.1'), 'listening');
+
+  const launch = { words: ['/bin/sleep', '600'], uid: undefined };
+  const group = new ProcessGroup(launch, { cwd: folder, env: {} }, new Guard(folder), () => undefined);
+  const rules = { domains: [], isExplicit: true, isStrict: true };
+  const check = { app: 'shop', path: '/healthz', port, rules, group, startMsMax: 100, hungMsMax: 1_000 };
+  expect(await runHealthChecks(check, () => undefined)).toMatch(/^it answers .healthz with status 404. Set check/);
+
+  server.close();
   await group.end(0);
   rmSync(folder, { recursive: true });
 });

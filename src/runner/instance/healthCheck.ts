@@ -1,21 +1,12 @@
-import { get } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
-import {
-  failuresMax,
-  faultyMsMax,
-  healthCheckMs,
-  healthCheckMsMax,
-  responseHeaderBytesMax,
-  startupCheckMs,
-  workerMs,
-} from '../limits.ts';
-import { listeningPorts, loopbackHosts } from './ports.ts';
+import { failuresMax, faultyMsMax, healthCheckMs, refusedMsMax, startupCheckMs, workerMs } from '../limits.ts';
+import { HealthProbe, isClientError, noResponse, type ProbeTarget, resultOf } from './healthProbe.ts';
+import { listeningPorts } from './ports.ts';
 import type { ProcessGroup } from './processGroup.ts';
 
-export interface HealthCheck {
+export interface HealthCheck extends ProbeTarget {
   /** Empty for a worker, which serves no requests. */
   readonly path: string;
-  readonly port: number;
   readonly group: ProcessGroup;
   /** The start has failed if the instance is not ready after this time. */
   readonly startMsMax: number;
@@ -28,23 +19,22 @@ export interface HealthCheck {
  * or hangs. Later failed or slow checks take it out of the routes, but do not stop it.
  */
 export async function runHealthChecks(
-  { path, port, group, startMsMax, hungMsMax }: HealthCheck,
+  check: HealthCheck,
   onResult: (isReady: boolean, problem: string, host: string) => void,
 ): Promise<string> {
+  const { path, port, group, startMsMax, hungMsMax } = check;
   const beganMs = performance.now();
   let wasReady = false;
   let failures = 0;
   let respondedMs = beganMs;
   const start = new StartupCheck(path, port, group, startMsMax);
-  let hosts = loopbackHosts;
+  const probe = new HealthProbe(check);
 
   while (!group.hasEnded) {
-    const workerStatus = performance.now() - beganMs > workerMs ? 200 : 0;
-    const { status, host } =
-      path === '' ? { status: workerStatus, host: hosts[0]! } : await firstStatus(hosts, port, path);
-    if (status > 0) hosts = [host];
+    const workerStatus = performance.now() - beganMs > workerMs ? 200 : noResponse;
+    const { status, isReady } = path === '' ? resultOf(workerStatus) : await probe.check();
+    const { host } = probe;
 
-    const isReady = status > 0 && status < 500;
     failures = isReady ? 0 : failures + 1;
     if (status > 0) respondedMs = performance.now();
     if (isReady) onResult(true, '', host);
@@ -89,6 +79,11 @@ class StartupCheck {
     const isFaulty = status === 0 ? others.length > 0 && !others.includes(this.#port) : status !== 503;
     this.#faultyMs = isFaulty ? Math.min(this.#faultyMs, nowMs) : Number.POSITIVE_INFINITY;
 
+    if (isClientError(status))
+      return nowMs - this.#faultyMs > Math.min(refusedMsMax, this.#msMax)
+        ? `it answers ${this.#path} with status ${status}. Set check to a path that succeeds under the domain of the service`
+        : undefined;
+
     if (nowMs - this.#faultyMs > faultyMsMax)
       return status === 0
         ? `it listens on port ${others.join(' and ')}, and not on PORT, which is ${this.#port}`
@@ -98,28 +93,4 @@ class StartupCheck {
       ? `it did not answer ${this.#path} within ${this.#msMax / 1_000} s. If it needs longer, set start_timeout in selfman.yaml`
       : undefined;
   }
-}
-
-/** Returns the status from the first host that responds. */
-async function firstStatus(hosts: readonly string[], port: number, path: string) {
-  for (const host of hosts) {
-    const status = await statusOf(host, port, path);
-    if (status > 0) return { status, host };
-  }
-  return { status: 0, host: hosts[0]! };
-}
-
-/** Sends one health check. Returns the status, or 0 without a response. */
-function statusOf(host: string, port: number, path: string): Promise<number> {
-  return new Promise((resolve) => {
-    const headers = { 'x-forwarded-proto': 'https' };
-    const limits = { timeout: healthCheckMsMax, maxHeaderSize: responseHeaderBytesMax };
-    const request = get({ host, port, path, headers, ...limits }, (response) => {
-      response.destroy();
-      resolve(response.statusCode ?? 500);
-    });
-
-    request.on('timeout', () => request.destroy());
-    request.on('error', () => resolve(0));
-  });
 }

@@ -54,6 +54,7 @@ export class Program extends Instance implements Backend {
   #largeMeasures = 0;
   /** The reason why the runner stopped its processes; empty if it did not. */
   #endedFor = '';
+  #wasReady = false;
 
   readonly #claim: FolderClaim | undefined;
 
@@ -232,15 +233,19 @@ export class Program extends Instance implements Backend {
 
   /** Resolves with the reason when the program exits or fails its health checks. */
   #failureOf(group: ProcessGroup): Promise<string> {
-    const { check: path, startMs: startMsMax = startMsDefault } = this.task;
+    const { app, check: path, checkRules, startMs: startMsMax = startMsDefault } = this.task;
+    // The task dates from the first start, and its release may be live by now.
+    const rules = checkRules && this.#wasReady ? { ...checkRules, isStrict: false } : checkRules;
+
     const onResult = (isReady: boolean, problem: string, host: string): void => {
       if (this.isStopping) return;
       if (host !== this.#host) this.#reachAt(host);
+      this.#wasReady ||= isReady;
       this.#update(isReady ? 'ready' : 'starting', problem);
     };
     return Promise.race([
       group.ended.then(({ text }) => this.#errorTail.explain(text)),
-      runHealthChecks({ path, port: this.#port, group, startMsMax, hungMsMax }, onResult).catch(
+      runHealthChecks({ app, path, rules, port: this.#port, group, startMsMax, hungMsMax }, onResult).catch(
         (error: Error) => error.message,
       ),
     ]);

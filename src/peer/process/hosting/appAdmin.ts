@@ -74,7 +74,13 @@ export class AppAdmin {
 
     const saved = await this.#store.saveFiles(files, packed);
     const released = saved.ok
-      ? await this.#release(name, (app) => ({ ...plan, files, bytes: packed.length, secrets: app.secrets }))
+      ? await this.#release(name, (app) => ({
+          ...plan,
+          files,
+          bytes: packed.length,
+          secrets: app.secrets,
+          hasStrictChecks: true,
+        }))
       : saved;
     if (!released.ok) void this.#store.removeFiles([files]);
     return released;
