@@ -88,8 +88,8 @@ export async function fetchFirst(
   method: Method = 'GET',
   body?: Uint8Array<ArrayBuffer>,
   headers?: Readonly<Record<string, string>>,
+  timeoutMs = method === 'GET' ? responseMsMax : workMsMax,
 ): Promise<Response | undefined> {
-  const timeoutMs = method === 'GET' ? responseMsMax : workMsMax;
   let busy: Response | undefined;
   for (const url of urls) {
     try {

@@ -99,3 +99,6 @@ export const leadMsMax = 45_000;
 export const featureLevelMsMax = 8_000;
 /** The timeout for reading one log, which may have 10 MB and come over a slow link. */
 export const logMsMax = 30_000;
+/** How long a command that waits keeps asking peers that do not answer, and its longest timeout for one request. */
+export const silenceMsMax = 300_000;
+export const slowResponseMsMax = 30_000;

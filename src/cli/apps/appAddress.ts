@@ -1,6 +1,6 @@
 import { isLoopback, splitAddress } from '../../base/index.ts';
 import type { AppReport, CertificateReport } from '../../httpApi/index.ts';
-import { fetchText, type PeerFlags, presentPeers } from '../httpClient.ts';
+import { fetchJson, type PeerFlags, presentPeers } from '../httpClient.ts';
 
 const usualPorts = [80, 443];
 
@@ -11,8 +11,9 @@ export const noIngressText = 'No peer has an open ingress. Check their logs and 
 export async function addressesOf(app: AppReport, flags: PeerFlags): Promise<readonly string[]> {
   const hasDomains = app.services.some(({ domains }) => domains.length > 0);
   // The address is still of use without its scheme being certain.
-  const response = hasDomains ? await fetchText('/certificates', flags).catch(() => undefined) : undefined;
-  const certificates = ((await response?.json()) ?? []) as readonly CertificateReport[];
+  const certificates = hasDomains
+    ? await fetchJson<readonly CertificateReport[]>('/certificates', flags).catch(() => [])
+    : [];
   return addressesWith(app, certificates, flags.http === undefined && presentPeers(flags.data).length > 0);
 }
 

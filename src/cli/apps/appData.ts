@@ -6,6 +6,7 @@ import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
 import { deployPollMs, leadMsMax } from '../limits.ts';
 import { sinceMsOf } from './appLogs.ts';
 import { deployKeyIn } from './deployKey.ts';
+import { PatientReader } from './patientReader.ts';
 
 /** Returns the state of a database or a folder, and its copies. */
 export function dataStateText(report: DataReport): string {
@@ -54,8 +55,10 @@ export async function lead(
 ): Promise<void> {
   const query = new URLSearchParams({ peer, ...(loseCommits && { 'lose-commits': '' }) });
   const { kind } = await change(app, service, `/lead?${query}`, flags);
+  const reader = new PatientReader(flags, `The move to ${peer}`);
+
   for (const endMs = performance.now() + leadMsMax; performance.now() < endMs; await pause(deployPollMs)) {
-    const { primary, state } = await reportOf(app, service, kind, flags);
+    const { primary, state } = await reportOf(app, service, kind, reader);
     if (primary === peer && state !== 'unavailable') return console.log(`${peer} is the primary of ${app}.${service}.`);
   }
   throw new Exit(1, `${peer} does not serve as the primary after ${leadMsMax / 1_000} s. selfman apps shows why.`);
@@ -70,8 +73,10 @@ export async function restoreDatabase(name: string, at: string | undefined, flag
   const target = new Date(sinceMsOf(at, Date.now(), '--at')).toISOString();
   const { restore: id } = await change(app, service, `/restore?${new URLSearchParams({ at: target })}`, flags);
   console.log(`Restoring ${name} to ${target}. It serves until the restored copy is ready.`);
+
+  const reader = new PatientReader(flags, 'The restore');
   for (; ; await pause(deployPollMs)) {
-    const { restore, state, problem, copies } = await reportOf(app, service, 'database', flags);
+    const { restore, state, problem, copies } = await reportOf(app, service, 'database', reader);
     if (restore === undefined || restore.id !== id) throw new Exit(1, 'Another restore has replaced this one.');
     if (restore.state === 'failed') throw new Exit(1, `Nothing was restored: ${restore.problem}.`);
     if (restore.state === 'running' && copies.some((one) => one.peer === restore.peer && one.state === 'absent'))
@@ -97,8 +102,13 @@ async function change(
   return (await response.json()) as { readonly kind: DataReport['kind']; readonly restore?: string };
 }
 
-async function reportOf(app: string, service: string, kind: DataReport['kind'], flags: PeerFlags): Promise<DataReport> {
-  const all = await fetchJson<readonly DataReport[]>('/app-data', flags);
+async function reportOf(
+  app: string,
+  service: string,
+  kind: DataReport['kind'],
+  reader: PatientReader,
+): Promise<DataReport> {
+  const all = await reader.read<readonly DataReport[]>('/app-data');
   const found = all.find((one) => one.app === app && one.service === service && one.kind === kind);
   if (found === undefined) throw new Exit(1, `${app}.${service} was deleted meanwhile.`);
   return found;

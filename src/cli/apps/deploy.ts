@@ -5,12 +5,13 @@ import { backlogLevel, dataKindOf, dataLevel } from '../../hosting/index.ts';
 import type { StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { counted, shellWord, size } from '../format.ts';
-import { fetchJson, type PeerFlags } from '../httpClient.ts';
+import type { PeerFlags } from '../httpClient.ts';
 import { deployPollMs, featureLevelMsMax } from '../limits.ts';
 import { appFileIn, appIn } from './appFolder.ts';
 import { type Form, followLines } from './deployLines.ts';
 import { writeAppFile } from './initialFile.ts';
 import { packed } from './packedFiles.ts';
+import { PatientReader } from './patientReader.ts';
 import { followRollout } from './rollout.ts';
 
 interface DeployFlags extends PeerFlags {
@@ -53,9 +54,11 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
 
 /** An older peer would drop the field from the plan, or ignore it as the manager. */
 async function checkLevel(field: string, level: number, flags: PeerFlags): Promise<void> {
+  const reader = new PatientReader(flags);
+
   // A new system reaches the level a moment after its start.
   for (const endMs = performance.now() + featureLevelMsMax; performance.now() < endMs; await pause(deployPollMs))
-    if (((await fetchJson<StatusReport>('/status', flags)).featureLevel ?? 0) >= level) return;
+    if (((await reader.read<StatusReport>('/status')).featureLevel ?? 0) >= level) return;
   throw new Exit(1, `Nothing was deployed: ${field} needs version 0.4.0 on all peers. Upgrade them, or remove it.`);
 }
 

@@ -1,9 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { AppReport } from '../../httpApi/index.ts';
 import { Exit, interruptedCode } from '../exit.ts';
-import { fetchJson, type PeerFlags } from '../httpClient.ts';
+import type { PeerFlags } from '../httpClient.ts';
 import { deployMsMax, deployPollMs, peersFollowMs } from '../limits.ts';
 import { addressesOf, noIngressText } from './appAddress.ts';
+import { PatientReader } from './patientReader.ts';
 
 type Rollout = NonNullable<AppReport['rollout']>;
 
@@ -29,9 +30,10 @@ export async function followRollout(name: string, release: number, flags: PeerFl
 
 async function waitUntilLive(name: string, release: number, flags: PeerFlags): Promise<void> {
   const endMs = performance.now() + deployMsMax;
+  const reader = new PatientReader(flags, `The rollout of v${release}`);
   let said = '';
   for (; performance.now() < endMs; await pause(deployPollMs)) {
-    const app = (await fetchJson<readonly AppReport[]>('/apps', flags)).find((one) => one.name === name);
+    const app = (await reader.read<readonly AppReport[]>('/apps')).find((one) => one.name === name);
     if (app === undefined) throw new Exit(1, `${name} was removed meanwhile.`);
 
     const { rollout } = app;
@@ -48,7 +50,10 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags): P
       throw new Exit(1, `v${release} was taken back: ${rollout.reason}.\nv${app.release} serves all requests.`);
     if (rollout.phase === 'failing') throw new Exit(1, failureText(name, rollout));
   }
-  throw new Exit(1, `v${release} is not live after ${deployMsMax / 60_000} minutes. selfman apps shows more.`);
+  throw new Exit(
+    1,
+    `v${release} is not live after ${deployMsMax / 60_000} minutes. The rollout continues, and selfman apps shows it.`,
+  );
 }
 
 function failureText(name: string, { to, reason, isUnprepared }: Rollout): string {
