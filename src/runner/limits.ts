@@ -156,6 +156,13 @@ export const dataRetryMsMax = 15_000;
 export const oldLineageMs = 86_400_000;
 /** The interval at which an archiver checks whether a base backup is due. */
 export const baseBackupPollMs = 1_000;
+/** The first and the longest pause after a failed base backup. Each attempt reads the whole database. */
+export const baseRetryMs = 15_000;
+export const baseRetryMsMax = 3_600_000;
+/** A stream of the log that has failed counts as working after it has lasted this long. */
+export const steadyLogMs = 5_000;
+/** How long a base backup from a standby waits for the segment of the log in which it ends. */
+export const lastSegmentMsMax = 60_000;
 
 /** How long an instance waits for a new database. */
 export const newDatabaseMsMax = 60_000;

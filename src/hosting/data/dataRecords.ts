@@ -84,7 +84,7 @@ export interface DatabaseState {
   readonly isFull: boolean;
   readonly problem: string;
   readonly restored?: RestoreOutcome & { readonly lineage: string };
-  /** When the last base backup ended (0: never), and why backups fail now. */
+  /** When the last base backup ended (0: never), and why backups fail now, be it only those of the primary. */
   readonly backup?: { readonly atMs: number; readonly problem: string };
   /** On a primary: the size, and the bytes of log that each standby lacks. */
   readonly figures: { readonly bytes: number; readonly lag: Readonly<Record<string, number>> };

@@ -12,8 +12,11 @@ import type { PeerDialer } from '../peers/peerDialer.ts';
 
 /** A request for a stream of bytes to a copy on another peer. */
 export interface LinkRequest {
-  /** `client`: a session of an application. `admin`: a standby, a backup or a cancellation. */
-  readonly purpose: 'client' | 'admin' | 'folder';
+  /**
+   * `client`: a session of an application. `admin`: a standby, a backup or a cancellation.
+   * `backup`: a base backup from a standby, which older peers refuse.
+   */
+  readonly purpose: 'client' | 'admin' | 'backup' | 'folder';
   readonly id: string;
   /** The link is refused in any other term. */
   readonly term: number;
@@ -22,7 +25,7 @@ export interface LinkRequest {
 /** Returns the function that takes over the link; undefined if this peer cannot serve it now. */
 export type Acceptor = (request: LinkRequest) => ((link: Duplex) => void) | undefined;
 
-const pathPattern = /^\/\.data\/(client|admin|folder)\/(\w+)\/(\d+)$/;
+const pathPattern = /^\/\.data\/(client|admin|backup|folder)\/(\w+)\/(\d+)$/;
 const tokenHeader = 'x-selfman-data';
 const accepted = 'HTTP/1.1 101 Switching Protocols\r\n\r\n';
 

@@ -100,9 +100,10 @@ export class DataTier {
         copy.follow(one, order);
       }
 
-      const local = primary === self ? this.#databases.get(id) : undefined;
+      const localCopyOf = (peer: string) => (peer === self ? this.#databases.get(id) : undefined);
+      const local = localCopyOf(primary);
       const isFull = local?.state.isFull ?? one.isFull;
-      parts.gate.follow(one.spec && { record: one.record, local, isFull });
+      parts.gate.follow(one.spec && { record: one.record, local, localCopyOf, isFull });
       if (!archived.includes(one)) continue;
 
       const archiver = this.#archivers.get(id) ?? new Archiver(parts, self);

@@ -8,7 +8,7 @@ import { listen } from '../../ingress/listeners.ts';
 import { tcpOptions } from '../../ingress/port.ts';
 import { gateSessionsMax, gateWaitMs, heldSessionMsMax, linkPollMs, linkRetryMs, loginMsMax } from '../../limits.ts';
 import type { DataLinks, LinkRequest } from '../dataLinks.ts';
-import { isStandbyName, roleOf, superuser } from '../postgres/settings.ts';
+import { backupNameOf, isStandbyName, roleOf, superuser } from '../postgres/settings.ts';
 import { type Greeting, readGreeting, refuse } from './gateLogin.ts';
 import { noPrimary, Session, type Upstream } from './session.ts';
 import { int32, message, requestCodes, startupMessage } from './wireMessages.ts';
@@ -18,6 +18,8 @@ export interface GateRoute {
   readonly record: Database;
   /** The copy on this machine, if that is the primary. */
   readonly local: { connect(request: LinkRequest): Duplex | undefined } | undefined;
+  /** Returns the copy of a peer, if that is on this machine. */
+  readonly localCopyOf: (peer: string) => GateRoute['local'];
   /** The disk of the primary is nearly full. */
   readonly isFull: boolean;
 }
@@ -97,9 +99,7 @@ export class Gate {
       return refuse(client, '28P01', 'password authentication failed. Use the address in DATABASE_URL');
 
     const startup = startupMessage(version, parameters);
-    // A standby continues where it was. A base backup would start again.
-    const isResumable = isStandbyName(parameters.get('application_name') ?? '');
-    if (user === superuser) return this.#joinAdmin(client, startup, { isResumable });
+    if (user === superuser) return this.#joinAdmin(client, startup, parameters.get('application_name') ?? '');
     if (parameters.has('replication')) return refuse(client, '42501', 'applications may not use replication');
     if ((parameters.get('database') || user) !== role)
       return refuse(client, '3D000', `the only database here is ${role}`);
@@ -122,8 +122,13 @@ export class Gate {
     await session.begin();
   }
 
-  async #joinAdmin(client: Socket, startup: Buffer, options: StreamOptions): Promise<void> {
-    const upstream = await this.#dial('admin', gateWaitMs, () => client.destroyed, options);
+  async #joinAdmin(client: Socket, startup: Buffer, applicationName: string): Promise<void> {
+    // A standby continues where it was. A base backup would start again.
+    const options = { isResumable: isStandbyName(applicationName) };
+    const standby = this.#route?.record.copies.find((peer) => backupNameOf(peer) === applicationName);
+    const upstream = await (standby === undefined
+      ? this.#dial('admin', gateWaitMs, () => client.destroyed, options)
+      : this.#dialStandby(standby));
     if (upstream === undefined) {
       client.end(noPrimary, () => client.destroy());
       return;
@@ -133,6 +138,14 @@ export class Gate {
     this.#adminLinks.set(link, term);
     link.once('close', () => this.#adminLinks.delete(link)).write(startup);
     joinStreams(client, link);
+  }
+
+  async #dialStandby(peer: string): Promise<Upstream | undefined> {
+    const { record, localCopyOf } = this.#route!;
+    const request = { purpose: 'backup', id: record.id, term: record.term } as const;
+    const local = localCopyOf(peer);
+    const link = local ? local.connect(request)?.pause() : await this.#links.dial(peer, request);
+    return link && { link, term: record.term };
   }
 
   /** The client waits for the end of this connection, so that it cannot cancel its next statement. */

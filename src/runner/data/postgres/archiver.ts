@@ -1,27 +1,16 @@
 import { existsSync } from 'node:fs';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type Database, type DatabaseState, type DataOrder, shellWord } from '../../../hosting/index.ts';
-import { ErrorTail } from '../../instance/errorTail.ts';
+import type { Database, DatabaseState } from '../../../hosting/index.ts';
 import { privateDirectoryMode } from '../../isolation/permissions.ts';
-import { baseBackupPollMs, dataRetryMs, dataRetryMsMax } from '../../limits.ts';
-import { renameDurably } from '../storeFolder.ts';
-import {
-  baseBackupsIn,
-  baseNameAt,
-  chainsIn,
-  firstSegmentName,
-  logFolderName,
-  namesIn,
-  removeOldBackups,
-  segmentPattern,
-} from './backupChains.ts';
+import { dataRetryMs, dataRetryMsMax, steadyLogMs } from '../../limits.ts';
+import { baseBackupsIn, chainsIn, logFolderName } from './backupChains.ts';
+import { type BackupJob, runBackupProgram } from './backupProgram.ts';
+import { type BackupSettings, BaseSchedule } from './baseSchedule.ts';
 import { noCopy } from './copyPhase.ts';
-import { type DatabaseParts, outcomeOf } from './postgresHome.ts';
+import type { DatabaseParts } from './postgresHome.ts';
 import { standbyNameOf } from './settings.ts';
-
-type BackupSettings = NonNullable<DataOrder['backup']>;
 
 /** The messages by which `pg_receivewal` says that it cannot continue its chain. */
 const brokenChainPattern =
@@ -32,8 +21,9 @@ export class Archiver {
   readonly #parts: DatabaseParts;
   #work = new AbortController();
   #job = '';
-  #atMs = 0;
-  #problem = '';
+  readonly #bases = new BaseSchedule();
+  /** Why the log does not reach the backup folder. */
+  #logProblem = '';
   #isChainBroken = false;
   readonly #self: string;
 
@@ -44,13 +34,18 @@ export class Archiver {
 
   /** Returns the state of this peer's copy, if it has one, with that of the backups. */
   addTo(state: DatabaseState = noCopy): DatabaseState {
-    return { ...state, backup: { atMs: this.#atMs, problem: this.#problem } };
+    const problem = [...new Set([this.#logProblem, this.#bases.problem])].filter(Boolean).join('; ');
+    return { ...state, backup: { atMs: this.#bases.atMs, problem } };
   }
 
   follow(record: Database, settings: BackupSettings): void {
+    this.#bases.follow(record);
+
     const job = JSON.stringify([record.lineage, settings]);
     if (job === this.#job) return;
+
     this.stop();
+    this.#bases.resetBackoff();
     this.#job = job;
     this.#work = new AbortController();
     void this.#supervise(record, settings, this.#work.signal);
@@ -67,14 +62,18 @@ export class Archiver {
       const beganMs = performance.now();
       try {
         if (!existsSync(settings.folder)) throw new Error(`there is no folder ${settings.folder}`);
+
+        const folder = join(settings.folder, record.name);
+        await this.#bases.load(folder);
         await this.#parts.gate.whenReachable(signal);
-        const chain = await this.#chainIn(join(settings.folder, record.name), record);
-        const both = AbortSignal.any([signal, attempt.signal]);
-        const receive = ['pg_receivewal', '-D', join(chain, logFolderName), '--synchronous', '--no-loop'];
-        await Promise.race([this.#run(record, receive, both), this.#takeBases(record, chain, settings, both)]);
+
+        const chain = await this.#chainIn(folder, record);
+        const job = { parts: this.#parts, record, chain, signal: AbortSignal.any([signal, attempt.signal]) };
+        await Promise.race([this.#receiveLog(job), this.#bases.run(job, settings)]);
       } catch (error) {
         if (signal.aborted) return;
-        this.#problem = (error as Error).message;
+        this.#logProblem = (error as Error).message;
+        this.#bases.onInterruption(this.#logProblem);
       } finally {
         attempt.abort();
       }
@@ -100,57 +99,15 @@ export class Archiver {
     return chain;
   }
 
-  /** Ends only by an error. */
-  async #takeBases(record: Database, chain: string, settings: BackupSettings, signal: AbortSignal): Promise<void> {
-    const { everyMs, keep } = settings;
-    const folder = join(chain, '..');
-    const bases = await baseBackupsIn(folder);
-    let lastMs = bases.find((one) => one.chain === chain)?.atMs ?? 0;
-    this.#atMs = bases[0]?.atMs ?? 0;
+  async #receiveLog(job: BackupJob): Promise<void> {
+    const words = ['pg_receivewal', '-D', join(job.chain, logFolderName), '--synchronous', '--no-loop'];
+    const onOutput = (text: string): void => {
+      this.#isChainBroken ||= brokenChainPattern.test(text);
+    };
 
-    for (; ; await pause(baseBackupPollMs, undefined, { signal })) {
-      if (Date.now() - lastMs >= everyMs) {
-        // The log must begin before the base backup does.
-        const first = (await namesIn(join(chain, logFolderName)))
-          .filter((name) => segmentPattern.test(name))
-          .sort()
-          .at(-1);
-        if (first === undefined) continue;
-        this.#atMs = lastMs = await this.#takeBase(record, chain, first.slice(0, 24), signal);
-        await removeOldBackups(folder, keep, lastMs - (keep - 1) * everyMs);
-      }
-      this.#problem = '';
-    }
-  }
-
-  /** Returns the time of its end. */
-  async #takeBase(record: Database, chain: string, firstSegment: string, signal: AbortSignal): Promise<number> {
-    const draft = join(chain, 'draft');
-    await rm(draft, { recursive: true, force: true });
-    try {
-      await this.#run(record, ['pg_basebackup', '-D', draft, '--format=tar', '--checkpoint=fast'], signal);
-      await writeFile(join(draft, firstSegmentName), firstSegment);
-      const atMs = Date.now();
-      await renameDurably(draft, join(chain, baseNameAt(atMs)));
-      return atMs;
-    } finally {
-      await rm(draft, { recursive: true, force: true });
-    }
-  }
-
-  /** These programs run as the peer, which owns the backup folder. They unpack nothing. */
-  async #run({ name, major }: Database, [program, ...words]: readonly string[], signal: AbortSignal): Promise<void> {
-    const { context, installations, gate } = this.#parts;
-    const path = join(await installations.folderOf(major), program!);
-    const command = `exec ${[path, ...words, '--no-password'].map(shellWord).join(' ')}`;
-    const request = { release: '/', home: '/', env: await gate.adminLogin(), isForData: true };
-    const tail = new ErrorTail();
-
-    const group = context.machine.start({ app: name, isolation: 'none', command }, request, (chunk) => {
-      tail.append(chunk);
-      this.#isChainBroken ||= program === 'pg_receivewal' && brokenChainPattern.test(String(chunk));
-    });
-
-    await outcomeOf(group, tail, program!, signal);
+    const steady = setTimeout(() => {
+      this.#logProblem = '';
+    }, steadyLogMs);
+    await runBackupProgram(job, words, { onOutput }).finally(() => clearTimeout(steady));
   }
 }

@@ -58,3 +58,8 @@ export async function removeOldBackups(folder: string, keep: number, sinceMs: nu
 export function namesIn(folder: string): Promise<readonly string[]> {
   return readdir(folder).catch(() => []);
 }
+
+/** Returns the names of the segments in the log of a chain, the oldest first. */
+export async function segmentsIn(chain: string): Promise<readonly string[]> {
+  return (await namesIn(join(chain, logFolderName))).filter((name) => segmentPattern.test(name)).sort();
+}

@@ -67,7 +67,7 @@ export class DatabaseCopy {
   readonly #promotion: Promotion;
   readonly #restorer: Restorer;
   readonly #alarm = new Alarm();
-  /** The connections to this primary. */
+  /** The connections to this server. */
   readonly #links = new Map<Duplex, LinkRequest['purpose']>();
   readonly #ended: Promise<void>;
   readonly #self: string;
@@ -128,17 +128,26 @@ export class DatabaseCopy {
     await Promise.all([this.#ended, this.#restorer.stop()]);
   }
 
-  /** Opens a connection to the server, if that is the primary of the term and may serve the request now. */
+  /** Opens a connection to the server, if that has the right role in the term and may serve the request now. */
   connect({ purpose, term }: LinkRequest): Duplex | undefined {
     const { record } = this.#order;
     const phase = this.#phase;
+    if (purpose === 'backup') {
+      const isFollowing = phase.kind === 'standby' && phase.timeline !== undefined && record.term === term;
+      return isFollowing && phase.run.lineage === record.lineage ? this.#openLink(phase.run, purpose) : undefined;
+    }
+
     if (phase.kind !== 'primary' || phase.term !== term || record.term !== term) return undefined;
 
     // PG-6: standbys connect before clients, because their confirmation opens the database.
     const acceptsClients = phase.control.state.isOpen && !record.isMoving && !this.#isCutOff(phase.control);
     if (purpose === 'client' && !acceptsClients) return undefined;
 
-    const link = phase.run.server.connect();
+    return this.#openLink(phase.run, purpose);
+  }
+
+  #openLink({ server }: ServerRun, purpose: LinkRequest['purpose']): Duplex {
+    const link = server.connect();
     this.#links.set(link, purpose);
     return link.on('error', () => link.destroy()).once('close', () => this.#links.delete(link));
   }

@@ -1,4 +1,4 @@
-import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { extract } from 'tar';
@@ -125,6 +125,8 @@ async function unpackBackup({ chain, path }: BaseBackup, directory: string): Pro
     await copy(name).catch(() => copy(segment));
   }
 
+  // A backup from a standby has this file, with which the server would wait for more log forever.
+  await rm(join(directory, 'standby.signal'), { force: true });
   await writeFile(join(directory, 'recovery.signal'), '');
 }
 

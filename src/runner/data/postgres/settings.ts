@@ -21,6 +21,11 @@ export function standbyNameOf(peer: string): string {
   return peer === noPeer ? 'nobody' : `s${createHash('sha256').update(peer).digest('hex').slice(0, 20)}`;
 }
 
+/** Returns the `application_name` by which a base backup asks the gate for the standby on a peer. */
+export function backupNameOf(peer: string): string {
+  return `backup-${standbyNameOf(peer)}`;
+}
+
 export function isStandbyName(name: string): boolean {
   return /^s[0-9a-f]{20}$/.test(name);
 }

@@ -1,0 +1,40 @@
+import { join } from 'node:path';
+import { type Database, shellWord } from '../../../hosting/index.ts';
+import { ErrorTail } from '../../instance/errorTail.ts';
+import { type DatabaseParts, outcomeOf } from './postgresHome.ts';
+import { backupNameOf } from './settings.ts';
+
+/** The writing of one chain of backups. */
+export interface BackupJob {
+  readonly parts: DatabaseParts;
+  readonly record: Database;
+  readonly chain: string;
+  readonly signal: AbortSignal;
+}
+
+interface ProgramOptions {
+  /** The peer whose standby it reads; missing: it reads the primary. */
+  readonly standby?: string;
+  readonly onOutput?: (text: string) => void;
+}
+
+/** Throws if the program fails. It runs as the peer, which owns the backup folder, and unpacks nothing. */
+export async function runBackupProgram(
+  { parts, record, signal }: BackupJob,
+  [program, ...words]: readonly string[],
+  { standby, onOutput }: ProgramOptions,
+): Promise<void> {
+  const { context, installations, gate } = parts;
+  const path = join(await installations.folderOf(record.major), program!);
+  const command = `exec ${[path, ...words, '--no-password'].map(shellWord).join(' ')}`;
+  const env = { ...(await gate.adminLogin()), ...(standby !== undefined && { PGAPPNAME: backupNameOf(standby) }) };
+  const request = { release: '/', home: '/', env, isForData: true };
+  const tail = new ErrorTail();
+
+  const group = context.machine.start({ app: record.name, isolation: 'none', command }, request, (chunk) => {
+    tail.append(chunk);
+    onOutput?.(String(chunk));
+  });
+
+  await outcomeOf(group, tail, program!, signal);
+}
