@@ -26,6 +26,7 @@ export {
   wantedOf,
 } from './app.ts';
 export { freeBytesOn, roomFor } from './capacity.ts';
+export { commonBuildOf } from './data/commonBuild.ts';
 export {
   type DatabaseOrder,
   type DataOrder,
@@ -57,7 +58,15 @@ export {
   withPrimary,
 } from './data/dataRecords.ts';
 export { withHolder } from './data/folderRules.ts';
-export { dataLevel, dataPeersKnownMs, deletedKeptMs, drainSessionsMs, roomBytesMin, surveyMs } from './data/limits.ts';
+export {
+  copiesWanted,
+  dataLevel,
+  dataPeersKnownMs,
+  deletedKeptMs,
+  drainSessionsMs,
+  roomBytesMin,
+  surveyMs,
+} from './data/limits.ts';
 export type { DataMember } from './data/situation.ts';
 export { Hosting } from './hosting.ts';
 export {

@@ -165,7 +165,7 @@ export const steadyLogMs = 5_000;
 export const lastSegmentMsMax = 60_000;
 
 /** How long an instance waits for a new database. */
-export const newDatabaseMsMax = 60_000;
+export const newDatabaseMsMax = 300_000;
 /** How long a session waits at the gate for a primary, and during a planned move. */
 export const gateWaitMs = 10_000;
 export const heldSessionMsMax = 30_000;

@@ -1,6 +1,7 @@
 import { type LoopAction, LoopControl, type LoopControlHost, type LoopReport } from '../../autopilot/index.ts';
 import { putOf, RecordFamily, RecordMirror, systemRecords, type Versioned } from '../../records/index.ts';
 import { ReportBoard } from '../reportBoard.ts';
+import { reportWaitMsFor } from './commonBuild.ts';
 import { type DataOrder, type DataSpec, partsOfDataName } from './dataOrder.ts';
 import {
   type Database,
@@ -19,7 +20,6 @@ import { assertDatabaseStep, assertFolderStep } from './invariants.ts';
 import {
   blindMsMax,
   busyDataTickMs,
-  dataPeersKnownMs,
   dataReportMs,
   dataTickMs,
   dataTickMsPerPeer,
@@ -218,7 +218,8 @@ export class DataPeer {
       const situation = situationFor(`${kind} ${name}`);
       // After a deletion this peer may not know yet that the application is gone.
       const wasDeleted = this.records.some((one) => one.kind === 'deleted' && one.name === name);
-      const waitMs = hosts.size < members.length ? dataPeersKnownMs : wasDeleted ? idleDataTickMs : 0;
+      const waitMs =
+        hosts.size < members.length ? reportWaitMsFor(kind, [...hosts.values()]) : wasDeleted ? idleDataTickMs : 0;
       if (!situation.hasLasted('missing', true, waitMs)) return [];
 
       const record = kind === 'database' ? newDatabase(name, situation) : newFolder(name, situation);

@@ -1,3 +1,4 @@
+import { commonBuildOf } from './commonBuild.ts';
 import { bestHost, firstCopies, hasRoomFor } from './copyPlacement.ts';
 import { type Database, noPeer, withPrimary } from './dataRecords.ts';
 import { moveMsMax, primaryAbsentMs, primaryDownMs } from './limits.ts';
@@ -6,14 +7,7 @@ import { ifAllowed, type Situation, type Step } from './situation.ts';
 /** Returns the record of a new database, with the highest version of PostgreSQL that most peers have. */
 export function newDatabase(name: string, situation: Situation): Database | undefined {
   const hosts = [...situation.hosts.values()].filter((host) => hasRoomFor(host, 0));
-  const builds = hosts.flatMap(({ majors, architecture }) =>
-    majors.map((major) => ({
-      major,
-      architecture,
-      able: hosts.filter((host) => host.architecture === architecture && host.majors.includes(major)),
-    })),
-  );
-  const [build] = builds.sort((a, b) => b.able.length - a.able.length || b.major - a.major);
+  const build = commonBuildOf(hosts);
   if (build === undefined) return undefined;
 
   const { major, architecture, able } = build;

@@ -16,6 +16,8 @@ export const staleReportMs = 8_000;
 export const blindMsMax = 4_000;
 /** How long the first placement waits for peers that have not reported. */
 export const dataPeersKnownMs = 5_000;
+/** The same for a database that would get too few copies. Its version is final, and the late peers may lack it. */
+export const versionsKnownMs = 30_000;
 /** How long peers answer a survey, and how long they remember that data was deleted. */
 export const surveyMs = 15_000;
 export const deletedKeptMs = 90 * 86_400_000;

@@ -21,3 +21,25 @@ test('the first deploy of a database waits for a runner that misses the first su
   const services = [{ name: 'db', kind: 'store', engine: 'postgres' }];
   expect(await admin.check('shop', { services })).toEqual(success(''));
 });
+
+test.each([
+  [{ majors: [17] }, 'c needs PostgreSQL 15'],
+  [{ architecture: 'linux arm64' }, 'c needs the architecture linux x64'],
+  [{ freeBytes: 0 }, 'c needs 1 GB of free disk space'],
+])('deploy says why a peer with %o gets no copy', async (difference, need) => {
+  const usual = { kind: 'peer', majors: [15], architecture: 'linux x64', freeBytes: 2 ** 40 };
+  const reports = ['a', 'b', 'c'].map((peer) => [peer, { ...usual, peer, ...(peer === 'c' && difference) }]);
+  const records = {
+    put: async () => undefined,
+    list: async (family) => success(new Map(family === systemRecords.data ? reports : [])),
+  };
+  const admin = new DataAdmin({
+    root: { records, state: async () => ({ versions: { level: dataLevel } }) },
+    members: async () => ['a', 'b', 'c'],
+    backupFolder: async () => undefined,
+    changed: () => undefined,
+  });
+
+  const warning = await admin.check('shop', { services: [{ name: 'db', kind: 'store', engine: 'postgres' }] });
+  expect(warning).toEqual(success(`The database gets only 2 of 3 copies. For another one, ${need}.`));
+});

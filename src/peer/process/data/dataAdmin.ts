@@ -2,6 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { failure, type Result, success } from '../../../base/index.ts';
 import {
   type AppPlan,
+  commonBuildOf,
+  copiesWanted,
   type Database,
   type DataPeerReport,
   dataKindOf,
@@ -91,7 +93,10 @@ export class DataAdmin {
     if (able.length === 0) return failure(advice);
     if (able.every(({ freeBytes }) => freeBytes <= roomBytesMin))
       return failure('no peer with PostgreSQL has 1 GB of free disk space');
-    return success(lacking.length === 0 || able.length > 2 ? '' : `${advice}, so that the database gets more copies.`);
+
+    const isScarce = lacking.length > 0 && able.length < copiesWanted;
+    const warning = isScarce ? `${advice}, so that the database gets more copies.` : '';
+    return success(`${warning} ${fewCopiesWarning(able)}`.trim());
   }
 
   /** Waits for all peers, or for a while if one with PostgreSQL has reported. On a busy machine a runner starts slowly. */
@@ -236,4 +241,17 @@ export class DataAdmin {
       backupFolder,
     };
   }
+}
+
+/** Says which peers with PostgreSQL cannot hold a copy of a new database; empty if enough can. One must have room. */
+function fewCopiesWarning(hosts: readonly DataPeerReport[]): string {
+  const { major, architecture, able } = commonBuildOf(hosts.filter(({ freeBytes }) => freeBytes > roomBytesMin))!;
+  if (able.length >= Math.min(copiesWanted, hosts.length)) return '';
+
+  const needOf = (host: DataPeerReport): string => {
+    if (host.architecture !== architecture) return `the architecture ${architecture}`;
+    return host.majors.includes(major) ? '1 GB of free disk space' : `PostgreSQL ${major}`;
+  };
+  const needs = hosts.filter((host) => !able.includes(host)).map((host) => `${host.peer} needs ${needOf(host)}`);
+  return `The database gets only ${able.length} of ${copiesWanted} copies. For another one, ${needs.slice(0, copiesWanted).join(', or ')}.`;
 }
