@@ -5,7 +5,7 @@ export const policyBytesMax = 64 * 1024;
 export interface PolicyReport {
   /** Counts the changes of the policy; 0 if none was set yet. */
   readonly version: number;
-  /** The document as its author wrote it. */
+  /** The document as its author wrote it. It is masked for a user who may not set the policy. */
   readonly text: string;
   /** When it was set, in milliseconds since 1970, and the peer that stored it. */
   readonly atMs: number;

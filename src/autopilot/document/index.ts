@@ -3,6 +3,7 @@
 export { duration, size } from './notation.ts';
 export { parsePolicy } from './parsePolicy.ts';
 export { type Problem, quoted, textOfProblem } from './problem.ts';
+export { maskedDocument, maskedSettings } from './secrets.ts';
 export { changesBetween, settingsReport } from './settingsReport.ts';
 export { similarTo } from './suggestion.ts';
 export { isMisread, syntaxProblem } from './syntaxProblem.ts';

@@ -22,13 +22,20 @@ import { type Field, fieldNamed, fields, groups } from './fields.ts';
 import { backupEveryMs, problemsMax } from './limits.ts';
 import { withoutLookalikes } from './lookalikes.ts';
 import { type Problem, quoted } from './problem.ts';
+import { maskedHeading } from './secrets.ts';
 import { similarName } from './suggestion.ts';
 import { isMisread, syntaxProblem } from './syntaxProblem.ts';
 import { exampleIn } from './template.ts';
 
+const maskedProblem =
+  'This is a masked copy of the policy. Get the document with a login that may set it: selfman policy --text.';
+
 /** The settings that a document gives a value, or all its problems, in the order of their lines. */
 export function parsePolicy(text: string): Result<GivenSettings, readonly Problem[]> {
   const unixText = text.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n');
+  const maskedLine = unixText.split('\n').indexOf(maskedHeading) + 1;
+  if (maskedLine > 0) return failure([{ line: maskedLine, column: 1, text: maskedProblem }]);
+
   const { settings, problems: own, lines } = read(unixText);
   if (own.length === 0) return success(settings);
 

@@ -1,5 +1,7 @@
 import {
   changesBetween,
+  maskedDocument,
+  maskedSettings,
   parsePolicy,
   settingsReport,
   template,
@@ -10,11 +12,13 @@ import {
   effectiveSettings,
   type GivenSettings,
   jobsOf,
+  type PolicyRecord,
   replay,
   textOfProposal,
 } from '../../../autopilot/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
 import { type PolicyReport, policyBytesMax } from '../../../httpApi/index.ts';
+import { loginReportOf } from '../http/httpAccess.ts';
 import { policyMsMax } from '../limits.ts';
 import type { PolicyChange } from '../records/systemPolicy.ts';
 import { type Operation, operation, type PeerServices, reply } from './operation.ts';
@@ -32,11 +36,14 @@ export const policyOperations: readonly Operation[] = [
     role: 'read',
     input: { text: flag },
     summary:
-      'JSON: the [policy](../operate/policy.md), and the settings of this peer with their sources. `text`: only the YAML document, or a template',
+      'JSON: the [policy](../operate/policy.md), and the settings of this peer with their sources. `text`: only the YAML document, or a template. URLs are masked unless the user may set the policy',
     async run({ policy }, input, context) {
       const found = await policy.read(policyMsMax);
       if (!found.ok) return unavailable(found.error);
-      const { version = 0, text = '', atMs = 0, by = '', values = {} } = found.value ?? {};
+
+      const { mayOperate, hasAllKeys } = loginReportOf(context);
+      const visible = mayOperate && hasAllKeys ? found.value : found.value && masked(found.value);
+      const { version = 0, text = '', atMs = 0, by = '', values = {} } = visible ?? {};
       if (input.text) return context.text(version === 0 ? template() : text);
       const settings = settingsReport(effectiveSettings(values, policy.options));
       return Response.json({ version, text, atMs, by, settings } satisfies PolicyReport);
@@ -67,6 +74,10 @@ export const policyOperations: readonly Operation[] = [
     },
   }),
 ];
+
+function masked(record: PolicyRecord): PolicyRecord {
+  return { ...record, text: maskedDocument(record.text, record.values), values: maskedSettings(record.values) };
+}
 
 async function dryRun({ policy, loops }: PeerServices, values: GivenSettings): Promise<Response> {
   const minutes = await loops.minutes(Date.now() - dayMs);
