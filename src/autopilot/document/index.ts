@@ -2,6 +2,7 @@
 
 export { duration, size } from './notation.ts';
 export { parsePolicy } from './parsePolicy.ts';
+export { plainYaml, withoutFences } from './pastedText.ts';
 export { type Problem, quoted, textOfProblem } from './problem.ts';
 export { maskedDocument, maskedSettings } from './secrets.ts';
 export { changesBetween, settingsReport } from './settingsReport.ts';

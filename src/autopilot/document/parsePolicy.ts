@@ -21,6 +21,7 @@ import {
 import { type Field, fieldNamed, fields, groups } from './fields.ts';
 import { backupEveryMs, problemsMax } from './limits.ts';
 import { withoutLookalikes } from './lookalikes.ts';
+import { plainYaml } from './pastedText.ts';
 import { type Problem, quoted } from './problem.ts';
 import { maskedHeading } from './secrets.ts';
 import { similarName } from './suggestion.ts';
@@ -32,7 +33,7 @@ const maskedProblem =
 
 /** The settings that a document gives a value, or all its problems, in the order of their lines. */
 export function parsePolicy(text: string): Result<GivenSettings, readonly Problem[]> {
-  const unixText = text.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n');
+  const unixText = plainYaml(text);
   const maskedLine = unixText.split('\n').indexOf(maskedHeading) + 1;
   if (maskedLine > 0) return failure([{ line: maskedLine, column: 1, text: maskedProblem }]);
 

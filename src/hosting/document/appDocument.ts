@@ -1,5 +1,12 @@
 import { isAlias, isMap, isScalar, isSeq, LineCounter, type Node, parseDocument } from 'yaml';
-import { isMisread, type Problem, quoted, similarTo, syntaxProblem } from '../../autopilot/document/index.ts';
+import {
+  isMisread,
+  type Problem,
+  plainYaml,
+  quoted,
+  similarTo,
+  syntaxProblem,
+} from '../../autopilot/document/index.ts';
 import { mergeDepthMax, problemsMax } from './limits.ts';
 
 /** How the value of one name is read. Returns why it is invalid; undefined if it is valid. */
@@ -96,7 +103,7 @@ export class AppDocument {
   readonly #problems: { readonly at: number; readonly text: string }[] = [];
 
   constructor(text: string) {
-    const unixText = text.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n');
+    const unixText = plainYaml(text);
     const options = { schema: 'failsafe', uniqueKeys: false, prettyErrors: false, lineCounter: this.#lines } as const;
     this.#document = parseDocument(unixText, options);
     for (const error of [...this.#document.errors, ...this.#document.warnings])

@@ -6,6 +6,7 @@ import {
   settingsReport,
   template,
   textOfProblem,
+  withoutFences,
 } from '../../../autopilot/document/index.ts';
 import {
   axes,
@@ -122,7 +123,7 @@ function unavailable(reason: string): Response {
   return reply(`The policy is not available: ${reason}. Try again later.`, 503);
 }
 
-/** The text of a request's body, without its byte-order mark. */
+/** The text of a request's body, without its byte-order mark and Markdown fences. */
 async function textIn(body: ReadableStream<Uint8Array> | null): Promise<Result<string, string>> {
   const chunks: Uint8Array[] = [];
   let length = 0;
@@ -132,7 +133,7 @@ async function textIn(body: ReadableStream<Uint8Array> | null): Promise<Result<s
     chunks.push(chunk);
   }
   try {
-    return success(new TextDecoder('utf-8', { fatal: true }).decode(Buffer.concat(chunks)));
+    return success(withoutFences(new TextDecoder('utf-8', { fatal: true }).decode(Buffer.concat(chunks))));
   } catch {
     return failure(notText);
   }
