@@ -40,6 +40,8 @@ export type Action =
       readonly before: number;
       readonly after: number;
       readonly rolledBackBy?: string;
+      /** The record is about the restart of an instance. Older peers show it as a failed start of the release. */
+      readonly isRestart?: true;
     }
   /** Runs of a job are left out, because `run` has not ended. `lastSuccess`: a minute in UTC, or empty. */
   | {

@@ -8,6 +8,7 @@ import type { World } from '../world/index.ts';
 import { AppController, type Change, type ReconcileInput } from './appController.ts';
 import { loopActionsIn, noteChange } from './appDecisions.ts';
 import { AppRecords, type Stored, type StoredApp } from './appRecords.ts';
+import { CrashRecorder } from './crashRecorder.ts';
 import type { Host, HostReport } from './instance.ts';
 import { jobStatusesOf } from './jobs/jobStatus.ts';
 import { OwnRuns } from './jobs/ownRuns.ts';
@@ -72,6 +73,7 @@ class HostingPeer {
   /** This peer has a copy of the records, so it may become the manager and needs the history of the traffic. */
   #isCandidate = false;
   #controller: AppController | undefined;
+  #crashes: CrashRecorder | undefined;
   /** A second controller, whose changes are not written. */
   #adviser: AppController | undefined;
   #view: View | undefined;
@@ -289,6 +291,7 @@ class HostingPeer {
     if (led === undefined || this.#view === undefined || !this.#stored.hasFigures) {
       this.#controller = undefined;
       this.#adviser = undefined;
+      this.#crashes = undefined;
       return done();
     }
     this.#shared.publish(this.#nowMs, () => this.#figures());
@@ -311,6 +314,9 @@ class HostingPeer {
       mayScale: this.#control.mayAct('scale'),
     };
     this.#advise(input);
+
+    this.#crashes ??= new CrashRecorder(this.#control.log);
+    this.#crashes.observe(input.hosts, this.#nowMs);
 
     const changes = this.#controller.reconcile(input);
     const gone = this.#stored.apps.filter(({ app }) => app === undefined);

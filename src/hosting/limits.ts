@@ -128,3 +128,6 @@ export const figuresMs = 10_000;
 export const backlogLevel = 3;
 /** Round trips that differ by no more than this count as the same distance. */
 export const sameDistanceMs = 5;
+/** The first and the longest pause between two records of the crashes of a service. */
+export const crashRecordMs = 15_000;
+export const crashRecordMsMax = 3_600_000;

@@ -43,6 +43,10 @@ export function asOf(decision: Decision, wallMs: number): Decision {
 
 /** Returns the decision as sentences: the action, its reason and its outcome. */
 export function textOfDecision(decision: Decision): string {
+  const { action, failure } = decision;
+  if (action.kind === 'release' && action.isRestart)
+    return `${capital(textOfAction(action))}, because ${failure ?? 'it ended'}.`;
+
   return `${textOfProposal(decision)} ${outcomeOf(decision)}`;
 }
 
@@ -74,6 +78,7 @@ export function textOfAction(action: Action): string {
     case 'replace':
       return `application ${action.app}: ${action.instances.join(' and ')} of peer ${action.peer} ${action.instances.length === 1 ? 'is' : 'are'} replaced`;
     case 'release':
+      if (action.isRestart) return `application ${action.app}: an instance of v${action.after} is restarted`;
       return action.before === 0
         ? `application ${action.app}: v${action.after} starts`
         : `application ${action.app}: v${action.after} replaces v${action.before}`;
