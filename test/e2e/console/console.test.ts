@@ -136,8 +136,21 @@ test('the policy is checked, compared and set, and a backup is downloaded', asyn
   await ui.page.getByRole('button', { name: 'Apply' }).click();
   await ui.sees('goals.cpu: 70% (default) -> 95%', ui.page.getByRole('dialog'));
   expect(await ui.accessibilityProblems()).toEqual([]);
+
+  // Another operator stores a setting while the confirmation is open.
+  const body = `alerts.webhook: http://${peer.http}/${'long'.repeat(30)}`;
+  await fetch(`http://${peer.http}/policy`, { method: 'PUT', body });
   await ui.answer();
-  await ui.outcome('Version 1 of the policy is stored');
+  await ui.outcome('The policy has changed meanwhile.');
+  await ui.sees('longlong', ui.card('Settings at this peer'));
+  const lastColumn = (await ui.page.getByRole('columnheader', { name: 'From' }).boundingBox())!;
+  expect(lastColumn.x + lastColumn.width).toBeLessThan(ui.page.viewportSize()!.width);
+  await ui.picture('policy');
+
+  await ui.page.getByRole('button', { name: 'Apply' }).click();
+  await ui.sees('alerts.webhook', ui.page.getByRole('dialog'));
+  await ui.answer();
+  await ui.outcome('Version 2 of the policy is stored');
 
   await ui.visit('Backups');
   const downloading = ui.page.waitForEvent('download');

@@ -54,6 +54,16 @@ export function limitParameter(fallback: number, max: number, min = 1): Paramete
   return { placeholder: 'N', isOptional: true, parse };
 }
 
+/** The version that a record must have; 0: it must not exist. */
+export const expectedVersion: Parameter<number | undefined> = {
+  placeholder: 'N',
+  isOptional: true,
+  parse(text, name) {
+    if (text === undefined) return success(undefined);
+    return /^\d{1,15}$/.test(text) ? success(Number(text)) : failure(`Invalid ${name}: ${text}. Use a whole number.`);
+  },
+};
+
 /** Checks the query of a request. The failure is a sentence. */
 export function parseInput(operation: Operation, query: (name: string) => string | undefined): Result<unknown, string> {
   const input: Record<string, unknown> = {};

@@ -23,12 +23,13 @@ import { loginReportOf } from '../http/httpAccess.ts';
 import { policyMsMax } from '../limits.ts';
 import type { PolicyChange } from '../records/systemPolicy.ts';
 import { type Operation, operation, type PeerServices, reply } from './operation.ts';
-import { flag } from './parameters.ts';
+import { expectedVersion, flag } from './parameters.ts';
 
 const tooLarge = `The document has more than ${policyBytesMax / 1024} KB. Nothing was changed.`;
 const dayMs = 86_400_000;
 const empty =
   'The document is empty. Nothing was changed. To return all settings to their defaults, use the document {}.';
+const conflict = 'The policy has changed meanwhile. Nothing was stored. Check the changes again.';
 const notText = 'The document is not UTF-8 text. Save it as UTF-8 and try again.';
 
 export const policyOperations: readonly Operation[] = [
@@ -54,10 +55,10 @@ export const policyOperations: readonly Operation[] = [
     route: 'PUT /policy',
     role: 'operate',
     keys: 'all',
-    input: { check: flag, test: flag },
+    input: { check: flag, test: flag, version: expectedVersion },
     summary:
-      'Makes the body the policy of all peers. `check` only lists the changes, and `test` the actions that the loops would have taken in the last day. 400 names every problem with its line',
-    async run(peer, { check, test }, { req }) {
+      'Makes the body the policy of all peers. `check` only lists the changes, and `test` the actions that the loops would have taken in the last day. 400 names every problem with its line. 409 if `version` is given and the stored policy has another one',
+    async run(peer, { check, test, version }, { req }) {
       const text = await textIn(req.raw.body);
       if (!text.ok) return reply(text.error, 400);
       if (text.value.trim() === '') return reply(empty, 400);
@@ -70,8 +71,9 @@ export const policyOperations: readonly Operation[] = [
         return current.ok ? reply(listOfChanges(current.value?.values, values.value)) : unavailable(current.error);
       }
 
-      const stored = await peer.policy.write(text.value, values.value);
-      return stored.ok ? reply(textOfChange(stored.value)) : unavailable(stored.error);
+      const stored = await peer.policy.write(text.value, values.value, version);
+      if (!stored.ok) return unavailable(stored.error);
+      return stored.value === 'conflict' ? reply(conflict, 409) : reply(textOfChange(stored.value));
     },
   }),
 ];

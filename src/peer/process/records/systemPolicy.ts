@@ -46,11 +46,20 @@ export class SystemPolicy {
       : success(undefined);
   }
 
-  /** Stores a document with the values that it sets. The same text again changes nothing. */
-  async write(text: string, values: GivenSettings): Promise<Result<PolicyChange, string>> {
+  /**
+   * Stores a document with the values that it sets. The same text again changes nothing. `conflict`: the stored policy
+   * does not have the expected version.
+   */
+  async write(
+    text: string,
+    values: GivenSettings,
+    expected?: number,
+  ): Promise<Result<PolicyChange | 'conflict', string>> {
     const stored = await this.#records.transact(async (tx) => {
       const before = await tx.get(policyName);
       if (before?.text === text) return { before, now: before };
+      if (expected !== undefined && expected !== (before?.version ?? 0)) return 'conflict' as const;
+
       const now = { version: (before?.version ?? 0) + 1, text, values, atMs: Date.now(), by: this.#peer };
       tx.put(policyName, now);
       return { before, now };

@@ -5,7 +5,7 @@ import { perform } from '../parts/actions.ts';
 import { ask } from '../parts/dialog.ts';
 import { moment } from '../parts/format.ts';
 import { block, button, card, code, note, table, whenLoaded } from '../parts/layout.ts';
-import { request, useJson, useLoaded } from '../parts/requests.ts';
+import { readJson, request, useJson, useLoaded } from '../parts/requests.ts';
 import type { ViewProps } from '../parts/route.ts';
 
 export function PolicyView({ login }: ViewProps): JSX.Element {
@@ -57,6 +57,10 @@ function Editor({ stored }: { readonly stored: string }): JSX.Element {
   };
 
   const apply = async (): Promise<void> => {
+    // The version is read first, so the confirmed changes list everything that the document replaces.
+    const current = await readJson<PolicyReport>('policy').catch((error: Error) => setOutput(error.message));
+    if (current === undefined) return;
+
     const diff = await preview('?check');
     if (diff === undefined) return;
     if (
@@ -70,7 +74,7 @@ function Editor({ stored }: { readonly stored: string }): JSX.Element {
       return;
 
     await perform(async () => {
-      const outcome = await send('');
+      const outcome = await send(`?version=${current.version}`);
       // A kept draft would hide later changes by others, and undo them.
       setDraft(undefined);
       return outcome;
