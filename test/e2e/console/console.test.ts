@@ -72,15 +72,33 @@ test('keys of every type are created, shown as text, edited and deleted', async 
   await create('string', { Value: markup });
   await ui.sees(markup);
   await change(/^Expire/, { Seconds: '1000' });
-  await change(/^Edit/, { Value: 'Zürich' });
+  await ui.act(/^Expire/);
+  await ui.outcome('The expiry is unchanged.');
+
+  // A refused edit keeps its text.
+  await ui.page.getByRole('button', { name: /^Edit/ }).click();
+  await redis.set('t:string', 'Bern', 'KEEPTTL');
+  await ui.answer({ Value: 'Zürich' });
+  await ui.sees('Save again to replace: Bern', ui.page.getByRole('dialog'));
+  await ui.picture('refused-edit');
+  await ui.answer();
+  await ui.outcome('The value is saved.');
   expect([await redis.get('t:string'), (await redis.ttl('t:string')) > 0]).toEqual(['Zürich', true]);
   // An edit does not bring back a key that has expired while its dialog was open.
   await ui.page.getByRole('button', { name: /^Edit/ }).click();
   await redis.del('t:string');
   await ui.answer({ Value: 'late' });
-  await ui.outcome('The value has changed since it was shown.');
+  await ui.sees('It does not exist any more.', ui.page.getByRole('dialog'));
+  await ui.page.getByRole('button', { name: 'Cancel' }).click();
   expect(await redis.exists('t:string')).toBe(0);
   await create('hash', { Field: markup, Value: '1' });
+  await ui.act(/^Add/, { Field: markup, Value: '\\xff' });
+  await ui.sees('This field exists already', ui.page.getByRole('dialog'));
+  expect(await redis.hget('t:hash', markup)).toBe('1');
+  await ui.answer();
+  await ui.outcome('The element is replaced.');
+  expect(await redis.hgetBuffer('t:hash', markup)).toEqual(Buffer.of(255));
+  await ui.sees('\\xff');
   await change(/^Edit/, { Value: '2' });
   expect(await redis.hgetall('t:hash')).toEqual({ [markup]: '2' });
   await create('list', { Value: 'a' });
@@ -122,6 +140,16 @@ test('keys are browsed by prefix in pages, keep their bytes, and are watched', a
   };
   await expect.poll(isListed, { ...patience, interval: 300 }).toBe(true);
   await ui.picture('data');
+});
+
+test('a search with a pattern leads to its prefix', async () => {
+  await ui.page.getByRole('textbox', { name: 'Prefix' }).fill('t:*');
+  await ui.page.getByRole('button', { name: 'Show' }).click();
+  await ui.sees('No key begins with t:*.');
+  await ui.picture('pattern');
+
+  await ui.page.getByRole('link', { name: 'Show the keys that begin with t:' }).click();
+  await ui.page.getByRole('link', { name: 't:hash' }).waitFor();
 });
 
 test('the policy is checked, compared and set, and a backup is downloaded', async () => {

@@ -30,7 +30,10 @@ export interface CollectionType {
   parse(reply: CommandReply, page: { readonly cursor: string; readonly count: number; readonly length: number }): Page;
   /** The labels of the values that `add` needs. */
   readonly inputs: readonly string[];
+  /** Its reply is 0 if the element exists, which then stays as it is. */
   add(key: string, values: readonly string[]): Command;
+  /** Overwrites an element that exists. Missing if it has no value. */
+  replace?(key: string, values: readonly string[]): Command;
   /** The name of the type in `editScript`. Missing if elements cannot change. */
   readonly editedAs?: EditedValue['type'];
   /** Returns undefined if that needs the whole value, and it is cut. */
@@ -45,7 +48,8 @@ export const collectionTypes: Readonly<Record<string, CollectionType>> = {
     first: '0',
     read: (key, cursor, count) => ['HSCAN', key, cursor, 'COUNT', String(count)],
     parse: (reply) => scanned(reply, 2),
-    add: (key, values) => ['HSET', key, ...values],
+    add: (key, values) => ['HSETNX', key, ...values],
+    replace: (key, values) => ['HSET', key, ...values],
     editedAs: 'hash',
     remove: (key, [field]) => ['HDEL', key, field],
   },
@@ -82,7 +86,8 @@ export const collectionTypes: Readonly<Record<string, CollectionType>> = {
     first: '0',
     read: (key, cursor, count) => ['ZRANGE', key, cursor, String(Number(cursor) + count - 1), 'WITHSCORES'],
     parse: (reply, page) => ranked(elementsOf(reply as Word[], 2), page),
-    add: (key, [member, score]) => ['ZADD', key, score!, member!],
+    add: (key, [member, score]) => ['ZADD', key, 'NX', score!, member!],
+    replace: (key, [member, score]) => ['ZADD', key, score!, member!],
     editedAs: 'zset',
     remove: (key, [member]) => ['ZREM', key, member],
   },

@@ -1,14 +1,14 @@
 import { type ComponentChildren, h, type JSX } from 'preact';
 import { action } from '../parts/actions.ts';
-import type { Field } from '../parts/dialog.ts';
 import { count, duration, size } from '../parts/format.ts';
 import { block, card, note, table, whenLoaded } from '../parts/layout.ts';
 import { useLoaded } from '../parts/requests.ts';
-import { bytesOfText, escapedText, keyText, shown, textOfBytes, unescaped } from './byteText.ts';
+import { keyText, shown } from './byteText.ts';
 import { type CollectionType, collectionTypes, type Element, textOf } from './collectionTypes.ts';
 import { type Command, inDatabase, runCommands } from './commands.ts';
+import { addButton, editButton, expireButton } from './editButtons.ts';
 import { usePager } from './pager.ts';
-import { readKey, writeIfUnchanged } from './storedKeys.ts';
+import { readKey } from './storedKeys.ts';
 
 interface KeyProps {
   readonly database: string;
@@ -45,13 +45,8 @@ export function KeyDetails(props: KeyProps): JSX.Element {
 }
 
 function keyButtons({ database, name }: KeyProps): ComponentChildren {
-  const fields = [{ label: 'Seconds from now. Empty: never', isOptional: true }];
   return [
-    action('Expire', { title: `Set the expiry of ${keyText(name)}`, verb: 'Save', fields }, async ([seconds = '']) => {
-      if (!/^([1-9]\d*)?$/.test(seconds))
-        throw new Error(`Invalid number of seconds: ${seconds}. Nothing was changed.`);
-      return change(database, seconds === '' ? ['PERSIST', name] : ['EXPIRE', name, seconds], 'The expiry is saved.');
-    }),
+    expireButton(database, name),
     action('Delete', { title: `Delete ${keyText(name)}`, verb: 'Delete', text: 'This cannot be undone.' }, () =>
       change(database, ['DEL', name], 'The key is deleted.'),
     ),
@@ -61,10 +56,7 @@ function keyButtons({ database, name }: KeyProps): ComponentChildren {
 function stringValue({ database, name, mayWrite }: KeyProps, bytes: string, length: number): ComponentChildren {
   if (length > bytes.length)
     return [block('Value', shown(bytes)), note(`Only the first ${size(bytes.length)} are shown.`)];
-  const edit = editButton(`Edit ${keyText(name)}`, 'Value', bytes, async (value) => {
-    await writeIfUnchanged(inDatabase(database), { key: name, type: 'string', name: '' }, bytes, value);
-    return 'The value is saved.';
-  });
+  const edit = editButton(database, { key: name, type: 'string', name: '' }, `Edit ${keyText(name)}`, 'Value', bytes);
   return [block('Value', shown(bytes)), mayWrite && edit];
 }
 
@@ -83,49 +75,21 @@ function elementTable(
     return [
       type.editedAs &&
         typeof seen === 'string' &&
-        editButton(`Edit ${subject}`, type.columns[1]!, seen, async (value) => {
-          await writeIfUnchanged(inDatabase(database), { key: name, type: type.editedAs!, name: id }, seen, value);
-          return 'The element is saved.';
-        }),
+        editButton(database, { key: name, type: type.editedAs, name: id }, `Edit ${subject}`, type.columns[1]!, seen),
       removal &&
         action('Remove', { title: `Remove ${subject}`, verb: 'Remove', text }, () =>
           change(database, removal, 'The element is removed.'),
         ),
     ];
   };
-  const question = { title: `Add to ${keyText(name)}`, verb: 'Add', fields: inputFields(type.inputs) };
+
   return [
     table('Elements', [...type.columns, ...(mayWrite ? ['Action'] : [])], elements, (element) => [
       ...element.map((word = '') => h('span', { class: 'text value' }, textOf(word))),
       ...(mayWrite ? [buttonsOf(element)] : []),
     ]),
-    mayWrite &&
-      action('Add', question, (values) =>
-        change(database, type.add(name, values.map(bytesOfText)), 'The element is added.'),
-      ),
+    mayWrite && addButton(database, name, type),
   ];
-}
-
-export function inputFields(labels: readonly string[]): Field[] {
-  return labels.map((label) => (label === 'Value' ? { label, kind: 'lines', isOptional: true } : { label }));
-}
-
-/** Binary values are edited with escapes, so that every byte survives. */
-function editButton(
-  title: string,
-  label: string,
-  bytes: string,
-  save: (bytes: string) => Promise<string>,
-): JSX.Element {
-  const text = textOfBytes(bytes);
-  const field = { ...inputFields([label])[0]!, value: text ?? escapedText(bytes) };
-  const question = {
-    title,
-    verb: 'Save',
-    fields: [field],
-    ...(text === undefined && { text: 'This value is not plain text: \\xNN stands for one byte.' }),
-  };
-  return action('Edit', question, ([value = '']) => save(text === undefined ? unescaped(value) : bytesOfText(value)));
 }
 
 async function change(database: string, command: Command, outcome: string): Promise<string> {

@@ -1,5 +1,5 @@
 import { h, type JSX } from 'preact';
-import { note, stack, whenLoaded } from '../parts/layout.ts';
+import { link, note, stack, whenLoaded } from '../parts/layout.ts';
 import { useLoaded } from '../parts/requests.ts';
 import { linkWith } from '../parts/route.ts';
 import { keyText } from './byteText.ts';
@@ -10,13 +10,14 @@ import { readKeys } from './storedKeys.ts';
 interface KeyListProps {
   readonly database: string;
   readonly prefix: string;
+  readonly hasAllKeys: boolean;
   readonly selected: string | undefined;
   /** How often it is read again; undefined: only after a change by this page. */
   readonly everyMs: number | undefined;
 }
 
 /** One page of the keys with a prefix, in their order. */
-export function KeyList({ database, prefix, selected, everyMs }: KeyListProps): JSX.Element {
+export function KeyList({ database, prefix, hasAllKeys, selected, everyMs }: KeyListProps): JSX.Element {
   const [cursor = '0', pager] = usePager();
   const page = useLoaded(`${cursor} ${everyMs}`, () => readKeys(inDatabase(database), prefix, cursor), everyMs);
   const itemOf = ({ key, type }: { key: string; type: string }): JSX.Element =>
@@ -34,11 +35,24 @@ export function KeyList({ database, prefix, selected, everyMs }: KeyListProps): 
   return stack(
     whenLoaded(page, ({ keys, next }) =>
       keys.length === 0
-        ? note(
-            next === undefined ? 'No keys that you may read.' : 'No keys that you may read so far. Enter their prefix.',
-          )
+        ? emptyNote(prefix, hasAllKeys, next === undefined && cursor === '0')
         : h('ul', { class: 'plain key-list' }, keys.map(itemOf)),
     ),
     pager(page.value?.next),
   );
+}
+
+/** `isComplete`: the page covers all keys with the prefix. */
+function emptyNote(prefix: string, hasAllKeys: boolean, isComplete: boolean): JSX.Element {
+  const readable = hasAllKeys ? '' : ' that you may read';
+  if (!isComplete) return note(`No keys${readable} on this page. Enter their prefix.`);
+  if (prefix === '') return note(`No keys${readable}.`);
+
+  const text = `No key${readable} begins with ${keyText(prefix)}.`;
+  const patternAt = prefix.search(/[*?[]/);
+  if (patternAt < 0) return note(text);
+
+  const start = keyText(prefix.slice(0, patternAt));
+  const label = start === '' ? 'Show all keys' : `Show the keys that begin with ${start}`;
+  return note(`${text} The search takes a prefix, not a pattern. `, link(linkWith({ prefix: start }), label));
 }

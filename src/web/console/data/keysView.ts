@@ -37,7 +37,7 @@ export function KeysView({ login, query }: ViewProps): JSX.Element {
       [toggle, login.mayWrite && newKeyButton(database, prefix)],
       searchForm(query['prefix'] ?? '', database),
       database === '0' && h(PrefixLinks, { prefix, hasAllKeys: login.hasAllKeys }),
-      h(KeyList, { key: `${database} ${prefix}`, database, prefix, selected, everyMs }),
+      h(KeyList, { key: `${database} ${prefix}`, database, prefix, hasAllKeys: login.hasAllKeys, selected, everyMs }),
     ),
     stack(details, isLive && feed),
   );

@@ -1,12 +1,12 @@
 import type { JSX } from 'preact';
-import { perform } from '../parts/actions.ts';
+import { askUntilDone } from '../parts/actions.ts';
 import { ask } from '../parts/dialog.ts';
 import { button } from '../parts/layout.ts';
 import { navigateWith } from '../parts/route.ts';
-import { bytesOfText, keyText, unescaped } from './byteText.ts';
+import { keyText, unescaped } from './byteText.ts';
 import { collectionTypes } from './collectionTypes.ts';
 import { runCommands } from './commands.ts';
-import { inputFields } from './keyDetails.ts';
+import { escapeHint, inputFields } from './editButtons.ts';
 
 /** Asks for the name and the type of a key, and then for its first value. */
 export function newKeyButton(database: string, prefix: string): JSX.Element {
@@ -19,22 +19,18 @@ export function newKeyButton(database: string, prefix: string): JSX.Element {
     if (name === undefined) return;
 
     const collection = collectionTypes[type];
-    const values = await ask({
-      title: `New ${type} ${name}`,
-      verb: 'Create',
-      fields: inputFields(collection?.inputs ?? ['Value']),
-    });
-    if (values === undefined) return;
-
     const key = unescaped(name);
-    const bytes = values.map(bytesOfText);
-    await perform(async () => {
+    const inputs = inputFields(collection?.inputs ?? ['Value']);
+    const question = { title: `New ${type} ${name}`, verb: 'Create', text: escapeHint, fields: inputs };
+
+    await askUntilDone(question, async (values) => {
+      const bytes = values.map(unescaped);
       const [existing] = await runCommands(database, ['EXISTS', key]);
       const [reply] =
         existing === '0'
           ? await runCommands(database, collection?.add(key, bytes) ?? ['SET', key, ...bytes, 'NX'])
           : [null];
-      if (reply === null) throw new Error(`The key ${name} exists already. Nothing was changed.`);
+      if (reply === null || reply === '0') throw new Error(`The key ${name} exists already. Nothing was changed.`);
 
       navigateWith({ key: keyText(key) });
       return 'The key is created.';

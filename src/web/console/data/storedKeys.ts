@@ -1,6 +1,6 @@
 import { editScript } from '../../../httpApi/index.ts';
 import { wholeCharacters } from './byteText.ts';
-import { type CollectionType, collectionTypes, type EditedValue, type Page } from './collectionTypes.ts';
+import { type CollectionType, collectionTypes, type EditedValue, type Page, textOf } from './collectionTypes.ts';
 import type { RunCommands } from './commands.ts';
 
 const keysPerPage = 50;
@@ -62,6 +62,18 @@ async function readElements(run: RunCommands, type: CollectionType, key: string,
   return { length, problem };
 }
 
+/** An edit is refused, because the value is not the one that the user saw. */
+export class ValueChanged extends Error {
+  /** Undefined if the value is gone. */
+  readonly current: string | undefined;
+
+  constructor(current: string | undefined) {
+    const next = current === undefined ? 'It does not exist any more.' : `Save again to replace: ${textOf(current)}`;
+    super(`The value has changed since it was shown. Nothing was saved. ${next}`);
+    this.current = current;
+  }
+}
+
 /**
  * Writes a value if it is still the one that the user saw. While the dialog was open the key may have expired, or its
  * list may have moved.
@@ -75,6 +87,5 @@ export async function writeIfUnchanged(
   const words = [editScript, '1', key, type, name];
   // The digest stands for the old value, because both values may not fit into one request.
   const [found, digest = ''] = ((await run(['EVAL_RO', ...words]))[0] ?? []) as readonly string[];
-  if (found !== seen || (await run(['EVAL', ...words, digest, value]))[0] === null)
-    throw new Error('The value has changed since it was shown. Nothing was saved. Edit it again.');
+  if (found !== seen || (await run(['EVAL', ...words, digest, value]))[0] === null) throw new ValueChanged(found);
 }

@@ -32,6 +32,27 @@ export function action(
   return button(text, onClick, `${text}: ${question.title}`);
 }
 
+/** Asks for values and runs a change with them. If that fails, the dialog opens again with the reason and those values. */
+export async function askUntilDone(
+  first: Question,
+  change: (values: readonly string[]) => Promise<string>,
+): Promise<void> {
+  for (let question = first; ; ) {
+    const values = await ask(question);
+    if (values === undefined) return;
+
+    notice.set(undefined);
+    try {
+      return notice.set({ severity: 'good', text: await change(values) });
+    } catch (error) {
+      const fields = (first.fields ?? []).map((field, i) => ({ ...field, value: values[i] ?? '' }));
+      question = { ...first, fields, problem: (error as Error).message };
+    } finally {
+      changes.set(changes.value + 1);
+    }
+  }
+}
+
 /** Sends an operation that needs the deploy key in a system without passwords, and asks for that key if necessary. */
 export async function withDeployKey({ isSecured }: LoginReport, method: string, path: string): Promise<Response> {
   for (;;) {

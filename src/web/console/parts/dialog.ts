@@ -16,6 +16,8 @@ export interface Question {
   /** The text of the button that confirms. */
   readonly verb: string;
   readonly text?: string;
+  /** Why the last answer was refused. */
+  readonly problem?: string;
   /** The command line that does the same. */
   readonly command?: string;
   readonly fields?: readonly Field[];
@@ -40,7 +42,7 @@ export function Dialog(): JSX.Element | null {
 }
 
 function Modal({ question }: { readonly question: OpenQuestion }): JSX.Element {
-  const { title, verb, text, command, fields = [], resolve } = question;
+  const { title, verb, text, problem, command, fields = [], resolve } = question;
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => dialog.current!.showModal(), []);
 
@@ -64,6 +66,7 @@ function Modal({ question }: { readonly question: OpenQuestion }): JSX.Element {
       { class: 'stack', onSubmit },
       h('h2', {}, title),
       text && h('p', { class: 'lines' }, text),
+      problem && h('p', { class: 'lines bad', role: 'alert' }, problem),
       fields.map((field) => h('label', {}, field.label, controlOf(field))),
       command && note('The same as ', code(command)),
       h(
