@@ -25,6 +25,8 @@ export interface AppReport {
     readonly kind: 'program' | 'files' | 'store';
     /** The database of a store; missing: keys in the system's own store. */
     readonly engine?: 'postgres';
+    /** The prefix of the keys of a Redis store. */
+    readonly keyPrefix?: string;
     /** Its database or kept folder; missing without one, and until that exists. */
     readonly data?: DataReport;
     /** The path at which clients reach it; empty if they do not. */

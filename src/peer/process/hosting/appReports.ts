@@ -5,6 +5,7 @@ import {
   countOf,
   dataKindOf,
   type HostReport,
+  isKeyStore,
   isUnprepared,
   jobStatusesOf,
   noPlacements,
@@ -13,6 +14,7 @@ import {
   wantedOf,
 } from '../../../hosting/index.ts';
 import type { AppReport, DataReport } from '../../../httpApi/index.ts';
+import { storePrefixOf } from '../../../records/index.ts';
 
 /** The records and figures from which the reports are made. */
 export interface Known {
@@ -89,6 +91,7 @@ function serviceReport(app: App, service: Service, figures: readonly ServiceFigu
     name,
     kind,
     ...(service.engine && { engine: service.engine }),
+    ...(isKeyStore(service) && { keyPrefix: storePrefixOf(`${app.name}.${name}`) }),
     path,
     domains,
     wanted: wantedOf(app, service),

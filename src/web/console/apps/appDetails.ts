@@ -76,7 +76,9 @@ function servicesOf(app: AppReport, login: LoginReport): JSX.Element {
   const titles = ['Service', 'Ready', 'Requests per second', 'Failures per second', 'p99', 'Goal', 'Action'];
   return table('Services', titles, app.services, (service) => {
     const { name, kind, wanted, requestsPerSecond, failuresPerSecond, latencyMs, goalMs } = service;
-    if (kind === 'store') return [name, service.engine === undefined ? 'store' : 'database', '', '', '', '', ''];
+    const keys = service.keyPrefix && link(linkTo('data', { prefix: service.keyPrefix }), `Keys of ${name}`);
+    if (kind === 'store') return [name, service.engine === undefined ? 'store' : 'database', '', '', '', '', keys];
+
     const address = addressOf(app, service);
     return [
       address === undefined ? name : link(address, name),
@@ -125,7 +127,7 @@ function jobsOf(app: AppReport, login: LoginReport): JSX.Element[] {
       app.jobs,
       ({ name, schedule, succeededAtMs, stuck }) => [
         ...[name, schedule, succeededAtMs === undefined ? 'none' : moment(succeededAtMs)],
-        stuck && toned('warn', `${stuck.id} has not ended, ${stuck.skipped} skipped`),
+        stuck ? toned('warn', `${stuck.id} has not ended, ${stuck.skipped} skipped`) : lastFailureOf(app, name),
       ],
       'No jobs are scheduled.',
     ),
@@ -140,6 +142,13 @@ function jobsOf(app: AppReport, login: LoginReport): JSX.Element[] {
       'No runs yet.',
     ),
   ];
+}
+
+/** Returns the problem of a job whose last finished run did not succeed. */
+function lastFailureOf({ runs }: AppReport, job: string): JSX.Element | undefined {
+  const last = runs.findLast(({ id, state }) => id.startsWith(`${job}@`) && state !== 'placed' && state !== 'begun');
+  if (last === undefined || last.state === 'done') return undefined;
+  return h('span', { class: 'text' }, toned('bad', `${last.state}: ${last.problem}`));
 }
 
 function loopsCard(loops: readonly AppLoopReport[], login: LoginReport): JSX.Element | false {
