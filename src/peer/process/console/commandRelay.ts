@@ -16,7 +16,7 @@ const reads: ReadonlySet<string> = new Set(
 /** The commands that the console needs. None of them blocks or changes how the connection replies. */
 const allowed: ReadonlySet<string> = new Set([
   ...reads,
-  ...'DEL EXPIRE PERSIST SET HSET HDEL LSET RPUSH LREM SADD SREM ZADD ZREM XADD XDEL EVAL ACL'.split(' '),
+  ...'DEL EXPIRE PERSIST SET HSET HSETNX HDEL LSET RPUSH LREM SADD SREM ZADD ZREM XADD XDEL EVAL ACL'.split(' '),
 ]);
 const tooLarge = `The replies exceed ${commandsBytesMax / 2 ** 20} MiB, so use a Redis client`;
 

@@ -29,7 +29,7 @@ export function PolicyView({ login }: ViewProps): JSX.Element {
       whenLoaded(policy, ({ settings }) =>
         table('Settings', ['Setting', 'Value', 'From'], settings, ({ name, value, from }) => [
           code(name),
-          h('span', { class: 'text' }, value),
+          h('span', { class: 'text setting' }, value),
           from,
         ]),
       ),
