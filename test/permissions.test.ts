@@ -100,6 +100,34 @@ test('every route and every command has an entry', () => {
   expect([...new Set(redisRequests.map(({ words }) => words[0]))].sort()).toEqual([...commandTable.keys()].sort());
 });
 
+test('only users who may set the policy can read its URLs, here or in other reports', async () => {
+  const headers = { authorization: `Bearer ${ownLogin.join(':')}` };
+  const setPolicy = (body: string) => fetch(`http://${peer.http}/policy`, { method: 'PUT', headers, body });
+  expect((await setPolicy(`alerts.webhook: http://${peer.http}/hush`)).status).toBe(200);
+
+  const paths = [
+    '/policy',
+    '/policy?text',
+    '/status',
+    '/overview',
+    '/metrics',
+    '/audit',
+    '/decisions',
+    '/loops',
+    '/components',
+  ];
+  for (const user of users) {
+    const readable: string[] = [];
+    for (const path of paths)
+      if ((await bodyOf(await http([user.name, 'secret'], 'GET', path))).includes('hush')) readable.push(path);
+
+    const maySet = has(user, 'operate') && !user.isLimited;
+    expect(readable, user.name).toEqual(maySet ? expect.arrayContaining(['/policy', '/policy?text']) : []);
+  }
+
+  await setPolicy('{}');
+});
+
 test('every subcommand has an entry', async () => {
   for (const family of new Set(redisRequests.filter(({ name }) => name.includes('|')).map(({ words }) => words[0]!))) {
     const [help = ''] = await redis(ownLogin, [family, 'HELP']);
