@@ -2,7 +2,7 @@ import type { Result } from '../../base/index.ts';
 import type { SimpleCommand } from '../../command/index.ts';
 import { type Attributes, type Handle, type Ports, packState, System } from '../../component/index.ts';
 import type { AppHost } from './appHost.ts';
-import { restartMs } from './limits.ts';
+import { failingMs, restartMs } from './limits.ts';
 import { textOfThrown } from './loopPass.ts';
 import {
   type ComponentRecord,
@@ -33,6 +33,8 @@ export class ComponentRunner implements Runner {
   #lastNote = '';
   /** The stored attribute values that were applied, as JSON. */
   readonly #attributes = new Map<string, string>();
+  #faultMs = Number.NEGATIVE_INFINITY;
+  #canSave = true;
   #isCommitting = false;
   #isStopped = false;
   #onSaved: (() => void) | undefined;
@@ -103,6 +105,8 @@ export class ComponentRunner implements Runner {
 
   #onFault(text: string): void {
     if (this.#isStopped) return;
+
+    this.#faultMs = this.#host.nowMs();
     this.#report('failed', text);
     this.#cancelLoad = this.#host.after(0, () => {
       this.#end();
@@ -141,6 +145,7 @@ export class ComponentRunner implements Runner {
       save = { ok: false, error: `dump failed: ${textOfThrown(thrown)}` };
     }
 
+    this.#canSave = save?.ok !== false;
     if (save?.ok === false) return this.#report('failed', `is not saved: ${save.error}`);
 
     this.#unsaved = save?.value;
@@ -163,7 +168,9 @@ export class ComponentRunner implements Runner {
     const unsaved = this.#unsaved;
     const note = this.#note;
     const record = this.#owner.current()?.record;
-    if (record === undefined || (unsaved === undefined && note === undefined)) return this.#onSaved?.();
+    const isFailing = !this.#canSave || this.#host.nowMs() - this.#faultMs < failingMs;
+    const isDue = unsaved !== undefined || note !== undefined || isFailing !== (record?.isFailing ?? false);
+    if (record === undefined || !isDue) return this.#onSaved?.();
 
     const number = record.decisions + (note === undefined ? 0 : 1);
     const entry = {
@@ -179,7 +186,7 @@ export class ComponentRunner implements Runner {
     );
     this.#isCommitting = true;
 
-    this.#owner.commit({ ...record, decisions: number }, writes, (isCommitted) => {
+    this.#owner.commit({ ...record, decisions: number, isFailing }, writes, (isCommitted) => {
       this.#isCommitting = false;
       if (isCommitted && this.#unsaved === unsaved) this.#unsaved = undefined;
       if (isCommitted && this.#note === note) this.#note = undefined;

@@ -40,6 +40,8 @@ export const stateBytesMax = 64 * 1024;
 export const formsMax = 4;
 /** Pause before a component that has failed starts again. */
 export const restartMs = 3_000;
+/** A component counts as failing for this long after a fault. */
+export const failingMs = 20_000;
 /** How long a closing instance tries to save its components. */
 export const closeMsMax = 5_000;
 /** Lifetime of a query and of its responses, and the size of one response. */

@@ -49,6 +49,8 @@ export interface ComponentRecord {
   readonly isHeld: boolean;
   /** The number of entries in its history so far. */
   readonly decisions: number;
+  /** A component that is no loop does not run, or cannot save its state. Missing before version 0.5.0. */
+  readonly isFailing?: boolean | undefined;
   /** Missing for a component that is no loop. */
   readonly loop?: LoopState | undefined;
 }
@@ -125,9 +127,11 @@ const loopChecks: Checks<LoopState> = {
 /** Undefined if the value is not a valid record. */
 export function componentRecordIn(value: unknown): ComponentRecord | undefined {
   const checks = { type: isText, holder: isText, token: isAmount, isHeld: isFlag, decisions: isAmount };
-  return matches<ComponentRecord>(value, { ...checks, loop: (one) => one === undefined || matches(one, loopChecks) })
-    ? value
-    : undefined;
+  const optional = {
+    isFailing: (one: unknown) => one === undefined || isFlag(one),
+    loop: (one: unknown) => one === undefined || matches(one, loopChecks),
+  };
+  return matches<ComponentRecord>(value, { ...checks, ...optional }) ? value : undefined;
 }
 
 export function decisionIn(value: unknown): LoopDecision | undefined {
