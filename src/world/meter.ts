@@ -9,6 +9,8 @@ export interface Measured {
   readonly diskUsedBytes: number;
   /** How long the disk took lately to sync a write, in milliseconds. */
   readonly syncMs: number;
+  /** How long the current sync has taken so far, in milliseconds; missing in the simulator. */
+  readonly pendingSyncMs?: number;
 }
 
 /** Measures the machine and the peer on it. */

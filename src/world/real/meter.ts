@@ -7,6 +7,7 @@ import { diskPollMs } from './limits.ts';
 /** The storage's figures about its disk. */
 interface StorageFigures {
   readonly syncMs: number;
+  readonly pendingSyncMs: number;
   readonly freePageBytes: number;
 }
 
@@ -22,7 +23,13 @@ export function meterOf(folder: string, storage: StorageFigures): Meter {
         disk = diskOf(folder, storage) ?? disk;
       }
       const busyMs = performance.eventLoopUtilization().active;
-      return { busyMs, cores: availableParallelism(), ...disk, syncMs: storage.syncMs };
+      return {
+        busyMs,
+        cores: availableParallelism(),
+        ...disk,
+        syncMs: storage.syncMs,
+        pendingSyncMs: storage.pendingSyncMs,
+      };
     },
   };
 }

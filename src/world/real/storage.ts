@@ -75,6 +75,11 @@ export class RealStorage implements Storage, ReportingDisk {
     return this.#journal.syncTime.ms;
   }
 
+  /** @internal How long the current sync has taken so far. */
+  get pendingSyncMs(): number {
+    return this.#journal.syncTime.pendingMs;
+  }
+
   /** @internal The space within the engine's file that holds no rows. */
   get freePageBytes(): number {
     return this.#engineSpace().freeBytes;

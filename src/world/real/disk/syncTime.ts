@@ -8,6 +8,12 @@ import { syncSampleMs, syncSamplesKept } from '../limits.ts';
 export class SyncTime {
   readonly #samples: number[] = [];
   #sampledMs = Number.NEGATIVE_INFINITY;
+  #pendingSinceMs: number | undefined;
+
+  /** How long the current write has taken so far; 0 without one. */
+  get pendingMs(): number {
+    return this.#pendingSinceMs === undefined ? 0 : performance.now() - this.#pendingSinceMs;
+  }
 
   /** The lower quartile of the last samples: waits that the subtraction missed only add to some. 0 while unknown. */
   get ms(): number {
@@ -18,8 +24,16 @@ export class SyncTime {
   /** Runs a synced write, and times it if a sample is due. */
   async measure(write: () => Promise<void>): Promise<void> {
     const nowMs = performance.now();
-    if (nowMs - this.#sampledMs < syncSampleMs) return write();
+    this.#pendingSinceMs = nowMs;
 
+    try {
+      await (nowMs - this.#sampledMs < syncSampleMs ? write() : this.#sample(write, nowMs));
+    } finally {
+      this.#pendingSinceMs = undefined;
+    }
+  }
+
+  async #sample(write: () => Promise<void>, nowMs: number): Promise<void> {
     this.#sampledMs = nowMs;
     const written = write();
     let controlMs: number | undefined;
