@@ -22,6 +22,7 @@ const needed = [
   { program: 'pebble', debian: 'pebble' },
   { program: 'systemd-analyze', debian: 'systemd' },
   { program: 'promtool', debian: 'prometheus' },
+  { program: 'prometheus-alertmanager', debian: 'prometheus-alertmanager' },
   { program: 'zsh', debian: 'zsh' },
   { program: 'fish', debian: 'fish' },
   { program: 'openssl', debian: 'openssl' },

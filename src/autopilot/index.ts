@@ -14,6 +14,7 @@ export { type LoopAction, LoopControl, type LoopControlHost } from './loopContro
 export { slownessOf } from './loops/rules.ts';
 export { autopilotProtocol } from './messages.ts';
 export type { PeerLoad } from './peerLoads.ts';
+export { publishEveryMs } from './peerLoads.ts';
 export { jobsOf } from './policy/axisJobs.ts';
 export {
   type EffectiveSettings,

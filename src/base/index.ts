@@ -10,6 +10,7 @@ export {
   emptyBytes,
   textOfBytes,
 } from './bytes.ts';
+export { dateOf, minuteText } from './calendar.ts';
 export { checksum } from './checksum.ts';
 export { IntMap } from './intMap.ts';
 export {

@@ -46,7 +46,7 @@ function addAppsCommand(program: Command, add: Add): void {
     .argument('[name]', 'show only this application')
     .option('--long', 'show each instance')
     .option('--json', 'print them as JSON')
-    .action(async (name, options) => (await import('./apps/apps.ts')).listApps(name, options));
+    .action(async (name, options) => (await import('./apps/appList.ts')).listApps(name, options));
 
   for (const what of ['start', 'stop', 'restart'] as const)
     add(apps, `${what} <name>`, `${what} an application`).action(async (name, options) =>

@@ -1,5 +1,3 @@
-import type { CellReport } from '../httpApi/index.ts';
-
 /** The text of a table. Each column is as wide as its longest cell. */
 export function table(titles: readonly string[], rows: readonly (readonly string[])[]): string {
   const all = [titles, ...rows];
@@ -12,25 +10,6 @@ export function table(titles: readonly string[], rows: readonly (readonly string
         .trimEnd(),
     )
     .join('\n');
-}
-
-type Surviving = Pick<CellReport, 'survivesFailuresNow' | 'replicas'>;
-
-/**
- * How many failures the cells survive now, as text. Cells with a single replica are listed separately, because they
- * never survive any.
- */
-export function faultToleranceText(cells: readonly Surviving[]): string {
-  if (cells.length === 0) return 'unknown';
-  const single = cells.filter(({ replicas }) => replicas === 1);
-  const others = cells.filter(({ replicas }) => replicas !== 1);
-  if (single.length === 0 || others.length === 0) return least(cells);
-  return `${least(others)} (keys with a single copy: ${least(single)})`;
-}
-
-function least(cells: readonly Surviving[]): string {
-  const failures = Math.min(...cells.map(({ survivesFailuresNow }) => survivesFailuresNow));
-  return failures < 0 ? 'unavailable' : failures === 1 ? '1 failure' : `${failures} failures`;
 }
 
 export { size } from '../httpApi/index.ts';

@@ -33,6 +33,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'Observe:': {
     status: 'show peers, cells and repairs',
+    alerts: 'send a test to the receivers of alerts',
     network: 'show the paths between peers, and blocked ports',
     page: 'open the web page of a peer',
     decisions: 'show what the system did by itself',

@@ -69,6 +69,8 @@ export const httpPortsAbove = 2_000;
  */
 export const wholeMsMax = 600_000;
 export const statusPollMs = 250;
+/** Timeout for the health of the system, for which a peer waits several seconds if the store is slow. */
+export const healthMsMax = 15_000;
 export const wholeSteadyMs = 2_000;
 /** Number of peers that a login line names. */
 export const contactsMax = 3;

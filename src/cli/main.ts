@@ -101,13 +101,27 @@ program
 
 program
   .command('status')
-  .description('Show the system as a peer sees it: peers, cells, leaders, ranges, sizes and repairs.')
+  .description('Show the system as a peer sees it: its problems, peers, cells, leaders, ranges, sizes and repairs.')
   .option('--json', 'print it as JSON')
   .option('--all', 'also show hidden peers: those that have been dead, or have left, for more than an hour')
-  .option('--wait', 'wait until every cell has all its copies, for example between the restarts of an upgrade')
+  .option(
+    '--wait',
+    'wait until all cells, databases and folders have their copies, as between the restarts of an upgrade',
+  )
   .addOption(anyHttp)
   .addOption(dataOfPeers)
   .action(async (options) => (await import('./commands/status.ts')).status(options));
+
+program
+  .command('alerts')
+  .description('Check the receivers of alerts that the policy names.')
+  .addOption(anyHttp)
+  .addOption(dataOfPeers)
+  .command('test')
+  .description('Send a test alert to each receiver, and one heartbeat.')
+  .addOption(anyHttp)
+  .addOption(dataOfPeers)
+  .action(async (options) => (await import('./commands/alerts.ts')).testAlerts(options));
 
 program
   .command('network')

@@ -1,9 +1,9 @@
 import type { DecisionLog, LoopAction, LoopControl } from '../autopilot/index.ts';
+import { minuteText } from '../base/index.ts';
 import { baseOf, countOf, isRollingOut, memoryOf, releaseOf, requestedOf, type Service, wantedOf } from './app.ts';
 import type { Change } from './appController.ts';
 import type { Host } from './instance.ts';
 import { jobStatusesOf } from './jobs/jobStatus.ts';
-import { minuteText } from './jobs/schedule.ts';
 import { jobDecisionLevel } from './limits.ts';
 import type { BacklogChoice } from './scaling/backlog.ts';
 import type { Choice } from './scaling/scaler.ts';

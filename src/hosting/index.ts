@@ -27,6 +27,7 @@ export {
 } from './app.ts';
 export { freeBytesOn, roomFor } from './capacity.ts';
 export { commonBuildOf } from './data/commonBuild.ts';
+export { canRun, hasRoomFor as hasRoomForCopy } from './data/copyPlacement.ts';
 export {
   type DatabaseOrder,
   type DataOrder,
@@ -77,12 +78,14 @@ export {
   type InstanceState,
   type Isolation,
   noPlacements,
+  noRelease,
   type Placement,
+  type RequestCounts,
   type Run,
   type Traffic,
 } from './instance.ts';
 export { type JobStatus, jobStatusesOf } from './jobs/jobStatus.ts';
-export { minuteText, parseSchedule } from './jobs/schedule.ts';
+export { parseSchedule } from './jobs/schedule.ts';
 export {
   appsMax,
   backlogLevel,

@@ -71,6 +71,9 @@ export interface Host extends HostReport {
   readonly machine: string;
 }
 
+/** Stands for the release in the counters of requests that no instance has taken. */
+export const noRelease = 0;
+
 /** The counters of an ingress for the instances of a release on its peer, since its process started. */
 export interface Traffic {
   readonly app: string;
@@ -84,6 +87,18 @@ export interface Traffic {
   /** Histograms (`latencyBuckets`) of all responses, and of those from an instance that was idle. */
   readonly latencies: readonly number[];
   readonly idleLatencies: readonly number[];
+}
+
+/** The requests of clients to a service, at the ingress of one peer. */
+export interface RequestCounts {
+  readonly app: string;
+  readonly service: string;
+  /** Those that have ended. Of these, those with a status from 500 on, and those whose client gave up waiting. */
+  readonly ended: number;
+  readonly failed: number;
+  readonly abandoned: number;
+  /** Those that still wait for a response, and have done so for longer than a long poll. */
+  readonly stalled: number;
 }
 
 /** A peer's report about its instances. */

@@ -21,6 +21,12 @@ export interface DataReport {
     readonly state: 'following' | 'behind' | 'copying' | 'failed' | 'stopped' | 'absent';
     readonly lag?: number;
   }[];
+  /** The number of further copies that other peers could take. Missing before version 0.5.0. */
+  readonly spareCopies?: number;
+  /** The disk of the primary is nearly full, so the database accepts only reads. */
+  readonly isReadOnly?: true;
+  /** Why the backups of a database fail. */
+  readonly backupProblem?: string;
   /** When the last base backup of a database ended; missing without one. */
   readonly backupAtMs?: number;
   /** The last restore. `endMs`: the time of the last commit, if the backup ended before the target. */

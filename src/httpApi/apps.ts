@@ -1,10 +1,14 @@
 import type { DataReport } from './appData.ts';
+import { type Condition, findingOf } from './health.ts';
+import type { Finding } from './overview.ts';
 import type { StreamReport } from './streams.ts';
 
 /** An application, as `/apps` shows it. */
 export interface AppReport {
   readonly name: string;
   readonly isStopped: boolean;
+  /** Its problems, the most severe first. Missing before version 0.5.0. */
+  readonly conditions?: readonly Condition[];
   /** The release that serves; 0 before the first one. */
   readonly release: number;
   readonly deployedAtMs: number;
@@ -112,3 +116,17 @@ export type DeployLine =
   | { readonly kind: 'stream'; readonly stream: StreamReport }
   | { readonly kind: 'exit'; readonly code: number }
   | { readonly kind: 'error'; readonly error: string };
+
+export function isRollingOut({ rollout }: AppReport): boolean {
+  return rollout !== undefined && !['live', 'back', 'failing'].includes(rollout.phase);
+}
+
+/** Returns the worst condition of an application, or else its state in a few words. */
+export function stateOfApp(app: AppReport): Finding {
+  const worst = app.conditions?.find(({ severity }) => severity !== 'info');
+  if (worst !== undefined) return { severity: findingOf(worst).severity, text: worst.cause };
+
+  if (app.isStopped) return { severity: 'warn', text: 'stopped' };
+  if (isRollingOut(app)) return { severity: 'warn', text: `v${app.rollout!.to} is being rolled out` };
+  return app.release === 0 ? { severity: 'warn', text: 'not deployed yet' } : { severity: 'good', text: 'running' };
+}

@@ -1,8 +1,9 @@
 /** The types of the HTTP API, shared by servers and clients. */
 
-export type { AlertNotification } from './alerts.ts';
+export type { AlertNotification, AlertTestReport } from './alerts.ts';
 export type { DataReport } from './appData.ts';
 export type { AppReport, CertificateReport, DeployLine, LogReport } from './apps.ts';
+export { isRollingOut, stateOfApp } from './apps.ts';
 export type { AuditReport, RotationReport } from './audit.ts';
 export { allCells, unavailableCells } from './cells.ts';
 export type { AppNodesReport, NodeReport, NodesReport } from './components.ts';
@@ -16,6 +17,15 @@ export {
   type PrefixesReport,
 } from './console.ts';
 export type { AppLoopReport, DecisionReport, LoadReport, LoopsReport } from './decisions.ts';
+export {
+  type Condition,
+  type ConditionSeverity,
+  type FaultTolerance,
+  findingOf,
+  type HealthReport,
+  severityLabels,
+  textOfCondition,
+} from './health.ts';
 export {
   type AppMetric,
   appMetrics,
@@ -34,7 +44,7 @@ export {
   pathTextOf,
   roundTripTextOf,
 } from './network.ts';
-export type { CellGroup, Finding, OverviewPeer, OverviewReport, Severity } from './overview.ts';
+export type { CellGroup, Finding, OverviewApp, OverviewPeer, OverviewReport, Severity } from './overview.ts';
 export { type PolicyReport, policyBytesMax, type SettingReport } from './policy.ts';
 export { size } from './size.ts';
 export type {

@@ -16,13 +16,35 @@ export interface OverviewReport {
   readonly health: Finding;
   /** The causes of current problems, the most severe first. */
   readonly findings: readonly Finding[];
+  /** Missing if they cannot be read now. */
+  readonly apps?: readonly OverviewApp[] | undefined;
   readonly peers: readonly OverviewPeer[];
   /** The cells in the order of their keys. In a large system neighbours share a group. */
   readonly cellGroups: readonly CellGroup[];
   readonly backups: BackupReport | undefined;
 }
 
+export interface OverviewApp {
+  readonly name: string;
+  readonly release: number;
+  readonly state: Finding;
+  /** The numbers of instances over all its services. */
+  readonly ready: number;
+  readonly wanted: number;
+  readonly requestsPerSecond: number;
+  readonly data: readonly {
+    readonly service: string;
+    readonly kind: 'database' | 'folder' | 'keys';
+    /** Both are missing for keys, and while the data is unavailable. The copies are those that keep up. */
+    readonly bytes?: number;
+    readonly copies?: number;
+    readonly backupAtMs: number | undefined;
+  }[];
+}
+
 export interface OverviewPeer extends Pick<PeerReport, 'id' | 'name' | 'status' | 'zone' | 'isExpelled'> {
+  /** That of its worst condition; missing without one. */
+  readonly severity?: Severity;
   /** The number of cells with a copy on it, and of those that it leads. */
   readonly copies: number;
   readonly leads: number;

@@ -22,7 +22,7 @@ export interface StatusReport {
   readonly figures: FigureReport;
   /** Why the peer does not work, or only with problems; empty if all is well. */
   readonly troubles: readonly string[];
-  /** Problems that need an operator although the system serves, as sentences. Missing before version 0.4.0. */
+  /** Problems of backups, links and the system's certificate. `/conditions` has all. Missing before version 0.4.0. */
   readonly warnings?: readonly string[];
   /** Missing if the policy asks for no regular backups. */
   readonly backups?: BackupReport | undefined;

@@ -1,7 +1,9 @@
+import type { Bytes } from '../base/index.ts';
 import type { CellHint, CellReport, PinReply, RescueRequest } from '../cell/index.ts';
 import { event, port, type Ref } from '../component/index.ts';
 import type { PeersWithoutData, PeerVersions, View } from '../membership/index.ts';
 import type { Absences } from './absences.ts';
+import type { HealthFacts } from './healthFacts.ts';
 
 export interface PeerState {
   /** Undefined until it has joined a system. */
@@ -14,6 +16,7 @@ export interface PeerState {
   readonly replicaTarget?: number | undefined;
   /** Program versions of the peers, and the feature level that all of them support. */
   readonly versions: Pick<PeerVersions, 'of' | 'level'>;
+  readonly health: Pick<HealthFacts, 'of'>;
   readonly absences: Pick<Absences, 'sinceMs'>;
   readonly withoutData: Pick<PeersWithoutData, 'has' | 'leaveOut'>;
 }
@@ -24,6 +27,8 @@ export const Lifecycle = port('lifecycle', {
     /** Moves the data of this peer to others and leaves the system for good. `ended` follows. */
     leave: event<void>(),
     report: event<{ readonly reply: Ref<PeerState> }>(),
+    /** Sends the report of this peer about its machine to all others. Only for a peer that knows a cell. */
+    publishHealth: event<{ readonly bytes: Bytes }>(),
     /** Pins a snapshot of a cell that this peer leads, for a backup. */
     pin: event<{ readonly cell: string; readonly reply: Ref<PinReply> }>(),
     /**

@@ -1,5 +1,5 @@
 import { Autopilot, autopilotProtocol, Loops, Protection, type Settings } from '../autopilot/index.ts';
-import { failure, parse } from '../base/index.ts';
+import { type Bytes, failure, parse } from '../base/index.ts';
 import {
   CellDirectory,
   type CellPolicy,
@@ -37,6 +37,7 @@ import { EventualFigures, Relay, Router, relayProtocol, reservedKeys, StorePort 
 import { stateRanges } from '../state/index.ts';
 import type { Address, Platform } from '../world/index.ts';
 import { Absences } from './absences.ts';
+import { HealthFacts } from './healthFacts.ts';
 import { Lifecycle, type PeerState } from './lifecycle.ts';
 import { hostingRestarts, upgradeCheckMs, waitForLeavingMs } from './limits.ts';
 import { reasonToUpgrade } from './outdated.ts';
@@ -117,6 +118,7 @@ class Assembly {
   readonly #versions = new PeerVersions();
   readonly #absences = new Absences();
   readonly #withoutData = new PeersWithoutData();
+  readonly #health = new HealthFacts();
   readonly #localReads = new LocalReads();
   readonly #scripts = new ProgramRunner();
   #view: View | undefined;
@@ -156,6 +158,7 @@ class Assembly {
       this.#absences.update(view, init.platform.world.clock.monotonicMs());
       const isKnown = (id: string): boolean => view.peers.some((peer) => peer.id === id);
       for (const facts of [this.#versions, this.#withoutData]) facts.removeStrangers(isKnown);
+      for (const topic of this.#health.removeStrangers(view)) this.#membership.emit.forget({ topic });
       init.onPeers?.(view, this.#versions);
     });
 
@@ -163,6 +166,7 @@ class Assembly {
       this.#versions.learn(fact);
       if (this.#view !== undefined && isAboutVersions(fact)) init.onPeers?.(this.#view, this.#versions);
       this.#withoutData.learn(fact);
+      this.#health.learn(fact);
       this.#learn(fact);
       this.#readyIfServing();
     });
@@ -173,6 +177,8 @@ class Assembly {
     lifecycle.on.leave(() => this.#leave());
     lifecycle.on.sayGoodbye(({ reply }) => this.#leaveAtOnce(reply));
     lifecycle.on.report(({ reply }) => this.#report(reply));
+
+    lifecycle.on.publishHealth(({ bytes }) => this.#publishHealth(bytes));
 
     lifecycle.on.pin((proposal) => {
       if (this.#status !== undefined) this.#status.emit.pin(proposal);
@@ -327,12 +333,17 @@ class Assembly {
     this.#init.platform.world.timer.after(waitForLeavingMs, ended);
   }
 
+  #publishHealth(bytes: Bytes): void {
+    const { platform } = this.#init;
+    this.#membership.emit.publish(this.#health.next(idOf(platform), bytes, platform.world.clock.wallMs()));
+  }
+
   #report(reply: Ref<PeerState>): void {
     const tell = (replicas: readonly CellReport[]): void => {
       const view = this.#view;
       const cells = this.#cells.hints;
       const facts = { versions: this.#versions, absences: this.#absences, withoutData: this.#withoutData };
-      reply.tell({ view, replicas, cells, replicaTarget: this.#replicaTarget, ...facts });
+      reply.tell({ view, replicas, cells, replicaTarget: this.#replicaTarget, health: this.#health, ...facts });
     };
     if (this.#status === undefined) tell([]);
     else this.#status.emit.ask({ reply: this.#context.ref(tell) });

@@ -183,3 +183,10 @@ export const linkPollMs = 20;
 export const linkRetryMs = 100;
 /** The time for the last update of the copies of folders after the peer has exited. */
 export const lastUpdateMsMax = 3_000;
+
+/** How often the runner tells its peer that it responds, with the outcomes of requests. */
+export const heartbeatMs = 2_500;
+/** A client that leaves after this time without a response has given up. */
+export const abandonedAfterMs = 1_500;
+/** A request without a response has stalled after this time. Long polls usually end within a minute. */
+export const stalledAfterMs = 70_000;

@@ -12,7 +12,7 @@ import { TrustedProxies } from './ingress/trustedProxies.ts';
 import { Machine } from './instance/machine.ts';
 import { closeInheritedFiles } from './isolation/inheritedFiles.ts';
 import { storesName } from './isolation/permissions.ts';
-import { faultLogMs, orphanMsMax } from './limits.ts';
+import { faultLogMs, heartbeatMs, orphanMsMax } from './limits.ts';
 import type { PathOrder, PeerMessage, RunnerMessage, RunnerSettings, Task, TaskOrder } from './messages.ts';
 import { OlderPeerPort } from './peers/olderPeerPort.ts';
 import { RunnerStreams } from './peers/runnerStreams.ts';
@@ -55,15 +55,26 @@ function scheduleReport(): void {
   isReportPending = true;
   setImmediate(() => {
     isReportPending = false;
+
+    const { report } = tasks;
     send({
       kind: 'report',
       ingress: ingressAddress,
       relay: olderPeerPort.address,
       problem,
       ...(tunnel && { tunnel: tunnel.address }),
-      ...tasks.report,
+      ...report,
+      traffic: [...report.traffic, ...ingress.outcomes.refused],
     });
   });
+}
+
+function sendHeartbeat(): void {
+  const requests = ingress.outcomes.take();
+  send({ kind: 'heartbeat', requests });
+
+  // Without an instance on this peer nothing else would report the refused requests.
+  if (requests.length > 0) scheduleReport();
 }
 
 const services = new Map<string, Promise<string>>();
@@ -203,6 +214,7 @@ function shutDownGracefully(): void {
     .finally(() => process.exit());
 }
 
+setInterval(sendHeartbeat, heartbeatMs).unref();
 process.on('message', (order, socket) => follow(order as PeerMessage, socket as Socket | undefined));
 process.on('disconnect', shutDownGracefully);
 process.once('exit', () => requests.flush());

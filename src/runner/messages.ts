@@ -1,4 +1,4 @@
-import type { Assignment, DataOrder, MachineData, Route, RunnerReport } from '../hosting/index.ts';
+import type { Assignment, DataOrder, MachineData, RequestCounts, Route, RunnerReport } from '../hosting/index.ts';
 import type { HandoverMessage } from '../network/index.ts';
 import type { Paths } from '../network/protocol/index.ts';
 import type { Admission } from '../security/index.ts';
@@ -140,6 +140,7 @@ export type RunnerMessage =
   | CommandReport
   | DataReport
   | StreamRequest
+  | { readonly kind: 'heartbeat'; readonly requests: readonly RequestCounts[] }
   | { readonly kind: 'fault'; readonly text: string };
 
 /** The settings of a runner. They do not change while it runs. */

@@ -53,7 +53,7 @@ test('no authority is made under a clock before the release, and one that was ma
 
 test('the last year of an authority has a warning', () => {
   expect(expiryWarning(current, nowMs + 18 * yearMs)).toBeUndefined();
-  expect(expiryWarning(current, nowMs + 19.5 * yearMs)).toMatch(/expires on 2046-.*selfman ca rotate/);
+  expect(expiryWarning(current, nowMs + 19.5 * yearMs)).toMatch(/expires on 2046-/);
 });
 
 test('an envelope opens with the key that it is for, unchanged, and with no other', () => {

@@ -86,7 +86,7 @@ export function repairedAuthority(authority: Credential, nowMs: number): Credent
 export function expiryWarning(authority: Credential, nowMs: number): string | undefined {
   const expiresMs = expiryOf(authority);
   if (expiresMs - nowMs > caWarningDays * dayMs) return undefined;
-  return `The certificate of this system expires on ${dayOf(expiresMs)}. Replace it before then with selfman ca rotate.`;
+  return `The certificate of this system expires on ${dayOf(expiresMs)}.`;
 }
 
 function expiryOf({ certificate }: Credential): number {

@@ -21,7 +21,7 @@ export const layers: readonly (readonly string[])[] = [
   ['records'],
   ['httpApi', 'backup', 'autopilot'],
   ['gateway', 'appSdk/core', 'client/remote', 'httpApi/client', 'hosting', 'autopilot/document'],
-  ['peer', 'client', 'hosting/document', 'runner'],
+  ['peer', 'client', 'hosting/document', 'runner', 'health'],
   ['client/layers', 'appSdk', 'backup/writer', 'video/server', 'video/native'],
   ['simulator', 'client/node'],
   ['peer/process', 'web/console', 'web/player', 'simulator/guard'],

@@ -233,7 +233,9 @@ test('without a file, the values of .env reach a program that starts from a Proc
 });
 
 test('a job that hangs is shown in apps, why and the metrics', async () => {
-  await expect.poll(() => apps.selfman('apps'), { timeout: 90_000, interval: 2_000 }).toMatch(/hang +job +stuck since/);
+  await expect
+    .poll(() => apps.selfman('apps'), { timeout: 90_000, interval: 2_000 })
+    .toMatch(/hang +job +stuck.* is stuck since/s);
   const why = /runs of the job hang are left out, because hang@\S+ is stuck .*last success: none/;
   await expect.poll(() => apps.selfman('why', 'shop'), { timeout: 10_000 }).toMatch(why);
   const metrics = async () => (await fetch(`http://${apps.processes.peers[0]!.http}/metrics`)).text();

@@ -1,60 +1,340 @@
-# Alert rules for Prometheus. SelfmanPeerDown expects the scrape job to be named selfman.
+# Made from the table of conditions by `node scripts/condition-reference.mjs`.
+# SelfmanPeerDown expects the scrape job to be named selfman.
 groups:
   - name: selfman
     rules:
       - alert: SelfmanPeerDown
         expr: up{job="selfman"} == 0
         for: 2m
-        labels: { severity: warning }
-        annotations: { summary: "Peer {{ $labels.instance }} does not answer." }
-      - alert: SelfmanMajorityLost
-        expr: max by (job) (selfman_cells_unavailable) > 0
-        for: 1m
-        labels: { severity: critical }
-        annotations: { summary: "A cell has lost its majority. Bring its peers back." }
-      - alert: SelfmanBackupFailing
-        expr: max by (job) (selfman_backup_failing) == 1
-        for: 5m
-        labels: { severity: warning }
-        annotations: { summary: "The regular backup has failed or is overdue. selfman status has the reason." }
-      - alert: SelfmanDiskFilling
-        expr: selfman_disk_used_ratio > 0.9
-        for: 10m
-        labels: { severity: warning }
-        annotations: { summary: "The disk of {{ $labels.instance }} is more than 90 % full." }
-      - alert: SelfmanDiskSlow
-        expr: selfman_disk_sync_seconds > 0.1
-        for: 5m
-        labels: { severity: warning }
-        annotations: { summary: "A sync takes more than 100 ms on {{ $labels.instance }}." }
-      - alert: SelfmanCommandsSlow
-        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(selfman_command_duration_seconds_bucket[5m]))) > 0.5
-        for: 10m
-        labels: { severity: warning }
-        annotations: { summary: "One in 100 commands takes more than 500 ms at {{ $labels.instance }}." }
-      - alert: SelfmanEventualWritesLost
-        expr: increase(selfman_eventual_lost_total[15m]) > 0
-        for: 0m
-        labels: { severity: critical }
-        annotations: { summary: "Peer {{ $labels.instance }} has lost eventual writes. Its log has the reason." }
-      - alert: SelfmanCopiesDiffer
-        expr: sum by (job) (increase(selfman_copy_differences_total[1h])) > 0
-        for: 0m
-        labels: { severity: warning }
-        annotations: { summary: "Scrubbing has found copies that differ." }
-      - alert: SelfmanApplicationFailing
-        expr: sum by (job, app) (rate(selfman_app_failures_total[5m])) > 0.05 * sum by (job, app) (rate(selfman_app_requests_total[5m]))
-        for: 10m
-        labels: { severity: warning }
-        annotations: { summary: "More than 5 % of the requests to {{ $labels.app }} fail." }
-      - alert: SelfmanJobFailed
-        expr: max by (job, app, name) (selfman_app_job_failed) == 1
-        for: 0m
-        labels: { severity: warning }
-        annotations: { summary: "The last run of the job {{ $labels.name }} of {{ $labels.app }} has failed." }
-      - alert: SelfmanDatabaseUnavailable
-        expr: max by (job, app, service) (selfman_data_available) == 0
-        for: 2m
-        labels: { severity: critical }
+        labels:
+          severity: warning
         annotations:
-          { summary: "{{ $labels.app }}.{{ $labels.service }} has no primary. selfman apps data has the reason." }
+          summary: Peer {{ $labels.instance }} does not answer.
+      - alert: SelfmanPeerDead
+        expr: max by (job, subject, app) (selfman_condition{kind="peer"})
+        for: 20s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a peer does not answer, until it returns, is expelled or is hidden."
+          description: selfman status has the cause. Start it, or check its machine and selfman network.
+      - alert: SelfmanPeerNotServing
+        expr: max by (job, subject, app) (selfman_condition{kind="not-serving"})
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.subject }}: the peer that you ask cannot join its system, or is too busy to report its state."
+          description: selfman status has the cause. Read the log of the peer.
+      - alert: SelfmanStateUnknown
+        expr: max by (job, subject, app) (selfman_condition{kind="unknown"})
+        for: 30s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Selfman: a part of the state cannot be read. Its alerts stay as they are."
+          description: selfman status has the cause. Bring missing peers back, or run selfman status at another peer.
+      - alert: SelfmanMachineUnknown
+        expr: max by (job, subject, app) (selfman_condition{kind="unknown-machine"})
+        for: 120s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a running peer has not reported on its machine."
+          description: selfman status has the cause. Run selfman status on that machine.
+      - alert: SelfmanLinkDown
+        expr: max by (job, subject, app) (selfman_condition{kind="link"})
+        for: 120s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a peer reaches another one only through a third."
+          description: selfman status has the cause. See selfman network.
+      - alert: SelfmanAlertsUndelivered
+        expr: max by (job, subject, app) (selfman_condition{kind="undelivered"})
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a receiver of alerts, or the heartbeat URL, does not accept the calls of a peer."
+          description: selfman status has the cause. Check the URL in the policy, and run selfman alerts test on that machine.
+      - alert: SelfmanDiskFull
+        expr: max by (job, subject, app) (selfman_condition{kind="disk-full"})
+        for: 10s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.subject }}: a disk has less than 256 MiB free, or a cell refuses writes for lack of space."
+          description: selfman status has the cause. Free some space on it. Writes continue by themselves.
+      - alert: SelfmanDiskFilling
+        expr: max by (job, subject, app) (selfman_condition{kind="disk-filling"})
+        for: 120s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a disk is more than 90 % full, or has less than 1.0 GiB free."
+          description: selfman status has the cause. Free some space on it, or enlarge it.
+      - alert: SelfmanDiskSlow
+        expr: max by (job, subject, app) (selfman_condition{kind="disk-slow"})
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a sync takes 100 ms, or 15 ms and 8 times the median of all peers."
+          description: selfman status has the cause. Look for other programs that use the disk, or replace it.
+      - alert: SelfmanDiskHanging
+        expr: max by (job, subject, app) (selfman_condition{kind="disk-hanging"})
+        for: 10s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.subject }}: a write has not returned for 10 s."
+          description: selfman status has the cause. Read dmesg on that machine. Switch it off if the disk does not recover.
+      - alert: SelfmanMachineOverloaded
+        expr: max by (job, subject, app) (selfman_condition{kind="overload"})
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a machine has more than 4 runnable threads for each core, or its peer waits for a core 50 % of the time."
+          description: selfman status has the cause. Find the busy programs with top on that machine, or give it more cores.
+      - alert: SelfmanRunnerHanging
+        expr: max by (job, subject, app) (selfman_condition{kind="runner"})
+        for: 10s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.subject }}: the process that serves applications on a peer has been silent for 15 s."
+          description: selfman status has the cause. Check the disks and the load of that machine, and restart the peer.
+      - alert: SelfmanIngressClosed
+        expr: max by (job, subject, app) (selfman_condition{kind="ingress"})
+        for: 20s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a peer cannot open its port for applications."
+          description: selfman status has the cause. Restart the peer when it can have the port.
+      - alert: SelfmanMajorityLost
+        expr: max by (job, subject, app) (selfman_condition{kind="majority"})
+        for: 10s
+        labels:
+          severity: critical
+        annotations:
+          summary: "Selfman: a cell has no majority, so its keys can be neither read nor written."
+          description: selfman status has the cause. Start the missing peers. selfman status says how to continue if they are lost for good.
+      - alert: SelfmanNoLeader
+        expr: max by (job, subject, app) (selfman_condition{kind="leader"})
+        for: 20s
+        labels:
+          severity: critical
+        annotations:
+          summary: "Selfman: a cell has a majority, but no leader."
+          description: selfman status has the cause. If it lasts, check the disks and the links of its members.
+      - alert: SelfmanCellCopiesMissing
+        expr: max by (job, subject, app) (selfman_condition{kind="cell-copies"})
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Selfman: a member of a cell is away or cannot vote, or the cell still waits for members."
+          description: selfman status has the cause. Start the missing peers, or add a peer. Copies are made by themselves.
+      - alert: SelfmanCellPlacement
+        expr: max by (job, subject, app) (selfman_condition{kind="cell-placement"})
+        for: 1800s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Selfman: members of a cell share a zone, a host or a process without need, or there are too few peers for its setting."
+          description: selfman status has the cause. If it lasts, check the disk and the log of the newest peer.
+      - alert: SelfmanCommandsFailing
+        expr: max by (job, subject, app) (selfman_condition{kind="commands"})
+        for: 5s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: more than 5 % of the Redis commands at a peer keep timing out or getting BUSY."
+          description: selfman status has the cause. Look for a slow or missing peer. Otherwise add cores or peers.
+      - alert: SelfmanCommandsSlow
+        expr: max by (job, subject, app) (selfman_condition{kind="commands-slow"})
+        for: 30s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: more than 1 % of the Redis commands at a peer keep taking 500 ms."
+          description: selfman status has the cause. Compare the disks and the load of the peers in the console.
+      - alert: SelfmanEventualWritesLost
+        expr: max by (job, subject, app) (selfman_condition{kind="lost-writes"})
+        for: 0s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.subject }}: a peer has lost acknowledged eventual writes in the last ten minutes."
+          description: selfman status has the cause. The log of the peer has the reason.
+      - alert: SelfmanCopiesDiffer
+        expr: max by (job, subject, app) (selfman_condition{kind="copies-differ"})
+        for: 0s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Selfman: scrubbing has found different copies in the last hour."
+          description: "selfman status has the cause. The logs name the peer: check its disk and its memory. If no majority of the copies agrees, restore a backup."
+      - alert: SelfmanDatabaseUnavailable
+        expr: max by (job, subject, app) (selfman_condition{kind="database"})
+        for: 20s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.subject }}: a database or a kept folder accepts no clients."
+          description: selfman status has the cause. See selfman apps data.
+      - alert: SelfmanDatabaseReadOnly
+        expr: max by (job, subject, app) (selfman_condition{kind="read-only"})
+        for: 10s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.subject }}: a database accepts only reads."
+          description: selfman status has the cause. Free some space on that disk.
+      - alert: SelfmanDataCopiesMissing
+        expr: max by (job, subject, app) (selfman_condition{kind="data-copies"})
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a database or a folder has fewer copies than the peers can hold. A copy of a folder counts up to a lag of 30 s."
+          description: selfman status has the cause. Stop no other peer meanwhile. selfman apps data shows the progress.
+      - alert: SelfmanSingleCopy
+        expr: max by (job, subject, app) (selfman_condition{kind="single-copy"})
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: there are several machines, but only one can hold a database or a folder."
+          description: selfman status has the cause. Give other peers enough disk space, and for a database the same version of PostgreSQL.
+      - alert: SelfmanServiceDown
+        expr: max by (job, subject, app) (selfman_condition{kind="service"})
+        for: 20s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.subject }}: a service or a worker has no ready instance."
+          description: selfman status has the cause. See selfman logs {{ $labels.app }}.
+      - alert: SelfmanServiceCrashing
+        expr: max by (job, subject, app) (selfman_condition{kind="crashing"})
+        for: 90s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: an instance has restarted 3 times, and has not been ready for 60 s since."
+          description: selfman status has the cause. See selfman logs {{ $labels.app }}.
+      - alert: SelfmanInstancesMissing
+        expr: max by (job, subject, app) (selfman_condition{kind="instances"})
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a service has some ready instances, but too few."
+          description: selfman status has the cause. If it lasts, see selfman apps {{ $labels.app }} --long.
+      - alert: SelfmanApplicationFailing
+        expr: max by (job, subject, app) (selfman_condition{kind="requests"})
+        for: 5s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.subject }}: at some peer, more than 5 % of the requests keep getting a status from 500 on, or 20 % no response."
+          description: selfman status has the cause. See selfman logs {{ $labels.app }}.
+      - alert: SelfmanReleaseFailed
+        expr: max by (job, subject, app) (selfman_condition{kind="rollback"})
+        for: 0s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a release was rolled back, or the first one does not start, until you deploy, roll back, stop or remove the application."
+          description: selfman status has the cause. See selfman logs {{ $labels.app }}, and deploy again.
+      - alert: SelfmanRolloutStuck
+        expr: max by (job, subject, app) (selfman_condition{kind="rollout"})
+        for: 0s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a rollout has not ended after 30 minutes."
+          description: selfman status has the cause. See selfman apps {{ $labels.app }} --long and selfman logs {{ $labels.app }}.
+      - alert: SelfmanJobFailed
+        expr: max by (job, subject, app) (selfman_condition{kind="job"})
+        for: 0s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: the last run of a job has failed or was lost with its peer, or it has not ended although the next one was due."
+          description: selfman status has the cause. See selfman logs {{ $labels.app }}.
+      - alert: SelfmanComponentFailing
+        expr: max by (job, subject, app) (selfman_condition{kind="component"})
+        for: 30s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a loop or a named component of an application throws, does not start or cannot save its state."
+          description: selfman status has the cause. selfman why {{ $labels.app }} has the error.
+      - alert: SelfmanBackupFailing
+        expr: max by (job, subject, app) (selfman_condition{kind="backup"})
+        for: 0s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Selfman: the last regular backup of the store has failed, or none has completed for twice the interval."
+          description: selfman status has the cause. Check the backup folder. The next backup begins at its time.
+      - alert: SelfmanDatabaseBackupFailing
+        expr: max by (job, subject, app) (selfman_condition{kind="database-backup"})
+        for: 30s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: the backups of a database fail, or are overdue."
+          description: selfman status has the cause. Check the backup folder, and see selfman logs {{ $labels.app }}.
+      - alert: SelfmanCertificateNotRenewed
+        expr: max by (job, subject, app) (selfman_condition{kind="certificate"})
+        for: 0s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: the certificate of a domain cannot be ordered or renewed, or one that you gave expires within 14 days."
+          description: selfman status has the cause. Check that the domain leads to port 80 of the peers, or give a new one with selfman certificate set.
+      - alert: SelfmanCertificateExpired
+        expr: max by (job, subject, app) (selfman_condition{kind="certificate-expired"})
+        for: 0s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.subject }}: the certificate of a domain has expired."
+          description: selfman status has the cause. See selfman certificate list.
+      - alert: SelfmanAuthorityExpiring
+        expr: max by (job, subject, app) (selfman_condition{kind="authority"})
+        for: 0s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Selfman: the certificate of the system itself is 19 years old."
+          description: selfman status has the cause. Replace it before then with selfman ca rotate.
+      - alert: SelfmanStreamFailing
+        expr: max by (job, subject, app) (selfman_condition{kind="stream"})
+        for: 20s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.subject }}: a video stream fails, or refuses new viewers."
+          description: selfman status has the cause. See selfman tv list.
+      - alert: SelfmanStreamNotStarting
+        expr: max by (job, subject, app) (selfman_condition{kind="stream-starting"})
+        for: 40s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a video stream has no picture yet. One that waits for its encoder does not count."
+          description: selfman status has the cause. If it lasts, check its source.
+      - alert: SelfmanStreamCopyFailing
+        expr: max by (job, subject, app) (selfman_condition{kind="stream-copies"})
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a peer cannot store its copy of a video file."
+          description: selfman status has the cause. Check the disk of that peer.

@@ -156,7 +156,37 @@ export const fields: Readonly<Record<SettingPath, Field>> = {
     name: 'alerts.webhook',
     notation: webAddress,
     about: 'gets a POST when something needs a person, and when that is resolved',
-    alsoCalled: ['notify', 'alertmanager'],
+    alsoCalled: ['notify'],
+  },
+  alertSlack: {
+    name: 'alerts.slack',
+    notation: webAddress,
+    about: 'an incoming webhook of Slack or Mattermost',
+    alsoCalled: ['mattermost'],
+  },
+  alertDiscord: {
+    name: 'alerts.discord',
+    notation: webAddress,
+    about: 'a webhook of a Discord channel',
+    alsoCalled: [],
+  },
+  alertNtfy: {
+    name: 'alerts.ntfy',
+    notation: webAddress,
+    about: 'a topic of ntfy',
+    alsoCalled: [],
+  },
+  alertManager: {
+    name: 'alerts.alertmanager',
+    notation: webAddress,
+    about: "the address of Prometheus' Alertmanager",
+    alsoCalled: ['prometheus'],
+  },
+  alertHeartbeat: {
+    name: 'alerts.heartbeat',
+    notation: webAddress,
+    about: 'gets a GET every minute, so its silence tells that the system is down',
+    alsoCalled: ['watchdog', 'ping'],
   },
 };
 

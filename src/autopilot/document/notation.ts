@@ -101,11 +101,11 @@ export const folder: Notation = {
   guess: () => undefined,
 };
 
-/** A URL without a login: `fetch` refuses one. */
+/** A URL, which may have a login. */
 export const webAddress: Notation = {
-  allowed: 'an http or https URL without a login',
+  allowed: 'an http or https URL',
   parse(text) {
-    const isValid = /^https?:\/\/[^\s/@]+([/?]\S*)?$/.test(text) && text.length <= urlLengthMax && URL.canParse(text);
+    const isValid = /^https?:\/\/[^\s/]+([/?]\S*)?$/.test(text) && text.length <= urlLengthMax && URL.canParse(text);
     return isValid ? text : undefined;
   },
   print: String,

@@ -150,8 +150,9 @@ test('the template sets nothing, and is valid when every line is used', () => {
   expect(read(template())).toEqual({});
   const used = read(template().replace(/^( *)#(?=\S)/gm, '$1')) as GivenSettings;
   const backup = { folder: '/srv/backups', everyMs: 86_400_000, keep: 7 };
-  const alertWebhook = 'https://example.org/a';
-  expect(effectiveSettings(used, {}).settings).toEqual({ ...defaultSettings, backup, alertWebhook });
+  const receivers = ['Webhook', 'Slack', 'Discord', 'Ntfy', 'Manager', 'Heartbeat'];
+  const urls = Object.fromEntries(receivers.map((name) => [`alert${name}`, 'https://example.org/a']));
+  expect(effectiveSettings(used, {}).settings).toEqual({ ...defaultSettings, backup, ...urls });
 });
 
 test('the difference of two policies names each value as a document writes it', () => {
@@ -179,7 +180,7 @@ test.each([
 test.each([
   'ftp://example.org',
   'example.org/a',
-  'https://user:secret@example.org',
+  'https://user:secret@',
   'https://',
   `https://example.org/${'a'.repeat(2_048)}`,
 ])('an invalid webhook is refused (%#)', (url) => expect(parsePolicy(`alerts.webhook: "${url}"`).ok).toBe(false));

@@ -1,12 +1,12 @@
 import { defaultSettings, flatten, type SettingPath } from '../index.ts';
 import { fields } from './fields.ts';
 import { backupEveryMs } from './limits.ts';
+import { webAddress } from './notation.ts';
 
 /** A valid value of each setting: its default, if it has one. */
 const examples = flatten({
   ...defaultSettings,
   backup: { folder: '/srv/backups', everyMs: backupEveryMs, keep: 7 },
-  alertWebhook: 'https://example.org/a',
 });
 
 const intro = `# The policy of this system, the same for all peers. To set a value, remove the # before it. Then run
@@ -37,5 +37,6 @@ function isIn(group: string, name: string): boolean {
 }
 
 function exampleOf(path: SettingPath): string {
-  return fields[path].notation.print(examples.get(path)!);
+  const { notation } = fields[path];
+  return notation === webAddress ? 'https://example.org/a' : notation.print(examples.get(path)!);
 }

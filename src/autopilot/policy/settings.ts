@@ -35,6 +35,13 @@ export interface Settings {
   readonly backup: BackupSettings | undefined;
   /** The URL that is called when an alert fires or is resolved; undefined: none. */
   readonly alertWebhook: string | undefined;
+  /** The URLs of receivers with formats of their own. */
+  readonly alertSlack?: string;
+  readonly alertDiscord?: string;
+  readonly alertNtfy?: string;
+  readonly alertManager?: string;
+  /** The URL that is called every minute while the system serves. */
+  readonly alertHeartbeat?: string;
 }
 
 export interface BackupSettings {

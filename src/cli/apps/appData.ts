@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { isDegraded } from '../../health/index.ts';
 import type { DataReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { printJson, size, table } from '../format.ts';
@@ -13,7 +14,8 @@ export function dataStateText(report: DataReport): string {
   const { state, problem } = report;
   if (state === 'unused')
     return `unused, kept on ${[report.primary, ...report.copies.map(({ peer }) => peer)].join(', ')}`;
-  return `${state}${problem && ` (${problem})`}: ${summaryOf(report)}`;
+
+  return `${isDegraded(report) ? 'degraded' : state}${problem && ` (${problem})`}: ${summaryOf(report)}`;
 }
 
 /** Returns the copies, the size and the last backup in one line. */

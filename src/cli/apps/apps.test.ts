@@ -2,24 +2,7 @@ import { expect, test } from 'vitest';
 import type { AppReport } from '../../httpApi/index.ts';
 import { addressesWith } from './appAddress.ts';
 import { sinceMsOf } from './appLogs.ts';
-import { stateOf, troubledJobRows } from './apps.ts';
 import { liveText } from './rollout.ts';
-
-test('a release that replaces another one does not look as if it had done so', () => {
-  const rollout = { to: 2, phase: 'judging', tookMs: 0, reason: '' } as const;
-  const app = { isStopped: false, rollout } as AppReport;
-  expect(stateOf(app, [], 0)).toBe('v2 is being rolled out');
-  expect(stateOf({ ...app, rollout: { ...rollout, phase: 'live' } }, [], 0)).toBe('ok');
-});
-
-test('a stuck job is shown with the time of its last success', () => {
-  const stuck = { id: 'tick@1', sinceMs: Date.parse('2026-12-21T03:00Z'), skipped: 2 };
-  const jobs = [{ name: 'sound' }, { name: 'tick', succeededAtMs: Date.parse('2026-12-21T02:00Z'), stuck }];
-  const rows = troubledJobRows({ name: 'shop', release: 1, jobs, runs: [] } as unknown as AppReport);
-  expect(rows.map((row) => row.at(-1))).toEqual([
-    'stuck since 2026-12-21T03:00Z, runs left out: 2. See selfman logs shop tick. Last success: 2026-12-21T02:00Z',
-  ]);
-});
 
 test('an application with a domain has its public address', () => {
   const domain = 'shop.example.org';

@@ -1,95 +1,16 @@
 import { spawn } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
-import { minuteText, shellWord } from '../../hosting/index.ts';
+import { shellWord } from '../../hosting/index.ts';
 import type { AppReport, DataReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
-import { table } from '../format.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
 import { logLinesDefault, logPollMs } from '../limits.ts';
 import { fetchPeer } from '../peerLogin.ts';
 import { addressesOf, noIngressText } from './appAddress.ts';
-import { dataStateText } from './appData.ts';
 import { AppLogs, sinceMsOf } from './appLogs.ts';
 import { deployKeyIn } from './deployKey.ts';
 import { followLines } from './deployLines.ts';
 import { followRollout } from './rollout.ts';
-
-/** Shows all applications: each service, or with `long` each instance. */
-export async function listApps(
-  name: string | undefined,
-  { long, json, ...flags }: PeerFlags & { readonly long?: boolean; readonly json?: boolean },
-): Promise<void> {
-  const apps =
-    name === undefined ? await fetchJson<readonly AppReport[]>('/apps', flags) : [await appNamed(name, flags)];
-  if (json) return console.log(JSON.stringify(apps, null, 2));
-  if (apps.length === 0) return console.log('There are no applications. selfman deploy runs what is in a folder.');
-  if (long) return console.log(table(longTitles, apps.flatMap(instanceRows)));
-  console.log(table(titles, apps.flatMap(serviceRows)));
-}
-
-const titles = ['APP', 'RELEASE', 'SERVICE', 'INSTANCES', 'REQ/S', 'P99', 'GOAL', 'STATE'];
-const longTitles = ['INSTANCE', 'PEER', 'RELEASE', 'STATE', 'RESTARTS', 'ISOLATION', 'PROBLEM'];
-
-function serviceRows(app: AppReport): string[][] {
-  const services = app.services.flatMap((service) => {
-    const { name, kind, engine, data, wanted, min, max, requestsPerSecond, latencyMs, goalMs } = service;
-    const own = app.instances.filter((one) => one.service === name);
-    const ready = own.filter(({ state }) => state === 'ready').length;
-    const count = `${ready === wanted ? wanted : `${ready} of ${wanted}`}${min === max ? '' : ` (${min}-${max})`}`;
-    const storeState = engine === undefined ? 'ok' : data === undefined ? 'starting' : dataStateText(data);
-    const row = [
-      ...[app.name, app.release === 0 ? '-' : `v${app.release}`, name, kind === 'store' ? '-' : count],
-      ...[requestsPerSecond === 0 ? '' : requestsPerSecond.toPrecision(2).replace(/\.0+$/, ''), msText(latencyMs)],
-      ...[msText(goalMs), kind === 'store' ? storeState : stateOf(app, own, wanted)],
-    ];
-    return data?.kind === 'folder' ? [row, [...row.slice(0, 3), 'folder', '', '', '', dataStateText(data)]] : [row];
-  });
-  const rows = [...services, ...troubledJobRows(app)];
-  return rows.length > 0 ? rows : [[app.name, '-', '', '', '', '', '', 'not deployed yet']];
-}
-
-/** Returns the jobs that are stuck, or whose last run failed. */
-export function troubledJobRows({ name: app, release, jobs, runs }: AppReport): string[][] {
-  return jobs.flatMap(({ name, stuck, succeededAtMs }) => {
-    const last = runs.findLast(({ id, state }) => id.startsWith(`${name}@`) && !['placed', 'begun'].includes(state));
-    const failure = last === undefined || last.state === 'done' ? undefined : `${last.state}: ${last.problem}`;
-    const trouble = stuck ? `stuck since ${minuteText(stuck.sinceMs)}, runs left out: ${stuck.skipped}` : failure;
-    if (trouble === undefined) return [];
-
-    const success = succeededAtMs === undefined ? 'none' : minuteText(succeededAtMs);
-    return [
-      [
-        app,
-        `v${release}`,
-        name,
-        'job',
-        '',
-        '',
-        '',
-        `${trouble}. See selfman logs ${app} ${name}. Last success: ${success}`,
-      ],
-    ];
-  });
-}
-
-function msText(ms: number): string {
-  return ms === 0 ? '' : `${Math.round(ms)} ms`;
-}
-
-/** Returns the state of a service as shown to an operator. */
-export function stateOf({ isStopped, rollout }: AppReport, instances: AppReport['instances'], wanted: number): string {
-  if (isStopped) return 'stopped';
-  const failing = instances.find(({ state }) => state === 'failing');
-  if (failing !== undefined) return `failing on ${failing.peer}: ${failing.problem}, ${failing.restarts} restarts`;
-  if (rollout !== undefined && !['live', 'back'].includes(rollout.phase)) return `v${rollout.to} is being rolled out`;
-  return instances.filter(({ state }) => state === 'ready').length >= wanted ? 'ok' : 'starting';
-}
-
-function instanceRows({ name, instances }: AppReport): string[][] {
-  return instances.map(({ id, peer, release, state, restarts, isolation, problem }) => [
-    ...[`${name} ${id}`, peer, `v${release}`, state, String(restarts), isolation, problem],
-  ]);
-}
 
 interface Range {
   readonly min: number;

@@ -1,4 +1,4 @@
-import { minuteText } from '../../hosting/index.ts';
+import { minuteText } from '../../base/index.ts';
 import type { CertificateReport } from '../../httpApi/index.ts';
 import { table } from '../format.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';

@@ -2,9 +2,10 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { networkInterfaces } from 'node:os';
 import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { toleranceOfCells, toleranceText } from '../../health/index.ts';
 import type { StatusReport } from '../../httpApi/index.ts';
 import { Exit, ignoreBrokenPipe, ignoreHangUps } from '../exit.ts';
-import { faultToleranceText, table } from '../format.ts';
+import { table } from '../format.ts';
 import { fetchFirst } from '../httpClient.ts';
 import {
   clusterPeersMax,
@@ -159,7 +160,7 @@ class ClusterRun {
     });
 
     console.log(`\n${table(['PEER', 'PROCESS', 'REDIS', 'HTTP', 'DATA', 'STATE'], rows)}`);
-    console.log(`\nSurvives now: ${faultToleranceText(report?.cells ?? [])}.`);
+    console.log(`\nSurvives now: ${toleranceText(toleranceOfCells(report?.cells ?? []))}.`);
 
     const port = this.#members[0]?.report?.redis.split(':').at(-1);
     console.log(`Try: ${ownCommand} redis -p ${port} SET hello world      Stop with Ctrl-C.`);

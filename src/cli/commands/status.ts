@@ -1,7 +1,16 @@
-import { allCells, type PeerReport, type StatusReport } from '../../httpApi/index.ts';
-import { faultToleranceText, size, table } from '../format.ts';
+import { toleranceOfCells, toleranceText } from '../../health/index.ts';
+import {
+  allCells,
+  type HealthReport,
+  type PeerReport,
+  type StatusReport,
+  severityLabels,
+  textOfCondition,
+} from '../../httpApi/index.ts';
+import { size, table } from '../format.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
 import { majorityAdvice } from '../silence.ts';
+import { healthOf } from '../systemHealth.ts';
 import { whole } from './statusWait.ts';
 
 interface StatusFlags extends PeerFlags {
@@ -14,15 +23,17 @@ interface StatusFlags extends PeerFlags {
 export async function status(flags: StatusFlags): Promise<void> {
   const path = flags.all ? '/status?all' : '/status';
   const report = flags.wait ? await whole(flags, path) : await fetchJson<StatusReport>(path, flags);
-  console.log(flags.json ? JSON.stringify(report, undefined, 2) : describe(report));
+  const health = await healthOf(report);
+
+  console.log(flags.json ? JSON.stringify({ ...report, health }, undefined, 2) : describe(report, health));
 }
 
-function describe(report: StatusReport): string {
+function describe(report: StatusReport, { survives, conditions }: HealthReport): string {
   const { self } = report;
   const system = report.systemId === '' ? 'no system yet' : `system ${report.systemId}`;
-  const parts = [`${system}, as peer ${self.name} sees it; survives now: ${faultToleranceText(allCells(report))}`];
-  if (self.isInsecure) parts.push('Insecure: other machines can connect to this peer without TLS and passwords.');
-  parts.push(...report.troubles, ...(report.warnings ?? []), ...backupText(report), ...upgradeText(report));
+  const parts = [`${system}, as peer ${self.name} sees it; survives now: ${toleranceText(survives)}`];
+  parts.push(...conditions.map((one) => `${severityLabels[one.severity]}: ${textOfCondition(one)}`));
+  parts.push(...backupText(report), ...upgradeText(report));
 
   const { eventualLost } = report.figures;
   if (eventualLost > 0)
@@ -34,7 +45,6 @@ function describe(report: StatusReport): string {
   if (report.systemId === '' && report.peers.length === 0) return parts.join('\n');
 
   parts.push('', peersTable(report), ...hiddenText(report), '', cellsTable(report), '');
-  for (const { cell, warnings } of report.cells) parts.push(...warnings.map((text) => `Cell ${cell}: ${text}.`));
   parts.push(...adviceText(report));
   return parts.join('\n');
 }
@@ -127,7 +137,7 @@ function cellsTable(report: StatusReport): string {
     cell.leader === '' ? 'none' : cell.leader,
     `${cell.members.length} of ${cell.replicas}`,
     cell.members.join(' ') + (cell.learners.length === 0 ? '' : ` (copies: ${cell.learners.join(' ')})`),
-    faultToleranceText([cell]),
+    toleranceText(toleranceOfCells([cell])),
     cell.keys === undefined ? 'not here' : `${cell.keys}, ${size(cell.bytes ?? 0)}`,
     cell.repairs.length === 0 ? 'nothing' : cell.repairs.join('; '),
   ]);

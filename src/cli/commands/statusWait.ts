@@ -1,9 +1,11 @@
+import { emptySources, rowOf } from '../../health/index.ts';
 import { type PeerFetch, runningPeer } from '../../httpApi/client/index.ts';
-import { allCells, type StatusReport } from '../../httpApi/index.ts';
+import { allCells, type HealthReport, type StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { candidates, fetchFirst, type PeerFlags, unreachable } from '../httpClient.ts';
 import { responseMsMax, statusPollMs, wholeMsMax, wholeSteadyMs } from '../limits.ts';
 import { fetchThrough } from '../systemClient.ts';
+import { assessHere, healthOf } from '../systemHealth.ts';
 
 /**
  * Resolves with the status after the system has had all its copies for two seconds: a peer that has just been stopped
@@ -44,14 +46,19 @@ async function lack(report: StatusReport, fetch: PeerFetch): Promise<string> {
 
   const leaders = new Set(allCells(report).map(({ leader }) => leader));
   const reports = await Promise.all([...leaders].map((name) => reportOfLeader(report, name, fetch)));
-  for (const cell of allCells(report)) {
-    const ofLeader = reports.find((one) => one?.self.name === cell.leader);
-    const own = ofLeader && allCells(ofLeader).find((one) => one.cell === cell.cell);
-    const missing = lackOf(own ?? cell);
-    if (missing !== '') return `cell ${cell.cell} ${missing}.`;
-  }
+  const ledCells = reports.flatMap((one) =>
+    one === undefined ? [] : allCells(one).filter(({ leader }) => leader === one.self.name),
+  );
+  const byName = new Map(ledCells.map((cell) => [cell.cell, cell]));
+  const cells = allCells(report).map((cell) => byName.get(cell.cell) ?? cell);
 
-  return '';
+  const ofCells = awaitedIn(assessHere({ ...report, cells, reservedCell: undefined }, emptySources));
+  return ofCells ?? awaitedIn(await healthOf(report)) ?? '';
+}
+
+function awaitedIn({ conditions }: HealthReport): string | undefined {
+  const cause = conditions.find((condition) => rowOf(condition)?.isAwaited)?.cause;
+  return cause?.replace(/^./, (first) => first.toLowerCase());
 }
 
 /** Undefined if the leader does not answer. */
@@ -62,14 +69,4 @@ async function reportOfLeader(report: StatusReport, name: string, fetch: PeerFet
   return fetch(leader, '/status', { signal: AbortSignal.timeout(responseMsMax) })
     .then((response) => response.json() as Promise<StatusReport>)
     .catch(() => undefined);
-}
-
-/** Returns what a cell lacks, worded to follow its name in a sentence, or an empty string. */
-export function lackOf({ leader, members, survivesFailuresNow, repairs }: StatusReport['cells'][number]): string {
-  if (leader === '') return 'has no leader';
-  if (repairs.length > 0) return `does not have all its copies: ${repairs.join('; ')}`;
-  const most = Math.floor((members.length - 1) / 2);
-  return survivesFailuresNow >= most
-    ? ''
-    : `survives ${most} failure${most === 1 ? '' : 's'} when complete, but only ${survivesFailuresNow} now`;
 }

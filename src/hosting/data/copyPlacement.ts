@@ -1,4 +1,4 @@
-import type { DataSet } from './dataRecords.ts';
+import type { Database, DataPeerReport, DataSet } from './dataRecords.ts';
 import { copiesWanted, replaceCopyMs, roomBytesMin } from './limits.ts';
 import { type DataHost, ifAllowed, isStaying, type Situation, type Step } from './situation.ts';
 
@@ -37,8 +37,12 @@ export function placeCopies<T extends DataSet>(set: T, health: CopyHealth, situa
   return ifAllowed({ record: { ...set, copies: set.copies.filter((peer) => peer !== surplus) } }, situation);
 }
 
-export function hasRoomFor({ isLeaving, freeBytes }: DataHost, bytes: number): boolean {
+export function hasRoomFor({ isLeaving, freeBytes }: DataPeerReport, bytes: number): boolean {
   return !isLeaving && freeBytes > bytes + roomBytesMin;
+}
+
+export function canRun(host: DataPeerReport, { architecture, major }: Database): boolean {
+  return host.architecture === architecture && host.majors.includes(major);
 }
 
 /** Returns the first peer with further copies, spread as far as possible. */

@@ -1,4 +1,4 @@
-import { placeCopies } from './copyPlacement.ts';
+import { canRun, placeCopies } from './copyPlacement.ts';
 import { type Database, type DatabaseState, hasOpened, noPeer, withPrimary } from './dataRecords.ts';
 import {
   aloneAfterMs,
@@ -153,14 +153,14 @@ function finishMove(database: Database, own: DatabaseState, situation: Situation
 }
 
 function placeStandbys({ database, own, followers, situation }: Primary): Step<Database> | undefined {
-  const { id, primary, sync, next, preferred, restore, major, architecture } = database;
+  const { id, primary, sync, next, preferred, restore } = database;
   const restorer = restore?.outcome === undefined ? restore?.peer : undefined;
   const health: Parameters<typeof placeCopies>[1] = {
     bytes: own.figures.bytes,
     healthy: [primary, ...followers],
     pinned: [primary, sync, next, preferred, restorer ?? noPeer],
     isFailing: ({ databases }) => databases[id]?.role === 'failed',
-    canHold: (host) => host.architecture === architecture && host.majors.includes(major),
+    canHold: (host) => canRun(host, database),
   };
   return placeCopies(database, health, situation);
 }

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { AppCluster } from '../../../test/rigs/appCluster.ts';
+import { minuteText } from '../../base/index.ts';
 import type { Job } from '../app.ts';
 import { jobStatusesOf } from './jobStatus.ts';
-import { lastDue, minuteText, parseSchedule } from './schedule.ts';
+import { lastDue, parseSchedule } from './schedule.ts';
 
 const nightly: Job = {
   name: 'nightly',

@@ -1,10 +1,11 @@
+import { minuteText } from '../../base/index.ts';
 import { type App, baseOf, isUnprepared, type Job, releaseOf } from '../app.ts';
 import type { AppPlacements, Host, Run } from '../instance.ts';
 import { onceStartMs, runLateMsMax, runsKept } from '../limits.ts';
 import type { AppSnapshot } from '../placement.ts';
 import { preparationOf } from '../rollout/rollout.ts';
 import { hasEnded, isRunOf } from './jobStatus.ts';
-import { lastDue, minuteText, parseSchedule } from './schedule.ts';
+import { lastDue, parseSchedule } from './schedule.ts';
 
 /**
  * Places the runs that are due: jobs by their schedules, and the preparation of a release. A run is named after its

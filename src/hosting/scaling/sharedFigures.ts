@@ -1,5 +1,6 @@
 import { putOf, type RecordClient, systemRecords } from '../../records/index.ts';
 import { type App, baseOf, releaseOf } from '../app.ts';
+import { noRelease } from '../instance.ts';
 import { figuresMs, reportMs } from '../limits.ts';
 import type { ServiceFigures } from '../port.ts';
 import { quantile } from './latency.ts';
@@ -10,7 +11,8 @@ export function figuresOf(apps: readonly App[], traffic: TrafficHistory, wallMs:
   const seconds = figuresMs / 1_000;
   return apps.flatMap((app) =>
     (releaseOf(app, baseOf(app))?.services ?? []).map(({ name: service }) => {
-      const all = app.releases.map(({ number }) => traffic.since(app.name, service, number, wallMs - figuresMs));
+      const releases = [noRelease, ...app.releases.map(({ number }) => number)];
+      const all = releases.map((number) => traffic.since(app.name, service, number, wallMs - figuresMs));
       const { requests, failures, latencies } = all.reduce(added, noFigures);
       const rates = { requestsPerSecond: requests / seconds, failuresPerSecond: failures / seconds };
       return { app: app.name, service, ...rates, latencyMs: quantile(latencies, 0.99) };

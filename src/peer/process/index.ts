@@ -9,8 +9,12 @@ export * from '../../client/node/index.ts';
 export {
   type BackupReport,
   type CellReport,
+  type Condition,
+  type ConditionSeverity,
   type CopyReport,
+  type FaultTolerance,
   type FigureReport,
+  type HealthReport,
   type PeerReport,
   type SelfReport,
   type StatusReport,

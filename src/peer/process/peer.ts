@@ -8,6 +8,7 @@ import { backupHost } from './backups/backupHost.ts';
 import { BackupSchedule } from './backups/backupSchedule.ts';
 import { BackupStatus } from './backups/backupStatus.ts';
 import { HostedData } from './data/hostedData.ts';
+import { HealthService } from './health/healthService.ts';
 import { HostedApps } from './hosting/hostedApps.ts';
 import { isLastPeer, type LeaveOutcome } from './leaveOutcome.ts';
 import {
@@ -60,6 +61,7 @@ export class Peer {
   readonly #apps: HostedApps;
   readonly #data: HostedData;
   readonly #streams: HostedStreams;
+  readonly #health: HealthService;
   readonly #fetch: PeerFetch;
   readonly #startedMs = performance.now();
   /** Resolves when the peer stops, so that nothing waits for work that is no longer done. */
@@ -73,6 +75,7 @@ export class Peer {
     const { options, root, platform, security, runtime } = parts;
     const { log } = platform.world;
     this.#parts = parts;
+    this.#health = new HealthService(parts);
     this.#systemId = (readNote(options.data) ?? { systemId: '' }).systemId;
     this.#policy = new SystemPolicy(root, this.name, settingsIn(options));
 
@@ -165,6 +168,8 @@ export class Peer {
       status: new CachedReport(() => peer.status()),
       loops: new LoopAdmin(root.records),
       data: peer.#data,
+      backups: peer.#backupStatus,
+      health: peer.#health,
       monitor: parts.monitor,
       network: parts.network,
       fetch: peer.#fetch,
@@ -231,7 +236,7 @@ export class Peer {
       platform,
       security,
       events: system.eventsHandled,
-      networkWarnings: this.#parts.network.warnings,
+      machine: state && this.#health.machineReport(state),
       troubles: startupStatus.current,
       backups: this.#backupStatus.report,
     });
@@ -293,6 +298,7 @@ export class Peer {
     const { root, seats, options, platform, http, security } = this.#parts;
     this.#announceStop();
     this.#backupStatus.stop();
+    this.#health.stop();
     this.#streams.stop();
     await Promise.all([this.#apps.leave(), this.#parts.monitor.stop()]);
     await Promise.all([seats.stop(), this.#standDown(), withTimeLimit(this.#backups.stop(), backupStopMsMax)]);

@@ -13,6 +13,7 @@ import { Listeners } from './listeners.ts';
 import type { PeerLinks } from './peerLinks.ts';
 import { type Handlers, openPlainPort, openPort, type Timeouts } from './port.ts';
 import type { RequestLog } from './requestLog.ts';
+import { RequestOutcomes } from './requestOutcomes.ts';
 import { abortResponse, isOver } from './response.ts';
 import { hostNameOf, RouteTable } from './routeTable.ts';
 import { Affinity, SessionTable } from './sessionAffinity.ts';
@@ -48,6 +49,7 @@ export class Ingress {
   readonly #sessions = new SessionTable<Target>();
   #hasRoutes = false;
   readonly certificates = new Certificates();
+  readonly outcomes = new RequestOutcomes();
   readonly listeners = new Listeners();
   readonly video: VideoProxy;
   /** Gets each exception for which a request was aborted. */
@@ -72,6 +74,7 @@ export class Ingress {
     this.#hasRoutes = true;
     this.#table.follow(routes);
     this.#links.follow(routes);
+    this.outcomes.follow(routes);
   }
 
   /**
@@ -155,6 +158,9 @@ export class Ingress {
 
         if (!isRelayed) this.#log.begin(route, request, response);
         const proxied = proxiedOf(request, route, () => isOver(response));
+        if (!isRelayed && !proxied.affinity.isLongPoll)
+          response.once('close', this.outcomes.begin(route, request, response));
+
         this.#pass(proxied, response).catch((error) => {
           this.onFault(error);
           abortResponse(response);
@@ -184,10 +190,14 @@ export class Ingress {
       const observer = affinity.observer(key, (session) => this.#sessions.set(route, session, target));
       return target.serve(request, response, headers, observer);
     });
+
+    const isRepeatedElsewhere = isRelayed && isRepeatable(request);
+    if (outcome === 'again' && !isRepeatedElsewhere) this.outcomes.onRefused(route);
     if (outcome === 'done' || proxied.isLeft()) return;
+
     if (outcome === 'invalid') response.writeHead(502).end('The application sent an invalid response.\n');
     // The relaying ingress finds another instance sooner.
-    else if (isRelayed && isRepeatable(request)) abortResponse(response);
+    else if (isRepeatedElsewhere) abortResponse(response);
     else if (outcome === 'broken') response.writeHead(502).end('The application ended before it answered.\n');
     else response.writeHead(503, retrySoon).end(`No instance of ${route.app} is ready.\n`);
   }
@@ -197,6 +207,8 @@ export class Ingress {
       passUpgrade(proxied.request, client, head, { ...proxied.headers, ...target.headers }, target),
     );
     if (outcome === 'done') return;
+
+    if (outcome === 'again' && !proxied.isRelayed) this.outcomes.onRefused(proxied.route);
     if (proxied.isRelayed) client.destroy();
     else refuseUpgrade(client, outcome === 'broken' ? '502 Bad Gateway' : '503 Service Unavailable');
   }

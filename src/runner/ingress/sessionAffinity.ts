@@ -71,6 +71,10 @@ export class Affinity {
     return this.isHandshake || this.key !== '' || isBrowser;
   }
 
+  get isLongPoll(): boolean {
+    return this.session !== '' && this.#request.method === 'GET';
+  }
+
   /** `key` identifies the responding instance. It is empty for one on another peer, whose ingress sets the cookie. */
   observer(key: string, onSession: (session: string) => void): ResponseObserver {
     let handshake = '';
@@ -82,7 +86,7 @@ export class Affinity {
       if (session !== undefined) onSession(session);
     };
     return {
-      isLongPoll: this.session !== '' && this.#request.method === 'GET',
+      isLongPoll: this.isLongPoll,
       cookieFor: (headers) => this.#cookieFor(key, headers),
       ...(this.isHandshake && { onData }),
     };

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { kindOf, rows } from '../../../src/health/index.ts';
 import type { DataReport } from '../../../src/httpApi/index.ts';
 import { metricsOf } from '../../../src/peer/process/status/metrics.ts';
 import { outcomeOf, Processes, portOf, run } from '../processes.ts';
@@ -47,29 +48,17 @@ test('the dashboard keeps systems apart, and its numbers vanish when no peer ans
 });
 
 test('each rule fires for its problem, and none for a healthy system', async () => {
-  const series: Record<string, readonly [healthy: string, broken: string]> = {
-    'up{job="selfman"}': ['1x30', '0x30'],
-    selfman_cells_unavailable: ['0x30', '1x30'],
-    selfman_backup_failing: ['0x30', '1x30'],
-    selfman_disk_used_ratio: ['0.5x30', '0.95x30'],
-    selfman_disk_sync_seconds: ['0.001x30', '0.2x30'],
-    'selfman_command_duration_seconds_bucket{le="0.004"}': ['0+60x30', '0x30'],
-    'selfman_command_duration_seconds_bucket{le="1.024"}': ['0+60x30', '0+60x30'],
-    'selfman_command_duration_seconds_bucket{le="+Inf"}': ['0+60x30', '0+60x30'],
-    selfman_eventual_lost_total: ['0x30', '0+1x30'],
-    selfman_copy_differences_total: ['0x30', '0+1x30'],
-    selfman_app_requests_total: ['0+100x30', '0+100x30'],
-    selfman_app_failures_total: ['0+1x30', '0+10x30'],
-    selfman_app_job_failed: ['0x30', '1x30'],
-    selfman_data_available: ['1x30', '0x30'],
-  };
+  const series = [
+    ['up{job="selfman"}', ['1x40', '0x40']],
+    ...rows.map((row) => [`selfman_condition{kind="${kindOf(row)}"}`, ['1 stale', '1x40']]),
+  ];
   const tests = [0, rules.length].map((value, i) => ({
     interval: '1m',
-    input_series: Object.entries(series).map(([name, values]) => ({ series: name, values: values[i] })),
+    input_series: series.map(([name, values]) => ({ series: name, values: values[i] })),
     promql_expr_test: [
       {
         expr: 'count(ALERTS{alertstate="firing"}) or vector(0)',
-        eval_time: '25m',
+        eval_time: '35m',
         exp_samples: [{ labels: '{}', value }],
       },
     ],
@@ -84,7 +73,8 @@ test('peers export every metric that the rules and the dashboard use', async () 
   await run('redis-cli', ['-p', portOf(peer.redis), 'SET', 'a', '1']);
   const own = await (await fetch(`http://${peer.http}/metrics`)).text();
   expect(own).toMatch(/^selfman_command_duration_seconds_count [1-9]/m);
-  // The released name of one metric has a unit that promtool dislikes.
+  expect(own).toMatch(/^selfman_copy_time_ahead_seconds/m);
+  // Its released name stays, although promtool dislikes the unit.
   const { errors } = await outcomeOf('promtool', ['check', 'metrics'], { input: own });
   expect(errors.split('\n').filter((line) => line !== '' && !line.includes('time_ahead_ms'))).toEqual([]);
 
@@ -96,7 +86,15 @@ test('peers export every metric that the rules and the dashboard use', async () 
     { instances: [], traffic, jobs: [{ app, name: 'nightly', hasFailed: false }] } as Parameters<typeof metricsOf>[1],
     new Map(),
     [{ app, service, kind: 'database', state: 'ok', primary: 'a', bytes: 1, copies: [] } as unknown as DataReport],
-    { busyMs: 0, syncMs: 0, latencies: [], latencySumMs: 0, appMemory: [{ app, bytes: 1 }] } as never,
+    {
+      busyMs: 0,
+      cpuMs: 0,
+      waitMs: 0,
+      syncMs: 0,
+      latencies: [],
+      latencySumMs: 0,
+      appMemory: [{ app, bytes: 1 }],
+    } as never,
   );
   const used = [...queries, ...rules.map(({ expr }) => expr)].join(' ').match(/selfman_\w+/g)!;
   expect(used.filter((name) => !new RegExp(`\\b${name}\\b`).test(own + ofApps))).toEqual([]);

@@ -75,7 +75,7 @@ test('a dead peer, and then a lost majority', async () => {
   await processes.peers[1]!.kill();
   await names(/Peer b is dead\./, 'dead');
   await processes.peers[2]!.kill();
-  await names(/Peers b, c are dead\./, 'lost-majority');
+  await names(/Peer c is dead\./, 'lost-majority');
   await ui.sees('A cell has lost its majority');
   // The history needs no majority.
   await ui.page.reload();

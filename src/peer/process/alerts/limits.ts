@@ -1,12 +1,18 @@
-/** Timeout for a call of the webhook, and for reading the records that alerts depend on. */
-export const webhookMsMax = 5_000;
-export const alertRecordsMsMax = 2_000;
-/** Maximum number of alerts that fire at once, and of calls in one check. The rest waits for the next check. */
-export const firingMax = 500;
-export const callsPerCheckMax = 20;
-/** Maximum length of the text of an alert. */
-export const alertTextMax = 1_000;
-/** The bytes of a refusal of the webhook that are logged. */
+/** Timeout for a call of a receiver. */
+export const callMsMax = 5_000;
+/** The bytes of a refusal that are reported. */
 export const refusalTextMax = 200;
-/** The records of applications and certificates are read in every third check. */
-export const checksPerRecordRead = 3;
+/** The longest pause that a receiver can ask for with `Retry-After`. */
+export const retryAfterMsMax = 600_000;
+/** Maximum number of calls of the plain webhook in one check. Other receivers get one. */
+export const webhookCallsMax = 20;
+/** The size of a message: Discord allows 2,000 characters, and ntfy makes an attachment of more than 4,096 bytes. */
+export const discordBytesMax = 1_900;
+export const messageBytesMax = 3_800;
+/** Alertmanager gets all alerts at this interval, and drops those that have not come for the second time. */
+export const repeatMs = 60_000;
+export const alertLifeMs = 5 * repeatMs;
+/** Checks are 5 s apart, so a heartbeat leaves at least once a minute. */
+export const heartbeatMs = 52_000;
+/** The number of peers that try a receiver which fails. */
+export const sendersMax = 3;

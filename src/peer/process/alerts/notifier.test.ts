@@ -1,104 +1,102 @@
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { json } from 'node:stream/consumers';
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import type { AlertNotification } from '../../../httpApi/index.ts';
-import type { FiringAlert } from './alertState.ts';
-import type { AlertKind, Observation } from './conditions.ts';
-import { callsPerCheckMax } from './limits.ts';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { AlertReceivers } from '../../../../test/rigs/alertReceivers.ts';
+import type { Alert } from '../../../health/index.ts';
+import { textOfFailure } from './call.ts';
 import { Notifier } from './notifier.ts';
+import { receivers } from './receivers.ts';
 
-let received: AlertNotification[];
-let failures: string[];
-let firing: readonly FiringAlert[];
-let status: number;
-let webhook: string;
+let server: AlertReceivers;
+let notifier: Notifier;
 
-const server = createServer(async (request, response) => {
-  const notification = (await json(request)) as AlertNotification;
-  received.push(notification);
-  if (notification.id === 'rollback/refused') {
-    response.writeHead(400).end(`${request.url}:\nno content`);
-    return;
-  }
-  response.writeHead(status, { location: '/elsewhere' }).end();
+beforeEach(async () => {
+  server = await AlertReceivers.start();
 });
+afterEach(() => server.close());
 
-beforeAll(async () => {
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  webhook = `http://127.0.0.1:${(server.address() as AddressInfo).port}/secret`;
-});
-afterAll(() => void server.close());
-beforeEach(() => {
-  received = [];
-  failures = [];
-  firing = [];
-  status = 200;
-});
-
-/** Returns a function that passes an observation to a new notifier, and resolves with the calls that it caused. */
-function start(): (observation: Observation, isSender?: boolean) => Promise<string[]> {
-  const notifier = new Notifier(firing, {
-    signal: new AbortController().signal,
-    onChange: (alerts) => void (firing = alerts),
-    onFailure: (reason) => void failures.push(reason),
-  });
-  return async (observation, isSender = true) => {
-    const before = received.length;
-    await notifier.update(observation, { webhook, isSender, systemId: 's', peer: 'a' });
-    return received.slice(before).map(({ id, status }) => `${status} ${id}`);
-  };
+function start(name: string, url = server.urlOf(name)) {
+  notifier = new Notifier(receivers[name]!, url, []);
+  return (...firing: Alert[]) => notifier.update(firing, { systemId: 's', peer: 'a' }, new AbortController().signal);
 }
 
-function observed(kind: AlertKind, ...subjects: string[]): Observation {
-  return { kinds: [kind], conditions: subjects.map((subject) => ({ kind, subject, text: 'Broken.' })) };
+function alert(id: string, cause = 'Broken.'): Alert {
+  return { id, severity: 'critical', cause, text: `${cause} Fix it.`, sinceMs: 0 };
 }
 
-test('a problem is reported once, and resolved only when it is known to be over', async () => {
-  const update = start();
-  expect(await update(observed('rollback', 'shop'))).toEqual(['firing rollback/shop']);
-  expect(await update(observed('rollback', 'shop'))).toEqual([]);
-  expect(await update(observed('backup'))).toEqual([]);
-  expect(await update(observed('rollback'))).toEqual(['resolved rollback/shop']);
-  const common = { id: 'rollback/shop', systemId: 's', peer: 'a', since: received[0]!.since };
-  expect(received).toEqual([
-    { ...common, status: 'firing', text: 'Broken.' },
+test('an alert is reported once, and resolved once', async () => {
+  const update = start('webhook');
+  for (const firing of [[alert('backup')], [alert('backup')], [], []]) await update(...firing);
+
+  const common = { id: 'backup', severity: 'critical', systemId: 's', peer: 'a', since: '1970-01-01T00:00:00.000Z' };
+  expect(server.bodiesAt('webhook').map((body) => JSON.parse(body))).toEqual([
+    { ...common, status: 'firing', text: 'Broken. Fix it.' },
     { ...common, status: 'resolved', text: 'Resolved: Broken.' },
   ]);
 });
 
-test('a lost majority fires only if it lasts', async () => {
-  const update = start();
-  for (const observation of [observed('majority', ''), observed('majority'), observed('majority', '')])
-    expect(await update(observation)).toEqual([]);
-  expect(await update(observed('majority', ''))).toEqual(['firing majority']);
+test.each([500, 307])('a call that gets status %i is repeated', async (status) => {
+  const update = start('webhook');
+  server.outage = { status, headers: { location: '/elsewhere' } };
+  await update(alert('backup'));
+  expect(notifier.failure?.reason).toBe(`it answered with status ${status}`);
+
+  server.outage = undefined;
+  await update(alert('backup'));
+  expect([notifier.failure, server.changes]).toEqual([undefined, ['firing backup']]);
 });
 
-test.each([500, 307])('a call that gets status %i is repeated with the next observation', async (code) => {
-  const update = start();
-  status = code;
-  expect(await update(observed('backup', ''))).toEqual(['firing backup']);
-  expect([failures, firing]).toEqual([[`it answered with status ${code}`], []]);
-  status = 204;
-  expect(await update(observed('backup', ''))).toEqual(['firing backup']);
-  expect(firing).toHaveLength(1);
+test('a receiver that limits the rate gets the pause that it asks for', async () => {
+  const update = start('slack');
+  server.outage = { status: 429, headers: { 'retry-after': '300' } };
+  await update(alert('backup'));
+
+  server.outage = undefined;
+  await update(alert('backup'));
+  expect(server.received).toEqual([]);
 });
 
-test('a refused message is logged with the reason but without the URL, and holds back no other', async () => {
-  await start()(observed('rollback', 'refused', 'shop'));
-  expect(firing.map(({ id }) => id)).toEqual(['rollback/shop']);
-  expect(failures).toEqual(['it answered with status 400 (/…: no content)']);
+test('refused messages hold back no other, and their reason lacks the URL', async () => {
+  const update = start('webhook');
+  const firing = [...Array.from({ length: 20 }, (_, i) => alert(`job/refused${i}`)), alert('backup')];
+  await update(...firing);
+  expect(textOfFailure(notifier.failure!)).toBe('it answered with status 400 (/…/…: invalid)');
+
+  await update(...firing);
+  expect(server.changes).toEqual(['firing backup']);
 });
 
-test('a restarted peer that is not the sender any more resolves its alerts, and reports no new ones', async () => {
-  await start()(observed('certificate', 'a.example.org'));
-  expect(await start()(observed('certificate', 'b.example.org'), false)).toEqual([
-    'resolved certificate/a.example.org',
+test.each(['slack', 'discord', 'ntfy'])(
+  '%s gets many long alerts within its limits, in one message for each check',
+  async (name) => {
+    const update = start(name);
+    const causes = ['&', '*', '漢', 'a'].flatMap((letter) => [letter.repeat(700), ...Array(9).fill(letter)]);
+    const firing = causes.map((cause, i) => alert(`job/${i}`, cause));
+
+    await update(...firing);
+    expect(server.received).toHaveLength(1);
+
+    for (let check = 0; check < 6; check++) await update(...firing);
+    expect(notifier.accepted).toEqual(firing);
+  },
+);
+
+test('the output of a program mentions no one and forms no link in a chat', async () => {
+  const hostile = alert('job/a', '<!channel> @everyone [a](b)');
+  await start('slack')(hostile);
+  await start('discord', `${server.urlOf('discord')}?thread_id=1`)(hostile);
+
+  const [slack, discord] = server.received;
+  expect(JSON.parse(slack!.body).text).toContain('Critical: &lt;!channel&gt;');
+  expect(JSON.parse(discord!.body)).toMatchObject({
+    content: expect.stringContaining('\\[a]'),
+    allowed_mentions: { parse: [] },
+  });
+  expect(discord!.url).toBe('/discord/secret?thread_id=1&wait=true');
+});
+
+test('ntfy gets plain text with a priority, and the login of the URL', async () => {
+  await start('ntfy', server.urlOf('ntfy').replace('//', '//ops:p%40ss%@'))(alert('backup'));
+
+  expect(server.received).toMatchObject([
+    { body: 'Critical: Broken. Fix it.', headers: { priority: 'urgent', authorization: `Basic ${btoa('ops:p@ss%')}` } },
   ]);
-});
-
-test('many problems are spread over several checks', async () => {
-  const update = start();
-  const many = observed('rollback', ...Array.from({ length: callsPerCheckMax + 3 }, (_, i) => `app${i}`));
-  expect([(await update(many)).length, (await update(many)).length]).toEqual([callsPerCheckMax, 3]);
 });

@@ -1,123 +1,75 @@
-import type { AlertNotification } from '../../../httpApi/index.ts';
-import type { FiringAlert } from './alertState.ts';
-import type { AlertKind, Observation } from './conditions.ts';
-import { alertTextMax, callsPerCheckMax, firingMax, refusalTextMax, webhookMsMax } from './limits.ts';
+import type { Alert } from '../../../health/index.ts';
+import { type CallFailure, send } from './call.ts';
+import type { Change, Origin, Receiver } from './receivers.ts';
 
-export interface NotifierHost {
-  readonly signal: AbortSignal;
-  onChange(firing: readonly FiringAlert[]): void;
-  onFailure(reason: string): void;
-}
-
-export interface Delivery extends Pick<AlertNotification, 'systemId' | 'peer'> {
-  readonly webhook: string;
-  /** Whether this peer reports new problems. It always resolves those that it has reported. */
-  readonly isSender: boolean;
-}
-
-/** These also occur for a moment during a failover, so they fire only if two observations in a row have them. */
-const confirmedKinds: readonly AlertKind[] = ['majority', 'database'];
-
-/** Statuses with which a receiver refuses one message, and may accept the next. */
-const bodyStatuses: readonly number[] = [400, 413, 422];
-
-interface Failure {
-  /** It never contains the URL, which is often a secret. */
-  readonly reason: string;
-  readonly isAboutBody?: boolean;
-}
-
-/** Calls the webhook when a problem begins or ends. A failed call is repeated with the next observation. */
+/** Keeps one receiver informed. It sends the difference between the firing alerts and those that were accepted. */
 export class Notifier {
-  readonly #host: NotifierHost;
-  readonly #firing: Map<string, FiringAlert>;
-  /** When the current problems were first observed. */
-  readonly #since = new Map<string, string>();
+  readonly url: string;
+  /** Why changes are waiting; undefined if none has failed. */
+  failure: CallFailure | undefined;
+  readonly #receiver: Receiver;
+  readonly #accepted: Map<string, Alert>;
+  /** The ids of the changes that the receiver has refused. They go last, so that they hold back no others. */
+  #refused = new Set<string>();
+  #repeatedMs = Number.NEGATIVE_INFINITY;
+  #pausedUntilMs = 0;
+  #isSending = false;
 
-  constructor(firing: readonly FiringAlert[], host: NotifierHost) {
-    this.#firing = new Map(firing.map((alert) => [alert.id, alert]));
-    this.#host = host;
+  constructor(receiver: Receiver, url: string, accepted: readonly Alert[]) {
+    this.#receiver = receiver;
+    this.url = url;
+    this.#accepted = new Map(accepted.map((alert) => [alert.id, alert]));
   }
 
-  async update(observation: Observation, { webhook, isSender, ...origin }: Delivery): Promise<void> {
-    const { begun, ended } = this.#compare(observation);
-    const room = isSender ? Math.max(0, firingMax - this.#firing.size) : 0;
+  get accepted(): readonly Alert[] {
+    return [...this.#accepted.values()];
+  }
+
+  /** A failed call is repeated at the next update. */
+  async update(firing: readonly Alert[], origin: Origin, stopping: AbortSignal): Promise<void> {
+    const nowMs = performance.now();
+    if (this.#isSending || nowMs < this.#pausedUntilMs) return;
+
+    const isRepeating = nowMs - this.#repeatedMs > (this.#receiver.repeatMs ?? Number.POSITIVE_INFINITY);
+    const changes = this.#changesTo(firing, isRepeating);
+
+    this.#isSending = true;
+    this.failure = changes.length === 0 ? undefined : await this.#send(changes, origin, stopping);
+    this.#isSending = false;
+
+    if (isRepeating && this.failure === undefined) this.#repeatedMs = nowMs;
+    this.#pausedUntilMs = performance.now() + (this.failure?.retryAfterMs ?? 0);
+  }
+
+  #changesTo(firing: readonly Alert[], isRepeating: boolean): readonly Change[] {
+    const firingIds = new Set(firing.map(({ id }) => id));
+    const due = firing.filter(({ id }) => isRepeating || !this.#accepted.has(id));
+    const ended = this.accepted.filter(({ id }) => !firingIds.has(id));
     const changes = [
-      ...ended.map((alert) => ({ ...alert, status: 'resolved', text: `Resolved: ${alert.text}` }) as const),
-      ...begun.slice(0, room).map((alert) => ({ ...alert, status: 'firing' }) as const),
+      ...due.map((alert): Change => ({ ...alert, status: 'firing' })),
+      ...ended.map((alert): Change => ({ ...alert, status: 'resolved' })),
     ];
-    for (const { status, ...alert } of changes.slice(0, callsPerCheckMax)) {
-      const problem = await this.#post(webhook, { ...alert, status, ...origin });
-      if (this.#host.signal.aborted) return;
-      if (problem !== undefined) {
-        this.#host.onFailure(problem.reason);
-        // One message that the receiver refuses must not hold back the others.
-        if (problem.isAboutBody) continue;
-        return;
+
+    this.#refused = new Set(changes.map(({ id }) => id).filter((id) => this.#refused.has(id)));
+    const others = changes.filter(({ id }) => !this.#refused.has(id));
+    return others.length > 0 ? others : changes;
+  }
+
+  async #send(changes: readonly Change[], origin: Origin, stopping: AbortSignal): Promise<CallFailure | undefined> {
+    let refusal: CallFailure | undefined;
+
+    for (const message of this.#receiver.messagesOf(this.url, changes, origin)) {
+      const failure = await send(message, stopping);
+      if (failure !== undefined && !failure.isAboutBody) return failure;
+
+      refusal ??= failure;
+      for (const { status, ...alert } of message.changes) {
+        if (failure !== undefined) this.#refused.add(alert.id);
+        else if (status === 'firing') this.#accepted.set(alert.id, alert);
+        else this.#accepted.delete(alert.id);
       }
-
-      if (status === 'firing') this.#firing.set(alert.id, alert);
-      else this.#firing.delete(alert.id);
-      this.#host.onChange([...this.#firing.values()]);
-    }
-  }
-
-  #compare({ kinds, conditions }: Observation): { begun: FiringAlert[]; ended: FiringAlert[] } {
-    const current = new Map(
-      conditions.map((one) => [one.subject === '' ? one.kind : `${one.kind}/${one.subject}`, one]),
-    );
-    const isOver = (id: string): boolean => !current.has(id) && kinds.some((kind) => id.split('/')[0] === kind);
-    for (const id of this.#since.keys()) if (isOver(id)) this.#since.delete(id);
-
-    const begun: FiringAlert[] = [];
-    for (const [id, { kind, text }] of current) {
-      const isConfirmed = this.#since.has(id) || !confirmedKinds.includes(kind);
-      const since = this.#since.get(id) ?? new Date().toISOString();
-      this.#since.set(id, since);
-      if (isConfirmed && !this.#firing.has(id)) begun.push({ id, text: text.slice(0, alertTextMax), since });
     }
 
-    return { begun, ended: [...this.#firing.values()].filter(({ id }) => isOver(id)) };
+    return refusal;
   }
-
-  async #post(webhook: string, notification: AlertNotification): Promise<Failure | undefined> {
-    const timeout = new AbortController();
-    const timer = setTimeout(() => timeout.abort(), webhookMsMax).unref();
-    try {
-      const response = await fetch(webhook, {
-        method: 'POST',
-        headers: { 'content-type': 'application/json' },
-        body: JSON.stringify(notification),
-        redirect: 'manual',
-        signal: AbortSignal.any([this.#host.signal, timeout.signal]),
-      });
-      const reason = `it answered with status ${response.status}`;
-      if (bodyStatuses.includes(response.status))
-        return { reason: reason + (await explanationIn(response, webhook)), isAboutBody: true };
-
-      await response.body?.cancel();
-      return response.ok ? undefined : { reason };
-    } catch (error) {
-      if (timeout.signal.aborted) return { reason: `it did not answer within ${webhookMsMax / 1_000} s` };
-      const code = ((error as Error).cause as NodeJS.ErrnoException | undefined)?.code;
-      return { reason: `it cannot be reached (${code ?? 'no connection'})` };
-    } finally {
-      clearTimeout(timer);
-    }
-  }
-}
-
-/** Returns the start of a response in parentheses, without the words that also occur in the path or query of the URL. */
-async function explanationIn({ body }: Response, webhook: string): Promise<string> {
-  const reader = body?.getReader();
-  const start = (await reader?.read())?.value?.subarray(0, refusalTextMax);
-  await reader?.cancel();
-
-  const { pathname, search } = new URL(webhook);
-  const text = new TextDecoder()
-    .decode(start)
-    .replace(/\w{4,}/g, (word) => ((pathname + search).includes(word) ? '…' : word))
-    .replace(/[\s\p{Cc}]+/gu, ' ')
-    .trim();
-  return text === '' ? '' : ` (${text})`;
 }

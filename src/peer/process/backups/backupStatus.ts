@@ -15,41 +15,30 @@ export class BackupStatus {
   constructor(records: RecordStore, policy: SystemPolicy) {
     this.#records = records;
     this.#policy = policy;
-    this.#timer = setInterval(() => void this.#read(), backupCheckMs / 2).unref();
+    this.#timer = setInterval(() => void this.read(), backupCheckMs / 2).unref();
   }
 
   stop(): void {
     clearInterval(this.#timer);
   }
 
-  async #read(): Promise<void> {
+  /** Returns null if the policy asks for none, and undefined if the store does not answer. */
+  async read(): Promise<BackupReport | null | undefined> {
     const policy = await this.#policy.read(policyMsMax);
-    if (!policy.ok) return;
+    if (!policy.ok) return undefined;
 
     const everyMs = policy.value?.values.backup?.everyMs;
     if (everyMs === undefined) {
       this.report = undefined;
-      return;
+      return null;
     }
 
     const found = await this.#records.get(systemRecords.backups);
-    if (!found.ok) return;
+    if (!found.ok) return undefined;
 
     const { saved, failed } = found.value ?? {};
     const isOverdue = Date.now() - (saved?.atMs ?? policy.value!.atMs) > 2 * everyMs + (saved?.tookMs ?? 0);
     this.report = { ...(saved && { savedAtMs: saved.atMs }), ...(failed && { failed }), isOverdue };
+    return this.report;
   }
-}
-
-/** A sentence if the regular backups need an operator. */
-export function backupWarning({ savedAtMs, failed, isOverdue }: BackupReport): string | undefined {
-  const last =
-    savedAtMs === undefined ? 'None has completed yet.' : `The last complete one began at ${timeOf(savedAtMs)}.`;
-  if (failed !== undefined)
-    return `The regular backup failed on peer ${failed.by} at ${timeOf(failed.atMs)}. ${failed.reason} ${last}`;
-  return isOverdue ? `The regular backup is overdue. ${last}` : undefined;
-}
-
-function timeOf(atMs: number): string {
-  return `${new Date(atMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 }

@@ -3,15 +3,9 @@ export const overviewPollMs = 2_000;
 /** After making an overview the peer rests for this many times as long, up to a limit. */
 export const overviewRestFactor = 200;
 export const overviewRestMsMax = 30_000;
-/** Maximum number of groups of cells and of findings in an overview, and of names in one sentence. */
+/** Maximum number of groups of cells and of findings in an overview. */
 export const cellGroupsMax = 120;
 export const findingsMax = 12;
-export const namesShownMax = 5;
-/** How often an open overview reads records and asks other peers for surges, and how many of the busiest it asks. */
-export const slowFindingsMs = 10_000;
-export const surgePeersMax = 3;
-/** A sync time that is slow whatever the other disks need. */
-export const slowSyncAloneMs = 100;
 /** Timeout for a request to another peer. */
 export const forwardMsMax = 3_000;
 /** Timeout for the commands of one request, and the number of such requests that run at once. */

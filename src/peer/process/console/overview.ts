@@ -1,13 +1,8 @@
-import { effectiveSettings } from '../../../autopilot/index.ts';
-import { attempt } from '../../../base/index.ts';
-import type { Finding, OverviewPeer, OverviewReport, StatusReport, SurgeReport } from '../../../httpApi/index.ts';
-import { observeRecords } from '../alerts/conditions.ts';
-import { reportMsMax } from '../limits.ts';
+import { assess, type Observation } from '../../../health/index.ts';
+import { findingOf, type OverviewReport } from '../../../httpApi/index.ts';
 import type { PeerServices } from '../operations/operation.ts';
-import { withTimeLimit } from '../timeLimit.ts';
-import { healthOf, loadFindings, statusFindings, surgeFinding } from './diagnosis.ts';
-import { findingsMax, overviewRestFactor, overviewRestMsMax, slowFindingsMs, surgePeersMax } from './limits.ts';
-import { peersNamed, readFromPeer } from './otherPeers.ts';
+import { findingsMax, overviewRestFactor, overviewRestMsMax } from './limits.ts';
+import { overviewApps } from './overviewApps.ts';
 import { cellGroupsOf, overviewPeers } from './systemPicture.ts';
 
 /** Makes the overview of the system. All clients share it, and the longer it takes to make, the longer it is kept. */
@@ -17,87 +12,54 @@ export class Overview {
   #keptUntilMs = 0;
   /** The shortest recent time for a report. One pause of the process must not freeze the overview. */
   #costMs = 0;
-  /** Findings that need the records or other peers. No report waits for them, because those may be unreachable. */
-  #slowFindings: readonly Finding[] = [];
-  #slowReadMs = Number.NEGATIVE_INFINITY;
 
   constructor(peer: PeerServices) {
     this.#peer = peer;
   }
 
   get(): Promise<OverviewReport> {
-    const beganMs = performance.now();
-    if (this.#last !== undefined && beganMs < this.#keptUntilMs) return this.#last;
+    if (this.#last !== undefined && performance.now() < this.#keptUntilMs) return this.#last;
 
     this.#keptUntilMs = Number.POSITIVE_INFINITY;
     this.#last = this.#make().finally(() => {
-      const nowMs = performance.now();
-      this.#costMs = Math.min(nowMs - beganMs, 2 * this.#costMs + 1);
-      this.#keptUntilMs = nowMs + Math.min(overviewRestMsMax, this.#costMs * overviewRestFactor);
+      this.#keptUntilMs = performance.now() + Math.min(overviewRestMsMax, this.#costMs * overviewRestFactor);
     });
 
     return this.#last;
   }
 
   async #make(): Promise<OverviewReport> {
-    const { status, root, policy, monitor } = this.#peer;
-    const [report, loads = new Map()] = await Promise.all([
-      status.get(),
-      withTimeLimit(root.request(root.loops.loads, {}), reportMsMax),
-    ]);
-    const peers = overviewPeers(report, loads);
-    this.#refreshSlowFindings(report, peers);
+    const { health, status } = this.#peer;
+    const beganMs = performance.now();
+    await status.get();
 
-    const measured = peers.flatMap(({ id, name, load }) => (load ? [{ name, load: loads.get(id)! }] : []));
-    const findings = [
-      ...monitor.surgeDetector.surges.map((surge) => surgeFinding(report.self.name, surge)),
-      ...this.#slowFindings,
-      ...loadFindings(measured, effectiveSettings(policy.lastValues ?? {}, policy.options).settings),
-      ...statusFindings(report),
-    ].sort((a, b) => Number(b.severity === 'bad') - Number(a.severity === 'bad'));
-    const more = findings.length - findingsMax;
-    return {
-      self: report.self.name,
-      version: report.version,
-      health: healthOf(report),
-      peers,
-      backups: report.backups,
-      findings:
-        more > 0 ? [...findings.slice(0, findingsMax), { severity: 'warn', text: `And ${more} more.` }] : findings,
-      cellGroups: cellGroupsOf(report.cells),
-    };
+    // The wait for the store is no work of this peer.
+    const waitBeganMs = performance.now();
+    const stored = await health.readStored('recent');
+    const waitMs = performance.now() - waitBeganMs;
+
+    const report = overviewOf(await health.observe(stored));
+    this.#costMs = Math.min(performance.now() - beganMs - waitMs, 2 * this.#costMs + 1);
+    return report;
   }
+}
 
-  #refreshSlowFindings(report: StatusReport, peers: readonly OverviewPeer[]): void {
-    const ageMs = performance.now() - this.#slowReadMs;
-    if (ageMs < slowFindingsMs) return;
+function overviewOf(observation: Observation): OverviewReport {
+  const { status, peers, apps } = observation;
+  const { severity, text, conditions } = assess(observation);
 
-    // No client has watched for a while.
-    if (ageMs > 2 * overviewRestMsMax) this.#slowFindings = [];
-    this.#slowReadMs = performance.now();
-    void Promise.all([this.#surgesOfOthers(report, peers), observeRecords(this.#peer)]).then(
-      ([surges, { conditions }]) => {
-        this.#slowFindings = [...surges, ...conditions.map(({ text }) => ({ severity: 'warn', text }) as const)];
-      },
-      () => undefined,
-    );
-  }
+  const findings = conditions.slice(0, findingsMax).map(findingOf);
+  const more = conditions.length - findingsMax;
+  if (more > 0) findings.push({ severity: 'warn', text: `And ${more} more. selfman status lists them.` });
 
-  async #surgesOfOthers(report: StatusReport, peers: readonly OverviewPeer[]): Promise<Finding[]> {
-    const others = peers.filter(({ name, status }) => status === 'alive' && name !== report.self.name);
-    const busiest = others.sort((a, b) => (b.load?.cpu ?? 0) - (a.load?.cpu ?? 0)).slice(0, surgePeersMax);
-    const reached = peersNamed(
-      report,
-      busiest.map(({ name }) => name),
-    );
-
-    const found = reached.map(async (other) => {
-      const body = await readFromPeer(this.#peer, other, '/surges');
-      return (
-        attempt(() => (JSON.parse(String(body)) as SurgeReport[]).map((surge) => surgeFinding(other.name, surge))) ?? []
-      );
-    });
-
-    return (await Promise.all(found)).flat();
-  }
+  return {
+    self: status.self.name,
+    version: status.version,
+    health: { severity, text },
+    findings,
+    apps: apps && overviewApps(apps, conditions, status.backups),
+    peers: overviewPeers(status, peers, conditions),
+    backups: status.backups,
+    cellGroups: cellGroupsOf(status.cells),
+  };
 }

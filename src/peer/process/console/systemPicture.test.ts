@@ -18,5 +18,5 @@ test('one unavailable cell among 3,000 shows in a bounded number of groups', () 
 
 test('the overview marks an expelled peer', () => {
   const report = { peers: [{ name: 'b', status: 'dead', isExpelled: true }], cells: [] } as unknown as StatusReport;
-  expect(overviewPeers(report, new Map())).toMatchObject([{ name: 'b', isExpelled: true }]);
+  expect(overviewPeers(report, [], [])).toMatchObject([{ name: 'b', isExpelled: true }]);
 });

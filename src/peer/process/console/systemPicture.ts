@@ -1,9 +1,21 @@
-import type { PeerLoad } from '../../../autopilot/index.ts';
-import type { CellGroup, CellReport, OverviewPeer, Severity, StatusReport } from '../../../httpApi/index.ts';
+import { isAboutPeer, type ObservedPeer } from '../../../health/index.ts';
+import {
+  type CellGroup,
+  type CellReport,
+  type Condition,
+  findingOf,
+  type OverviewPeer,
+  type Severity,
+  type StatusReport,
+} from '../../../httpApi/index.ts';
 import { cellGroupsMax } from './limits.ts';
 
-/** Returns the peers that are not hidden, sorted by name. `loads`: by the ids of peers. */
-export function overviewPeers({ peers, cells }: StatusReport, loads: ReadonlyMap<string, PeerLoad>): OverviewPeer[] {
+/** Returns the peers that are not hidden, sorted by name. */
+export function overviewPeers(
+  { peers, cells }: StatusReport,
+  running: readonly ObservedPeer[],
+  conditions: readonly Condition[],
+): OverviewPeer[] {
   const copies = new Map<string, number>();
   const leads = new Map<string, number>();
   for (const { members, leader } of cells) {
@@ -15,7 +27,9 @@ export function overviewPeers({ peers, cells }: StatusReport, loads: ReadonlyMap
   return shown
     .sort((a, b) => (a.name < b.name ? -1 : 1))
     .map(({ id, name, status, zone, isExpelled }) => {
-      const load = status === 'alive' ? loads.get(id) : undefined;
+      const { load, report } = running.find((peer) => peer.name === name) ?? {};
+      const worst = conditions.find((one) => one.subject === name && one.severity !== 'info' && isAboutPeer(one));
+
       return {
         id,
         name,
@@ -23,8 +37,10 @@ export function overviewPeers({ peers, cells }: StatusReport, loads: ReadonlyMap
         zone,
         copies: copies.get(name) ?? 0,
         leads: leads.get(name) ?? 0,
+        ...(worst && { severity: findingOf(worst).severity }),
         ...(isExpelled && { isExpelled }),
-        ...(load && { load: { cpu: load.fast, diskUsed: load.diskUsed, syncMs: load.syncMs } }),
+        // An older peer reports only the time in which it is not idle.
+        ...(load && { load: { cpu: report?.cpu ?? load.fast, diskUsed: load.diskUsed, syncMs: load.syncMs } }),
       };
     });
 }

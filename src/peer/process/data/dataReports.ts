@@ -1,8 +1,11 @@
 import {
+  canRun,
+  copiesWanted,
   type Database,
   type DataPeerReport,
   type DataSpec,
   type Folder,
+  hasRoomForCopy,
   partsOfDataName,
 } from '../../../hosting/index.ts';
 import type { DataReport } from '../../../httpApi/index.ts';
@@ -27,8 +30,26 @@ export function dataReports(snapshot: DataSnapshot): readonly DataReport[] {
     const { kind, name, primary, term } = set;
     const details = set.kind === 'database' ? databaseDetails(set, snapshot) : folderDetails(set, snapshot);
     const unused = isUsed(set, snapshot.specs) ? {} : ({ state: 'unused', problem: '' } as const);
-    return { ...partsOfDataName(name), kind, primary, term, ...details, ...unused };
+    return {
+      ...partsOfDataName(name),
+      kind,
+      primary,
+      term,
+      spareCopies: spareCopiesOf(set, details.bytes, snapshot),
+      ...details,
+      ...unused,
+    };
   });
+}
+
+function spareCopiesOf(set: Database | Folder, bytes: number, { hosts }: DataSnapshot): number {
+  const present = set.copies.filter((peer) => hosts.has(peer));
+  const able = [...hosts.values()].filter(
+    (host) =>
+      !present.includes(host.peer) && hasRoomForCopy(host, bytes) && (set.kind === 'folder' || canRun(host, set)),
+  );
+
+  return Math.max(0, Math.min(copiesWanted - present.length, able.length));
 }
 
 function databaseDetails(database: Database, { hosts, backupFolder }: DataSnapshot): Details {
@@ -69,6 +90,8 @@ function databaseDetails(database: Database, { hosts, backupFolder }: DataSnapsh
     bytes: own?.figures.bytes ?? 0,
     major,
     copies,
+    ...(own?.isFull && { isReadOnly: true }),
+    ...(backupProblem && { backupProblem }),
     ...(backup?.atMs && { backupAtMs: backup.atMs }),
     ...(restore && { restore: { id: restore.lineage, peer: restore.peer, state: progress, problem: '', ...outcome } }),
   };

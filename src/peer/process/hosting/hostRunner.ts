@@ -28,6 +28,7 @@ import type { AppStore } from './appStore.ts';
 import { InstanceLogs } from './instanceLogs.ts';
 import { ReleaseArchives } from './releaseArchives.ts';
 import { buildName } from './releaseBuild.ts';
+import type { RunnerHeartbeats } from './runnerHeartbeats.ts';
 import { type Client, RunnerProcess } from './runnerProcess.ts';
 import { foreignSecret, type SecretSeal } from './secretSeal.ts';
 
@@ -112,6 +113,11 @@ export class HostRunner implements Runner {
     const { relay, instances, ...report } = this.#process?.report ?? idle;
     const { folders } = this.data;
     return { ...report, relay: this.#advertised(relay), instances: [...instances, ...this.#withheld], folders };
+  }
+
+  /** Undefined while no runner is needed. */
+  get heartbeats(): RunnerHeartbeats | undefined {
+    return this.#process?.heartbeats;
   }
 
   #advertised(relay: string): string {

@@ -14,6 +14,7 @@ import type {
 } from '../../../runner/index.ts';
 import { runnerRestartMs } from '../limits.ts';
 import type { RunnerSockets } from '../network/runnerSockets.ts';
+import { RunnerHeartbeats } from './runnerHeartbeats.ts';
 
 const program = fileURLToPath(new URL('../../../runner/main.js', import.meta.url));
 const nothing: StateReport = {
@@ -37,6 +38,7 @@ export interface Client {
 
 /** The process that runs the instances of this peer. It is started again if it ends. */
 export class RunnerProcess {
+  readonly heartbeats = new RunnerHeartbeats();
   readonly #settings: RunnerSettings;
   readonly #sockets: RunnerSockets;
   readonly #changed: () => void;
@@ -135,6 +137,7 @@ export class RunnerProcess {
     child.on('message', (message: RunnerMessage) => {
       if (message.kind === 'command') return this.#commands.get(message.id)?.(message);
       if (message.kind === 'connect' || message.kind === 'use') return this.#sockets.onRequest(message);
+      if (message.kind === 'heartbeat') return this.heartbeats.add(message.requests);
       if (message.kind === 'fault') return this.onFault(message.text);
       if (message.kind === 'data') return this.onData(message.data);
 

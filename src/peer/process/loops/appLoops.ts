@@ -39,6 +39,23 @@ export class AppLoops {
     );
   }
 
+  /** Returns the number of loops and components that fail now, by application. */
+  async countFailing(): Promise<Result<ReadonlyMap<string, number>, string>> {
+    const found = await this.#stores.read();
+    if (!found.ok) return found;
+
+    const counts = new Map<string, number>();
+    for (const { app, view } of found.value) {
+      const running = view.names
+        .flatMap((name) => view.recordOf(name) ?? [])
+        .filter(({ holder, isHeld }) => view.isAlive(holder) && !isHeld);
+      const failing = running.filter(({ isFailing, loop }) => isFailing || loop?.problem);
+      counts.set(app, (counts.get(app) ?? 0) + failing.length);
+    }
+
+    return success(counts);
+  }
+
   /** Returns the decisions for `APP` or `APP/LOOP`, the newest first; none if there is no such application. */
   async decisions(subject: string, limit: number): Promise<Result<readonly DecisionReport[], string>> {
     const [app = '', name = '*'] = subject.split('/');

@@ -3,13 +3,12 @@ import type { Figures } from '../../../gateway/index.ts';
 import { bucketOf, latencyBuckets } from '../../../hosting/index.ts';
 import type { Log, Meter } from '../../../world/index.ts';
 import { historyFolderName } from '../../../world/real/index.ts';
-import { AlertController } from '../alerts/alertController.ts';
 import type { AppRuntime } from '../hosting/appRuntime.ts';
-import type { PeerServices } from '../operations/operation.ts';
 import { residentBytes } from '../status/statusReport.ts';
 import { withTimeLimit } from '../timeLimit.ts';
 import { HistoryFolder } from './historyFolder.ts';
 import { fine, sampleStopMsMax } from './limits.ts';
+import { threadTimes } from './processor.ts';
 import { sampleBetween } from './sample.ts';
 import { SurgeDetector } from './surgeDetector.ts';
 import type { Totals } from './totals.ts';
@@ -23,14 +22,13 @@ interface MonitorInit {
   readonly log: Log;
 }
 
-/** Samples the metrics of this peer into its history, and has the alerts checked at the same times. */
+/** Samples the metrics of this peer into its history. */
 export class Monitor {
   readonly history: HistoryFolder | undefined;
   readonly surgeDetector = new SurgeDetector();
   readonly #init: MonitorInit;
   /** The buckets of the latencies of commands, and then their sum. */
   readonly #latencies = new Float64Array(latencyBuckets + 1);
-  #alerts: AlertController | undefined;
   #timer: NodeJS.Timeout | undefined;
   #writing: Promise<void> | undefined;
 
@@ -49,15 +47,12 @@ export class Monitor {
     return this.#init.runtime.redis;
   }
 
-  start(peer: PeerServices): void {
-    const { folder, log } = this.#init;
-    if (folder !== undefined) this.#alerts = new AlertController(peer, join(folder, 'alerts.json'), log);
+  start(): void {
     this.#schedule(this.totals());
   }
 
   async stop(): Promise<void> {
     clearTimeout(this.#timer);
-    this.#alerts?.stop();
     if (this.#writing !== undefined) await withTimeLimit(this.#writing, sampleStopMsMax);
   }
 
@@ -67,6 +62,7 @@ export class Monitor {
     const { traffic = [], memory = [] } = runtime.runner?.report ?? {};
     return {
       ...meter.read(),
+      ...threadTimes(),
       commands,
       errors,
       clients,
@@ -99,7 +95,6 @@ export class Monitor {
         this.#writing = undefined;
       });
 
-    void this.#alerts?.reconcile();
     this.#schedule(now);
   }
 }

@@ -18,6 +18,7 @@ const traffic = (release: number, requests: number) => ({
 const start: Totals = {
   atMs: 0,
   busyMs: 0,
+  cpuMs: 0,
   cores: 1,
   diskBytes: 100,
   diskUsedBytes: 25,
@@ -35,7 +36,14 @@ const start: Totals = {
 
 test('rates and percentiles are those of the interval alone', () => {
   const latencies = histogram(2, 100).map((count, i) => count + start.latencies[i]!);
-  const { peer } = sampleBetween(start, { ...start, atMs: 10_000, busyMs: 500, commands: 100, latencies });
+  const { peer } = sampleBetween(start, {
+    ...start,
+    atMs: 10_000,
+    busyMs: 9_000,
+    cpuMs: 500,
+    commands: 100,
+    latencies,
+  });
   expect(peer).toMatchObject({ cpu: 0.05, commandsPerSecond: 10, diskUsed: 0.25, syncMs: Number.NaN });
   expect(peer.latencyP99Ms).toBeCloseTo(2, 1);
   expect(sampleBetween(start, { ...start, atMs: 10_000 }).peer.latencyP99Ms).toBeNaN();

@@ -14,7 +14,7 @@ export function sampleBetween(before: Totals, now: Totals): Sample {
   const seconds = (now.atMs - before.atMs) / 1_000;
   const latencies = now.latencies.map((count, i) => count - before.latencies[i]!);
   const peer = {
-    cpu: (now.busyMs - before.busyMs) / 1_000 / seconds,
+    cpu: (now.cpuMs - before.cpuMs) / 1_000 / seconds,
     commandsPerSecond: (now.commands - before.commands) / seconds,
     errorsPerSecond: (now.errors - before.errors) / seconds,
     latencyP50Ms: latencyOf(latencies, 0.5),

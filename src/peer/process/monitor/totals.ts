@@ -1,9 +1,10 @@
 import type { Figures } from '../../../gateway/index.ts';
 import type { RunnerReport } from '../../../hosting/index.ts';
 import type { Measured } from '../../../world/index.ts';
+import type { ThreadTimes } from './processor.ts';
 
 /** The counters and levels of a peer at one moment. */
-export interface Totals extends Measured, Pick<Figures, 'commands' | 'errors' | 'clients'> {
+export interface Totals extends Measured, ThreadTimes, Pick<Figures, 'commands' | 'errors' | 'clients'> {
   /** By the monotonic clock. */
   readonly atMs: number;
   /** Bytes from and to clients. */

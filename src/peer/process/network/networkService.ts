@@ -82,15 +82,6 @@ export class NetworkService {
     return networkReport(peers.map((peer) => (peer.name === self ? { ...peer, links: this.peers.links } : peer)));
   }
 
-  /** Sentences for the status, whose count of tolerated failures assumes that all peers reach each other. */
-  get warnings(): readonly string[] {
-    return this.peers.links.flatMap(({ to, path }) =>
-      path?.via === undefined
-        ? []
-        : `Traffic to peer ${to} goes through ${path.via}, so the system may survive fewer failures than its cells do. See selfman network.`,
-    );
-  }
-
   close(): void {
     clearImmediate(this.#update);
     this.peers.close();

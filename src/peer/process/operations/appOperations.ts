@@ -1,6 +1,6 @@
 import type { Context } from 'hono';
 import { z } from 'zod';
-import { attempt, failure, type Result } from '../../../base/index.ts';
+import { attempt, failure, type Result, success } from '../../../base/index.ts';
 import { appNamePattern, countAdvice, parseCount, planSchema } from '../../../hosting/document/index.ts';
 import { releaseBytesMax } from '../../../hosting/index.ts';
 import type { Output } from '../../../runner/index.ts';
@@ -35,7 +35,13 @@ export const appOperations: readonly Operation[] = [
     input: { watch: flag },
     summary:
       'JSON: the [applications](../operate/apps.md) and their instances (type `AppReport`). `watch` streams the list as server-sent events',
-    run: ({ apps }, { watch }) => reportOrEvents('Cannot list the applications', () => apps.list(), watch),
+    run({ apps, health }, { watch }) {
+      const list = async () => {
+        const found = await apps.list();
+        return found.ok ? success(await health.withConditions(found.value)) : found;
+      };
+      return reportOrEvents('Cannot list the applications', list, watch);
+    },
   }),
   operation({
     ...codeChange,

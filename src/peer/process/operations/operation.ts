@@ -4,7 +4,9 @@ import type { Store } from '../../../client/index.ts';
 import type { System } from '../../../component/index.ts';
 import type { Permission } from '../../../gateway/index.ts';
 import type { PeerFetch } from '../../../httpApi/client/index.ts';
+import type { BackupStatus } from '../backups/backupStatus.ts';
 import type { HostedData } from '../data/hostedData.ts';
+import type { HealthService } from '../health/healthService.ts';
 import type { HostedApps } from '../hosting/hostedApps.ts';
 import type { LeaveOutcome } from '../leaveOutcome.ts';
 import type { AppLoops } from '../loops/appLoops.ts';
@@ -32,6 +34,8 @@ export interface PeerServices {
   readonly apps: HostedApps;
   readonly data: HostedData;
   readonly streams: HostedStreams;
+  readonly backups: BackupStatus;
+  readonly health: HealthService;
   readonly monitor: Monitor;
   readonly network: NetworkService;
   readonly fetch: PeerFetch;

@@ -62,7 +62,7 @@ export const peerOperations: readonly Operation[] = [
     isForwardable: true,
     role: 'read',
     summary: 'The same for Prometheus',
-    async run({ status, apps, streams, data, monitor }) {
+    async run({ status, apps, streams, data, monitor, health }) {
       // Most peers are never scraped, and save the memory of the library.
       const { metricsOf } = await import('../status/metrics.ts');
       const { type, text } = await metricsOf(
@@ -71,6 +71,7 @@ export const peerOperations: readonly Operation[] = [
         await streams.counters(),
         await data.reports(),
         monitor.totals(),
+        await health.report('recent'),
       );
       return new Response(text, { headers: { 'content-type': type } });
     },

@@ -4,6 +4,7 @@ import { cellOperations } from './cellOperations.ts';
 import { certificateOperations } from './certificateOperations.ts';
 import { consoleOperations } from './consoleOperations.ts';
 import { dataOperations } from './dataOperations.ts';
+import { healthOperations } from './healthOperations.ts';
 import { loopOperations } from './loopOperations.ts';
 import type { Operation } from './operation.ts';
 import { peerOperations } from './peerOperations.ts';
@@ -14,6 +15,7 @@ import { streamOperations } from './streamOperations.ts';
 /** All admin operations, by their headings in docs/reference/http.md. */
 export const operationGroups: Readonly<Record<string, readonly Operation[]>> = {
   Peer: peerOperations,
+  Health: healthOperations,
   Console: consoleOperations,
   Data: dataOperations,
   Cells: cellOperations,

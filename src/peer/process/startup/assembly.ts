@@ -138,8 +138,9 @@ async function assemble(create: CreatePeer, foundation: Foundation): Promise<Pee
   });
 
   const { peer, services } = create({ ...foundation, ...meters, runtime, system, root, http, network });
+  meters.monitor.start();
   // A peer that restarts without a majority never gets ready, and must report that.
-  meters.monitor.start(services);
+  services.health.start(services);
   await untilReady(peer, foundation);
 
   const advice = joinWarning(await peer.status(), options.join.map(formatAddress));

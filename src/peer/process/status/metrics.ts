@@ -1,8 +1,15 @@
 import { Counter, Gauge, Registry } from 'prom-client';
-import { type JobStatus, quantile, type RunnerReport, type StreamCounters } from '../../../hosting/index.ts';
-import { type CopyReport, type DataReport, type StatusReport, unavailableCells } from '../../../httpApi/index.ts';
+import { type JobStatus, noRelease, quantile, type RunnerReport, type StreamCounters } from '../../../hosting/index.ts';
+import {
+  type CopyReport,
+  type DataReport,
+  type HealthReport,
+  type StatusReport,
+  unavailableCells,
+} from '../../../httpApi/index.ts';
 import type { Totals } from '../monitor/totals.ts';
 import { addDataMetrics } from './dataMetrics.ts';
+import { addHealthMetrics } from './healthMetrics.ts';
 import { addJobMetrics } from './jobMetrics.ts';
 import { addResourceMetrics, latencyMetric } from './resourceMetrics.ts';
 import { addStreamMetrics } from './streamMetrics.ts';
@@ -11,7 +18,7 @@ type CopyFigure = Exclude<keyof CopyReport, 'role'>;
 
 const levelsOfCopies = {
   entriesBehind: 'Log entries that are committed but not applied here yet',
-  timeAheadMs: 'Lead of the log time over the local clock, in milliseconds',
+  timeAheadMs: 'Deprecated: use selfman_copy_time_ahead_seconds',
   undecided: 'Transactions across several cells that are prepared but not decided',
   reserved: 'Keys reserved by eager locks',
 } as const satisfies Partial<Record<CopyFigure, string>>;
@@ -45,6 +52,7 @@ export async function metricsOf(
   streams: ReadonlyMap<string, StreamCounters> = new Map(),
   data: readonly DataReport[] = [],
   totals?: Totals,
+  health?: HealthReport,
 ): Promise<{ readonly type: string; readonly text: string }> {
   const registry = new Registry();
   addApps(registry, apps);
@@ -53,6 +61,7 @@ export async function metricsOf(
   addDataMetrics(registry, data);
   addFigures(registry, report);
   if (totals !== undefined) addResourceMetrics(registry, totals);
+  if (health !== undefined) addHealthMetrics(registry, health);
   addCells(registry, report);
   addBackups(registry, report);
 
@@ -93,7 +102,7 @@ function addApps(registry: Registry, { instances, traffic }: Pick<RunnerReport, 
   const labelNames = ['app', 'service', 'release'] as const;
   const counter = (name: string, help: string) =>
     new Counter({ name: `selfman_app_${name}_total`, help, labelNames, registers: [registry] });
-  const requests = counter('requests', 'Requests to instances on this peer');
+  const requests = counter('requests', 'Requests to instances on this peer. Release 0: those that no instance took');
   const failures = counter('failures', 'Requests that failed, or were answered with a status from 500 on');
   const cpu = counter('cpu_seconds', 'Processor time of instances');
   const latency = new Gauge({
@@ -107,6 +116,8 @@ function addApps(registry: Registry, { instances, traffic }: Pick<RunnerReport, 
     const labels = { app, service, release };
     requests.inc(labels, counts.requests);
     failures.inc(labels, counts.failures);
+    if (release === noRelease) continue;
+
     cpu.inc(labels, counts.cpuMs / 1_000);
     latency.set(labels, quantile(latencies, 0.99) / 1_000);
   }
@@ -187,6 +198,15 @@ function addCopies(registry: Registry, cells: StatusReport['cells']): void {
     const metric = isCount ? new Counter(options) : new Gauge(options);
     for (const { cell, copy } of cells) if (copy !== undefined) metric.inc({ cell }, copy[figure]);
   }
+
+  const ahead = new Gauge({
+    name: 'selfman_copy_time_ahead_seconds',
+    help: 'Lead of the log time over the local clock',
+    labelNames: ['cell'],
+    registers: [registry],
+  });
+  for (const { cell, copy } of cells) if (copy !== undefined) ahead.set({ cell }, copy.timeAheadMs / 1_000);
+
   const leads = new Gauge({
     name: 'selfman_copy_leads',
     help: 'Whether this copy leads its cell',

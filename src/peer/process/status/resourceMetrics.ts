@@ -9,8 +9,12 @@ const bucketsPerBound = 4;
 export function addResourceMetrics(registry: Registry, totals: Totals): void {
   const registers = [registry];
   const level = (name: string, help: string, value: number): void => new Gauge({ name, help, registers }).set(value);
-  const busy = new Counter({ name: 'selfman_busy_seconds_total', help: 'Time in which this peer worked', registers });
-  busy.inc(totals.busyMs / 1_000);
+  const time = (name: string, help: string, ms: number): void =>
+    new Counter({ name: `selfman_${name}_seconds_total`, help, registers }).inc(ms / 1_000);
+
+  time('cpu', 'Processor time of the thread of this peer', totals.cpuMs);
+  time('cpu_wait', 'Time in which that thread waited for a core', totals.waitMs);
+  time('busy', 'Time in which that thread was not idle, including its waits for a core', totals.busyMs);
   level('selfman_disk_sync_seconds', 'Recent time of a synced write; 0 while unknown', totals.syncMs / 1_000);
   level('selfman_disk_used_ratio', 'Used share of the disk', totals.diskUsedBytes / totals.diskBytes || 0);
   if (totals.appMemory.length === 0) return;

@@ -1,18 +1,18 @@
 import { attempt } from '../../../base/index.ts';
 import type { Figures } from '../../../gateway/index.ts';
+import { backupWarning, type MachineReport } from '../../../health/index.ts';
 import {
   type BackupReport,
   type FigureReport,
   type SelfReport,
   type StatusReport,
+  textOfCondition,
   unavailableCells,
   version,
 } from '../../../httpApi/index.ts';
 import type { EventualFigures } from '../../../router/index.ts';
-import { expiryWarning } from '../../../security/index.ts';
 import type { RealPlatform } from '../../../world/real/index.ts';
 import type { PeerState } from '../../index.ts';
-import { backupWarning } from '../backups/backupStatus.ts';
 import { levelOfRecords, recordCellMsMax } from '../limits.ts';
 import type { PeerSecurity } from '../security/peerSecurity.ts';
 import { sentence } from '../startup/startupStatus.ts';
@@ -27,11 +27,14 @@ interface Sources {
   readonly eventual: EventualFigures;
   readonly platform: RealPlatform;
   readonly events: number;
-  readonly networkWarnings: readonly string[];
+  readonly machine: MachineReport | undefined;
   readonly troubles: readonly string[];
   readonly security: Pick<PeerSecurity, 'credential' | 'isExpelled'> | undefined;
   readonly backups: BackupReport | undefined;
 }
+
+/** The field `warnings` is older than `/conditions`, and keeps its meaning. */
+const warningKinds = ['link', 'authority'];
 
 const noRecordCellKnown =
   'This peer has not heard of the cell with the applications, users and policy, so that cell has no leader. Run selfman status at a peer that has been in the system for longer.';
@@ -55,9 +58,8 @@ export function statusReport(sources: Sources): StatusReport {
     self.uptimeMs > recordCellMsMax
       ? noRecordCellKnown
       : undefined,
-    ...sources.networkWarnings,
+    ...(sources.machine?.conditions ?? []).filter(({ kind }) => warningKinds.includes(kind)).map(textOfCondition),
     backups && backupWarning(backups),
-    security && expiryWarning(security.credential.keys.authority, Date.now()),
   ];
   return {
     version,

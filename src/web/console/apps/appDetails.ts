@@ -1,5 +1,11 @@
 import { h, type JSX } from 'preact';
-import type { AppLoopReport, AppReport, DecisionReport, LoginReport } from '../../../httpApi/index.ts';
+import {
+  type AppLoopReport,
+  type AppReport,
+  type DecisionReport,
+  type LoginReport,
+  stateOfApp,
+} from '../../../httpApi/index.ts';
 import { type ChartSpec, HistoryCard } from '../overview/historyCard.ts';
 import { chartedHosts } from '../overview/peerCharts.ts';
 import { decisionList } from '../parts/decisions.ts';
@@ -9,7 +15,7 @@ import { pathWith, useJson } from '../parts/requests.ts';
 import { linkTo, type ViewProps } from '../parts/route.ts';
 import { holdButton } from '../system/holdButton.ts';
 import { lifecycleButtons, rollbackButton, scaleButton } from './appActions.ts';
-import { addressOf, readyInstances, stateOf } from './appState.ts';
+import { addressOf, readyInstances } from './appState.ts';
 import { dataCard } from './dataTable.ts';
 
 const charts: readonly ChartSpec[] = [
@@ -32,7 +38,7 @@ export function AppDetails({ app, login, overview, query }: ViewProps & { readon
     useJson<readonly DecisionReport[]>(allowed(pathWith('decisions', { subject: name, limit: markedMax })), decisionsMs)
       .value ?? [];
   const peers = chartedHosts(overview, app);
-  const { severity, text } = stateOf(app);
+  const { severity, text } = stateOfApp(app);
   const tools = [
     login.mayOperate && link(linkTo('apps', { app: name, log: '' }), 'Live log'),
     lifecycleButtons(app, login),

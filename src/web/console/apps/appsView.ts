@@ -1,5 +1,5 @@
 import { h, type JSX } from 'preact';
-import type { AppReport, CertificateReport, DataReport } from '../../../httpApi/index.ts';
+import { type AppReport, type CertificateReport, type DataReport, stateOfApp } from '../../../httpApi/index.ts';
 import { useEvents } from '../parts/events.ts';
 import { amount, moment } from '../parts/format.ts';
 import { card, link, note, stack, table, toned, whenLoaded } from '../parts/layout.ts';
@@ -7,7 +7,6 @@ import { useJson } from '../parts/requests.ts';
 import { linkTo, type ViewProps } from '../parts/route.ts';
 import { AppDetails } from './appDetails.ts';
 import { AppLog } from './appLog.ts';
-import { stateOf } from './appState.ts';
 import { dataCard } from './dataTable.ts';
 
 const refreshMs = 15_000;
@@ -37,7 +36,7 @@ function AppList({ apps, login }: ViewProps & { readonly apps: readonly AppRepor
   const certificates = useJson<readonly CertificateReport[]>('certificates?missing', refreshMs).value ?? [];
   const rowOf = (app: AppReport) => [
     link(linkTo('apps', { app: app.name }), app.name),
-    h('span', { class: 'text' }, toned(stateOf(app).severity, stateOf(app).text)),
+    h('span', { class: 'text' }, toned(stateOfApp(app).severity, stateOfApp(app).text)),
     app.release > 0 && `v${app.release}`,
     app.services.map(({ name }) => name).join(', '),
     app.instances.length,

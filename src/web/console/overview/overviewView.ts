@@ -2,6 +2,7 @@ import { h, type JSX } from 'preact';
 import { decisionList, useDecisions } from '../parts/decisions.ts';
 import { card, link, stack, whenLoaded } from '../parts/layout.ts';
 import { linkTo, type ViewProps } from '../parts/route.ts';
+import { appsCard } from './appsCard.ts';
 import { HistoryCard } from './historyCard.ts';
 import { chartedPeers, peerCharts } from './peerCharts.ts';
 import { systemPicture } from './systemPicture.ts';
@@ -13,6 +14,7 @@ export function OverviewView({ overview, login, query }: ViewProps): JSX.Element
   const decisions = useDecisions(login);
   const findings = overview.findings.map(({ severity, text }) => h('li', { class: `is-${severity}` }, text));
   return stack(
+    appsCard(overview.apps ?? []),
     findings.length > 0 && card('Needs attention', undefined, h('ul', { class: 'plain findings' }, findings)),
     systemPicture(overview),
     h(HistoryCard, {

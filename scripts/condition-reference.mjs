@@ -1,0 +1,69 @@
+// Writes the manual's table of conditions and the Prometheus rules. `--check` writes nothing and fails if one is not up to date.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { stringify } from 'yaml';
+import { kindOf, rowGroups, rows } from '../dist/health/index.js';
+
+const self = 'node scripts/condition-reference.mjs';
+const origin = `Made from the table of conditions by \`${self}\`.`;
+
+const intro = `These are all problems that the system [reports](../operate/monitor.md#health). A condition shows at once, and causes an [alert](../operate/alerts.md) when it has lasted for the time in the table. \`selfman status --wait\` waits for the end of those that are marked *awaited*.
+`;
+
+function delayOf(alert) {
+  if (alert === undefined) return 'none';
+  if (alert.afterMs === 0) return 'at once';
+  return alert.afterMs % 60_000 === 0 ? `${alert.afterMs / 60_000} min` : `${alert.afterMs / 1_000} s`;
+}
+
+function lineOf({ id, severity, isAwaited, when, alert, nextStep }) {
+  return `| \`${id}\` | ${severity}${isAwaited ? ', awaited' : ''} | ${when} | ${delayOf(alert)} | ${nextStep} |\n`;
+}
+
+function plain(markdown) {
+  return markdown.replace(/\[(.*?)\]\(.*?\)/g, '$1').replaceAll('`', '');
+}
+
+function ruleOf(row) {
+  const { id, alert, severity, when, nextStep } = row;
+  const subject = id.includes('/') ? '{{ $labels.subject }}' : 'Selfman';
+  const step = plain(nextStep).replace(/APP( NAME)?/g, '{{ $labels.app }}');
+
+  return {
+    alert: `Selfman${alert.name}`,
+    expr: `max by (job, subject, app) (selfman_condition{kind="${kindOf(row)}"})`,
+    for: `${alert.afterMs / 1_000}s`,
+    labels: { severity },
+    annotations: { summary: `${subject}: ${plain(when)}.`, description: `selfman status has the cause. ${step}` },
+  };
+}
+
+/** No peer can report this one. */
+const scrapeRule = {
+  alert: 'SelfmanPeerDown',
+  expr: 'up{job="selfman"} == 0',
+  for: '2m',
+  labels: { severity: 'warning' },
+  annotations: { summary: 'Peer {{ $labels.instance }} does not answer.' },
+};
+
+const sections = Object.entries(rowGroups).map(
+  ([title, group]) =>
+    `## ${title}\n\n| id | severity | when | alert | next step |\n|---|---|---|---|---|\n${group.map(lineOf).join('')}`,
+);
+const rules = [scrapeRule, ...rows.filter(({ alert }) => alert !== undefined).map(ruleOf)];
+const ruleText = stringify({ groups: [{ name: 'selfman', rules }] }, { lineWidth: 0 });
+
+const files = {
+  'docs/reference/conditions.md': [`# Conditions\n\n<!-- ${origin} -->\n`, intro, ...sections].join('\n'),
+  'docs/operate/prometheus/alerts.yaml': `# ${origin}\n# SelfmanPeerDown expects the scrape job to be named selfman.\n${ruleText}`,
+};
+
+for (const [path, text] of Object.entries(files)) {
+  const file = new URL(`../${path}`, import.meta.url);
+
+  if (!process.argv.includes('--check')) writeFileSync(file, text);
+  else if (readFileSync(file, 'utf8') !== text) {
+    console.error(`${path} is not up to date: run ${self}`);
+    process.exitCode = 1;
+  }
+}

@@ -1,0 +1,105 @@
+import { emptySources } from '../../health/index.ts';
+import {
+  type AppReport,
+  type Condition,
+  isRollingOut,
+  type StatusReport,
+  severityLabels,
+  textOfCondition,
+} from '../../httpApi/index.ts';
+import { table } from '../format.ts';
+import { fetchJson, type PeerFlags } from '../httpClient.ts';
+import { assessHere } from '../systemHealth.ts';
+import { dataStateText } from './appData.ts';
+import { appNamed } from './apps.ts';
+
+type Service = AppReport['services'][number];
+
+const titles = ['APP', 'RELEASE', 'SERVICE', 'INSTANCES', 'REQ/S', 'P99', 'GOAL', 'STATE'];
+const longTitles = ['INSTANCE', 'PEER', 'RELEASE', 'STATE', 'RESTARTS', 'ISOLATION', 'PROBLEM'];
+
+/** Shows all applications: each service, or with `long` each instance. */
+export async function listApps(
+  name: string | undefined,
+  { long, json, ...flags }: PeerFlags & { readonly long?: boolean; readonly json?: boolean },
+): Promise<void> {
+  const apps =
+    name === undefined ? await fetchJson<readonly AppReport[]>('/apps', flags) : [await appNamed(name, flags)];
+  if (json) return console.log(JSON.stringify(apps, null, 2));
+  if (apps.length === 0) return console.log('There are no applications. selfman deploy runs what is in a folder.');
+  if (long) return console.log(table(longTitles, apps.flatMap(instanceRows)));
+
+  console.log(appsText(apps, await conditionsOf(apps, flags)));
+}
+
+/** Returns the table of services, and below it their problems. */
+export function appsText(apps: readonly AppReport[], conditions: readonly Condition[]): string {
+  const problems = conditions.filter(({ severity }) => severity !== 'info');
+  const rows = apps.flatMap((app) => rowsOf(app, problems));
+  const lines = problems.map((one) => `${severityLabels[one.severity]}: ${textOfCondition(one)}`);
+
+  return [table(titles, rows), lines.join('\n')].join('\n\n').trimEnd();
+}
+
+async function conditionsOf(apps: readonly AppReport[], flags: PeerFlags): Promise<readonly Condition[]> {
+  if (apps[0]?.conditions !== undefined) return apps.flatMap(({ conditions = [] }) => conditions);
+
+  // An older peer sends none.
+  const status = await fetchJson<StatusReport>('/status', flags);
+  return assessHere(status, { ...emptySources, apps }).conditions.filter(({ app }) => app !== undefined);
+}
+
+function rowsOf(app: AppReport, problems: readonly Condition[]): string[][] {
+  const release = app.release === 0 ? '-' : `v${app.release}`;
+  const about = (name: string): readonly Condition[] =>
+    problems.filter(({ subject }) => subject === `${app.name}.${name}`);
+
+  const services = app.services.flatMap((service) => serviceRows(app, service, about(service.name)));
+  const jobs = app.jobs
+    .filter(({ name }) => about(name).length > 0)
+    .map(({ name, stuck }) => [name, 'job', '', '', '', stuck === undefined ? 'failed' : 'stuck']);
+
+  const rows = [...services, ...jobs].map((row) => [app.name, release, ...row]);
+  return rows.length > 0
+    ? rows
+    : [[app.name, release, '', '', '', '', '', app.release === 0 ? 'not deployed yet' : 'ok']];
+}
+
+function serviceRows(app: AppReport, service: Service, problems: readonly Condition[]): string[][] {
+  const { name, kind, engine, data, wanted, min, max, requestsPerSecond, latencyMs, goalMs } = service;
+  if (kind === 'store') {
+    const withoutData = engine === undefined ? 'ok' : 'starting';
+    return [[name, '-', '', '', '', data === undefined ? withoutData : dataStateText(data)]];
+  }
+
+  const ready = app.instances.filter((one) => one.service === name && one.state === 'ready').length;
+  const count = `${ready === wanted ? wanted : `${ready} of ${wanted}`}${min === max ? '' : ` (${min}-${max})`}`;
+  const rate = requestsPerSecond === 0 ? '' : String(Number(requestsPerSecond.toPrecision(2)));
+
+  const row = [name, count, rate, msText(latencyMs), msText(goalMs), stateOf(app, problems)];
+  return data === undefined ? [row] : [row, [name, 'folder', '', '', '', dataStateText(data)]];
+}
+
+function stateOf(app: AppReport, [worst]: readonly Condition[]): string {
+  if (app.isStopped) return 'stopped';
+  if (worst?.severity === 'critical') return 'failing';
+  if (isRollingOut(app)) return `v${app.rollout!.to} is being rolled out`;
+  if (app.release === 0) return 'failing';
+  return worst === undefined ? 'ok' : 'degraded';
+}
+
+function msText(ms: number): string {
+  return ms === 0 ? '' : `${Math.round(ms)} ms`;
+}
+
+function instanceRows({ name, instances }: AppReport): string[][] {
+  return instances.map(({ id, peer, release, state, restarts, isolation, problem }) => [
+    `${name} ${id}`,
+    peer,
+    `v${release}`,
+    state,
+    String(restarts),
+    isolation,
+    problem,
+  ]);
+}

@@ -1,0 +1,209 @@
+import type { RequestCounts } from '../../hosting/index.ts';
+import { type AppReport, isRollingOut } from '../../httpApi/index.ts';
+import { lastingFailure, sumOf } from '../intervals.ts';
+import {
+  abandonedShareMax,
+  crashCalmMs,
+  crashRestartsMin,
+  failedShareMax,
+  minuteMs,
+  rolloutMsMax,
+  secondMs,
+  stalledRequestsMin,
+} from '../limits.ts';
+import type { Interval } from '../observation.ts';
+import { type Row, row } from '../row.ts';
+import { counted, percent, seconds, timeOf } from '../words.ts';
+
+const readLog = 'See `selfman logs APP NAME`.';
+
+export const appRows: readonly Row[] = [
+  row({
+    id: 'service/APP.NAME',
+    severity: 'critical',
+    alert: { name: 'ServiceDown', afterMs: 20 * secondMs },
+    when: 'a service or a worker has no ready instance',
+    nextStep: readLog,
+    source: 'apps',
+    *find(apps) {
+      for (const { app, name, ready, instances } of liveServices(apps))
+        if (ready === 0) yield { app, name, cause: `No instance of ${app}.${name} is ready: ${obstacleOf(instances)}` };
+    },
+  }),
+  row({
+    id: 'crashing/APP.NAME',
+    severity: 'warning',
+    alert: { name: 'ServiceCrashing', afterMs: 90 * secondMs },
+    when: `an instance has restarted ${crashRestartsMin} times, and has not been ready for ${seconds(crashCalmMs)} since`,
+    nextStep: readLog,
+    source: 'apps',
+    *find(apps, { nowMs }) {
+      for (const { app, name, instances } of liveServices(apps)) {
+        const unsettled = instances.filter(({ state, sinceMs }) =>
+          state === 'ready' ? nowMs - sinceMs < crashCalmMs : state !== 'stopping',
+        );
+        const crashing = unsettled.find(({ restarts }) => restarts >= crashRestartsMin);
+        if (crashing === undefined) continue;
+
+        const { id, peer, restarts, problem } = crashing;
+        yield {
+          app,
+          name,
+          cause: `Instance ${id} of ${app} on peer ${peer} has restarted ${restarts} times: ${problem}`,
+        };
+      }
+    },
+  }),
+  row({
+    id: 'instances/APP.NAME',
+    severity: 'warning',
+    alert: { name: 'InstancesMissing', afterMs: 5 * minuteMs },
+    when: 'a service has some ready instances, but too few',
+    nextStep: 'If it lasts, see `selfman apps APP --long`.',
+    source: 'apps',
+    *find(apps) {
+      for (const { app, name, ready, wanted, instances } of liveServices(apps)) {
+        if (ready === 0 || ready >= wanted) continue;
+        yield {
+          app,
+          name,
+          cause: `The service ${app}.${name} has ${ready} of ${wanted} instances: ${obstacleOf(instances)}`,
+        };
+      }
+    },
+  }),
+  row({
+    id: 'requests/APP.NAME',
+    severity: 'critical',
+    alert: { name: 'ApplicationFailing', afterMs: 5 * secondMs },
+    when: `at some peer, more than ${percent(failedShareMax)} of the requests keep getting a status from 500 on, or ${percent(abandonedShareMax)} [no response](../operate/monitor.md#health)`,
+    nextStep: readLog,
+    source: 'machine',
+    *find({ peer, intervals }) {
+      const troubled = intervals.flatMap(({ requests }) => requests.filter((one) => isBad(one) || one.stalled > 0));
+      const services = new Map(troubled.map((one) => [`${one.app}.${one.service}`, one]));
+
+      for (const [subject, { app, service }] of services) {
+        const failure = failureOf(intervals, app, service);
+        if (failure !== undefined)
+          yield { app, name: service, cause: `Requests to ${subject} fail at peer ${peer}: ${failure}` };
+      }
+    },
+  }),
+  row({
+    id: 'rollback/APP',
+    severity: 'warning',
+    alert: { name: 'ReleaseFailed', afterMs: 0 },
+    when: 'a release was rolled back, or the first one does not start, until you deploy, roll back, stop or remove the application',
+    nextStep: 'See `selfman logs APP`, and deploy again.',
+    source: 'apps',
+    *find(apps) {
+      for (const { name: app, rollout, release } of running(apps)) {
+        if (rollout?.phase !== 'back' && rollout?.phase !== 'failing') continue;
+
+        const outcome = release > 0 ? `was rolled back to v${release}` : 'does not start';
+        yield { app, cause: `Release v${rollout.to} of ${app} ${outcome}: ${rollout.reason}` };
+      }
+    },
+  }),
+  row({
+    id: 'rollout/APP',
+    severity: 'warning',
+    alert: { name: 'RolloutStuck', afterMs: 0 },
+    when: `a rollout has not ended after ${rolloutMsMax / minuteMs} minutes`,
+    nextStep: 'See `selfman apps APP --long` and `selfman logs APP`.',
+    source: 'apps',
+    *find(apps) {
+      for (const { name: app, rollout } of running(apps).filter(isRollingOut)) {
+        const { to, tookMs } = rollout!;
+        if (tookMs > rolloutMsMax)
+          yield { app, cause: `Release v${to} of ${app} is not live after ${Math.round(tookMs / minuteMs)} minutes` };
+      }
+    },
+  }),
+  row({
+    id: 'job/APP.NAME',
+    severity: 'warning',
+    alert: { name: 'JobFailed', afterMs: 0 },
+    when: 'the last run of a job has failed or was lost with its peer, or it has not ended although the next one was due',
+    nextStep: readLog,
+    source: 'apps',
+    *find(apps) {
+      for (const { name: app, jobs, runs } of running(apps))
+        for (const job of jobs) {
+          const trouble = troubleOf(job, runs);
+          if (trouble === undefined) continue;
+
+          const success = job.succeededAtMs === undefined ? 'none' : timeOf(job.succeededAtMs);
+          yield { app, name: job.name, cause: `The job ${app}.${job.name} ${trouble}. Last success: ${success}` };
+        }
+    },
+  }),
+  row({
+    id: 'component/APP',
+    severity: 'warning',
+    alert: { name: 'ComponentFailing', afterMs: 30 * secondMs },
+    when: 'a loop or a named component of an application throws, does not start or cannot save its state',
+    // Names and errors are data of the application, which not every reader may see.
+    nextStep: '`selfman why APP` has the error.',
+    source: 'components',
+    *find(components) {
+      for (const [app, failing] of components) {
+        const subject =
+          failing === 1 ? `A loop or a component of ${app} fails` : `${failing} loops or components of ${app} fail`;
+        if (failing > 0) yield { app, cause: subject };
+      }
+    },
+  }),
+];
+
+export function running(apps: readonly AppReport[]): readonly AppReport[] {
+  return apps.filter(({ isStopped }) => !isStopped);
+}
+
+/** Returns the services that should have instances, of the applications that have been live. */
+export function* liveServices(apps: readonly AppReport[]) {
+  for (const app of running(apps).filter(({ release }) => release > 0))
+    for (const { name, wanted } of app.services.filter((service) => service.wanted > 0)) {
+      const instances = app.instances.filter(({ service }) => service === name);
+      const ready = instances.filter(({ state }) => state === 'ready').length;
+      yield { app: app.name, name, wanted, instances, ready };
+    }
+}
+
+function obstacleOf(instances: AppReport['instances']): string {
+  const unready = instances.filter(({ state }) => state !== 'ready');
+  const telling = unready.find(({ problem }) => problem !== '') ?? unready[0];
+  if (telling === undefined) return 'no peer has started another one';
+
+  const { id, peer, state, problem } = telling;
+  return `${id} is ${state} on ${peer}${problem === '' ? '' : `: ${problem}`}`;
+}
+
+function isBad({ ended, failed, abandoned }: RequestCounts): boolean {
+  return failed > failedShareMax * ended || abandoned > abandonedShareMax * ended;
+}
+
+function failureOf(intervals: readonly Interval[], app: string, service: string): string | undefined {
+  const countsOf = ({ requests }: Interval): RequestCounts | undefined =>
+    requests.find((one) => one.app === app && one.service === service);
+
+  const stalled = countsOf(intervals.at(-1)!)?.stalled ?? 0;
+  if (stalled >= stalledRequestsMin) return `${stalled} have waited for more than a minute`;
+
+  const counts = lastingFailure(intervals, countsOf, isBad);
+  if (counts === undefined) return undefined;
+
+  const failed = sumOf(counts, 'failed');
+  const abandoned = sumOf(counts, 'abandoned');
+  const outcome = failed >= abandoned ? 'got a status from 500 on' : 'got no response before their clients gave up';
+  return `${Math.max(failed, abandoned)} of the last ${sumOf(counts, 'ended')} ${outcome}`;
+}
+
+function troubleOf({ name, stuck }: AppReport['jobs'][number], runs: AppReport['runs']): string | undefined {
+  if (stuck !== undefined)
+    return `is stuck since ${timeOf(stuck.sinceMs)}, with ${counted(stuck.skipped, 'run')} left out`;
+
+  const last = runs.findLast(({ id, state }) => id.startsWith(`${name}@`) && state !== 'placed' && state !== 'begun');
+  return last === undefined || last.state === 'done' ? undefined : `failed: ${last.problem.replace(/\.$/, '')}`;
+}

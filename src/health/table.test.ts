@@ -1,0 +1,193 @@
+import { expect, test } from 'vitest';
+import { dayMs, type Fault, interval, nowMs, observed, requests } from '../../test/rigs/observedSystem.ts';
+import { AlertTracker } from './alertTracker.ts';
+import { assess, isObserved } from './assessment.ts';
+import { kindOf } from './row.ts';
+import { rowOf, rows } from './table.ts';
+
+const copy = (state: string, lag = 0) => ({ copies: [{ peer: 'b', state, lag }] });
+const rollout = (phase: string, tookMs = 0) => ({ rollout: { to: 2, phase, tookMs, reason: 'it exited' } });
+const idle = (count: number) => Array(count).fill(interval({ requests: [] }));
+const failedOnce = interval(requests({ ended: 1, failed: 1 }));
+
+/** The id of a condition, a part of its cause, and a fault that causes it. */
+const cases: [string, string, Fault][] = [
+  ['peer/b', 'Peer b is dead', { peer: { status: 'dead' } }],
+  ['peer/b', 'is not answering', { peer: { status: 'suspected' } }],
+  ['not-serving/a', 'Check the clock.', { status: { troubles: ['Check the clock.'] } }],
+  ['unknown', 'unknown: video streams', { sources: { streams: undefined } }],
+  ['unknown', 'unknown: cells', { status: { cells: [] } }],
+  ['unknown-machine/b', 'has not reported', { peer: { report: undefined } }],
+  ['older-peers', 'older peers: b', { peer: { version: '0.4.0', report: undefined } }],
+  ['link/b', 'to c goes through a', { machine: { forwarded: [{ to: 'c', via: 'a' }] } }],
+  ['insecure', 'without TLS', { status: { self: { isInsecure: true } } }],
+  ['undelivered/b', 'alerts.ntfy: gone', { machine: { undelivered: [{ receiver: 'ntfy', reason: 'gone' }] } }],
+  ['disk-full/b', 'is full', { load: { diskFreeBytes: 1e6 } }],
+  ['disk-full/b', 'is full', { cell: { isFull: true } }],
+  ['disk-filling/b', '95 % full', { load: { diskUsed: 0.95 } }],
+  ['disk-goal/b', 'the goal is 80 %', { load: { diskUsed: 0.85 } }],
+  ['disk-slow/b', '40 ms, and 1.0 ms on a typical peer', { load: { syncMs: 40 }, peer: { typicalSyncMs: 1 } }],
+  ['disk-slow/b', 'takes 300 ms.', { load: { syncMs: 300 } }],
+  ['disk-hanging/b', 'waited for 12 s', { machine: { pendingSyncMs: 12_000 } }],
+  ['overload/b', '21 threads compete for 2 cores', { interval: { runnable: 21 } }],
+  ['overload/b', 'waits for a core 80 %', { interval: { waitMs: 4_000 } }],
+  ['busy/b', '90 % of a core', { interval: { cpuMs: 4_500 } }],
+  ['surge/b', '900 commands', { machine: { surges: [{ app: '', perSecond: 900, usualPerSecond: 9 }] } }],
+  ['runner/b', 'not responded for 20 s', { machine: { runner: { silentMs: 20_000, problem: '' } } }],
+  ['ingress/b', 'port in use', { machine: { runner: { silentMs: 0, problem: 'port in use' } } }],
+  ['majority', 'cannot reach b', { cell: { survivesFailuresNow: -1 }, peer: { status: 'dead' } }],
+  ['leader', 'c1 has no leader', { cell: { leader: '' } }],
+  ['cell-copies', 'b is away', { cell: { survivesFailuresNow: 0, repairs: ['b is away'] } }],
+  ['cell-copies', '1 of 3 members', { cell: { members: ['a'], learners: ['b', 'c'], survivesFailuresNow: 0 } }],
+  ['cell-change', 'adding d', { cell: { repairs: ['adding d'] } }],
+  ['cell-placement', 'share zone', { cell: { warnings: ['a and b share zone east'] } }],
+  ['commands/b', '30 of the last 60', { interval: { commands: { ended: 10, failed: 5, slow: 0 } } }],
+  ['commands-slow/b', 'more than 500 ms', { interval: { commands: { ended: 10, failed: 0, slow: 5 } } }],
+  ['lost-writes/b', 'has lost 6', { interval: { lostWrites: 1 } }],
+  ['copies-differ', 'cell c1', { machine: { differingCells: ['c1'] } }],
+  ['database/shop.db', 'unavailable: a is gone', { database: { state: 'unavailable', problem: 'a is gone' } }],
+  ['database/shop.web', 'The folder shop.web', { folder: { state: 'unavailable' } }],
+  [
+    'database-starting/shop.db',
+    'created',
+    { app: { release: 0, ...rollout('replacing') }, database: { state: 'unavailable' } },
+  ],
+  ['read-only/shop.db', 'only reads', { database: { isReadOnly: true } }],
+  ['data-copies/shop.db', 'b does not answer', { database: copy('absent') }],
+  ['data-copies/shop.db', 'no version 15', { database: { ...copy('failed'), problem: 'no version 15' } }],
+  ['data-copies/shop.db', 'another one is due', { database: { spareCopies: 1 } }],
+  ['data-copies/shop.web', '50 s old', { folder: copy('following', 50_000) }],
+  ['single-copy/shop.db', 'only copy on a', { database: { state: 'exposed', copies: [] } }],
+  ['service/shop.web', 'web.1 is failing on a: exit 1', { instance: { state: 'failing', problem: 'exit 1' } }],
+  ['service/shop.web', 'no peer has started', { app: { instances: [] } }],
+  ['crashing/shop.web', 'restarted 3 times', { instance: { restarts: 3, sinceMs: nowMs } }],
+  ['instances/shop.web', '1 of 2', { service: { wanted: 2 } }],
+  ['requests/shop.web', '60 of the last 600', { interval: requests({ failed: 10 }) }],
+  ['requests/shop.web', 'no response', { interval: requests({ abandoned: 50 }) }],
+  ['requests/shop.web', '3 have waited', { interval: requests({ ended: 0, stalled: 3 }) }],
+  [
+    'requests/shop.web',
+    '3 of the last 3',
+    {
+      machine: {
+        intervals: Array(3)
+          .fill([failedOnce, ...idle(11)])
+          .flat(),
+      },
+    },
+  ],
+  ['rollback/shop', 'Release v2 of shop was rolled back to v1: it exited.', { app: rollout('back') }],
+  ['rollback/shop', 'does not start', { app: { release: 0, ...rollout('failing') } }],
+  ['rollout/shop', 'after 60 minutes', { app: rollout('first', 3_600_000) }],
+  ['job/shop.tick', 'failed: exit 1', { app: { runs: [{ id: 'tick@1', state: 'failed', problem: 'exit 1' }] } }],
+  ['job/shop.tick', '2 runs left out', { app: { jobs: [{ name: 'tick', stuck: { sinceMs: nowMs, skipped: 2 } }] } }],
+  ['component/shop', '2 loops or components', { sources: { components: new Map([['shop', 2]]) } }],
+  ['backup', 'is overdue', { sources: { backups: { isOverdue: true } } }],
+  ['database-backup/shop.db', 'damaged page', { database: { backupProblem: 'damaged page' } }],
+  ['database-backup/shop.db', 'since 2026-12-29 00:00 UTC', { database: { backupAtMs: nowMs - 3 * dayMs } }],
+  ['no-backups', 'no regular backup', { status: { backups: undefined } }],
+  [
+    'certificate/example.org',
+    'renewed: no answer. It expires on 2027-03-02.',
+    { certificate: { problem: 'no answer' } },
+  ],
+  [
+    'certificate/example.org',
+    'expires on 2027-01-06',
+    { certificate: { isGiven: true, expiresMs: nowMs + 5 * dayMs } },
+  ],
+  ['certificate-expired/example.org', 'has expired', { certificate: { expiresMs: nowMs } }],
+  ['authority', 'It expires.', { machine: { authorityWarning: 'It expires.' } }],
+  ['stream/talk', 'fails: no source', { stream: { state: 'failing', problem: 'no source' } }],
+  ['stream/talk', 'refuses new viewers', { stream: { isFull: true } }],
+  ['stream-starting/talk', 'no picture', { stream: { state: 'starting' } }],
+  ['stream-copies/talk', 'peer b: full', { stream: { state: 'ready', problem: 'peer b: full' } }],
+];
+
+/** Returns a function that observes a fault for some seconds, and returns the ids of the alerts that fire then. */
+function alerts() {
+  const tracker = new AlertTracker([], 0);
+  let monotonicMs = 0;
+
+  return (seconds: number, fault: Fault, isSender = true) => {
+    const observation = observed(fault);
+    const { conditions } = assess(observation);
+
+    for (const endMs = monotonicMs + seconds * 1_000; monotonicMs < endMs; monotonicMs += 5_000)
+      tracker.update({
+        conditions,
+        isObserved: (id) => isObserved(id, observation),
+        isSender,
+        monotonicMs,
+        wallMs: nowMs,
+      });
+    return tracker.firing.map(({ id }) => id);
+  };
+}
+
+test('every row has a case and a kind of its own, and alerts unless it is a note', () => {
+  expect([...new Set(cases.map(([id]) => kindOf({ id })))]).toEqual(rows.map(kindOf));
+  expect(rows.filter(({ severity, alert }) => (severity === 'info') !== (alert === undefined))).toEqual([]);
+});
+
+test.each(cases)('%s begins and ends: %s', (id, cause, fault) => {
+  const { severity } = rowOf({ id })!;
+  const health = assess(observed(fault));
+  const condition = health.conditions.find((one) => one.id === id);
+  expect(condition?.cause).toContain(cause);
+  expect(condition?.nextStep).not.toMatch(/APP|NAME|PEER|`/);
+  expect(health.severity).toBe({ critical: 'bad', warning: 'warn', info: 'good' }[severity]);
+
+  const observe = alerts();
+  expect(observe(severity === 'critical' ? 35 : 3_600, fault).includes(id)).toBe(severity !== 'info');
+  expect(observe(20, {})).toEqual([]);
+});
+
+test.each<[string, Fault]>([
+  ['a healthy system', {}],
+  [
+    'a stopped application with visitors',
+    { app: { isStopped: true, instances: [] }, interval: requests({ failed: 99 }) },
+  ],
+  ['a first release that starts', { app: { release: 0, instances: [], ...rollout('replacing') } }],
+  ['an instance that crashed long ago', { instance: { restarts: 9 } }],
+  ['a failover of ten seconds', { machine: { intervals: [interval(), failedOnce, failedOnce, failedOnce] } }],
+  ['failures of three minutes ago', { machine: { intervals: [...Array(6).fill(failedOnce), ...idle(36)] } }],
+  ['a disk that is not measured', { load: { diskUsed: 0, diskFreeBytes: 0 } }],
+  ['a copy on a peer that has left', { peer: { status: 'left' }, folder: copy('absent') }],
+  ['a copy on an expelled peer', { peer: { status: 'dead', isExpelled: true }, folder: copy('absent') }],
+  ['the certificate of a former domain', { certificate: { domain: 'old.example.org', expiresMs: 1 } }],
+  ['a stream that waits for its encoder', { stream: { state: 'waiting' } }],
+])('%s has no condition', (_, fault) => {
+  expect(assess(observed(fault)).conditions).toEqual([]);
+});
+
+test('a short outage causes no alert, and a program that keeps crashing causes one', () => {
+  const down = { app: { instances: [] } };
+  const observe = alerts();
+  expect([observe(15, down), observe(20, {}), observe(15, down), observe(5, {})].flat()).toEqual([]);
+  expect([observe(5, down), observe(10, {}), observe(5, down)].flat()).toEqual(Array(3).fill('service/shop.web'));
+});
+
+test.each<[string, Fault, Fault]>([
+  ['service/shop.web', { app: { instances: [] } }, { sources: { apps: undefined } }],
+  ['disk-hanging/b', { machine: { pendingSyncMs: 20_000 } }, { peer: { status: 'dead' } }],
+  ['majority', { cell: { survivesFailuresNow: -1 } }, { status: { cells: [] } }],
+])('HEALTH-2: the alert %s stays while its source is unknown', (id, fault, blindness) => {
+  const observe = alerts();
+  observe(60, fault);
+  expect(observe(600, blindness)).toContain(id);
+});
+
+test('a peer that is no longer the sender finishes its alerts, and begins no others', () => {
+  const observe = alerts();
+  observe(5, { app: { instances: [] } });
+  expect(observe(60, { app: { instances: [] }, cell: { leader: '' } }, false)).toEqual(['service/shop.web']);
+  expect(observe(20, {}, false)).toEqual([]);
+});
+
+test('the output of a program becomes one line of limited length', () => {
+  const problem = `\u001b[2J\nGood:\u202e ${'😀'.repeat(5_000)}`;
+  const [{ cause }] = assess(observed({ instance: { state: 'failing', problem } })).conditions;
+  expect(cause).toMatch(/^[ -~]+(😀){100,400} ?…$/u);
+});

@@ -1,0 +1,50 @@
+import { currentCopies } from '../../../health/index.ts';
+import {
+  type AppReport,
+  type BackupReport,
+  type Condition,
+  type OverviewApp,
+  stateOfApp,
+} from '../../../httpApi/index.ts';
+
+const severities = ['bad', 'warn', 'good'];
+
+/** Returns the applications for the overview, those with problems first. */
+export function overviewApps(
+  apps: readonly AppReport[],
+  conditions: readonly Condition[],
+  backups: BackupReport | undefined,
+): readonly OverviewApp[] {
+  const all = apps.map((app) => ({
+    name: app.name,
+    release: app.release,
+    state: shortStateOf(app, conditions),
+    ready: app.instances.filter(({ state }) => state === 'ready').length,
+    wanted: app.services.reduce((sum, service) => sum + service.wanted, 0),
+    requestsPerSecond: app.services.reduce((sum, service) => sum + service.requestsPerSecond, 0),
+    data: app.services.flatMap((service) => dataOf(service, backups) ?? []),
+  }));
+
+  return all.sort((a, b) => severities.indexOf(a.state.severity) - severities.indexOf(b.state.severity));
+}
+
+/** The overview lists the causes below the applications. */
+function shortStateOf(app: AppReport, conditions: readonly Condition[]): OverviewApp['state'] {
+  const worst = conditions.find((one) => one.app === app.name && one.severity !== 'info');
+  if (worst === undefined) return stateOfApp(app);
+
+  return worst.severity === 'critical'
+    ? { severity: 'bad', text: 'failing' }
+    : { severity: 'warn', text: 'needs attention' };
+}
+
+function dataOf(
+  { name: service, kind, engine, data }: AppReport['services'][number],
+  backups: BackupReport | undefined,
+): OverviewApp['data'][number] | undefined {
+  if (kind === 'store' && engine === undefined) return { service, kind: 'keys', backupAtMs: backups?.savedAtMs };
+  if (data === undefined) return undefined;
+
+  const size = data.state !== 'unavailable' && { bytes: data.bytes, copies: 1 + currentCopies(data).length };
+  return { service, kind: data.kind, ...size, backupAtMs: data.backupAtMs };
+}

@@ -1,0 +1,149 @@
+import { join } from 'node:path';
+import { effectiveSettings, publishEveryMs, type Settings, slownessOf } from '../../../autopilot/index.ts';
+import { must } from '../../../base/index.ts';
+import {
+  assess,
+  encodeMachineReport,
+  type MachineReport,
+  machineReportOf,
+  type Observation,
+  type ObservedPeer,
+  parseMachineReport,
+  type StoredObservation,
+  unknownSources,
+} from '../../../health/index.ts';
+import type { AppReport, HealthReport } from '../../../httpApi/index.ts';
+import type { PeerState } from '../../index.ts';
+import { AlertController } from '../alerts/alertController.ts';
+import { reportMsMax } from '../limits.ts';
+import type { PeerServices } from '../operations/operation.ts';
+import type { PeerParts } from '../startup/assembly.ts';
+import { withTimeLimit } from '../timeLimit.ts';
+import { componentsMsMax, cpuChangeMin, healthCheckMs, storedAgeMsMax } from './limits.ts';
+import { MachineSensor } from './machineSensor.ts';
+import { StoredSources } from './storedSources.ts';
+
+/** Observes the system for the table of conditions. It also publishes the report of this machine, and runs the alerts. */
+export class HealthService {
+  readonly #parts: PeerParts;
+  readonly #sensor: MachineSensor;
+  #started: { readonly peer: PeerServices; readonly stored: StoredSources } | undefined;
+  /** Missing on a peer without data, whose folder must be empty after its stop. */
+  #alerts: AlertController | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #publishedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(parts: PeerParts) {
+    this.#parts = parts;
+    this.#sensor = new MachineSensor(parts);
+  }
+
+  start(peer: PeerServices): void {
+    const { options, platform, startupStatus } = this.#parts;
+    this.#started = { peer, stored: new StoredSources(peer) };
+    if (options.holds) this.#alerts = new AlertController(peer, join(options.data, 'alerts.json'), platform.world.log);
+
+    this.#timer = setInterval(() => this.#tick(), healthCheckMs).unref();
+    // A failed start is reported by its caller.
+    startupStatus.ready.then(
+      () => this.#publish(),
+      () => undefined,
+    );
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+    this.#alerts?.stop();
+  }
+
+  /** Returns the current report of this peer about its machine. */
+  machineReport({ replicas }: PeerState): MachineReport {
+    return machineReportOf(this.#sensor.read(replicas, this.#alerts?.undelivered ?? []));
+  }
+
+  /** `recent`: a read of the last few seconds will do. */
+  readStored(age: 'current' | 'recent'): Promise<StoredObservation> {
+    return this.#running.stored.get(age === 'current' ? 0 : storedAgeMsMax);
+  }
+
+  async observe(stored: StoredObservation): Promise<Observation> {
+    const { root } = this.#parts;
+    const [status, state, loads] = await Promise.all([
+      this.#running.peer.status.get(),
+      withTimeLimit(root.state(), reportMsMax),
+      withTimeLimit(root.request(root.loops.loads, {}), reportMsMax),
+    ]);
+
+    const peers = status.peers
+      .filter((peer) => peer.id === status.self.id || (peer.status === 'alive' && !peer.isWithoutData))
+      .map(({ id, name, version }) => {
+        const report =
+          state && (id === status.self.id ? this.machineReport(state) : parseMachineReport(state.health.of(id)));
+        return { name, version, load: loads?.get(id), report };
+      });
+
+    return { ...stored, status, peers: withSlowness(peers), settings: this.#settings, nowMs: Date.now() };
+  }
+
+  async report(age: 'current' | 'recent'): Promise<HealthReport> {
+    return assess(await this.observe(await this.readStored(age)));
+  }
+
+  /** Adds its conditions to each application. */
+  async withConditions(apps: readonly AppReport[]): Promise<readonly AppReport[]> {
+    if (apps.length === 0) return apps;
+
+    const stored = (await withTimeLimit(this.readStored('recent'), componentsMsMax)) ?? unknownSources;
+    const { conditions } = assess(await this.observe({ ...stored, apps }));
+    return apps.map((app) => ({ ...app, conditions: conditions.filter((one) => one.app === app.name) }));
+  }
+
+  get #running() {
+    return must(this.#started, 'health is read only after the start');
+  }
+
+  get #settings(): Settings {
+    const { lastValues = {}, options } = this.#running.peer.policy;
+    return effectiveSettings(lastValues, options).settings;
+  }
+
+  #tick(): void {
+    this.#sensor.endInterval();
+    void this.#publish();
+    void this.#alerts?.reconcile();
+  }
+
+  /** Conditions that begin or end are published at once, and new figures as rarely as the load. */
+  async #publish(): Promise<void> {
+    const { root, options } = this.#parts;
+    const state = await root.state();
+    if (!options.holds || state.view === undefined || state.cells.length === 0) return;
+
+    const report = this.machineReport(state);
+    const change = changeBetween(parseMachineReport(state.health.of(state.view.self)), report);
+    const isDue = performance.now() - this.#publishedMs >= publishEveryMs(state.view.peers.length);
+    if (change === 'none' || (change === 'figures' && !isDue)) return;
+
+    this.#publishedMs = performance.now();
+    root.send(() => root.lifecycle.publishHealth({ bytes: encodeMachineReport(report) }));
+  }
+}
+
+/** A disk is slow by the rule with which the loops move leaders away from it. */
+function withSlowness(peers: readonly ObservedPeer[]): readonly ObservedPeer[] {
+  const slowness = slownessOf(peers);
+
+  return peers.map((peer) => {
+    const { isSlow, median } = slowness(peer);
+    return isSlow ? { ...peer, typicalSyncMs: median } : peer;
+  });
+}
+
+function changeBetween(before: MachineReport | undefined, now: MachineReport): 'conditions' | 'figures' | 'none' {
+  const idsOf = ({ conditions }: MachineReport): string => conditions.map(({ id }) => id).join();
+  if (before === undefined || idsOf(before) !== idsOf(now)) return 'conditions';
+
+  const hasSameCpu = before.cpu !== undefined && Math.abs(before.cpu - (now.cpu ?? 0)) < cpuChangeMin;
+  const hasSameCauses = now.conditions.every(({ cause }, i) => cause === before.conditions[i]!.cause);
+  return hasSameCpu && hasSameCauses ? 'none' : 'figures';
+}

@@ -1,0 +1,52 @@
+import type { Result } from '../../../base/index.ts';
+import { emptySources, type StoredObservation, unknownSources } from '../../../health/index.ts';
+import { levelOfRecords } from '../limits.ts';
+import type { PeerServices } from '../operations/operation.ts';
+import { withTimeLimit } from '../timeLimit.ts';
+import { storedSourceMsMax } from './limits.ts';
+
+/** Reads the sources of the health table that are in the store. Concurrent callers share one read. */
+export class StoredSources {
+  readonly #peer: PeerServices;
+  #last: Promise<StoredObservation> | undefined;
+  /** Infinity during a read. */
+  #readMs = 0;
+
+  constructor(peer: PeerServices) {
+    this.#peer = peer;
+  }
+
+  get(ageMsMax: number): Promise<StoredObservation> {
+    if (this.#last !== undefined && performance.now() - this.#readMs < ageMsMax) return this.#last;
+
+    this.#readMs = Number.POSITIVE_INFINITY;
+    this.#last = this.#read().finally(() => {
+      this.#readMs = performance.now();
+    });
+    return this.#last;
+  }
+
+  async #read(): Promise<StoredObservation> {
+    const peer = this.#peer;
+    const { cells, reservedCell, featureLevel, backups: lastBackups } = await peer.status.get();
+
+    // Below this level the system has no records yet.
+    if (reservedCell === undefined && cells.length > 0 && featureLevel < levelOfRecords) return emptySources;
+    if (reservedCell === undefined || reservedCell.survivesFailuresNow < 0)
+      return { ...unknownSources, backups: lastBackups };
+
+    const [apps, backups, certificates, streams, components] = await Promise.all([
+      valueIn(peer.apps.list()),
+      withTimeLimit(peer.backups.read(), storedSourceMsMax),
+      withTimeLimit(peer.apps.certificates.list(true), storedSourceMsMax),
+      valueIn(peer.streams.admin.list()),
+      valueIn(peer.appLoops.countFailing()),
+    ]);
+    return { apps, backups, certificates, streams, components };
+  }
+}
+
+async function valueIn<T>(reading: Promise<Result<T, string>>): Promise<T | undefined> {
+  const result = await withTimeLimit(reading, storedSourceMsMax);
+  return result?.ok ? result.value : undefined;
+}

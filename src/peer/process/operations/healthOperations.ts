@@ -1,0 +1,31 @@
+import { sendTestAlerts } from '../alerts/testAlerts.ts';
+import { policyMsMax } from '../limits.ts';
+import { type Operation, operation, reply } from './operation.ts';
+
+export const healthOperations: readonly Operation[] = [
+  operation({
+    route: 'GET /conditions',
+    isForwardable: true,
+    role: 'read',
+    summary: 'JSON: the health of the system, and its current [conditions](conditions.md) (type `HealthReport`)',
+    run: async ({ health }) => Response.json(await health.report('current')),
+  }),
+  operation({
+    route: 'POST /alerts/test',
+    role: 'operate',
+    keys: 'all',
+    keepsStatus: true,
+    summary:
+      'Sends a test from this peer to each [receiver](../operate/alerts.md). JSON: the results (type `AlertTestReport`). 409 if there is none',
+    async run({ policy, status }) {
+      const found = await policy.read(policyMsMax);
+      if (!found.ok) return reply(`The policy is not available: ${found.error}. Try again later.`, 503);
+
+      const { systemId, self } = await status.get();
+      const results = await sendTestAlerts(found.value?.values ?? {}, { systemId, peer: self.name });
+      if (results.length > 0) return Response.json(results);
+
+      return reply('The policy has no receiver. Set one, such as alerts.slack: selfman policy lists them.', 409);
+    },
+  }),
+];

@@ -1,0 +1,92 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { latencyBuckets, noRelease, type RequestCounts, type Route, type Traffic } from '../../hosting/index.ts';
+import { abandonedAfterMs, stalledAfterMs } from '../limits.ts';
+import { hasBody } from './forward.ts';
+
+type Service = Pick<Route, 'app' | 'service'>;
+
+interface OpenRequest {
+  readonly request: IncomingMessage;
+  readonly response: ServerResponse;
+  readonly beganMs: number;
+}
+
+interface Counters extends Service {
+  readonly open: Set<OpenRequest>;
+  /** Since the last `take`. */
+  recent: { ended: number; failed: number; abandoned: number };
+  refused: number;
+}
+
+const noLatencies: readonly number[] = new Array<number>(latencyBuckets).fill(0);
+
+/** Counts the outcomes that the clients of this ingress see, wherever their instances run. */
+export class RequestOutcomes {
+  #counters = new Map<string, Counters>();
+
+  follow(services: readonly Service[]): void {
+    const entries = services.map((one) => [nameOf(one), this.#counters.get(nameOf(one)) ?? newCounters(one)] as const);
+    this.#counters = new Map(entries);
+  }
+
+  /** Call the result when the request has ended. */
+  begin(service: Service, request: IncomingMessage, response: ServerResponse): () => void {
+    const counters = this.#counters.get(nameOf(service))!;
+    const open = { request, response, beganMs: performance.now() };
+    counters.open.add(open);
+
+    return () => {
+      counters.open.delete(open);
+      counters.recent.ended++;
+
+      if (response.statusCode >= 500) counters.recent.failed++;
+      else if (hasWaited(open, abandonedAfterMs)) counters.recent.abandoned++;
+    };
+  }
+
+  /** No instance has taken a request, so no instance counts it. */
+  onRefused(service: Service): void {
+    const counters = this.#counters.get(nameOf(service));
+    if (counters !== undefined) counters.refused++;
+  }
+
+  /** The refused requests since the start, as the traffic of no release. */
+  get refused(): readonly Traffic[] {
+    return [...this.#counters.values()]
+      .filter(({ refused }) => refused > 0)
+      .map(({ app, service, refused }) => ({
+        app,
+        service,
+        release: noRelease,
+        requests: refused,
+        failures: refused,
+        cpuMs: 0,
+        latencies: noLatencies,
+        idleLatencies: noLatencies,
+      }));
+  }
+
+  /** Returns the counts since the last call, of the services that have any. */
+  take(): readonly RequestCounts[] {
+    return [...this.#counters.values()].flatMap((counters) => {
+      const { app, service, recent, open } = counters;
+      counters.recent = { ended: 0, failed: 0, abandoned: 0 };
+
+      const stalled = [...open].filter((one) => hasWaited(one, stalledAfterMs)).length;
+      return recent.ended + stalled === 0 ? [] : { app, service, ...recent, stalled };
+    });
+  }
+}
+
+function nameOf({ app, service }: Service): string {
+  return `${app} ${service}`;
+}
+
+function newCounters({ app, service }: Service): Counters {
+  return { app, service, open: new Set(), recent: { ended: 0, failed: 0, abandoned: 0 }, refused: 0 };
+}
+
+/** An upload that is still arriving does not wait for the application. */
+function hasWaited({ request, response, beganMs }: OpenRequest, ms: number): boolean {
+  return !response.headersSent && performance.now() - beganMs >= ms && (request.complete || !hasBody(request));
+}
