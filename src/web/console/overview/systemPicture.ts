@@ -36,10 +36,10 @@ export function systemPicture({ peers, cellGroups }: OverviewReport): JSX.Elemen
 }
 
 function tileOf(
-  { name, status, isExpelled, zone, copies, leads, load }: OverviewPeer,
+  { name, status, isExpelled, zone, copies, leads, load, severity: worst = 'good' }: OverviewPeer,
   isDetailed: boolean,
 ): JSX.Element {
-  const severity = status === 'alive' ? 'good' : status === 'dead' ? 'bad' : 'warn';
+  const severity = status === 'alive' ? worst : status === 'dead' ? 'bad' : 'warn';
   const facts = [
     `Holds ${count(copies, 'cell')}, leads ${leads.toLocaleString('en')}`,
     load && `Disk ${percent(load.diskUsed)} full${load.syncMs > 0 ? `, sync ${milliseconds(load.syncMs)}` : ''}`,
