@@ -161,11 +161,15 @@ export const planMs = 500;
 /** A learner may become a member if it was heard within this time and lacks at most this many entries. */
 export const learnerHeardMs = 1_000;
 export const learnerLagMax = 64;
+/** A leader that has stalled adds twice its stall to that time, up to this maximum. */
+export const learnerPatienceMsMax = 4_000;
 /**
  * A newcomer that makes no progress for this long is avoided for a while: its disk may be full, or the link to it cut.
  */
 export const learnerStuckMs = 60_000;
 export const shunnedMs = 600_000;
+/** If no other peer can take its place, the pause begins with this and doubles. */
+export const shunnedFirstMs = 5_000;
 /** Maximum number of heartbeat answers that are remembered while the entries that they confirm are not applied yet. */
 export const vouchesMax = 64;
 // Splits and merges.

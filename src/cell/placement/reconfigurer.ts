@@ -6,7 +6,18 @@ import type { Acceptor } from '../consensus/acceptor.ts';
 import { type Ballot, noBallot, sameBallot } from '../consensus/ballot.ts';
 import type { Leadership } from '../consensus/leadership.ts';
 import { reachFailpoint } from '../failpoints.ts';
-import { learnerHeardMs, learnerLagMax, learnerStuckMs, mergeRequestMs, planMs, shunnedMs } from '../limits.ts';
+import {
+  learnerHeardMs,
+  learnerLagMax,
+  learnerPatienceMsMax,
+  learnerStuckMs,
+  mergeRequestMs,
+  planMs,
+  roundLateMs,
+  shunnedFirstMs,
+  shunnedMs,
+  usualReplicas,
+} from '../limits.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
 import { levelWithReservedCell } from '../splitMerge/reservedCell.ts';
 import { membersChange } from './membersChange.ts';
@@ -44,6 +55,8 @@ export class Reconfigurer {
   /** When each peer that the overlay reports as dead was first seen so, by the clock here. */
   readonly #deadSinceMs = new Map<string, number>();
   #planMs = 0;
+  /** How much older the last report of a learner may be, because this peer has stalled since its last plan. */
+  #patienceMs = 0;
   #leadsSinceMs = 0;
   /** The planned members, if they differ from those of the epoch. */
   #wanted: readonly Member[] | undefined;
@@ -53,6 +66,8 @@ export class Reconfigurer {
   #aligned: { readonly members: readonly Member[]; readonly untilMs: number } | undefined;
   /** Peers that failed to fetch a copy, and until when others are preferred. */
   readonly #avoidedUntilMs = new Map<PeerId, number>();
+  /** The next pause for such a peer while the cell cannot do without it. */
+  #retryMs = shunnedFirstMs;
   /** The ballot of the last hint, the members that it named, and the number of changes since. */
   #published = noBallot;
   #publishedEpoch = 0;
@@ -175,7 +190,10 @@ export class Reconfigurer {
     const view = this.#context.view();
     if (view === undefined || now - this.#planMs < planMs) return;
 
+    const lateMs = now - Math.max(this.#planMs, this.#leadsSinceMs) - planMs;
+    this.#patienceMs = lateMs > roundLateMs ? Math.min(2 * lateMs, learnerPatienceMsMax) : 0;
     this.#planMs = now;
+
     const lost = this.#findLost(view, now, isHeard);
     const { config } = this.#acceptor;
     const { self, policy, replicaTarget } = this.#context;
@@ -215,11 +233,20 @@ export class Reconfigurer {
       const { id } = learner.member;
       const isWanted = this.#wanted?.some((member) => member.id === id) === true;
       if (!isWanted || this.#isReady(id, now)) learner.movedMs = now;
-      else if (now - learner.movedMs >= learnerStuckMs) this.#avoidedUntilMs.set(id, now + shunnedMs);
+      else if (now - learner.movedMs >= learnerStuckMs) this.#avoidedUntilMs.set(id, now + this.#nextPauseMs(peers));
     }
     for (const [id, untilMs] of this.#avoidedUntilMs) if (now >= untilMs) this.#avoidedUntilMs.delete(id);
     if (this.#avoidedUntilMs.size === 0) return peers;
     return peers.filter(({ id }) => isMember(this.#acceptor.config, id) || !this.#avoidedUntilMs.has(id));
+  }
+
+  /** Returns how long a stuck learner is avoided. A small system has no other peer, so it asks again soon. */
+  #nextPauseMs(peers: readonly PeerInfo[]): number {
+    if (peers.filter(({ status }) => status === 'alive').length > usualReplicas) return shunnedMs;
+
+    const pauseMs = this.#retryMs;
+    this.#retryMs = Math.min(2 * pauseMs, shunnedMs);
+    return pauseMs;
   }
 
   /** The members that a merge needs, if all of them are available. */
@@ -297,7 +324,7 @@ export class Reconfigurer {
 
   #isReady(id: PeerId, now: number): boolean {
     const { chosen, heardMs } = this.#learners.get(id) ?? { chosen: undefined, heardMs: 0 };
-    return chosen !== undefined && this.#isLittleBehind(chosen) && now - heardMs <= learnerHeardMs;
+    return chosen !== undefined && this.#isLittleBehind(chosen) && now - heardMs <= learnerHeardMs + this.#patienceMs;
   }
 
   /**
