@@ -6,6 +6,7 @@ import {
   quoted,
   similarTo,
   syntaxProblem,
+  withoutLookalikes,
 } from '../../autopilot/document/index.ts';
 import { mergeDepthMax, problemsMax } from './limits.ts';
 
@@ -99,13 +100,14 @@ export class Value {
 export class AppDocument {
   readonly root: Value;
   readonly #document: ReturnType<typeof parseDocument>;
+  readonly #text: string;
   readonly #lines = new LineCounter();
   readonly #problems: { readonly at: number; readonly text: string }[] = [];
 
   constructor(text: string) {
-    const unixText = plainYaml(text);
+    this.#text = plainYaml(text);
     const options = { schema: 'failsafe', uniqueKeys: false, prettyErrors: false, lineCounter: this.#lines } as const;
-    this.#document = parseDocument(unixText, options);
+    this.#document = parseDocument(this.#text, options);
     for (const error of [...this.#document.errors, ...this.#document.warnings])
       this.report(error.pos[0], syntaxProblem(error));
     this.root = new Value(this.#document.contents, this, 0);
@@ -121,7 +123,13 @@ export class AppDocument {
 
   /** All problems, in the order of their lines. */
   get problems(): readonly Problem[] {
-    const sorted = this.#problems.toSorted((a, b) => a.at - b.at).slice(0, problemsMax);
+    // Values may contain any character, so a lookalike is only named in a line with a problem.
+    const lineOf = ({ at }: { readonly at: number }): number => this.#lines.linePos(at).line;
+    const faultyLines = new Set(this.#problems.map(lineOf));
+    const lookalikes = withoutLookalikes(this.#text).found.filter((one) => faultyLines.has(lineOf(one)));
+
+    const all = [...this.#problems, ...lookalikes.map(({ at, problem }) => ({ at, text: problem }))];
+    const sorted = all.toSorted((a, b) => a.at - b.at).slice(0, problemsMax);
     return sorted.map(({ at, text }) => {
       const { line, col: column } = this.#lines.linePos(at);
       return { line, column, text };
