@@ -1,8 +1,10 @@
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Database, DataOrder } from '../../../hosting/index.ts';
-import { baseBackupPollMs, baseRetryMs, baseRetryMsMax } from '../../limits.ts';
+import { baseBackupPollMs, baseRetryMs, baseRetryMsMax, errorTailBytesMax } from '../../limits.ts';
 import { baseBackupsIn, removeOldBackups, segmentsIn } from './backupChains.ts';
 import type { BackupJob } from './backupProgram.ts';
 import { backUpPrimary, backUpStandby } from './baseBackup.ts';
@@ -42,7 +44,10 @@ export class BaseSchedule {
   /** Reads the outcome of earlier backups from the folder of the database. */
   async load(folder: string): Promise<void> {
     // The file is missing while backups succeed.
-    this.problem ||= await readFile(join(folder, problemName), 'utf8').catch(() => '');
+    const stored = createReadStream(join(folder, problemName), { end: errorTailBytesMax });
+    const problem = await text(stored).catch(() => '');
+    this.problem ||= problem;
+
     this.atMs = (await baseBackupsIn(folder))[0]?.atMs ?? 0;
   }
 
