@@ -1,8 +1,18 @@
 import { spawnSync } from 'node:child_process';
-import { closeSync, mkdirSync, openSync, readdirSync, rmSync, statSync, truncateSync, writeSync } from 'node:fs';
+import {
+  closeSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  rmSync,
+  statfsSync,
+  statSync,
+  truncateSync,
+  writeSync,
+} from 'node:fs';
 import { join } from 'node:path';
 
-const imageBytes = 640 * 1024 * 1024;
+const defaultImageBytes = 640 * 1024 * 1024;
 const fillBytes = 1024 * 1024;
 const fillName = 'filling';
 
@@ -19,7 +29,7 @@ export class Disk {
   folder;
   #image;
 
-  constructor(folder, isMounted) {
+  constructor(folder, isMounted, imageBytes = defaultImageBytes) {
     this.folder = folder;
     mkdirSync(folder, { recursive: true });
     if (!isMounted) return;
@@ -41,7 +51,13 @@ export class Disk {
 
   /** Takes all remaining space. */
   fill() {
-    const file = openSync(join(this.folder, fillName), 'w');
+    const path = join(this.folder, fillName);
+    const { bavail, bsize } = statfsSync(this.folder);
+
+    // Allocating is much cheaper than writing. If it runs out of space, it keeps what it got.
+    spawnSync('fallocate', ['--length', String(bavail * bsize), path]);
+
+    const file = openSync(path, 'a');
     let piece = Buffer.alloc(fillBytes);
     try {
       while (piece.length > 0) {
