@@ -72,6 +72,13 @@ export class Machine extends Terminal {
     await until(`the start of peer ${this.name}`, isReady, waitMsMax);
   }
 
+  /** Starts a new peer with an invitation of a member. */
+  async join(member: Machine): Promise<void> {
+    const invitation = await member.run(readme('selfman invite'));
+
+    await this.startPeer(`${/selfman join \S+/.exec(invitation)![0]} --name ${this.name} --data ./a`);
+  }
+
   async stopPeer(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
     this.#peer?.kill(signal);
 

@@ -5,7 +5,7 @@ const linesOf = (program: string, words: readonly string[]): string[] =>
   execFileSync(program, words, { encoding: 'utf8' }).split('\n').filter(Boolean);
 
 /** Returns the processes of a network namespace and their descendants, which may have namespaces of their own. */
-function processesIn(namespace: string): Set<number> {
+export function processesIn(namespace: string): Set<number> {
   const found = new Set(linesOf('ip', ['netns', 'pids', namespace]).map(Number));
   const rows = linesOf('ps', ['-eo', 'pid=,ppid=']).map((line) => line.trim().split(/\s+/).map(Number));
 
@@ -22,6 +22,10 @@ function signal(pid: number, name: NodeJS.Signals): void {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
   }
+}
+
+export function signalProcessesIn(namespace: string, name: NodeJS.Signals): void {
+  for (const pid of processesIn(namespace)) signal(pid, name);
 }
 
 /** Kills all processes of a network namespace. They are stopped first, so that none reacts to the end of another. */

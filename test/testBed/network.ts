@@ -75,6 +75,11 @@ export class Network {
     if (!isOpen) this.closeFirewalls();
   }
 
+  /** The address at which machines reach servers in the hub. */
+  get hubAddress(): string {
+    return this.#addressAt(hubNumber);
+  }
+
   /** Each direction of each pair of machines. */
   get links(): { from: string; to: string }[] {
     const names = this.sites.map(({ name }) => name);
@@ -168,7 +173,7 @@ export class Network {
       chain redirects { type filter hook output priority 0; icmp type redirect drop; icmpv6 type nd-redirect drop; }
     }`;
 
-    if (this.#isIpv6) configure(this.hub, [`ip address add ${this.#addressAt(hubNumber)}/64 dev ${this.hub} nodad`]);
+    if (this.#isIpv6) configure(this.hub, [`ip address add ${this.hubAddress}/64 dev ${this.hub} nodad`]);
 
     configure(this.hub, [
       'ip link set lo up',
@@ -184,7 +189,7 @@ export class Network {
   #addSite(name: string, number: number, lan: string | undefined): Site {
     const edge = `${this.#prefix}${number}`;
     const publicAddress = this.#addressAt(number);
-    const gateway = this.#addressAt(hubNumber);
+    const gateway = this.hubAddress;
 
     configure(edge, [
       'ip -4 address flush dev eth0',

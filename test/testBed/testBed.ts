@@ -41,13 +41,13 @@ export class TestBed {
     return fetchDependencies(await pack(checkout, this.folder));
   }
 
-  /** Starts a system whose machines share one installation of a checkout. */
-  async startSystem(checkout = root): Promise<void> {
+  /** Starts a system whose machines share one installation of a checkout. Those after the first `peers` are spare. */
+  async startSystem(checkout = root, peers = this.machines.length): Promise<void> {
     const path = await pack(checkout, this.folder);
     const program = await unpack(path, checkout, this.folder);
     for (const machine of this.machines) machine.link(program);
 
-    await this.#startPeers();
+    await this.#startPeers(peers);
   }
 
   /** Like `startSystem`, but each machine installs the tarball by the line of the README. */
@@ -55,17 +55,14 @@ export class TestBed {
     const tarball = await this.pack(checkout);
     await Promise.all(this.machines.map((machine) => machine.install(tarball)));
 
-    await this.#startPeers();
+    await this.#startPeers(this.machines.length);
   }
 
   /** Forms a system with TLS by `start`, `invite` and `join`. */
-  async #startPeers(): Promise<void> {
+  async #startPeers(peers: number): Promise<void> {
     await this.first.startPeer(readme('selfman start').replace('203.0.113.7', this.first.host));
 
-    for (const machine of this.machines.slice(1)) {
-      const invitation = await this.first.run(readme('selfman invite'));
-      await machine.startPeer(`${/selfman join \S+/.exec(invitation)![0]} --name ${machine.name} --data ./a`);
-    }
+    for (const machine of this.machines.slice(1, peers)) await machine.join(this.first);
 
     await this.first.selfman('status --wait');
   }
