@@ -84,6 +84,8 @@ class HostingPeer {
   #actions = { instances: 0, scale: 0 };
   #isReconciling = false;
   #isDue = false;
+  /** Stays true after the wait has ended, so that this peer gets no new instances. */
+  #isLeaving = false;
   #leaving: { readonly reply: Ref<void>; readonly untilMs: number } | undefined;
 
   constructor(context: Ports, init: HostingInit) {
@@ -110,6 +112,7 @@ class HostingPeer {
     init.runner.watch(() => changed.tell());
     context.provides.apps.on.reconcile(() => this.#reconcile());
     context.provides.apps.on.leave(({ reply }) => {
+      this.#isLeaving = true;
       this.#leaving = { reply, untilMs: this.#nowMs + leaveMsMax };
       this.#reconcile();
     });
@@ -263,13 +266,12 @@ class HostingPeer {
     } = this.#init.runner.report;
     if (relay === '' && ingress === '') return;
 
-    const isLeaving = this.#leaving !== undefined;
     const report: HostReport = {
       peer: this.#name,
       life: this.#bootId,
       ingress,
       relay,
-      isLeaving,
+      isLeaving: this.#isLeaving,
       hasRoom,
       instances,
       ...(installed.length > 0 && { installed }),

@@ -84,12 +84,15 @@ export class HostedData {
   }
 
   /** Hands the roles of this peer to others, as far as those can take them. `instances` resolves when none is left. */
-  async leave(instances: Promise<void>): Promise<void> {
+  async handOver(instances: Promise<void>): Promise<void> {
     const peer = this.#peer;
     if (peer !== undefined) peer.isLeaving = true;
     this.#reconcile();
     await instances;
     await poll(() => (peer?.canHandOver ? undefined : true), handOverDataMsMax, true);
+  }
+
+  stop(): void {
     this.#state = 'over';
     clearTimeout(this.#timer);
   }

@@ -33,6 +33,7 @@ export class HostedApps {
   readonly #store: AppStore;
   readonly #certificateController: CertificateController | undefined;
   readonly #data: HostedData;
+  #handedOver: Promise<void> | undefined;
   #isOver = false;
 
   constructor(runtime: AppRuntime, root: Root, manager: MaintenanceTerm, log: Log, data: HostedData) {
@@ -131,13 +132,22 @@ export class HostedApps {
     return key === known ? undefined : { text: `Nothing was changed: ${advice}.`, status: 403 };
   }
 
-  /** The instances and the primaries of this peer run elsewhere first, if others can take them. */
+  /** Moves the instances and the primaries of this peer to others, if those can take them. The ingress goes on. */
+  async handOver(): Promise<void> {
+    if (this.runner === undefined) return;
+
+    this.#handedOver ??= this.#data.handOver(this.#root.request(this.#root.apps.leave, {}));
+    await this.#handedOver;
+  }
+
+  /** Hands over, and stops the runner. */
   async leave(): Promise<void> {
     this.#isOver = true;
     this.#certificateController?.stop();
-    if (this.runner === undefined) return;
-    await this.#data.leave(this.#root.request(this.#root.apps.leave, {}));
-    this.runner.stop();
+
+    await this.handOver();
+    this.#data.stop();
+    this.runner?.stop();
   }
 
   /** Reads the deploy key. Without passwords it is also written to a file that only the user of the peer can read. */
