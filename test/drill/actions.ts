@@ -1,0 +1,87 @@
+import type { Random } from '../../src/base/index.ts';
+import type { Machine } from '../testBed/machine.ts';
+import { killProcessesIn } from '../testBed/namespaceProcesses.ts';
+import { commandMsMax } from './limits.ts';
+import type { Defect } from './outside.ts';
+import { membersMin, type System } from './system.ts';
+import { tell } from './timeline.ts';
+
+/** An action of an operator. On a green system it must succeed. */
+export interface Action {
+  readonly name: string;
+  /** It can be repeated after a failure, so it also runs during faults. */
+  readonly isRepeatable?: boolean;
+  /** It counts as a fault for check 4. */
+  readonly canAlert?: boolean;
+  readonly run: (system: System, machine: Machine, random: Random) => Promise<void>;
+}
+
+export const actions: readonly Action[] = [
+  { name: 'release', isRepeatable: true, run: (system, machine) => system.deploy(machine) },
+  {
+    name: 'bad-release',
+    canAlert: true,
+    async run(system, machine, random) {
+      const defect = random.pick<Defect>(['web exits', 'worker exits']);
+      const refusal = await system.deploy(machine, [defect]).catch((error: Error) => error);
+      if (refusal === undefined) throw new Error(`A release in which ${defect} went live.`);
+
+      tell('action', refusal.message);
+
+      // The condition `rollback` lasts until the next deployment.
+      await system.deploy(machine);
+    },
+  },
+  {
+    name: 'rollback',
+    async run(system, machine) {
+      await system.deploy(machine);
+      await machine.selfman('rollback shop', commandMsMax);
+    },
+  },
+  {
+    name: 'join',
+    async run(system, machine) {
+      if (system.spares.length === 0) await leave(system, machine);
+
+      await join(system);
+    },
+  },
+  {
+    name: 'leave',
+    async run(system, machine) {
+      if (system.members.length === membersMin) await join(system);
+
+      await leave(system, machine);
+    },
+  },
+  {
+    name: 'key-rotation',
+    isRepeatable: true,
+    async run({ hub }, machine) {
+      await machine.selfman('ca rotate', commandMsMax);
+
+      hub.trust(await machine.selfman('ca'));
+    },
+  },
+];
+
+async function join({ members, spares }: System): Promise<void> {
+  const machine = spares.shift()!;
+  await machine.join(members[0]!);
+
+  members.push(machine);
+  tell('action', `${machine.name} has joined`);
+}
+
+async function leave(system: System, machine: Machine): Promise<void> {
+  system.members.splice(system.members.indexOf(machine), 1);
+  await machine.selfman('leave', commandMsMax);
+
+  // Once the command has returned, an operator may dispose of the machine.
+  await killProcessesIn(machine.namespace);
+  system.hardwareOf(machine).disk.wipe();
+
+  system.spares.push(machine);
+  tell('action', `${machine.name} has left`);
+}

@@ -1,0 +1,3 @@
+from database import query
+
+query('create table if not exists orders (name text)')

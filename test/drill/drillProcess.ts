@@ -1,0 +1,13 @@
+import { type Outcome, outcomeOf } from '../e2e/processes.ts';
+import { testMsMax } from '../testBed/bedForTest.ts';
+import { root } from '../testBed/checkout.ts';
+
+const cleanupMsMax = 60_000;
+
+/** Runs the drill for a test, without a new build. */
+export function runDrill(options: Readonly<Record<string, string | number>>): Promise<Outcome> {
+  const program = ['--import', './scripts/strip-types.mjs', 'test/drill/main.ts'];
+  const words = Object.entries(options).map(([name, value]) => `--${name}=${value}`);
+
+  return outcomeOf(process.execPath, [...program, ...words], { cwd: root, timeout: testMsMax - cleanupMsMax });
+}

@@ -1,0 +1,131 @@
+import type { Random } from '../../src/base/index.ts';
+import type { Machine } from '../testBed/machine.ts';
+import { signalProcessesIn } from '../testBed/namespaceProcesses.ts';
+import type { Span } from './history.ts';
+import { cutOffServesMs, folderLagMs } from './limits.ts';
+import type { Defect } from './outside.ts';
+import type { System } from './system.ts';
+
+export interface Fault {
+  readonly name: string;
+  /** The number of machines that it hits. */
+  readonly victims: number;
+  /** The range of its length. */
+  readonly seconds: readonly [number, number];
+  /** Returns the times in which a kept folder on a victim may lose writes. */
+  readonly folderLosses?: (beginning: Span, endMs: number) => Span[];
+  /** Begins the fault, and returns the function that ends it. */
+  readonly begin: (system: System, victims: readonly Machine[], random: Random) => Promise<() => unknown>;
+}
+
+const anyLength = [5, 80] as const;
+/** Long enough for check 2. */
+const overAMinute = [72, 80] as const;
+
+const asCrash = ({ startMs, endMs }: Span): Span[] => [{ startMs: startMs - folderLagMs, endMs }];
+const asCutOff = ({ startMs, endMs }: Span): Span[] => asCrash({ startMs, endMs: endMs + cutOffServesMs });
+/** A machine that continues after a standstill is cut off until it has reached the others. */
+const asStandstill = (beginning: Span, endMs: number): Span[] => [
+  ...asCrash(beginning),
+  { startMs: endMs, endMs: endMs + cutOffServesMs },
+];
+
+const powerOff: Fault['begin'] = async (_system, victims) => {
+  await Promise.all(victims.map((victim) => victim.powerOff()));
+
+  return () => Promise.all(victims.map((victim) => victim.powerOn()));
+};
+
+function stopPeer(signal: NodeJS.Signals): Fault['begin'] {
+  return async (_system, [victim]) => {
+    await victim!.stopPeer(signal);
+
+    return () => victim!.startPeer();
+  };
+}
+
+function switchOn(...defects: Defect[]): Fault['begin'] {
+  return async ({ outside }, _victims, random) => {
+    outside.defects.add(random.pick(defects));
+
+    return () => outside.defects.clear();
+  };
+}
+
+export const faults: readonly Fault[] = [
+  { name: 'crash', victims: 1, seconds: anyLength, folderLosses: asCrash, begin: powerOff },
+  { name: 'two-crashes', victims: 2, seconds: overAMinute, folderLosses: asCrash, begin: powerOff },
+  { name: 'killed-peer', victims: 1, seconds: [1, 20], folderLosses: asCrash, begin: stopPeer('SIGKILL') },
+  { name: 'stopped-peer', victims: 1, seconds: [1, 20], begin: stopPeer('SIGTERM') },
+  {
+    name: 'pause',
+    victims: 1,
+    seconds: anyLength,
+    folderLosses: asStandstill,
+    async begin(_system, [victim]) {
+      signalProcessesIn(victim!.namespace, 'SIGSTOP');
+
+      return () => signalProcessesIn(victim!.namespace, 'SIGCONT');
+    },
+  },
+  {
+    name: 'cut-link',
+    victims: 2,
+    seconds: anyLength,
+    async begin({ bed }, [one, other]) {
+      bed.network.cut(one!.name, other!.name);
+
+      return () => bed.network.heal();
+    },
+  },
+  {
+    name: 'cut-off',
+    victims: 1,
+    seconds: anyLength,
+    folderLosses: asCutOff,
+    async begin({ bed, members }, [victim]) {
+      for (const other of members) if (other !== victim) bed.network.cut(victim!.name, other.name);
+
+      return () => bed.network.heal();
+    },
+  },
+  {
+    name: 'full-disk',
+    victims: 1,
+    seconds: [30, 80],
+    async begin(system, [victim]) {
+      const { disk } = system.hardwareOf(victim!);
+      disk.fill();
+
+      return () => disk.relieve();
+    },
+  },
+  {
+    name: 'hanging-disk',
+    victims: 1,
+    seconds: [30, 80],
+    folderLosses: asStandstill,
+    async begin(system, [victim]) {
+      const hardware = system.hardwareOf(victim!);
+      await hardware.freezeDisk();
+
+      return () => hardware.repair();
+    },
+  },
+  {
+    name: 'starved-processor',
+    victims: 1,
+    seconds: [30, 80],
+    async begin(system, [victim], random) {
+      const hardware = system.hardwareOf(victim!);
+      hardware.limitProcessor(random.between(2, 6));
+
+      return () => hardware.repair();
+    },
+  },
+  { name: 'crashing-program', victims: 0, seconds: overAMinute, begin: switchOn('web exits', 'files exits') },
+  { name: 'crashing-worker', victims: 0, seconds: overAMinute, begin: switchOn('worker exits') },
+  { name: 'failing-requests', victims: 0, seconds: overAMinute, begin: switchOn('web fails', 'files fails') },
+  // Two runs fail.
+  { name: 'failing-job', victims: 0, seconds: [122, 125], begin: switchOn('report exits') },
+];

@@ -1,0 +1,78 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Disk } from '../../bench/chaos/disk.mjs';
+import { until } from '../e2e/processes.ts';
+import type { Machine } from '../testBed/machine.ts';
+import { processesIn } from '../testBed/namespaceProcesses.ts';
+
+/** The image is sparse. A database moves only to a disk with more than 2 GB free. */
+const diskBytes = 4 * 1024 ** 3;
+const isCgroupV2 = existsSync('/sys/fs/cgroup/cgroup.controllers');
+const cgroups = isCgroupV2
+  ? { root: '/sys/fs/cgroup', quotaFile: 'cpu.max', noQuota: 'max' }
+  : { root: '/sys/fs/cgroup/cpu', quotaFile: 'cpu.cfs_quota_us', noQuota: '-1' };
+
+/** The disk and the processor of a machine. */
+export class Hardware {
+  readonly disk: Disk;
+  readonly #namespace: string;
+  readonly #cgroup: string;
+  #freezer: ChildProcess | undefined;
+
+  constructor({ home, namespace }: Machine) {
+    this.disk = new Disk(join(home, 'a'), true, diskBytes);
+    this.#namespace = namespace;
+    this.#cgroup = join(cgroups.root, namespace);
+  }
+
+  /** Blocks all writes to the disk. It thaws when a pipe closes, and so also if this process is killed. */
+  async freezeDisk(): Promise<void> {
+    const script = 'trap "" PIPE; fsfreeze --freeze "$0" || exit; echo; read line; fsfreeze --unfreeze "$0"';
+    const freezer = spawn('sh', ['-c', script, this.disk.folder], {
+      detached: true,
+      stdio: ['pipe', 'pipe', 'inherit'],
+    });
+    this.#freezer = freezer;
+
+    await once(freezer.stdout, 'readable');
+    if (freezer.stdout.read() === null) throw new Error(`Cannot freeze ${this.disk.folder}.`);
+  }
+
+  /** Limits all processes of the machine together to a percentage of one core. */
+  limitProcessor(percent: number): void {
+    if (isCgroupV2) writeFileSync(join(cgroups.root, 'cgroup.subtree_control'), '+cpu');
+    mkdirSync(this.#cgroup, { recursive: true });
+
+    for (const pid of processesIn(this.#namespace)) {
+      try {
+        writeFileSync(join(this.#cgroup, 'cgroup.procs'), String(pid));
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
+      }
+    }
+
+    // The quota is in microseconds for each 100 ms.
+    writeFileSync(join(this.#cgroup, cgroups.quotaFile), String(percent * 1_000));
+  }
+
+  /** Thaws the disk, and lifts the limit of the processor. */
+  async repair(): Promise<void> {
+    if (existsSync(this.#cgroup)) writeFileSync(join(this.#cgroup, cgroups.quotaFile), cgroups.noQuota);
+    if (this.#freezer?.exitCode !== null) return;
+
+    this.#freezer.stdin!.end();
+    await once(this.#freezer, 'exit');
+  }
+
+  /** The processes of the machine must have been killed. */
+  async remove(): Promise<void> {
+    this.disk.remove();
+    if (!existsSync(this.#cgroup)) return;
+
+    const isEmpty = async () => readFileSync(join(this.#cgroup, 'cgroup.procs'), 'utf8') === '' || undefined;
+    await until(`the end of the processes in ${this.#cgroup}`, isEmpty);
+    rmdirSync(this.#cgroup);
+  }
+}

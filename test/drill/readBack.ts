@@ -1,0 +1,33 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { lostWrites } from './checks/lostWrites.ts';
+import type { System } from './system.ts';
+import { clockOf, tell } from './timeline.ts';
+import { type WriteWorkload, writeWorkloads } from './workloads.ts';
+
+const drainMs = 5_000;
+
+/** Reads the data of all workloads after the clients have stopped, and describes the losses. */
+export async function readBack(system: System): Promise<string[]> {
+  while (performance.now() - system.outside.lastTaskMs < drainMs) await pause(500);
+
+  const losses = writeWorkloads.map((workload) =>
+    lossesOf(system, workload).catch((error: Error) => [`${workload.name} cannot be read: ${error.message}`]),
+  );
+
+  return (await Promise.all(losses)).flat();
+}
+
+async function lossesOf(system: System, workload: WriteWorkload): Promise<string[]> {
+  const { history, hub, members } = system;
+  const stored = new Set(workload.stored?.(system) ?? (await hub.requestApp<string[]>(members[0]!, workload.path)));
+
+  const writes = history.writes.filter((write) => write.workload === workload.name);
+  const missing = writes.filter(({ name }) => !stored.has(name));
+  const lost = lostWrites(history, workload, stored);
+  tell('drill', `${workload.name}: ${writes.length} writes, ${missing.length - lost.length} lost as the manual allows`);
+  if (lost.length === 0) return [];
+
+  const examples = lost.slice(0, 10).map(({ name, machine, endMs }) => `${name} (${clockOf(endMs)} on ${machine})`);
+
+  return [`${workload.name} lost ${lost.length} acknowledged writes: ${examples.join(', ')}`];
+}

@@ -1,0 +1,77 @@
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Machine } from '../testBed/machine.ts';
+import { killProcessesIn } from '../testBed/namespaceProcesses.ts';
+import { TestBed } from '../testBed/testBed.ts';
+import { Hardware } from './hardware.ts';
+import { History } from './history.ts';
+import { HubAccess } from './hubAccess.ts';
+import { backupEveryMs, commandMsMax } from './limits.ts';
+import { type Defect, Outside } from './outside.ts';
+
+export const membersMin = 3;
+
+/** The system under test, with its application and its surroundings. */
+export class System {
+  readonly bed = new TestBed({ machines: membersMin + 2 });
+  readonly history = new History();
+  readonly outside = new Outside(this.history);
+  readonly hub = new HubAccess(this.bed);
+  readonly backupFolder = join(this.bed.folder, 'backups');
+  /** The machines that belong to the system, and get requests. */
+  readonly members: Machine[] = this.bed.machines.slice(0, membersMin);
+  readonly spares: Machine[] = this.bed.machines.slice(membersMin);
+  /** The time at which the first release was live. */
+  liveMs = 0;
+  readonly #hardware = new Map<Machine, Hardware>();
+  #releases = 0;
+
+  async start(checkout: string): Promise<void> {
+    const { bed, hub } = this;
+
+    for (const machine of bed.machines) this.#hardware.set(machine, new Hardware(machine));
+    await bed.startSystem(checkout, membersMin);
+    await hub.open(this.outside);
+
+    const policy = {
+      backup: { folder: this.backupFolder, every: `${backupEveryMs} ms`, keep: 2 },
+      alerts: { webhook: `http://${hub.outsideAddress}/alerts` },
+    };
+    mkdirSync(this.backupFolder);
+    writeFileSync(join(bed.first.home, 'policy.yaml'), JSON.stringify(policy));
+    await bed.first.selfman('policy set policy.yaml');
+
+    await this.deploy(bed.first);
+    this.liveMs = performance.now();
+  }
+
+  hardwareOf(machine: Machine): Hardware {
+    return this.#hardware.get(machine)!;
+  }
+
+  /** Deploys a new release from a machine. Throws unless it goes live. */
+  async deploy(machine: Machine, defects: readonly Defect[] = []): Promise<void> {
+    this.#releases++;
+    const release = { number: this.#releases, outside: this.hub.outsideAddress, defects };
+
+    const folder = join(machine.home, 'shop');
+    cpSync(join(import.meta.dirname, 'app'), folder, { recursive: true });
+    writeFileSync(join(folder, 'release.json'), JSON.stringify(release));
+
+    await machine.selfman('deploy ./shop', commandMsMax);
+  }
+
+  async remove(): Promise<void> {
+    const hardware = [...this.#hardware.values()];
+
+    // A process that waits for a frozen disk cannot be killed.
+    await Promise.all(hardware.map((one) => one.repair()));
+    await Promise.all(this.bed.machines.map(({ namespace }) => killProcessesIn(namespace)));
+
+    try {
+      await Promise.all(hardware.map((one) => one.remove()));
+    } finally {
+      await this.bed.remove();
+    }
+  }
+}
