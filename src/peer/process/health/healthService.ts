@@ -40,7 +40,7 @@ export class HealthService {
 
   start(peer: PeerServices): void {
     const { options, platform, startupStatus } = this.#parts;
-    this.#started = { peer, stored: new StoredSources(peer) };
+    this.#started = { peer, stored: new StoredSources(peer, platform.folder) };
     if (options.holds) this.#alerts = new AlertController(peer, join(options.data, 'alerts.json'), platform.world.log);
 
     this.#timer = setInterval(() => this.#tick(), healthCheckMs).unref();

@@ -8,12 +8,14 @@ import { storedSourceMsMax } from './limits.ts';
 /** Reads the sources of the health table that are in the store. Concurrent callers share one read. */
 export class StoredSources {
   readonly #peer: PeerServices;
+  readonly #folder: { readonly format: number };
   #last: Promise<StoredObservation> | undefined;
   /** Infinity during a read. */
   #readMs = 0;
 
-  constructor(peer: PeerServices) {
+  constructor(peer: PeerServices, folder: { readonly format: number }) {
     this.#peer = peer;
+ this.#folder = folder;
   }
 
   get(ageMsMax: number): Promise<StoredObservation> {
@@ -30,8 +32,9 @@ export class StoredSources {
     const peer = this.#peer;
     const { cells, reservedCell, featureLevel, backups: lastBackups } = await peer.status.get();
 
-    // Below this level the system has no records yet.
-    if (reservedCell === undefined && cells.length > 0 && featureLevel < levelOfRecords) return emptySources;
+    // After a restart the format of the folder tells the level sooner than other peers do.
+ const hasRecords = Math.max(featureLevel, this.#folder.format - 1) >= levelOfRecords;
+    if (reservedCell === undefined && cells.length > 0 && !hasRecords) return emptySources;
     if (reservedCell === undefined || reservedCell.survivesFailuresNow < 0)
       return { ...unknownSources, backups: lastBackups };
 
