@@ -56,6 +56,7 @@ test('a row that changed on one disk, with a checksum that fits, is found and fe
     'the difference is found',
     async () => leader.said.includes('differ from those of a majority') || undefined,
   );
+  expect(await (await fetch(`http://${leader.http}/conditions`)).text()).toContain('"copies-differ"');
   await processes.untilWhole();
   await hurt.stop();
   expect(await changed(hurt.data, 'cold:7', (value) => value)).toEqual(sound);

@@ -82,6 +82,7 @@ test('a full disk stops writes with a clear message, and they continue when ther
   execFileSync('fallocate', ['-l', '1000M', join(stores, 'filler')]);
   const fill = () => query(url, 'insert into t select generate_series(1, 100000)').then(() => '', String);
   await expect.poll(fill, patience).toContain('is nearly full, so the database accepts only reads');
+  await expect.poll(() => apps.selfman(['status']), patience).toMatch(/Critical: .* accepts only reads/);
   const count = 'select count(*) from t';
   const before = await query(url, count);
   await apps.crash(apps.running[0], true);
@@ -91,4 +92,5 @@ test('a full disk stops writes with a clear message, and they continue when ther
   const again = await apps.urlAt(apps.running[0]);
   expect(await query(again, count)).toEqual(before);
   await query(again, 'delete from t');
+  await expect.poll(() => apps.selfman(['status']), patience).not.toContain('accepts only reads');
 });

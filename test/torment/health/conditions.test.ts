@@ -1,8 +1,10 @@
-import { get } from 'node:http';
+import { once } from 'node:events';
+import { createServer, get } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { FaultySystem, waitMsMax } from '../../e2e/health/faultySystem.ts';
-import { run } from '../../e2e/processes.ts';
+import { run, until } from '../../e2e/processes.ts';
+import { sendRtmp } from '../../e2e/video/sources.ts';
 import { AlertReceivers } from '../../rigs/alertReceivers.ts';
 
 const slow = { timeout: 400_000 };
@@ -81,6 +83,31 @@ test('a given certificate that expires soon', slow, async () => {
 
   await give(90);
   await system.clears('certificate/example.org');
+});
+
+test('a live stream whose source has gone', slow, async () => {
+  const probe = createServer().listen(0, '127.0.0.1');
+  await once(probe, 'listening');
+  const url = `rtmp://127.0.0.1:${probe.address().port}/live/key`;
+  probe.close();
+
+  let isSending = true;
+  const serve = () => sendRtmp(url, { isServer: true }).once('exit', () => isSending && (source = serve()));
+  let source = serve();
+  const end = () => {
+    isSending = false;
+    source.kill('SIGKILL');
+  };
+  onTestFinished(end);
+
+  await until('the stream', () => system.apps.selfman('tv', 'publish', url).catch(() => undefined), waitMsMax);
+  await system.clears('stream-starting/live');
+
+  end();
+  expect(await system.shows('stream/live')).toContain('The stream live fails');
+
+  await system.apps.selfman('tv', 'stop', 'live');
+  await system.clears('stream/live');
 });
 
 test('a receiver that fails is named, and the next peer takes over from a dead sender', slow, async () => {
