@@ -69,9 +69,11 @@ function databaseDetails(database: Database, { hosts, backupFolder }: DataSnapsh
 
   const backup = stateOf(archiver)?.backup;
   const noArchiver = backupFolder !== undefined && !hosts.get(archiver)?.hasBackupFolder;
-  const backupProblem = noArchiver
-    ? `no peer with PostgreSQL ${major} has the folder ${backupFolder}`
-    : backup?.problem;
+  const archiverProblem =
+    archiver === '' || hosts.has(archiver)
+      ? `no peer with PostgreSQL ${major} has the folder ${backupFolder}`
+      : `${archiver}, which writes them, does not answer`;
+  const backupProblem = noArchiver ? archiverProblem : backup?.problem;
   const failed = copies.find(({ state }) => state === 'failed')?.peer;
   const outage = outageOf(database, hosts);
   const problems = [
