@@ -54,6 +54,8 @@ export class Peer {
    * Never resolves after `stop`.
    */
   readonly ended: Promise<EndReason>;
+  /** Like `ended`, but it resolves before the stop. */
+  readonly #ending: Peer['ended'];
   readonly #parts: PeerParts;
   readonly #policy: SystemPolicy;
   readonly #backups: BackupSchedule;
@@ -109,8 +111,14 @@ export class Peer {
     });
 
     this.store = new Store(root.bridge, textKey, json());
-    this.ended = parts.startupStatus.ended.then(async (endReason) => {
-      if (endReason.kind === 'left') this.#note({ hasLeft: true });
+    this.#ending = parts.startupStatus.ended.then(async (endReason) => {
+      if (endReason.kind !== 'left') return endReason;
+
+      this.#note({ hasLeft: true });
+      await this.#health.onLeft();
+      return endReason;
+    });
+    this.ended = this.#ending.then(async (endReason) => {
       await this.stop();
       return endReason;
     });
@@ -248,7 +256,7 @@ export class Peer {
    * other peer could continue a database or a kept folder.
    */
   async leave(): Promise<LeaveOutcome> {
-    const { root, seats, startupStatus } = this.#parts;
+    const { root, seats } = this.#parts;
     const state = await withTimeLimit(root.state(), reportMsMax);
     if (state?.view !== undefined && isLastPeer(state.withoutData.leaveOut(state.view))) return 'alone';
     if ((await this.#data.admin.onlyOn(this.name)).length > 0) return 'only copy';
@@ -263,7 +271,7 @@ export class Peer {
 
     root.send(root.lifecycle.leave);
     // Not `this.ended`: it waits for the HTTP server to close, which waits for the response to this very request.
-    const endReason = await withTimeLimit(Promise.race([startupStatus.ended, this.#stopping]), leaveMsMax);
+    const endReason = await withTimeLimit(Promise.race([this.#ending, this.#stopping]), leaveMsMax);
     return endReason?.kind === 'left' ? 'left' : 'not yet';
   }
 

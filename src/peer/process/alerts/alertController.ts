@@ -1,5 +1,13 @@
 import type { GivenSettings } from '../../../autopilot/index.ts';
-import { AlertTracker, assess, isObserved, type MachineState, parseMachineReport } from '../../../health/index.ts';
+import {
+  AlertTracker,
+  assess,
+  isAboutPeer,
+  isObserved,
+  kindOf,
+  type MachineState,
+  parseMachineReport,
+} from '../../../health/index.ts';
 import { hasStreams } from '../../../httpApi/index.ts';
 import type { Log } from '../../../world/index.ts';
 import { reportMsMax } from '../limits.ts';
@@ -9,9 +17,9 @@ import { withTimeLimit } from '../timeLimit.ts';
 import { AlertStateFile } from './alertState.ts';
 import { type CallFailure, textOfFailure } from './call.ts';
 import { Heartbeat } from './heartbeat.ts';
-import { sendersMax } from './limits.ts';
+import { callMsMax, sendersMax } from './limits.ts';
 import { Notifier } from './notifier.ts';
-import { receivers } from './receivers.ts';
+import { type Origin, receivers } from './receivers.ts';
 
 /** Sends the alerts and the heartbeat to the URLs of the policy. Without any it reads nothing. */
 export class AlertController {
@@ -22,6 +30,7 @@ export class AlertController {
   readonly #notifiers = new Map<string, Notifier>();
   #tracker: AlertTracker;
   #heartbeat: Heartbeat | undefined;
+  #origin: Origin | undefined;
   #isChecking = false;
   /** A failure is logged once while it lasts. */
   #logged: readonly string[] = [];
@@ -50,6 +59,25 @@ export class AlertController {
 
   stop(): void {
     this.#stopping.abort();
+  }
+
+  /** Resolves the alerts about this peer after it has left. No other peer would. */
+  async onLeft(): Promise<void> {
+    this.stop();
+
+    const origin = this.#origin;
+    if (origin === undefined) return;
+
+    const calls = Object.entries(receivers).map(async ([name, receiver]) => {
+      const notifier = this.#notifiers.get(name);
+      if (notifier === undefined) return;
+
+      const own = notifier.accepted.filter(
+        (alert) => isAboutPeer(alert) && alert.id === `${kindOf(alert)}/${origin.peer}`,
+      );
+      await new Notifier(receiver, notifier.url, own).update([], origin, AbortSignal.timeout(callMsMax));
+    });
+    await Promise.all(calls);
   }
 
   async reconcile(): Promise<void> {
@@ -98,6 +126,8 @@ export class AlertController {
 
     const report = await status.get();
     const origin = { systemId: report.systemId, peer: report.self.name };
+    this.#origin = origin;
+
     const { signal } = this.#stopping;
     if (signal.aborted) return;
 

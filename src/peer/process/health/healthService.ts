@@ -56,6 +56,10 @@ export class HealthService {
     this.#alerts?.stop();
   }
 
+  async onLeft(): Promise<void> {
+    await this.#alerts?.onLeft();
+  }
+
   /** Returns the current report of this peer about its machine. */
   machineReport({ replicas }: PeerState): MachineReport {
     return machineReportOf(this.#sensor.read(replicas, this.#alerts?.undelivered ?? []));
