@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,7 +13,8 @@ export function mutatedCheckout(mutation: Mutation): string {
   onTestFinished(() => rmSync(folder, { recursive: true }));
 
   const { files } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-  for (const file of ['package.json', ...files]) cpSync(join(root, file), join(folder, file), { recursive: true });
+  for (const file of ['package.json', 'scripts', 'src', ...files])
+    cpSync(join(root, file), join(folder, file), { recursive: true });
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
 
   const source = mutate(mutation, readFileSync(join(root, 'src', mutation.file), 'utf8'));
@@ -21,6 +23,9 @@ export function mutatedCheckout(mutation: Mutation): string {
     typescript: { rewriteImportExtensions: true },
   });
   writeFileSync(join(folder, 'dist', mutation.file.replace(/\.ts$/, '.js')), code);
+
+  // Peers run a bundle of these modules.
+  execFileSync(process.execPath, ['scripts/bundle.mjs'], { cwd: folder });
 
   return folder;
 }
