@@ -15,7 +15,7 @@ export class StoredSources {
 
   constructor(peer: PeerServices, folder: { readonly format: number }) {
     this.#peer = peer;
- this.#folder = folder;
+    this.#folder = folder;
   }
 
   get(ageMsMax: number): Promise<StoredObservation> {
@@ -33,7 +33,7 @@ export class StoredSources {
     const { cells, reservedCell, featureLevel, backups: lastBackups } = await peer.status.get();
 
     // After a restart the format of the folder tells the level sooner than other peers do.
- const hasRecords = Math.max(featureLevel, this.#folder.format - 1) >= levelOfRecords;
+    const hasRecords = Math.max(featureLevel, this.#folder.format - 1) >= levelOfRecords;
     if (reservedCell === undefined && cells.length > 0 && !hasRecords) return emptySources;
     if (reservedCell === undefined || reservedCell.survivesFailuresNow < 0)
       return { ...unknownSources, backups: lastBackups };
