@@ -156,7 +156,7 @@ groups:
           description: selfman status has the cause. Look for a slow or missing peer. Otherwise add cores or peers.
       - alert: SelfmanCommandsSlow
         expr: max by (job, subject, app) (selfman_condition{kind="commands-slow"})
-        for: 30s
+        for: 600s
         labels:
           severity: warning
         annotations:

@@ -97,7 +97,7 @@ export const cellRows: readonly Row[] = [
   row({
     id: 'commands-slow/PEER',
     severity: 'warning',
-    alert: { name: 'CommandsSlow', afterMs: 30 * secondMs },
+    alert: { name: 'CommandsSlow', afterMs: 10 * minuteMs },
     when: `more than ${percent(slowShareMax)} of the Redis commands at a peer keep taking ${slowCommandMs} ms`,
     nextStep: 'Compare the disks and the load of the peers in the console.',
     source: 'machine',
