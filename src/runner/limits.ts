@@ -190,3 +190,5 @@ export const heartbeatMs = 2_500;
 export const abandonedAfterMs = 1_500;
 /** A request without a response has stalled after this time. Long polls usually end within a minute. */
 export const stalledAfterMs = 70_000;
+/** The longest long poll for which that time is raised. */
+export const longPollMsMax = 900_000;

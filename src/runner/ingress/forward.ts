@@ -1,10 +1,10 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
-import type { Http2ServerRequest } from 'node:http2';
 import type { Readable } from 'node:stream';
 import { type Dispatcher, errors, Pool } from 'undici';
-import { idleMsMax, responseHeaderBytesMax } from '../limits.ts';
+import { abandonedAfterMs, idleMsMax, responseHeaderBytesMax } from '../limits.ts';
 import type { Outcome } from './backend.ts';
-import { hasOtherCoding, withoutConnection } from './headers.ts';
+import { hasBody, hasOtherCoding, withoutConnection } from './headers.ts';
+import { markBrokenBody } from './requestOutcomes.ts';
 import type { RequestTracker } from './requestTracker.ts';
 import { abortResponse, isOver, isValidStatus, sendHead, sendInterim } from './response.ts';
 
@@ -24,13 +24,6 @@ export interface ResponseObserver {
 export function newPool(address: string, options: Pool.Options = {}): Pool {
   const timeouts = { keepAliveTimeout: idleMsMax, keepAliveMaxTimeout: idleMsMax, headersTimeout: 0, bodyTimeout: 0 };
   return new Pool(`http://${address}`, { ...timeouts, maxHeaderSize: responseHeaderBytesMax, ...options });
-}
-
-/** In HTTP/2 a body needs no header. */
-export function hasBody(request: IncomingMessage): boolean {
-  const { stream } = request as unknown as Partial<Http2ServerRequest>;
-  if (stream !== undefined) return !stream.endAfterHeaders;
-  return request.headers['transfer-encoding'] !== undefined || Number(request.headers['content-length'] ?? 0) > 0;
 }
 
 /** Whether a request changes nothing, so that it may be sent twice (RFC 9110, 9.2.2). */
@@ -77,6 +70,9 @@ class Exchange implements Dispatcher.DispatchHandler {
   /** Missing until there is a connection, and after the end. */
   #controller: Dispatcher.DispatchController | undefined;
   #hasResponse = false;
+  /** `sized`: it has a length, so its pieces are due at once. Events may end at any time. */
+  #body: 'sized' | 'chunked' | 'events' = 'chunked';
+  #progressMs = 0;
   #endStream: (() => void) | undefined;
 
   constructor(
@@ -90,10 +86,20 @@ class Exchange implements Dispatcher.DispatchHandler {
     this.#resolve = resolve;
     this.#onResponse = tracker?.begin(!observer?.isLongPoll);
     this.#observer = observer;
-    response.on('close', this.#abort);
+    // First, because the outcome is counted at the same event.
+    response.prependListener('close', this.#abort);
   }
 
-  readonly #abort = (): void => this.#controller?.abort(new Error('the client left'));
+  readonly #abort = (): void => {
+    const controller = this.#controller;
+    if (controller === undefined) return;
+
+    const isBodyDue = this.#body === 'sized' && !controller.paused;
+    if (isBodyDue && performance.now() - this.#progressMs > abandonedAfterMs)
+      markBrokenBody(this.#response, 'abandoned');
+
+    controller.abort(new Error('the client left'));
+  };
 
   onRequestStart(controller: Dispatcher.DispatchController): void {
     this.#controller = controller;
@@ -120,12 +126,16 @@ class Exchange implements Dispatcher.DispatchHandler {
     const length = upstream['content-length'];
     if (length !== undefined && status !== 204) headers['content-length'] = length;
     sendHead(response, status, headers);
-    if (isStream(upstream)) this.#endStream = this.#tracker?.stream(() => abortResponse(response));
+
+    this.#body = isStream(upstream) ? 'events' : length === undefined ? 'chunked' : 'sized';
+    this.#progressMs = performance.now();
+    if (this.#body === 'events') this.#endStream = this.#tracker?.stream(() => abortResponse(response));
     // These may have a Content-Length but have no body. undici would wait for one.
     if (status === 304 || status === 204) response.end();
   }
 
   onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
+    this.#progressMs = performance.now();
     this.#observer?.onData?.(chunk);
     if (this.#response.write(chunk) || controller.paused) return;
     controller.pause();
@@ -143,6 +153,9 @@ class Exchange implements Dispatcher.DispatchHandler {
       response
         .writeHead(502)
         .end(`The headers of the response are larger than ${responseHeaderBytesMax / 1_024} KB.\n`);
+
+    const isCutOff = this.#hasResponse && !isOver(response) && !response.writableEnded;
+    if (isCutOff && this.#body !== 'events') markBrokenBody(response, 'failed');
 
     const isDone = isOver(response) || response.headersSent;
     if (!this.#hasResponse) this.#onResponse?.(!isOver(response));

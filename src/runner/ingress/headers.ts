@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import type { Http2ServerRequest } from 'node:http2';
 import type { Origin } from './trustedProxies.ts';
 
 /** Hop-by-hop headers. `expect` is handled by this ingress. */
@@ -78,4 +79,11 @@ function tokensIn(header: string): readonly string[] {
   return String(header)
     .toLowerCase()
     .split(/\s*,\s*/);
+}
+
+/** In HTTP/2 a body needs no header. */
+export function hasBody(request: IncomingMessage): boolean {
+  const { stream } = request as unknown as Partial<Http2ServerRequest>;
+  if (stream !== undefined) return !stream.endAfterHeaders;
+  return request.headers['transfer-encoding'] !== undefined || Number(request.headers['content-length'] ?? 0) > 0;
 }

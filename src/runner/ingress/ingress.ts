@@ -3,7 +3,7 @@ import type { Server } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Route } from '../../hosting/index.ts';
-import { readyMsMax, readyPollMs } from '../limits.ts';
+import { abandonedAfterMs, readyMsMax, readyPollMs } from '../limits.ts';
 import type { Backend, Outcome } from './backend.ts';
 import { cookieFor } from './canaryRouting.ts';
 import { Certificates } from './certificates.ts';
@@ -13,7 +13,7 @@ import { Listeners } from './listeners.ts';
 import type { PeerLinks } from './peerLinks.ts';
 import { type Handlers, openPlainPort, openPort, type Timeouts } from './port.ts';
 import type { RequestLog } from './requestLog.ts';
-import { RequestOutcomes } from './requestOutcomes.ts';
+import { type Ending, RequestOutcomes } from './requestOutcomes.ts';
 import { abortResponse, isOver } from './response.ts';
 import { hostNameOf, RouteTable } from './routeTable.ts';
 import { Affinity, SessionTable } from './sessionAffinity.ts';
@@ -203,10 +203,19 @@ export class Ingress {
   }
 
   async #upgrade(proxied: ProxiedRequest, client: Duplex, head: Buffer): Promise<void> {
+    const beganMs = performance.now();
+    const count = (ending: Ending): void => {
+      if (!proxied.isRelayed) this.outcomes.count(proxied.route, ending);
+    };
+    const onStatus = (status: number): void => count(status >= 500 ? 'failed' : 'answered');
+
     const outcome = await this.#try(proxied, ({ target }) =>
-      passUpgrade(proxied.request, client, head, { ...proxied.headers, ...target.headers }, target),
+      passUpgrade(proxied.request, client, head, { ...proxied.headers, ...target.headers }, target, onStatus),
     );
     if (outcome === 'done') return;
+
+    if (!proxied.isLeft()) count('failed');
+    else if (performance.now() - beganMs > abandonedAfterMs) count('abandoned');
 
     if (outcome === 'again' && !proxied.isRelayed) this.outcomes.onRefused(proxied.route);
     if (proxied.isRelayed) client.destroy();

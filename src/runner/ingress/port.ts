@@ -18,7 +18,7 @@ import {
   tcpProbeMs,
 } from '../limits.ts';
 import type { Certificates } from './certificates.ts';
-import { hasBody } from './forward.ts';
+import { hasBody } from './headers.ts';
 import { oneAtATime } from './http1Requests.ts';
 
 /** TCP keep-alive detects websocket and event stream clients that have disappeared. */

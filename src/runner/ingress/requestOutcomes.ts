@@ -1,14 +1,19 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { latencyBuckets, noRelease, type RequestCounts, type Route, type Traffic } from '../../hosting/index.ts';
-import { abandonedAfterMs, stalledAfterMs } from '../limits.ts';
-import { hasBody } from './forward.ts';
+import { abandonedAfterMs, longPollMsMax, stalledAfterMs } from '../limits.ts';
+import { hasBody } from './headers.ts';
 
 type Service = Pick<Route, 'app' | 'service'>;
+
+/** `abandoned`: the client has left while it waited for the application. */
+export type Ending = 'answered' | 'failed' | 'abandoned';
 
 interface OpenRequest {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   readonly beganMs: number;
+  /** Its wait at the last `take` that found it without a response. */
+  waitedMs: number;
 }
 
 interface Counters extends Service {
@@ -16,9 +21,18 @@ interface Counters extends Service {
   /** Since the last `take`. */
   recent: { ended: number; failed: number; abandoned: number };
   refused: number;
+  /** It rises if the service answers long polls later than that. */
+  stalledAfterMs: number;
 }
 
 const noLatencies: readonly number[] = new Array<number>(latencyBuckets).fill(0);
+
+const brokenBodies = new WeakMap<ServerResponse, Ending>();
+
+/** Records that the body of a response has not arrived, whatever its status says. */
+export function markBrokenBody(response: ServerResponse, ending: Ending): void {
+  brokenBodies.set(response, ending);
+}
 
 /** Counts the outcomes that the clients of this ingress see, wherever their instances run. */
 export class RequestOutcomes {
@@ -32,16 +46,26 @@ export class RequestOutcomes {
   /** Call the result when the request has ended. */
   begin(service: Service, request: IncomingMessage, response: ServerResponse): () => void {
     const counters = this.#counters.get(nameOf(service))!;
-    const open = { request, response, beganMs: performance.now() };
+    const open = { request, response, beganMs: performance.now(), waitedMs: 0 };
     counters.open.add(open);
 
     return () => {
       counters.open.delete(open);
-      counters.recent.ended++;
 
-      if (response.statusCode >= 500) counters.recent.failed++;
-      else if (hasWaited(open, abandonedAfterMs)) counters.recent.abandoned++;
+      const ending = endingOf(open);
+      this.count(service, ending);
+
+      const isLongPoll = ending === 'answered' && open.waitedMs < longPollMsMax;
+      if (isLongPoll) counters.stalledAfterMs = Math.max(counters.stalledAfterMs, 1.2 * open.waitedMs);
     };
+  }
+
+  count(service: Service, ending: Ending): void {
+    const recent = this.#counters.get(nameOf(service))?.recent;
+    if (recent === undefined) return;
+
+    recent.ended++;
+    if (ending !== 'answered') recent[ending]++;
   }
 
   /** No instance has taken a request, so no instance counts it. */
@@ -72,7 +96,9 @@ export class RequestOutcomes {
       const { app, service, recent, open } = counters;
       counters.recent = { ended: 0, failed: 0, abandoned: 0 };
 
-      const stalled = [...open].filter((one) => hasWaited(one, stalledAfterMs)).length;
+      for (const one of open) if (hasWaited(one, 0)) one.waitedMs = performance.now() - one.beganMs;
+
+      const stalled = [...open].filter((one) => hasWaited(one, counters.stalledAfterMs)).length;
       return recent.ended + stalled === 0 ? [] : { app, service, ...recent, stalled };
     });
   }
@@ -83,7 +109,12 @@ function nameOf({ app, service }: Service): string {
 }
 
 function newCounters({ app, service }: Service): Counters {
-  return { app, service, open: new Set(), recent: { ended: 0, failed: 0, abandoned: 0 }, refused: 0 };
+  return { app, service, open: new Set(), recent: { ended: 0, failed: 0, abandoned: 0 }, refused: 0, stalledAfterMs };
+}
+
+function endingOf(open: OpenRequest): Ending {
+  if (open.response.statusCode >= 500) return 'failed';
+  return brokenBodies.get(open.response) ?? (hasWaited(open, abandonedAfterMs) ? 'abandoned' : 'answered');
 }
 
 /** An upload that is still arriving does not wait for the application. */

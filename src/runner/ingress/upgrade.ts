@@ -21,6 +21,7 @@ export async function passUpgrade(
   head: Buffer,
   headers: IncomingHttpHeaders,
   backend: Pick<Backend, 'connect' | 'tracker'>,
+  onStatus: (status: number) => void = () => undefined,
 ): Promise<Outcome> {
   const target = await backend.connect().catch(() => 'again' as const);
   if (target === 'again') return target;
@@ -44,6 +45,7 @@ export async function passUpgrade(
   const outcome = new Promise<Outcome>((resolve) => {
     sent.on('error', ({ code }: NodeJS.ErrnoException) => resolve(code === 'ECONNREFUSED' ? 'again' : 'broken'));
     sent.once('upgrade', (response, _socket, first) => {
+      onStatus(response.statusCode!);
       client.write(headOf(statusOf(response), response.headers));
       client.write(first);
       target.write(head);
@@ -54,6 +56,7 @@ export async function passUpgrade(
       resolve('done');
     });
     sent.once('response', (response) => {
+      onStatus(response.statusCode!);
       client.write(headOf(statusOf(response), { ...withoutConnection(response.headers), connection: 'close' }));
       pipeline(response, client, () => client.destroy());
       resolve('done');
