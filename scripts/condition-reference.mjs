@@ -1,7 +1,7 @@
 // Writes the manual's table of conditions and the Prometheus rules. `--check` writes nothing and fails if one is not up to date.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { stringify } from 'yaml';
-import { kindOf, rowGroups, rows } from '../dist/health/index.js';
+import { isAboutPeer, kindOf, rowGroups, rows } from '../dist/health/index.js';
 
 const self = 'node scripts/condition-reference.mjs';
 const origin = `Made from the table of conditions by \`${self}\`.`;
@@ -23,6 +23,16 @@ function plain(markdown) {
   return markdown.replace(/\[(.*?)\]\(.*?\)/g, '$1').replaceAll('`', '');
 }
 
+/** HEALTH-2: an alert about the state of applications stays while no peer knows that state. */
+function expressionOf(row) {
+  const present = `selfman_condition{kind="${kindOf(row)}"}`;
+  const firing = `ALERTS{alertname="Selfman${row.alert.name}", alertstate="firing"}`;
+  const knowing = 'selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}';
+  const isAlwaysKnown = row.source === 'status' || row.source === 'missing' || isAboutPeer(row);
+
+  return `max by (job, subject, app) (${isAlwaysKnown ? present : `${present} or (${firing} unless on (job) (${knowing}))`})`;
+}
+
 function ruleOf(row) {
   const { id, alert, severity, when, nextStep } = row;
   const subject = id.includes('/') ? '{{ $labels.subject }}' : 'Selfman';
@@ -30,7 +40,7 @@ function ruleOf(row) {
 
   return {
     alert: `Selfman${alert.name}`,
-    expr: `max by (job, subject, app) (selfman_condition{kind="${kindOf(row)}"})`,
+    expr: expressionOf(row),
     for: `${alert.afterMs / 1_000}s`,
     labels: { severity },
     annotations: { summary: `${subject}: ${plain(when)}.`, description: `selfman status has the cause. ${step}` },

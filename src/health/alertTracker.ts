@@ -1,5 +1,5 @@
 import { type Condition, textOfCondition } from '../httpApi/index.ts';
-import { alertsMax, newerKindAfterMs, resolveAfterMs } from './limits.ts';
+import { alertsMax, flappingHoldMs, newerKindAfterMs, resolveAfterMs } from './limits.ts';
 import { rowOf } from './table.ts';
 
 /** A condition that has lasted long enough for an alert. */
@@ -29,6 +29,8 @@ export interface AlertCheck {
 /** Turns conditions into alerts. It ignores short ones, and bridges short gaps, as between the crashes of a program. */
 export class AlertTracker {
   readonly #tracked = new Map<string, Tracked>();
+  /** When the last alerts were resolved. One that returns soon is held for longer. */
+  readonly #resolvedMs = new Map<string, number>();
 
   /** `firing`: the alerts from before a restart. */
   constructor(firing: readonly Alert[], monotonicMs: number) {
@@ -50,8 +52,16 @@ export class AlertTracker {
     for (const [id, tracked] of this.#tracked) {
       // HEALTH-2: only an observation ends an alert.
       if (tracked.isFiring && !check.isObserved(id)) tracked.lastMs = check.monotonicMs;
-      if (check.monotonicMs - tracked.lastMs > resolveAfterMs) this.#tracked.delete(id);
+
+      const isFlapping = tracked.isFiring && this.#resolvedMs.has(id);
+      if (check.monotonicMs - tracked.lastMs <= (isFlapping ? flappingHoldMs : resolveAfterMs)) continue;
+
+      this.#tracked.delete(id);
+      if (tracked.isFiring) this.#resolvedMs.set(id, check.monotonicMs);
     }
+
+    for (const [id, atMs] of this.#resolvedMs)
+      if (!this.#tracked.has(id) && check.monotonicMs - atMs > flappingHoldMs) this.#resolvedMs.delete(id);
   }
 
   #onPresent(condition: Condition, { isSender, monotonicMs, wallMs }: AlertCheck): void {

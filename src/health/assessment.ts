@@ -37,8 +37,11 @@ export function isObserved(id: string, observation: Observation): boolean {
   if (row === undefined || row.source === 'missing') return true;
   if (row.source !== 'machine' && row.source !== 'peers') return observation[row.source] !== undefined;
 
+  // The peer that has reported it may be among those that are missing.
+  if (!isAboutPeer(row)) return observation.apps !== undefined;
+
   const name = id.slice(id.indexOf('/') + 1);
-  const needsPeer = isAboutPeer(row) && status.peers.some((peer) => peer.name === name && isExpected(peer));
+  const needsPeer = status.peers.some((peer) => peer.name === name && isExpected(peer));
   return !needsPeer || peers.some((peer) => peer.name === name && peer.load !== undefined);
 }
 

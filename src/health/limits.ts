@@ -52,6 +52,8 @@ export const orderedExpiryMs = dayMs;
 
 /** An alert is resolved when its condition has been absent for this long. */
 export const resolveAfterMs = 12 * secondMs;
+/** If the condition returns within this time, its next alert is resolved only after the same time. */
+export const flappingHoldMs = 75 * secondMs;
 /** The delay of an alert whose kind only a newer peer knows. */
 export const newerKindAfterMs = minuteMs;
 /** Maximum number of alerts at once. Further ones wait for a place. */

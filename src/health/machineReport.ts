@@ -14,18 +14,24 @@ const condition = record({
   cause: text,
   nextStep: text,
 });
-const format = record({ cpu: optional(f64), forwarders: list(text), conditions: list(condition) });
+const format = record({
+  cpu: optional(f64),
+  forwarders: list(text),
+  undelivered: list(text),
+  conditions: list(condition),
+});
 
 export function machineReportOf(machine: MachineState): MachineReport {
   return {
     cpu: cpuShareOf(machine.intervals),
     forwarders: [...new Set(machine.forwarded.map(({ via }) => via))],
+    undelivered: machine.undelivered.map(({ receiver }) => receiver),
     conditions: conditionsOfMachine(machine).slice(0, machineConditionsMax),
   };
 }
 
-export function encodeMachineReport({ cpu, forwarders, conditions }: MachineReport): Bytes {
-  return encode(format, { cpu, forwarders, conditions: conditions.map((one) => ({ ...one, app: one.app })) });
+export function encodeMachineReport({ cpu, conditions, ...lists }: MachineReport): Bytes {
+  return encode(format, { ...lists, cpu, conditions: conditions.map((one) => ({ ...one, app: one.app })) });
 }
 
 /** Returns undefined if the bytes are no report. */

@@ -47,6 +47,8 @@ export interface MachineState {
 export interface MachineReport {
   /** Processor time, as a share of a core; missing before the first interval. */
   readonly cpu?: number | undefined;
+  /** The receivers that it cannot call. */
+  readonly undelivered: readonly string[];
   readonly forwarders: readonly string[];
   readonly conditions: readonly Condition[];
 }

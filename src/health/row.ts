@@ -54,10 +54,13 @@ export function conditionOf(definition: Row, { app, name, cause }: Occurrence): 
   };
 }
 
-/** A cause may quote the output of a program. It becomes one line, without characters that control a terminal. */
+/** A cause may quote the output of a program. It becomes one line, without colours and other characters that control a terminal. */
 function asSentence(text: string): string {
   const shortened = text.length > causeLengthMax ? `${text.slice(0, causeLengthMax)}…` : text;
-  const line = shortened.replace(/[\s\p{Cc}\p{Cf}\p{Cs}]+/gu, ' ').trim();
+  const line = shortened
+    .replace(/\p{Cc}\[[\d;]*[A-Za-z]/gu, '')
+    .replace(/[\s\p{Cc}\p{Cf}\p{Cs}]+/gu, ' ')
+    .trim();
 
   return /[.!?…]$/.test(line) ? line : `${line}.`;
 }

@@ -53,18 +53,18 @@ const cases: [string, string, Fault][] = [
     { app: { release: 0, ...rollout('replacing') }, database: { state: 'unavailable' } },
   ],
   ['read-only/shop.db', 'only reads', { database: { isReadOnly: true } }],
+  ['connections/shop.db', 'are in use', { database: { isCrowded: true } }],
   ['data-copies/shop.db', 'b does not answer', { database: copy('absent') }],
   ['data-copies/shop.db', 'no version 15', { database: { ...copy('failed'), problem: 'no version 15' } }],
   ['data-copies/shop.db', 'another one is due', { database: { spareCopies: 1 } }],
   ['data-copies/shop.web', '50 s old', { folder: copy('following', 50_000) }],
   ['single-copy/shop.db', 'only copy on a', { database: { state: 'exposed', copies: [] } }],
-  ['service/shop.web', 'web.1 is failing on a: exit 1', { instance: { state: 'failing', problem: 'exit 1' } }],
+  ['service/shop.web', 'web.1 on a: exit 1', { instance: { state: 'failing', problem: 'exit 1' } }],
   ['service/shop.web', 'no peer has started', { app: { instances: [] } }],
   ['crashing/shop.web', 'restarted 3 times', { instance: { restarts: 3, sinceMs: nowMs } }],
   ['instances/shop.web', '1 of 2', { service: { wanted: 2 } }],
   ['requests/shop.web', '60 of the last 600', { interval: requests({ failed: 10 }) }],
-  ['requests/shop.web', 'no response', { interval: requests({ abandoned: 50 }) }],
-  ['requests/shop.web', '3 have waited', { interval: requests({ ended: 0, stalled: 3 }) }],
+  ['requests/shop.web', 'no complete response', { interval: requests({ abandoned: 50 }) }],
   [
     'requests/shop.web',
     '3 of the last 3',
@@ -76,6 +76,8 @@ const cases: [string, string, Fault][] = [
       },
     },
   ],
+  ['stalled/shop.web', '3 requests', { interval: requests({ ended: 0, stalled: 3 }) }],
+  ['check/shop.web', 'but it answers 404', { instance: { checkWarning: 'it answers 404' } }],
   ['rollback/shop', 'Release v2 of shop was rolled back to v1: it exited.', { app: rollout('back') }],
   ['rollback/shop', 'does not start', { app: { release: 0, ...rollout('failing') } }],
   ['rollout/shop', 'after 60 minutes', { app: rollout('first', 3_600_000) }],
@@ -171,12 +173,28 @@ test('a short outage causes no alert, and a program that keeps crashing causes o
 
 test.each<[string, Fault, Fault]>([
   ['service/shop.web', { app: { instances: [] } }, { sources: { apps: undefined } }],
+  [
+    'requests/shop.web',
+    { interval: requests({ failed: 50 }) },
+    { peer: { status: 'dead' }, sources: { apps: undefined } },
+  ],
   ['disk-hanging/b', { machine: { pendingSyncMs: 20_000 } }, { peer: { status: 'dead' } }],
   ['majority', { cell: { survivesFailuresNow: -1 } }, { status: { cells: [] } }],
 ])('HEALTH-2: the alert %s stays while its source is unknown', (id, fault, blindness) => {
   const observe = alerts();
   observe(60, fault);
   expect(observe(600, blindness)).toContain(id);
+});
+
+test('an alert that returns at once is held through further recoveries', () => {
+  const observe = alerts();
+  const cycles = Array.from({ length: 5 }, () => [
+    observe(30, { app: { instances: [] } }).length,
+    observe(25, {}).length,
+  ]);
+
+  expect(cycles.join(' ')).toBe('1,0 1,1 1,1 1,1 1,1');
+  expect(observe(60, {})).toEqual([]);
 });
 
 test('a peer that is no longer the sender finishes its alerts, and begins no others', () => {

@@ -60,6 +60,8 @@ export interface InstanceReport {
   readonly state: InstanceState;
   readonly sinceMs: number;
   readonly restarts: number;
+  /** It is ready, although it refuses its explicit health check. */
+  readonly checkWarning?: string;
   /** How it last ended, or why it could not start. */
   readonly problem: string;
   readonly isolation: Isolation;

@@ -25,6 +25,8 @@ export interface DataReport {
   readonly spareCopies?: number;
   /** The disk of the primary is nearly full, so the database accepts only reads. */
   readonly isReadOnly?: true;
+  /** All connections of a database are in use. */
+  readonly isCrowded?: true;
   /** Why the backups of a database fail. */
   readonly backupProblem?: string;
   /** When the last base backup of a database ended; missing without one. */

@@ -74,6 +74,8 @@ export interface AppReport {
     readonly state: string;
     readonly sinceMs: number;
     readonly restarts: number;
+    /** It is ready, although it refuses its explicit health check. */
+    readonly checkWarning?: string;
     /** How it last ended, or why it does not start. */
     readonly problem: string;
     /** `jail`: it sees only its own files. `user`: files of the peer are closed to it. `none`: nothing keeps it apart. */

@@ -171,7 +171,7 @@ groups:
           summary: "{{ $labels.subject }}: a peer has lost acknowledged eventual writes in the last ten minutes."
           description: selfman status has the cause. The log of the peer has the reason.
       - alert: SelfmanCopiesDiffer
-        expr: max by (job, subject, app) (selfman_condition{kind="copies-differ"})
+        expr: max by (job, subject, app) (selfman_condition{kind="copies-differ"} or (ALERTS{alertname="SelfmanCopiesDiffer", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 0s
         labels:
           severity: warning
@@ -179,7 +179,7 @@ groups:
           summary: "Selfman: scrubbing has found different copies in the last hour."
           description: "selfman status has the cause. The logs name the peer: check its disk and its memory. If no majority of the copies agrees, restore a backup."
       - alert: SelfmanDatabaseUnavailable
-        expr: max by (job, subject, app) (selfman_condition{kind="database"})
+        expr: max by (job, subject, app) (selfman_condition{kind="database"} or (ALERTS{alertname="SelfmanDatabaseUnavailable", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 20s
         labels:
           severity: critical
@@ -187,15 +187,23 @@ groups:
           summary: "{{ $labels.subject }}: a database or a kept folder accepts no clients."
           description: selfman status has the cause. See selfman apps data.
       - alert: SelfmanDatabaseReadOnly
-        expr: max by (job, subject, app) (selfman_condition{kind="read-only"})
+        expr: max by (job, subject, app) (selfman_condition{kind="read-only"} or (ALERTS{alertname="SelfmanDatabaseReadOnly", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 10s
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.subject }}: a database accepts only reads."
+          summary: "{{ $labels.subject }}: a database accepts only reads for lack of space."
           description: selfman status has the cause. Free some space on that disk.
+      - alert: SelfmanDatabaseConnectionsUsed
+        expr: max by (job, subject, app) (selfman_condition{kind="connections"} or (ALERTS{alertname="SelfmanDatabaseConnectionsUsed", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 20s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.subject }}: all connections of a database are in use."
+          description: selfman status has the cause. Make the pools of its clients smaller. selfman apps restart {{ $labels.app }} closes their connections.
       - alert: SelfmanDataCopiesMissing
-        expr: max by (job, subject, app) (selfman_condition{kind="data-copies"})
+        expr: max by (job, subject, app) (selfman_condition{kind="data-copies"} or (ALERTS{alertname="SelfmanDataCopiesMissing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 300s
         labels:
           severity: warning
@@ -203,7 +211,7 @@ groups:
           summary: "{{ $labels.subject }}: a database or a folder has fewer copies than the peers can hold. A copy of a folder counts up to a lag of 30 s."
           description: selfman status has the cause. Stop no other peer meanwhile. selfman apps data shows the progress.
       - alert: SelfmanSingleCopy
-        expr: max by (job, subject, app) (selfman_condition{kind="single-copy"})
+        expr: max by (job, subject, app) (selfman_condition{kind="single-copy"} or (ALERTS{alertname="SelfmanSingleCopy", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 300s
         labels:
           severity: warning
@@ -211,7 +219,7 @@ groups:
           summary: "{{ $labels.subject }}: there are several machines, but only one can hold a database or a folder."
           description: selfman status has the cause. Give other peers enough disk space, and for a database the same version of PostgreSQL.
       - alert: SelfmanServiceDown
-        expr: max by (job, subject, app) (selfman_condition{kind="service"})
+        expr: max by (job, subject, app) (selfman_condition{kind="service"} or (ALERTS{alertname="SelfmanServiceDown", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 20s
         labels:
           severity: critical
@@ -219,7 +227,7 @@ groups:
           summary: "{{ $labels.subject }}: a service or a worker has no ready instance."
           description: selfman status has the cause. See selfman logs {{ $labels.app }}.
       - alert: SelfmanServiceCrashing
-        expr: max by (job, subject, app) (selfman_condition{kind="crashing"})
+        expr: max by (job, subject, app) (selfman_condition{kind="crashing"} or (ALERTS{alertname="SelfmanServiceCrashing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 90s
         labels:
           severity: warning
@@ -227,7 +235,7 @@ groups:
           summary: "{{ $labels.subject }}: an instance has restarted 3 times, and has not been ready for 60 s since."
           description: selfman status has the cause. See selfman logs {{ $labels.app }}.
       - alert: SelfmanInstancesMissing
-        expr: max by (job, subject, app) (selfman_condition{kind="instances"})
+        expr: max by (job, subject, app) (selfman_condition{kind="instances"} or (ALERTS{alertname="SelfmanInstancesMissing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 300s
         labels:
           severity: warning
@@ -235,15 +243,31 @@ groups:
           summary: "{{ $labels.subject }}: a service has some ready instances, but too few."
           description: selfman status has the cause. If it lasts, see selfman apps {{ $labels.app }} --long.
       - alert: SelfmanApplicationFailing
-        expr: max by (job, subject, app) (selfman_condition{kind="requests"})
+        expr: max by (job, subject, app) (selfman_condition{kind="requests"} or (ALERTS{alertname="SelfmanApplicationFailing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 5s
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.subject }}: at some peer, more than 5 % of the requests keep getting a status from 500 on, or 20 % no response."
+          summary: "{{ $labels.subject }}: at some peer, more than 5 % of the requests keep failing, or 20 % get no response."
           description: selfman status has the cause. See selfman logs {{ $labels.app }}.
+      - alert: SelfmanRequestsStalled
+        expr: max by (job, subject, app) (selfman_condition{kind="stalled"} or (ALERTS{alertname="SelfmanRequestsStalled", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 60s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: 3 requests at one peer wait for more than a minute, and longer than any that the service has answered."
+          description: selfman status has the cause. See selfman logs {{ $labels.app }}.
+      - alert: SelfmanCheckRefused
+        expr: max by (job, subject, app) (selfman_condition{kind="check"} or (ALERTS{alertname="SelfmanCheckRefused", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 20s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a running instance answers its explicit check with a 4xx that would fail a new release. It keeps its requests."
+          description: selfman status has the cause. See selfman logs {{ $labels.app }}, or correct the path of its check.
       - alert: SelfmanReleaseFailed
-        expr: max by (job, subject, app) (selfman_condition{kind="rollback"})
+        expr: max by (job, subject, app) (selfman_condition{kind="rollback"} or (ALERTS{alertname="SelfmanReleaseFailed", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 0s
         labels:
           severity: warning
@@ -251,7 +275,7 @@ groups:
           summary: "{{ $labels.subject }}: a release was rolled back, or the first one does not start, until you deploy, roll back, stop or remove the application."
           description: selfman status has the cause. See selfman logs {{ $labels.app }}, and deploy again.
       - alert: SelfmanRolloutStuck
-        expr: max by (job, subject, app) (selfman_condition{kind="rollout"})
+        expr: max by (job, subject, app) (selfman_condition{kind="rollout"} or (ALERTS{alertname="SelfmanRolloutStuck", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 0s
         labels:
           severity: warning
@@ -259,7 +283,7 @@ groups:
           summary: "{{ $labels.subject }}: a rollout has not ended after 30 minutes."
           description: selfman status has the cause. See selfman apps {{ $labels.app }} --long and selfman logs {{ $labels.app }}.
       - alert: SelfmanJobFailed
-        expr: max by (job, subject, app) (selfman_condition{kind="job"})
+        expr: max by (job, subject, app) (selfman_condition{kind="job"} or (ALERTS{alertname="SelfmanJobFailed", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 0s
         labels:
           severity: warning
@@ -267,7 +291,7 @@ groups:
           summary: "{{ $labels.subject }}: the last run of a job has failed or was lost with its peer, or it has not ended although the next one was due."
           description: selfman status has the cause. See selfman logs {{ $labels.app }}.
       - alert: SelfmanComponentFailing
-        expr: max by (job, subject, app) (selfman_condition{kind="component"})
+        expr: max by (job, subject, app) (selfman_condition{kind="component"} or (ALERTS{alertname="SelfmanComponentFailing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 30s
         labels:
           severity: warning
@@ -275,7 +299,7 @@ groups:
           summary: "{{ $labels.subject }}: a loop or a named component of an application throws, does not start or cannot save its state."
           description: selfman status has the cause. selfman why {{ $labels.app }} has the error.
       - alert: SelfmanBackupFailing
-        expr: max by (job, subject, app) (selfman_condition{kind="backup"})
+        expr: max by (job, subject, app) (selfman_condition{kind="backup"} or (ALERTS{alertname="SelfmanBackupFailing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 0s
         labels:
           severity: warning
@@ -283,7 +307,7 @@ groups:
           summary: "Selfman: the last regular backup of the store has failed, or none has completed for twice the interval."
           description: selfman status has the cause. Check the backup folder. The next backup begins at its time.
       - alert: SelfmanDatabaseBackupFailing
-        expr: max by (job, subject, app) (selfman_condition{kind="database-backup"})
+        expr: max by (job, subject, app) (selfman_condition{kind="database-backup"} or (ALERTS{alertname="SelfmanDatabaseBackupFailing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 30s
         labels:
           severity: warning
@@ -291,7 +315,7 @@ groups:
           summary: "{{ $labels.subject }}: the backups of a database fail, or are overdue."
           description: selfman status has the cause. Check the backup folder, and see selfman logs {{ $labels.app }}.
       - alert: SelfmanCertificateNotRenewed
-        expr: max by (job, subject, app) (selfman_condition{kind="certificate"})
+        expr: max by (job, subject, app) (selfman_condition{kind="certificate"} or (ALERTS{alertname="SelfmanCertificateNotRenewed", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 0s
         labels:
           severity: warning
@@ -299,7 +323,7 @@ groups:
           summary: "{{ $labels.subject }}: the certificate of a domain cannot be ordered or renewed, or one that you gave expires within 14 days."
           description: selfman status has the cause. Check that the domain leads to port 80 of the peers, or give a new one with selfman certificate set.
       - alert: SelfmanCertificateExpired
-        expr: max by (job, subject, app) (selfman_condition{kind="certificate-expired"})
+        expr: max by (job, subject, app) (selfman_condition{kind="certificate-expired"} or (ALERTS{alertname="SelfmanCertificateExpired", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 0s
         labels:
           severity: critical
@@ -307,7 +331,7 @@ groups:
           summary: "{{ $labels.subject }}: the certificate of a domain has expired."
           description: selfman status has the cause. See selfman certificate list.
       - alert: SelfmanAuthorityExpiring
-        expr: max by (job, subject, app) (selfman_condition{kind="authority"})
+        expr: max by (job, subject, app) (selfman_condition{kind="authority"} or (ALERTS{alertname="SelfmanAuthorityExpiring", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 0s
         labels:
           severity: warning
@@ -315,7 +339,7 @@ groups:
           summary: "Selfman: the certificate of the system itself is 19 years old."
           description: selfman status has the cause. Replace it before then with selfman ca rotate.
       - alert: SelfmanStreamFailing
-        expr: max by (job, subject, app) (selfman_condition{kind="stream"})
+        expr: max by (job, subject, app) (selfman_condition{kind="stream"} or (ALERTS{alertname="SelfmanStreamFailing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 20s
         labels:
           severity: critical
@@ -323,7 +347,7 @@ groups:
           summary: "{{ $labels.subject }}: a video stream fails, or refuses new viewers."
           description: selfman status has the cause. See selfman tv list.
       - alert: SelfmanStreamNotStarting
-        expr: max by (job, subject, app) (selfman_condition{kind="stream-starting"})
+        expr: max by (job, subject, app) (selfman_condition{kind="stream-starting"} or (ALERTS{alertname="SelfmanStreamNotStarting", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 40s
         labels:
           severity: warning
@@ -331,7 +355,7 @@ groups:
           summary: "{{ $labels.subject }}: a video stream has no picture yet. One that waits for its encoder does not count."
           description: selfman status has the cause. If it lasts, check its source.
       - alert: SelfmanStreamCopyFailing
-        expr: max by (job, subject, app) (selfman_condition{kind="stream-copies"})
+        expr: max by (job, subject, app) (selfman_condition{kind="stream-copies"} or (ALERTS{alertname="SelfmanStreamCopyFailing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 300s
         labels:
           severity: warning

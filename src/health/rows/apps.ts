@@ -76,17 +76,50 @@ export const appRows: readonly Row[] = [
     id: 'requests/APP.NAME',
     severity: 'critical',
     alert: { name: 'ApplicationFailing', afterMs: 5 * secondMs },
-    when: `at some peer, more than ${percent(failedShareMax)} of the requests keep getting a status from 500 on, or ${percent(abandonedShareMax)} [no response](../operate/monitor.md#health)`,
+    when: `at some peer, more than ${percent(failedShareMax)} of the requests keep failing, or ${percent(abandonedShareMax)} get [no response](../operate/monitor.md#health)`,
     nextStep: readLog,
     source: 'machine',
     *find({ peer, intervals }) {
-      const troubled = intervals.flatMap(({ requests }) => requests.filter((one) => isBad(one) || one.stalled > 0));
+      const troubled = intervals.flatMap(({ requests }) => requests.filter(isBad));
       const services = new Map(troubled.map((one) => [`${one.app}.${one.service}`, one]));
 
       for (const [subject, { app, service }] of services) {
         const failure = failureOf(intervals, app, service);
         if (failure !== undefined)
           yield { app, name: service, cause: `Requests to ${subject} fail at peer ${peer}: ${failure}` };
+      }
+    },
+  }),
+  row({
+    id: 'stalled/APP.NAME',
+    severity: 'warning',
+    alert: { name: 'RequestsStalled', afterMs: minuteMs },
+    when: `${stalledRequestsMin} requests at one peer wait for more than a minute, and longer than any that the service has answered`,
+    nextStep: readLog,
+    source: 'machine',
+    *find({ peer, intervals }) {
+      for (const { app, service: name, stalled } of intervals.at(-1)?.requests ?? []) {
+        if (stalled < stalledRequestsMin) continue;
+        yield {
+          app,
+          name,
+          cause: `${stalled} requests to ${app}.${name} have waited for more than a minute at peer ${peer}`,
+        };
+      }
+    },
+  }),
+  row({
+    id: 'check/APP.NAME',
+    severity: 'warning',
+    alert: { name: 'CheckRefused', afterMs: 20 * secondMs },
+    when: 'a running instance answers its explicit `check` with a 4xx that would fail a new release. It keeps its requests',
+    nextStep: 'See `selfman logs APP NAME`, or correct the path of its `check`.',
+    source: 'apps',
+    *find(apps) {
+      for (const { app, name, instances } of liveServices(apps)) {
+        const refusing = instances.find(({ checkWarning }) => checkWarning !== undefined);
+        if (refusing !== undefined)
+          yield { app, name, cause: `Instance ${refusing.id} of ${app} runs, but ${refusing.checkWarning}` };
       }
     },
   }),
@@ -177,7 +210,7 @@ function obstacleOf(instances: AppReport['instances']): string {
   if (telling === undefined) return 'no peer has started another one';
 
   const { id, peer, state, problem } = telling;
-  return `${id} is ${state} on ${peer}${problem === '' ? '' : `: ${problem}`}`;
+  return problem === '' ? `${id} is ${state} on ${peer}` : `${id} on ${peer}: ${problem}`;
 }
 
 function isBad({ ended, failed, abandoned }: RequestCounts): boolean {
@@ -188,15 +221,15 @@ function failureOf(intervals: readonly Interval[], app: string, service: string)
   const countsOf = ({ requests }: Interval): RequestCounts | undefined =>
     requests.find((one) => one.app === app && one.service === service);
 
-  const stalled = countsOf(intervals.at(-1)!)?.stalled ?? 0;
-  if (stalled >= stalledRequestsMin) return `${stalled} have waited for more than a minute`;
-
   const counts = lastingFailure(intervals, countsOf, isBad);
   if (counts === undefined) return undefined;
 
   const failed = sumOf(counts, 'failed');
   const abandoned = sumOf(counts, 'abandoned');
-  const outcome = failed >= abandoned ? 'got a status from 500 on' : 'got no response before their clients gave up';
+  const outcome =
+    failed >= abandoned
+      ? 'got a status from 500 on, or a broken response'
+      : 'got no complete response before their clients gave up';
   return `${Math.max(failed, abandoned)} of the last ${sumOf(counts, 'ended')} ${outcome}`;
 }
 

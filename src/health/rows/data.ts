@@ -40,13 +40,25 @@ export const dataRows: readonly Row[] = [
     id: 'read-only/APP.NAME',
     severity: 'critical',
     alert: { name: 'DatabaseReadOnly', afterMs: 10 * secondMs },
-    when: 'a database accepts only reads',
+    when: 'a database accepts only reads for lack of space',
     nextStep: 'Free some space on that disk.',
     source: 'apps',
     *find(apps) {
       for (const data of dataOf(apps))
         if (data.isReadOnly)
           yield about(data, `accepts only reads, because the disk of ${data.primary} is nearly full`);
+    },
+  }),
+  row({
+    id: 'connections/APP.NAME',
+    severity: 'critical',
+    alert: { name: 'DatabaseConnectionsUsed', afterMs: 20 * secondMs },
+    when: 'all connections of a database are in use',
+    nextStep: 'Make the pools of its clients smaller. `selfman apps restart APP` closes their connections.',
+    source: 'apps',
+    *find(apps) {
+      for (const data of dataOf(apps))
+        if (data.isCrowded) yield about(data, 'refuses new clients, because all its connections are in use');
     },
   }),
   row({

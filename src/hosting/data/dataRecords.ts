@@ -82,6 +82,8 @@ export interface DatabaseState {
   readonly isOpen: boolean;
   /** The disk is nearly full, and the primary accepts only reads. */
   readonly isFull: boolean;
+  /** All connections of a primary are in use. */
+  readonly isCrowded?: true;
   readonly problem: string;
   readonly restored?: RestoreOutcome & { readonly lineage: string };
   /** When the last base backup ended (0: never), and why backups fail now, be it only those of the primary. */

@@ -37,8 +37,10 @@ export async function runHealthChecks(
 
     failures = isReady ? 0 : failures + 1;
     if (status > 0) respondedMs = performance.now();
-    if (isReady) onResult(true, '', host);
-    else if (wasReady && failures >= failuresMax) onResult(false, `it does not answer ${path}`, host);
+
+    const answer = status === noResponse ? `it does not answer ${path}` : `it answers ${path} with status ${status}`;
+    if (isReady) onResult(true, probe.isSuspicious(status) ? answer : '', host);
+    else if (wasReady && failures >= failuresMax) onResult(false, answer, host);
     wasReady ||= isReady;
 
     const problem = wasReady ? undefined : start.problem(status);

@@ -50,6 +50,11 @@ export class HealthProbe {
     return result;
   }
 
+  /** Whether this status would have failed a new release. */
+  isSuspicious(status: number): boolean {
+    return this.#rules.isExplicit && this.#isFault(status);
+  }
+
   async #checkStarting(): Promise<ProbeResult> {
     const { app } = this.#target;
     const { domains, isStrict, isExplicit } = this.#rules;

@@ -82,7 +82,8 @@ export class Program extends Instance implements Backend {
   }
 
   override get report(): InstanceReport {
-    return { ...super.report, problem: this.problem || this.#ending };
+    const warning = this.isReady && this.problem !== '' && { checkWarning: this.problem };
+    return { ...super.report, ...warning, problem: this.problem || this.#ending };
   }
 
   serve(

@@ -50,6 +50,7 @@ test('the dashboard keeps systems apart, and its numbers vanish when no peer ans
 test('each rule fires for its problem, and none for a healthy system', async () => {
   const series = [
     ['up{job="selfman"}', ['1x40', '0x40']],
+    ['selfman_problems', ['0x40', '1x40']],
     ...rows.map((row) => [`selfman_condition{kind="${kindOf(row)}"}`, ['1 stale', '1x40']]),
   ];
   const tests = [0, rules.length].map((value, i) => ({
@@ -63,6 +64,24 @@ test('each rule fires for its problem, and none for a healthy system', async () 
       },
     ],
   }));
+  const outcome = await outcomeOf('promtool', ['test', 'rules', fileWith({ rule_files: [rulesFile], tests })]);
+  expect(outcome, outcome.errors).toMatchObject({ code: 0 });
+});
+
+test('an alert stays while the state is unknown, and ends when its absence is known', async () => {
+  const series = {
+    'selfman_condition{kind="service"}': '1x5 stale',
+    'selfman_condition{kind="unknown"}': '_x6 1x14 stale',
+    selfman_problems: '1x30',
+  };
+  const at = (time: string, value: number) => ({
+    expr: 'count(ALERTS{alertname="SelfmanServiceDown", alertstate="firing"}) or vector(0)',
+    eval_time: time,
+    exp_samples: [{ labels: '{}', value }],
+  });
+  const inputs = Object.entries(series).map(([name, values]) => ({ series: name, values }));
+  const tests = [{ interval: '1m', input_series: inputs, promql_expr_test: [at('19m', 1), at('23m', 0)] }];
+
   const outcome = await outcomeOf('promtool', ['test', 'rules', fileWith({ rule_files: [rulesFile], tests })]);
   expect(outcome, outcome.errors).toMatchObject({ code: 0 });
 });

@@ -12,14 +12,14 @@ export class FaultySystem {
   readonly apps: HostedApps;
   readonly flags = mkdtempSync(join(tmpdir(), 'selfman-faults-'));
 
-  /** Its argument is its fault: `crash`, `error` or `hang`. The health check of the last two keeps passing. */
+  /** Its arguments are its faults: `crash`, `missing`, and for the path `/page` alone `error` and `hang`. */
   readonly program = `
-    const has = (fault) => process.argv[2] === fault && require('fs').existsSync('${this.flags}/' + fault);
+    const has = (fault) => process.argv.includes(fault) && require('fs').existsSync('${this.flags}/' + fault);
     const check = () => has('crash') && process.exit(7);
     check();
     setInterval(check, 200);
     require('http').createServer(({ url }, response) => {
-      if (!url.endsWith('/page')) response.end();
+      if (!url.endsWith('/page')) response.writeHead(has('missing') ? 404 : 200).end();
       else if (!has('hang')) response.writeHead(has('error') ? 500 : 200).end('page');
     }).listen(process.env.PORT);`;
 

@@ -17,9 +17,10 @@ beforeAll(async () => {
   await system.apps.deploy('shop', {
     'selfman.yaml': `
 services:
-  web: { command: node web.cjs hang, instances: 1, isolation: none, path: / }
+  web: { command: node web.cjs hang missing, instances: 1, isolation: none, path: /, check: /healthz }
   worker: { command: node worker.mjs, instances: 1, isolation: none, depends_on: [keys] }
   keys: { store: redis }
+  db: { store: postgres }
 jobs:
   tick: { command: test ! -e ${system.flags}/job, schedule: '* * * * *' }`,
     'web.cjs': system.program,
@@ -51,12 +52,31 @@ test('requests that hang behind a passing health check, a failing job, and compo
   onTestFinished(() => clearInterval(visitors));
 
   system.begin('hang', 'job', 'throw');
-  expect(await system.shows('requests/shop.web')).toContain('got no response');
+  expect(await system.shows('requests/shop.web')).toContain('got no complete response');
   expect(await system.shows('component/shop')).toContain('2 loops or components');
   expect(await system.shows('job/shop.tick')).toMatch(/failed: .*1/);
 
   system.end('hang', 'job', 'throw');
   for (const id of ['requests/shop.web', 'component/shop', 'job/shop.tick']) await system.clears(id);
+});
+
+test('a check that turns 404, and a database whose connections are all in use', slow, async () => {
+  const holder = `
+import os, psycopg2, time
+held = []
+try:
+    while len(held) < 300: held.append(psycopg2.connect(os.environ['DATABASE_URL']))
+except psycopg2.OperationalError:
+    while os.path.exists('${system.flags}/hold'): time.sleep(1)`;
+
+  system.begin('missing', 'hold');
+  const holding = system.apps.selfmanWith(holder, 'run', 'shop', '/usr/bin/python3');
+  expect(await system.shows('check/shop.web')).toContain('answers /healthz with status 404');
+  expect(await system.shows('connections/shop.db')).toContain('refuses new clients');
+
+  system.end('missing', 'hold');
+  await holding;
+  for (const id of ['check/shop.web', 'connections/shop.db']) await system.clears(id);
 });
 
 test('a runner that hangs while its peer answers', slow, async () => {

@@ -1,25 +1,17 @@
 import type { GivenSettings } from '../../../autopilot/index.ts';
-import {
-  AlertTracker,
-  assess,
-  isAboutPeer,
-  isObserved,
-  kindOf,
-  type MachineState,
-  parseMachineReport,
-} from '../../../health/index.ts';
-import { hasStreams } from '../../../httpApi/index.ts';
+import { AlertTracker, assess, isAboutPeer, isObserved, kindOf, type MachineState } from '../../../health/index.ts';
 import type { Log } from '../../../world/index.ts';
 import { reportMsMax } from '../limits.ts';
 import type { PeerServices } from '../operations/operation.ts';
 import { reasonNotReady } from '../status/readiness.ts';
 import { withTimeLimit } from '../timeLimit.ts';
 import { AlertStateFile } from './alertState.ts';
-import { type CallFailure, textOfFailure } from './call.ts';
+import type { CallFailure } from './call.ts';
 import { Heartbeat } from './heartbeat.ts';
-import { callMsMax, sendersMax } from './limits.ts';
+import { callMsMax, senderAfterMs } from './limits.ts';
 import { Notifier } from './notifier.ts';
 import { type Origin, receivers } from './receivers.ts';
+import { isSenderFor } from './sender.ts';
 
 /** Sends the alerts and the heartbeat to the URLs of the policy. Without any it reads nothing. */
 export class AlertController {
@@ -28,7 +20,9 @@ export class AlertController {
   readonly #log: Log;
   readonly #stopping = new AbortController();
   readonly #notifiers = new Map<string, Notifier>();
-  #tracker: AlertTracker;
+  /** By receiver, because a peer may be the sender for only some. */
+  readonly #trackers = new Map<string, AlertTracker>();
+  readonly #startedMs = performance.now();
   #heartbeat: Heartbeat | undefined;
   #origin: Origin | undefined;
   #isChecking = false;
@@ -44,13 +38,8 @@ export class AlertController {
     const state = this.#file.read();
     for (const [name, receiver] of Object.entries(receivers)) {
       const stored = state.get(name);
-      if (stored !== undefined) this.#notifiers.set(name, new Notifier(receiver, stored.url, stored.accepted));
+      if (stored !== undefined) this.#add(name, new Notifier(receiver, stored.url, stored.accepted));
     }
-
-    this.#tracker = new AlertTracker(
-      [...state.values()].flatMap(({ accepted }) => accepted),
-      performance.now(),
-    );
   }
 
   get undelivered(): MachineState['undelivered'] {
@@ -97,9 +86,8 @@ export class AlertController {
     for (const [name, receiver] of Object.entries(receivers)) {
       const url = policy[receiver.setting];
       if (url === undefined) this.#notifiers.delete(name);
-      else if (url !== this.#notifiers.get(name)?.url) this.#notifiers.set(name, new Notifier(receiver, url, []));
+      else if (url !== this.#notifiers.get(name)?.url) this.#add(name, new Notifier(receiver, url, []));
     }
-    if (this.#notifiers.size === 0) this.#tracker = new AlertTracker([], performance.now());
 
     const { alertHeartbeat: url } = policy;
     if (url !== this.#heartbeat?.url) this.#heartbeat = url === undefined ? undefined : new Heartbeat(url);
@@ -107,55 +95,57 @@ export class AlertController {
     void this.#file.write(this.#notifiers);
   }
 
+  #add(name: string, notifier: Notifier): void {
+    this.#notifiers.set(name, notifier);
+    this.#trackers.set(name, new AlertTracker(notifier.accepted, performance.now()));
+  }
+
   async #check(): Promise<void> {
-    const { health, status } = this.#peer;
-    const isSender = await this.#isSender();
-    const hasAccepted = [...this.#notifiers.values()].some(({ accepted }) => accepted.length > 0);
-    if (!isSender && this.#tracker.isEmpty && !hasAccepted && this.#failures.length === 0) return;
+    const state = await withTimeLimit(this.#peer.root.state(), reportMsMax);
+    const knowsPeers = state !== undefined && performance.now() - this.#startedMs > senderAfterMs;
+    const isSender = (receiver: string): boolean => knowsPeers && isSenderFor(receiver, state);
 
-    if (this.#notifiers.size > 0) {
-      const observation = await health.observe(await health.readStored('current'));
-      this.#tracker.update({
-        conditions: assess(observation).conditions,
-        isObserved: (id) => isObserved(id, observation),
-        isSender,
-        monotonicMs: performance.now(),
-        wallMs: Date.now(),
-      });
-    }
+    await this.#notify(isSender);
+    await this.#beat(isSender('heartbeat'));
+  }
 
-    const report = await status.get();
-    const origin = { systemId: report.systemId, peer: report.self.name };
+  async #notify(isSender: (receiver: string) => boolean): Promise<void> {
+    const active = [...this.#notifiers].filter(
+      ([name, { isIdle }]) => isSender(name) || !isIdle || !this.#trackers.get(name)!.isEmpty,
+    );
+    if (active.length === 0) return;
+
+    const { health } = this.#peer;
+    const observation = await health.observe(await health.readStored('current'));
+    const origin = { systemId: observation.status.systemId, peer: observation.status.self.name };
     this.#origin = origin;
+
+    const check = {
+      conditions: assess(observation).conditions,
+      isObserved: (id: string) => isObserved(id, observation),
+      monotonicMs: performance.now(),
+      wallMs: Date.now(),
+    };
 
     const { signal } = this.#stopping;
     if (signal.aborted) return;
 
-    // Nothing waits for a call, so a receiver that hangs delays no other.
-    for (const notifier of this.#notifiers.values())
-      void notifier.update(this.#tracker.firing, origin, signal).then(() => this.#onSent());
+    for (const [name, notifier] of active) {
+      const tracker = this.#trackers.get(name)!;
+      tracker.update({ ...check, isSender: isSender(name) });
 
-    const mustBeat = (isSender || this.#heartbeat?.failure !== undefined) && reasonNotReady(report) === undefined;
-    if (mustBeat) void this.#heartbeat?.update(signal).then(() => this.#onSent());
+      // Nothing waits for a call, so a receiver that hangs delays no other.
+      void notifier.update(tracker.firing, origin, signal).then(() => this.#onSent());
+    }
   }
 
-  /**
-   * The sender is the live peer with the lowest id, which needs no majority. Older peers know few conditions, so they do
-   * not count. While the calls of the sender fail, as behind a firewall, the next peer sends too.
-   */
-  async #isSender(): Promise<boolean> {
-    const state = await withTimeLimit(this.#peer.root.state(), reportMsMax);
-    if (state?.view === undefined) return false;
+  async #beat(isSender: boolean): Promise<void> {
+    const heartbeat = this.#heartbeat;
+    if (heartbeat === undefined || (!isSender && heartbeat.failure === undefined)) return;
 
-    const { self, peers } = state.withoutData.leaveOut(state.view);
-    const before = peers.filter(
-      (peer) => peer.status === 'alive' && peer.id < self && hasStreams(state.versions.of(peer).program),
-    );
-    if (before.length >= sendersMax) return false;
-
-    return before.every(({ id }) =>
-      parseMachineReport(state.health.of(id))?.conditions.some(({ kind }) => kind === 'undelivered'),
-    );
+    const { signal } = this.#stopping;
+    const isReady = reasonNotReady(await this.#peer.status.get()) === undefined;
+    if (isReady && !signal.aborted) void heartbeat.update(signal).then(() => this.#onSent());
   }
 
   get #failures(): readonly (readonly [receiver: string, CallFailure])[] {
@@ -174,7 +164,7 @@ export class AlertController {
       this.#log.note(
         'warn',
         'alerts',
-        () => `A call of alerts.${name} failed: ${textOfFailure(failure)}. It is repeated.`,
+        () => `A call of alerts.${name} failed: ${failure.reason}. selfman alerts test shows its response.`,
       );
     this.#logged = failures.map(([name]) => name);
   }

@@ -16,3 +16,5 @@ export const alertLifeMs = 5 * repeatMs;
 export const heartbeatMs = 52_000;
 /** The number of peers that try a receiver which fails. */
 export const sendersMax = 3;
+/** After its start a peer needs a moment to learn which others run. */
+export const senderAfterMs = 7_000;

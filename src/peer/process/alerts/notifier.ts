@@ -25,6 +25,10 @@ export class Notifier {
     return [...this.#accepted.values()];
   }
 
+  get isIdle(): boolean {
+    return this.#accepted.size === 0 && this.failure === undefined;
+  }
+
   /** A failed call is repeated at the next update. */
   async update(firing: readonly Alert[], origin: Origin, stopping: AbortSignal): Promise<void> {
     const nowMs = performance.now();

@@ -79,6 +79,7 @@ function databaseDetails(database: Database, { hosts, backupFolder }: DataSnapsh
   const problems = [
     outage,
     own?.isFull && `the disk of ${primary} is nearly full, so it accepts only reads`,
+    own?.isCrowded && 'all its connections are in use',
     failed && `the copy on ${failed} fails: ${stateOf(failed)!.problem}`,
     sync === '' && `only ${primary} has the last commits`,
     backupProblem && `backups fail: ${backupProblem}`,
@@ -93,6 +94,7 @@ function databaseDetails(database: Database, { hosts, backupFolder }: DataSnapsh
     major,
     copies,
     ...(own?.isFull && { isReadOnly: true }),
+    ...(own?.isCrowded && { isCrowded: true }),
     ...(backupProblem && { backupProblem }),
     ...(backup?.atMs && { backupAtMs: backup.atMs }),
     ...(restore && { restore: { id: restore.lineage, peer: restore.peer, state: progress, problem: '', ...outcome } }),

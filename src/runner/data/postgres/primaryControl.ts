@@ -26,6 +26,7 @@ interface Status {
   readonly names: string;
   readonly position: number;
   readonly timeline: number;
+  readonly isCrowded: boolean;
   /** The newest first. */
   readonly senders: readonly Sender[];
 }
@@ -33,6 +34,8 @@ interface Status {
 const statusQuery = `select current_setting('synchronous_standby_names') as names,
   (pg_current_wal_flush_lsn() - '0/0')::float8 as position,
   ('x' || substr(pg_walfile_name(pg_current_wal_flush_lsn()), 1, 8))::bit(32)::int as timeline,
+  (select sum(pg_stat_get_db_numbackends(oid)) from pg_database) >=
+    current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int as "isCrowded",
   (select coalesce(json_agg(json_build_object('pid', pid, 'name', application_name, 'state', state,
     'priority', sync_priority, 'flushed', flush_lsn - '0/0', 'repliedAt', reply_time) order by backend_start desc), '[]')
     from pg_stat_replication) as senders`;
@@ -57,7 +60,7 @@ export class PrimaryControl {
   #replies = new Map<number, { readonly at: string | null; readonly seenMs: number }>();
   #measuredMs = Number.NEGATIVE_INFINITY;
   #bytes = 0;
-  state: Pick<DatabaseState, 'timeline' | 'standbys' | 'confirmed' | 'isOpen' | 'isFull' | 'figures'> = {
+  state: Pick<DatabaseState, 'timeline' | 'standbys' | 'confirmed' | 'isOpen' | 'isFull' | 'isCrowded' | 'figures'> = {
     timeline: 0,
     standbys: [],
     confirmed: noVersion,
@@ -103,6 +106,7 @@ export class PrimaryControl {
       confirmed: isConfirmed ? version : noVersion,
       isOpen: this.state.isOpen || opens,
       isFull,
+      ...(status.isCrowded && { isCrowded: true }),
     };
     await this.#endDuplicates(status);
     await this.#measure();
