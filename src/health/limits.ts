@@ -38,9 +38,10 @@ export const slowCommandMs = 500;
 /** The number of stalled requests from which a service hangs. */
 export const stalledRequestsMin = 3;
 
-/** An instance crashes if it has restarted this often, and has not been ready for this long since. */
+/** An instance crashes if it has restarted this often after a short run, until it outlasts that run by the margin. */
 export const crashRestartsMin = 3;
-export const crashCalmMs = minuteMs;
+export const shortRunMs = 2 * minuteMs;
+export const crashMarginMs = 20 * secondMs;
 export const rolloutMsMax = 30 * minuteMs;
 /** A copy of a folder that is older does not keep up. */
 export const folderLagMsMax = 30 * secondMs;

@@ -7,6 +7,10 @@ import { rowOf, rows } from './table.ts';
 
 const copy = (state: string, lag = 0) => ({ copies: [{ peer: 'b', state, lag }] });
 const rollout = (phase: string, tookMs = 0) => ({ rollout: { to: 2, phase, tookMs, reason: 'it exited' } });
+const expelled = {
+  peer: { status: 'dead', isExpelled: true },
+  cell: { survivesFailuresNow: 0, repairs: ['b is expelled'] },
+};
 const idle = (count: number) => Array(count).fill(interval({ requests: [] }));
 const failedOnce = interval(requests({ ended: 1, failed: 1 }));
 
@@ -39,6 +43,7 @@ const cases: [string, string, Fault][] = [
   ['leader', 'c1 has no leader', { cell: { leader: '' } }],
   ['cell-copies', 'b is away', { cell: { survivesFailuresNow: 0, repairs: ['b is away'] } }],
   ['cell-copies', '1 of 3 members', { cell: { members: ['a'], learners: ['b', 'c'], survivesFailuresNow: 0 } }],
+  ['too-few-peers', 'no substitute', expelled],
   ['cell-change', 'adding d', { cell: { repairs: ['adding d'] } }],
   ['cell-placement', 'share zone', { cell: { warnings: ['a and b share zone east'] } }],
   ['commands/b', '30 of the last 60', { interval: { commands: { ended: 10, failed: 5, slow: 0 } } }],
@@ -62,6 +67,7 @@ const cases: [string, string, Fault][] = [
   ['service/shop.web', 'web.1 on a: exit 1', { instance: { state: 'failing', problem: 'exit 1' } }],
   ['service/shop.web', 'no peer has started', { app: { instances: [] } }],
   ['crashing/shop.web', 'restarted 3 times', { instance: { restarts: 3, sinceMs: nowMs } }],
+  ['crashing/shop.web', 'restarted 3', { instance: { restarts: 3, sinceMs: nowMs - 69_000, lastRunMs: 70_000 } }],
   ['instances/shop.web', '1 of 2', { service: { wanted: 2 } }],
   ['requests/shop.web', '60 of the last 600', { interval: requests({ failed: 10 }) }],
   ['requests/shop.web', 'no complete response', { interval: requests({ abandoned: 50 }) }],
@@ -162,6 +168,10 @@ test.each<[string, Fault]>([
   ['a stream that waits for its encoder', { stream: { state: 'waiting' } }],
 ])('%s has no condition', (_, fault) => {
   expect(assess(observed(fault)).conditions).toEqual([]);
+});
+
+test('status --wait does not wait for the copies of an expelled peer that has no substitute', () => {
+  expect(assess(observed(expelled)).conditions.filter((one) => rowOf(one)?.isAwaited)).toEqual([]);
 });
 
 test('a short outage causes no alert, and a program that keeps crashing causes one', () => {

@@ -60,6 +60,8 @@ export interface InstanceReport {
   readonly state: InstanceState;
   readonly sinceMs: number;
   readonly restarts: number;
+  /** How long it ran before its last restart. */
+  readonly lastRunMs?: number | undefined;
   /** It is ready, although it refuses its explicit health check. */
   readonly checkWarning?: string;
   /** How it last ended, or why it could not start. */

@@ -74,6 +74,8 @@ export interface AppReport {
     readonly state: string;
     readonly sinceMs: number;
     readonly restarts: number;
+    /** How long it ran before its last restart. */
+    readonly lastRunMs?: number | undefined;
     /** It is ready, although it refuses its explicit health check. */
     readonly checkWarning?: string;
     /** How it last ended, or why it does not start. */

@@ -138,6 +138,14 @@ groups:
         annotations:
           summary: "Selfman: a member of a cell is away or cannot vote, or the cell still waits for members."
           description: selfman status has the cause. Start the missing peers, or add a peer. Copies are made by themselves.
+      - alert: SelfmanTooFewPeers
+        expr: max by (job, subject, app) (selfman_condition{kind="too-few-peers"})
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Selfman: no peer can take the place of an expelled member of a cell."
+          description: selfman status has the cause. Add a peer with selfman invite.
       - alert: SelfmanCellPlacement
         expr: max by (job, subject, app) (selfman_condition{kind="cell-placement"})
         for: 1800s
@@ -228,11 +236,11 @@ groups:
           description: selfman status has the cause. See selfman logs {{ $labels.app }}.
       - alert: SelfmanServiceCrashing
         expr: max by (job, subject, app) (selfman_condition{kind="crashing"} or (ALERTS{alertname="SelfmanServiceCrashing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
-        for: 90s
+        for: 180s
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.subject }}: an instance has restarted 3 times, and has not been ready for 60 s since."
+          summary: "{{ $labels.subject }}: an instance has restarted 3 times, the last time within 120 s of its start, and has not run longer since."
           description: selfman status has the cause. See selfman logs {{ $labels.app }}.
       - alert: SelfmanInstancesMissing
         expr: max by (job, subject, app) (selfman_condition{kind="instances"} or (ALERTS{alertname="SelfmanInstancesMissing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))

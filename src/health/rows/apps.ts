@@ -3,12 +3,13 @@ import { type AppReport, isRollingOut } from '../../httpApi/index.ts';
 import { lastingFailure, sumOf } from '../intervals.ts';
 import {
   abandonedShareMax,
-  crashCalmMs,
+  crashMarginMs,
   crashRestartsMin,
   failedShareMax,
   minuteMs,
   rolloutMsMax,
   secondMs,
+  shortRunMs,
   stalledRequestsMin,
 } from '../limits.ts';
 import type { Interval } from '../observation.ts';
@@ -33,16 +34,13 @@ export const appRows: readonly Row[] = [
   row({
     id: 'crashing/APP.NAME',
     severity: 'warning',
-    alert: { name: 'ServiceCrashing', afterMs: 90 * secondMs },
-    when: `an instance has restarted ${crashRestartsMin} times, and has not been ready for ${seconds(crashCalmMs)} since`,
+    alert: { name: 'ServiceCrashing', afterMs: 3 * minuteMs },
+    when: `an instance has restarted ${crashRestartsMin} times, the last time within ${seconds(shortRunMs)} of its start, and has not run longer since`,
     nextStep: readLog,
     source: 'apps',
     *find(apps, { nowMs }) {
       for (const { app, name, instances } of liveServices(apps)) {
-        const unsettled = instances.filter(({ state, sinceMs }) =>
-          state === 'ready' ? nowMs - sinceMs < crashCalmMs : state !== 'stopping',
-        );
-        const crashing = unsettled.find(({ restarts }) => restarts >= crashRestartsMin);
+        const crashing = instances.find((instance) => isCrashing(instance, nowMs));
         if (crashing === undefined) continue;
 
         const { id, peer, restarts, problem } = crashing;
@@ -202,6 +200,15 @@ export function* liveServices(apps: readonly AppReport[]) {
       const ready = instances.filter(({ state }) => state === 'ready').length;
       yield { app: app.name, name, wanted, instances, ready };
     }
+}
+
+function isCrashing(
+  { state, restarts, sinceMs, lastRunMs = 0 }: AppReport['instances'][number],
+  nowMs: number,
+): boolean {
+  if (restarts < crashRestartsMin || lastRunMs > shortRunMs || state === 'stopping') return false;
+
+  return state !== 'ready' || nowMs - sinceMs < lastRunMs + crashMarginMs;
 }
 
 function obstacleOf(instances: AppReport['instances']): string {

@@ -1,8 +1,9 @@
-import { allCells, type CellReport, unavailableCells } from '../../httpApi/index.ts';
+import { allCells, type CellReport, type StatusReport, unavailableCells } from '../../httpApi/index.ts';
 import { lastingFailure, sumOf } from '../intervals.ts';
 import { failedShareMax, minuteMs, secondMs, slowCommandMs, slowShareMax } from '../limits.ts';
 import { type Row, row } from '../row.ts';
 import { counted, listed, percent } from '../words.ts';
+import { isExpected } from './peers.ts';
 
 export const cellRows: readonly Row[] = [
   row({
@@ -46,8 +47,21 @@ export const cellRows: readonly Row[] = [
     nextStep: 'Start the missing peers, or add a peer. Copies are made by themselves.',
     source: 'status',
     *find(status) {
-      const cells = allCells(status).filter((cell) => lackOf(cell) !== undefined);
+      const cells = allCells(status).filter((cell) => lackOf(cell) !== undefined && !needsNewPeer(cell, status));
       if (cells.length > 0) yield { cause: `Cell ${cells[0]!.cell} ${lackOf(cells[0]!)}.${othersLike(cells)}` };
+    },
+  }),
+  row({
+    id: 'too-few-peers',
+    severity: 'warning',
+    alert: { name: 'TooFewPeers', afterMs: 5 * minuteMs },
+    when: 'no peer can take the place of an expelled member of a cell',
+    nextStep: 'Add a peer with `selfman invite`.',
+    source: 'status',
+    *find(status) {
+      const cells = allCells(status).filter((cell) => needsNewPeer(cell, status));
+      if (cells.length > 0)
+        yield { cause: `Cell ${cells[0]!.cell} has no substitute for an expelled member.${othersLike(cells)}` };
     },
   }),
   row({
@@ -58,7 +72,9 @@ export const cellRows: readonly Row[] = [
     nextStep: 'Wait for it.',
     source: 'status',
     *find(status) {
-      const cell = allCells(status).find((one) => one.repairs.length > 0 && lackOf(one) === undefined);
+      const cell = allCells(status).find(
+        (one) => one.repairs.length > 0 && lackOf(one) === undefined && !needsNewPeer(one, status),
+      );
       if (cell !== undefined) yield { cause: `Cell ${cell.cell} changes: ${cell.repairs.join('; ')}` };
     },
   }),
@@ -149,6 +165,15 @@ function lackOf({ members, learners, replicas, survivesFailuresNow, repairs }: C
   if (survivesFailuresNow >= most) return undefined;
   if (repairs.length > 0) return `does not have all its copies: ${repairs.join('; ')}`;
   return `survives ${counted(most, 'failure')} when complete, but only ${Math.max(0, survivesFailuresNow)} now`;
+}
+
+/** Whether only expelled members are missing, and all other peers are members already. */
+function needsNewPeer({ members, repairs }: CellReport, { peers }: StatusReport): boolean {
+  if (repairs.length === 0) return false;
+
+  const holders = peers.filter((peer) => isExpected(peer) && !peer.isWithoutData);
+  const areAllMembers = holders.every(({ name, status }) => status === 'alive' && members.includes(name));
+  return areAllMembers && peers.some(({ name, isExpelled }) => isExpelled && members.includes(name));
 }
 
 function othersLike(cells: readonly CellReport[]): string {

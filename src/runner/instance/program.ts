@@ -42,6 +42,7 @@ export class Program extends Instance implements Backend {
   readonly #errorTail = new ErrorTail();
   /** The reason for its last exit, which explains the restart. */
   #ending = '';
+  #lastRunMs: number | undefined;
   #group: ProcessGroup | undefined;
   #pool: Pool | undefined;
   #memoryGroup: MemoryGroup | undefined;
@@ -83,7 +84,7 @@ export class Program extends Instance implements Backend {
 
   override get report(): InstanceReport {
     const warning = this.isReady && this.problem !== '' && { checkWarning: this.problem };
-    return { ...super.report, ...warning, problem: this.problem || this.#ending };
+    return { ...super.report, ...warning, lastRunMs: this.#lastRunMs, problem: this.problem || this.#ending };
   }
 
   serve(
@@ -169,9 +170,10 @@ export class Program extends Instance implements Backend {
       if (this.isStopping) return;
 
       this.#ending = problem;
+      this.#lastRunMs = Math.round(performance.now() - beganMs);
       this.#update('failing', problem);
       this.#log.note(`The instance ended: ${problem}`);
-      if (performance.now() - beganMs > stableMs) waitMs = restartFirstMs;
+      if (this.#lastRunMs > stableMs) waitMs = restartFirstMs;
       await pause(waitMs * (0.75 + Math.random() / 2));
       waitMs = Math.min(2 * waitMs, restartMsMax);
       this.restarts++;

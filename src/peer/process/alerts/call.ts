@@ -48,7 +48,8 @@ export async function send({ url, headers, body }: Call, stopping?: AbortSignal)
   } catch (error) {
     if (aborter.signal.aborted) return { reason: `it did not answer within ${callMsMax / 1_000} s` };
 
-    const code = ((error as Error).cause as NodeJS.ErrnoException | undefined)?.code;
+    const { code, message } = ((error as Error).cause as NodeJS.ErrnoException | undefined) ?? {};
+    if (message === 'bad port') return { reason: 'its port is one that browsers and Node.js block. Use another one' };
     return { reason: `it cannot be reached (${code ?? 'no connection'})` };
   } finally {
     clearTimeout(timer);
