@@ -107,3 +107,12 @@ test('an alert before the first fault is false, unless it reports a measured ove
 
   expect(falseAlerts(story).map((text) => text.split(' ')[0])).toEqual(['backup', 'overload/b']);
 });
+
+test('a loss that may begin at any time still has its length', () => {
+  const history = new History();
+  history.folderLosses.push({ machines: ['a'], startMs: 0, endMs: 80_000, lengthMsMax: 12_000 });
+  for (const atMs of [30_000, 41_000, 43_000])
+    history.writes.push({ workload: 'uploads', name: `at ${atMs}`, machine: 'a', startMs: atMs, endMs: atMs });
+
+  expect(lostWrites(history, { name: 'uploads', isInFolder: true }, new Set())).toMatchObject([{ name: 'at 43000' }]);
+});

@@ -1,7 +1,7 @@
 import type { Random } from '../../src/base/index.ts';
 import type { Machine } from '../testBed/machine.ts';
 import { signalProcessesIn } from '../testBed/namespaceProcesses.ts';
-import type { Span } from './history.ts';
+import type { FolderLoss, Span } from './history.ts';
 import { cutOffServesMs, folderLagMs } from './limits.ts';
 import type { Defect } from './outside.ts';
 import type { System } from './system.ts';
@@ -13,7 +13,7 @@ export interface Fault {
   /** The range of its length. */
   readonly seconds: readonly [number, number];
   /** Returns the times in which a kept folder on a victim may lose writes. */
-  readonly folderLosses?: (beginning: Span, endMs: number) => Span[];
+  readonly folderLosses?: (beginning: Span, endMs: number) => FolderLoss[];
   /** Begins the fault, and returns the function that ends it. */
   readonly begin: (system: System, victims: readonly Machine[], random: Random) => Promise<() => unknown>;
 }
@@ -28,6 +28,11 @@ const asCutOff = ({ startMs, endMs }: Span): Span[] => asCrash({ startMs, endMs:
 const asStandstill = (beginning: Span, endMs: number): Span[] => [
   ...asCrash(beginning),
   { startMs: endMs, endMs: endMs + cutOffServesMs },
+];
+
+/** A starved machine is cut off from the moment at which it no longer reaches the store, which the drill cannot see. */
+const asLateCutOff = ({ startMs }: Span, endMs: number): FolderLoss[] => [
+  { startMs: startMs - folderLagMs, endMs: endMs + cutOffServesMs, lengthMsMax: folderLagMs + cutOffServesMs },
 ];
 
 const powerOff: Fault['begin'] = async (_system, victims) => {
@@ -116,6 +121,7 @@ export const faults: readonly Fault[] = [
     name: 'starved-processor',
     victims: 1,
     seconds: [30, 80],
+    folderLosses: asLateCutOff,
     async begin(system, [victim], random) {
       const hardware = system.hardwareOf(victim!);
       hardware.limitProcessor(random.between(2, 6));

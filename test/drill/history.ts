@@ -48,11 +48,16 @@ export class History {
   readonly alerts: Alert[] = [];
   readonly faults: MachineSpan[] = [];
   /** The times in which the manual lets a kept folder on these machines lose writes. */
-  readonly folderLosses: MachineSpan[] = [];
+  readonly folderLosses: (MachineSpan & FolderLoss)[] = [];
   /** The times at which the host of the test bed was overloaded. */
   readonly hostOverloadsMs: number[] = [];
 }
 
 export function isOverlapping(one: Span, other: Span): boolean {
   return one.startMs <= other.endMs && other.startMs <= one.endMs;
+}
+
+export interface FolderLoss extends Span {
+  /** The loss may begin anywhere in the span, and covers at most this time. */
+  readonly lengthMsMax?: number;
 }

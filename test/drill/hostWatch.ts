@@ -22,7 +22,8 @@ export async function watchHost({ bed, history }: System, signal: AbortSignal): 
     history.hostOverloadsMs.push(atMs);
 
     const figures = `${Math.round(100 * idleShare)} % idle, ${Math.round(syncMs)} ms for a sync`;
-    if (isNew) tell('host', `is overloaded (${figures}): overload and disk-slow are tolerated while that lasts`);
+    if (isNew)
+      tell('host', `is overloaded (${figures}): overload, disk-slow and commands-slow are tolerated while that lasts`);
   }
 }
 

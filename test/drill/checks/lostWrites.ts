@@ -10,7 +10,12 @@ export function lostWrites(
   const missing = writes.filter((write) => write.workload === workload.name && !stored.has(write.name));
   if (!workload.isInFolder) return missing;
 
-  return missing.filter(
-    (write) => !folderLosses.some((loss) => loss.machines.includes(write.machine) && isOverlapping(loss, write)),
-  );
+  const allowed = folderLosses.flatMap(({ lengthMsMax = Number.POSITIVE_INFINITY, ...loss }) => {
+    const inside = missing.filter((write) => loss.machines.includes(write.machine) && isOverlapping(loss, write));
+    const firstMs = Math.min(...inside.map(({ endMs }) => endMs));
+
+    return inside.filter(({ startMs }) => startMs - firstMs <= lengthMsMax);
+  });
+
+  return missing.filter((write) => !allowed.includes(write));
 }
