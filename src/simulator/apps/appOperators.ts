@@ -4,6 +4,7 @@ import {
   type App,
   type AppPlacements,
   isRollingOut,
+  isUnprepared,
   newApp,
   type Runner,
   releaseOf,
@@ -179,6 +180,16 @@ export class AppOperators implements AppMachines {
       this.#violations.push(`HOST-1: the manager of term ${decidedIn} decided about ${name} in term ${term}`);
   }
 
+  /** A release command that was lost with its peer is never repeated (HOST-2), so a first release is deployed again. */
+  #onApp(app: App): void {
+    const isStuck = ({ rollout }: App): boolean => rollout?.phase === 'failing' && isUnprepared(rollout);
+    const before = this.#apps.get(app.name);
+    this.#apps.set(app.name, app);
+
+    const isKnown = before !== undefined && isStuck(before) && before.rollout?.to === app.rollout?.to;
+    if (isStuck(app) && !isKnown) this.#change(app.name, (now) => (isStuck(now) ? this.#deployed(now, false) : now));
+  }
+
   /** Reads all records at one moment, again and again. */
   #watch(): void {
     const { appManager, placements, apps } = systemRecords;
@@ -188,7 +199,7 @@ export class AppOperators implements AppMachines {
       for (const [i, name] of names.entries()) {
         const placed = others[2 * i];
         const app = others[2 * i + 1];
-        if (app?.kind === 'value') this.#apps.set(name, parsed(app.value));
+        if (app?.kind === 'value') this.#onApp(parsed(app.value));
         if (manager?.kind === 'value' && placed?.kind === 'value')
           this.#checkTerm(name, parsed(manager.value), parsed(placed.value));
       }
