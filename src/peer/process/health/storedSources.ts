@@ -45,6 +45,10 @@ export class StoredSources {
       valueIn(peer.streams.admin.list()),
       valueIn(peer.appLoops.countFailing()),
     ]);
+
+    // The cached status must not contradict this read.
+    if (JSON.stringify(peer.backups.report) !== JSON.stringify(lastBackups)) peer.status.clear();
+
     return { apps, backups, certificates, streams, components };
   }
 }
