@@ -80,7 +80,7 @@ test('before a peer stops its instances run elsewhere, and after kill -9 they do
 
 test('what does not start is said with its last words, and what is removed ends', async () => {
   const bad = { 'server.js': "console.log('no database'); process.exit(3);" };
-  await expect(apps.deploy('bad', bad)).rejects.toThrow(/exit code 3, no database\. It is tried again/);
+  await expect(apps.deploy('bad', bad)).rejects.toThrow(/exit code 3, no database\.\nThe peers keep trying/);
   await apps.selfman('apps', 'remove', 'bad');
   await apps.selfman('apps', 'remove', 'shop');
   await until('no instance', async () => processesWith('node shop.js').length === 0 || undefined);

@@ -90,5 +90,5 @@ test('an outage shows in every view and reaches every receiver, and so does its 
     .poll(() => receivers.changes, patience)
     .toEqual(expect.arrayContaining(ids.map((id) => `resolved ${id}`)));
   await expect.poll(activeAlerts, patience).not.toContain('SelfmanServiceDown');
-  expect(receivers.bodiesAt('heartbeat').length).toBeGreaterThan(2);
+  await expect.poll(() => receivers.bodiesAt('heartbeat').length, patience).toBeGreaterThan(2);
 });
