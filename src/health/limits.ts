@@ -24,7 +24,7 @@ export const waitPerRunMax = 4;
 /** The runner hangs after this time without a heartbeat. */
 export const runnerSilentMs = 15 * secondMs;
 
-/** Of the last intervals with traffic, this many are judged. */
+/** The number of recent intervals with traffic that are judged. */
 export const judgedIntervals = 6;
 /** Traffic fails if this many of them are bad, they span this time, and the last one is recent. A failover is shorter. */
 export const badIntervalsMin = 3;

@@ -97,11 +97,11 @@ export interface Traffic {
 export interface RequestCounts {
   readonly app: string;
   readonly service: string;
-  /** Those that have ended. Of these, those with a status from 500 on, and those whose client gave up waiting. */
+  /** The number of ended requests. It includes the failed ones, and the ones whose client gave up waiting. */
   readonly ended: number;
   readonly failed: number;
   readonly abandoned: number;
-  /** Those that still wait for a response, and have done so for longer than a long poll. */
+  /** The number of open requests that have waited longer than a long poll. */
   readonly stalled: number;
 }
 

@@ -43,7 +43,7 @@ export interface OverviewApp {
 }
 
 export interface OverviewPeer extends Pick<PeerReport, 'id' | 'name' | 'status' | 'zone' | 'isExpelled'> {
-  /** That of its worst condition; missing without one. */
+  /** The severity of its worst condition; missing without one. */
   readonly severity?: Severity;
   /** The number of cells with a copy on it, and of those that it leads. */
   readonly copies: number;

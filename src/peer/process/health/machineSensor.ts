@@ -12,7 +12,7 @@ type Counters = Readonly<Record<'atMs' | 'cpuMs' | 'waitMs' | 'commands' | 'fail
 /** Measures the facts that only this peer knows. */
 export class MachineSensor {
   readonly #parts: PeerParts;
-  /** Those of the whole machine, as the count of its threads is. */
+  /** The cores of the whole machine, because runnable threads are counted for all of it. */
   readonly #cores = cpus().length || availableParallelism();
   #intervals: readonly Interval[] = [];
   #counters: Counters;
