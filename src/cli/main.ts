@@ -121,7 +121,7 @@ program
   .description('Send a test alert to each receiver, and one heartbeat.')
   .addOption(anyHttp)
   .addOption(dataOfPeers)
-  .action(async (options) => (await import('./commands/alerts.ts')).testAlerts(options));
+  .action(async (options) => (await import('./setup/alerts.ts')).testAlerts(options));
 
 program
   .command('network')
