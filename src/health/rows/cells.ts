@@ -158,7 +158,8 @@ export const cellRows: readonly Row[] = [
 
 /** Returns what a cell lacks, worded to follow its name. */
 function lackOf({ members, learners, replicas, survivesFailuresNow, repairs }: CellReport): string | undefined {
-  if (members.length < replicas && learners.length > 0)
+  // The number of members is odd, so a single learner stays one until another peer joins.
+  if (members.length < replicas && learners.length >= 2)
     return `has ${members.length} of ${replicas} members, and waits for the copies on ${listed(learners)}`;
 
   const most = Math.floor((members.length - 1) / 2);
