@@ -28,8 +28,10 @@ export {
   type Axis,
   authorities,
   axes,
+  type BackupPolicy,
   type BackupSettings,
   defaultSettings,
+  folderBackupsOf,
   type Settings,
 } from './policy/settings.ts';
 export { type LoopReport, Loops, type Question } from './port.ts';

@@ -9,4 +9,14 @@ export {
 } from './limits.ts';
 export { type ArchivedCell, type BackupRecord, PieceWriter } from './piece.ts';
 export { PieceReader } from './pieceReader.ts';
+export { addressForms, locationOf, type RepositoryAccess } from './repositoryAddress.ts';
+export {
+  currentSnapshots,
+  formatTag,
+  labelIn,
+  type RepositoryState,
+  type Snapshot,
+  type SnapshotLabel,
+  tagsOf,
+} from './snapshot.ts';
 export { type SystemRecord, savedRecordsIn } from './systemRecord.ts';

@@ -20,3 +20,5 @@ export const archiveMagics = [
 export const pieceBytesGoal = 256 * 1024;
 /** Maximum length of a piece: the largest key and value with their overhead. */
 export const pieceBytesMax = 16 * 1024 * 1024;
+/** Maximum length of the address of a repository. */
+export const addressLengthMax = 2_048;

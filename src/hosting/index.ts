@@ -37,6 +37,7 @@ export {
   dataSpecsOf,
   type FolderOrder,
   partsOfDataName,
+  type RepositoryOrder,
 } from './data/dataOrder.ts';
 export { DataPeer, textWithoutFigures } from './data/dataPeer.ts';
 export {
@@ -60,6 +61,7 @@ export {
 } from './data/dataRecords.ts';
 export { withHolder } from './data/folderRules.ts';
 export {
+  backupLevel,
   copiesWanted,
   dataLevel,
   dataPeersKnownMs,

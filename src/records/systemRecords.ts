@@ -71,6 +71,8 @@ const rows = {
   failedOrders: { name: 'hosting/failed-orders/', type: 'json', isSaved: false },
   /** The outcome of the last regular backups. */
   backups: { name: 'backups', type: 'json', isSaved: false },
+  /** The repository that backups use, with its password. */
+  repository: { name: 'hosting/repository', type: 'json', isSaved: false },
   /** The peer that orders certificates and writes regular backups. */
   maintenanceManager: { name: 'hosting/maintenance', type: 'json', isSaved: false },
 

@@ -22,6 +22,7 @@ import {
   folder,
   type Notation,
   perSecond,
+  repositoryAddress,
   share,
   size,
   webAddress,
@@ -137,8 +138,14 @@ export const fields: Readonly<Record<SettingPath, Field>> = {
   'backup.folder': {
     name: 'backup.folder',
     notation: folder,
-    about: 'folder for regular backups, best one that all peers share',
+    about: 'folder for backups of the store and of databases, best one that all peers share',
     alsoCalled: ['path', 'directory'],
+  },
+  'backup.repository': {
+    name: 'backup.repository',
+    notation: repositoryAddress,
+    about: 'S3 bucket for encrypted backups of all data',
+    alsoCalled: ['bucket', 's3', 'restic'],
   },
   'backup.everyMs': {
     name: 'backup.every',
@@ -149,7 +156,7 @@ export const fields: Readonly<Record<SettingPath, Field>> = {
   'backup.keep': {
     name: 'backup.keep',
     notation: wholeNumber({ min: 1, max: keepMost }),
-    about: 'number of backups that are kept',
+    about: 'number of backups that are kept; 7 with a repository if it is missing',
     alsoCalled: ['retention'],
   },
   alertWebhook: {

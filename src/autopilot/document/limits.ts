@@ -20,5 +20,7 @@ export const keepMost = 10_000;
 export const pathLengthMax = 1_024;
 /** The time between two backups if the document does not say it. */
 export const backupEveryMs = 86_400_000;
+/** The number of backups in a repository if the document does not say it. */
+export const backupsKept = 7;
 /** Maximum length of the URL of a webhook. */
 export const urlLengthMax = 2_048;

@@ -1,3 +1,4 @@
+import { addressForms, locationOf } from '../../backup/index.ts';
 import type { SettingValue } from '../index.ts';
 import { pathLengthMax, urlLengthMax } from './limits.ts';
 
@@ -108,6 +109,14 @@ export const webAddress: Notation = {
     const isValid = /^https?:\/\/[^\s/]+([/?]\S*)?$/.test(text) && text.length <= urlLengthMax && URL.canParse(text);
     return isValid ? text : undefined;
   },
+  print: String,
+  guess: () => undefined,
+};
+
+/** A bucket with its login, or a path. */
+export const repositoryAddress: Notation = {
+  allowed: addressForms,
+  parse: (text) => (locationOf(text) === undefined ? undefined : text),
   print: String,
   guess: () => undefined,
 };

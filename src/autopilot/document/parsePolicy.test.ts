@@ -149,7 +149,12 @@ describe('what is no YAML is explained in words', () => {
 test('the template sets nothing, and is valid when every line is used', () => {
   expect(read(template())).toEqual({});
   const used = read(template().replace(/^( *)#(?=\S)/gm, '$1')) as GivenSettings;
-  const backup = { folder: '/srv/backups', everyMs: 86_400_000, keep: 7 };
+  const backup = {
+    repository: 'https://KEY:SECRET@s3.example.org/BUCKET',
+    folder: '/srv/backups',
+    everyMs: 86_400_000,
+    keep: 7,
+  };
   const receivers = ['Webhook', 'Slack', 'Discord', 'Ntfy', 'Manager', 'Heartbeat'];
   const urls = Object.fromEntries(receivers.map((name) => [`alert${name}`, 'https://example.org/a']));
   expect(effectiveSettings(used, {}).settings).toEqual({ ...defaultSettings, backup, ...urls });

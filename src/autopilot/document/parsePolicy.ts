@@ -19,7 +19,7 @@ import {
   unflatten,
 } from '../index.ts';
 import { type Field, fieldNamed, fields, groups } from './fields.ts';
-import { backupEveryMs, problemsMax } from './limits.ts';
+import { backupEveryMs, backupsKept, problemsMax } from './limits.ts';
 import { withoutLookalikes } from './lookalikes.ts';
 import { plainYaml } from './pastedText.ts';
 import { type Problem, quoted } from './problem.ts';
@@ -120,7 +120,10 @@ class PolicyReader {
     if (names.length === 0 || this.#isMisread) return;
 
     const at = this.#places.get('backup') ?? this.#places.get(names[0]!)!;
-    for (const { name, notation } of [fields['backup.folder'], fields['backup.keep']]) {
+    const hasRepository = this.#places.has(fields['backup.repository'].name);
+    if (hasRepository && !this.#places.has(fields['backup.keep'].name)) this.#values.set('backup.keep', backupsKept);
+
+    for (const { name, notation } of hasRepository ? [] : [fields['backup.folder'], fields['backup.keep']]) {
       if (!this.#places.has(name))
         this.#report(at, () => `${name} is missing. Regular backups need it: ${notation.allowed}.`);
     }

@@ -1,6 +1,6 @@
 import { flatten, type GivenSettings, type SettingPath, unflatten } from '../index.ts';
 import { fields } from './fields.ts';
-import { webAddress } from './notation.ts';
+import { repositoryAddress, webAddress } from './notation.ts';
 
 /** Stands for a secret. It is no URL, so no version stores it. */
 const mask = '(hidden)';
@@ -10,7 +10,7 @@ export const maskedHeading = '# URLs and comments are hidden, because this login
 
 /** A URL is often the password of its service. */
 function isSecret(path: SettingPath): boolean {
-  return fields[path].notation === webAddress;
+  return [webAddress, repositoryAddress].includes(fields[path].notation);
 }
 
 /** Returns the settings with masks for their secrets. Those of a later version are left out, because they may be secret. */

@@ -1,12 +1,17 @@
 import { defaultSettings, flatten, type SettingPath } from '../index.ts';
 import { fields } from './fields.ts';
-import { backupEveryMs } from './limits.ts';
+import { backupEveryMs, backupsKept } from './limits.ts';
 import { webAddress } from './notation.ts';
 
 /** A valid value of each setting: its default, if it has one. */
 const examples = flatten({
   ...defaultSettings,
-  backup: { folder: '/srv/backups', everyMs: backupEveryMs, keep: 7 },
+  backup: {
+    folder: '/srv/backups',
+    repository: 'https://KEY:SECRET@s3.example.org/BUCKET',
+    everyMs: backupEveryMs,
+    keep: backupsKept,
+  },
 });
 
 const intro = `# The policy of this system, the same for all peers. To set a value, remove the # before it. Then run

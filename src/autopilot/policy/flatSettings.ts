@@ -1,4 +1,4 @@
-import type { Axis, BackupSettings, Settings } from './settings.ts';
+import type { Axis, BackupPolicy, Settings } from './settings.ts';
 
 /** The settings that a policy, or the options of a peer, give a value. */
 export interface GivenSettings extends Partial<Omit<Settings, 'authority'>> {
@@ -9,7 +9,7 @@ export interface GivenSettings extends Partial<Omit<Settings, 'authority'>> {
 export type SettingPath =
   | Exclude<keyof Settings, 'authority' | 'backup'>
   | `authority.${Axis}`
-  | `backup.${keyof BackupSettings}`;
+  | `backup.${keyof BackupPolicy}`;
 
 export type SettingValue = number | string;
 

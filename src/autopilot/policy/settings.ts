@@ -32,7 +32,7 @@ export interface Settings {
   /** The authority of the loops of each axis. */
   readonly authority: Readonly<Record<Axis, Authority>>;
   /** Regular backups; undefined: none. */
-  readonly backup: BackupSettings | undefined;
+  readonly backup: BackupPolicy | undefined;
   /** The URL that is called when an alert fires or is resolved; undefined: none. */
   readonly alertWebhook: string | undefined;
   /** The URLs of receivers with formats of their own. */
@@ -44,12 +44,27 @@ export interface Settings {
   readonly alertHeartbeat?: string;
 }
 
+/** It has a folder, a repository or both. */
+export interface BackupPolicy extends Omit<BackupSettings, 'folder'> {
+  readonly folder?: string;
+  /** The address of a restic repository, with its login. */
+  readonly repository?: string;
+}
+
+/** The backups into a folder. */
 export interface BackupSettings {
   /** A folder on the peer that writes the backups, best one that all peers share. */
   readonly folder: string;
   readonly everyMs: number;
   /** How many backups are kept. */
   readonly keep: number;
+}
+
+/** Returns undefined if the policy names no folder. */
+export function folderBackupsOf(policy: BackupPolicy | undefined): BackupSettings | undefined {
+  return policy?.folder === undefined
+    ? undefined
+    : { folder: policy.folder, everyMs: policy.everyMs, keep: policy.keep };
 }
 
 const mebibyte = 1024 * 1024;

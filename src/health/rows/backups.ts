@@ -25,7 +25,9 @@ export const backupRows: readonly Row[] = [
     nextStep: 'Check the backup folder, and see `selfman logs APP NAME`.',
     source: 'apps',
     *find(apps, { nowMs, settings }) {
-      const ageMsMax = 2 * (settings.backup?.everyMs ?? Number.POSITIVE_INFINITY) + backupGraceMs;
+      const ageMsMax =
+        2 * (settings.backup?.folder === undefined ? Number.POSITIVE_INFINITY : settings.backup.everyMs) +
+        backupGraceMs;
 
       for (const app of apps)
         for (const data of dataOf([app]).filter(({ kind }) => kind === 'database')) {

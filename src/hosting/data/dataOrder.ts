@@ -1,4 +1,5 @@
 import type { BackupSettings } from '../../autopilot/index.ts';
+import type { RepositoryAccess } from '../../backup/index.ts';
 import { type App, memoryOf, releaseOf, type Service } from '../app.ts';
 import type { Database, Folder } from './dataRecords.ts';
 
@@ -33,6 +34,18 @@ export interface DataOrder {
   /** The last known relays of the peers, by their names. */
   readonly relays: Readonly<Record<string, string>>;
   readonly backup?: BackupSettings | undefined;
+  /** Missing without a repository, and for a few seconds after the start of a peer or of a recovery. */
+  readonly repository?: RepositoryOrder | undefined;
+}
+
+export interface RepositoryOrder {
+  readonly access: RepositoryAccess;
+  /** The folder for the cache of restic on this machine. */
+  readonly cache: string;
+  /** The id of this system. */
+  readonly system: string;
+  /** Data whose last full backup began before this time needs a new one. Missing: the repository is only read. */
+  readonly dueMs?: number | undefined;
 }
 
 export function dataNameOf(app: string, service: string): string {

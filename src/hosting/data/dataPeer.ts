@@ -1,4 +1,10 @@
-import { type LoopAction, LoopControl, type LoopControlHost, type LoopReport } from '../../autopilot/index.ts';
+import {
+  folderBackupsOf,
+  type LoopAction,
+  LoopControl,
+  type LoopControlHost,
+  type LoopReport,
+} from '../../autopilot/index.ts';
 import { putOf, RecordFamily, RecordMirror, systemRecords, type Versioned } from '../../records/index.ts';
 import { ReportBoard } from '../reportBoard.ts';
 import { reportWaitMsFor } from './commonBuild.ts';
@@ -173,7 +179,7 @@ export class DataPeer {
     return {
       self: this.#host.name,
       databases,
-      backup: this.#control.settings.backup,
+      backup: folderBackupsOf(this.#control.settings.backup),
       folders: this.sets.flatMap((record) => (record.kind === 'folder' ? { record, spec: specOf(record, specs) } : [])),
       deleted: this.records.flatMap((one) => (one.kind === 'deleted' ? one.id : [])),
       relays: Object.fromEntries(this.#relays),

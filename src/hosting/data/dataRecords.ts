@@ -1,3 +1,5 @@
+import type { RepositoryState } from '../../backup/index.ts';
+
 /** The fields that databases and folders share. */
 export interface DataSet {
   /** `APP.SERVICE`. */
@@ -88,6 +90,8 @@ export interface DatabaseState {
   readonly restored?: RestoreOutcome & { readonly lineage: string };
   /** When the last base backup ended (0: never), and why backups fail now, be it only those of the primary. */
   readonly backup?: { readonly atMs: number; readonly problem: string };
+  /** On the archiver. */
+  readonly repository?: RepositoryState | undefined;
   /** On a primary: the size, and the bytes of log that each standby lacks. */
   readonly figures: { readonly bytes: number; readonly lag: Readonly<Record<string, number>> };
 }
@@ -101,6 +105,8 @@ export interface FolderState {
   /** On the primary: the copies that have everything, since no instance writes any more (KEEP-2). */
   readonly settled: readonly string[];
   readonly problem: string;
+  /** On the one peer that backs the folder up. */
+  readonly repository?: RepositoryState | undefined;
   /** `version` grows with each update of a copy. `lag`: the age of each copy in milliseconds. */
   readonly figures: {
     readonly bytes: number;

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { Cells, memberDeadMs as usualDeadMs } from '../../cell/index.ts';
 import { json, Store, textKey } from '../../client/index.ts';
 import type { PeerFetch } from '../../httpApi/client/index.ts';
@@ -33,6 +34,7 @@ import { ignoredOptions, settingsIn } from './optionSettings.ts';
 import { type CheckedOptions, checkOptions, type PeerOptions } from './options.ts';
 import { MaintenanceTerm } from './records/maintenanceTerm.ts';
 import { SystemPolicy } from './records/systemPolicy.ts';
+import { RepositoryService } from './repository/repositoryService.ts';
 import { expelledText, isOpen } from './security/ownKeys.ts';
 import type { SecurityHost } from './security/peerSecurity.ts';
 import { type PeerParts, startPeer } from './startup/assembly.ts';
@@ -60,6 +62,7 @@ export class Peer {
   readonly #policy: SystemPolicy;
   readonly #backups: BackupSchedule;
   readonly #backupStatus: BackupStatus;
+  readonly #repository: RepositoryService;
   readonly #apps: HostedApps;
   readonly #data: HostedData;
   readonly #streams: HostedStreams;
@@ -88,6 +91,15 @@ export class Peer {
     const own = { by: this.name, status: () => this.status(), fetch: this.#fetch };
     this.#backups = new BackupSchedule(backupHost({ manager, policy: this.#policy, log, ...own }), backupCheckMs);
     this.#backupStatus = new BackupStatus(root.records, this.#policy);
+    this.#repository = new RepositoryService({
+      name: this.name,
+      records: root.records,
+      seal: runtime.seal,
+      folder: resolve(options.data, 'repository'),
+      systemId: () => this.#systemId ?? '',
+      manager,
+      policy: this.#policy,
+    });
     security?.open({
       name: this.name,
       address: this.address,
@@ -99,8 +111,10 @@ export class Peer {
       onExpelled: () => parts.startupStatus.tell(expelledText(this.data), true),
     });
     runtime.redis = localAddress(options, options.redis, this.redis).replace(/^(0\.0\.0\.0|\[::\]):/, '127.0.0.1:');
+
+    const { repository } = this.#repository;
     this.#data = new HostedData(
-      { name: this.name, root, runtime, policy: this.#policy, network: parts.network.peers },
+      { name: this.name, root, runtime, policy: this.#policy, network: parts.network.peers, repository },
       parts.startupStatus.joined,
     );
     this.#apps = new HostedApps(runtime, root, manager, log, this.#data);
@@ -177,6 +191,7 @@ export class Peer {
       loops: new LoopAdmin(root.records),
       data: peer.#data,
       backups: peer.#backupStatus,
+      repository: peer.#repository,
       health: peer.#health,
       monitor: parts.monitor,
       network: parts.network,
@@ -310,6 +325,7 @@ export class Peer {
     const { root, seats, options, platform, http, security } = this.#parts;
     this.#announceStop();
     this.#backupStatus.stop();
+    this.#repository.stop();
     this.#health.stop();
     this.#streams.stop();
     await Promise.all([this.#apps.leave(), this.#parts.monitor.stop()]);

@@ -1,3 +1,4 @@
+import { folderBackupsOf } from '../../../autopilot/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import type { Log } from '../../../world/index.ts';
 import { policyMsMax } from '../limits.ts';
@@ -31,7 +32,7 @@ export function backupHost({ manager, policy, log, by, status, fetch }: BackupHo
     settings: async () => {
       records = await manager.acquire();
       const found = records && (await policy.read(policyMsMax));
-      return found?.ok ? found.value?.values.backup : undefined;
+      return found?.ok ? folderBackupsOf(found.value?.values.backup) : undefined;
     },
     onSaved: async (saved) => {
       const { file, keys, tookMs, warnings } = saved;

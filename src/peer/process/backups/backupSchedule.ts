@@ -1,12 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Settings } from '../../../autopilot/index.ts';
+import type { BackupSettings } from '../../../autopilot/index.ts';
 import { FileSink, writeBackup } from '../../../backup/writer/index.ts';
 import type { PeerFetch } from '../../../httpApi/client/index.ts';
 import type { StatusReport } from '../../../httpApi/index.ts';
 import { backupRestMs, backupWorkMs } from '../limits.ts';
 import { BackupFolder } from './backupFolder.ts';
-
-export type BackupSettings = NonNullable<Settings['backup']>;
 
 /** A complete backup. */
 export interface RegularBackup {

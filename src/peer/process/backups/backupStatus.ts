@@ -1,3 +1,4 @@
+import { folderBackupsOf } from '../../../autopilot/index.ts';
 import type { BackupReport } from '../../../httpApi/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import { backupCheckMs, policyMsMax } from '../limits.ts';
@@ -27,7 +28,7 @@ export class BackupStatus {
     const policy = await this.#policy.read(policyMsMax);
     if (!policy.ok) return undefined;
 
-    const everyMs = policy.value?.values.backup?.everyMs;
+    const everyMs = folderBackupsOf(policy.value?.values.backup)?.everyMs;
     if (everyMs === undefined) {
       this.report = undefined;
       return null;

@@ -7,6 +7,7 @@ import type { AppRuntime } from '../hosting/appRuntime.ts';
 import { handOverDataMsMax, policyMsMax, reportMsMax } from '../limits.ts';
 import { recordClientOf } from '../records/recordStore.ts';
 import type { SystemPolicy } from '../records/systemPolicy.ts';
+import type { SystemRepository } from '../repository/systemRepository.ts';
 import type { Root } from '../root.ts';
 import { poll, withTimeLimit } from '../timeLimit.ts';
 import { DataAdmin, newDataId } from './dataAdmin.ts';
@@ -16,6 +17,7 @@ export interface HostedDataInit {
   readonly root: Root;
   readonly runtime: AppRuntime;
   readonly policy: SystemPolicy;
+  readonly repository: SystemRepository;
   readonly network: Pick<PeerNetwork, 'pathTo'>;
 }
 
@@ -28,7 +30,7 @@ export class HostedData {
   #state: 'joining' | 'idle' | 'running' | 'due' | 'over' = 'joining';
 
   /** `joined` resolves when the peer belongs to a system. */
-  constructor({ name, root, runtime, policy, network }: HostedDataInit, joined: Promise<unknown>) {
+  constructor({ name, root, runtime, policy, network, repository }: HostedDataInit, joined: Promise<unknown>) {
     const { runner } = runtime;
     this.admin = new DataAdmin({
       root,
@@ -60,7 +62,8 @@ export class HostedData {
       specs: () => runner.data.specs,
       follow: (order, isNeeded) => {
         const key = createHmac('sha256', runtime.deployKey).update('data tier').digest('hex');
-        if (runtime.deployKey !== '') runner.followData({ ...order, kind: 'data', key }, isNeeded);
+        if (runtime.deployKey !== '')
+          runner.followData({ ...order, kind: 'data', key, repository: repository.order }, isNeeded);
       },
       report: () => runner.data.report,
     });

@@ -15,6 +15,7 @@ import type { LoopAdmin } from '../loops/loopAdmin.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import type { NetworkService } from '../network/networkService.ts';
 import type { SystemPolicy } from '../records/systemPolicy.ts';
+import type { RepositoryService } from '../repository/repositoryService.ts';
 import type { Root } from '../root.ts';
 import type { PeerSecurity } from '../security/peerSecurity.ts';
 import type { CachedReport } from '../status/cachedReport.ts';
@@ -35,6 +36,7 @@ export interface PeerServices {
   readonly data: HostedData;
   readonly streams: HostedStreams;
   readonly backups: BackupStatus;
+  readonly repository: RepositoryService;
   readonly health: HealthService;
   readonly monitor: Monitor;
   readonly network: NetworkService;

@@ -18,7 +18,9 @@ import {
   textOfProposal,
 } from '../../../autopilot/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
+import { backupLevel } from '../../../hosting/index.ts';
 import { type PolicyReport, policyBytesMax } from '../../../httpApi/index.ts';
+import { reachesLevel } from '../featureLevel.ts';
 import { loginReportOf } from '../http/httpAccess.ts';
 import { policyMsMax } from '../limits.ts';
 import type { PolicyChange } from '../records/systemPolicy.ts';
@@ -65,6 +67,9 @@ export const policyOperations: readonly Operation[] = [
 
       const values = parsePolicy(text.value);
       if (!values.ok) return reply(values.error.map(textOfProblem).join('\n'), 400);
+      if (values.value.backup?.repository !== undefined && !(await reachesLevel(peer.root, backupLevel)))
+        return reply('backup.repository needs version 0.5.0 on all peers. Upgrade them first.', 409);
+
       if (test) return dryRun(peer, values.value);
       if (check) {
         const current = await peer.policy.read(policyMsMax);

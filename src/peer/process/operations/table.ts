@@ -1,5 +1,6 @@
 import { appDataOperations } from './appDataOperations.ts';
 import { appOperations } from './appOperations.ts';
+import { backupOperations } from './backupOperations.ts';
 import { cellOperations } from './cellOperations.ts';
 import { certificateOperations } from './certificateOperations.ts';
 import { consoleOperations } from './consoleOperations.ts';
@@ -18,6 +19,7 @@ export const operationGroups: Readonly<Record<string, readonly Operation[]>> = {
   Health: healthOperations,
   Console: consoleOperations,
   Data: dataOperations,
+  Backups: backupOperations,
   Cells: cellOperations,
   Policy: policyOperations,
   Loops: loopOperations,

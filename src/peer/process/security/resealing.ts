@@ -4,12 +4,13 @@ import { systemRecords } from '../../../records/index.ts';
 import type { SecretSeal } from '../hosting/secretSeal.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 
-/** Records with sealed values: secrets of applications and of their releases, keys of domains, the ACME account, streams. */
+/** Records with sealed values. */
 const prefixes = [
   systemRecords.apps.prefix,
   systemRecords.certificates.prefix,
   systemRecords.acmeAccount.name,
   systemRecords.streams.prefix,
+  systemRecords.repository.name,
 ];
 
 /** Seals values of earlier authorities again, one record at a time. Resolves with the number of changed records. */

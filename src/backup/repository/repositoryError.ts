@@ -1,0 +1,45 @@
+import { reasonLengthMax } from './limits.ts';
+
+/** `incomplete`: restic could not read some files, but has made a snapshot. */
+type Kind = 'no program' | 'no repository' | 'wrong key' | 'locked' | 'incomplete' | 'other';
+
+/** A failure of restic. The message is a clause without a full stop, and has no secret. */
+export class RepositoryError extends Error {
+  readonly kind: Kind;
+
+  constructor(kind: Kind, message: string) {
+    super(message);
+    this.kind = kind;
+  }
+}
+
+const notFoundCode = 127;
+const incompleteCode = 3;
+
+/** Version 0.14 ends with code 1 for most failures, so the text decides. */
+export function errorOf(code: number | null, errors: string, repository: string): RepositoryError {
+  if (code === notFoundCode)
+    return new RepositoryError('no program', 'restic is missing. Install it (apt install restic, or apk add restic)');
+  if (errors.includes('wrong password or no key found'))
+    return new RepositoryError('wrong key', `the key does not open the repository ${repository}`);
+  if (errors.includes('repository is already locked'))
+    return new RepositoryError('locked', `another program has locked the repository ${repository}`);
+  if (/unable to open config file.*(does not exist|no such file)|repository does not exist/.test(errors))
+    return new RepositoryError('no repository', `there is no repository at ${repository}`);
+
+  const reason = reasonIn(errors) ?? 'it was killed';
+  return new RepositoryError(
+    code === incompleteCode ? 'incomplete' : 'other',
+    `restic failed at ${repository}: ${reason}`,
+  );
+}
+
+/** The first error is the cause of the others. */
+export function reasonIn(errors: string): string | undefined {
+  const lines = errors.split('\n').filter((line) => line.trim() !== '');
+  const first = lines.find((line) => /fatal|error|fail|could not/i.test(line)) ?? lines[0];
+  return first
+    ?.replace(/^Fatal: |\p{C}/gu, '')
+    .slice(0, reasonLengthMax)
+    .replace(/\.$/, '');
+}

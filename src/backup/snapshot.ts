@@ -1,0 +1,74 @@
+export const snapshotKinds = ['store', 'database', 'folder', 'video'] as const;
+
+/** Describes a snapshot in a repository. No text has a comma or a space. Times are in milliseconds since 1970. */
+export interface SnapshotLabel {
+  /** The id of the system that wrote it. */
+  readonly system: string;
+  readonly kind: (typeof snapshotKinds)[number];
+  /** `APP.SERVICE`, the name of a video, or `store`. */
+  readonly name: string;
+  /** The id of the data, which tells it apart from other data of that name. */
+  readonly data: string;
+  /** Names one full backup. The snapshot of a series with the highest `toMs` supersedes the others. */
+  readonly series: string;
+  /** The first and the last time to which it can be restored. They differ only for a database. */
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** The size of its files. */
+  readonly bytes: number;
+  /** The version of PostgreSQL. */
+  readonly major?: number;
+}
+
+/** Each snapshot can be restored without any other. */
+export interface Snapshot extends SnapshotLabel {
+  /** 64 hexadecimal digits. Users name it by a prefix. */
+  readonly id: string;
+}
+
+/** How the backups of one part of a system to its repository are going. */
+export interface RepositoryState {
+  /** When the last full backup began; missing: there is none. */
+  readonly fullMs?: number | undefined;
+  /** The repository has all that was written before this time. */
+  readonly savedMs?: number | undefined;
+  /** Why the last attempt has failed. */
+  readonly problem?: string | undefined;
+  /** The last trial restore. It has succeeded unless it has a problem. */
+  readonly check?: { readonly atMs: number; readonly series: string; readonly problem?: string } | undefined;
+}
+
+/** The tag of all snapshots in format 1. Others in the same repository are left alone. */
+export const formatTag = 'selfman=1';
+
+/** Returns a label as tags of restic, such as `kind=folder`. */
+export function tagsOf({ system, kind, name, data, series, fromMs, toMs, bytes, major }: SnapshotLabel): string[] {
+  const fields = Object.entries({ system, kind, name, data, series, fromMs, toMs, bytes, major });
+  return [formatTag, ...fields.flatMap(([field, value]) => (value === undefined ? [] : `${field}=${value}`))];
+}
+
+/** Returns undefined for the tags of a foreign snapshot. */
+export function labelIn(tags: readonly string[]): SnapshotLabel | undefined {
+  const textOf = (field: string): string | undefined =>
+    tags.find((tag) => tag.startsWith(`${field}=`))?.slice(field.length + 1);
+
+  const kind = snapshotKinds.find((one) => one === textOf('kind'));
+  const [system, name, data, series] = ['system', 'name', 'data', 'series'].map(textOf);
+  if (!tags.includes(formatTag) || !kind || !system || !name || !data || !series) return undefined;
+
+  const numbers = { fromMs: Number(textOf('fromMs')), toMs: Number(textOf('toMs')), bytes: Number(textOf('bytes')) };
+  if (!Object.values(numbers).every(Number.isFinite)) return undefined;
+
+  const major = Number(textOf('major'));
+  return { system, kind, name, data, series, ...numbers, ...(major > 0 && { major }) };
+}
+
+/** Returns the snapshots that no other supersedes, the newest first. */
+export function currentSnapshots(snapshots: readonly Snapshot[]): Snapshot[] {
+  const bySeries = new Map<string, Snapshot>();
+  for (const snapshot of [...snapshots].sort((a, b) => b.toMs - a.toMs || b.fromMs - a.fromMs)) {
+    const key = `${snapshot.system} ${snapshot.kind} ${snapshot.data} ${snapshot.series}`;
+    if (!bySeries.has(key)) bySeries.set(key, snapshot);
+  }
+  return [...bySeries.values()];
+}

@@ -1,0 +1,79 @@
+import { randomBytes } from 'node:crypto';
+import { join } from 'node:path';
+import { Repository } from '../../../backup/repository/index.ts';
+import { failure, type Result, success } from '../../../base/index.ts';
+import type { RepositoryOrder } from '../../../hosting/index.ts';
+import { systemRecords } from '../../../records/index.ts';
+import type { SecretSeal } from '../hosting/secretSeal.ts';
+import type { RecordStore } from '../records/recordStore.ts';
+import { passwordBytes } from './limits.ts';
+import type { RepositoryRecord } from './repositoryRecord.ts';
+
+export interface SystemRepositoryInit {
+  readonly records: RecordStore;
+  readonly seal: SecretSeal;
+  /** The folder for caches and scratch files. */
+  readonly folder: string;
+  systemId(): string;
+}
+
+export const noRepository =
+  'the system has no repository. Set backup.repository in the policy, and check selfman status';
+
+/** The record of the repository, as this peer reads and changes it. */
+export class SystemRepository {
+  /** As of the last read; undefined without a repository. */
+  order: RepositoryOrder | undefined;
+  readonly #init: SystemRepositoryInit;
+
+  constructor(init: SystemRepositoryInit) {
+    this.#init = init;
+  }
+
+  async read(): Promise<Result<RepositoryRecord | undefined, string>> {
+    const found = await this.#init.records.get(systemRecords.repository);
+    if (found.ok) this.#follow(found.value);
+    return found;
+  }
+
+  /** Changes some fields. The first change creates the password. */
+  async update(
+    change: (record: RepositoryRecord) => Partial<RepositoryRecord>,
+  ): Promise<Result<RepositoryRecord, string>> {
+    const { records, seal } = this.#init;
+    const first = { password: seal.seal(randomBytes(passwordBytes).toString('hex')), isKeySaved: false };
+    const stored = await records.transact(async (tx) => {
+      const before = (await tx.get(systemRecords.repository)) ?? first;
+      const record = { ...before, ...change(before) };
+      tx.put(systemRecords.repository, record);
+      return record;
+    });
+
+    if (stored.ok) this.#follow(stored.value);
+    return stored;
+  }
+
+  /** Runs restic on this machine. */
+  async list(): Promise<Result<Awaited<ReturnType<Repository['list']>>, string>> {
+    const found = await this.read();
+    if (!found.ok) return found;
+    if (this.order === undefined) return failure(found.value?.problem ?? noRepository);
+
+    const repository = new Repository(this.order.access, { cache: this.order.cache });
+    return repository.list().then(success, ({ message }: Error) => failure(message));
+  }
+
+  #follow(record: RepositoryRecord | undefined): void {
+    const { seal, folder, systemId } = this.#init;
+    if (record?.address === undefined || systemId() === '') {
+      this.order = undefined;
+      return;
+    }
+
+    // During a rotation the new key may arrive after the record.
+    if (!seal.canOpen(record.address) || !seal.canOpen(record.password)) return;
+
+    const access = { address: seal.open(record.address), password: seal.open(record.password) };
+    this.order = { access, cache: join(folder, 'cache'), system: systemId(), dueMs: record.dueMs };
+  }
+}
