@@ -25,7 +25,9 @@ export const CellStatus = port('cell status', {
     /** Replies with one report for each replica of this peer. */
     ask: event<{ readonly reply: Ref<readonly CellReport[]> }>(),
     /** Pins the contents of a cell that this peer leads, for a backup. */
-    pin: event<{ readonly cell: string; readonly reply: Ref<PinReply> }>(),
+    pin: event<{ readonly cell: string; readonly pause?: string | undefined; readonly reply: Ref<PinReply> }>(),
+    /** Ends the pause of votes that a `pin` has begun. The reply says whether it has held (BACKUP-1). */
+    endPause: event<{ readonly pause: string; readonly reply: Ref<boolean> }>(),
     /**
      * This peer is about to stop: other members take over the lead of its cells. Replies when it leads none any more,
      * with whether it led any.

@@ -166,9 +166,10 @@ class CellHost {
       status.emit.replicaTarget(target);
     });
 
-    status.on.pin(({ cell, reply }) =>
-      this.#pinnedSnapshots.pinnedSnapshot(this.#replicas.get(cell), (told) => reply.tell(told)),
+    status.on.pin(({ cell, pause, reply }) =>
+      this.#pinnedSnapshots.pinnedSnapshot(this.#replicas.get(cell), pause, (told) => reply.tell(told)),
     );
+    status.on.endPause(({ pause, reply }) => reply.tell(this.#pinnedSnapshots.endPause(pause)));
     status.on.rescue(({ cell, consent, reply }) => {
       const known = { view: this.#view, cells: this.#neighbours.cellDirectory.hints };
       reply.tell(recoverFromQuorumLoss(this.#replicas.get(cell), this.#init.self, known, consent));

@@ -118,6 +118,8 @@ export const historyTrimMs = 10_000;
 /** Maximum number of cell states that a peer pins for backups at once, and how long one may stay unused. */
 export const pinsMax = 64;
 export const pinIdleMs = 60_000;
+/** How long a backup may delay transactions over several cells. It is below the timeout of a call. */
+export const votePauseMsMax = 2_500;
 /** Maximum number and size of rows that members compare at once, and the pause between two comparisons. */
 export const scrubRows = 1_024;
 export const scrubBytes = 256 * 1024;

@@ -386,6 +386,11 @@ export class Replica
     if (this.#leaderTransfer.begin()) this.#campaign();
   }
 
+  /** The index of the last entry that this replica has accepted. */
+  get logEnd(): number {
+    return this.#acceptor.log.end;
+  }
+
   report(): CellReport {
     const { applier, heartbeat, leadership, election } = this;
     const own = {

@@ -258,22 +258,27 @@ interface Preparation {
    * each. The n-th one writes versions that are higher by n. Empty for a single transaction. Needs feature level 1.
    */
   readonly steps: readonly number[];
+  /** The vote is `busy`. The leader sets this while a backup pins the cells. Needs `levelWithVotePauses`. */
+  readonly isDeclined?: true;
 }
 
 const hasWaits = 1;
 const hasSteps = 2;
+const hasDeclined = 4;
 const stepCounts = list(varint);
 
 /** One byte, as before steps were introduced, followed by the steps if there are any. */
 const preparation: Schema<Preparation> = {
-  write: (writer, { waits, steps }) => {
-    writer.u8((waits ? hasWaits : 0) + (steps.length > 0 ? hasSteps : 0));
+  write: (writer, { waits, steps, isDeclined }) => {
+    writer.u8((waits ? hasWaits : 0) + (steps.length > 0 ? hasSteps : 0) + (isDeclined ? hasDeclined : 0));
     if (steps.length > 0) stepCounts.write(writer, steps);
   },
   read: (reader) => {
     const has = reader.u8();
-    if (has > hasWaits + hasSteps) throw new MalformedError(`a preparation begins with ${has}`);
-    return { waits: (has & hasWaits) !== 0, steps: (has & hasSteps) === 0 ? [] : stepCounts.read(reader) };
+    if (has > hasWaits + hasSteps + hasDeclined) throw new MalformedError(`a preparation begins with ${has}`);
+
+    const how = { waits: (has & hasWaits) !== 0, steps: (has & hasSteps) === 0 ? [] : stepCounts.read(reader) };
+    return (has & hasDeclined) === 0 ? how : { ...how, isDeclined: true };
   },
 };
 

@@ -14,3 +14,5 @@ export const groupBytesMax = 4 * 1024 * 1024;
 
 /** The feature level of Redis streams and of the effects of scripts. No command needs a higher one. */
 export const levelWithScripts = 4;
+/** The feature level from which a leader can decline votes, so that a backup has each transaction wholly. */
+export const levelWithVotePauses = 5;

@@ -30,7 +30,9 @@ export const Lifecycle = port('lifecycle', {
     /** Sends the report of this peer about its machine to all others. Only for a peer that knows a cell. */
     publishHealth: event<{ readonly bytes: Bytes }>(),
     /** Pins a snapshot of a cell that this peer leads, for a backup. */
-    pin: event<{ readonly cell: string; readonly reply: Ref<PinReply> }>(),
+    pin: event<{ readonly cell: string; readonly pause?: string | undefined; readonly reply: Ref<PinReply> }>(),
+    /** Ends the pause of votes that a `pin` has begun. The reply says whether it has held (BACKUP-1). */
+    endPause: event<{ readonly pause: string; readonly reply: Ref<boolean> }>(),
     /**
      * Transfers the leadership of its cells before this peer stops. Replies after it leads none, or if no member could
      * take over. The reply says whether it led any.

@@ -180,6 +180,11 @@ class Assembly {
 
     lifecycle.on.publishHealth(({ bytes }) => this.#publishHealth(bytes));
 
+    lifecycle.on.endPause((request) => {
+      if (this.#status !== undefined) this.#status.emit.endPause(request);
+      else request.reply.tell(false);
+    });
+
     lifecycle.on.pin((proposal) => {
       if (this.#status !== undefined) this.#status.emit.pin(proposal);
       else proposal.reply.tell({ kind: 'refused', reason: 'this peer has not joined a system yet' });

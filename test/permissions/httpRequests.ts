@@ -79,6 +79,7 @@ export const httpRequests: Readonly<Record<string, Entry>> = {
   'POST /invitations': ['admin', 'none', '', 200],
   'POST /expel': ['admin', 'none', 'peer=nobody', 404],
   'POST /recover': ['admin', 'none', 'cell=1', 400],
+  'GET /backup-pause': ['operate', 'all', 'pause=1', 200],
   'POST /backups': ['operate', 'none', '', 409],
   'POST /backups/key': ['admin', 'none', '', 409],
   'PUT /records': ['admin', 'none', '', 400],

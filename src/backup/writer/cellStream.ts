@@ -18,16 +18,17 @@ class Forbidden extends SavingError {}
 
 /**
  * Pins a cell at its leader. Returns the reason if the cell cannot be read now. Throws a
- * `SavingError` if the user may not read it.
+ * `SavingError` if the user may not read it. `pause`: the id under which the cell also pauses its votes.
  */
 export async function openCell(
   cell: string,
   leader: PeerReport | undefined,
   ask: PeerFetch,
+  pause?: string,
 ): Promise<CellStream | string> {
   if (!leader?.http) return `cell ${cell} has no leader with an HTTP address that this machine can reach`;
   try {
-    return await pinned(cell, leader, ask);
+    return await pinned(cell, leader, ask, pause);
   } catch (error) {
     if (error instanceof Forbidden) throw error;
     const words = asWords(error);
@@ -37,11 +38,25 @@ export async function openCell(
   }
 }
 
-async function pinned(cell: string, leader: PeerReport, ask: PeerFetch): Promise<CellStream | string> {
+/** Returns whether the pause has held. Without an answer it ends by itself. */
+export async function endPause(pause: string, leader: PeerReport | undefined, ask: PeerFetch): Promise<boolean> {
+  if (leader === undefined) return false;
+
+  const request = { signal: AbortSignal.timeout(pinMsMax) };
+  const answer = ask(leader, `/backup-pause?${new URLSearchParams({ pause })}`, request).then((one) => one.json());
+  return (await answer.catch(() => false)) === true;
+}
+
+async function pinned(
+  cell: string,
+  leader: PeerReport,
+  ask: PeerFetch,
+  pause: string | undefined,
+): Promise<CellStream | string> {
   const use = new AbortController();
   const close = (): void => use.abort();
   const late = setTimeout(close, pinMsMax);
-  const path = `/backup?cell=${encodeURIComponent(cell)}`;
+  const path = `/backup?${new URLSearchParams({ cell, ...(pause !== undefined && { pause }) })}`;
   const response = await ask(leader, path, { signal: use.signal }).finally(() => clearTimeout(late));
   if (response.status === otherSystemStatus)
     return `another system answers at ${leader.http}, the address of the leader of cell ${cell}`;

@@ -1,8 +1,10 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { levelWithVotePauses } from '../../command/index.ts';
 import { type PeerFetch, runningPeer } from '../../httpApi/client/index.ts';
 import { type CellReport, type StatusReport, systemHeader } from '../../httpApi/index.ts';
 import type { BackupRecord } from '../index.ts';
-import { type CellStream, openCell } from './cellStream.ts';
+import { type CellStream, endPause, openCell } from './cellStream.ts';
 import { cellOpenMsMax, openAgainMs, silentMsMax } from './limits.ts';
 import { SavingError } from './savingError.ts';
 
@@ -19,6 +21,8 @@ export interface Source {
   readonly cells: readonly CellStream[];
   /** Time in milliseconds within which all cells were pinned. */
   readonly spreadMs: number;
+  /** False while older peers run, if there are several cells (BACKUP-1). */
+  readonly hasWholeTransactions: boolean;
 }
 
 /** Pins all cells of users at their leaders in parallel, before the first row is read. */
@@ -36,7 +40,10 @@ export async function openRecords(entry: SystemEntry): Promise<CellStream | stri
   return untilOpen(entry, async (report) => {
     const { reservedCell } = report;
     if (reservedCell === undefined) return noCell;
-    return lackOf(reservedCell) ?? openerOf(report, entry)(reservedCell);
+    return (
+      lackOf(reservedCell) ??
+      openCell(reservedCell.cell, runningPeer(report, reservedCell.leader), fetchOf(report, entry))
+    );
   });
 }
 
@@ -58,7 +65,7 @@ async function untilOpen<T extends object>(
       told = opened;
     }
 
-    await pause(openAgainMs);
+    await sleep(openAgainMs);
   }
 }
 
@@ -66,22 +73,37 @@ async function openAll(report: StatusReport, entry: SystemEntry): Promise<Source
   const stuck = report.cells.map(lackOf).find((reason) => reason !== undefined);
   if (stuck !== undefined) return stuck;
 
+  const fetch = fetchOf(report, entry);
+  const isSingle = report.cells.length === 1;
+  const mustPause = !isSingle && report.featureLevel >= levelWithVotePauses;
+  const pins = report.cells.map(({ cell, leader }) => ({
+    cell,
+    leader: runningPeer(report, leader),
+    pause: mustPause ? randomUUID() : undefined,
+  }));
+
   const beganMs = performance.now();
-  const open = openerOf(report, entry);
-  const opened = await Promise.all(report.cells.map(open));
+  const opened = await Promise.all(pins.map(({ cell, leader, pause }) => openCell(cell, leader, fetch, pause)));
+  const spreadMs = performance.now() - beganMs;
+
+  // BACKUP-1: no pause ends before all cells are pinned.
+  const held = await Promise.all(
+    pins.map(({ leader, pause }) => pause === undefined || endPause(pause, leader, fetch)),
+  );
+  const overlap = held.includes(false) ? 'the cells could not be pinned between two transactions' : undefined;
+
   const cells = opened.filter((one) => typeof one !== 'string');
-  const trouble = opened.find((one) => typeof one === 'string') ?? gapOf(cells);
-  if (trouble === undefined) return { cells, spreadMs: performance.now() - beganMs };
+  const trouble = opened.find((one) => typeof one === 'string') ?? gapOf(cells) ?? overlap;
+  if (trouble === undefined) return { cells, spreadMs, hasWholeTransactions: isSingle || mustPause };
 
   for (const { close } of cells) close();
   return trouble;
 }
 
-/** Opens cells at their leaders. Peers of another system refuse, wherever the addresses lead from this machine. */
-function openerOf(report: StatusReport, entry: SystemEntry): (cell: CellReport) => Promise<CellStream | string> {
+/** Peers of another system refuse these requests, wherever the addresses lead from this machine. */
+function fetchOf(report: StatusReport, entry: SystemEntry): PeerFetch {
   const headers = { [systemHeader]: report.systemId };
-  const fetch: PeerFetch = (peer, path, { signal }) => entry.fetch(peer, path, { signal, headers });
-  return ({ cell, leader }) => openCell(cell, runningPeer(report, leader), fetch);
+  return (peer, path, { signal }) => entry.fetch(peer, path, { signal, headers });
 }
 
 /** Why a cell is unavailable; undefined if it has a majority of its members. */

@@ -6,6 +6,7 @@ import type { Acceptor } from '../consensus/acceptor.ts';
 import type { Leadership } from '../consensus/leadership.ts';
 import { entriesInFlightBytesMax, entriesInFlightMax, entryBytesMax, waitingBytesMax } from '../limits.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
+import { withDeclinedVotes } from './declinedVotes.ts';
 import { notLeaderReply } from './redirect.ts';
 import { ScriptProposals } from './scriptProposals.ts';
 
@@ -39,6 +40,8 @@ export class ProposalQueue {
   readonly #origins = new IntMap<readonly Address[]>();
   entries = 0;
   groups = 0;
+  /** Until this time the cell votes for no new transaction over several cells. */
+  declinesUntilMs: number | undefined;
 
   constructor(context: ReplicaContext, cell: string, state: CellState) {
     this.#scripts = new ScriptProposals(state);
@@ -197,7 +200,9 @@ export class ProposalQueue {
     groups = groupsOf(waiting),
     timeMs = leadership.clock.nowMs,
   ): number {
-    const bytes = encodeLasting(batch, { timeMs, groups });
+    const isDeclining =
+      this.declinesUntilMs !== undefined && this.#context.world.clock.monotonicMs() < this.declinesUntilMs;
+    const bytes = encodeLasting(batch, { timeMs, groups: isDeclining ? groups.map(withDeclinedVotes) : groups });
     const index = leadership.propose({ kind: 'batch', batch: bytes });
     this.#origins.set(
       index,

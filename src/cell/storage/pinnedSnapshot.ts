@@ -1,11 +1,19 @@
 import { type Bytes, type Key, keyAfter, type Range } from '../../base/index.ts';
-import { type Element, elementPrefix, elementsOf, namesIn, type ValueKind } from '../../command/index.ts';
+import {
+  type Element,
+  elementPrefix,
+  elementsOf,
+  levelWithVotePauses,
+  namesIn,
+  type ValueKind,
+} from '../../command/index.ts';
 import { elementIn, itemCodec, itemPrefix, noExpiry, rowRange, type SlotLayout, scanSlot } from '../../state/index.ts';
 import type { ScanLimit, Snapshot, World } from '../../world/index.ts';
 import type { CellReport } from '../cellReport.ts';
 import { reachFailpoint } from '../failpoints.ts';
 import { pinIdleMs, pinsMax } from '../limits.ts';
 import type { Replica } from '../replica.ts';
+import { VotePause } from './votePause.ts';
 
 /** The cell and the log position whose state is pinned. */
 interface PinnedAt {
@@ -126,6 +134,8 @@ export class PinnedSnapshots {
   readonly #world: World;
   readonly #needsLease: boolean;
   readonly #open = new Set<PinnedSnapshot>();
+  /** By the id that the backup has chosen. */
+  readonly #pauses = new Map<string, VotePause>();
   /** Requests that wait for transactions to be decided. Each one returns false to be called again. */
   #waiting: (() => boolean)[] = [];
 
@@ -138,32 +148,52 @@ export class PinnedSnapshots {
   /**
    * Pins the state of the cell when everything that it has applied by now is in the engine. Only the leader can do
    * this, and only if it leads with the same ballot until the end: then the state contains everything that was
-   * acknowledged before the request.
+   * acknowledged before the request. `pauseId` also begins a `VotePause`.
    */
-  pinnedSnapshot(replica: Replica | undefined, then: (reply: PinReply) => void): void {
+  pinnedSnapshot(replica: Replica | undefined, pauseId: string | undefined, then: (reply: PinReply) => void): void {
     const before = replica?.report();
     if (replica === undefined || before?.role !== 'leader') return then(refused('this peer does not lead the cell'));
 
     this.#tidy();
-    if (this.#open.size + this.#waiting.length >= pinsMax) {
+    if (this.#open.size + this.#waiting.length >= pinsMax || this.#pauses.size >= pinsMax) {
       return then(refused('too many backups read from this peer already'));
     }
 
-    reachFailpoint(this.#world.log, 'backup/1 wished for');
     const { state } = replica.applier;
+    if (pauseId !== undefined && state.level < levelWithVotePauses) return then(refused('the cell is being upgraded'));
+
+    reachFailpoint(this.#world.log, 'backup/1 wished for');
+    const pause = pauseId === undefined ? undefined : this.#pause(pauseId, replica);
     let timeMs: number | undefined;
 
     // A committed transaction is acknowledged before each of its cells has logged the outcome (TX-10).
     const attempt = (): boolean => {
       if (replica.report().role !== 'leader') then(refused(hasChanged));
+      else if (pause !== undefined && this.#world.clock.monotonicMs() > pause.untilMs) then(refused(staysUndecided));
       // Writes that the previous leader acknowledged may be in the log without being known as chosen yet (CELL-8).
       else if (state.applied.index < replica.leadership!.adoptedEnd) return false;
       else if (!state.isDecidedUpTo((timeMs ??= state.timeMs))) return false;
+      else if (pause !== undefined && !pause.beginIfQuiet()) return false;
       else this.#take(replica, before, then);
       return true;
     };
 
     if (!attempt()) this.#waiting.push(attempt);
+  }
+
+  /** Returns whether the cell has kept its leader, and has cast no vote since its pin. */
+  endPause(id: string): boolean {
+    const pause = this.#pauses.get(id);
+    if (pause === undefined) return false;
+
+    this.#pauses.delete(id);
+    return pause.end() && this.#ledOn(pause.before, pause.replica.report());
+  }
+
+  #pause(id: string, replica: Replica): VotePause {
+    const pause = new VotePause(replica, this.#world.clock.monotonicMs());
+    this.#pauses.set(id, pause);
+    return pause;
   }
 
   #take(replica: Replica, before: CellReport, then: (reply: PinReply) => void): void {
@@ -186,7 +216,7 @@ export class PinnedSnapshots {
 
   tick(): void {
     if (this.#waiting.length > 0) this.#waiting = this.#waiting.filter((attempt) => !attempt());
-    if (this.#open.size > 0) this.#tidy();
+    if (this.#open.size + this.#pauses.size > 0) this.#tidy();
   }
 
   close(): void {
@@ -201,6 +231,9 @@ export class PinnedSnapshots {
   }
 
   #tidy(): void {
+    const nowMs = this.#world.clock.monotonicMs();
+    for (const [id, { beganMs }] of this.#pauses) if (nowMs - beganMs >= pinIdleMs) this.endPause(id);
+
     for (const pinnedSnapshot of this.#open) {
       if (pinnedSnapshot.isForgotten) pinnedSnapshot.close();
       if (!pinnedSnapshot.isOpen) this.#open.delete(pinnedSnapshot);
@@ -208,6 +241,7 @@ export class PinnedSnapshots {
   }
 }
 
+const staysUndecided = 'a transaction over several cells is not decided yet';
 const hasChanged = 'the cell was changing its leader or its members';
 
 function refused(reason: string): PinReply {

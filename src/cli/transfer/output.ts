@@ -41,12 +41,20 @@ export async function save(
 }
 
 /** Summary of a backup or an export: its size, and how consistent it is. */
-function summary(verb: string, path: string, { cells, spreadMs }: Source, progress: Progress): string {
+function summary(
+  verb: string,
+  path: string,
+  { cells, spreadMs, hasWholeTransactions }: Source,
+  progress: Progress,
+): string {
   const where = path === '-' ? 'standard output' : path;
+  const transactions = hasWholeTransactions
+    ? 'It has each transaction wholly or not at all'
+    : 'Until all peers are upgraded, it may have a part of a transaction';
   const moment =
     cells.length === 1
       ? 'It is a snapshot of the whole store at one moment.'
-      : `Each of the ${cells.length} cells is a snapshot at one moment. These moments lie within ${Math.ceil(spreadMs)} ms.`;
+      : `Each of the ${cells.length} cells is a snapshot at one moment. These moments lie within ${Math.ceil(spreadMs)} ms. ${transactions}.`;
   return `${verb} ${progress.amount} to ${where} in ${progress.seconds}. ${moment}`;
 }
 

@@ -51,6 +51,7 @@ function prepare(data: StateData, command: CommandOf<'prepare'>): Answer {
   const known = intents.get(name.id);
   if (known !== undefined) return voted(name, voteOf(known), known.version);
   if (!isTimely(data.timeMs, name)) return voted(name, 'closed', data.version);
+  if (command.how.isDeclined) return voted(name, 'busy');
 
   const isFull = intents.isFull || intents.bytes > transactionBytesMax;
   const footprint = footprintOfWork(command);

@@ -41,15 +41,25 @@ export const dataOperations: readonly Operation[] = [
     role: 'operate',
     keys: 'all',
     isAuditedRead: true,
-    input: { cell: required('CELL') },
-    summary: 'The rows of a cell that this peer leads, in the backup format',
-    async run({ root }, { cell }) {
-      const pinned = await pinSnapshot(root, cell);
+    input: { cell: required('CELL'), pause: optional('ID') },
+    summary:
+      'The rows of a cell that this peer leads, in the backup format. With `pause` the cell delays transactions over several cells, until `/backup-pause` or for 2.5 s',
+    async run({ root }, { cell, pause }) {
+      const pinned = await pinSnapshot(root, cell, pause);
       if (pinned.kind === 'refused') return reply(`Cannot back up cell ${cell} now: ${pinned.reason}.`, 503);
       return new Response(backupStream(pinned.pinnedSnapshot), {
         headers: { 'content-type': 'application/octet-stream' },
       });
     },
+  }),
+  operation({
+    route: 'GET /backup-pause',
+    isForwardable: true,
+    role: 'operate',
+    keys: 'all',
+    input: { pause: required('ID') },
+    summary: 'Ends that delay. JSON: true if the cell has taken part in no such transaction since its snapshot',
+    run: async ({ root }, { pause }) => Response.json(await root.request(root.lifecycle.endPause, { pause })),
   }),
   operation({
     route: 'PUT /records',
@@ -67,8 +77,8 @@ export const dataOperations: readonly Operation[] = [
   }),
 ];
 
-async function pinSnapshot(root: Root, cell: string): Promise<PinReply> {
-  const pinning = root.request(root.lifecycle.pin, { cell });
+async function pinSnapshot(root: Root, cell: string, pause: string | undefined): Promise<PinReply> {
+  const pinning = root.request(root.lifecycle.pin, { cell, pause });
   const pinned = await withTimeLimit(pinning, pinMsMax);
   if (pinned !== undefined) return pinned;
   // Releases the snapshot if it still arrives.

@@ -1,0 +1,18 @@
+import { type Bytes, encode, parse } from '../../base/index.ts';
+import { command, operationGroup } from '../../command/index.ts';
+
+/** Returns a group in which each `prepare` gets the vote `busy`. Its coordinator then tries again. */
+export function withDeclinedVotes(group: Bytes): Bytes {
+  const parsed = parse(operationGroup, group);
+  if (!parsed.ok) return group;
+
+  const operations = parsed.value.operations.map((one) => ({ ...one, command: declined(one.command) }));
+  return encode(operationGroup, { ...parsed.value, operations });
+}
+
+function declined(bytes: Bytes): Bytes {
+  const parsed = parse(command, bytes);
+  if (!parsed.ok || parsed.value.kind !== 'prepare') return bytes;
+
+  return encode(command, { ...parsed.value, how: { ...parsed.value.how, waits: false, isDeclined: true } });
+}
