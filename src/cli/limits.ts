@@ -19,8 +19,6 @@ export const writerPatienceMs = 30_000;
 export const writeAgainMs = 200;
 /** Maximum length of a line. The elements of one record of a backup fit, even if each byte is written as `\u0001`. */
 export const lineBytesMax = 128 * 1024 * 1024;
-/** Maximum nesting of lists and objects in a value of an import. */
-export const jsonDepthMax = 1_000;
 /** How many invalid rows an import prints. Of the rest it prints the number. */
 export const errorsShownMax = 10;
 /** Number of recent keys of an import whose types are kept for checks: at least this many, at most twice as many. */

@@ -1,10 +1,9 @@
 import { amountIn } from '../../backup/index.ts';
+import { jsonLineOf, type Row, rowsIn } from '../../backup/lines/index.ts';
 import { drain, openSource } from '../../backup/writer/index.ts';
 import { encodeCommands } from '../../resp/index.ts';
 import type { PeerFlags } from '../httpClient.ts';
-import { jsonLineOf, type Row } from '../transfer/jsonLine.ts';
 import { save } from '../transfer/output.ts';
-import { rowsIn } from '../transfer/pieceRows.ts';
 import { commandsOfRow } from '../transfer/redisWriter.ts';
 
 interface ExportFlags extends PeerFlags {

@@ -1,3 +1,4 @@
+import type { Row } from '../../backup/lines/index.ts';
 import { Exit } from '../exit.ts';
 import { shellWord } from '../format.ts';
 import { errorsCountedMax, errorsShownMax } from '../limits.ts';
@@ -6,7 +7,6 @@ import { csvColumnsOf, csvEntriesOf } from '../transfer/csvFile.ts';
 import { FileSource } from '../transfer/fileSource.ts';
 import { refuseForeign } from '../transfer/foreignFile.ts';
 import { type Entry, entriesOf } from '../transfer/jsonFile.ts';
-import type { Row } from '../transfer/jsonLine.ts';
 import { RedisSource } from '../transfer/redisSource.ts';
 import { RowOrder } from '../transfer/rowOrder.ts';
 

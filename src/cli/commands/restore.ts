@@ -1,11 +1,11 @@
 import type { SystemRecord } from '../../backup/index.ts';
+import type { Row } from '../../backup/lines/index.ts';
+import { rowsIn } from '../../backup/lines/index.ts';
 import { Exit } from '../exit.ts';
 import { type Contents, checkedRecords, checkHead, recordsOf, verify } from '../transfer/backupFile.ts';
 import { bulkWrite, type FillingFlags, filledWords } from '../transfer/bulkWrite.ts';
 import { FileSource } from '../transfer/fileSource.ts';
 import { refuseForeign } from '../transfer/foreignFile.ts';
-import type { Row } from '../transfer/jsonLine.ts';
-import { rowsIn } from '../transfer/pieceRows.ts';
 import { sendRecords } from '../transfer/systemRecords.ts';
 
 interface RestoreFlags extends FillingFlags {

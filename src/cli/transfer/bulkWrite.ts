@@ -1,9 +1,9 @@
+import { bytesOfRow, isFirst, type Row } from '../../backup/lines/index.ts';
 import type { StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
 import { Progress } from '../progress.ts';
 import { InvalidBackup } from './backupFile.ts';
-import { bytesOfRow, isFirst, type Row } from './jsonLine.ts';
 import { redisAddresses } from './redisAddresses.ts';
 import { RedisWriter } from './redisWriter.ts';
 

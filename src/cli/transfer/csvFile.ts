@@ -1,13 +1,13 @@
 import { isUtf8 } from 'node:buffer';
 import { pipeline, Readable } from 'node:stream';
 import { CsvError, parse } from 'csv-parse';
+import { encodingAdvice, parseRow, type Row, toUtf8 } from '../../backup/lines/index.ts';
 import { failure, type Result } from '../../base/index.ts';
 import { Exit } from '../exit.ts';
 import { shellWord } from '../format.ts';
 import { lineBytesMax } from '../limits.ts';
 import type { FileSource } from './fileSource.ts';
 import { type Entry, refusal, textOf } from './jsonFile.ts';
-import { encodingAdvice, parseRow, type Row, toUtf8 } from './jsonLine.ts';
 
 /** How the rows of a CSV file become keys. */
 export interface CsvOptions {

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { jsonLineOf } from '../../backup/lines/index.ts';
 import { FileSource } from './fileSource.ts';
 import { entriesOf } from './jsonFile.ts';
-import { jsonLineOf } from './jsonLine.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'selfman-json-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,9 +1,17 @@
 import { isUtf8 } from 'node:buffer';
+import {
+  encodingAdvice,
+  notJson,
+  parseJsonLine,
+  parseRow,
+  type Row,
+  rowFields,
+  toUtf8,
+} from '../../backup/lines/index.ts';
 import type { Result } from '../../base/index.ts';
 import { Exit } from '../exit.ts';
 import { lineBytesMax } from '../limits.ts';
 import type { FileSource } from './fileSource.ts';
-import { encodingAdvice, notJson, parseJsonLine, parseRow, type Row, rowFields, toUtf8 } from './jsonLine.ts';
 import { utf8Of } from './utf8.ts';
 
 /** A place in a file, and its row or the reason why that is invalid. */

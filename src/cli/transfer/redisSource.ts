@@ -1,20 +1,25 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { unescape as decoded } from 'node:querystring';
 import { connect as connectTls } from 'node:tls';
+import {
+  bytesOfElements,
+  bytesOfRow,
+  type CollectionRow,
+  elementOf,
+  type Row,
+  storedKeyOf,
+} from '../../backup/lines/index.ts';
 import { textOfBytes } from '../../base/index.ts';
 import { type BasicCollectionKind, bytesOfScore, databaseCount, prefixOfDatabase } from '../../command/index.ts';
 import { foreignReply, type RedisReply } from '../../resp/index.ts';
 import { keyBytesMax, streamNameBytesMax, validateNamed, valueBytesMax } from '../../state/index.ts';
 import { Exit } from '../exit.ts';
 import { aheadBytesMax, collectionsAheadMax, commandBytesGoal, scanElementsMax, scanKeys } from '../limits.ts';
-import { bytesOfElements, type CollectionRow } from './collectionRow.ts';
-import { bytesOfRow, type Row, storedKeyOf } from './jsonLine.ts';
 import type { Words } from './redisConnection.ts';
 import { keyCountsIn } from './redisReply.ts';
 import { opened } from './redisSocket.ts';
 import { SharedExchange } from './sharedExchange.ts';
-import { elementOf } from './streams/streamRow.ts';
-import { streamPages } from './streams/streamSource.ts';
+import { streamPages } from './streamSource.ts';
 
 type Elements = CollectionRow['elements'];
 /** A key with its expiry in milliseconds since 1970. */

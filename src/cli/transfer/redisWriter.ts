@@ -1,12 +1,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { bytesOfRow, isFirst, isSequence, type Row, repeatedStreamWrite } from '../../backup/lines/index.ts';
 import type { RedisReply } from '../../resp/index.ts';
 import { Exit } from '../exit.ts';
 import { batchBytesMax, batchCommandsMax, writeAgainMs, writerPatienceMs } from '../limits.ts';
-import { commandsOf, isSequence, partsOf } from './collectionRow.ts';
-import { bytesOfRow, isFirst, type Row } from './jsonLine.ts';
+import { commandsOf, partsOf } from './collectionCommands.ts';
 import { RedisConnection, type Words } from './redisConnection.ts';
 import { keyCountsIn } from './redisReply.ts';
-import { repeatedStreamWrite } from './streams/streamRow.ts';
 
 /** Errors of peers that are worth a retry. */
 const passing = /^(BUSY|CLUSTERDOWN|LOADING|TRYAGAIN|RESERVED|MASTERDOWN|UNKNOWN)/;

@@ -1,6 +1,5 @@
+import { isSequence, type Row, storedKeyOf } from '../../backup/lines/index.ts';
 import { keysRememberedMax } from '../limits.ts';
-import { isSequence } from './collectionRow.ts';
-import { type Row, storedKeyOf } from './jsonLine.ts';
 
 /** The state of a key after the rows so far: its type, and for a list or a stream also its length. */
 type Known = string | { readonly of: string; readonly length: number };

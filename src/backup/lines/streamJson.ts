@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
-import type { Bytes } from '../../../base/index.ts';
-import { lowestId, parseId, type StreamItem, textOfId } from '../../../command/index.ts';
-import { streamNameBytesMax } from '../../../state/index.ts';
+import type { Bytes } from '../../base/index.ts';
+import { lowestId, parseId, type StreamItem, textOfId } from '../../command/index.ts';
+import { streamNameBytesMax } from '../../state/index.ts';
 import { elementOf, itemOf, type StreamElement } from './streamRow.ts';
 
 /** Converts a JSON value to bytes. Undefined if it is invalid. */

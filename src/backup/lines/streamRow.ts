@@ -1,4 +1,4 @@
-import { elementOfItem, itemOfElement, type StreamItem, textOfId } from '../../../command/index.ts';
+import { elementOfItem, itemOfElement, type StreamItem, textOfId } from '../../command/index.ts';
 
 /** An element of a `CollectionRow`. */
 export type StreamElement = Readonly<Record<'name' | 'value', Buffer>>;

@@ -2,9 +2,9 @@ import { isUtf8 } from 'node:buffer';
 import { failure, type Result, success } from '../../base/index.ts';
 import { databaseCount, prefixOfDatabase } from '../../command/index.ts';
 import { keyBytesMax, validateNamed, valueBytesMax } from '../../state/index.ts';
-import { jsonDepthMax } from '../limits.ts';
 import { bytesOfElements, type CollectionRow } from './collectionRow.ts';
 import { elementFields, isBase64, isWhole, parseElements, spelledElements, textOfJson } from './jsonElements.ts';
+import { jsonDepthMax } from './limits.ts';
 
 /**
  * A key with its value or some of its elements. `expiresAtMs` is the expiry in milliseconds since 1970, if the key has
@@ -55,7 +55,8 @@ export function bytesOfRow(row: Row): number {
  * its name.
  */
 export function jsonLineOf(row: Row): string {
-  const { expiresAtMs } = row;
+  // Redis accepts later times than JSON can hold exactly.
+  const expiresAtMs = row.expiresAtMs && Math.min(Math.ceil(row.expiresAtMs), Number.MAX_SAFE_INTEGER);
   const content = 'of' in row ? spelledElements(row) : spelled('value', row.value);
   return JSON.stringify({ db: row.database || undefined, ...spelled('key', row.key), ...content, expiresAtMs });
 }

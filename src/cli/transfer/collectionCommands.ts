@@ -1,21 +1,6 @@
-import type { Buffer } from 'node:buffer';
-import { type CollectionKind, scoreOf } from '../../command/index.ts';
-import { Exit } from '../exit.ts';
+import { type CollectionRow, isSequence, streamCommands, textOfScore } from '../../backup/lines/index.ts';
+import type { CollectionKind } from '../../command/index.ts';
 import { commandBytesGoal, streamPageEntries } from '../limits.ts';
-import { streamCommands } from './streams/streamRow.ts';
-
-/**
- * Some elements of a collection. `name` is a member or a field, `value` is the value of a field or of a list element,
- * or an encoded score. The elements of a stream are its rows.
- */
-export interface CollectionRow {
-  readonly key: Buffer;
-  readonly of: CollectionKind;
-  /** Number of elements of the collection before these. */
-  readonly at: number;
-  readonly elements: readonly { readonly name: Buffer; readonly value: Buffer }[];
-  readonly expiresAtMs: number | undefined;
-}
 
 type Words = (string | Buffer)[];
 type Elements = CollectionRow['elements'];
@@ -31,11 +16,6 @@ export function commandsOf({ key, of, at, elements, expiresAtMs }: CollectionRow
   // The key may already exist with another expiry.
   commands.push(expiresAtMs === undefined ? ['PERSIST', key] : ['PEXPIREAT', key, String(expiresAtMs)]);
   return commands;
-}
-
-/** Whether the rows of such a collection must be written in their order. */
-export function isSequence(of: CollectionKind): boolean {
-  return of === 'list' || of === 'stream';
 }
 
 /** Divides a row into rows that fit into one command each. */
@@ -74,26 +54,4 @@ function unordered(key: Buffer, of: CollectionKind, elements: Elements): Words {
   if (of === 'set') return ['SADD', key, ...names];
   if (of === 'hash') return ['HSET', key, ...fields];
   return ['ZADD', key, ...elements.flatMap(({ name, value }) => [textOfScore(value), name])];
-}
-
-/** The encoded score of a member as Redis reads it. */
-export function textOfScore(value: Buffer): string {
-  const score = scoreOf(value);
-  if (score === undefined) throw new Exit(1, 'a member of a sorted set has no score');
-  return Number.isFinite(score) ? String(score) : score > 0 ? 'inf' : '-inf';
-}
-
-interface Sized {
-  readonly length: number;
-}
-
-/** The bytes of keys, names and values. */
-export function bytesOfElements({
-  key,
-  elements,
-}: {
-  readonly key: Sized;
-  readonly elements: readonly { readonly name: Sized; readonly value: Sized }[];
-}): number {
-  return elements.reduce((sum, { name, value }) => sum + name.length + value.length, key.length);
 }

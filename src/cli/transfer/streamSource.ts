@@ -1,7 +1,7 @@
-import { idAfter, parseId, type StreamId, type StreamItem, textOfId } from '../../../command/index.ts';
-import type { RedisReply } from '../../../resp/index.ts';
-import { scanElementsMax, streamPageEntries } from '../../limits.ts';
-import type { Words } from '../redisConnection.ts';
+import { idAfter, parseId, type StreamId, type StreamItem, textOfId } from '../../command/index.ts';
+import type { RedisReply } from '../../resp/index.ts';
+import { scanElementsMax, streamPageEntries } from '../limits.ts';
+import type { Words } from './redisConnection.ts';
 
 type Ask = (command: Words) => Promise<RedisReply | undefined>;
 

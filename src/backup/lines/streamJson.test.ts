@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { idOf, idPartMax, type StreamItem } from '../../../command/index.ts';
-import { jsonLineOf, parseJsonLine } from '../jsonLine.ts';
+import { idOf, idPartMax, type StreamItem } from '../../command/index.ts';
+import { jsonLineOf, parseJsonLine } from './jsonLine.ts';
 import { elementOf } from './streamRow.ts';
 
 test('every item of a stream survives a line of JSON, whatever its bytes', () => {

@@ -1,5 +1,5 @@
-import type { BackupRecord } from '../../backup/index.ts';
 import { databaseOfKey, prefixOfDatabase } from '../../command/index.ts';
+import type { BackupRecord } from '../index.ts';
 import type { Row } from './jsonLine.ts';
 
 export function rowsIn(piece: BackupRecord): readonly Row[] {

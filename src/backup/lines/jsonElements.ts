@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { failure, type Result, success } from '../../base/index.ts';
 import { bytesOfScore, type CollectionKind } from '../../command/index.ts';
 import { type CollectionRow, isSequence, textOfScore } from './collectionRow.ts';
-import { elementOfJson, isOrdered, jsonOfStream } from './streams/streamJson.ts';
+import { elementOfJson, isOrdered, jsonOfStream } from './streamJson.ts';
 
 const kinds = ['set', 'hash', 'list', 'sortedSet', 'stream'] as const;
 /** Fields for elements in a line of JSON. Those with `64` hold base64, for elements of which any is not valid UTF-8. */

@@ -1,0 +1,18 @@
+/** Keys and values as lines of JSON: the format of exports, and of the store in a repository. */
+
+export { bytesOfElements, type CollectionRow, isSequence, textOfScore } from './collectionRow.ts';
+export {
+  bytesOfRow,
+  encodingAdvice,
+  isFirst,
+  jsonLineOf,
+  notJson,
+  parseJsonLine,
+  parseRow,
+  type Row,
+  rowFields,
+  storedKeyOf,
+  toUtf8,
+} from './jsonLine.ts';
+export { rowsIn } from './pieceRows.ts';
+export { elementOf, repeatedStreamWrite, streamCommands } from './streamRow.ts';
