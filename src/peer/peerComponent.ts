@@ -180,6 +180,14 @@ class Assembly {
 
     lifecycle.on.publishHealth(({ bytes }) => this.#publishHealth(bytes));
 
+    this.#forwardToCells();
+    this.#serveClients();
+  }
+
+  /** Passes requests of operators to the cells, which exist only after the peer has joined. */
+  #forwardToCells(): void {
+    const { lifecycle } = this.#context.provides;
+
     lifecycle.on.endPause((request) => {
       if (this.#status !== undefined) this.#status.emit.endPause(request);
       else request.reply.tell(false);
@@ -199,8 +207,6 @@ class Assembly {
       if (this.#status !== undefined) this.#status.emit.rescue(proposal);
       else proposal.reply.tell(failure('this peer has not joined a system yet'));
     });
-
-    this.#serveClients();
   }
 
   /** Starts the cells after the peer has joined or created a system. */
