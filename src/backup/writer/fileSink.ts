@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync, statSync } from 'node:fs';
-import { type FileHandle, link, open, rename, rm } from 'node:fs/promises';
+import { type FileHandle, link, lstat, open, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { SavingError } from './savingError.ts';
 
@@ -29,7 +28,7 @@ export class FileSink implements Sink {
   }
 
   static async open(path: string): Promise<FileSink> {
-    if (existsSync(path)) throw isThere(path);
+    await refuseExisting(path);
     const part = `${path}.${randomBytes(4).toString('hex')}.part`;
     return new FileSink(path, part, await explained(path, open(part, 'wx', 0o600)));
   }
@@ -63,8 +62,8 @@ export class FileSink implements Sink {
 async function giveName(part: string, path: string): Promise<void> {
   try {
     await link(part, path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EEXIST' || existsSync(path)) throw isThere(path);
+  } catch {
+    await refuseExisting(path);
     // Some file systems, such as FAT, have no hard links.
     return rename(part, path);
   }
@@ -84,10 +83,12 @@ async function syncFolder(path: string): Promise<void> {
   }
 }
 
-function isThere(path: string): SavingError {
-  if (statSync(path, { throwIfNoEntry: false })?.isDirectory())
-    return new SavingError(`${path} is a folder. Use a new file in it.`, true);
-  return new SavingError(`${path} already exists. Use another file name.`, true);
+async function refuseExisting(path: string): Promise<void> {
+  const found = await stat(path)
+    .catch(() => lstat(path))
+    .catch(() => undefined);
+  if (found?.isDirectory()) throw new SavingError(`${path} is a folder. Use a new file in it.`, true);
+  if (found !== undefined) throw new SavingError(`${path} already exists. Use another file name.`, true);
 }
 
 async function explained<T>(path: string, work: Promise<T>): Promise<T> {

@@ -40,8 +40,10 @@ export const backupStopMsMax = 1_000;
 /** A peer that writes a regular backup rests after it has worked for this long, and for how long. */
 export const backupWorkMs = 5;
 export const backupRestMs = 15;
-/** An unfinished backup that has not grown for this long was left by a peer that ended. */
-export const backupPartMs = 600_000;
+/** An unfinished backup that has not grown for this long was left by a peer that ended. Its pins have expired too. */
+export const backupPartMs = 90_000;
+/** How long the backup folder may take to answer. */
+export const backupProbeMsMax = 20_000;
 /** How often a starting peer checks which other peers it waits for. */
 export const expectationMs = 5_000;
 /** Time after which a peer that is dead or has left is hidden in the status, on the page and in the metrics. */

@@ -1,7 +1,9 @@
+import { spawn } from 'node:child_process';
 import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { failure, type Result, success } from '../../../base/index.ts';
-import { backupPartMs } from '../limits.ts';
+import { backupPartMs, backupProbeMsMax } from '../limits.ts';
+import { withTimeLimit } from '../timeLimit.ts';
 
 /** As `selfman-2026-12-21T11-00-00Z.backup`, with the time at which the backup began. */
 const backupName = /^selfman-(\d{4}-\d\d-\d\d)T(\d\d)-(\d\d)-(\d\d)Z\.backup$/;
@@ -30,10 +32,15 @@ export class BackupFolder {
 
   /** Removes unfinished backups of peers that ended while they wrote. The failure is a sentence. */
   async read(): Promise<Result<FolderState, string>> {
+    if (!(await answers(this.#path)))
+      return failure(`The folder ${this.#path} has not answered for ${backupProbeMsMax / 1000} s. Check its disk.`);
+
     try {
       const names = await this.#names();
       const parts = names.filter((name) => partEnd.test(name) && timeIn(name.replace(partEnd, '')) !== undefined);
-      const areGrowing = await Promise.all(parts.map((name) => this.#isGrowing(name)));
+      const areGrowing: boolean[] = [];
+      for (const name of parts) areGrowing.push(await this.#isGrowing(name));
+
       return success({ times: timesIn(names), isBusy: areGrowing.includes(true) });
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
@@ -64,6 +71,25 @@ export class BackupFolder {
     await rm(path, { force: true });
     return false;
   }
+}
+
+/** The probes that have not ended, by their paths. One that waits for a disk may not even be killed. */
+const probes = new Map<string, Promise<true>>();
+
+/** Asks in another process, because a hanging disk would hold one of the few threads that also write the store. */
+async function answers(path: string): Promise<boolean> {
+  const probe =
+    probes.get(path) ??
+    new Promise<true>((resolve) => {
+      const child = spawn('ls', [`${path}/`], { stdio: 'ignore' });
+      child
+        .once('error', () => resolve(true))
+        .once('exit', () => resolve(true))
+        .unref();
+    }).finally(() => probes.delete(path));
+  probes.set(path, probe);
+
+  return (await withTimeLimit(probe, backupProbeMsMax)) ?? false;
 }
 
 function nameAt(atMs: number): string {

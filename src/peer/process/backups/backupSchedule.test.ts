@@ -2,9 +2,10 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import type { BackupSettings } from '../../../autopilot/index.ts';
 import { orThrow } from '../../../base/index.ts';
 import { Peer } from '../index.ts';
-import { type BackupHost, BackupSchedule, type BackupSettings } from './backupSchedule.ts';
+import { type BackupHost, BackupSchedule } from './backupSchedule.ts';
 
 let data: string;
 let folder: string;

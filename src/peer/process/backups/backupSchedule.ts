@@ -3,8 +3,8 @@ import type { BackupSettings } from '../../../autopilot/index.ts';
 import { FileSink, writeBackup } from '../../../backup/writer/index.ts';
 import type { PeerFetch } from '../../../httpApi/client/index.ts';
 import type { StatusReport } from '../../../httpApi/index.ts';
-import { backupRestMs, backupWorkMs } from '../limits.ts';
 import { BackupFolder } from './backupFolder.ts';
+import { backupPace } from './backupPace.ts';
 
 /** A complete backup. */
 export interface RegularBackup {
@@ -77,12 +77,16 @@ export class BackupSchedule {
       return false;
     }
 
+    // Only a new backup ends the reported failure.
+    const wasUnreadable = this.#unreadable !== '';
+    if (found.value.isBusy) return false;
+
     this.#unreadable = '';
     const nowMs = Date.now();
     // A time in the far future comes from a clock that was wrong.
     const savedMs = found.value.times.find((atMs) => atMs < nowMs + everyMs) ?? 0;
     const failedMs = this.#failed.folder === folder ? this.#failed.atMs : 0;
-    return !found.value.isBusy && nowMs >= Math.max(savedMs, failedMs) + everyMs;
+    return wasUnreadable || nowMs >= Math.max(savedMs, failedMs) + everyMs;
   }
 
   async #save({ folder, keep }: BackupSettings): Promise<void> {
@@ -111,16 +115,8 @@ export class BackupSchedule {
       onWait: () => undefined,
     };
 
-    let restedMs = performance.now();
-    const write = async (bytes: Uint8Array): Promise<void> => {
-      await sink.write(bytes);
-      // The thread also serves clients.
-      if (performance.now() - restedMs > backupWorkMs) {
-        await pause(backupRestMs);
-        restedMs = performance.now();
-      }
-      signal.throwIfAborted();
-    };
+    const pace = backupPace(signal);
+    const write = (bytes: Uint8Array): Promise<void> => sink.write(bytes).then(pace);
 
     try {
       const { keys, bytes, warning } = await writeBackup(entry, { write }, () => undefined);
