@@ -9,14 +9,21 @@ export {
 } from './limits.ts';
 export { type ArchivedCell, type BackupRecord, PieceWriter } from './piece.ts';
 export { PieceReader } from './pieceReader.ts';
+export { latestSystem, snapshotAt } from './recoveryChoice.ts';
 export { addressForms, locationOf, type RepositoryAccess } from './repositoryAddress.ts';
+export { expiredSnapshots } from './retention.ts';
 export {
+  type BackupPart,
   currentSnapshots,
   formatTag,
   labelIn,
+  partText,
   type RepositoryState,
   type Snapshot,
   type SnapshotLabel,
+  snapshotsOf,
+  storePart,
+  systemPart,
   tagsOf,
 } from './snapshot.ts';
 export { type SystemRecord, savedRecordsIn } from './systemRecord.ts';

@@ -1,11 +1,12 @@
-export const snapshotKinds = ['store', 'database', 'folder', 'video'] as const;
+/** `system` has the records of the system, with the releases of applications. `store` has the keys of users. */
+const snapshotKinds = ['system', 'store', 'database', 'folder', 'video'] as const;
 
 /** Describes a snapshot in a repository. No text has a comma or a space. Times are in milliseconds since 1970. */
 export interface SnapshotLabel {
   /** The id of the system that wrote it. */
   readonly system: string;
   readonly kind: (typeof snapshotKinds)[number];
-  /** `APP.SERVICE`, the name of a video, or `store`. */
+  /** `APP.SERVICE`, the name of a video, or else the kind. */
   readonly name: string;
   /** The id of the data, which tells it apart from other data of that name. */
   readonly data: string;
@@ -19,6 +20,12 @@ export interface SnapshotLabel {
   /** The version of PostgreSQL. */
   readonly major?: number;
 }
+
+/** A part of a system that has snapshots of its own. */
+export type BackupPart = Pick<SnapshotLabel, 'kind' | 'name' | 'data'>;
+
+export const systemPart: BackupPart = { kind: 'system', name: 'system', data: 'system' };
+export const storePart: BackupPart = { kind: 'store', name: 'store', data: 'store' };
 
 /** Each snapshot can be restored without any other. */
 export interface Snapshot extends SnapshotLabel {
@@ -71,4 +78,15 @@ export function currentSnapshots(snapshots: readonly Snapshot[]): Snapshot[] {
     if (!bySeries.has(key)) bySeries.set(key, snapshot);
   }
   return [...bySeries.values()];
+}
+
+/** Returns the snapshots that a system has made of a part, in their order. */
+export function snapshotsOf(snapshots: readonly Snapshot[], system: string, { kind, data }: BackupPart): Snapshot[] {
+  return snapshots.filter((one) => one.system === system && one.kind === kind && one.data === data);
+}
+
+/** Returns a part in words, such as `the folder shop.web`. */
+export function partText({ kind, name }: Pick<BackupPart, 'kind' | 'name'>): string {
+  if (kind === 'system') return 'the records of the system';
+  return kind === 'store' ? 'the store' : `the ${kind} ${name}`;
 }

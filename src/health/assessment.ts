@@ -10,6 +10,7 @@ import { counted, listed } from './words.ts';
 const sourceNames: Readonly<Record<keyof StoredSources, string>> = {
   apps: 'applications and their data',
   backups: 'backups',
+  repository: 'the repository',
   certificates: 'certificates',
   streams: 'video streams',
   components: 'components',

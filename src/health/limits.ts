@@ -61,3 +61,5 @@ export const newerKindAfterMs = minuteMs;
 export const alertsMax = 2_000;
 /** Maximum number of conditions that a peer reports about its machine. The most severe ones are kept. */
 export const machineConditionsMax = 50;
+/** How far the log of a database in the repository may be behind. */
+export const savedLogMsMax = 5 * minuteMs;

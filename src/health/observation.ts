@@ -5,6 +5,7 @@ import type {
   BackupReport,
   CertificateReport,
   Condition,
+  RepositoryReport,
   StatusReport,
   StreamReport,
   SurgeReport,
@@ -68,6 +69,7 @@ export interface StoredSources {
   readonly apps: readonly AppReport[];
   /** Null if the policy asks for none. */
   readonly backups: BackupReport | null;
+  readonly repository: RepositoryReport | null;
   readonly certificates: readonly CertificateReport[];
   readonly streams: readonly StreamReport[];
   /** The number of failing loops and named components, by application. */
@@ -89,6 +91,7 @@ export type StoredObservation = { readonly [Name in keyof StoredSources]: Stored
 export const unknownSources: StoredObservation = {
   apps: undefined,
   backups: undefined,
+  repository: undefined,
   certificates: undefined,
   streams: undefined,
   components: undefined,
@@ -98,6 +101,7 @@ export const unknownSources: StoredObservation = {
 export const emptySources: StoredObservation = {
   apps: [],
   backups: null,
+  repository: null,
   certificates: [],
   streams: [],
   components: new Map(),

@@ -9,6 +9,7 @@ import { dataRows } from './rows/data.ts';
 import { diskRows } from './rows/disks.ts';
 import { machineRows } from './rows/machines.ts';
 import { peerRows } from './rows/peers.ts';
+import { repositoryRows } from './rows/repository.ts';
 import { streamRows } from './rows/streams.ts';
 
 /** The table of conditions, by its headings in docs/reference/conditions.md. Causes stand before their effects. */
@@ -19,7 +20,7 @@ export const rowGroups: Readonly<Record<string, readonly Row[]>> = {
   'Cells and commands': cellRows,
   'Databases and folders': dataRows,
   Applications: appRows,
-  Backups: backupRows,
+  Backups: [...backupRows, ...repositoryRows],
   Certificates: certificateRows,
   Video: streamRows,
 };

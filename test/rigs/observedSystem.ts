@@ -8,6 +8,9 @@ export const dayMs = 86_400_000;
 export type Fault = Partial<Record<Part, object>>;
 type Part =
   | 'sources'
+  | 'settings'
+  | 'repository'
+  | 'part'
   | 'status'
   | 'cell'
   | 'peer'
@@ -45,16 +48,29 @@ export function observed(fault: Fault = {}): Observation {
     ...fault.cell,
   };
   const backups = { savedAtMs: nowMs, isOverdue: false };
+  const part = {
+    kind: 'database',
+    name: 'shop.db',
+    fullMs: nowMs,
+    savedMs: nowMs,
+    check: { atMs: nowMs },
+    ...fault.part,
+  };
 
   return {
     nowMs,
-    settings: { ...defaultSettings, backup: { folder: '/backups', everyMs: dayMs, keep: 1 } },
+    settings: {
+      ...defaultSettings,
+      backup: { folder: '/backups', repository: '/restic', everyMs: dayMs, keep: 1 },
+      ...fault.settings,
+    },
     status: { self: { name: 'a' }, troubles: [], peers, cells: [cell], backups, ...fault.status },
     peers: peers
       .filter(({ status }) => status === 'alive')
       .map((peer) => ({ ...published(peer.name, ofPeer(peer.name)), ...peer })),
     apps: [shop(fault)],
     backups,
+    repository: { everyMs: dayMs, dueMs: nowMs, isKeySaved: true, parts: [part], ...fault.repository },
     certificates: [{ domain: 'example.org', expiresMs: nowMs + 60 * dayMs, isGiven: false, ...fault.certificate }],
     streams: [{ name: 'talk', state: 'live', problem: '', ...fault.stream }],
     components: new Map([['shop', 0]]),

@@ -322,6 +322,46 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: the backups of a database fail, or are overdue."
           description: selfman status has the cause. Check the backup folder, and see selfman logs {{ $labels.app }}.
+      - alert: SelfmanRepositoryFailing
+        expr: max by (job, subject, app) (selfman_condition{kind="repository"} or (ALERTS{alertname="SelfmanRepositoryFailing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 30s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Selfman: the repository cannot be opened, or old backups cannot be removed."
+          description: selfman status has the cause. Check backup.repository in the policy, and the bucket.
+      - alert: SelfmanRepositoryBackupFailing
+        expr: max by (job, subject, app) (selfman_condition{kind="repository-backup"} or (ALERTS{alertname="SelfmanRepositoryBackupFailing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 30s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: the backups of a part fail or are overdue, or the log of a database is more than 5 minutes behind."
+          description: selfman status has the cause. Remove the cause, and run selfman backups now.
+      - alert: SelfmanBackupNotRestorable
+        expr: max by (job, subject, app) (selfman_condition{kind="backup-check"} or (ALERTS{alertname="SelfmanBackupNotRestorable", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 30s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: the trial restore of a backup has failed, or is overdue."
+          description: selfman status has the cause. Run selfman backups now. If the repository is damaged, name a new path in the policy.
+      - alert: SelfmanFirstBackupMissing
+        expr: max by (job, subject, app) (selfman_condition{kind="first-backup"} or (ALERTS{alertname="SelfmanFirstBackupMissing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 2700s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Selfman: a part has no verified backup in the repository yet."
+          description: selfman status has the cause. Wait for it. selfman backups shows the state.
+      - alert: SelfmanRecoveryFileNotSaved
+        expr: max by (job, subject, app) (selfman_condition{kind="recovery-file"} or (ALERTS{alertname="SelfmanRecoveryFileNotSaved", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 1800s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Selfman: the recovery file was never saved, or has another address."
+          description: selfman status has the cause. Run selfman backups key > recovery.json, and keep that file away from these machines.
       - alert: SelfmanCertificateNotRenewed
         expr: max by (job, subject, app) (selfman_condition{kind="certificate"} or (ALERTS{alertname="SelfmanCertificateNotRenewed", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 0s

@@ -99,10 +99,21 @@ export class Repository {
     await this.#run(words, { msMax: transferMsMax });
   }
 
-  /** Removes snapshots and the data that only they have. It fails as `locked` while a backup runs. */
-  async remove(ids: readonly string[]): Promise<void> {
+  /** Reads a whole snapshot and compares it with its checksums. It needs no room on the disk. */
+  async verify(id: string): Promise<void> {
+    await this.#run(['dump', '--no-lock', '--no-cache', '--', id, '/'], { msMax: transferMsMax, dropsOutput: true });
+  }
+
+  /** Removes snapshots and the data that only they have. Returns false if a backup runs, which has priority. */
+  async remove(ids: readonly string[]): Promise<boolean> {
     const words = ['forget', '--quiet', '--prune', '--max-repack-size', repackedMax, ...ids.slice(0, forgottenMax)];
-    await this.#write(words, { msMax: transferMsMax }, lockRetryMs);
+    try {
+      await this.#write(words, { msMax: transferMsMax }, lockRetryMs);
+      return true;
+    } catch (error) {
+      if (isOfKind(error, 'locked')) return false;
+      throw error;
+    }
   }
 
   /** Waits up to `waitMs` for the lock. */

@@ -13,6 +13,7 @@ export interface ResticRequest {
   readonly signal?: AbortSignal | undefined;
   /** The time limit. Progress starts it again. */
   readonly msMax: number;
+  readonly dropsOutput?: true;
   /** Gets each line of the output, and returns whether it shows progress. */
   readonly onLine?: (line: string) => boolean;
 }
@@ -30,14 +31,15 @@ exec nice restic "$@" 3<&-`;
 const inheritedPattern = /^(PATH|TMPDIR|SSL_CERT_(FILE|DIR)|(HTTPS?|NO)_PROXY)$/i;
 
 /** Runs restic to its end. Rejects with a `RepositoryError`, or with the reason of the signal. */
-export async function runRestic({ access, words, cwd, signal, msMax, onLine }: ResticRequest): Promise<ResticOutput> {
+export async function runRestic(request: ResticRequest): Promise<ResticOutput> {
+  const { access, words, cwd, signal, msMax, dropsOutput, onLine } = request;
   signal?.throwIfAborted();
   const env = environmentOf(access);
   const child = spawn('/bin/sh', ['-c', supervisor, 'restic', ...words], {
     cwd,
     env,
     detached: true,
-    stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
+    stdio: ['ignore', dropsOutput ? 'ignore' : 'pipe', 'pipe', 'pipe'],
   });
   const lifeline = (child.stdio[3] as Writable).on('error', () => undefined);
   let output = '';
@@ -60,7 +62,7 @@ export async function runRestic({ access, words, cwd, signal, msMax, onLine }: R
   child.stderr!.setEncoding('utf8').on('data', (text: string) => {
     if (warnings.length < errorsLengthMax) warnings += text;
   });
-  child.stdout!.setEncoding('utf8').on('data', (text: string) => {
+  child.stdout?.setEncoding('utf8').on('data', (text: string) => {
     if (output.length > outputLengthMax) return interrupt(new RepositoryError('other', 'restic printed too much'));
     output += text;
     if (onLine === undefined) return;

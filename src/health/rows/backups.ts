@@ -46,9 +46,9 @@ export const backupRows: readonly Row[] = [
     when: 'applications have stores, and the policy asks for no backups',
     nextStep: 'Set `backup` in the policy.',
     source: 'apps',
-    *find(apps, { status }) {
+    *find(apps, { status, settings }) {
       const hasStores = apps.some(({ services }) => services.some(({ kind }) => kind === 'store'));
-      if (hasStores && status.backups === undefined)
+      if (hasStores && status.backups === undefined && settings.backup === undefined)
         yield { cause: 'The data of the applications has no regular backup' };
     },
   }),

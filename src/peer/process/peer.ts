@@ -3,6 +3,7 @@ import { Cells, memberDeadMs as usualDeadMs } from '../../cell/index.ts';
 import { json, Store, textKey } from '../../client/index.ts';
 import type { PeerFetch } from '../../httpApi/client/index.ts';
 import type { StatusReport } from '../../httpApi/index.ts';
+import { textOfAuthorities } from '../../security/index.ts';
 import { type FileBudget, fileBudget, openFileLimit } from '../../world/real/index.ts';
 import { readNote, removeNote, writeNote } from '../folder/index.ts';
 import { backupHost } from './backups/backupHost.ts';
@@ -92,13 +93,16 @@ export class Peer {
     this.#backups = new BackupSchedule(backupHost({ manager, policy: this.#policy, log, ...own }), backupCheckMs);
     this.#backupStatus = new BackupStatus(root.records, this.#policy);
     this.#repository = new RepositoryService({
-      name: this.name,
+      peer: this.name,
       records: root.records,
       seal: runtime.seal,
       folder: resolve(options.data, 'repository'),
       systemId: () => this.#systemId ?? '',
       manager,
       policy: this.#policy,
+      entry: { ...own, onWait: () => undefined },
+      authority: () => security && textOfAuthorities({ authority: security.credential.keys.authority }),
+      storedVideos: () => this.#streams.stored,
     });
     security?.open({
       name: this.name,
@@ -192,6 +196,7 @@ export class Peer {
       data: peer.#data,
       backups: peer.#backupStatus,
       repository: peer.#repository,
+      seal: parts.runtime.seal,
       health: peer.#health,
       monitor: parts.monitor,
       network: parts.network,

@@ -2,5 +2,6 @@
 export { missingFfmpegOn } from './encoding/ffmpeg.ts';
 export { heightMax, heightMin } from './limits.ts';
 export { freeBytesIn, prepareFolders, storageProblemOf, videoFolders } from './media/folders.ts';
+export { checkVideoFolder, moveVideoFolder } from './media/savedVideo.ts';
 export type { Conversion, VideoCommand, VideoMessage, VideoOrder, VideoReport, VideoSettings } from './messages.ts';
 export { nodeCryptography } from './nodeCryptography.ts';

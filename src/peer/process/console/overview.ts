@@ -44,6 +44,12 @@ export class Overview {
   }
 }
 
+/** Returns the time of the last backup of the store, in the folder or in the repository. */
+function storeBackupMs({ status, repository }: Observation): number | undefined {
+  const times = [status.backups?.savedAtMs, repository?.parts.find(({ kind }) => kind === 'store')?.savedMs];
+  return times.filter((ms) => ms !== undefined).sort((a, b) => b - a)[0];
+}
+
 function overviewOf(observation: Observation): OverviewReport {
   const { status, peers, apps } = observation;
   const { severity, text, conditions } = assess(observation);
@@ -57,7 +63,7 @@ function overviewOf(observation: Observation): OverviewReport {
     version: status.version,
     health: { severity, text },
     findings,
-    apps: apps && overviewApps(apps, conditions, status.backups),
+    apps: apps && overviewApps(apps, conditions, storeBackupMs(observation)),
     peers: overviewPeers(status, peers, conditions),
     backups: status.backups,
     cellGroups: cellGroupsOf(status.cells),

@@ -1,11 +1,5 @@
 import { currentCopies } from '../../../health/index.ts';
-import {
-  type AppReport,
-  type BackupReport,
-  type Condition,
-  type OverviewApp,
-  stateOfApp,
-} from '../../../httpApi/index.ts';
+import { type AppReport, type Condition, type OverviewApp, stateOfApp } from '../../../httpApi/index.ts';
 
 const severities = ['bad', 'warn', 'good'];
 
@@ -13,7 +7,7 @@ const severities = ['bad', 'warn', 'good'];
 export function overviewApps(
   apps: readonly AppReport[],
   conditions: readonly Condition[],
-  backups: BackupReport | undefined,
+  storeBackupMs: number | undefined,
 ): readonly OverviewApp[] {
   const all = apps.map((app) => ({
     name: app.name,
@@ -22,7 +16,7 @@ export function overviewApps(
     ready: app.instances.filter(({ state }) => state === 'ready').length,
     wanted: app.services.reduce((sum, service) => sum + service.wanted, 0),
     requestsPerSecond: app.services.reduce((sum, service) => sum + service.requestsPerSecond, 0),
-    data: app.services.flatMap((service) => dataOf(service, backups) ?? []),
+    data: app.services.flatMap((service) => dataOf(service, storeBackupMs) ?? []),
   }));
 
   return all.sort((a, b) => severities.indexOf(a.state.severity) - severities.indexOf(b.state.severity));
@@ -40,9 +34,9 @@ function shortStateOf(app: AppReport, conditions: readonly Condition[]): Overvie
 
 function dataOf(
   { name: service, kind, engine, data }: AppReport['services'][number],
-  backups: BackupReport | undefined,
+  storeBackupMs: number | undefined,
 ): OverviewApp['data'][number] | undefined {
-  if (kind === 'store' && engine === undefined) return { service, kind: 'keys', backupAtMs: backups?.savedAtMs };
+  if (kind === 'store' && engine === undefined) return { service, kind: 'keys', backupAtMs: storeBackupMs };
   if (data === undefined) return undefined;
 
   const size = data.state !== 'unavailable' && { bytes: data.bytes, copies: 1 + currentCopies(data).length };

@@ -38,9 +38,10 @@ export class StoredSources {
     if (reservedCell === undefined || reservedCell.survivesFailuresNow < 0)
       return { ...unknownSources, backups: lastBackups };
 
-    const [apps, backups, certificates, streams, components] = await Promise.all([
+    const [apps, backups, repository, certificates, streams, components] = await Promise.all([
       valueIn(peer.apps.list()),
       withTimeLimit(peer.backups.read(), storedSourceMsMax),
+      valueIn(peer.repository.report()),
       withTimeLimit(peer.apps.certificates.list(true), storedSourceMsMax),
       valueIn(peer.streams.admin.list()),
       valueIn(peer.appLoops.countFailing()),
@@ -49,7 +50,7 @@ export class StoredSources {
     // The cached status must not contradict this read.
     if (JSON.stringify(peer.backups.report) !== JSON.stringify(lastBackups)) peer.status.clear();
 
-    return { apps, backups, certificates, streams, components };
+    return { apps, backups, repository, certificates, streams, components };
   }
 }
 

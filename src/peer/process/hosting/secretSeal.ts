@@ -7,6 +7,8 @@ const tagBytes = 16;
 const sealed = 'sealed:';
 const plain = 'plain:';
 const sealedInJson = /"(sealed:[A-Za-z0-9+/=]+)"/g;
+const exported = 'selfman-secret:';
+const exportedInJson = /"selfman-secret:([A-Za-z0-9+/=]*)"/g;
 
 export const foreignSecret = 'a secret was sealed by another system: set it again with selfman secrets set';
 
@@ -48,6 +50,21 @@ export class SecretSeal {
       const value = openedBy(retired, text);
       return value === undefined ? whole : `"${this.seal(value)}"`;
     });
+  }
+
+  /** A record in JSON with its secrets in base64, for an encrypted backup. So that needs no key of this system. */
+  exported(json: string): string {
+    return json.replaceAll(sealedInJson, (whole, text: string) => {
+      const value = openedBy(this.#keys, text);
+      return value === undefined ? whole : `"${exported}${Buffer.from(value).toString('base64')}"`;
+    });
+  }
+
+  /** Seals the secrets in the result of `exported`. */
+  imported(json: string): string {
+    return json.replaceAll(exportedInJson, (_whole, text: string) =>
+      JSON.stringify(this.seal(Buffer.from(text, 'base64').toString())),
+    );
   }
 
   /** The current key first. */

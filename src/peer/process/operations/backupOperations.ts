@@ -1,12 +1,59 @@
-import { jsonOr, type Operation, operation } from './operation.ts';
-import { flag } from './parameters.ts';
+import { z } from 'zod';
+import { locationOf } from '../../../backup/index.ts';
+import { attempt } from '../../../base/index.ts';
+import { backupLevel, streamNamePattern } from '../../../hosting/index.ts';
+import { shareScopes } from '../../../video/stream/index.ts';
+import { reachesLevel } from '../featureLevel.ts';
+import { lines } from '../http/lineStream.ts';
+import { recoveryBytesMax } from '../repository/limits.ts';
+import { jsonOr, type Operation, operation, reply } from './operation.ts';
+import { flag, textOrEmpty } from './parameters.ts';
+import { isLoopbackPort } from './streamOperations.ts';
+
+const recovering = { role: 'admin', needsDeployKey: true, bodyBytesMax: recoveryBytesMax } as const;
+const hexadecimal = z.string().regex(/^[0-9a-f]{8,128}$/);
+
+const recoverySchema = z.object({
+  id: hexadecimal,
+  address: z.string().refine((address) => locationOf(address) !== undefined),
+  password: hexadecimal,
+});
+
+const streamSchema = z.object({
+  name: z.string().regex(streamNamePattern),
+  id: hexadecimal,
+  source: z.discriminatedUnion('kind', [
+    z.object({ kind: z.literal('test') }),
+    z.object({ kind: z.literal('url'), url: z.string() }),
+    z.object({ kind: z.literal('listen'), peer: z.string(), address: z.string().refine(isLoopbackPort) }),
+    z.object({ kind: z.literal('file'), index: hexadecimal, durationMs: z.number(), bytes: z.number() }),
+  ]),
+  heights: z.array(z.int()),
+  share: z.enum(shareScopes),
+  publicKey: hexadecimal,
+  secretKey: z.string(),
+  isStopped: z.boolean(),
+});
 
 export const backupOperations: readonly Operation[] = [
+  operation({
+    route: 'GET /backups',
+    role: 'read',
+    summary:
+      'JSON: the state of the [backups to the repository](../operate/backup.md) (type `RepositoryReport`); null without one',
+    run: async ({ repository }) => jsonOr('Cannot read the state of the backups', await repository.report()),
+  }),
+  operation({
+    route: 'GET /backups/snapshots',
+    role: 'operate',
+    summary: 'JSON: the `snapshots` in the repository, the newest first, and `damage` if one is unreadable',
+    run: async ({ repository }) => jsonOr('Cannot list the backups', await repository.repository.list(), 409),
+  }),
   operation({
     route: 'POST /backups',
     role: 'operate',
     summary: 'Begins a backup of all data to the repository. JSON: its time in milliseconds since 1970',
-    run: async ({ repository }) => jsonOr('Cannot begin a backup', await repository.beginRound(), 409),
+    run: async ({ repository }) => jsonOr('Cannot begin a backup', await repository.repository.beginRound(), 409),
   }),
   operation({
     route: 'POST /backups/key',
@@ -16,5 +63,46 @@ export const backupOperations: readonly Operation[] = [
     summary: 'JSON: the `address` and the `password` of the repository. `save` says that they go into a recovery file',
     run: async ({ repository }, { save }) =>
       jsonOr('Cannot read the key of the backups', await repository.access(save), 409),
+  }),
+  operation({
+    ...recovering,
+    route: 'PUT /backups/recovery',
+    input: { check: flag, restored: flag },
+    summary:
+      'Begins a recovery on a new system. The body is JSON with its `id`, and the `address` and `password` of the repository. `check` changes nothing, and `restored` says that all data is there. JSON: how far it was before (type `RecoveryPhase`)',
+    async run({ root, repository: { recovery } }, { check, restored }, { req }) {
+      const { data } = recoverySchema.safeParse(await req.json().catch(() => undefined));
+      if (data === undefined) return reply('Invalid body. Use JSON with id, address and password.', 400);
+      if (!(await reachesLevel(root, backupLevel))) return reply('A recovery needs version 0.5.0 on all peers.', 409);
+
+      return jsonOr(
+        'Nothing was restored',
+        await (check ? recovery.check(data.id) : recovery.begin(data.id, data, restored)),
+        409,
+      );
+    },
+  }),
+  operation({
+    ...recovering,
+    route: 'PUT /backups/recovery/stream',
+    input: { snapshot: textOrEmpty('ID') },
+    summary:
+      'Restores the video stream in the body, with the files of a snapshot. The response has lines of JSON (type `DeployLine`)',
+    async run({ streams, seal, repository: { recovery } }, { snapshot }, context) {
+      const json = seal.imported(await context.req.text());
+      const { data } = streamSchema.safeParse(attempt(() => JSON.parse(json)));
+      if (data === undefined) return reply('Invalid body. Use a stream from system.json in a backup.', 400);
+
+      return lines(context, async (say) => {
+        const done = await streams.admin.restore(data, (...target) => recovery.fetchVideo(snapshot, ...target));
+        await say(done.ok ? { kind: 'exit', code: 0 } : { kind: 'error', error: done.error });
+      });
+    },
+  }),
+  operation({
+    ...recovering,
+    route: 'DELETE /backups/recovery',
+    summary: 'Ends the recovery, so that it cannot overwrite this system again',
+    run: async ({ repository }) => jsonOr('Cannot end the recovery', await repository.recovery.end()),
   }),
 ];

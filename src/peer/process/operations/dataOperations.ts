@@ -97,7 +97,7 @@ async function restore(peer: PeerServices, records: readonly SystemRecord[], isC
     );
 
   const others = isCheck ? [] : records.filter((one) => one !== policy);
-  let stored: Result<unknown, string> = await restoreRecords(peer.root, others);
+  let stored: Result<unknown, string> = await restoreRecords(peer.root, others, peer.seal);
   if (stored.ok && peer.security !== undefined) stored = await peer.security.reseal();
   if (stored.ok && policy !== undefined && !isCheck) stored = await peer.policy.write(document, values.value);
   if (!stored.ok) return reply(`The records of the system cannot be restored: ${stored.error}. Try again later.`, 503);

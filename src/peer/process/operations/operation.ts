@@ -8,6 +8,7 @@ import type { BackupStatus } from '../backups/backupStatus.ts';
 import type { HostedData } from '../data/hostedData.ts';
 import type { HealthService } from '../health/healthService.ts';
 import type { HostedApps } from '../hosting/hostedApps.ts';
+import type { SecretSeal } from '../hosting/secretSeal.ts';
 import type { LeaveOutcome } from '../leaveOutcome.ts';
 import type { AppLoops } from '../loops/appLoops.ts';
 import type { AppStores } from '../loops/appStores.ts';
@@ -37,6 +38,7 @@ export interface PeerServices {
   readonly streams: HostedStreams;
   readonly backups: BackupStatus;
   readonly repository: RepositoryService;
+  readonly seal: SecretSeal;
   readonly health: HealthService;
   readonly monitor: Monitor;
   readonly network: NetworkService;

@@ -1,6 +1,7 @@
 import type { SystemRecord } from '../../../backup/index.ts';
 import { failure, type Result } from '../../../base/index.ts';
 import { bytes, text } from '../../../client/index.ts';
+import type { SecretSeal } from '../hosting/secretSeal.ts';
 import type { Root } from '../root.ts';
 import { isOfFiles, isOfPeers, mergedJson } from './savedRecord.ts';
 import { hasRecordCell, noRecordCell } from './systemPolicy.ts';
@@ -9,6 +10,7 @@ import { hasRecordCell, noRecordCell } from './systemPolicy.ts';
 export async function restoreRecords(
   root: Pick<Root, 'records' | 'state'>,
   records: readonly SystemRecord[],
+  seal: SecretSeal,
 ): Promise<Result<unknown, string>> {
   if (!(await hasRecordCell(root))) return failure(noRecordCell);
 
@@ -25,7 +27,7 @@ export async function restoreRecords(
     const restoreOne = async (record: SystemRecord): Promise<void> => {
       const { name, expiresAtMs } = record;
       const present = await tx.get(name);
-      const json = mergedJson(record, present);
+      const json = seal.imported(mergedJson(record, present));
       if (json !== present)
         tx.put(name, json, expiresAtMs === undefined ? {} : { expiresAfterMs: expiresAtMs - nowMs });
     };

@@ -5,3 +5,13 @@ export const repositoryTickMs = 3_000;
 /** The first and the longest pause after a failed attempt. */
 export const retryMs = 15_000;
 export const retryMsMax = 15 * 60_000;
+/** How often the manager looks whether the records have changed enough for a backup of their own. */
+export const recordsCheckMs = 20_000;
+/** The least time between two trial restores of a video. Its files never change, and are large. */
+export const videoCheckMs = 7 * 24 * 3_600_000;
+/** The longest time between two prunings. Databases add a snapshot every few minutes. */
+export const pruneMsMax = 6 * 3_600_000;
+/** The space that scratch files leave to the store. */
+export const scratchReserveBytes = 512 * 2 ** 20;
+/** Maximum size of a request of a recovery. */
+export const recoveryBytesMax = 64 * 1024;

@@ -1,36 +1,48 @@
+import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { BackupPolicy } from '../../../autopilot/index.ts';
-import type { RepositoryAccess } from '../../../backup/index.ts';
-import { Repository, RepositoryError } from '../../../backup/repository/index.ts';
+import { locationOf, type RepositoryAccess } from '../../../backup/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
+import type { RepositoryReport } from '../../../httpApi/index.ts';
 import { policyMsMax } from '../limits.ts';
 import type { MaintenanceTerm } from '../records/maintenanceTerm.ts';
 import type { SystemPolicy } from '../records/systemPolicy.ts';
+import type { StoredVideo } from '../video/hostedStreams.ts';
+import { BackupRounds, type BackupRoundsInit } from './backupRounds.ts';
+import { partStates, readInventory } from './inventory.ts';
 import { repositoryTickMs } from './limits.ts';
-import type { RepositoryRecord } from './repositoryRecord.ts';
-import { RetriedTask } from './retriedTask.ts';
+import { localVideo } from './localParts.ts';
+import { PartBackups } from './partBackups.ts';
+import { Recovery } from './recovery.ts';
+import { hashOfAddress } from './repositoryRecord.ts';
+import { Scratch } from './scratch.ts';
 import { noRepository, SystemRepository, type SystemRepositoryInit } from './systemRepository.ts';
 
-export interface RepositoryServiceInit extends SystemRepositoryInit {
-  /** The name of this peer. */
-  readonly name: string;
+export interface RepositoryServiceInit
+  extends SystemRepositoryInit,
+    Pick<BackupRoundsInit, 'peer' | 'entry' | 'authority'> {
   readonly manager: MaintenanceTerm;
   readonly policy: SystemPolicy;
+  storedVideos(): readonly StoredVideo[];
 }
 
-const foreignRepository =
-  'it belongs to another system. Name another path in the bucket, or continue that system with selfman restore --take-over';
-
-/** Follows the repository on every peer. The manager also opens it, and begins each round of backups. */
+/** The backups to the repository, as one peer takes part in them and shows them to operators. */
 export class RepositoryService {
   readonly repository: SystemRepository;
+  readonly recovery: Recovery;
   readonly #init: RepositoryServiceInit;
   readonly #stopping = new AbortController();
-  readonly #opening = new RetriedTask();
+  readonly #rounds: BackupRounds;
+  readonly #videos: PartBackups;
 
   constructor(init: RepositoryServiceInit) {
     this.#init = init;
     this.repository = new SystemRepository(init);
+
+    const scratch = new Scratch(join(init.folder, 'scratch'));
+    const parts = { ...init, repository: this.repository, scratch, signal: this.#stopping.signal };
+    this.recovery = new Recovery(parts);
+    this.#rounds = new BackupRounds(parts);
+    this.#videos = new PartBackups(parts);
     void this.#run();
   }
 
@@ -47,17 +59,33 @@ export class RepositoryService {
     const address = policy.value?.values.backup?.repository ?? this.repository.order?.access.address;
     if (address === undefined) return failure(noRepository);
 
-    const record = await this.repository.update(({ isKeySaved }) => ({ isKeySaved: isKeySaved || isSaved }));
+    const record = await this.repository.update(() => (isSaved ? { savedAddress: hashOfAddress(address) } : {}));
     return record.ok ? success({ address, password: this.#init.seal.open(record.value.password) }) : record;
   }
 
-  /** Begins a round of backups, and returns its time. */
-  async beginRound(): Promise<Result<number, string>> {
-    const stored = await this.repository.update(({ dueMs }) => (dueMs === undefined ? {} : { dueMs: Date.now() }));
-    if (!stored.ok) return stored;
+  /** Returns null if the policy names no repository. */
+  async report(): Promise<Result<RepositoryReport | null, string>> {
+    const policy = await this.#init.policy.read(policyMsMax);
+    if (!policy.ok) return policy;
 
-    const { dueMs, problem = noRepository } = stored.value;
-    return dueMs === undefined ? failure(problem) : success(dueMs);
+    const settings = policy.value?.values.backup;
+    if (settings?.repository === undefined) return success(null);
+
+    const [found, inventory] = await Promise.all([this.repository.read(), readInventory(this.#init.records)]);
+    if (!found.ok) return found;
+    if (!inventory.ok) return inventory;
+
+    const record = found.value;
+    const isOpen = record?.dueMs !== undefined && this.repository.isAt(record, settings.repository);
+    const pruning = isOpen ? record.pruned?.problem : undefined;
+    return success({
+      name: locationOf(settings.repository)!.name,
+      everyMs: settings.everyMs,
+      dueMs: isOpen ? record.dueMs : undefined,
+      isKeySaved: record?.savedAddress === hashOfAddress(settings.repository),
+      problem: record?.problem ?? (pruning && `old backups cannot be removed: ${pruning}`),
+      parts: isOpen ? partStates(inventory.value, record) : [],
+    });
   }
 
   async #run(): Promise<void> {
@@ -67,52 +95,19 @@ export class RepositoryService {
       if (signal.aborted) return;
 
       const found = await this.repository.read();
-      if (found.ok) await this.#reconcile(found.value);
+      if (found.ok) await this.#reconcile();
     }
   }
 
-  async #reconcile(record: RepositoryRecord | undefined): Promise<void> {
-    const { manager, policy } = this.#init;
-    const isUnused = record?.dueMs === undefined && policy.lastValues?.backup?.repository === undefined;
+  async #reconcile(): Promise<void> {
+    const { manager, policy, storedVideos } = this.#init;
+    const { order } = this.repository;
+    if (order?.dueMs !== undefined) this.#videos.follow(storedVideos().map(localVideo), order);
+
+    const isUnused = order?.dueMs === undefined && policy.lastValues?.backup?.repository === undefined;
     if (isUnused || (await manager.acquire()) === undefined) return;
 
     const found = await policy.read(policyMsMax);
-    if (found.ok) await this.#manage(record, found.value?.values.backup);
-  }
-
-  async #manage(record: RepositoryRecord | undefined, settings: BackupPolicy | undefined): Promise<void> {
-    const address = settings?.repository;
-    if (settings === undefined || address === undefined) {
-      await this.repository.update(() => ({ dueMs: undefined, problem: undefined }));
-      return;
-    }
-
-    const { order } = this.repository;
-    if (record?.dueMs === undefined || order?.access.address !== address) {
-      const onFailure = (reason: string) =>
-        this.repository.update(() => ({ problem: `peer ${this.#init.name} cannot use the repository: ${reason}` }));
-      return this.#opening.start(address, () => this.#open(address), onFailure);
-    }
-
-    // The policy has returned to this address.
-    if (record.problem !== undefined) await this.repository.update(() => ({ problem: undefined }));
-
-    // A time in the future comes from a clock that was wrong.
-    if (Math.abs(Date.now() - record.dueMs) >= settings.everyMs) await this.beginRound();
-  }
-
-  /** A repository is created only here. One that vanishes later is a failure, such as a disk that is not mounted. */
-  async #open(address: string): Promise<void> {
-    const { seal } = this.#init;
-    const record = await this.repository.update(() => ({}));
-    if (!record.ok) throw new Error(record.error);
-
-    const access = { address, password: seal.open(record.value.password) };
-    await new Repository(access, { signal: this.#stopping.signal }).prepare().catch((error: Error) => {
-      throw error instanceof RepositoryError && error.kind === 'wrong key' ? new Error(foreignRepository) : error;
-    });
-
-    const fresh = { problem: undefined, store: undefined, pruned: undefined };
-    await this.repository.update(() => ({ ...fresh, address: seal.seal(address), dueMs: Date.now() }));
+    if (found.ok) await this.#rounds.reconcile(found.value);
   }
 }

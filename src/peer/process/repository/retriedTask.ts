@@ -7,6 +7,10 @@ export class RetriedTask {
   #failures = 0;
   #retryAtMs = 0;
 
+  get isRunning(): boolean {
+    return this.#isRunning;
+  }
+
   /** Begins `work` unless it runs or must wait. Another `goal` ends the wait. `onFailure` must not reject. */
   start(goal: string, work: () => Promise<unknown>, onFailure: (reason: string) => Promise<unknown>): void {
     if (this.#isRunning || (goal === this.#goal && performance.now() < this.#retryAtMs)) return;

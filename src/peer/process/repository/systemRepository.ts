@@ -24,6 +24,8 @@ export const noRepository =
 export class SystemRepository {
   /** As of the last read; undefined without a repository. */
   order: RepositoryOrder | undefined;
+  record: RepositoryRecord | undefined;
+  #listing: ReturnType<SystemRepository['list']> | undefined;
   readonly #init: SystemRepositoryInit;
 
   constructor(init: SystemRepositoryInit) {
@@ -41,7 +43,7 @@ export class SystemRepository {
     change: (record: RepositoryRecord) => Partial<RepositoryRecord>,
   ): Promise<Result<RepositoryRecord, string>> {
     const { records, seal } = this.#init;
-    const first = { password: seal.seal(randomBytes(passwordBytes).toString('hex')), isKeySaved: false };
+    const first = { password: seal.seal(randomBytes(passwordBytes).toString('hex')) };
     const stored = await records.transact(async (tx) => {
       const before = (await tx.get(systemRecords.repository)) ?? first;
       const record = { ...before, ...change(before) };
@@ -53,18 +55,40 @@ export class SystemRepository {
     return stored;
   }
 
-  /** Runs restic on this machine. */
+  /** Begins a round of backups, and returns its time. */
+  async beginRound(): Promise<Result<number, string>> {
+    const stored = await this.update(({ dueMs }) => (dueMs === undefined ? {} : { dueMs: Date.now() }));
+    if (!stored.ok) return stored;
+
+    const { dueMs, problem = noRepository } = stored.value;
+    return dueMs === undefined ? failure(problem) : success(dueMs);
+  }
+
+  /** Whether a record is about the repository at an address. */
+  isAt(record: RepositoryRecord, address: string): boolean {
+    const { seal } = this.#init;
+    return record.address !== undefined && seal.canOpen(record.address) && seal.open(record.address) === address;
+  }
+
+  /** Runs restic on this machine. Concurrent callers share one run. */
   async list(): Promise<Result<Awaited<ReturnType<Repository['list']>>, string>> {
     const found = await this.read();
     if (!found.ok) return found;
     if (this.order === undefined) return failure(found.value?.problem ?? noRepository);
 
     const repository = new Repository(this.order.access, { cache: this.order.cache });
-    return repository.list().then(success, ({ message }: Error) => failure(message));
+    this.#listing ??= repository
+      .list()
+      .then(success, ({ message }: Error) => failure(message))
+      .finally(() => {
+        this.#listing = undefined;
+      });
+    return this.#listing;
   }
 
   #follow(record: RepositoryRecord | undefined): void {
     const { seal, folder, systemId } = this.#init;
+    this.record = record;
     if (record?.address === undefined || systemId() === '') {
       this.order = undefined;
       return;

@@ -1,15 +1,28 @@
 import type { LoopReport } from '../../../autopilot/index.ts';
 import { ledRecordCell } from '../../../cell/index.ts';
-import { type Standing, type StreamCounters, StreamPeer } from '../../../hosting/index.ts';
+import {
+  type FileSource,
+  holdersOf,
+  type Standing,
+  type Stream,
+  type StreamCounters,
+  StreamPeer,
+} from '../../../hosting/index.ts';
 import { recordClientOf } from '../records/recordStore.ts';
 import type { Root } from '../root.ts';
 import { LocalVideo, type LocalVideoInit } from './localVideo.ts';
 import { StreamAdmin } from './streamAdmin.ts';
 import { Uploads } from './uploads.ts';
 
+/** A published file with its folder on this machine. */
+export interface StoredVideo extends FileSource, Pick<Stream, 'id' | 'name'> {
+  readonly folder: string;
+}
+
 /** The video streams, as one peer serves them and shows them to operators. */
 export class HostedStreams {
   readonly admin: StreamAdmin;
+  readonly #name: string;
   readonly #peer: StreamPeer;
   /** Missing if this peer runs no applications. */
   readonly #video: LocalVideo | undefined;
@@ -22,6 +35,7 @@ export class HostedStreams {
   constructor(init: LocalVideoInit & { readonly root: Root }, joined: Promise<unknown>) {
     const { name, root, runtime } = init;
     const video = runtime.runner && new LocalVideo(init, runtime.runner);
+    this.#name = name;
     this.#video = video;
     this.#peer = new StreamPeer({
       name,
@@ -46,6 +60,15 @@ export class HostedStreams {
   /** The loops are shown while there are streams. */
   get loops(): readonly LoopReport[] {
     return this.#peer.snapshot.streams.length === 0 ? [] : this.#peer.loops;
+  }
+
+  /** The files that this peer backs up, because it is the first of those that have a copy. */
+  get stored(): readonly StoredVideo[] {
+    const { streams, peers } = this.#peer.snapshot;
+    return streams.flatMap(({ stream: { id, name, source } }) => {
+      const isOwn = source.kind === 'file' && holdersOf({ id }, peers).toSorted()[0] === this.#name;
+      return isOwn && this.#video !== undefined ? { ...source, id, name, folder: this.#video.folderOf(id) } : [];
+    });
   }
 
   /** Returns the current counters of this peer, by the names of the streams. */

@@ -46,6 +46,11 @@ export class LocalVideo {
     return { peer: this.#init.name, relay, url, stunUrl: hasStun ? stunUrl : '', ...state };
   }
 
+  /** Returns the folder for the files of a stream. */
+  folderOf(id: string): string {
+    return join(videoFolders(this.#init.runtime.folder).media, id);
+  }
+
   follow(snapshot: StreamSnapshot): void {
     this.#snapshot = snapshot;
     this.#update();

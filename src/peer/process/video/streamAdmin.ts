@@ -1,12 +1,20 @@
 import { randomBytes } from 'node:crypto';
 import { failure, type Result, success } from '../../../base/index.ts';
-import { type Stream, type StreamPeer, streamLevel, streamsMax, videoPeersKnownMs } from '../../../hosting/index.ts';
+import {
+  type FileSource,
+  type Stream,
+  type StreamPeer,
+  streamLevel,
+  streamsMax,
+  videoPeersKnownMs,
+} from '../../../hosting/index.ts';
 import type { PublishRequest, StreamReport } from '../../../httpApi/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import { missingFfmpegOn, nodeCryptography } from '../../../video/server/index.ts';
 import { hexOf, keyBytes } from '../../../video/stream/index.ts';
+import { reachesLevel } from '../featureLevel.ts';
 import type { SecretSeal } from '../hosting/secretSeal.ts';
-import { copyBytesPerSecondMin, levelMsMax, publishMsMax } from '../limits.ts';
+import { copyBytesPerSecondMin, publishMsMax } from '../limits.ts';
 import { unreachable } from '../records/recordStore.ts';
 import type { Root } from '../root.ts';
 import { poll } from '../timeLimit.ts';
@@ -76,6 +84,32 @@ export class StreamAdmin {
     }
   }
 
+  /** Publishes a stream of a backup, unless the system has it. `fill` writes its files into a folder, or throws. */
+  async restore(
+    stream: Stream,
+    fill: (folder: string, source: FileSource) => Promise<void>,
+  ): Promise<Result<unknown, string>> {
+    const known = await this.#host.root.records.get(streams.at(stream.name));
+    if (!known.ok || known.value?.id === stream.id) return known;
+    if (stream.source.kind !== 'file') return this.#store(stream);
+
+    const obstacle = await this.#obstacleOf(stream.name);
+    if (obstacle !== '') return failure(obstacle);
+
+    const { video } = this.#host.local!;
+    const release = video.hold(stream.id);
+    try {
+      await fill(video.folderOf(stream.id), stream.source);
+      const stored = await this.#store(stream);
+      return stored.ok ? await this.#untilServed(stream) : stored;
+    } catch (error) {
+      return failure((error as Error).message);
+    } finally {
+      await this.#host.reconcile();
+      release();
+    }
+  }
+
   async setStopped(name: string, isStopped: boolean): Promise<Result<unknown, string>> {
     const done = await this.#host.root.records.transact(async (tx) => {
       const stream = await tx.get(streams.at(name));
@@ -106,10 +140,7 @@ export class StreamAdmin {
     const { root, local } = this.#host;
     if (local === undefined) return noHost;
 
-    // A new system reaches the level a moment after its start.
-    const hasLevel = async (): Promise<true | undefined> =>
-      (await root.state()).versions.level >= streamLevel || undefined;
-    if (!(await poll(hasLevel, levelMsMax)))
+    if (!(await reachesLevel(root, streamLevel)))
       return `video needs feature level ${streamLevel}, and a peer still runs an older version. Upgrade all peers first`;
 
     const found = await root.records.list(streams);

@@ -1,0 +1,29 @@
+import { type BackupPart, currentSnapshots, type RepositoryState, type Snapshot, snapshotsOf } from './snapshot.ts';
+
+interface Retention {
+  readonly system: string;
+  readonly keep: number;
+  readonly everyMs: number;
+}
+
+/**
+ * Returns the snapshots that may be removed. BACKUP-3: those are only snapshots of this system and of its present parts,
+ * and only while a backup that is not older has passed its trial restore and stays.
+ */
+export function expiredSnapshots(
+  snapshots: readonly Snapshot[],
+  parts: readonly (BackupPart & Pick<RepositoryState, 'check'>)[],
+  { system, keep, everyMs }: Retention,
+): readonly Snapshot[] {
+  return parts.flatMap(({ check, ...part }) => {
+    const own = snapshotsOf(snapshots, system, part);
+    const current = currentSnapshots(own).sort((a, b) => b.fromMs - a.fromMs);
+    const verified = current.findIndex(({ series }) => series === check?.series);
+    if (verified < 0 || check?.problem !== undefined) return [];
+
+    // Additional backups do not shorten the time that the regular ones cover. Half an interval absorbs their jitter.
+    const sinceMs = current[verified]!.fromMs - (keep - 1.5) * everyMs;
+    const kept = current.filter((_, i) => i < verified + keep || current[i - 1]!.fromMs > sinceMs);
+    return own.filter((one) => !kept.includes(one));
+  });
+}

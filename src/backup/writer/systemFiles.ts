@@ -1,0 +1,107 @@
+/* The records of a system in a repository, and the list of its other parts. */
+import { appendFile, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type App, type DataRecord, dataSpecsOf, type Stream } from '../../hosting/index.ts';
+import { isSavedRecord, nameOfRecord, systemRecords } from '../../records/index.ts';
+import { type BackupPart, type SystemRecord, storePart } from '../index.ts';
+import { linesIn } from './fileLines.ts';
+import type { BeforeWrite } from './storeFiles.ts';
+import { openRecords, type SystemEntry } from './systemSource.ts';
+
+/** All that a recovery needs beside the records. */
+export interface SavedSystem {
+  readonly records: number;
+  /** The other parts that the system had. */
+  readonly parts: readonly BackupPart[];
+  readonly runningApps: readonly string[];
+  readonly streams: readonly Stream[];
+  /** The key and the certificate of a system with TLS, as PEM. */
+  readonly authority: string | undefined;
+}
+
+export interface SystemSecrets {
+  readonly authority: string | undefined;
+  /** Returns the JSON of a record with secrets that another system can seal. */
+  exported(json: string): string;
+}
+
+const recordsName = 'records.jsonl';
+const summaryName = 'system.json';
+
+export async function writeSystemFiles(
+  entry: SystemEntry,
+  secrets: SystemSecrets,
+  directory: string,
+  beforeWrite: BeforeWrite,
+): Promise<void> {
+  const apps: App[] = [];
+  const data: DataRecord[] = [];
+  const streams: Stream[] = [];
+  let records = 0;
+
+  for await (const { name, value, expiresAtMs } of pinnedRecords(entry)) {
+    const json = (): string => secrets.exported(value.toString());
+    if (systemRecords.apps.matches(name)) apps.push(JSON.parse(json()));
+    if (systemRecords.data.matches(name)) data.push(JSON.parse(json()));
+    if (systemRecords.streams.matches(name)) streams.push(JSON.parse(json()));
+    if (!isSavedRecord(name)) continue;
+
+    const content = systemRecords.files.matches(name) ? { value64: value.toString('base64') } : { value: json() };
+    const line = `${JSON.stringify({ name, ...content, expiresAtMs })}\n`;
+    await beforeWrite(line.length);
+    await appendFile(join(directory, recordsName), line);
+    records++;
+  }
+
+  const runningApps = apps.filter(({ isStopped }) => !isStopped).map(({ name }) => name);
+  const parts = partsOf(apps, data, streams);
+  const summary: SavedSystem = { records, parts, runningApps, streams, authority: secrets.authority };
+  await writeFile(join(directory, summaryName), JSON.stringify(summary, undefined, 2));
+}
+
+/** Returns the store, the databases and folders that applications use, and the videos with files. */
+export function partsOf(apps: readonly App[], data: readonly DataRecord[], streams: readonly Stream[]): BackupPart[] {
+  const used = new Set(apps.flatMap(dataSpecsOf).map(({ kind, name }) => `${kind} ${name}`));
+  const sets = data.filter((one) => one.kind === 'database' || one.kind === 'folder');
+  const videos = streams.filter(({ source }) => source.kind === 'file');
+
+  return [
+    storePart,
+    ...sets
+      .filter(({ kind, name }) => used.has(`${kind} ${name}`))
+      .map(({ kind, name, id }) => ({ kind, name, data: id })),
+    ...videos.map(({ name, id }) => ({ kind: 'video', name, data: id }) as const),
+  ];
+}
+
+/** Reads all files. Throws if a record is invalid or missing. */
+export async function checkSystemFiles(directory: string): Promise<SavedSystem> {
+  const summary: SavedSystem = JSON.parse(await readFile(join(directory, summaryName), 'utf8'));
+  let records = 0;
+  for await (const _record of readRecords(directory)) records++;
+
+  if (records !== summary.records) throw new Error(`it has ${records} of ${summary.records} records`);
+  return summary;
+}
+
+export async function* readRecords(directory: string): AsyncGenerator<SystemRecord> {
+  for await (const line of linesIn(join(directory, recordsName))) {
+    const { name, value, value64, expiresAtMs } = JSON.parse(line.toString());
+    yield { name, value: value64 === undefined ? Buffer.from(value) : Buffer.from(value64, 'base64'), expiresAtMs };
+  }
+}
+
+async function* pinnedRecords(
+  entry: SystemEntry,
+): AsyncGenerator<Omit<SystemRecord, 'value'> & { readonly value: Buffer }> {
+  const opened = await openRecords(entry);
+  if (typeof opened === 'string') throw new Error(opened);
+
+  try {
+    for await (const piece of opened.pieces)
+      for (const { key, value, expiresAtMs } of piece.kind === 'rows' ? piece.rows : [])
+        yield { name: nameOfRecord(key), value: Buffer.from(value), expiresAtMs };
+  } finally {
+    opened.close();
+  }
+}

@@ -1,0 +1,111 @@
+import { partText } from '../../backup/index.ts';
+import type { BackupPartReport, RepositoryReport } from '../../httpApi/index.ts';
+import { backupGraceMs, minuteMs, savedLogMsMax, secondMs } from '../limits.ts';
+import { type Occurrence, type Row, row } from '../row.ts';
+import { listed, timeOf } from '../words.ts';
+import { dataOf } from './data.ts';
+
+export const repositoryRows: readonly Row[] = [
+  row({
+    id: 'repository',
+    severity: 'warning',
+    alert: { name: 'RepositoryFailing', afterMs: 30 * secondMs },
+    when: 'the repository cannot be opened, or old backups cannot be removed',
+    nextStep: 'Check `backup.repository` in the policy, and the bucket.',
+    source: 'repository',
+    *find(report) {
+      if (report?.problem !== undefined) yield { cause: `Backups have a problem: ${report.problem}` };
+    },
+  }),
+  row({
+    id: 'repository-backup/NAME',
+    severity: 'warning',
+    alert: { name: 'RepositoryBackupFailing', afterMs: 30 * secondMs },
+    when: 'the backups of a part fail or are overdue, or the log of a database is more than 5 minutes behind',
+    nextStep: 'Remove the cause, and run `selfman backups now`.',
+    source: 'repository',
+    *find(report, { nowMs }) {
+      for (const part of report?.parts ?? []) {
+        const { kind, problem, fullMs, savedMs } = part;
+        const isLogLate = kind === 'database' && savedMs !== undefined && nowMs - savedMs > savedLogMsMax;
+
+        if (problem !== undefined) yield about(part, `has failed: ${problem}`);
+        else if (isLogLate) yield about(part, `has no commits after ${timeOf(savedMs)}`);
+        else if (isOverdue(part, fullMs, report!, nowMs)) yield about(part, `is from ${timeOf(fullMs!)}`);
+      }
+    },
+  }),
+  row({
+    id: 'backup-check/NAME',
+    severity: 'warning',
+    alert: { name: 'BackupNotRestorable', afterMs: 30 * secondMs },
+    when: 'the trial restore of a backup has failed, or is overdue',
+    nextStep: 'Run `selfman backups now`. If the repository is damaged, name a new path in the policy.',
+    source: 'repository',
+    *find(report, { nowMs }) {
+      for (const part of report?.parts ?? []) {
+        const { atMs, problem } = part.check ?? {};
+        const isLate = isOverdue(part, atMs, report!, nowMs) && !isOverdue(part, part.fullMs, report!, nowMs);
+
+        if (problem !== undefined) yield about(part, `has failed its trial restore: ${problem}`);
+        else if (isLate) yield about(part, `was last verified at ${timeOf(atMs!)}`);
+      }
+    },
+  }),
+  row({
+    id: 'first-backup',
+    severity: 'warning',
+    alert: { name: 'FirstBackupMissing', afterMs: 45 * minuteMs },
+    when: 'a part has no verified backup in the repository yet',
+    nextStep: 'Wait for it. `selfman backups` shows the state.',
+    source: 'repository',
+    *find(report) {
+      if (report === null || report.problem !== undefined) return;
+
+      const waiting = report.parts.filter(({ problem, check }) => problem === undefined && check === undefined);
+      if (report.dueMs === undefined) yield { cause: 'The repository is not open yet' };
+      else if (waiting.length > 0)
+        yield { cause: `There is no verified backup yet of ${listed(waiting.map(partText))}` };
+    },
+  }),
+  row({
+    id: 'recovery-file',
+    severity: 'warning',
+    alert: { name: 'RecoveryFileNotSaved', afterMs: 30 * minuteMs },
+    when: 'the recovery file was never saved, or has another address',
+    nextStep: 'Run `selfman backups key > recovery.json`, and keep that file away from these machines.',
+    source: 'repository',
+    *find(report) {
+      if (report?.isKeySaved === false) yield { cause: 'No recovery file was saved for this repository' };
+    },
+  }),
+  row({
+    id: 'no-folder-backups',
+    severity: 'info',
+    when: 'applications keep folders, and the policy names no repository',
+    nextStep: 'Set `backup.repository` in the policy.',
+    source: 'apps',
+    *find(apps, { settings }) {
+      if (settings.backup?.repository === undefined && dataOf(apps).some(({ kind }) => kind === 'folder'))
+        yield { cause: 'The kept folders have no backup' };
+    },
+  }),
+];
+
+/** A video is saved once. */
+function isOverdue(
+  { kind }: BackupPartReport,
+  atMs: number | undefined,
+  { everyMs }: RepositoryReport,
+  nowMs: number,
+): boolean {
+  return kind !== 'video' && atMs !== undefined && nowMs - atMs > 2 * everyMs + backupGraceMs;
+}
+
+function about(part: BackupPartReport, predicate: string): Occurrence {
+  const cause = `The backup of ${partText(part)} ${predicate}`;
+  const [app, service] = part.name.split('.');
+  if (service !== undefined) return { app: app!, name: service, cause };
+
+  return { name: part.kind === 'video' ? `video-${part.name}` : part.name, cause };
+}

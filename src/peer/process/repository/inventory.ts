@@ -1,0 +1,61 @@
+import { createHash } from 'node:crypto';
+import { type BackupPart, type RepositoryState, systemPart } from '../../../backup/index.ts';
+import { partsOf } from '../../../backup/writer/index.ts';
+import { type Result, success } from '../../../base/index.ts';
+import type { App, DataRecord, Stream } from '../../../hosting/index.ts';
+import { systemRecords } from '../../../records/index.ts';
+import type { RecordStore } from '../records/recordStore.ts';
+import type { RepositoryRecord } from './repositoryRecord.ts';
+
+/** The records that say what a backup must have. */
+export interface Inventory {
+  readonly apps: readonly App[];
+  readonly data: readonly DataRecord[];
+  readonly streams: readonly Stream[];
+}
+
+export async function readInventory(records: RecordStore): Promise<Result<Inventory, string>> {
+  const [apps, data, streams] = await Promise.all([
+    records.list(systemRecords.apps),
+    records.list(systemRecords.data),
+    records.list(systemRecords.streams),
+  ]);
+  if (!apps.ok) return apps;
+  if (!data.ok) return data;
+  if (!streams.ok) return streams;
+
+  return success({
+    apps: [...apps.value.values()],
+    data: [...data.value.values()],
+    streams: [...streams.value.values()],
+  });
+}
+
+/** Returns all parts with the states of their backups. */
+export function partStates(
+  { apps, data, streams }: Inventory,
+  record: RepositoryRecord | undefined,
+): readonly (BackupPart & RepositoryState)[] {
+  const reports = data.filter((one) => one.kind === 'peer');
+
+  return [systemPart, ...partsOf(apps, data, streams)].map((part) => {
+    const reported = reports.flatMap(
+      ({ databases, folders }) => (databases[part.data] ?? folders[part.data])?.repository ?? [],
+    );
+    // The report of a peer that had the job before may still exist.
+    const [latest] = reported.sort((a, b) => (b.savedMs ?? 0) - (a.savedMs ?? 0));
+    const { fullMs, savedMs, problem, check } = latest ?? record?.parts?.[part.data] ?? {};
+    return { ...part, fullMs, savedMs, problem, check };
+  });
+}
+
+/**
+ * Returns a hash that changes when the records need a backup before the next round. Otherwise a recovery would run an
+ * old release on a current database, and lack new applications. `others`: further values to include.
+ */
+export function fingerprintOf({ apps, data, streams }: Inventory, others: readonly unknown[]): string {
+  const releases = apps.map(({ name, live, isStopped, secrets }) => [name, live, isStopped, secrets]);
+  const text = JSON.stringify([releases, partsOf(apps, data, streams), streams, others]);
+
+  return createHash('sha256').update(text).digest('base64url');
+}

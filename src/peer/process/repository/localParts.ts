@@ -1,0 +1,63 @@
+import { storePart, systemPart } from '../../../backup/index.ts';
+import {
+  type BeforeWrite,
+  checkStoreFiles,
+  checkSystemFiles,
+  type SystemEntry,
+  type SystemSecrets,
+  writeStoreFiles,
+  writeSystemFiles,
+} from '../../../backup/writer/index.ts';
+import { checkVideoFolder } from '../../../video/server/index.ts';
+import { backupPace } from '../backups/backupPace.ts';
+import type { StoredVideo } from '../video/hostedStreams.ts';
+import { videoCheckMs } from './limits.ts';
+import type { LocalPart } from './partBackups.ts';
+import type { Scratch } from './scratch.ts';
+
+interface Writer {
+  readonly entry: SystemEntry;
+  readonly scratch: Scratch;
+  readonly signal: AbortSignal;
+}
+
+export function localStore(writer: Writer, version: string): LocalPart {
+  const provide = fromScratch(writer, (...target) => writeStoreFiles(writer.entry, ...target));
+  return { ...storePart, version, provide, check: checkStoreFiles };
+}
+
+export function localSystem(writer: Writer, secrets: SystemSecrets, version: string): LocalPart {
+  const provide = fromScratch(writer, (...target) => writeSystemFiles(writer.entry, secrets, ...target));
+  return { ...systemPart, version, provide, check: checkSystemFiles };
+}
+
+export function localVideo({ id, name, index, folder, bytes }: StoredVideo): LocalPart {
+  return {
+    kind: 'video',
+    name,
+    data: id,
+    version: index,
+    checkMs: videoCheckMs,
+    provide: (save) => save(folder, bytes),
+    check: (directory) => checkVideoFolder(directory, index),
+  };
+}
+
+/** The files go to the local disk first, so a slow repository does not keep cells pinned. */
+function fromScratch(
+  { scratch, signal }: Writer,
+  write: (directory: string, beforeWrite: BeforeWrite) => Promise<void>,
+): LocalPart['provide'] {
+  return (save) =>
+    scratch.use(0, async (directory) => {
+      const pace = backupPace(signal);
+      let total = 0;
+
+      await write(directory, async (bytes) => {
+        total += bytes;
+        await scratch.requireRoom(bytes);
+        await pace();
+      });
+      await save(directory, total);
+    });
+}

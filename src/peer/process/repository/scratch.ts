@@ -1,0 +1,32 @@
+import { mkdir, mkdtemp, rm, statfs } from 'node:fs/promises';
+import { join } from 'node:path';
+import { size } from '../../../httpApi/index.ts';
+import { scratchReserveBytes } from './limits.ts';
+
+/** Private folders for files on their way to or from the repository. */
+export class Scratch {
+  readonly #root: string;
+  readonly #isClean: Promise<void>;
+
+  /** Removes what a crash has left. */
+  constructor(root: string) {
+    this.#root = root;
+    this.#isClean = rm(root, { recursive: true, force: true }).catch(() => undefined);
+  }
+
+  /** Passes an empty folder with room for `bytes` to `work`, and removes it afterwards. */
+  async use<T>(bytes: number, work: (directory: string) => Promise<T>): Promise<T> {
+    await this.#isClean;
+    await mkdir(this.#root, { recursive: true, mode: 0o700 });
+    await this.requireRoom(bytes);
+
+    const directory = await mkdtemp(join(this.#root, 'files-'));
+    return work(directory).finally(() => rm(directory, { recursive: true, force: true }));
+  }
+
+  async requireRoom(bytes: number): Promise<void> {
+    const { bavail, bsize } = await statfs(this.#root);
+    if (bavail * bsize < bytes + scratchReserveBytes)
+      throw new Error(`its disk has no room for a temporary copy, with ${size(scratchReserveBytes)} to spare`);
+  }
+}
