@@ -23,6 +23,7 @@ const needed = [
   { program: 'systemd-analyze', debian: 'systemd' },
   { program: 'promtool', debian: 'prometheus' },
   { program: 'prometheus-alertmanager', debian: 'prometheus-alertmanager' },
+  { program: 'restic', debian: 'restic' },
   { program: 'zsh', debian: 'zsh' },
   { program: 'fish', debian: 'fish' },
   { program: 'openssl', debian: 'openssl' },

@@ -26,7 +26,8 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'Data:': {
     redis: 'send one Redis command',
     watch: 'print changes of keys',
-    backup: 'save all data to a file',
+    backups: 'list off-site backups, or restore a whole system',
+    backup: 'save the store to a file',
     restore: 'load a backup',
     export: 'write all keys as JSON or Redis commands',
     import: 'load JSON, CSV or the keys of a Redis server',

@@ -3,6 +3,7 @@ import { Command, InvalidArgumentError } from 'commander';
 import { version } from '../httpApi/index.ts';
 import { addAccessCommands } from './accessCommands.ts';
 import { addAppCommands } from './appCommands.ts';
+import { addBackupCommands } from './backups/backupCommands.ts';
 import { Exit } from './exit.ts';
 import { exitOfFile } from './fileError.ts';
 import { groupHelp } from './helpGroups.ts';
@@ -78,6 +79,7 @@ for (const option of [...peerOptions(), ...systemOptions()]) startCommand.addOpt
 
 addAccessCommands(program, [anyHttp, dataOfPeers]);
 addAppCommands(program, [anyHttp, dataOfPeers]);
+addBackupCommands(program, [anyHttp, dataOfPeers]);
 addTvCommands(program, [anyHttp, dataOfPeers]);
 addSetupCommands(program, dataOfPeers);
 

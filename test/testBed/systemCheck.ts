@@ -55,14 +55,14 @@ async function expectOnAllCopies(bed: TestBed, note: string): Promise<void> {
   }
 }
 
-async function publishVideo(machine: Machine, name: string): Promise<void> {
+export async function publishVideo(machine: Machine, name: string): Promise<void> {
   const source = `-f lavfi -i testsrc=size=320x180:rate=30 -frames:v ${videoFrames}`;
   await machine.run(`ffmpeg -v error ${source} -preset ultrafast -pix_fmt yuv420p ${name}.mp4`);
 
   await machine.selfman(`tv publish ${name}.mp4`);
 }
 
-async function expectVideoPlays(machine: Machine, name: string): Promise<void> {
+export async function expectVideoPlays(machine: Machine, name: string): Promise<void> {
   const url = `http://${machine.host}/.tv/${name}/master.m3u8`;
   const checksums = await machine.clients.run(`ffmpeg -v error -xerror -i '${url}' -map 0:v:0 -f framecrc -`, 60_000);
 

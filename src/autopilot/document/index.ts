@@ -1,5 +1,6 @@
 /** The policy as a YAML document: its settings, their units, and its errors. */
 
+export { documentOf } from './documentText.ts';
 export { withoutLookalikes } from './lookalikes.ts';
 export { duration, size } from './notation.ts';
 export { parsePolicy } from './parsePolicy.ts';

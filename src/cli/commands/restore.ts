@@ -1,7 +1,9 @@
 import type { SystemRecord } from '../../backup/index.ts';
 import type { Row } from '../../backup/lines/index.ts';
 import { rowsIn } from '../../backup/lines/index.ts';
+import type { AppReport, StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
+import { fetchJson } from '../httpClient.ts';
 import { type Contents, checkedRecords, checkHead, recordsOf, verify } from '../transfer/backupFile.ts';
 import { bulkWrite, type FillingFlags, filledWords } from '../transfer/bulkWrite.ts';
 import { FileSource } from '../transfer/fileSource.ts';
@@ -19,6 +21,8 @@ interface RestoreFlags extends FillingFlags {
 /** The counts and the deferred records that a restore collects while it writes the keys. */
 interface Rest {
   records: number;
+  /** The id of the system that was saved. */
+  systemId?: string;
   readonly policy: SystemRecord[];
 }
 
@@ -49,11 +53,27 @@ async function restoreFile(path: string, flags: RestoreFlags): Promise<void> {
     console.error(`Restored ${filledWords(written)}`);
 
     // After the keys, because a policy may begin regular backups, which should have all of them.
-    if (rest.policy.length > 0) await sendRecords(rest.policy, flags, false);
+    if (rest.policy.length > 0) await restorePolicy(rest, flags);
     if (flags.withSystem) console.error(`Restored ${recordWords(rest)}.`);
+    if (flags.withSystem) await warnOfEmptyData(flags);
   } finally {
     await source.close();
   }
+}
+
+async function restorePolicy({ policy, systemId }: Rest, flags: RestoreFlags): Promise<void> {
+  const isOwn = (await fetchJson<StatusReport>('/status', flags)).systemId === systemId;
+  const { policyWithout } = await import('../backups/restoredPolicy.ts');
+
+  await sendRecords(isOwn ? policy : policy.map((record) => policyWithout(record, ['backup'])), flags, false);
+}
+
+async function warnOfEmptyData(flags: RestoreFlags): Promise<void> {
+  const apps = await fetchJson<readonly AppReport[]>('/apps', flags).catch(() => []);
+  if (apps.length > 0)
+    console.error(
+      'The file has no databases, kept folders or videos. Restore those before you start the applications: see selfman restore --help.',
+    );
 }
 
 async function checkWhole(source: FileSource, flags: RestoreFlags): Promise<void> {
@@ -78,6 +98,7 @@ function recordWords({ records }: Rest): string {
 async function* rowsOf(source: FileSource, flags: RestoreFlags, rest: Rest): AsyncGenerator<Row> {
   for await (const piece of checkedRecords(source, true)) {
     yield* rowsIn(piece);
+    if (piece.kind === 'system') rest.systemId = piece.systemId;
     if (piece.kind === 'end' && rest.records > 0 && !flags.withSystem)
       console.error(`It also has ${recordWords(rest)}, such as the policy. To restore them too, add --with-system.`);
     if (piece.kind !== 'records') continue;

@@ -29,7 +29,7 @@ export async function bulkWrite(
   flags: FillingFlags,
   { verb, again, expectedKeys }: { readonly verb: string; readonly again: string; readonly expectedKeys?: number },
 ): Promise<BulkWriteResult> {
-  const writer = new RedisWriter(await redisAddresses(await fetchJson<StatusReport>('/status', flags), flags));
+  const writer = await openWriter(flags);
   const progress = new Progress(verb, expectedKeys);
   let expired = 0;
   try {
@@ -53,6 +53,16 @@ export async function bulkWrite(
     progress.end();
     writer.close();
   }
+}
+
+/** Returns the number of keys in all databases. */
+export async function countKeys(flags: PeerFlags): Promise<number> {
+  const writer = await openWriter(flags);
+  return writer.countKeys().finally(() => writer.close());
+}
+
+async function openWriter(flags: PeerFlags): Promise<RedisWriter> {
+  return new RedisWriter(await redisAddresses(await fetchJson<StatusReport>('/status', flags), flags));
 }
 
 async function refuseFilled(writer: RedisWriter, again: string): Promise<void> {

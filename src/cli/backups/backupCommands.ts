@@ -1,0 +1,32 @@
+import type { Command, Option } from 'commander';
+
+/** Adds the commands for the repository. `ofPeers`: the options that select a peer. */
+export function addBackupCommands(program: Command, ofPeers: readonly Option[]): void {
+  const add = (parent: Command, line: string, about: string): Command => {
+    const command = parent.command(line).description(about);
+    for (const option of ofPeers) command.addOption(option);
+    return command;
+  };
+  const from = [
+    '--from <address>',
+    'the repository, if its address or login differs from that in the recovery file',
+  ] as const;
+
+  const backups = add(
+    program,
+    'backups',
+    'Show when each part of the system was last saved and verified, and the times to which it can be restored.',
+  )
+    .option('--key <file>', 'read the repository with this recovery file, without a running system')
+    .option(...from)
+    .option('--json', 'print JSON')
+    .action(async (options) => (await import('./backupList.ts')).listBackups(options));
+
+  add(backups, 'now', 'back up all data, and wait until each backup has passed its trial restore').action(
+    async (options) => (await import('./backupNow.ts')).backUpNow(options),
+  );
+
+  add(backups, 'key', 'print the recovery file, without which no backup can be read').action(async (options) =>
+    (await import('./recoveryFile.ts')).printRecoveryFile(options),
+  );
+}

@@ -1,0 +1,88 @@
+import { currentSnapshots, latestSystem, type Snapshot } from '../../backup/index.ts';
+import { Repository } from '../../backup/repository/index.ts';
+import { refusalIn } from '../../httpApi/client/index.ts';
+import type { BackupPartReport, RepositoryReport, StatusReport } from '../../httpApi/index.ts';
+import { Exit } from '../exit.ts';
+import { printJson, size, table } from '../format.ts';
+import { candidates, fetchFirst, fetchJson, type PeerFlags, unreachable } from '../httpClient.ts';
+import { snapshotListMsMax } from './limits.ts';
+import { readRecoveryFile } from './recoveryFile.ts';
+
+interface ListFlags extends PeerFlags {
+  readonly key?: string;
+  readonly from?: string;
+  readonly json?: boolean;
+}
+
+type Listing = Awaited<ReturnType<Repository['list']>>;
+
+export async function listBackups(flags: ListFlags): Promise<void> {
+  if (flags.key !== undefined) return listOffline(flags.key, flags);
+  if (flags.from !== undefined) throw new Exit(2, '--from needs the recovery file in --key.');
+
+  const { systemId } = await fetchJson<StatusReport>('/status', flags);
+  const report = await fetchJson<RepositoryReport | null>('/backups', flags);
+  if (report !== null && !flags.json) console.log(`${reportText(report)}\n`);
+
+  const urls = candidates(flags.http, flags.data);
+  const response = await fetchFirst(urls, '/backups/snapshots', 'GET', undefined, undefined, snapshotListMsMax);
+  if (response === undefined) throw new Exit(3, unreachable(urls, flags.data));
+  if (!response.ok) throw new Exit(1, await refusalIn(response));
+
+  printListing((await response.json()) as Listing, systemId, flags, report);
+}
+
+async function listOffline(path: string, flags: ListFlags): Promise<void> {
+  const file = await readRecoveryFile(path, flags.from);
+  const listing = await new Repository(file).list().catch(({ message }: Error) => {
+    throw new Exit(1, `Cannot list the backups: ${message}.`);
+  });
+
+  printListing(listing, latestSystem(listing.snapshots, file.system, Infinity), flags, null);
+}
+
+function printListing(listing: Listing, system: string, { json }: ListFlags, report: RepositoryReport | null): void {
+  const snapshots = currentSnapshots(listing.snapshots).sort((a, b) => nameOf(a).localeCompare(nameOf(b)));
+  const rows = snapshots.map((one) => [
+    nameOf(one),
+    one.id.slice(0, 8),
+    size(one.bytes),
+    timesOf(one) + (one.system === system ? '' : ` (of system ${one.system})`),
+  ]);
+
+  if (json) printJson({ ...report, system, snapshots });
+  else if (rows.length === 0) console.log('The repository has no backup yet.');
+  else console.log(table(['PART', 'SNAPSHOT', 'SIZE', 'CAN BE RESTORED TO'], rows));
+
+  if (listing.damage !== undefined) throw new Exit(1, `A snapshot cannot be read: ${listing.damage}.`);
+}
+
+export function reportText({ name, parts, problem, isKeySaved }: RepositoryReport): string {
+  const rows = parts.map((part) => [
+    nameOf(part),
+    part.savedMs === undefined ? 'never' : timeText(part.savedMs),
+    part.check === undefined ? 'never' : part.check.problem === undefined ? timeText(part.check.atMs) : 'failed',
+    part.problem ?? part.check?.problem ?? '',
+  ]);
+
+  const lines = [
+    `Repository ${name}${problem === undefined ? '' : `: ${problem}.`}`,
+    rows.length > 0 && table(['PART', 'LAST SAVED', 'LAST VERIFIED', 'PROBLEM'], rows),
+    !isKeySaved && 'No recovery file was saved for this repository. Run: selfman backups key > recovery.json',
+  ];
+  return lines.filter(Boolean).join('\n');
+}
+
+function nameOf({ kind, name }: Pick<BackupPartReport, 'kind' | 'name'>): string {
+  return kind === 'system' || kind === 'store' ? kind : `${kind} ${name}`;
+}
+
+/** Each time that is shown selects its snapshot in `--at`. */
+function timesOf({ fromMs, toMs }: Snapshot): string {
+  const firstMs = Math.ceil(fromMs / 1_000) * 1_000;
+  return toMs <= firstMs ? timeText(firstMs) : `any time from ${timeText(firstMs)} to ${timeText(toMs)}`;
+}
+
+export function timeText(atMs: number): string {
+  return `${new Date(atMs).toISOString().slice(0, 19)}Z`;
+}

@@ -1,0 +1,49 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { partText } from '../../backup/index.ts';
+import { type BackupPartReport, hasFinishedRound, type RepositoryReport } from '../../httpApi/index.ts';
+import { PatientReader } from '../apps/patientReader.ts';
+import { Exit } from '../exit.ts';
+import { fetchText, type PeerFlags } from '../httpClient.ts';
+import { reportText } from './backupList.ts';
+import { problemMsMax, roundPollMs } from './limits.ts';
+
+/** Begins a round of backups, and waits until each has passed its trial restore. */
+export async function backUpNow(flags: PeerFlags): Promise<void> {
+  await (await fetchText('/backups', flags)).arrayBuffer();
+  const reader = new PatientReader(flags, 'The backup');
+  await waitFor(reader, ({ dueMs, problem }) => (dueMs === undefined ? [{ text: 'the repository', problem }] : []));
+
+  const dueMs = (await (await fetchText('/backups', flags, 'POST')).json()) as number;
+  const isOpen = (part: BackupPartReport): boolean =>
+    !hasFinishedRound(part, dueMs) || part.check?.problem !== undefined;
+  const problemOf = (part: BackupPartReport): string | undefined =>
+    hasFinishedRound(part, dueMs) ? part.check?.problem : part.problem;
+
+  const report = await waitFor(reader, ({ parts }) =>
+    parts.filter(isOpen).map((part) => ({ text: partText(part), problem: problemOf(part) })),
+  );
+  console.log(reportText(report));
+}
+
+/** Returns the first report with nothing open. Throws if all that is open keeps failing. */
+async function waitFor(
+  reader: PatientReader,
+  openIn: (report: RepositoryReport) => readonly { readonly text: string; readonly problem: string | undefined }[],
+): Promise<RepositoryReport> {
+  let workingMs = performance.now();
+  for (let shown: string | undefined; ; await pause(roundPollMs)) {
+    const report = await reader.read<RepositoryReport | null>('/backups');
+    if (report === null) throw new Exit(1, 'The system has no repository. Set backup.repository in the policy.');
+
+    const open = openIn(report);
+    if (open.length === 0 && report.dueMs !== undefined) return report;
+
+    if (open.some(({ problem }) => problem === undefined)) workingMs = performance.now();
+    if (performance.now() - workingMs > problemMsMax)
+      throw new Exit(1, `${reportText(report)}\nThe backup is not complete. The system keeps trying.`);
+
+    const text = `Waiting for ${open.map((one) => one.text).join(', ')}.`;
+    if (text !== shown) console.error(text);
+    shown = text;
+  }
+}

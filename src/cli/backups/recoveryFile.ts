@@ -1,0 +1,65 @@
+import { createReadStream } from 'node:fs';
+import { buffer } from 'node:stream/consumers';
+import { plainYaml } from '../../autopilot/document/index.ts';
+import { addressForms, locationOf, type RepositoryAccess } from '../../backup/index.ts';
+import { attempt } from '../../base/index.ts';
+import type { StatusReport } from '../../httpApi/index.ts';
+import { deployKeyIn } from '../apps/deployKey.ts';
+import { Exit } from '../exit.ts';
+import { printJson } from '../format.ts';
+import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
+import { makeOutputPrivate } from '../privateOutput.ts';
+import { recoveryFileBytesMax } from './limits.ts';
+
+export interface RecoveryFile extends RepositoryAccess {
+  /** The id of the system that printed it. */
+  readonly system: string;
+}
+
+const format = 'selfman recovery 1';
+
+export async function printRecoveryFile(flags: PeerFlags): Promise<void> {
+  const { systemId } = await fetchJson<StatusReport>('/status', flags);
+  const response = await fetchText('/backups/key?save', flags, 'POST', undefined, deployKeyIn(flags.data));
+  const { address, password } = (await response.json()) as RepositoryAccess;
+
+  makeOutputPrivate();
+  printJson({ format, system: systemId, address, password });
+  console.error(
+    'This opens all backups, with their secrets. Keep it away from these machines, such as in a password manager.',
+  );
+}
+
+/** `from` replaces its address. */
+export async function readRecoveryFile(path: string, from: string | undefined): Promise<RecoveryFile> {
+  // The address has a secret, and every user can list the arguments of processes.
+  if (from !== undefined) process.title = 'selfman backups';
+  if (from !== undefined && locationOf(from) === undefined)
+    throw new Exit(2, `Invalid option --from. Use ${addressForms}.`);
+
+  const bytes = await buffer(createReadStream(path, { end: recoveryFileBytesMax })).catch((error) => {
+    throw new Exit(
+      2,
+      error.code === 'ENOENT' ? `There is no file ${path}.` : `${path} cannot be read: ${error.message}.`,
+    );
+  });
+
+  const file = parseRecoveryFile(bytes);
+  if (file === undefined)
+    throw new Exit(2, `${path} is no complete recovery file. Use what selfman backups key has printed.`);
+  return { ...file, address: from ?? file.address };
+}
+
+/** Accepts a file that has passed through a note, a word processor or PowerShell. */
+export function parseRecoveryFile(bytes: Buffer): RecoveryFile | undefined {
+  const encoding = bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8';
+  const text = plainYaml(new TextDecoder(encoding).decode(bytes))
+    .replace(/[\u201c-\u201f]/g, '"')
+    .replaceAll('\u00a0', ' ');
+
+  const { system, address, password, ...rest } = attempt(() => JSON.parse(text)) ?? {};
+  const isComplete = [system, address, password].every((value) => typeof value === 'string');
+  if (rest.format !== format || !isComplete || !/^[0-9a-f]+$/.test(password)) return undefined;
+
+  return locationOf(address) && { system, address, password };
+}

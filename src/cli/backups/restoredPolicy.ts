@@ -1,0 +1,27 @@
+import { documentOf } from '../../autopilot/document/index.ts';
+import type { SystemRecord } from '../../backup/index.ts';
+import { systemRecords } from '../../records/index.ts';
+
+const { codec } = systemRecords.policy;
+
+/** Returns the policy of another system without the settings of some groups, such as `backup`, and says so (BACKUP-2). */
+export function policyWithout(record: SystemRecord, groups: readonly string[]): SystemRecord {
+  const policy = codec.decode(record.value);
+  const text = documentOf(policy.values, groups);
+  if (text === documentOf(policy.values, [])) return record;
+
+  console.error(
+    `The settings in ${groups.join(' and ')} are comments in the restored policy, because the other system may still use them. To turn them on, edit what selfman policy --text prints, and run selfman policy set.`,
+  );
+  return { ...record, value: codec.encode({ ...policy, text }) };
+}
+
+/** Returns the policy with the address at which the repository was found. */
+export function policyWithRepository(record: SystemRecord, repository: string): SystemRecord {
+  const policy = codec.decode(record.value);
+  const { backup } = policy.values;
+  if (backup === undefined || backup.repository === repository) return record;
+
+  const text = documentOf({ ...policy.values, backup: { ...backup, repository } }, []);
+  return { ...record, value: codec.encode({ ...policy, text }) };
+}

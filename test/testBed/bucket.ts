@@ -1,0 +1,25 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { condaPrograms } from './condaPrograms.ts';
+import { eventually } from './dataChecks.ts';
+import type { TestBed } from './testBed.ts';
+
+const login = { accessKey: 'TESTKEY', secretKey: 'with/slash+plus' };
+
+/** Starts SeaweedFS in the hub, and returns the address of a repository in it. It ends with the test bed. */
+export async function startBucket({ clients, network }: TestBed): Promise<string> {
+  const weed = join(await condaPrograms('seaweedfs'), 'weed');
+  const identity = { name: 'backups', credentials: [login], actions: ['Admin', 'Read', 'List', 'Write'] };
+  mkdirSync(join(clients.home, 'bucket'));
+  writeFileSync(join(clients.home, 's3.json'), JSON.stringify({ identities: [identity] }));
+
+  const storage = '-dir=bucket -volume.max=100 -master.volumeSizeLimitMB=256 -master.telemetry=false';
+  const sockets = '-filer.localSocket=filer.sock -s3.localSocket=s3.sock';
+  clients.spawn(
+    `${weed} -logtostderr server -ip=${network.hubAddress} ${storage} ${sockets} -s3 -s3.config=s3.json >weed.log 2>&1`,
+  );
+
+  const host = `${network.hubAddress}:8333`;
+  await eventually(() => clients.run(`curl --silent http://${host}/`), 120_000);
+  return `http://${login.accessKey}:${login.secretKey}@${host}/backups/production`;
+}
