@@ -17,7 +17,6 @@ export {
   currentSnapshots,
   formatTag,
   labelIn,
-  partText,
   type RepositoryState,
   type Snapshot,
   type SnapshotLabel,

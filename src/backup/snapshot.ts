@@ -84,9 +84,3 @@ export function currentSnapshots(snapshots: readonly Snapshot[]): Snapshot[] {
 export function snapshotsOf(snapshots: readonly Snapshot[], system: string, { kind, data }: BackupPart): Snapshot[] {
   return snapshots.filter((one) => one.system === system && one.kind === kind && one.data === data);
 }
-
-/** Returns a part in words, such as `the folder shop.web`. */
-export function partText({ kind, name }: Pick<BackupPart, 'kind' | 'name'>): string {
-  if (kind === 'system') return 'the records of the system';
-  return kind === 'store' ? 'the store' : `the ${kind} ${name}`;
-}

@@ -33,3 +33,9 @@ export function hasFinishedRound({ kind, fullMs, check }: BackupPartReport, dueM
 
 /** How far a recovery was before a request. `serving`: all data is restored, and applications may have changed it. */
 export type RecoveryPhase = 'new' | 'interrupted' | 'serving';
+
+/** Returns a part in words, such as `the folder shop.web`. */
+export function partText({ kind, name }: Pick<BackupPartReport, 'kind' | 'name'>): string {
+  if (kind === 'system') return 'the records of the system';
+  return kind === 'store' ? 'the store' : `the ${kind} ${name}`;
+}

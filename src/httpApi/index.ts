@@ -5,7 +5,13 @@ export type { DataReport } from './appData.ts';
 export type { AppReport, CertificateReport, DeployLine, LogReport } from './apps.ts';
 export { isRollingOut, stateOfApp } from './apps.ts';
 export type { AuditReport, RotationReport } from './audit.ts';
-export { type BackupPartReport, hasFinishedRound, type RecoveryPhase, type RepositoryReport } from './backups.ts';
+export {
+  type BackupPartReport,
+  hasFinishedRound,
+  partText,
+  type RecoveryPhase,
+  type RepositoryReport,
+} from './backups.ts';
 export { allCells, unavailableCells } from './cells.ts';
 export type { AppNodesReport, NodeReport, NodesReport } from './components.ts';
 export {

@@ -1,6 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { partText } from '../../backup/index.ts';
-import { type BackupPartReport, hasFinishedRound, type RepositoryReport } from '../../httpApi/index.ts';
+import { type BackupPartReport, hasFinishedRound, partText, type RepositoryReport } from '../../httpApi/index.ts';
 import { PatientReader } from '../apps/patientReader.ts';
 import { Exit } from '../exit.ts';
 import { fetchText, type PeerFlags } from '../httpClient.ts';

@@ -1,5 +1,4 @@
-import { partText } from '../../backup/index.ts';
-import type { BackupPartReport, RepositoryReport } from '../../httpApi/index.ts';
+import { type BackupPartReport, partText, type RepositoryReport } from '../../httpApi/index.ts';
 import { backupGraceMs, minuteMs, savedLogMsMax, secondMs } from '../limits.ts';
 import { type Occurrence, type Row, row } from '../row.ts';
 import { listed, timeOf } from '../words.ts';
