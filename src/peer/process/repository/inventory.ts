@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
+import { partsOf } from '../../../backup/files/index.ts';
 import { type BackupPart, type RepositoryState, systemPart } from '../../../backup/index.ts';
-import { partsOf } from '../../../backup/writer/index.ts';
 import { type Result, success } from '../../../base/index.ts';
 import type { App, DataRecord, Stream } from '../../../hosting/index.ts';
 import { systemRecords } from '../../../records/index.ts';

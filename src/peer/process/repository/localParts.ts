@@ -1,13 +1,13 @@
-import { storePart, systemPart } from '../../../backup/index.ts';
 import {
   type BeforeWrite,
   checkStoreFiles,
   checkSystemFiles,
-  type SystemEntry,
   type SystemSecrets,
   writeStoreFiles,
   writeSystemFiles,
-} from '../../../backup/writer/index.ts';
+} from '../../../backup/files/index.ts';
+import { storePart, systemPart } from '../../../backup/index.ts';
+import type { SystemEntry } from '../../../backup/writer/index.ts';
 import { checkVideoFolder } from '../../../video/server/index.ts';
 import { backupPace } from '../backups/backupPace.ts';
 import type { StoredVideo } from '../video/hostedStreams.ts';

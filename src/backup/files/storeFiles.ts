@@ -3,9 +3,9 @@ import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { amountIn } from '../index.ts';
 import { isFirst, jsonLineOf, parseJsonLine, type Row, rowsIn } from '../lines/index.ts';
-import type { CellStream } from './cellStream.ts';
+import type { CellStream } from '../writer/index.ts';
+import { openSource, type SystemEntry } from '../writer/index.ts';
 import { linesIn } from './fileLines.ts';
-import { openSource, type SystemEntry } from './systemSource.ts';
 
 /** Called before each write with its size. It may delay the backup, and end it by an error. */
 export type BeforeWrite = (bytes: number) => Promise<void>;

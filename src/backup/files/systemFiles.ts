@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { type App, type DataRecord, dataSpecsOf, type Stream } from '../../hosting/index.ts';
 import { isSavedRecord, nameOfRecord, systemRecords } from '../../records/index.ts';
 import { type BackupPart, type SystemRecord, storePart } from '../index.ts';
+import { openRecords, type SystemEntry } from '../writer/index.ts';
 import { linesIn } from './fileLines.ts';
 import type { BeforeWrite } from './storeFiles.ts';
-import { openRecords, type SystemEntry } from './systemSource.ts';
 
 /** All that a recovery needs beside the records. */
 export interface SavedSystem {

@@ -1,0 +1,11 @@
+/** The files of the store and of the records in a repository. */
+
+export { type BeforeWrite, checkStoreFiles, readStoreFiles, writeStoreFiles } from './storeFiles.ts';
+export {
+  checkSystemFiles,
+  partsOf,
+  readRecords,
+  type SavedSystem,
+  type SystemSecrets,
+  writeSystemFiles,
+} from './systemFiles.ts';
