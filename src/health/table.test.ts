@@ -63,6 +63,7 @@ const cases: [string, string, Fault][] = [
   ['data-copies/shop.db', 'no version 15', { database: { ...copy('failed'), problem: 'no version 15' } }],
   ['data-copies/shop.db', 'another one is due', { database: { spareCopies: 1 } }],
   ['data-copies/shop.web', '50 s old', { folder: copy('following', 50_000) }],
+  ['discarded-files/shop.web', 'b had no room', { folder: { discardedOn: 'b' } }],
   ['single-copy/shop.db', 'only copy on a', { database: { state: 'exposed', copies: [] } }],
   ['service/shop.web', 'web.1 on a: exit 1', { instance: { state: 'failing', problem: 'exit 1' } }],
   ['service/shop.web', 'no peer has started', { app: { instances: [] } }],

@@ -47,6 +47,7 @@ export {
   type DataPeerReport,
   type DataRecord,
   type Folder,
+  type FolderRestore,
   type FolderState,
   hasNamedStandby,
   hasOpened,
@@ -59,7 +60,8 @@ export {
   type RestoreOutcome,
   withPrimary,
 } from './data/dataRecords.ts';
-export { withHolder } from './data/folderRules.ts';
+export { chooseFolderBackup, type FolderBackupQuery, isRestoring } from './data/folderRestore.ts';
+export { withFailover } from './data/folderRules.ts';
 export {
   backupLevel,
   copiesWanted,
@@ -87,6 +89,7 @@ export {
   type Traffic,
 } from './instance.ts';
 export { type JobStatus, jobStatusesOf } from './jobs/jobStatus.ts';
+export { keeperFor } from './jobs/keeper.ts';
 export { parseSchedule } from './jobs/schedule.ts';
 export {
   appsMax,
@@ -107,6 +110,7 @@ export { type Assignment, type Route, type Runner, type RunnerOrder, type Runner
 export { hostsIn } from './peerReports.ts';
 export { Apps, type ServiceFigures } from './port.ts';
 export type { CheckRules } from './rollout/checkRules.ts';
+export { checkLeftData } from './rollout/leftData.ts';
 export { type ReleaseContent, withRelease } from './rollout/newRelease.ts';
 export { bucketOf, endOf as bucketEndMs, latencyBuckets, quantile } from './scaling/latency.ts';
 export { shellWord } from './shellWord.ts';

@@ -12,6 +12,8 @@ export interface Placement {
 
 /** A run of a command: a job, or the preparation of a release. */
 export interface Run {
+  /** The service whose kept folder it uses. */
+  readonly keeper?: string;
   /** Such as `nightly@2026-12-21T03:00Z` or `prepare@v7`. */
   readonly id: string;
   readonly release: number;

@@ -15,6 +15,8 @@ export const memoryBytesDefault = 512 * 1024 * 1024;
 /** How long an instance may take to end, by default and at most. */
 export const stopMsDefault = 10_000;
 export const stopMsMost = 600_000;
+/** The default for a new release that has stopped a serving one to get its kept folder. */
+export const keeperStartMsDefault = 30_000;
 /** How long an instance may take to become ready, by default and at most. */
 export const startMsDefault = 300_000;
 export const startMsMost = 3_600_000;

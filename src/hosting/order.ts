@@ -11,7 +11,7 @@ import {
 } from './app.ts';
 import { type DataSpec, dataSpecsOf } from './data/dataOrder.ts';
 import type { AppPlacements, Host, HostReport, InstanceReport, Run, Traffic } from './instance.ts';
-import { canaryShare, standbyPeersMax } from './limits.ts';
+import { canaryShare, keeperStartMsDefault, standbyPeersMax } from './limits.ts';
 import { isOnceIn } from './placement.ts';
 import { type CheckRules, checkRulesOf } from './rollout/checkRules.ts';
 import { asUsed, type UsedService } from './variables.ts';
@@ -40,9 +40,13 @@ export interface Assignment {
   readonly secrets: Readonly<Record<string, string>>;
   readonly uses: readonly UsedService[];
   readonly keep?: Service['keep'];
+  /** For a run: the service whose folder that is. */
+  readonly keeper?: string;
   readonly memoryBytes: number;
   readonly stopMs: number;
   readonly startMs?: Service['startMs'];
+  /** Replaces `startMs` until the instance was ready once. */
+  readonly firstStartMs?: number;
   readonly shell?: Release['shell'];
   readonly isolation: Service['isolation'];
   /** It must not run while this peer cannot know whether it runs elsewhere. */
@@ -182,6 +186,8 @@ function standbyOf(
 
 function assignmentOf(app: App, release: Release, service: Service, id: string): Assignment {
   const { kind, command, folder, fallback, path, check, stopMs, startMs, isolation } = service;
+  const isInterrupting = service.keep !== undefined && app.live !== 0 && !release.wasLive;
+
   return {
     app: app.name,
     id,
@@ -195,6 +201,7 @@ function assignmentOf(app: App, release: Release, service: Service, id: string):
     path,
     stopMs,
     startMs,
+    ...(isInterrupting && startMs === undefined && { firstStartMs: keeperStartMsDefault }),
     isolation,
     memoryBytes: memoryOf(app, service),
     check: isWorker(release, service) ? '' : check,
@@ -215,7 +222,12 @@ function surroundings(release: Release, { environment, secrets, uses }: Pick<Job
 }
 
 /** A run has the environment of its job; other commands have that of the first program, and all databases. */
-export function runOf(app: App, release: Release, { id, command }: Pick<Run, 'id' | 'command'>): Assignment {
+export function runOf(
+  app: App,
+  release: Release,
+  { id, command, keeper }: Pick<Run, 'id' | 'command' | 'keeper'>,
+): Assignment {
+  const kept = release.services.find(({ name }) => name === keeper);
   const job = release.jobs.find(({ name }) => id.startsWith(`${name}@`));
   const first = release.services.find(({ kind }) => kind === 'program');
   const base = first ?? { environment: {}, secrets: [], uses: [], memoryBytes: 0 };
@@ -236,7 +248,8 @@ export function runOf(app: App, release: Release, { id, command }: Pick<Run, 'id
     memoryBytes: memoryOf(app, like),
     stopMs: first?.stopMs ?? 0,
     ...surroundings(release, like),
-    isolation: first?.isolation ?? 'any',
+    ...(kept && { keep: kept.keep, keeper: kept.name }),
+    isolation: (kept ?? first)?.isolation ?? 'any',
     isOnce: true,
   };
 }

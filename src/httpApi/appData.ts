@@ -3,7 +3,7 @@ export interface DataReport {
   readonly app: string;
   readonly service: string;
   readonly kind: 'database' | 'folder';
-  /** `exposed`: it works, but no other copy could take over. `unused`: no application has it. */
+  /** `exposed`: it works, but no other copy has all recent writes. `unused`: no application has it. */
   readonly state: 'ok' | 'exposed' | 'unavailable' | 'unused';
   /** The reason for the state, or a problem of a copy or of the backups; empty: none. */
   readonly problem: string;
@@ -20,15 +20,21 @@ export interface DataReport {
     readonly peer: string;
     readonly state: 'following' | 'behind' | 'copying' | 'failed' | 'stopped' | 'absent';
     readonly lag?: number;
+    /** For a folder `lag` is that of SQLite commits, and this is that of other files. */
+    readonly fileLag?: number;
   }[];
   /** The number of further copies that other peers could take. Missing before version 0.5.0. */
   readonly spareCopies?: number;
   /** The disk of the primary is nearly full, so the database accepts only reads. */
   readonly isReadOnly?: true;
+  /** This peer had no room to preserve the files that a recent failover has replaced. */
+  readonly discardedOn?: string;
   /** All connections of a database are in use. */
   readonly isCrowded?: true;
   /** Why the backups of a database fail. */
   readonly backupProblem?: string;
+  /** Its id, and those of the data that it was restored from. Missing before version 0.5.0. */
+  readonly backupOwners?: readonly string[];
   /** When the last base backup of a database ended; missing without one. */
   readonly backupAtMs?: number;
   /** The last restore. `endMs`: the time of the last commit, if the backup ended before the target. */

@@ -71,6 +71,7 @@ export const httpRequests: Readonly<Record<string, Entry>> = {
   'POST /apps/:name/input': ['operate', 'all', '', 404],
   'POST /app-data/:name/:service/lead': ['operate', 'all', 'peer=a', 400],
   'POST /app-data/:name/:service/restore': ['operate', 'all', 'at=2026-12-22T13:00Z', 400],
+  'POST /app-data/:name/:service/restore-folder': ['operate', 'all', 'at=never', 400],
   'DELETE /app-data/:name/:service': ['operate', 'all', '', 400],
   'GET /audit': ['admin', 'none', '', 200],
   'GET /authority': ['admin', 'none', '', 200],

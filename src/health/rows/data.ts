@@ -77,6 +77,19 @@ export const dataRows: readonly Row[] = [
     },
   }),
   row({
+    id: 'discarded-files/APP.NAME',
+    severity: 'warning',
+    alert: { name: 'FilesDiscarded', afterMs: 10 * secondMs },
+    when: 'within the last hour, a peer had no room to preserve the files that the failover of a folder has replaced',
+    nextStep: 'Free some space on that disk. `selfman why APP` names the writes that may be lost.',
+    source: 'apps',
+    *find(apps) {
+      for (const data of dataOf(apps))
+        if (data.discardedOn !== undefined)
+          yield about(data, `had a failover, and ${data.discardedOn} had no room to preserve its own files`);
+    },
+  }),
+  row({
     id: 'single-copy/APP.NAME',
     severity: 'warning',
     alert: { name: 'SingleCopy', afterMs: 5 * minuteMs },

@@ -21,7 +21,7 @@ import {
   withoutFigures,
 } from './dataRecords.ts';
 import { decideAsStandby, finishRestore, newDatabase } from './failoverRules.ts';
-import { decideFolder, newFolder } from './folderRules.ts';
+import { decideFolder, newFolder, possibleLossOf } from './folderRules.ts';
 import { assertDatabaseStep, assertFolderStep } from './invariants.ts';
 import {
   blindMsMax,
@@ -123,9 +123,9 @@ export class DataPeer {
   /** `set`: the record that an operator has written. */
   recordManualFailover(set: Database | Folder): void {
     const change = set.kind === 'folder' ? 'hold' : 'lead';
-    this.#control.record(
-      actionOf(set, { change, peer: set.primary, reason: 'an operator replaced the failed primary' }),
-    );
+    const copy = this.#hosts.get(set.primary)?.folders[set.id];
+    const reason = `an operator replaced the failed primary${copy === undefined ? '' : `. ${possibleLossOf(copy)}`}`;
+    this.#control.record(actionOf(set, { change, peer: set.primary, reason }));
   }
 
   /** Runs one pass. `done` gets true if it has changed a record. Without the store the runner keeps its last order. */

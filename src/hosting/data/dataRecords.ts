@@ -1,4 +1,4 @@
-import type { RepositoryState } from '../../backup/index.ts';
+import type { RepositoryState, Snapshot } from '../../backup/index.ts';
 
 /** The fields that databases and folders share. */
 export interface DataSet {
@@ -64,6 +64,21 @@ export interface Folder extends DataSet {
   readonly openFor: string;
   /** The other copies that keep up. Only these may take over after a crash (KEEP-3). */
   readonly current: readonly string[];
+  /** The last term whose primary may have lacked writes of the one before (KEEP-8). */
+  readonly failoverTerm?: number;
+  readonly restore?: FolderRestore;
+  /** The ids of the folders from whose backups it was restored. */
+  readonly ancestors?: readonly string[];
+}
+
+/** The last restore of a folder. The folder serves while its primary is `fetching` and verifying the files. */
+export interface FolderRestore {
+  readonly id: string;
+  readonly snapshot: Pick<Snapshot, 'id' | 'data' | 'toMs' | 'bytes'>;
+  readonly phase: 'fetching' | 'installing' | 'done' | 'failed';
+  /** Why it has failed, or a defect that the files already had when they were saved. */
+  readonly problem?: string | undefined;
+  readonly warning?: string | undefined;
 }
 
 /** The state of a copy of a database. */
@@ -100,8 +115,13 @@ export interface DatabaseState {
 export interface FolderState {
   readonly term: number;
   readonly hasData: boolean;
-  /** On the primary: the copies that are connected and were complete once. */
+  /** On the primary: the copies that keep up well enough to take over, and those that lack writes of some age. */
   readonly linked: readonly string[];
+  readonly late?: readonly string[] | undefined;
+  /** On the primary: the result of fetching the files of a restore. */
+  readonly fetched?: Pick<FolderRestore, 'id' | 'problem' | 'warning'> | undefined;
+  /** The copy had no room to preserve the files that a recent failover has replaced. */
+  readonly hasDiscardedFiles?: true;
   /** On the primary: the copies that have everything, since no instance writes any more (KEEP-2). */
   readonly settled: readonly string[];
   readonly problem: string;
@@ -112,6 +132,10 @@ export interface FolderState {
     readonly bytes: number;
     readonly version: number;
     readonly lag: Readonly<Record<string, number>>;
+    /** The same for the files that are no SQLite databases. */
+    readonly fileLag?: Readonly<Record<string, number>> | undefined;
+    /** A copy has all commits, and all other writes, from before these times, in milliseconds since 1970. */
+    readonly coverage?: { readonly commitsMs: number; readonly filesMs: number } | undefined;
   };
 }
 

@@ -81,3 +81,18 @@ test('a disconnected copy is outdated only if an instance writes meanwhile', () 
   const open = { a: { linked: ['b'], claim: 'one' }, ...others };
   expect(decide('a', { openFor: 'one' }, open, 9_000).current).toEqual(['b']);
 });
+
+test('a copy that lacks files does not take over from a peer that was stopped', () => {
+  const peers = { a: { linked: ['b', 'c'], isLeaving: true }, b: {}, c: {} };
+  expect(decide('a', {}, peers, 1_000)).toBeUndefined();
+  expect(decide('a', {}, peers, 9_000).current).toEqual([]);
+});
+
+test('only verified files are installed, and no copy may take over meanwhile (KEEP-10)', () => {
+  const restore = { id: 'r', phase: 'fetching' };
+  const after = (fetched) => decide('a', { restore }, { a: { fetched }, b: {}, c: {} });
+
+  expect(after({ id: 'earlier' })).toBeUndefined();
+  expect(after({ id: 'r', problem: 'damaged' })).toMatchObject({ term: 1, restore: { phase: 'failed' } });
+  expect(after({ id: 'r' })).toMatchObject({ term: 2, current: [], restore: { phase: 'installing' } });
+});

@@ -1,5 +1,7 @@
+import { minuteText } from '../../base/index.ts';
 import { firstCopies, hasRoomFor, placeCopies } from './copyPlacement.ts';
 import type { Folder, FolderState } from './dataRecords.ts';
+import { advanceRestore, isRestoring } from './folderRestore.ts';
 import { holderAbsentMs, outdatedCopyMs, replaceCopyMs } from './limits.ts';
 import { ifAllowed, isStaying, type Situation, type Step } from './situation.ts';
 
@@ -22,9 +24,17 @@ export function newFolder(name: string, situation: Situation): Folder | undefine
 }
 
 /** Returns the record for the next primary, whose copies must catch up with it first. */
-export function withHolder(folder: Folder, primary: string): Folder {
+function withHolder(folder: Folder, primary: string): Folder {
   const copies = folder.copies.includes(primary) ? folder.copies : [...folder.copies, primary];
   return { ...folder, term: folder.term + 1, primary, copies, openFor: '', current: [] };
+}
+
+/** Returns the record for a primary that may lack the last writes of the one before. */
+export function withFailover(folder: Folder, primary: string): Folder {
+  const next = { ...withHolder(folder, primary), failoverTerm: folder.term + 1 };
+  if (folder.restore?.phase !== 'installing') return next;
+
+  return { ...next, restore: { ...folder.restore, phase: 'failed', problem: `${folder.primary} has failed` } };
 }
 
 /** The decision of one peer about a folder. The folder follows the instance that claims it. */
@@ -33,7 +43,10 @@ export function decideFolder(folder: Folder, situation: Situation): Step<Folder>
   if (folder.primary !== self.peer) return takeOver(folder, situation);
 
   const own = self.folders[folder.id];
-  if (own?.term !== folder.term || !own.hasData) return undefined;
+  if (own?.term !== folder.term) return undefined;
+
+  const restored = advanceRestore(folder, own);
+  if (restored !== undefined || !own.hasData) return restored;
 
   const openFor = self.claims[folder.name] ?? '';
   if (folder.isNew || folder.openFor !== openFor) return { record: { ...folder, isNew: false, openFor } };
@@ -70,12 +83,22 @@ function handOver(folder: Folder, { settled }: FolderState, situation: Situation
   return { record: { ...withHolder(folder, peer), current }, note: { change: 'hold', peer, reason } };
 }
 
-/** A copy stays current while no instance writes. */
-function updateCurrent(folder: Folder, { linked }: FolderState, { hasLasted }: Situation): Step<Folder> | undefined {
-  const isOutdated = (peer: string): boolean => hasLasted(`unlinked ${peer}`, folder.openFor !== '', outdatedCopyMs);
-  const current = folder.copies.filter(
-    (peer) => linked.includes(peer) || (folder.current.includes(peer) && !isOutdated(peer)),
-  );
+/** A copy stays current while no instance writes. If a peer stops before a copy has everything, the folder waits for it. */
+function updateCurrent(
+  folder: Folder,
+  { linked, settled }: FolderState,
+  { self, hasLasted }: Situation,
+): Step<Folder> | undefined {
+  const isOpen = folder.openFor !== '';
+  const isOutdated = (peer: string): boolean => hasLasted(`unlinked ${peer}`, isOpen, outdatedCopyMs);
+  const isLeftBehind = (peer: string): boolean =>
+    hasLasted(`unsettled ${peer}`, self.isLeaving && !isOpen && !settled.includes(peer), outdatedCopyMs);
+
+  const current = folder.copies
+    .filter((peer) => !isLeftBehind(peer))
+    .filter(
+      (peer) => linked.includes(peer) || settled.includes(peer) || (folder.current.includes(peer) && !isOutdated(peer)),
+    );
   const isSame = current.length === folder.current.length && current.every((peer) => folder.current.includes(peer));
   return isSame ? undefined : { record: { ...folder, current } };
 }
@@ -89,8 +112,9 @@ function takeOver(folder: Folder, situation: Situation): Step<Folder> | undefine
   const isClaimed = claimantOf(folder, situation) !== undefined;
   const isLost = hasLasted('absent', !hosts.has(primary), isClaimed ? holderAbsentMs : replaceCopyMs);
   const reason = isWiped ? `${primary} has lost its copy` : `${primary} does not answer any more`;
-  const note = { change: 'hold', peer: self.peer, reason } as const;
   const isMine = self.claims[folder.name] !== undefined;
+
+  if (folder.isNew && isRestoring(folder) && hosts.has(primary)) return undefined;
 
   // There is no data yet that could be lost.
   if (folder.isNew)
@@ -104,5 +128,23 @@ function takeOver(folder: Folder, situation: Situation): Step<Folder> | undefine
   const able = folder.current.filter((peer) => isStaying(peer, situation) && hosts.get(peer)!.folders[id]?.hasData);
   const [newest, ...current] = able.sort((a, b) => versionOf(b) - versionOf(a));
   if (newest !== self.peer) return undefined;
-  return ifAllowed({ record: { ...withHolder(folder, self.peer), current }, note }, situation);
+
+  const note = { change: 'hold', peer: self.peer, reason: `${reason}. ${possibleLossOf(self.folders[id]!)}` } as const;
+  return ifAllowed({ record: { ...withFailover(folder, self.peer), current }, note }, situation);
+}
+
+/** Says which writes a copy may lack, by the clock of its former primary. */
+export function possibleLossOf({ figures: { version, coverage } }: FolderState): string {
+  const { commitsMs = version, filesMs = version } = coverage ?? {};
+  const [commits, files] = [commitsMs, filesMs].map(secondText);
+  if (commitsMs === 0) return 'The last writes may be lost';
+
+  return commits === files
+    ? `Writes after ${commits} may be lost`
+    : `SQLite commits after ${commits} and other writes after ${files} may be lost`;
+}
+
+function secondText(ms: number): string {
+  const seconds = String(Math.floor(ms / 1_000) % 60).padStart(2, '0');
+  return minuteText(ms).replace('Z', `:${seconds}Z`);
 }

@@ -38,6 +38,12 @@ export function assertFolderStep(before: Folder, after: Folder, { self }: Situat
     assert(isOwnClaim, 'KEEP-1: a folder is opened only for the instance on its primary');
   }
 
+  if (after.restore?.phase === 'installing' && before.restore?.phase !== 'installing') {
+    const fetched = self.folders[before.id]?.fetched;
+    const isVerified = fetched?.id === after.restore.id && fetched.problem === undefined;
+    assert(isVerified && after.current.length === 0, 'KEEP-10: only verified files replace a folder');
+  }
+
   // A new folder has no data yet.
   if (after.primary === before.primary || before.isNew) return;
 

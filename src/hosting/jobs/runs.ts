@@ -1,10 +1,12 @@
 import { minuteText } from '../../base/index.ts';
 import { type App, baseOf, isUnprepared, type Job, releaseOf } from '../app.ts';
+import { dataNameOf } from '../data/dataOrder.ts';
 import type { AppPlacements, Host, Run } from '../instance.ts';
 import { onceStartMs, runLateMsMax, runsKept } from '../limits.ts';
 import type { AppSnapshot } from '../placement.ts';
 import { preparationOf } from '../rollout/rollout.ts';
 import { hasEnded, isRunOf } from './jobStatus.ts';
+import { keeperFor } from './keeper.ts';
 import { lastDue, parseSchedule } from './schedule.ts';
 
 /**
@@ -13,20 +15,20 @@ import { lastDue, parseSchedule } from './schedule.ts';
  */
 export function placeRuns(snapshot: AppSnapshot): AppPlacements {
   const { placed, app, nowMs } = snapshot;
-  const host = hostFor(snapshot);
-  const due = host === undefined ? [] : [...preparation(app), ...jobs(app, placed, nowMs)];
+  const due = hostFor(snapshot) === undefined ? [] : [...preparation(app), ...jobs(app, placed, nowMs)];
   const known = placed.runs.map((run) => {
     const isBlocking = due.some(({ id, blockedBy }) => blockedBy === run && id !== run.id);
-    return follow(isBlocking ? { ...run, skipped: (run.skipped ?? 0) + 1 } : run, snapshot, host);
+    return follow(isBlocking ? { ...run, skipped: (run.skipped ?? 0) + 1 } : run, snapshot);
   });
 
   const begun = due.filter(({ blockedBy, id }) => blockedBy === undefined && known.every((run) => run.id !== id));
-  const runs = begun.map(({ id, release, command }) => ({
+  const runs = begun.map(({ id, release, command, keeper }) => ({
     id,
     release,
     command,
     ...fresh,
-    peer: host!.peer,
+    ...(keeper && { keeper }),
+    peer: hostFor(snapshot, keeper)!.peer,
     atMs: nowMs,
   }));
   const jobsUntilMs = due.some(({ isJob }) => isJob) ? nowMs : placed.jobsUntilMs;
@@ -56,14 +58,17 @@ const fresh = { state: 'placed', life: '', problem: '' } as const;
 
 interface Due extends Pick<Run, 'id' | 'release' | 'command'> {
   readonly isJob: boolean;
+  readonly keeper: string | undefined;
   /** The run before, if it has not ended yet. Then this one is left out. */
   readonly blockedBy?: Run | undefined;
 }
 
 function preparation(app: App): readonly Due[] {
   if (app.isStopped || app.rollout === null || !isUnprepared(app.rollout)) return [];
-  const { number, prepare: command } = releaseOf(app, app.rollout.to)!;
-  return [{ id: preparationOf(number), release: number, command, isJob: false }];
+
+  const release = releaseOf(app, app.rollout.to)!;
+  const { number, prepare: command } = release;
+  return [{ id: preparationOf(number), release: number, command, keeper: keeperFor(release)?.name, isJob: false }];
 }
 
 function jobs(app: App, { runs, jobsUntilMs }: AppPlacements, nowMs: number): readonly Due[] {
@@ -76,14 +81,16 @@ function jobs(app: App, { runs, jobsUntilMs }: AppPlacements, nowMs: number): re
     if (dueMs === undefined) return [];
     const id = `${job.name}@${minuteText(dueMs)}`;
     const blockedBy = runs.find((run) => isRunOf(job.name, run) && !hasEnded(run));
-    return [{ id, release: release.number, command: job.command, isJob: true, blockedBy }];
+    const keeper = keeperFor(release, job.uses)?.name;
+    return [{ id, release: release.number, command: job.command, keeper, isJob: true, blockedBy }];
   });
 }
 
 /** A run that was only placed on a peer that is gone begins elsewhere. One that has begun there is lost. */
-function follow(run: Run, { hosts, goneMs }: AppSnapshot, other: Host | undefined): Run {
+function follow(run: Run, snapshot: AppSnapshot): Run {
   if (hasEnded(run)) return run;
 
+  const { hosts, goneMs } = snapshot;
   const host = hosts.find(({ peer }) => peer === run.peer);
   const isBegun = run.state === 'begun';
   // A peer that is cut off stops its runs before this time.
@@ -91,10 +98,24 @@ function follow(run: Run, { hosts, goneMs }: AppSnapshot, other: Host | undefine
     host === undefined ? goneMs(run.peer) > (isBegun ? onceStartMs : 0) : isBegun && host.life !== run.life;
   if (!isGone) return run;
   if (isBegun) return { ...run, state: 'lost', problem: 'its peer stopped' };
+
+  const other = hostFor(snapshot, run.keeper);
   return other === undefined ? run : { ...run, peer: other.peer };
 }
 
-function hostFor({ hosts }: AppSnapshot): Host | undefined {
-  const able = hosts.filter(({ isLeaving, hasRoom }) => !isLeaving && hasRoom);
+/** A folder follows its instance, so a run that uses it goes there, or else to its best copy. */
+function holderFor({ app, placed, hosts }: AppSnapshot, keeper: string): Host | undefined {
+  const staying = hosts.filter(({ isLeaving }) => !isLeaving);
+  const instance = placed.instances.find(({ service }) => service === keeper);
+  const withCopy = (role: string) => staying.find(({ folders }) => folders?.[dataNameOf(app.name, keeper)] === role);
+
+  return staying.find(({ peer }) => peer === instance?.peer) ?? withCopy('primary') ?? withCopy('current');
+}
+
+function hostFor(snapshot: AppSnapshot, keeper?: string): Host | undefined {
+  const holder = keeper === undefined ? undefined : holderFor(snapshot, keeper);
+  if (holder !== undefined) return holder;
+
+  const able = snapshot.hosts.filter(({ isLeaving, hasRoom }) => !isLeaving && hasRoom);
   return able.sort((a, b) => a.instances.length - b.instances.length || (a.peer < b.peer ? -1 : 1))[0];
 }

@@ -4,7 +4,12 @@ import type { PeerReport, StatusReport } from '../index.ts';
 export type PeerFetch = (
   peer: PeerReport,
   path: string,
-  request: { readonly signal: AbortSignal; readonly headers?: Record<string, string> },
+  request: {
+    readonly signal: AbortSignal;
+    readonly headers?: Record<string, string>;
+    readonly method?: 'GET' | 'POST';
+    readonly body?: Uint8Array<ArrayBuffer>;
+  },
 ) => Promise<Response>;
 
 /** Returns the peer with a name. A dead peer or one that left may share its name with the peer that replaced it. */

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { failure, type Result, success } from '../../../base/index.ts';
 import {
   type AppPlan,
+  checkLeftData,
   commonBuildOf,
   copiesWanted,
   type Database,
@@ -18,19 +19,22 @@ import {
   isOnlyCopy,
   roomBytesMin,
   surveyMs,
-  withHolder,
+  withFailover,
   withPrimary,
 } from '../../../hosting/index.ts';
 import type { DataReport } from '../../../httpApi/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import { levelMsMax, surveyMsMax } from '../limits.ts';
 import { unreachable } from '../records/recordStore.ts';
+import type { SystemRepository } from '../repository/systemRepository.ts';
 import type { Root } from '../root.ts';
 import { poll } from '../timeLimit.ts';
 import { type DataSnapshot, dataReports, isUsed } from './dataReports.ts';
+import { beginFolderRestore, type FolderRestoreRequest } from './folderRestore.ts';
 
 export interface DataAdminHost {
   readonly root: Root;
+  readonly repository: SystemRepository;
   members(): Promise<readonly string[]>;
   backupFolder(): Promise<string | undefined>;
   /** Makes this peer read the records at once. */
@@ -99,6 +103,15 @@ export class DataAdmin {
     return success(`${warning} ${fewCopiesWarning(able)}`.trim());
   }
 
+  /** Returns notes about the data that a plan leaves behind, or fails if a service with data seems to be renamed. */
+  async checkLeft(name: string, plan: AppPlan, mayLeave: boolean): Promise<Result<readonly string[], string>> {
+    const [app, snapshot] = await Promise.all([this.#host.root.records.get(systemRecords.apps.at(name)), this.#read()]);
+    if (!app.ok || snapshot === undefined) return failure(unreachable);
+
+    const existing = snapshot.sets.filter((set) => set.kind === 'database' || !set.isNew);
+    return app.value === undefined ? success([]) : checkLeftData(app.value, plan, existing, mayLeave);
+  }
+
   /** Waits for all peers, or for a while if one with PostgreSQL has reported. On a busy machine a runner starts slowly. */
   async #survey(): Promise<readonly DataPeerReport[]> {
     const endMs = performance.now() + surveyMsMax;
@@ -148,7 +161,7 @@ export class DataAdmin {
         );
       if (!mayLose)
         return failure(`${peer} may lack the last writes of ${set.primary}. To go on without them, add --lose-commits`);
-      if (set.kind === 'folder') return success(withHolder(set, peer));
+      if (set.kind === 'folder') return success(withFailover(set, peer));
       return success({ ...withPrimary(set, peer), lineage: newDataId(), origin: set.lineage });
     });
 
@@ -173,6 +186,15 @@ export class DataAdmin {
       const copies = [...new Set([...set.copies, peer])];
       return success({ ...set, copies, restore: { lineage: newDataId(), peer, atMs } });
     });
+  }
+
+  /** Begins to restore a folder. It serves until the restored files are verified. */
+  async restoreFolder(name: string, request: FolderRestoreRequest): Promise<Result<Folder, string>> {
+    const host = { ...this.#host, read: () => this.#read(), survey: () => this.#surveyOnce(), newId: newDataId };
+    const begun = await beginFolderRestore(host, name, request);
+    this.#host.changed();
+
+    return begun;
   }
 
   /** Deletes data that no application has, on all peers. Backups stay. */

@@ -5,6 +5,7 @@ import {
   type DataPeerReport,
   type DataSpec,
   type Folder,
+  type FolderRestore,
   hasRoomForCopy,
   partsOfDataName,
 } from '../../../hosting/index.ts';
@@ -116,7 +117,8 @@ function waitingText(name: string, primary: string, what: string): string {
   return `it waits for ${primary}, which alone has the last ${what}. If that is lost for good: ${way}`;
 }
 
-function folderDetails({ id, name, primary, copies: all, current }: Folder, { hosts }: DataSnapshot): Details {
+function folderDetails(folder: Folder, { hosts }: DataSnapshot): Details {
+  const { id, name, primary, copies: all, current, ancestors = [], restore } = folder;
   const stateOf = (peer: string) => hosts.get(peer)?.folders[id];
   const own = stateOf(primary);
   const copies = all
@@ -124,15 +126,20 @@ function folderDetails({ id, name, primary, copies: all, current }: Folder, { ho
     .map((peer): DataReport['copies'][number] => {
       const lag = own?.figures.lag[peer];
       if (!hosts.has(peer)) return { peer, state: 'absent' };
-      if (lag !== undefined) return { peer, state: 'following', lag };
+      if (lag !== undefined) return { peer, state: 'following', lag, fileLag: own?.figures.fileLag?.[peer] ?? lag };
       return { peer, state: stateOf(peer)?.problem ? 'failed' : own?.settled.includes(peer) ? 'stopped' : 'copying' };
     });
 
-  const isExposed = !current.some((peer) => hosts.has(peer));
+  const isExposed = !current.some((peer) => hosts.has(peer) && !own?.late?.includes(peer));
+  const lags = copies.flatMap(({ fileLag }) => fileLag ?? []);
+  const discardedOn = all.find((peer) => stateOf(peer)?.hasDiscardedFiles);
   const failing = all.find((peer) => stateOf(peer)?.problem);
   const problems = [
     !hosts.has(primary) && (isExposed ? waitingText(name, primary, 'writes') : `${primary} does not answer`),
     failing && `on ${failing}: ${stateOf(failing)!.problem}`,
+    isExposed &&
+      own?.late?.length &&
+      `only ${primary} has all writes of the last ${Math.round(Math.min(...lags) / 1_000)} s`,
     isExposed && `only ${primary} has the last writes`,
   ];
   return {
@@ -141,5 +148,18 @@ function folderDetails({ id, name, primary, copies: all, current }: Folder, { ho
     standby: '',
     bytes: own?.figures.bytes ?? 0,
     copies,
+    backupOwners: [id, ...ancestors],
+    ...(discardedOn && { discardedOn }),
+    ...(restore && { restore: folderRestoreOf(restore, primary, hosts.has(primary)) }),
   };
+}
+
+function folderRestoreOf(
+  { id, phase, problem, warning }: FolderRestore,
+  peer: string,
+  isPresent: boolean,
+): NonNullable<DataReport['restore']> {
+  if (phase === 'done' || phase === 'failed') return { id, peer, state: phase, problem: problem ?? warning ?? '' };
+
+  return { id, peer, state: 'running', problem: isPresent ? '' : `${peer} does not answer` };
 }

@@ -34,6 +34,7 @@ export class HostedData {
     const { runner } = runtime;
     this.admin = new DataAdmin({
       root,
+      repository,
       members: async () => {
         const { view, withoutData } = await root.state();
         const peers = view === undefined ? [] : withoutData.leaveOut(view).peers;

@@ -11,6 +11,7 @@ import {
   freeBytesOn,
   type Host,
   isRollingOut,
+  keeperFor,
   memoryOf,
   newApp,
   type ReleaseContent,
@@ -26,6 +27,13 @@ import {
 import { unreachable } from '../records/recordStore.ts';
 import type { AppStore } from './appStore.ts';
 import type { SecretSeal } from './secretSeal.ts';
+
+/** A command of an operator. */
+export interface CommandRequest {
+  readonly command: string;
+  /** The service whose kept folder it needs. Missing: it gets the first one, if its peer holds that. */
+  readonly service?: string | undefined;
+}
 
 /** The plan and the archive of a new release. */
 export interface Deployment {
@@ -232,7 +240,7 @@ export class AppAdmin {
   }
 
   /** A command with the files and settings of the release that serves, or of a first one that fails. */
-  async commandFor(name: string, command: string): Promise<Result<Assignment, string>> {
+  async commandFor(name: string, { command, service }: CommandRequest): Promise<Result<Assignment, string>> {
     const apps = await this.#store.apps();
     if (apps === undefined) return failure(unreachable);
 
@@ -241,8 +249,11 @@ export class AppAdmin {
     if (app === undefined || release === undefined)
       return failure(app === undefined ? unknown(name) : `${name} does not run`);
 
+    const keeper = keeperFor(release, service === undefined ? [] : [service])?.name;
+    if (service !== undefined && keeper !== service) return failure(`${name} has no service ${service} with keep`);
+
     const id = `run-${randomBytes(idBytes).toString('hex')}`;
-    return success(runOf(app, release, { id, command }));
+    return success(runOf(app, release, { id, command, ...(keeper && { keeper }) }));
   }
 }
 

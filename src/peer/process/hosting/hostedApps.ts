@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { LoopReport } from '../../../autopilot/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
-import { type JobStatus, type RunnerReport, unusedText } from '../../../hosting/index.ts';
+import { dataNameOf, type JobStatus, type RunnerReport, unusedText } from '../../../hosting/index.ts';
 import type { AppReport } from '../../../httpApi/index.ts';
 import type { Log } from '../../../world/index.ts';
 import { deployKeyFile } from '../../folder/index.ts';
@@ -12,7 +12,7 @@ import { deployKeyRetryMs } from '../limits.ts';
 import type { MaintenanceTerm } from '../records/maintenanceTerm.ts';
 import { unreachable } from '../records/recordStore.ts';
 import type { Root } from '../root.ts';
-import { AppAdmin, type Deployment } from './appAdmin.ts';
+import { AppAdmin, type CommandRequest, type Deployment } from './appAdmin.ts';
 import { appReports } from './appReports.ts';
 import type { AppRuntime } from './appRuntime.ts';
 import { AppStore } from './appStore.ts';
@@ -82,16 +82,21 @@ export class HostedApps {
   /** Builds the files, if `build` says how, and deploys them. Returns the number of the release. */
   async deploy(
     name: string,
-    { build, ...deployment }: Deployment & { readonly build: string },
+    { build, mayLeaveData, ...deployment }: Deployment & { readonly build: string; readonly mayLeaveData: boolean },
     client: Client,
   ): Promise<Result<number, string>> {
     const unused = await this.admin.checkSecrets(name, deployment.plan);
     if (!unused.ok) return unused;
 
+    const left = await this.#data.admin.checkLeft(name, deployment.plan, mayLeaveData);
+    if (!left.ok) return left;
+
     const warning = await this.#data.admin.check(name, deployment.plan);
     if (!warning.ok) return warning;
 
-    for (const line of [unused.value.length > 0 ? unusedText(unused.value) : '', warning.value].filter(Boolean))
+    for (const line of [unused.value.length > 0 ? unusedText(unused.value) : '', warning.value, ...left.value].filter(
+      Boolean,
+    ))
       await client.print({ bytes: Buffer.from(`${line}\n`).toString('base64'), isError: false });
     if (build === '') return this.admin.deploy(name, deployment);
     if (this.runner === undefined) return failure('this peer runs no applications: deploy through another one');
@@ -106,18 +111,31 @@ export class HostedApps {
   }
 
   /** Whether the commands of an application run without isolation. */
-  async isOpen(name: string): Promise<boolean> {
-    const found = await this.admin.commandFor(name, '');
+  async isOpen(name: string, request: CommandRequest): Promise<boolean> {
+    const found = await this.admin.commandFor(name, request);
     return found.ok && found.value.isolation === 'none';
   }
 
   /** Runs a command with the files and settings of an application. Returns its exit code. */
-  async run(name: string, command: string, client: Client): Promise<Result<number, string>> {
+  async run(name: string, request: CommandRequest, client: Client): Promise<Result<number, string>> {
     if (this.runner === undefined) return failure('this peer runs no applications: ask another one');
-    const assignment = await this.admin.commandFor(name, command);
+    const assignment = await this.admin.commandFor(name, request);
     if (!assignment.ok) return assignment;
+
+    const { keeper } = assignment.value;
+    const lacksFolder = keeper !== undefined && this.runner.data.folders?.[dataNameOf(name, keeper)] !== 'primary';
+    if (lacksFolder) {
+      const reason = `this peer does not hold the folder of ${keeper}. See selfman apps data`;
+      if (request.service !== undefined) return failure(reason);
+
+      await client.print({
+        bytes: Buffer.from(`The command runs without its folder: ${reason}.\n`).toString('base64'),
+        isError: true,
+      });
+    }
+
     try {
-      return success(await this.runner.run(assignment.value, client));
+      return success(await this.runner.run({ ...assignment.value, ...(lacksFolder && { keep: undefined }) }, client));
     } catch (error) {
       return failure((error as Error).message);
     }

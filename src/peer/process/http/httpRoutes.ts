@@ -33,9 +33,9 @@ export function routes(peer: PeerServices, own: AllowedHosts): Hono {
   app.use(systemCheck(peer));
   for (const operation of operations) {
     const [method = '', path = ''] = operation.route.split(' ');
-    if (operation.isForwardable) app.on(method, path, requestForwarding(peer));
     if (operation.needsDeployKey) app.on(method, path, deployKeyCheck(peer));
     if (operation.bodyBytesMax !== undefined) app.on(method, path, bodyLimit({ maxSize: operation.bodyBytesMax }));
+    if (operation.isForwardable) app.on(method, path, requestForwarding(peer, operation));
 
     app.on(method, path, async (context) => {
       const input = parseInput(operation, (name) => context.req.query(name));

@@ -1,10 +1,10 @@
 import type { MiddlewareHandler } from 'hono';
 import { runningPeer } from '../../../httpApi/client/index.ts';
 import { atParameter, systemHeader } from '../../../httpApi/index.ts';
-import { type PeerServices, reply } from '../operations/operation.ts';
+import { type Operation, type PeerServices, reply } from '../operations/operation.ts';
 
 /** Passes a request with `at=PEER` to that peer, whose HTTP port the client may not reach. */
-export function requestForwarding(peer: PeerServices): MiddlewareHandler {
+export function requestForwarding(peer: PeerServices, { bodyBytesMax }: Operation): MiddlewareHandler {
   return async ({ req }, next) => {
     const name = req.query(atParameter);
     if (name === undefined) return next();
@@ -18,10 +18,21 @@ export function requestForwarding(peer: PeerServices): MiddlewareHandler {
     const url = new URL(req.url);
     url.searchParams.delete(atParameter);
     // With the login of the client, that peer shows no more than it would show to the client itself.
-    const headers = { authorization: req.header('authorization') ?? '', [systemHeader]: status.systemId };
+    const headers = {
+      authorization: req.header('authorization') ?? '',
+      'x-deploy-key': req.header('x-deploy-key') ?? '',
+      [systemHeader]: status.systemId,
+    };
+    const method = req.method === 'POST' ? 'POST' : 'GET';
+    const content = bodyBytesMax !== undefined && { body: new Uint8Array(await req.arrayBuffer()) };
 
     try {
-      const response = await peer.fetch(target, url.pathname + url.search, { headers, signal: req.raw.signal });
+      const response = await peer.fetch(target, url.pathname + url.search, {
+        method,
+        headers,
+        ...content,
+        signal: req.raw.signal,
+      });
       const type = response.headers.get('content-type') ?? 'application/octet-stream';
       // The body of a response to HEAD is never read.
       if (req.raw.method === 'HEAD') await response.body?.cancel();

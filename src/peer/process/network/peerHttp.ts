@@ -53,8 +53,8 @@ export function peerFetchOf(
     }
 
     const headers = { host: 'localhost', ...(login && { authorization: authorizationOf(login) }), ...init.headers };
-    const { signal } = init;
-    const response = responseTo(request({ agent, host: peer.name, path, headers, signal }).end());
+    const { method, body, signal } = init;
+    const response = responseTo(request({ agent, host: peer.name, method, path, headers, signal }).end(body));
 
     // Node reports an abort only after the stream is open.
     return new Promise((resolve, reject) => {

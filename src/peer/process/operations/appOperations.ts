@@ -4,7 +4,7 @@ import { attempt, failure, type Result, success } from '../../../base/index.ts';
 import { appNamePattern, countAdvice, parseCount, planSchema } from '../../../hosting/document/index.ts';
 import { releaseBytesMax } from '../../../hosting/index.ts';
 import type { Output } from '../../../runner/index.ts';
-import type { AppAdmin, Changed } from '../hosting/appAdmin.ts';
+import type { AppAdmin, Changed, CommandRequest } from '../hosting/appAdmin.ts';
 import type { HostedApps } from '../hosting/hostedApps.ts';
 import { isAdmin, requesterOf } from '../http/httpAccess.ts';
 import { lines } from '../http/lineStream.ts';
@@ -46,10 +46,11 @@ export const appOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'PUT /apps/:name',
+    input: { 'leave-data': flag },
     bodyBytesMax: releaseBytesMax + 1024 * 1024,
     summary:
       'Deploys a form with the fields `plan` (JSON), `build` and `files` (a packed `tar` archive). The response has lines of JSON (type `DeployLine`)',
-    run: ({ apps }, _, context) => deploy(apps, context),
+    run: ({ apps }, input, context) => deploy(apps, input['leave-data'], context),
   }),
   operation({
     ...codeChange,
@@ -94,13 +95,16 @@ export const appOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'POST /apps/:name/run',
-    input: { command: required('COMMAND'), input: flag },
-    summary: 'Runs a command. The response has lines of JSON (type `DeployLine`)',
-    run: ({ apps }, { command, input }, context) => runCommand(apps, command, input, context),
+    isForwardable: true,
+    input: { command: required('COMMAND'), input: flag, service: optional('NAME') },
+    summary:
+      'Runs a command, with the kept folder of a service if this peer holds it. The response has lines of JSON (type `DeployLine`)',
+    run: ({ apps }, { input, ...request }, context) => runCommand(apps, request, input, context),
   }),
   operation({
     ...codeChange,
     route: 'POST /apps/:name/input',
+    isForwardable: true,
     // The audit trail has the command.
     isUnaudited: true,
     input: { id: textOrEmpty('ID') },
@@ -159,7 +163,7 @@ function valueIn(text: unknown): unknown {
   return attempt(() => JSON.parse(String(text)));
 }
 
-async function deploy(apps: HostedApps, context: Context): Promise<Response> {
+async function deploy(apps: HostedApps, mayLeaveData: boolean, context: Context): Promise<Response> {
   const name = nameOf(context);
   const form = await uploadFormIn(context.req.raw);
   if (!appNamePattern.test(name))
@@ -177,19 +181,24 @@ async function deploy(apps: HostedApps, context: Context): Promise<Response> {
     const decoder = new TextDecoder();
     const print = ({ bytes }: Output): Promise<void> =>
       say({ kind: 'text', text: decoder.decode(Buffer.from(bytes, 'base64'), { stream: true }) });
-    const done = await apps.deploy(name, { plan: parsed.data, build, packed }, { print, left });
+    const done = await apps.deploy(name, { plan: parsed.data, build, packed, mayLeaveData }, { print, left });
     await say(done.ok ? { kind: 'release', release: done.value } : { kind: 'error', error: done.error });
   });
 }
 
-async function runCommand(apps: HostedApps, command: string, hasInput: boolean, context: Context): Promise<Response> {
+async function runCommand(
+  apps: HostedApps,
+  request: CommandRequest,
+  hasInput: boolean,
+  context: Context,
+): Promise<Response> {
   const name = nameOf(context);
-  if (!isAdmin(context) && (await apps.isOpen(name)))
+  if (!isAdmin(context) && (await apps.isOpen(name, request)))
     return reply(`Only an administrator may run commands of ${name}: it has isolation: none.`, 403);
   return lines(context, async (say, left) => {
     const print = (output: Output): Promise<void> => say({ kind: 'output', ...output });
     const begun = (id: string): void => void say({ kind: 'begun', id });
-    const done = await apps.run(name, command, { print, left, ...(hasInput && { begun }) });
+    const done = await apps.run(name, request, { print, left, ...(hasInput && { begun }) });
     await say(done.ok ? { kind: 'exit', code: done.value } : { kind: 'error', error: done.error });
   });
 }

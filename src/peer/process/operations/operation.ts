@@ -66,7 +66,7 @@ export interface Operation<Input = unknown> {
   readonly isUnaudited?: true;
   /** Puts a GET into the audit trail, unless it has the login of a peer, which scheduled backups use too. */
   readonly isAuditedRead?: true;
-  /** With `at=PEER` that peer answers this GET. */
+  /** With `at=PEER` that peer answers this request. */
   readonly isForwardable?: true;
   /** This POST does not change the status report, so the cached one stays. */
   readonly keepsStatus?: true;

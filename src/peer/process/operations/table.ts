@@ -5,6 +5,7 @@ import { cellOperations } from './cellOperations.ts';
 import { certificateOperations } from './certificateOperations.ts';
 import { consoleOperations } from './consoleOperations.ts';
 import { dataOperations } from './dataOperations.ts';
+import { folderOperations } from './folderOperations.ts';
 import { healthOperations } from './healthOperations.ts';
 import { loopOperations } from './loopOperations.ts';
 import type { Operation } from './operation.ts';
@@ -25,7 +26,7 @@ export const operationGroups: Readonly<Record<string, readonly Operation[]>> = {
   Loops: loopOperations,
   Security: securityOperations,
   Applications: appOperations,
-  'Databases and folders': appDataOperations,
+  'Databases and folders': [...appDataOperations, ...folderOperations],
   Certificates: certificateOperations,
   Video: streamOperations,
 };

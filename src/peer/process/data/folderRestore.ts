@@ -1,0 +1,101 @@
+import type { Snapshot } from '../../../backup/index.ts';
+import { failure, type Result, success } from '../../../base/index.ts';
+import {
+  backupLevel,
+  chooseFolderBackup,
+  type Folder,
+  type FolderBackupQuery,
+  hasRoomForCopy,
+} from '../../../hosting/index.ts';
+import { systemRecords } from '../../../records/index.ts';
+import { reachesLevel } from '../featureLevel.ts';
+import { unreachable } from '../records/recordStore.ts';
+import type { SystemRepository } from '../repository/systemRepository.ts';
+import type { Root } from '../root.ts';
+import type { DataSnapshot } from './dataReports.ts';
+
+export interface FolderRestoreHost {
+  readonly root: Root;
+  readonly repository: SystemRepository;
+  read(): Promise<DataSnapshot | undefined>;
+  /** Makes the peers report, which they do not while there is no data. */
+  survey(): Promise<unknown>;
+  newId(): string;
+}
+
+export interface FolderRestoreRequest extends Pick<FolderBackupQuery, 'atMs' | 'snapshot'> {
+  /** The folder whose backup is taken; missing: the restored one. */
+  readonly from?: string | undefined;
+}
+
+/** Writes the record with which the restore of a folder begins. The folder need not exist. */
+export async function beginFolderRestore(
+  host: FolderRestoreHost,
+  name: string,
+  request: FolderRestoreRequest,
+): Promise<Result<Folder, string>> {
+  if (!(await reachesLevel(host.root, backupLevel)))
+    return failure('this restore needs version 0.5.0 on all peers. Upgrade them first');
+
+  const listed = await host.repository.list();
+  if (!listed.ok) return listed;
+
+  await host.survey();
+  const data = await host.read();
+  if (data === undefined) return failure(unreachable);
+
+  const { from = name } = request;
+  const original = data.sets.find((set): set is Folder => set.kind === 'folder' && set.name === from);
+  const owners = original === undefined ? [] : [original.id, ...(original.ancestors ?? [])];
+  const chosen = chooseFolderBackup({ ...request, name: from, owners }, listed.value);
+  if (!chosen.ok) return chosen;
+
+  const record = systemRecords.data.at(`folder/${name}`);
+  const done = await host.root.records.transact(async (tx) => {
+    const present = (await tx.get(record)) as Folder | undefined;
+    const target = targetOf(present ?? emptyFolder(name, host.newId()), chosen.value, data);
+    if (!target.ok) return target;
+
+    const { id, data: owner, toMs, bytes } = chosen.value;
+    const snapshot = { id, data: owner, toMs, bytes };
+    const folder: Folder = { ...target.value, restore: { id: host.newId(), snapshot, phase: 'fetching' } };
+    tx.put(record, folder);
+
+    return success(folder);
+  });
+
+  return done.ok ? done.value : done;
+}
+
+/** Returns the record of a folder that is on no peer yet. */
+function emptyFolder(name: string, id: string): Folder {
+  return { kind: 'folder', name, id, term: 0, primary: '', copies: [], isNew: true, openFor: '', current: [] };
+}
+
+/** A folder without files, or without a peer that has them, goes to the peer with the most room. */
+function targetOf(folder: Folder, { bytes }: Snapshot, { hosts }: DataSnapshot): Result<Folder, string> {
+  const { name, id, term, primary, copies } = folder;
+  if (hosts.has(primary))
+    return folder.restore?.phase === 'installing'
+      ? failure(`another restore of ${name} is about to end`)
+      : success(folder);
+
+  if (copies.some((peer) => hosts.get(peer)?.folders[id]?.hasData))
+    return failure(`${primary}, which holds ${name}, does not answer. selfman apps data shows how to go on`);
+
+  const [best] = [...hosts.values()]
+    .filter((host) => hasRoomForCopy(host, bytes))
+    .sort((a, b) => b.freeBytes - a.freeBytes);
+  if (best === undefined)
+    return failure(`no peer reports 1 GB of free disk space beyond the ${Math.ceil(bytes / 2 ** 20)} MB of the backup`);
+
+  return success({
+    ...folder,
+    term: term + 1,
+    failoverTerm: term + 1,
+    primary: best.peer,
+    copies: [...new Set([...copies, best.peer])],
+    openFor: '',
+    current: [],
+  });
+}

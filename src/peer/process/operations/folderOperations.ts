@@ -1,0 +1,47 @@
+import { failure, type Result, success } from '../../../base/index.ts';
+import { appNamePattern } from '../../../hosting/document/index.ts';
+import { dataNameOf } from '../../../hosting/index.ts';
+import type { FolderRestoreRequest } from '../data/folderRestore.ts';
+import { jsonOr, type Operation, operation } from './operation.ts';
+import { optional } from './parameters.ts';
+
+export const folderOperations: readonly Operation[] = [
+  operation({
+    route: 'POST /app-data/:name/:service/restore-folder',
+    role: 'operate',
+    needsDeployKey: true,
+    keys: 'all',
+    input: { at: optional('TIME'), snapshot: optional('ID'), from: optional('APP.SERVICE') },
+    summary:
+      'Begins to restore a kept folder from its last backup up to a time in ISO 8601. `from` takes the backup of another folder. JSON: `restore` has the id of the restore, and `atMs` the time of the backup',
+    async run({ data }, input, { req }) {
+      const name = dataNameOf(req.param('name')!, req.param('service')!);
+      const request = requestOf(name, input);
+      const begun = request.ok ? await data.admin.restoreFolder(name, request.value) : request;
+      if (!begun.ok) return jsonOr('Nothing has changed', begun, 400);
+
+      const { id, snapshot } = begun.value.restore!;
+      return Response.json({ restore: id, atMs: snapshot.toMs });
+    },
+  }),
+];
+
+function requestOf(
+  name: string,
+  { at, snapshot, from = name }: Record<'at' | 'snapshot' | 'from', string | undefined>,
+): Result<FolderRestoreRequest, string> {
+  const invalid = [name, from].find((one) => !isFolderName(one));
+  if (invalid !== undefined) return failure(`${invalid} is no name such as shop.web`);
+  if (snapshot !== undefined && !/^[\da-f]{4,64}$/.test(snapshot))
+    return failure(`${snapshot} is no id of a backup. selfman backups lists them`);
+  if (at === undefined) return success({ snapshot, from });
+
+  const atMs = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)$/.test(at) ? Date.parse(at) : Number.NaN;
+  return Number.isNaN(atMs) ? failure(`${at} is no time such as 2026-12-22T13:00Z`) : success({ atMs, snapshot, from });
+}
+
+/** The name becomes part of a path on the peers. */
+function isFolderName(name: string): boolean {
+  const parts = name.split('.');
+  return parts.length === 2 && parts.every((part) => appNamePattern.test(part));
+}
