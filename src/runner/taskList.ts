@@ -2,7 +2,7 @@ import { readdirSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import type { RunnerReport, Traffic } from '../hosting/index.ts';
-import type { FolderClaim } from './data/folders/folderClaims.ts';
+import type { FolderClaim } from './data/folders/folderClaim.ts';
 import { Command } from './instance/command.ts';
 import { Files } from './instance/files.ts';
 import type { Instance } from './instance/instance.ts';
@@ -108,7 +108,7 @@ export class TaskList {
     };
 
     const input = hasInput ? new PassThrough() : undefined;
-    const command = new Command(task, folder, this.#machine, printed, input);
+    const command = new Command(task, folder, this.#machine, { print: printed, input, claim: this.#claim(task) });
     this.#commands.set(task.id, { command, acknowledgements: taken, input });
     return command.code.finally(() => {
       this.#commands.delete(task.id);
@@ -141,7 +141,10 @@ export class TaskList {
     if (task.kind === 'program') return new Program(task, folder, this.#machine, this.#claim(task));
 
     const log = this.#machine.logIn(folder);
-    const command = new Command(task, folder, this.#machine, (chunk) => log.write(chunk));
+    const command = new Command(task, folder, this.#machine, {
+      print: (chunk) => log.write(chunk),
+      claim: this.#claim(task),
+    });
     void command.code.then((code) => code !== 0 && log.note(`The run ended: ${command.report.problem}`));
     return command;
   }

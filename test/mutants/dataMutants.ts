@@ -51,9 +51,9 @@ export const folderMutants: readonly StoryMutant[] = [
   {
     name: 'send a database unchecked',
     about: 'A database that changed while it was read reaches the copy (KEEP-5).',
-    file: 'runner/data/folders/copier/sqliteFile.ts',
-    find: '(isSameLog ||',
-    replace: '(isSameLog !== null ||',
-    story: 'runner/data/folders/copier/sender.test.ts',
+    file: 'runner/data/folders/copier/sending/sqliteFile.ts',
+    find: 'follower.staleParts.length === 0 &&',
+    replace: 'follower.staleParts.length >= 0 &&',
+    story: 'runner/data/folders/copier/sending/sqliteFile.test.ts',
   },
 ];

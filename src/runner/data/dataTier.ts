@@ -9,8 +9,11 @@ import type { DataMessage, Task } from '../messages.ts';
 import type { PeerDialer } from '../peers/peerDialer.ts';
 import type { DataContext } from './dataContext.ts';
 import { DataLinks } from './dataLinks.ts';
-import { type FolderClaim, FolderClaims } from './folders/folderClaims.ts';
+import type { FolderClaim } from './folders/folderClaim.ts';
+import { FolderClaims } from './folders/folderClaims.ts';
 import { KeptFolder } from './folders/keptFolder.ts';
+import { replacedPollMs } from './folders/limits.ts';
+import { preserveSurplus, removeReplaced } from './folders/replacedFiles.ts';
 import { Gate } from './gate/gate.ts';
 import { Archiver } from './postgres/archiver.ts';
 import { DatabaseCopy } from './postgres/databaseCopy.ts';
@@ -55,6 +58,8 @@ export class DataTier {
     this.#claims = new FolderClaims(this.#context, (name) =>
       [...this.#folders.values()].find((one) => one.name === name),
     );
+
+    setInterval(() => void removeReplaced(folder, []), replacedPollMs).unref();
   }
 
   follow(order: DataMessage): void {
@@ -71,14 +76,13 @@ export class DataTier {
       for (const [id, copy] of copies) if (!own.includes(id)) void this.#drop(copies, id, copy, surplus.includes(id));
 
     const idle = surplus.filter((id) => !this.#stopping.has(id));
-    if (isFirst || isNews)
-      void this.#context.machine.isAlone.then(() => removeCopies(this.#context.stores, idle, isFirst));
+    if (isFirst || isNews) void this.#context.machine.isAlone.then(() => this.#removeCopies(idle, isFirst));
     this.#followDatabases(order, own);
 
     for (const one of order.folders.filter(({ record: { id } }) => own.includes(id) && !this.#stopping.has(id))) {
       const folder = this.#folders.get(one.record.id) ?? new KeptFolder(this.#context, this.#claims, one, order.self);
       this.#folders.set(one.record.id, folder);
-      folder.follow(one);
+      folder.follow(one, order.repository);
     }
 
     this.#scheduleReport();
@@ -117,8 +121,21 @@ export class DataTier {
     copies.delete(id);
     this.#stopping.add(id);
     await copy.stop();
-    if (mustRemove) removeCopies(this.#context.stores, [id], false);
+    if (mustRemove) this.#removeCopies([id], false);
     this.#stopping.delete(id);
+  }
+
+  #removeCopies(ids: readonly string[], withLeftovers: boolean): void {
+    const { stores } = this.#context;
+    const { folders, deleted, self } = this.#order!;
+
+    preserveSurplus(
+      stores,
+      folders.flatMap(({ record }) => (ids.includes(record.id) ? record : [])),
+      self,
+    );
+    removeCopies(stores, ids, withLeftovers);
+    void removeReplaced(stores, deleted);
   }
 
   /** Returns the URL of a database. It waits for a new one, so that the first migration finds it. */

@@ -35,6 +35,7 @@ export interface StartRequest extends Pick<StartOptions, 'env' | 'input'>, Pick<
   readonly isBuilding?: boolean;
   readonly memoryGroup?: MemoryGroup | undefined;
   readonly isNobody?: boolean;
+  readonly ignoresModes?: boolean;
   /** It serves a database or a folder, and ends after the instances. */
   readonly isForData?: boolean;
 }
@@ -177,6 +178,7 @@ export class Machine implements ReleaseFoldersHost {
       shell,
       memoryGroup,
       isNobody,
+      ignoresModes: request.ignoresModes,
       places: { release, own: home, provided: this.provided, readOnly, kept, ...(packages && { packages }) },
       env: {
         ...(isolation === 'user' && { USER: app }),

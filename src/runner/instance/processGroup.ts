@@ -126,6 +126,16 @@ export class ProcessGroup {
     writeFile(`/proc/${this.id}/autogroup`, String(buildNiceness)).catch(() => undefined);
   }
 
+  /** Suspends its processes, and returns the function that resumes them. */
+  suspend(): () => void {
+    const programs = this.#programs();
+    for (const pid of programs) signal(pid, 'SIGSTOP');
+
+    return () => {
+      for (const pid of programs) signal(pid, 'SIGCONT');
+    };
+  }
+
   /** Stops all processes with SIGKILL alone. */
   kill(): Promise<void> {
     this.#isTerminating = true;

@@ -4,7 +4,8 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Pool } from 'undici';
 import { type InstanceReport, type InstanceState, startMsDefault } from '../../hosting/index.ts';
-import type { FolderClaim } from '../data/folders/folderClaims.ts';
+import { monotonicMs } from '../data/folders/copier/clock.ts';
+import type { FolderClaim } from '../data/folders/folderClaim.ts';
 import type { Backend, Outcome } from '../ingress/backend.ts';
 import { forward, newPool, type ResponseObserver } from '../ingress/forward.ts';
 import { RequestTracker } from '../ingress/requestTracker.ts';
@@ -14,6 +15,7 @@ import type { MemoryGroup } from '../isolation/memoryGroups.ts';
 import {
   hardMemoryFactor,
   hungMsMax,
+  linkPollMs,
   measuresMax,
   outputMsMax,
   restartFirstMs,
@@ -31,6 +33,8 @@ import { memoryUseOf } from './memoryUse.ts';
 import { freePort } from './ports.ts';
 import type { ProcessGroup } from './processGroup.ts';
 import type { Process } from './processTable.ts';
+
+const safeMethods = ['GET', 'HEAD', 'OPTIONS'];
 
 /** An instance of a program: its processes, health checks and restarts. */
 export class Program extends Instance implements Backend {
@@ -56,6 +60,8 @@ export class Program extends Instance implements Backend {
   /** The reason why the runner stopped its processes; empty if it did not. */
   #endedFor = '';
   #wasReady = false;
+  /** Its processes were stopped for the sake of its folder, which is no failure. */
+  #isEvicted = false;
 
   readonly #claim: FolderClaim | undefined;
 
@@ -93,8 +99,19 @@ export class Program extends Instance implements Backend {
     headers: IncomingHttpHeaders,
     observer?: ResponseObserver,
   ): Promise<Outcome> {
-    if (this.#pool === undefined) return Promise.resolve('again');
-    return forward(this.#pool, request, response, headers, this.tracker, observer);
+    const pass = (): Promise<Outcome> =>
+      this.#pool === undefined
+        ? Promise.resolve('again')
+        : forward(this.#pool, request, response, headers, this.tracker, observer);
+
+    const mustDelay = this.#claim?.mustDelay(monotonicMs()) && !safeMethods.includes(request.method ?? '');
+    return mustDelay ? this.#waitForCopies().then(() => (this.isReady ? pass() : 'again')) : pass();
+  }
+
+  /** KEEP-9: a takeover would lose the writes of requests that run too far ahead of the copies. */
+  async #waitForCopies(): Promise<void> {
+    const arrivedMs = monotonicMs();
+    while (this.isReady && this.#claim?.mustDelay(arrivedMs)) await pause(linkPollMs);
   }
 
   connect(): Promise<Duplex | undefined> {
@@ -166,8 +183,10 @@ export class Program extends Instance implements Backend {
     let waitMs = restartFirstMs;
     while (!this.isStopping) {
       const beganMs = performance.now();
+      this.#isEvicted = false;
       const problem = await this.#run().catch((error: Error) => error.message);
       if (this.isStopping) return;
+      if (this.#isEvicted) continue;
 
       this.#ending = problem;
       this.#lastRunMs = Math.round(performance.now() - beganMs);
@@ -184,15 +203,16 @@ export class Program extends Instance implements Backend {
   async #run(): Promise<string> {
     const release = await this.machine.releases.folderOf(this.task);
     const services = await this.machine.servicesFor(this.task);
-    const kept = await this.#claim?.open(release, (problem) => this.isStopping || this.#update('preparing', problem));
     this.#port = await freePort();
     if (this.task.isOnce) await this.machine.isAlone;
+    const kept = await this.#claim?.open(release, (problem) => this.isStopping || this.#update('preparing', problem));
 
     // A process that starts after `stop` would never be stopped.
     if (this.isStopping) return '';
 
     const group = this.#start(release, services, kept);
     this.#group = group;
+    this.#claim?.attach(group, () => this.#onEvict());
     this.#update('starting', '');
 
     const failure = await this.#failureOf(group);
@@ -200,12 +220,17 @@ export class Program extends Instance implements Backend {
 
     const wasKilled = this.#memoryGroup?.wasExceeded ?? false;
     const problem = this.#endedFor || (wasKilled ? this.#memoryProblem(this.#hardLimitBytes) : failure);
-    this.#update('failing', problem);
+    if (!this.#isEvicted) this.#update('failing', problem);
     await group.end(this.task.stopMs);
     this.#cpuMsBefore += this.#cpuMs;
     this.#cpuMs = 0;
     void this.#pool?.destroy();
     return problem;
+  }
+
+  #onEvict(): void {
+    this.#isEvicted = true;
+    if (!this.isStopping) this.#update('preparing', 'it waits for its folder');
   }
 
   #start(release: string, services: ReadonlyMap<string, string>, kept: Places['kept']): ProcessGroup {
@@ -236,12 +261,14 @@ export class Program extends Instance implements Backend {
 
   /** Resolves with the reason when the program exits or fails its health checks. */
   #failureOf(group: ProcessGroup): Promise<string> {
-    const { app, check: path, checkRules, startMs: startMsMax = startMsDefault } = this.task;
+    const { app, check: path, checkRules, startMs = startMsDefault, firstStartMs = startMs } = this.task;
+    const startMsMax = this.#wasReady ? startMs : firstStartMs;
+
     // The task dates from the first start, and its release may be live by now.
     const rules = checkRules && this.#wasReady ? { ...checkRules, isStrict: false } : checkRules;
 
     const onResult = (isReady: boolean, problem: string, host: string): void => {
-      if (this.isStopping) return;
+      if (this.isStopping || this.#isEvicted) return;
       if (host !== this.#host) this.#reachAt(host);
       this.#wasReady ||= isReady;
       this.#update(isReady ? 'ready' : 'starting', problem);

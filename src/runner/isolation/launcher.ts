@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
-import { existsSync, lchownSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, lchownSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
 import type { Isolation } from '../../hosting/index.ts';
 import { type Mark, markVariable } from '../instance/processTable.ts';
@@ -31,11 +31,15 @@ interface LaunchRequest {
   readonly memoryGroup?: MemoryGroup | undefined;
   /** It runs as the system user `nobody`, because it needs an entry in `/etc/passwd`. */
   readonly isNobody?: boolean | undefined;
+  /** In a jail it can read its own files whatever their modes. */
+  readonly ignoresModes?: boolean | undefined;
 }
 
 export const nobodyUid = 65_534;
 
 const systemFolders = ['/usr/bin', '/bin'];
+/** It counts only within the user namespace. Without the drop, root would pass on all its capabilities. */
+const readCapability = ['--cap-drop', 'ALL', '--cap-add', 'CAP_DAC_READ_SEARCH'];
 const hiddenPrefix = 'SELFMAN_ENV_';
 /** No application has this name. */
 const probeApp = '_probe';
@@ -100,9 +104,16 @@ export class Launcher {
     return { ...launch, words, env };
   }
 
-  #isolate({ app, isolation, places, isNobody }: LaunchRequest): Launch {
+  #isolate({ app, isolation, places, isNobody, ignoresModes }: LaunchRequest): Launch {
     if (isolation === 'jail') {
-      const words = [this.#bwrap!, ...jailArguments(places, undefined, isNobody ? nobodyUid : undefined)];
+      // A setuid bwrap grants no capabilities.
+      const isSetuid = (statSync(this.#bwrap!).mode & 0o4000) !== 0;
+      const capabilities = ignoresModes && !isSetuid ? readCapability : [];
+      const words = [
+        this.#bwrap!,
+        ...capabilities,
+        ...jailArguments(places, undefined, isNobody ? nobodyUid : undefined),
+      ];
       return { words, uid: undefined, isJailed: true };
     }
 

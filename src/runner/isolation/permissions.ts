@@ -64,7 +64,7 @@ export function closeToOthers(path: string): void {
 }
 
 /** Makes the user of an application the owner of a tree. No other user may have write access to it yet. */
-export async function handOver(path: string, uid: number): Promise<void> {
+export async function handOver(path: string | Buffer, uid: number): Promise<void> {
   if ((await lstat(path)).isDirectory()) await forEntries(path, (inner) => handOver(inner, uid));
   await lchown(path, uid, uid);
 }
@@ -73,7 +73,7 @@ export async function handOver(path: string, uid: number): Promise<void> {
  * Takes a tree back from a program that could write to it, and strips special mode bits. The application with `uid` can
  * still read it. Each directory is restricted before its entries are read, so none can be replaced by a link meanwhile.
  */
-export async function takeBack(path: string, uid: number | undefined): Promise<void> {
+export async function takeBack(path: string | Buffer, uid: number | undefined): Promise<void> {
   const stats = await lstat(path);
   // A hard link may lead to the file of another user.
   if (stats.uid !== (uid ?? ownUid)) return;
@@ -87,8 +87,11 @@ export async function takeBack(path: string, uid: number | undefined): Promise<v
 }
 
 /** One directory at a time, so that static files do not wait behind a whole tree. */
-async function forEntries(folder: string, act: (path: string) => Promise<void>): Promise<void> {
-  const entries = await readdir(folder, { withFileTypes: true });
-  await Promise.all(entries.filter((entry) => !entry.isDirectory()).map(({ name }) => act(join(folder, name))));
-  for (const entry of entries) if (entry.isDirectory()) await act(join(folder, entry.name));
+async function forEntries(folder: string | Buffer, act: (path: Buffer) => Promise<void>): Promise<void> {
+  // Names need not be UTF-8.
+  const entries = await readdir(folder, { withFileTypes: true, encoding: 'latin1' });
+  const pathOf = (name: string): Buffer => Buffer.concat([Buffer.from(folder), Buffer.from(`/${name}`, 'latin1')]);
+
+  await Promise.all(entries.filter((entry) => !entry.isDirectory()).map(({ name }) => act(pathOf(name))));
+  for (const entry of entries) if (entry.isDirectory()) await act(pathOf(entry.name));
 }

@@ -10,7 +10,8 @@ import type { ProcessGroup } from '../../instance/processGroup.ts';
 import { errorTailBytesMax } from '../../limits.ts';
 import type { StoreFolder } from '../storeFolder.ts';
 import type { Status } from './copier/messages.ts';
-import { sqlitePackage } from './copier/readLock.ts';
+import { sqlitePackage } from './copier/sqlite/integrityCheck.ts';
+import { problemLengthMax } from './limits.ts';
 
 const compiled = fileURLToPath(new URL('../../../../dist/runner/data/folders/copier', import.meta.url));
 const installed = new Set<string>();
@@ -20,28 +21,86 @@ export interface CopierRequest {
   readonly folder: StoreFolder;
   readonly words: readonly string[];
   /** The link to the copier of another peer. It is closed when the process ends. */
-  readonly link?: Duplex;
+  readonly link?: Duplex | undefined;
+  /** A further folder that it may write. */
+  readonly preserved?: string | undefined;
   readonly onStatus: (status: Status) => void;
 }
 
 /** Starts the copier in the isolation of an application. Throws if that is impossible. */
-export function startCopier(machine: Machine, { owner, folder, words, link, onStatus }: CopierRequest): ProcessGroup {
-  const program = [process.execPath, '--no-warnings', '--max-semi-space-size=2', install(machine.provided)];
+export function startCopier(
+  machine: Machine,
+  { owner, folder, words, link, preserved, onStatus }: CopierRequest,
+): ProcessGroup {
+  const program = [
+    process.execPath,
+    '--no-warnings',
+    '--max-semi-space-size=2',
+    join(installCopier(machine.provided), 'main.js'),
+  ];
   const command = `exec ${[...program, ...words].map(shellWord).join(' ')}`;
   let rest = '';
-  const request = { release: folder.base, home: folder.own, env: {}, input: link, isForData: true };
+  const kept = preserved === undefined ? undefined : { source: preserved, target: preserved };
+  const request = {
+    release: folder.base,
+    home: folder.own,
+    env: {},
+    input: link,
+    kept,
+    isForData: true,
+    ignoresModes: true,
+  };
 
   const group = machine.start({ ...owner, command }, request, (chunk, isError) => {
-    if (!isError) return new Promise((resolve) => link?.write(chunk, () => resolve()));
+    if (!isError) return link && written(link, chunk);
+
     const lines = (rest + String(chunk)).split('\n');
     rest = lines.pop()!.slice(-errorTailBytesMax);
     for (const line of lines) onStatus(statusIn(line));
     return undefined;
   });
 
+  if (link?.destroyed) void group.kill();
   link?.once('close', () => void group.kill());
   void group.ended.then(() => link?.destroy()).then(() => group.kill());
   return group;
+}
+
+/** Resolves when a link has taken a chunk, or is closed. */
+function written(link: Duplex, chunk: Buffer): Promise<void> {
+  return new Promise((resolve) => {
+    const done = (): void => {
+      link.off('close', done);
+      resolve();
+    };
+
+    link.once('close', done).write(chunk, done);
+  });
+}
+
+/** A copier has failed without naming a problem. */
+export class SilentEndError extends Error {}
+
+/** Runs a copier to its end, and returns its last status. Rejects with its problem. */
+export async function runCopier(
+  start: (onStatus: (status: Status) => void) => ProcessGroup,
+  signal?: AbortSignal,
+): Promise<Status> {
+  signal?.throwIfAborted();
+
+  let last: Status = {};
+  const group = start((status) => {
+    last = { ...last, ...status };
+  });
+
+  const kill = (): void => void group.kill();
+  signal?.addEventListener('abort', kill);
+  const { code, text } = await group.ended;
+  await group.isGone;
+  signal?.removeEventListener('abort', kill);
+
+  if (code === 0) return last;
+  throw last.problem ? new Error(last.problem) : new SilentEndError(`the copier ended with ${text}`);
 }
 
 /** The application may be able to write these lines, so only the types that are expected pass. */
@@ -50,30 +109,39 @@ function statusIn(line: string): Status {
   const types: Record<keyof Status, string> = {
     version: 'number',
     bytes: 'number',
-    ageMs: 'number',
+    roundMs: 'number',
+    commitsMs: 'number',
+    filesMs: 'number',
+    mustSuspend: 'boolean',
+    lacksRoom: 'boolean',
     mark: 'string',
     problem: 'string',
   };
-  return Object.fromEntries(
+
+  const status: Status = Object.fromEntries(
     Object.entries(types).flatMap(([name, type]) => (typeof value[name] === type ? [[name, value[name]]] : [])),
   );
+  return status.problem === undefined ? status : { ...status, problem: status.problem.slice(0, problemLengthMax) };
 }
 
-/** Copies the program to the packages that all applications can read, and returns its path. */
-function install(provided: string): string {
+/** Copies the program to the packages that all applications can read, and returns its folder. */
+export function installCopier(provided: string): string {
   const target = join(provided, '.copier');
   if (!installed.has(target)) {
     rmSync(target, { recursive: true, force: true });
-    cpSync(compiled, target, { recursive: true, filter: (path) => path === compiled || path.endsWith('.js') });
+    cpSync(compiled, target, {
+      recursive: true,
+      filter: (path) => statSync(path).isDirectory() || path.endsWith('.js'),
+    });
     writeFileSync(join(target, 'package.json'), '{ "type": "module" }');
     if (!('sqlite' in process.versions)) installDriver(join(target, 'node_modules'));
     makeReadable(target);
     installed.add(target);
   }
-  return join(target, 'main.js');
+  return target;
 }
 
-/** Without the optional driver, a database is copied only while it is quiet or keeps its write-ahead log. */
+/** Without the optional driver, the databases in a backup cannot be checked. */
 function installDriver(packages: string): void {
   const main = attempt(() => createRequire(import.meta.url).resolve(sqlitePackage));
   if (main === undefined) return;

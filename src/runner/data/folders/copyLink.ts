@@ -2,7 +2,8 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ProcessGroup } from '../../instance/processGroup.ts';
 import { dataRetryMs, dataRetryMsMax, linkRetryMs } from '../../limits.ts';
-import type { Status } from './copier/messages.ts';
+import { monotonicMs } from './copier/clock.ts';
+import type { Coverage, Status } from './copier/messages.ts';
 
 export interface CopyLinkHost {
   dial(): Promise<Duplex | undefined>;
@@ -15,10 +16,11 @@ export class CopyLink {
   readonly #host: CopyLinkHost;
   #group: ProcessGroup | undefined;
   #isOver = false;
-  /** The last mark that a complete round has covered; undefined before the first one of this connection, and while the copy is outdated. */
+  /** The last mark that the copy has covered, and how far it has come. Undefined until it was complete on this connection. */
   mark: string | undefined;
-  /** When the last round began that the copy has. */
-  syncedMs = 0;
+  coverage: Coverage | undefined;
+  /** When the last round began that the copy has confirmed. The time is monotonic. */
+  confirmedMs = monotonicMs();
   bytes = 0;
   problem = '';
 
@@ -45,20 +47,32 @@ export class CopyLink {
       link.destroy();
       failures = this.mark === undefined ? failures + 1 : 0;
       this.mark = undefined;
+      this.coverage = undefined;
       this.#host.changed();
       await pause(failures === 0 ? linkRetryMs : Math.min(dataRetryMsMax, dataRetryMs * 2 ** (failures - 1)));
     }
   }
 
   async #run(link: Duplex): Promise<void> {
-    this.#group = this.#host.startSender(link, ({ mark = this.mark, ageMs, bytes = this.bytes, problem = '' }) => {
-      const isNews = (mark || undefined) !== this.mark || problem !== this.problem;
-      this.mark = mark || undefined;
-      this.bytes = bytes;
-      this.problem = problem;
-      if (ageMs !== undefined) this.syncedMs = performance.now() - ageMs;
-      if (isNews) this.#host.changed();
-    });
+    this.#group = this.#host.startSender(link, (status) => this.#onStatus(status));
     await this.#group.ended;
+  }
+
+  #onStatus({
+    mark = this.mark,
+    commitsMs,
+    filesMs,
+    roundMs = this.confirmedMs,
+    bytes = this.bytes,
+    problem = '',
+  }: Status): void {
+    const isNews = mark !== this.mark || problem !== this.problem;
+    this.mark = mark;
+    this.confirmedMs = roundMs;
+    this.bytes = bytes;
+    this.problem = problem;
+
+    if (commitsMs !== undefined && filesMs !== undefined) this.coverage = { commitsMs, filesMs };
+    if (isNews) this.#host.changed();
   }
 }

@@ -1,43 +1,20 @@
 import { randomBytes } from 'node:crypto';
-import { setTimeout as pause } from 'node:timers/promises';
 import { dataNameOf } from '../../../hosting/index.ts';
-import type { Owner } from '../../instance/machine.ts';
-import type { Places } from '../../isolation/jail.ts';
-import { linkPollMs } from '../../limits.ts';
 import type { Task } from '../../messages.ts';
 import type { DataContext } from '../dataContext.ts';
-import { makeLink, makeMountPoint, placeIn, seedAt } from './mountPoint.ts';
+import { type ClaimedFolder, FolderClaim } from './folderClaim.ts';
 
-/** The claim of an instance on its folder. */
-export interface FolderClaim {
-  /** Resolves when the instance may write (KEEP-1), or after `release`. Returns what its jail must mount. */
-  open(release: string, onWait: (reason: string) => void): Promise<Places['kept']>;
-  /** Called after all processes of the instance have ended. */
-  release(): void;
-}
-
-/** A claim, as the folder sees it. */
-export interface Claim {
-  /** Random, so that the record never opens the folder for a later claim by mistake. */
+interface Queue {
+  /** Random, so that the record never opens the folder for later claims by mistake. */
   readonly token: string;
-  readonly owner: Owner;
-  /** The deployed files with which a new folder begins. Missing until the release is installed. */
-  seed?: { readonly path: string | undefined };
-  isOpen: boolean;
+  readonly claims: Set<FolderClaim>;
 }
 
-/** The copy of a folder on this machine, as claims see it. */
-interface ClaimedFolder {
-  /** Returns the path of the files if the claim may use them now. Otherwise it returns the reason. */
-  admit(claim: Claim): { readonly files: string } | { readonly reason: string };
-  onRelease(): void;
-}
-
-/** The claims of this machine's instances. Of those on one folder only the oldest counts. */
+/** The claims of this machine. Those on one folder share a token until the last one is released. */
 export class FolderClaims {
   readonly #context: DataContext;
   readonly #folderOf: (name: string) => ClaimedFolder | undefined;
-  readonly #queues = new Map<string, readonly Claim[]>();
+  readonly #queues = new Map<string, Queue>();
 
   constructor(context: DataContext, folderOf: (name: string) => ClaimedFolder | undefined) {
     this.#context = context;
@@ -45,48 +22,38 @@ export class FolderClaims {
   }
 
   get tokens(): Readonly<Record<string, string>> {
-    return Object.fromEntries([...this.#queues].map(([name, [first]]) => [name, first!.token]));
+    return Object.fromEntries([...this.#queues].map(([name, { token }]) => [name, token]));
   }
 
-  of(name: string): Claim | undefined {
-    return this.#queues.get(name)?.[0];
+  /** Returns the claims on a folder, the oldest first. */
+  of(name: string): readonly FolderClaim[] {
+    return [...(this.#queues.get(name)?.claims ?? [])];
   }
 
   add(task: Task, keep: string): FolderClaim {
-    const name = dataNameOf(task.app, task.service);
-    const claim: Claim = { token: randomBytes(8).toString('hex'), owner: task, isOpen: false };
-    this.#queues.set(name, [...(this.#queues.get(name) ?? []), claim]);
+    const name = dataNameOf(task.app, task.keeper ?? task.service);
+    const queue = this.#queues.get(name) ?? { token: randomBytes(8).toString('hex'), claims: new Set() };
+    const claim: FolderClaim = new FolderClaim(task, keep, {
+      name,
+      token: queue.token,
+      machine: this.#context.machine,
+      folder: () => this.#folderOf(name),
+      onRelease: () => this.#remove(name, queue, claim),
+    });
+
+    queue.claims.add(claim);
+    this.#queues.set(name, queue);
     this.#context.changed();
 
-    return {
-      open: (release, onWait) => this.#open(name, claim, placeIn(release, keep), onWait),
-      release: () => {
-        const others = this.#queues.get(name)!.filter((one) => one !== claim);
-        if (others.length === 0) this.#queues.delete(name);
-        else this.#queues.set(name, others);
-        if (claim.isOpen) this.#folderOf(name)?.onRelease();
-        this.#context.changed();
-      },
-    };
+    return claim;
   }
 
-  async #open(name: string, claim: Claim, place: string, onWait: (reason: string) => void): Promise<Places['kept']> {
-    claim.seed = { path: seedAt(place) };
-    for (; this.#queues.get(name)?.includes(claim); await pause(linkPollMs)) {
-      const answer = this.#folderOf(name)?.admit(claim) ?? { reason: 'it waits for its folder' };
-      if ('reason' in answer) {
-        onWait(answer.reason);
-        continue;
-      }
+  #remove(name: string, { claims }: Queue, claim: FolderClaim): void {
+    claims.delete(claim);
+    if (claims.size === 0) this.#queues.delete(name);
 
-      if (this.#context.machine.shownIsolation(claim.owner) !== 'jail') {
-        makeLink(place, answer.files, name);
-        return undefined;
-      }
-
-      makeMountPoint(place);
-      return { source: answer.files, target: place };
-    }
-    return undefined;
+    const wasLastWriter = claim.isOpen && ![...claims].some(({ isOpen }) => isOpen);
+    if (wasLastWriter) this.#folderOf(name)?.onRelease();
+    this.#context.changed();
   }
 }

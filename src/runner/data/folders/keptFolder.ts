@@ -1,11 +1,16 @@
-import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { cp, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { assert } from '../../../base/index.ts';
-import { type FolderOrder, type FolderState, partsOfDataName } from '../../../hosting/index.ts';
+import {
+  type FolderOrder,
+  type FolderState,
+  isRestoring,
+  partsOfDataName,
+  type RepositoryOrder,
+} from '../../../hosting/index.ts';
 import type { Owner } from '../../instance/machine.ts';
 import type { ProcessGroup } from '../../instance/processGroup.ts';
 import { remove } from '../../instance/removal.ts';
@@ -14,96 +19,122 @@ import { dataRetryMs, linkPollMs, serverPollMs } from '../../limits.ts';
 import { Alarm, type DataContext } from '../dataContext.ts';
 import type { LinkRequest } from '../dataLinks.ts';
 import { renameDurably, replaceFile, StoreFolder } from '../storeFolder.ts';
-import type { Status } from './copier/messages.ts';
-import { filesName } from './copier/receiver.ts';
-import { startCopier } from './copierProcess.ts';
-import { CopyLink } from './copyLink.ts';
-import type { Claim, FolderClaims } from './folderClaims.ts';
+import { FolderBackups } from './backup/folderBackups.ts';
+import { FolderRestorer } from './backup/folderRestorer.ts';
+import type { Coverage, Status } from './copier/messages.ts';
+import { filesName } from './copier/receiving/storedUpdate.ts';
+import { runCopier, startCopier } from './copierProcess.ts';
+import type { ClaimedFolder, FolderClaim } from './folderClaim.ts';
+import type { FolderClaims } from './folderClaims.ts';
+import { FolderSenders } from './folderSenders.ts';
+import { noRoomShownMs, repositoryGoneMs } from './limits.ts';
+import { ReplacedFiles } from './replacedFiles.ts';
+import { SuspendedWriters } from './suspendedWriters.ts';
 
 /** The copy of a kept folder on this machine. The primary sends to the other copies, and those receive. */
-export class KeptFolder {
+export class KeptFolder implements ClaimedFolder {
   readonly name: string;
   readonly #context: DataContext;
-  readonly #claims: FolderClaims;
+  readonly #allClaims: FolderClaims;
   readonly #folder: StoreFolder;
   readonly #files: string;
   readonly #alarm = new Alarm();
-  readonly #senders = new Map<string, CopyLink>();
+  readonly #writers = new SuspendedWriters(() => this.#claims);
+  readonly #senders: FolderSenders;
+  readonly #replaced: ReplacedFiles;
+  readonly #backups: FolderBackups;
+  readonly #restorer: FolderRestorer;
   readonly #ended: Promise<void>;
-  #order: FolderOrder;
   readonly #self: string;
+  #order: FolderOrder;
+  #repository: RepositoryOrder | undefined;
+  #repositorySeenMs = performance.now();
   #isolation: Owner['isolation'] = 'any';
   /** The term and the isolation for which the folder is prepared; undefined while it is not. */
   #prepared: string | undefined;
   #term = 0;
   #receiver: ProcessGroup | undefined;
-  /** Changes whenever an instance has ended. A copy is settled after a complete round with the current mark. */
-  #mark = '';
   #writtenMark: string | undefined;
-  /** The copies that were settled when their senders stopped. */
-  #settled = new Set<string>();
   #version = 0;
-  #bytes = 0;
+  #coverage: Coverage | undefined;
+  #lackedRoomMs = Number.NEGATIVE_INFINITY;
   #problem = '';
   #isOver = false;
 
   constructor(context: DataContext, claims: FolderClaims, order: FolderOrder, self: string) {
-    this.name = order.record.name;
+    const { record } = order;
+    this.name = record.name;
     this.#context = context;
-    this.#claims = claims;
+    this.#allClaims = claims;
     this.#order = order;
     this.#self = self;
-    this.#folder = new StoreFolder(context.stores, order.record);
+    this.#folder = new StoreFolder(context.stores, record);
     this.#files = join(this.#folder.own, filesName);
-    this.onRelease();
+
+    this.#senders = new FolderSenders(context, (link, onStatus) => this.#startSender(link, onStatus, this.#markFile));
+    this.#replaced = new ReplacedFiles(context.stores, record);
+    this.#restorer = new FolderRestorer(context, record);
+    this.#backups = new FolderBackups(context, record, {
+      isolation: () => this.#owner.isolation,
+      startSender: (link, onStatus) => this.#startSender(link, onStatus),
+    });
+
     this.#ended = context.machine.isAlone.then(() => this.#supervise());
   }
 
   get state(): FolderState {
-    const senders = [...this.#senders];
-    const linked = senders.filter(([, { mark }]) => mark !== undefined);
-    this.#bytes = linked[0]?.[1].bytes ?? this.#bytes;
-
-    const lag = Object.fromEntries(linked.map(([peer, one]) => [peer, Math.round(performance.now() - one.syncedMs)]));
+    const { linked, late, bytes, ...lags } = this.#senders.progress;
     return {
       term: this.#term,
       hasData: existsSync(this.#files),
-      linked: linked.map(([peer]) => peer),
-      settled: this.#isInUse ? [] : this.#settledCopies,
-      problem: this.#problem || (senders.find(([, { problem }]) => problem !== '')?.[1].problem ?? ''),
-      figures: { bytes: this.#bytes, version: this.#version, lag },
+      linked,
+      late,
+      settled: this.#isInUse ? [] : this.#senders.settled,
+      problem: this.#problem || this.#senders.problem,
+      repository: this.#backups.state,
+      fetched: this.#restorer.fetched,
+      ...(performance.now() - this.#lackedRoomMs < noRoomShownMs && { hasDiscardedFiles: true }),
+      figures: { ...lags, bytes: bytes || this.#backups.bytes, version: this.#version, coverage: this.#coverage },
     };
   }
 
-  follow(order: FolderOrder): void {
+  follow(order: FolderOrder, repository: RepositoryOrder | undefined): void {
     const isNews = JSON.stringify(order) !== JSON.stringify(this.#order);
     this.#order = order;
+    this.#repository = repository;
     if (isNews) this.#alarm.ring();
   }
 
   /** Waits up to `waitMs` until the connected copies have everything. */
   async stop(waitMs = 0): Promise<void> {
     this.onRelease();
-    const isBehind = (): boolean => [...this.#senders.values()].some(({ mark }) => mark && mark !== this.#mark);
-    for (const endMs = performance.now() + waitMs; isBehind() && performance.now() < endMs; ) await pause(linkPollMs);
+    for (const endMs = performance.now() + waitMs; this.#senders.isBehind && performance.now() < endMs; )
+      await pause(linkPollMs);
+
     this.#isOver = true;
     this.#alarm.ring();
     await this.#ended;
   }
 
-  /** KEEP-1: an instance starts only after the record names its claim. */
-  admit(claim: Claim): { readonly files: string } | { readonly reason: string } {
+  /** KEEP-1: a task starts only after the record names its claim, and an instance only after the one before. */
+  admit(claim: FolderClaim): { readonly files: string } | { readonly reason: string } {
     const { primary, openFor } = this.#order.record;
     if (!this.#isPrimary) return { reason: `it waits for its folder, which is on ${primary}` };
-    if (openFor !== claim.token || this.#prepared !== this.#wanted || this.#isOver)
+
+    const isNext = claim.isRun || claim === this.#claims.find(({ isRun }) => !isRun);
+    if (!isNext || openFor !== claim.token || this.#prepared !== this.#wanted || this.#isOver)
       return { reason: this.#problem || 'it waits for its folder' };
+
     claim.isOpen = true;
     return { files: this.#files };
   }
 
+  mustDelay(arrivedMs: number): boolean {
+    return this.#senders.mustDelay(this.#order.record, arrivedMs);
+  }
+
   onRelease(): void {
-    this.#mark = randomBytes(8).toString('hex');
-    this.#settled.clear();
+    this.#senders.drawMark();
     this.#alarm.ring();
   }
 
@@ -117,8 +148,8 @@ export class KeptFolder {
     return (link) => {
       try {
         assert(!this.#isInUse, 'KEEP-1: no instance writes to a copy that receives');
-        const receiver = (this.#receiver = this.#start(['receive', this.#folder.own], this.#onStatus, link));
-        void receiver.isGone.then(() => void (this.#receiver = undefined));
+        this.#receiver = this.#startReceiver('receive', this.#onStatus, link);
+        void this.#receiver.isGone.then(() => void (this.#receiver = undefined));
       } catch (error) {
         this.#onStatus({ problem: (error as Error).message });
         link.destroy();
@@ -130,17 +161,16 @@ export class KeptFolder {
     return this.#order.record.primary === this.#self;
   }
 
-  get #isInUse(): boolean {
-    return this.#claims.of(this.name)?.isOpen ?? false;
+  get #claims(): readonly FolderClaim[] {
+    return this.#allClaims.of(this.name);
   }
 
-  get #settledCopies(): readonly string[] {
-    const covered = [...this.#senders].flatMap(([peer, { mark }]) => (mark === this.#mark ? [peer] : []));
-    return [...new Set([...this.#settled, ...covered])];
+  get #isInUse(): boolean {
+    return this.#claims.some(({ isOpen }) => isOpen);
   }
 
   get #owner(): Owner {
-    const wanted = (this.#claims.of(this.name)?.owner ?? this.#order.spec)?.isolation;
+    const wanted = (this.#claims[0]?.task ?? this.#order.spec)?.isolation;
     this.#isolation = wanted ?? this.#isolation;
     return { app: partsOfDataName(this.name).app, isolation: this.#isolation };
   }
@@ -149,17 +179,53 @@ export class KeptFolder {
     return `${this.#order.record.term} ${this.#owner.isolation}`;
   }
 
-  readonly #onStatus = ({ version = this.#version, problem = '' }: Status): void => {
+  readonly #onStatus = ({ version = this.#version, commitsMs, filesMs, lacksRoom, problem = '' }: Status): void => {
     this.#version = version;
+    if (lacksRoom) this.#lackedRoomMs = performance.now();
+    if (commitsMs !== undefined && filesMs !== undefined) void this.#onCoverage({ commitsMs, filesMs });
     if (problem === this.#problem) return;
+
     this.#problem = problem;
-    if (problem !== '') this.#context.log(this.name, Buffer.from(`The folder cannot be copied: ${problem}\n`));
+    if (problem !== '') this.#log(`The folder cannot be copied: ${problem}`);
     this.#context.changed();
   };
 
-  #start(words: readonly string[], onStatus: (status: Status) => void, link?: Duplex): ProcessGroup {
-    const request = { owner: this.#owner, folder: this.#folder, words, onStatus, ...(link && { link }) };
-    return startCopier(this.#context.machine, request);
+  async #onCoverage(coverage: Coverage): Promise<void> {
+    this.#coverage = coverage;
+
+    const preserved = await this.#replaced.finish();
+    if (preserved !== undefined) this.#log(`The files that the failover has replaced stay for a day in ${preserved}`);
+  }
+
+  #log(line: string): void {
+    this.#context.log(this.name, Buffer.from(`${line}\n`));
+  }
+
+  #startReceiver(role: 'receive' | 'recover', onStatus: (status: Status) => void, link?: Duplex): ProcessGroup {
+    const preserved = this.#replaced.openFor(this.#uid);
+    const words = [role, this.#folder.own, ...(preserved === undefined ? [] : [preserved])];
+    return startCopier(this.#context.machine, {
+      owner: this.#owner,
+      folder: this.#folder,
+      words,
+      link,
+      preserved,
+      onStatus,
+    });
+  }
+
+  #startSender(link: Duplex, onStatus: (status: Status) => void, markFile?: string): ProcessGroup {
+    const group = startCopier(this.#context.machine, {
+      owner: this.#owner,
+      folder: this.#folder,
+      words: ['send', this.#folder.own, ...(markFile === undefined ? [] : [markFile])],
+      link,
+      onStatus: (status) =>
+        status.mustSuspend === undefined ? onStatus(status) : this.#writers.request(link, status.mustSuspend),
+    });
+
+    void group.ended.then(() => this.#writers.request(link, false));
+    return group;
   }
 
   async #supervise(): Promise<void> {
@@ -176,20 +242,39 @@ export class KeptFolder {
   async #step(): Promise<void> {
     if (this.#prepared !== this.#wanted) {
       await this.#stopCopiers();
-      // The instance of a former primary may still write.
+      if (this.#term !== this.#order.record.term) await Promise.all(this.#claims.map((claim) => claim.evict()));
       if (this.#isInUse) return;
+
       await this.#prepare();
     }
 
     if (!this.#isPrimary || this.#prepared !== this.#wanted) return;
 
-    const seed = this.#claims.of(this.name)?.seed;
-    if (this.#order.record.isNew && seed !== undefined && !existsSync(this.#files)) await this.#create(seed.path);
+    const { record, spec } = this.#order;
+    await this.#restorer.fetch(record, this.#repository, this.#owner);
 
-    const mark = this.#mark;
+    const seed = this.#claims[0]?.seed;
+    const isToCreate = record.isNew && !isRestoring(record) && !existsSync(this.#files);
+    if (isToCreate && seed !== undefined) await this.#create(seed.path);
+
+    const { mark } = this.#senders;
     if (mark !== this.#writtenMark) await replaceFile(this.#markFile, mark, this.#uid);
     this.#writtenMark = mark;
-    if (existsSync(this.#files) && this.#prepared === this.#wanted) await this.#followCopies();
+    if (!existsSync(this.#files) || this.#prepared !== this.#wanted) return;
+
+    await this.#senders.follow(record, spec === undefined && this.#claims.length === 0);
+    await this.#followRepository();
+  }
+
+  async #followRepository(): Promise<void> {
+    const repository = this.#repository;
+    if (repository?.dueMs !== undefined && this.#order.spec !== undefined) {
+      this.#repositorySeenMs = performance.now();
+      return this.#backups.reconcile({ ...repository, dueMs: repository.dueMs });
+    }
+
+    await this.#backups.stop();
+    if (performance.now() - this.#repositorySeenMs > repositoryGoneMs) this.#backups.removeFiles();
   }
 
   get #markFile(): string {
@@ -200,20 +285,23 @@ export class KeptFolder {
     return this.#context.machine.uidOf(this.#owner);
   }
 
-  /** Finishes an update that a crash or the new term has interrupted. */
+  /** Finishes an update that a crash or the new term has interrupted, and installs a restore. */
   async #prepare(): Promise<void> {
     const wanted = this.#wanted;
-    const { term } = this.#order.record;
+    const { record } = this.#order;
+    const isPrimary = this.#isPrimary;
     await this.#folder.prepare(this.#uid);
 
-    const recovery = this.#start(['recover', this.#folder.own], this.#onStatus);
-    const { code, text } = await recovery.ended;
-    if (code !== 0) throw new Error(this.#problem || `the copier ended with ${text}`);
+    this.#onStatus(await runCopier((onStatus) => this.#startReceiver('recover', onStatus)));
+    await this.#replaced.enter(record, this.#self);
+
+    if (isPrimary) await this.#restorer.install(record, this.#replaced);
+    else this.#backups.removeFiles();
+    this.#restorer.removeLeftovers(isPrimary && isRestoring(record) ? record.restore : undefined);
 
     this.#prepared = wanted;
-    this.#term = term;
+    this.#term = record.term;
     this.#writtenMark = undefined;
-    this.#settled.clear();
     this.#context.changed();
   }
 
@@ -227,30 +315,8 @@ export class KeptFolder {
     this.#context.changed();
   }
 
-  /** Senders run while an application has the folder, and otherwise until their copies have everything. */
-  async #followCopies(): Promise<void> {
-    const { record, spec } = this.#order;
-    const isIdle = spec === undefined && this.#claims.of(this.name) === undefined;
-    this.#settled = new Set(isIdle ? this.#settledCopies.filter((peer) => record.copies.includes(peer)) : []);
-
-    const wanted = record.copies.filter((peer) => peer !== record.primary && !this.#settled.has(peer));
-    for (const [peer, sender] of this.#senders)
-      if (!wanted.includes(peer) && this.#senders.delete(peer)) await sender.stop();
-    for (const peer of wanted.filter((one) => !this.#senders.has(one))) {
-      const request = { purpose: 'folder', id: record.id, term: record.term } as const;
-      const sender = new CopyLink({
-        dial: () => this.#context.links.dial(peer, request, { isResumable: true }),
-        startSender: (link, onStatus) => this.#start(['send', this.#folder.own, this.#markFile], onStatus, link),
-        changed: this.#context.changed,
-      });
-      this.#senders.set(peer, sender);
-    }
-  }
-
   async #stopCopiers(): Promise<void> {
-    const senders = [...this.#senders.values()];
-    this.#senders.clear();
     this.#prepared = undefined;
-    await Promise.all([this.#receiver?.kill(), ...senders.map((sender) => sender.stop())]);
+    await Promise.all([this.#receiver?.kill(), this.#senders.stop(), this.#backups.stop(), this.#restorer.stop()]);
   }
 }

@@ -3,21 +3,41 @@ import {
   closeSync,
   constants,
   fstatSync,
+  fsyncSync,
   lstatSync,
   openSync,
   readdirSync,
   readlinkSync,
   readSync,
   type Stats,
+  statfsSync,
 } from 'node:fs';
-import { partBytes } from './limits.ts';
-import type { Entry } from './messages.ts';
+import { basename, dirname } from 'node:path';
+import { nameBytesMax, partBytes, reserveBytes } from './limits.ts';
+import type { Entry, FileEntry } from './messages.ts';
 
 /** An entry, and a text that changes whenever it does. */
-export interface Found {
-  readonly entry: Entry;
+export interface Found<Type extends Entry = Entry> {
+  readonly entry: Type;
   readonly stamp: string;
+  readonly inode: number;
+  readonly changedMs: number;
 }
+
+/** An entry exists, but cannot be read. */
+export class UnreadableError extends Error {
+  constructor(path: string, code: string) {
+    super(`${textOf(path)} cannot be read (${code})`);
+  }
+}
+
+/** Long work, which yields wherever a round may end. */
+export type Steps<Result = void> = Generator<void, Result>;
+
+/** The errors for an entry that the application has removed or replaced meanwhile. */
+const goneCodes = ['ENOENT', 'ENOTDIR', 'ELOOP', 'EINVAL', 'ENXIO'];
+const permissionBits = 0o777;
+const shownPathLength = 200;
 
 /** The files below a folder. Paths are relative, and bytes in `latin1`, since names need not be UTF-8. */
 export class FileTree {
@@ -32,55 +52,105 @@ export class FileTree {
     return Buffer.concat([this.#root, Buffer.from(path, 'latin1')]);
   }
 
-  /** Returns all entries, each folder before its content. Sockets and pipes are left out. */
-  scan(onUnreadable: (path: string) => void): Map<string, Found> {
-    const found = new Map<string, Found>();
-    const folders = [''];
+  /** Returns the paths in a folder, sorted, so that a database comes before its companions. The root is `.`. */
+  list(folder: string): string[] {
+    if (folder === '.') return readdirSync(this.#root, 'latin1').sort();
+
+    const names = this.#unlessGone(folder, (path) => readdirSync(path, 'latin1')) ?? [];
+    return names.sort().map((name) => `${folder}/${name}`);
+  }
+
+  /** Yields all entries, each folder before it is read. */
+  *walk(): Generator<readonly [path: string, entry: Entry]> {
+    const folders = ['.'];
+
     for (const folder of folders)
-      for (const name of this.#tolerating(folder, () => readdirSync(this.pathOf(folder), 'latin1'), onUnreadable) ??
-        []) {
-        const path = folder + name;
-        const one = this.#tolerating(path, () => this.find(path), onUnreadable);
-        if (one !== undefined) found.set(path, one);
-        if (one?.entry.type === 'folder') folders.push(`${path}/`);
+      for (const path of this.list(folder)) {
+        const entry = this.find(path)?.entry;
+        if (entry !== undefined) yield [path, entry];
+        if (entry?.type === 'folder') folders.push(path);
       }
-    return found;
   }
 
-  /** Returns undefined if there is no such entry. */
+  /** Returns undefined if there is no such entry, and for sockets and pipes. */
   find(path: string): Found | undefined {
-    const stats = this.#tolerating(path, () => lstatSync(this.pathOf(path)));
-    if (stats?.isFile()) return fileOf(stats);
-    if (stats?.isDirectory()) return { entry: { type: 'folder' }, stamp: 'folder' };
-    const target = stats?.isSymbolicLink() && this.#tolerating(path, () => readlinkSync(this.pathOf(path), 'latin1'));
-    return target ? { entry: { type: 'link', target }, stamp: `link ${target}` } : undefined;
+    const stats = this.#unlessGone(path, (full) => lstatSync(full, { throwIfNoEntry: false }));
+    if (stats === undefined) return undefined;
+    if (stats.isFile()) return fileOf(stats);
+
+    const identity = { inode: stats.ino, changedMs: stats.ctimeMs };
+    const mode = stats.mode & permissionBits;
+    if (stats.isDirectory()) return { ...identity, entry: { type: 'folder', mode }, stamp: `folder ${mode}` };
+
+    const target = stats.isSymbolicLink() && this.#unlessGone(path, (full) => readlinkSync(full, 'latin1'));
+    return target ? { ...identity, entry: { type: 'link', target }, stamp: `link ${target}` } : undefined;
   }
 
-  /** Opens a file for reading. Returns undefined if it is gone, unreadable or no plain file. */
-  open(path: string, onUnreadable?: (path: string) => void): number | undefined {
-    const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK } = constants;
-    const open = (): number => openSync(this.pathOf(path), O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
-    const descriptor = this.#tolerating(path, open, onUnreadable);
-    return descriptor === undefined || fstatSync(descriptor).isFile() ? descriptor : void closeSync(descriptor);
-  }
+  /** Calls `use` with a file that is open for reading. Returns undefined if it is gone or no plain file. */
+  read<T>(path: string, use: (descriptor: number) => T): T | undefined {
+    const descriptor = this.#open(path);
+    if (descriptor === undefined) return undefined;
 
-  /** The application changes its files at any time. */
-  #tolerating<T>(path: string, read: () => T, onUnreadable?: (path: string) => void): T | undefined {
     try {
-      return read();
+      return use(descriptor);
+    } finally {
+      closeSync(descriptor);
+    }
+  }
+
+  /** The same for long work. */
+  *readInSteps<T>(path: string, use: (descriptor: number) => Steps<T>): Steps<T | undefined> {
+    const descriptor = this.#open(path);
+    if (descriptor === undefined) return undefined;
+
+    try {
+      return yield* use(descriptor);
     } catch (error) {
-      const { code = '' } = error as NodeJS.ErrnoException;
-      if (code === 'EACCES' && path !== '') onUnreadable?.(path);
-      else if (path === '' || !['ENOENT', 'ENOTDIR', 'ELOOP', 'EINVAL'].includes(code)) throw error;
-      return undefined;
+      throw (error as NodeJS.ErrnoException).code === 'EIO' ? new UnreadableError(path, 'EIO') : error;
+    } finally {
+      closeSync(descriptor);
+    }
+  }
+
+  #open(path: string): number | undefined {
+    const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK } = constants;
+    const descriptor = this.#unlessGone(path, (full) => openSync(full, O_RDONLY | O_NOFOLLOW | O_NONBLOCK));
+    if (descriptor === undefined || fstatSync(descriptor).isFile()) return descriptor;
+
+    closeSync(descriptor);
+    return undefined;
+  }
+
+  /** Throws an `UnreadableError` for an entry that may exist. */
+  #unlessGone<T>(path: string, read: (full: Buffer) => T): T | undefined {
+    const full = this.pathOf(path);
+
+    try {
+      return read(full);
+    } catch (error) {
+      const { code = 'unknown' } = error as NodeJS.ErrnoException;
+      const isImpossible = code === 'ENAMETOOLONG' && basename(path).length > nameBytesMax;
+      if (isImpossible || goneCodes.includes(code)) return undefined;
+
+      throw new UnreadableError(path, code);
     }
   }
 }
 
-export function fileOf({ ino, size, mode, mtimeMs, ctimeMs }: Stats): Found & { entry: { type: 'file' } } {
-  // The copier of another peer must be able to update the file.
-  const entry = { type: 'file', size, mode: (mode & 0o777) | 0o600, mtimeMs: Math.round(mtimeMs) } as const;
-  return { entry, stamp: `${ino} ${size} ${mtimeMs} ${ctimeMs}` };
+export function fileOf({ ino, size, mode, mtimeMs, ctimeMs }: Stats): Found<FileEntry> {
+  const entry = { type: 'file', size, mode: mode & permissionBits, mtimeMs: Math.round(mtimeMs) } as const;
+  return { entry, stamp: `${ino} ${size} ${mode} ${mtimeMs} ${ctimeMs}`, inode: ino, changedMs: ctimeMs };
+}
+
+/** Returns the folders above a path, from the top down, without the root. */
+export function parentsOf(path: string): string[] {
+  const parent = dirname(path);
+  return parent === '.' || parent === path ? [] : [...parentsOf(parent), parent];
+}
+
+/** Returns a path for a message. */
+export function textOf(path: string): string {
+  return JSON.stringify(Buffer.from(path, 'latin1').toString().slice(0, shownPathLength));
 }
 
 /** Returns up to `length` bytes of a file. */
@@ -102,6 +172,14 @@ export function hashOf(bytes: Buffer): string {
   return createHash('sha256').update(bytes).digest().toString('base64', 0, 18);
 }
 
-export function sleep(ms: number): void {
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+export function syncPath(path: string | Buffer): void {
+  const descriptor = openSync(path, 'r');
+  fsyncSync(descriptor);
+  closeSync(descriptor);
+}
+
+/** Whether the disk with a folder keeps its reserve after it has taken more bytes. */
+export function hasRoom(folder: string | Buffer, bytes: number): boolean {
+  const { bavail, bsize } = statfsSync(folder);
+  return bavail * bsize >= bytes + reserveBytes;
 }

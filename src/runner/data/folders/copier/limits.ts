@@ -1,29 +1,56 @@
+const megabyte = 1024 * 1024;
+
 /** Files are compared and sent in parts of this size. */
 export const partBytes = 64 * 1024;
 /** The largest message of a link. */
-export const messageBytesMax = 256 * 1024 * 1024;
-/** Output that is held back, so that a slow link does not prolong a lock on a database. */
-export const heldBytesMax = 32 * 1024 * 1024;
-/** The pause between two rounds, and how often the mark is read meanwhile. */
+export const messageBytesMax = 256 * megabyte;
+/** Output that is held back, so that a slow link does not prolong the reading of a database. */
+export const heldBytesMax = 32 * megabyte;
+/** The longest name of a file. */
+export const nameBytesMax = 255;
+
+/** The time between two rounds without a backlog, and how often the mark and busy logs are read meanwhile. */
 export const roundMs = 400;
-export const markPollMs = 50;
-/** Looking through all files takes at most this share of the time. */
-export const scanShareMax = 0.05;
+export const idlePollMs = 20;
+/** A log counts as busy for this long after a commit. */
+export const busyLogMs = 5_000;
+/** The time of one round for databases, and again for other files, and the processor time that each gets at least. */
+export const sliceMs = 150;
+export const sliceProcessorMsMin = 30;
+/** The bytes of databases in one round. */
+export const databaseRoundBytes = 16 * megabyte;
+/** The bytes and the entries of other files in one round. They adapt to the link and to the disk of the copy. */
+export const roundBytes = { min: megabyte / 2, max: 16 * megabyte } as const;
+export const roundEntries = { min: 32, max: 512 } as const;
+
+/** One step reads this many parts or entries, or asks for this many hashes. */
+export const stepParts = 8;
+export const stepEntries = 64;
+export const stepHashes = 512;
+/** Larger files are sent beside the sweep, and larger changes are staged on the copy. */
+export const inlineBytesMax = stepParts * partBytes;
+/** The number of large files that are sent at a time. */
+export const transfersMax = 8;
+/** The time between two sweeps for each entry: about ten times the cost of reading its status. */
+export const sweepMsPerEntry = 0.08;
+
 /** A file with a younger time may change again without a new time. */
 export const fileClockMs = 20;
+/** Linux has usually written a dirty page after this time. Until then, writes through a mapping change no file time. */
+export const writeBackMs = 60_000;
 /** A file that changes while it is read is tried again this often. Then it is sent as it was read. */
 export const unstableReadsMax = 3;
-/** Without a write-ahead log a lock stops writers, so passes without one are tried for this long first. */
-export const unlockedPassesMs = 300;
-/** How long a read lock on a database is awaited. */
-export const lockMsMax = 250;
-/**
- * Each new start of a write-ahead log costs a pass over its database. From this size on a lock delays that start, until
- * the log has this share of the size.
- */
-export const largeDatabaseBytes = 32 * 1024 * 1024;
-export const logShareMax = 1 / 8;
+
+/** A pass over a database gives up after its log has started again this often while it catches up. */
+export const catchUpsMax = 8;
+/** Writers are suspended for a database that could not be read for this long: at most this time, and this share. */
+export const suspendAfterMs = 700;
+export const suspendMsMax = 3_000;
+export const suspendShareMax = 0.05;
+/** A database is reported after it could not be read for this long. */
+export const stuckDatabaseMs = 10_000;
+/** A single copy, as for a backup, fails after this many rounds that ended with a file left over. */
+export const idleRoundsMax = 200;
+
 /** An update is refused unless this much space remains after it. */
-export const reserveBytes = 256 * 1024 * 1024;
-/** The `nice` value of the copier. */
-export const niceness = 5;
+export const reserveBytes = 256 * megabyte;

@@ -1,33 +1,51 @@
 /**
- * The program that copies a kept folder: `send OWN MARK`, `receive OWN` or `recover OWN`. It runs in the isolation of the
- * application, whose files it reads, and speaks to the other side over standard input and output.
+ * The program that reads and writes kept folders. It runs in the isolation of the application.
+ *
+ * - `send OWN [MARK]` and `receive OWN [PRESERVED]` speak to each other over standard input and output. Without a
+ *   mark file the sender ends when the copy is complete.
+ * - `recover OWN [PRESERVED]` finishes an interrupted update.
+ * - `check OWN` checks the SQLite databases in restored files.
  */
 import { readFileSync } from 'node:fs';
-import { getPriority, setPriority } from 'node:os';
-import { join } from 'node:path';
-import { FileTree, sleep } from './fileTree.ts';
-import { markPollMs, niceness, roundMs } from './limits.ts';
+import { monotonicMs, sleep } from './clock.ts';
+import { FileTree } from './fileTree.ts';
+import { idlePollMs, roundMs } from './limits.ts';
 import { encodeMessage, printStatus, type Request, readMessage, StandardLink, writeAll } from './messages.ts';
-import { filesName, Receiver } from './receiver.ts';
-import { Sender } from './sender.ts';
+import { PreservedFiles } from './receiving/preservedFiles.ts';
+import { Receiver } from './receiving/receiver.ts';
+import { filesName } from './receiving/storedUpdate.ts';
+import { Sender } from './sending/sender.ts';
+import { checkDatabases } from './sqlite/integrityCheck.ts';
+
+function newSender(): Sender {
+  const onSuspend = (mustSuspend: boolean): void => printStatus({ mustSuspend });
+  return new Sender({ tree: new FileTree(filesName), link: new StandardLink(), scratch: '.', onSuspend });
+}
+
+function newReceiver(preserved: string | undefined): Receiver {
+  const onNoRoom = (): void => printStatus({ lacksRoom: true });
+  return new Receiver('.', preserved === undefined ? undefined : new PreservedFiles(preserved, onNoRoom));
+}
 
 /** The runner changes the mark when it needs to know that a copy has everything. */
-function send(own: string, markFile: string): never {
-  const sender = new Sender(new FileTree(join(own, filesName)), new StandardLink());
+function follow(sender: Sender, markFile: string): never {
   const readMark = (): string => readFileSync(markFile, 'utf8');
-  for (let covered: string | undefined; ; ) {
-    const mark = readMark();
-    const beganMs = performance.now();
-    const { isComplete, isStuck, bytes, problem } = sender.round(mark !== covered);
+  let mark: string | undefined;
+  let covered: string | undefined;
+
+  for (;;) {
+    const latest = readMark();
+    if (latest !== mark) sender.mark();
+    mark = latest;
+
+    const { beganMs, coverage, isComplete, isBusy, bytes, problem = '' } = sender.round();
     if (isComplete) covered = mark;
-    printStatus({
-      bytes,
-      problem,
-      ageMs: performance.now() - beganMs,
-      ...((isComplete || isStuck) && { mark: isStuck ? '' : mark }),
-    });
-    do sleep(markPollMs);
-    while (performance.now() < beganMs + roundMs && readMark() === mark);
+    printStatus({ ...coverage, roundMs: beganMs, mark: covered, bytes, problem });
+
+    while (!isBusy && monotonicMs() < beganMs + roundMs && readMark() === mark) {
+      sleep(idlePollMs);
+      sender.followLogs();
+    }
   }
 }
 
@@ -35,7 +53,8 @@ function receive(receiver: Receiver): void {
   try {
     for (let next = readMessage<Request>(0); next !== undefined; next = readMessage<Request>(0)) {
       const reply = receiver.handle(next.value, next.bytes);
-      if (next.value.kind === 'commit') printStatus({ version: next.value.version });
+      const isEndOfRound = next.value.kind === 'commit' || next.value.kind === 'ping';
+      if (isEndOfRound) printStatus({ ...receiver.coverage, version: receiver.version });
       if (reply !== undefined) writeAll(1, encodeMessage(reply));
     }
   } finally {
@@ -43,13 +62,26 @@ function receive(receiver: Receiver): void {
   }
 }
 
-const [role, own = '', markFile = ''] = process.argv.slice(2);
+function run([role, own = '', path]: readonly string[]): void {
+  // Relative paths have the same length on all peers.
+  process.chdir(own);
+
+  switch (role) {
+    case 'send':
+      return path === undefined ? printStatus({ bytes: newSender().complete() }) : follow(newSender(), path);
+    case 'receive':
+      return receive(newReceiver(path));
+    case 'recover':
+      return printStatus({ version: newReceiver(path).version });
+    case 'check':
+      return checkDatabases(new FileTree(filesName));
+    default:
+      throw new Error(`unknown role ${role}`);
+  }
+}
+
 try {
-  setPriority(Math.max(niceness, getPriority()));
-  if (role === 'send') send(own, markFile);
-  const receiver = new Receiver(own);
-  if (role === 'receive') receive(receiver);
-  else printStatus({ version: receiver.version });
+  run(process.argv.slice(2));
 } catch (error) {
   const { code, message } = error as NodeJS.ErrnoException;
   if (code !== 'EPIPE' && message !== 'the link has ended') printStatus({ problem: message });

@@ -4,36 +4,61 @@ import { heldBytesMax, messageBytesMax } from './limits.ts';
 /** A file, a folder or a link. Paths and targets are bytes in `latin1`. */
 export type Entry =
   | { readonly type: 'file'; readonly size: number; readonly mode: number; readonly mtimeMs: number }
-  | { readonly type: 'folder' }
+  | { readonly type: 'folder'; readonly mode?: number }
   | { readonly type: 'link'; readonly target: string };
+
+export type FileEntry = Extract<Entry, { readonly type: 'file' }>;
+export type Range = readonly [from: number, to: number];
+
+/** The format with staged files, ranges of hashes and `Coverage`. Format 1 has no number. */
+export const linkFormat = 2;
+
+/** A copy has all SQLite commits, and all other writes, from before these times. */
+export interface Coverage {
+  readonly commitsMs: number;
+  readonly filesMs: number;
+}
 
 /** A change of the copy. Repeating all changes of an update gives the same result. */
 export type Change =
   | { readonly kind: 'remove'; readonly path: string }
   | { readonly kind: 'write'; readonly path: string; readonly offset: number }
+  | { readonly kind: 'merge'; readonly path: string; readonly id: number; readonly ranges: readonly Range[] }
   | { readonly kind: 'put'; readonly path: string; readonly entry: Entry }
-  | { readonly kind: 'commit'; readonly version: number };
+  | { readonly kind: 'commit'; readonly version: number; readonly coverage?: Coverage | null };
 
-/** `keep` and `drop` end the changes of one file or database. `list` and `hashes` ask about the copy. */
+/**
+ * `stage` stores bytes for a later `merge`, or until `discard`. A round ends with `commit`, or without changes with
+ * `ping`; their `coverage` is in milliseconds since 1970, and null until the copy was complete once. In format 1,
+ * `keep` or `drop` ends the changes of each file.
+ */
 export type Request =
   | Change
-  | { readonly kind: 'keep' | 'drop' | 'list' | 'ping' }
-  | { readonly kind: 'hashes'; readonly path: string };
+  | { readonly kind: 'keep' | 'drop' | 'list' }
+  | { readonly kind: 'ping'; readonly coverage?: Coverage | null }
+  | { readonly kind: 'stage'; readonly id: number; readonly offset: number }
+  | { readonly kind: 'discard'; readonly id: number }
+  | { readonly kind: 'hashes'; readonly path: string; readonly range?: Range };
 
 export interface Listing {
+  readonly format?: number;
   readonly version: number;
   readonly entries: readonly (readonly [path: string, entry: Entry])[];
 }
 
-/** A line that the program writes to its standard error. */
-export interface Status {
+/** A line that the program writes to its standard error. The times of a sender are monotonic. */
+export interface Status extends Partial<Coverage> {
   /** The version of the copy. */
   readonly version?: number;
-  /** After a round of a sender: the size, how long ago the round began, and the mark if it has covered all files. An empty mark means that the copy is outdated. */
+  /** After a round of a sender: the size, when the round began, and the last mark that the copy has covered. */
   readonly bytes?: number;
-  readonly ageMs?: number;
-  readonly mark?: string;
+  readonly roundMs?: number;
+  readonly mark?: string | undefined;
   readonly problem?: string;
+  /** A sender asks the runner to suspend the writers of the folder, or to resume them. */
+  readonly mustSuspend?: boolean;
+  /** A receiver has replaced a file that it should have preserved. */
+  readonly lacksRoom?: boolean;
 }
 
 export function printStatus(status: Status): void {
@@ -82,8 +107,8 @@ export function writeAll(descriptor: number, bytes: Buffer, position?: number): 
 /** The sender's side of a link. */
 export interface Link {
   send(request: Request, bytes?: Buffer): void;
-  /** Sends a request, and blocks until its reply has arrived. */
-  ask<T>(request: Request): T;
+  /** Sends requests, and blocks until their replies have arrived. */
+  ask<T>(requests: readonly Request[]): T[];
 }
 
 /** A link over standard input and output. */
@@ -97,12 +122,15 @@ export class StandardLink implements Link {
     if (this.#heldBytes > heldBytesMax) this.#flush();
   }
 
-  ask<T>(request: Request): T {
-    this.send(request);
+  ask<T>(requests: readonly Request[]): T[] {
+    for (const request of requests) this.send(request);
     this.#flush();
-    const reply = readMessage<T>(0);
-    if (reply === undefined) throw new Error('the link has ended');
-    return reply.value;
+
+    return requests.map(() => {
+      const reply = readMessage<T>(0);
+      if (reply === undefined) throw new Error('the link has ended');
+      return reply.value;
+    });
   }
 
   #flush(): void {

@@ -1,0 +1,179 @@
+import { Duplex, PassThrough } from 'node:stream';
+import type { RepositoryState, Snapshot } from '../../../../backup/index.ts';
+import { Repository } from '../../../../backup/repository/index.ts';
+import type { Folder, RepositoryOrder } from '../../../../hosting/index.ts';
+import type { Owner } from '../../../instance/machine.ts';
+import type { ProcessGroup } from '../../../instance/processGroup.ts';
+import type { DataContext } from '../../dataContext.ts';
+import type { Status } from '../copier/messages.ts';
+import { filesName } from '../copier/receiving/storedUpdate.ts';
+import { runCopier, SilentEndError } from '../copierProcess.ts';
+import { backupRetryMs, backupRetryMsMax } from '../limits.ts';
+import { Workspace } from './workspace.ts';
+
+export interface FolderBackupsHost {
+  isolation(): Owner['isolation'];
+  /** Starts a sender that ends when its copy is complete. */
+  startSender(link: Duplex, onStatus: (status: Status) => void): ProcessGroup;
+}
+
+export type BackupOrder = RepositoryOrder & { readonly dueMs: number };
+
+/**
+ * Backs up a folder on its primary, and verifies each backup. The copier updates a mirror like any other copy, and
+ * restic saves the mirror at rest. The mirror stays, so that both read only the files that have changed.
+ */
+export class FolderBackups {
+  readonly #context: DataContext;
+  readonly #record: Folder;
+  readonly #host: FolderBackupsHost;
+  readonly #mirror: Workspace;
+  readonly #scratch: Workspace;
+  #running: { readonly abort: AbortController; readonly ended: Promise<void> } | undefined;
+  /** The last attempt, and the number of those that have failed in a row. */
+  #last: { readonly order: BackupOrder; readonly failures: number; readonly endMs: number } | undefined;
+  state: RepositoryState | undefined;
+  /** The size of the folder in its last backup. */
+  bytes = 0;
+
+  constructor(context: DataContext, record: Folder, host: FolderBackupsHost) {
+    this.#context = context;
+    this.#record = record;
+    this.#host = host;
+    this.#mirror = new Workspace(context, 'mirror', record);
+    this.#scratch = new Workspace(context, 'check', record);
+  }
+
+  /** Begins a backup or a verification if one is due. */
+  reconcile(order: BackupOrder): void {
+    if (this.#running !== undefined || !this.#isDue(order)) return;
+    if (order.access.address !== this.#last?.order.access.address) this.state = {};
+
+    const abort = new AbortController();
+    const ended = this.#attempt(order, abort.signal).then((isDone) => {
+      const failures = isDone ? 0 : (this.#last?.failures ?? 0) + 1;
+      this.#last = { order, failures, endMs: performance.now() };
+      this.#running = undefined;
+    });
+    this.#running = { abort, ended };
+  }
+
+  async stop(): Promise<void> {
+    this.#running?.abort.abort();
+    await this.#running?.ended;
+
+    this.#last = undefined;
+    this.state = undefined;
+  }
+
+  /** Frees the disk when this peer no longer backs the folder up. */
+  removeFiles(): void {
+    void this.#mirror.remove();
+    void this.#scratch.remove();
+  }
+
+  #isDue({ dueMs, access }: BackupOrder): boolean {
+    if (this.#last === undefined) return true;
+
+    const { order, failures, endMs } = this.#last;
+    if (dueMs !== order.dueMs || access.address !== order.access.address) return true;
+
+    return failures > 0 && performance.now() - endMs > Math.min(backupRetryMsMax, backupRetryMs * 2 ** (failures - 1));
+  }
+
+  /** Returns whether there is a recent and verified backup now. */
+  async #attempt(order: BackupOrder, signal: AbortSignal): Promise<boolean> {
+    const repository = new Repository(order.access, { cache: order.cache, signal });
+
+    try {
+      const { snapshots } = await repository.list();
+      const newest = snapshots.find(
+        ({ kind, data, system }) => kind === 'folder' && data === this.#record.id && system === order.system,
+      );
+      this.#report({ fullMs: newest?.fromMs, savedMs: newest?.toMs }, signal);
+
+      const isRecent = newest !== undefined && newest.fromMs >= order.dueMs;
+      const snapshot = isRecent ? newest : await this.#save(repository, order, signal);
+      this.bytes = snapshot.bytes;
+      this.#report({ fullMs: snapshot.fromMs, savedMs: snapshot.toMs, problem: undefined }, signal);
+
+      return await this.#verify(repository, snapshot, signal);
+    } catch (error) {
+      this.#report({ problem: (error as Error).message }, signal);
+      return false;
+    }
+  }
+
+  async #save(repository: Repository, { system, dueMs }: BackupOrder, signal: AbortSignal): Promise<Snapshot> {
+    // The clock of the peer that has set the due time may be ahead.
+    const atMs = Math.max(Date.now(), dueMs);
+    const bytes = await this.#updateMirror(signal);
+
+    const { name, id: data } = this.#record;
+    const label = {
+      system,
+      kind: 'folder',
+      name,
+      data,
+      series: String(atMs),
+      fromMs: atMs,
+      toMs: atMs,
+      bytes,
+    } as const;
+    return repository.save(label, this.#mirror.folder.own, [filesName]);
+  }
+
+  /** Returns the size of the files. */
+  async #updateMirror(signal: AbortSignal): Promise<number> {
+    const [near, far] = linkPair();
+    const sending = runCopier((onStatus) => this.#host.startSender(near, onStatus), signal).finally(() =>
+      far.destroy(),
+    );
+    const receiving = this.#mirror.run('receive', this.#host.isolation(), signal, far).finally(() => near.destroy());
+
+    const [sent, received] = await Promise.allSettled([sending, receiving]);
+    if (sent.status === 'fulfilled') return sent.value.bytes ?? 0;
+
+    // The side that has failed first names a problem, and the other one is killed.
+    const isReceiverAtFault = received.status === 'rejected' && !(received.reason instanceof SilentEndError);
+    if (!isReceiverAtFault) throw sent.reason;
+
+    // Half a mirror must not fill the disk of the application.
+    await this.#mirror.remove();
+    throw received.reason;
+  }
+
+  async #verify(repository: Repository, snapshot: Snapshot, signal: AbortSignal): Promise<boolean> {
+    const { series } = snapshot;
+    if (this.state?.check?.series === series && this.state.check.problem === undefined) return true;
+
+    try {
+      await this.#scratch.download(repository, snapshot);
+      await this.#scratch.run('check', this.#host.isolation(), signal);
+      this.#report({ check: { atMs: Date.now(), series } }, signal);
+      return true;
+    } catch (error) {
+      this.#report({ check: { atMs: Date.now(), series, problem: (error as Error).message } }, signal);
+      return false;
+    } finally {
+      void this.#scratch.remove();
+    }
+  }
+
+  #report(change: RepositoryState, signal: AbortSignal): void {
+    if (signal.aborted) return;
+
+    this.state = { ...this.state, ...change };
+    this.#context.changed();
+  }
+}
+
+/** Returns the two ends of a link within this process. */
+function linkPair(): readonly [Duplex, Duplex] {
+  const forth = new PassThrough();
+  const back = new PassThrough();
+  const endOf = (readable: PassThrough, writable: PassThrough): Duplex =>
+    Duplex.from({ readable, writable }).on('error', () => undefined);
+
+  return [endOf(back, forth), endOf(forth, back)];
+}

@@ -1,0 +1,42 @@
+/**
+ * The peer's side of `selfman files`, which runs as a command of the application: `get PATH` writes a compressed `tar`
+ * archive to standard output, and `put PATH running|stopped` reads one.
+ */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { exportFiles } from './exportFiles.ts';
+import { FileTree } from './fileTree.ts';
+import { importFiles } from './importFiles.ts';
+import { filesName } from './receiving/storedUpdate.ts';
+
+function tar(...words: string[]): void {
+  const { status, error } = spawnSync('tar', words, { stdio: 'inherit' });
+  if (status !== 0) throw new Error(`tar has failed on the peer: ${error?.message ?? `exit code ${status}`}`);
+}
+
+function run([direction, path = '.', state]: readonly string[], folder: string): void {
+  const scratch = mkdtempSync(join(tmpdir(), 'files-'));
+
+  if (direction === 'get') {
+    exportFiles(folder, path, scratch);
+    return tar('-czf', '-', '-C', join(scratch, filesName), '.');
+  }
+
+  // The checksum of gzip reveals an archive that has broken off.
+  tar('-xzpof', '-', '-C', scratch);
+  importFiles({
+    source: new FileTree(scratch),
+    target: new FileTree(folder),
+    into: Buffer.from(path).toString('latin1'),
+    mayReplaceDatabases: state === 'stopped',
+  });
+}
+
+try {
+  run(process.argv.slice(2), process.env['SELFMAN_FOLDER']!);
+} catch (error) {
+  process.stderr.write(`Cannot copy the files: ${(error as Error).message}.\n`);
+  process.exitCode = 1;
+}

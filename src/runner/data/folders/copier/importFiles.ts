@@ -1,0 +1,64 @@
+import { randomUUID } from 'node:crypto';
+import { copyFileSync, mkdirSync, renameSync, rmSync, symlinkSync, utimesSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { type FileTree, hasRoom, parentsOf, syncPath, textOf } from './fileTree.ts';
+import type { Entry } from './messages.ts';
+import { companionsOf, databaseOf, isDatabase } from './sqlite/sqliteFormat.ts';
+
+export interface ImportRequest {
+  readonly source: FileTree;
+  readonly target: FileTree;
+  /** The folder in `target` that gets the content of `source`. */
+  readonly into: string;
+  /** Replacing a database under a running application would damage it. */
+  readonly mayReplaceDatabases: boolean;
+}
+
+/** Adds files to a folder. It checks all of them first, and each one appears whole. */
+export function importFiles(request: ImportRequest): void {
+  const { source, target, into } = request;
+  const entries = [...source.walk()];
+
+  for (const path of [...parentsOf(into), into]) checkPlace(request, path, 'folder');
+  for (const [path, { type }] of entries) checkPlace(request, join(into, path), type);
+
+  const bytes = entries.reduce((sum, [, entry]) => sum + (entry.type === 'file' ? entry.size : 0), 0);
+  if (!hasRoom(target.pathOf('.'), bytes)) throw new Error('the disk has no room for the files');
+
+  mkdirSync(target.pathOf(into), { recursive: true });
+  for (const [path, entry] of entries) place(source.pathOf(path), entry, target, join(into, path));
+
+  const folders = new Set(['.', ...entries.flatMap(([path]) => parentsOf(join(into, path)))]);
+  for (const folder of folders) syncPath(target.pathOf(folder));
+}
+
+function checkPlace({ target, mayReplaceDatabases }: ImportRequest, path: string, type: Entry['type']): void {
+  const present = target.find(path)?.entry.type;
+  if (present !== undefined && (present === 'folder') !== (type === 'folder'))
+    throw new Error(`${textOf(path)} is a ${present} there, and cannot become a ${type}`);
+
+  if (type !== 'folder' && !mayReplaceDatabases && isDatabase(target, databaseOf(path)))
+    throw new Error(`${textOf(databaseOf(path))} is an SQLite database that may be open. Stop the application first`);
+}
+
+function place(source: Buffer, entry: Entry, target: FileTree, path: string): void {
+  if (entry.type === 'folder') {
+    mkdirSync(target.pathOf(path), { recursive: true });
+    return;
+  }
+
+  const draft = target.pathOf(join(dirname(path), `.import-${randomUUID()}`));
+  if (entry.type === 'link') {
+    symlinkSync(Buffer.from(entry.target, 'latin1'), draft);
+  } else {
+    copyFileSync(source, draft);
+    utimesSync(draft, new Date(), new Date(entry.mtimeMs));
+    syncPath(draft);
+  }
+
+  // SQLite would apply the log of the replaced database to the new one.
+  for (const companion of isDatabase(target, path) ? companionsOf(path) : [])
+    if (target.find(companion)?.entry.type === 'file') rmSync(target.pathOf(companion));
+
+  renameSync(draft, target.pathOf(path));
+}

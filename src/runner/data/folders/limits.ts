@@ -1,0 +1,21 @@
+/** A copy is late if it lacks SQLite commits, or other writes, of this age. */
+export const lateCommitsMs = 5_000;
+export const lateFilesMs = 20_000;
+/** A copy that has all commits may still take over while large files are on their way, up to this age. */
+export const takeoverFileLagMsMax = 15 * 60_000;
+/** A request that may write waits until a copy has confirmed a round that began at most this long before it. */
+export const requestLeadMsMax = 2_000;
+/** How long a job or a command waits for its folder. */
+export const runWaitMsMax = 120_000;
+/** Replaced files stay for the first time, and are looked through at the second interval. */
+export const replacedKeptMs = 86_400_000;
+export const replacedPollMs = 600_000;
+/** How long a copy reports that it had no room for replaced files. */
+export const noRoomShownMs = 3_600_000;
+/** The first and the longest pause after a failed backup or verification. */
+export const backupRetryMs = 15_000;
+export const backupRetryMsMax = 3_600_000;
+/** Maximum length of a problem that the copier reports. */
+export const problemLengthMax = 500;
+/** The mirror for backups is removed after this time without a repository. A peer that starts knows none at first. */
+export const repositoryGoneMs = 60_000;
