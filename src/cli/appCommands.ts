@@ -15,6 +15,7 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
     .argument('[folder]', 'folder of the application', '.')
     .option('--name <name>', 'name of the application (default: that of its file or folder)')
     .option('--init', 'write what was found as selfman.yaml, and deploy nothing')
+    .option('--leave-data', 'go on although a renamed service gets an empty database or folder')
     .action(async (folder, options) => (await import('./apps/deploy.ts')).deploy(folder, options));
   add(program, 'rollback <name>', 'Go back to an earlier release of an application.')
     .option('--to <release>', 'number of the release (default: the one before)')
@@ -32,9 +33,11 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
     (await import('./apps/apps.ts')).open(name, options),
   );
   add(program, 'run <name> <command...>', 'Run a command with the files and settings of an application.')
+    .option('--service <name>', 'use the kept folder of this service (default: the first one)')
     .passThroughOptions()
     .action(async (name, words, options) => (await import('./apps/apps.ts')).run(name, words, options));
   addAppsCommand(program, add);
+  addFilesCommand(program, add);
   addSecretsCommand(program, add);
   addCertificateCommand(program, add);
 }
@@ -67,6 +70,20 @@ function addAppsCommand(program: Command, add: Add): void {
   add(apps, 'delete-data <name> <service>', 'delete a database or a folder that is unused, on all peers').action(
     async (name, service, options) => (await import('./apps/appData.ts')).deleteData(name, service, options),
   );
+}
+
+function addFilesCommand(program: Command, add: Add): void {
+  const files = add(program, 'files', 'Copy files into and out of a kept folder.');
+  add(files, 'get <app.service> <directory>', 'copy the files into a new directory on this machine')
+    .argument('[path]', 'a file or a subfolder of the kept folder', '.')
+    .action(async (name, directory, path, options) =>
+      (await import('./folders/files.ts')).getFiles(name, directory, path, options),
+    );
+  add(files, 'put <app.service> <source>', 'copy a file, or the content of a directory, from this machine')
+    .argument('[path]', 'the subfolder that gets them', '.')
+    .action(async (name, source, path, options) =>
+      (await import('./folders/files.ts')).putFiles(name, source, path, options),
+    );
 }
 
 function addCertificateCommand(program: Command, add: Add): void {

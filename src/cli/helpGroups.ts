@@ -17,6 +17,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     logs: 'show what an application prints',
     open: 'open an application in the browser',
     run: 'run a command beside an application',
+    files: 'copy files into and out of a kept folder',
     scale: 'set the number of instances',
     rollback: 'go back to an earlier release',
     secrets: 'set values that only an application sees',

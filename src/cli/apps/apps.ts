@@ -5,11 +5,10 @@ import type { AppReport, DataReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
 import { logLinesDefault, logPollMs } from '../limits.ts';
-import { fetchPeer } from '../peerLogin.ts';
 import { addressesOf, noIngressText } from './appAddress.ts';
 import { AppLogs, sinceMsOf } from './appLogs.ts';
 import { deployKeyIn } from './deployKey.ts';
-import { followLines } from './deployLines.ts';
+import { runRemotely } from './remoteCommand.ts';
 import { followRollout } from './rollout.ts';
 
 interface Range {
@@ -68,33 +67,17 @@ export async function scale(name: string, assignments: readonly string[], flags:
 }
 
 /** Runs a command with the files and settings of an application, and passes on input, output and the exit code. */
-export async function run(name: string, given: readonly string[], flags: PeerFlags): Promise<void> {
+export async function run(
+  name: string,
+  given: readonly string[],
+  flags: PeerFlags & { readonly service?: string },
+): Promise<void> {
   const words = given[0] === '--' ? given.slice(1) : given;
   const command = words.length === 1 ? words[0]! : words.map(shellWord).join(' ');
-  const path = `/apps/${name}/run?${new URLSearchParams({ command, input: '' })}`;
-  const begun = (id: string, url: string): void =>
-    void passInput(`${url}/apps/${name}/input?id=${id}`, deployKeyIn(flags.data));
-
-  // An open standard input would keep this process running.
-  const ended = await followLines(path, 'POST', flags, undefined, begun).finally(() => process.stdin.destroy());
-  if (ended.kind === 'error') throw new Exit(1, `The command did not run: ${ended.error}.`);
-  if (ended.kind === 'exit' && ended.code !== 0) throw new Exit(ended.code, '');
-}
-
-/** Sends standard input to a command, until the input or the command ends. */
-async function passInput(url: string, headers: Readonly<Record<string, string>>): Promise<void> {
-  const send = (body: Uint8Array): Promise<boolean> =>
-    fetchPeer(url, { method: 'POST', headers, body }).then(
-      ({ ok }) => ok,
-      // The peer has the input, but the command has not read it for five minutes.
-      ({ cause }: { readonly cause?: NodeJS.ErrnoException }) => cause?.code === 'UND_ERR_HEADERS_TIMEOUT',
-    );
-  try {
-    for await (const chunk of process.stdin) if (!(await send(chunk))) return;
-    await send(new Uint8Array());
-  } catch {
-    // The command has ended, and standard input was closed.
-  }
+  await runRemotely(
+    { app: name, command, service: flags.service, input: process.stdin, output: process.stdout },
+    flags,
+  );
 }
 
 export async function appNamed(name: string, flags: PeerFlags): Promise<AppReport> {

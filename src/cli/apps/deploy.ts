@@ -18,6 +18,8 @@ interface DeployFlags extends PeerFlags {
   readonly name?: string;
   /** Write what was found as `selfman.yaml`, and deploy nothing. */
   readonly init?: boolean;
+  /** Go on although a renamed service leaves its data behind. */
+  readonly leaveData?: boolean;
 }
 
 /** Runs what is in a folder on the peers, and waits until it serves. */
@@ -46,7 +48,7 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   if (found.file.build !== '') console.log('installing the packages, and building');
 
   const form = await formOf({ ...found.file, ...(!hasFile && { hasAllSecrets: true }) }, files);
-  const done = await followLines(`/apps/${name}`, 'PUT', flags, form);
+  const done = await followLines(`/apps/${name}${flags.leaveData ? '?leave-data' : ''}`, 'PUT', flags, form);
   if (done.kind !== 'release')
     throw new Exit(1, `Nothing was deployed: ${done.kind === 'error' ? done.error : done.code}.`);
   await followRollout(name, done.release, flags);

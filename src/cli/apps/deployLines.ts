@@ -1,3 +1,4 @@
+import type { Writable } from 'node:stream';
 import { refusalIn } from '../../httpApi/client/index.ts';
 import type { DeployLine } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
@@ -21,7 +22,7 @@ export async function followLines(
   method: 'PUT' | 'POST',
   flags: PeerFlags,
   form?: Form,
-  begun?: (id: string, url: string) => void,
+  { begun, output = process.stdout }: { begun?: (id: string, url: string) => void; output?: Writable } = {},
 ): Promise<Extract<DeployLine, { readonly kind: 'release' | 'exit' | 'error' }>> {
   const { response, url } = await firstResponse(path, method, flags, form);
   if (!response.ok) throw new Exit(response.status === 400 ? 2 : 1, await refusalIn(response));
@@ -29,13 +30,17 @@ export async function followLines(
   for await (const line of linesOf(response)) {
     if (line.kind === 'text') process.stdout.write(line.text);
     else if (line.kind === 'output')
-      (line.isError ? process.stderr : process.stdout).write(Buffer.from(line.bytes, 'base64'));
+      await write(line.isError ? process.stderr : output, Buffer.from(line.bytes, 'base64'));
     else if (line.kind === 'begun') begun?.(line.id, url);
     else if (line.kind !== 'stream') return line;
   }
 
   const advice = method === 'PUT' ? 'run the same command again' : 'the command may have run in part';
   throw new Exit(1, `The peer stopped before it was done: ${advice}.`);
+}
+
+function write(stream: Writable, bytes: Buffer): Promise<unknown> {
+  return new Promise((resolve) => stream.write(bytes, resolve));
 }
 
 /** Yields the lines until the response ends or breaks, or its heartbeats stop for `silentMsMax`. */

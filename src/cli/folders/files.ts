@@ -1,0 +1,91 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, statSync } from 'node:fs';
+import { basename, dirname, join, posix } from 'node:path';
+import { PassThrough, Readable } from 'node:stream';
+import { createGzip } from 'node:zlib';
+import { attempt } from '../../base/index.ts';
+import { appNamed } from '../apps/apps.ts';
+import { runRemotely } from '../apps/remoteCommand.ts';
+import { Exit } from '../exit.ts';
+import { shellWord } from '../format.ts';
+import type { PeerFlags } from '../httpClient.ts';
+import { parseFolderName } from './folderNames.ts';
+import { writeNewDirectory } from './newDirectory.ts';
+
+/** The runner gives these variables to a command that has a kept folder. */
+const remoteProgram = `exec "\${SELFMAN_NODE:?this needs version 0.5.0 on all peers}" "$SELFMAN_FILES"`;
+
+/** Copies a file or the content of a subfolder out of a kept folder, into a new directory. */
+export async function getFiles(name: string, directory: string, path: string, flags: PeerFlags): Promise<void> {
+  const folder = parseFolderName(name);
+  const command = `${remoteProgram} get ${shellWord(checkedPath(path))}`;
+
+  await writeNewDirectory(directory, async (scratch) => {
+    mkdirSync(join(scratch, 'files'));
+    const { tar, problem } = startTar(['-xzpof', '-', '-C', join(scratch, 'files')]);
+
+    try {
+      await runRemotely({ ...folder, command, input: Readable.from([]), output: tar.stdin }, flags);
+    } finally {
+      tar.stdin.end();
+      await problem;
+    }
+
+    if ((await problem) !== undefined) throw new Error(await problem);
+  });
+
+  console.log(`${directory} has the files.`);
+}
+
+/** Copies a file or the content of a directory into a subfolder of a kept folder. */
+export async function putFiles(name: string, source: string, path: string, flags: PeerFlags): Promise<void> {
+  const folder = parseFolderName(name);
+  const into = checkedPath(path);
+  const stats = attempt(() => statSync(source));
+  if (!stats?.isFile() && !stats?.isDirectory()) throw new Exit(2, `${source} is no file and no directory.`);
+
+  const { isStopped, instances } = await appNamed(folder.app, flags);
+  const command = `${remoteProgram} put ${shellWord(into)} ${isStopped && instances.length === 0 ? 'stopped' : 'running'}`;
+  const members = stats.isDirectory() ? ['-C', source, '.'] : ['-h', '-C', dirname(source), `./${basename(source)}`];
+  const { tar, problem } = startTar(['-cf', '-', ...members]);
+
+  // If tar cannot read a file, the archive gets no checksum, and the peer refuses it.
+  const gzip = tar.stdout.pipe(createGzip({ level: 1 }), { end: false });
+  const input = gzip.pipe(new PassThrough());
+  void problem.then((text) => {
+    if (text === undefined) return gzip.end();
+
+    if (!tar.killed) console.error(`Nothing is copied: ${text}.`);
+    gzip.unpipe(input);
+    return input.end();
+  });
+
+  await runRemotely({ ...folder, command, input, output: process.stdout }, flags).finally(() => tar.kill());
+  console.log(`${name} has the files.`);
+}
+
+function checkedPath(path: string): string {
+  const normal = posix.join(path, '.');
+  if (posix.isAbsolute(normal) || normal.split('/').includes('..'))
+    throw new Exit(2, `Invalid path: ${path}. Name one within the kept folder, such as uploads.`);
+
+  return normal;
+}
+
+/** `problem` resolves at its end, with undefined after a success. */
+function startTar(words: readonly string[]) {
+  const tar = spawn('tar', words);
+  let firstError: string | undefined;
+  tar.stdin.on('error', () => undefined);
+  tar.stderr.on('data', (chunk) => {
+    firstError ??= String(chunk).trim();
+  });
+
+  const problem = once(tar, 'close').then(
+    ([code]) => (code === 0 ? undefined : (firstError ?? 'tar was killed')),
+    ({ message }: Error) => `tar does not start on this machine (${message})`,
+  );
+
+  return { tar, problem };
+}

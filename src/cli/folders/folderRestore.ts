@@ -1,0 +1,93 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { chooseFolderBackup } from '../../hosting/index.ts';
+import type { DataReport } from '../../httpApi/index.ts';
+import { sinceMsOf } from '../apps/appLogs.ts';
+import { deployKeyIn } from '../apps/deployKey.ts';
+import { PatientReader } from '../apps/patientReader.ts';
+import { openRepository } from '../backups/openRepository.ts';
+import { Exit } from '../exit.ts';
+import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
+import { deployPollMs } from '../limits.ts';
+import { folderIn, parseFolderName } from './folderNames.ts';
+import { writeNewDirectory } from './newDirectory.ts';
+
+export interface FolderRestoreFlags extends PeerFlags {
+  /** Missing: the newest backup. */
+  readonly at?: string | undefined;
+  readonly snapshot?: string | undefined;
+  /** The folder, or the directory on this machine, that gets the files instead. */
+  readonly as?: string | undefined;
+  readonly to?: string | undefined;
+}
+
+/** Restores a kept folder, and waits until the verified files are in place. `name`: `APP.SERVICE`. */
+export async function restoreFolder(name: string, flags: FolderRestoreFlags): Promise<void> {
+  const { at, snapshot, as, to } = flags;
+  parseFolderName(name);
+  if (as !== undefined && to !== undefined) throw new Exit(2, 'Use either --as or --to.');
+  if (as === name) throw new Exit(2, `--as needs another folder. To replace ${name}, leave it out.`);
+  if (snapshot === '') throw new Exit(2, 'The option --snapshot is empty.');
+  if ((at ?? snapshot ?? as ?? to) === undefined)
+    throw new Exit(2, 'Name the time with --at, such as --at 2026-12-22T13:00Z or --at 10m.');
+
+  const atMs = at === undefined ? undefined : sinceMsOf(at, Date.now(), '--at');
+  return to === undefined ? replaceFolder(as ?? name, name, atMs, flags) : writeDirectory(to, name, atMs, flags);
+}
+
+async function replaceFolder(
+  name: string,
+  from: string,
+  atMs: number | undefined,
+  flags: FolderRestoreFlags,
+): Promise<void> {
+  const { app, service } = parseFolderName(name);
+  const query = new URLSearchParams({ from });
+  if (atMs !== undefined) query.set('at', new Date(atMs).toISOString());
+  if (flags.snapshot !== undefined) query.set('snapshot', flags.snapshot);
+
+  const path = `/app-data/${app}/${service}/restore-folder?${query}`;
+  const response = await fetchText(path, flags, 'POST', undefined, deployKeyIn(flags.data));
+  const { restore: id, atMs: savedMs } = (await response.json()) as { readonly restore: string; readonly atMs: number };
+  console.log(
+    `Restoring ${from === name ? name : `${from} as ${name}`} from the backup of ${new Date(savedMs).toISOString()}.`,
+  );
+
+  const { state, primary, restore } = await whenRestored(name, id, new PatientReader(flags, 'The restore'));
+  console.log(`${name} is restored. Any files that it had stay for a day in stores/replaced on ${primary}.`);
+  if (restore?.problem) console.error(`Warning: ${restore.problem}.`);
+  if (state === 'unused') console.log(`To use it, deploy ${app} with a service ${service} that has keep.`);
+}
+
+async function whenRestored(name: string, id: string, reader: PatientReader): Promise<DataReport> {
+  for (; ; await pause(deployPollMs)) {
+    const report = folderIn(await reader.read<readonly DataReport[]>('/app-data'), name);
+    if (report === undefined) throw new Exit(1, `${name} was deleted meanwhile.`);
+
+    const { restore } = report;
+    if (restore?.id !== id) throw new Exit(1, 'Another restore has replaced this one.');
+    if (restore.state === 'done') return report;
+    if (restore.state === 'failed') throw new Exit(1, `Nothing was restored: ${restore.problem}.`);
+    if (restore.problem !== '')
+      throw new Exit(1, `The restore is interrupted: ${restore.problem}. It continues when the folder is available.`);
+  }
+}
+
+async function writeDirectory(
+  directory: string,
+  name: string,
+  atMs: number | undefined,
+  flags: FolderRestoreFlags,
+): Promise<void> {
+  const repository = await openRepository(flags);
+  const owners = folderIn(await fetchJson<readonly DataReport[]>('/app-data', flags), name)?.backupOwners ?? [];
+
+  await writeNewDirectory(directory, async (scratch) => {
+    const chosen = chooseFolderBackup({ name, owners, atMs, snapshot: flags.snapshot }, await repository.list());
+    if (!chosen.ok) throw new Error(chosen.error);
+
+    console.log(`Restoring ${name} from the backup of ${new Date(chosen.value.toMs).toISOString()}.`);
+    await repository.restore(chosen.value.id, scratch);
+  });
+
+  console.log(`${directory} has the files of ${name}.`);
+}
