@@ -218,6 +218,14 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: a database or a folder has fewer copies than the peers can hold. A copy of a folder counts up to a lag of 30 s."
           description: selfman status has the cause. Stop no other peer meanwhile. selfman apps data shows the progress.
+      - alert: SelfmanFilesDiscarded
+        expr: max by (job, subject, app) (selfman_condition{kind="discarded-files"} or (ALERTS{alertname="SelfmanFilesDiscarded", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 10s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: within the last hour, a peer had no room to preserve the files that the failover of a folder has replaced."
+          description: selfman status has the cause. Free some space on that disk. selfman why {{ $labels.app }} names the writes that may be lost.
       - alert: SelfmanSingleCopy
         expr: max by (job, subject, app) (selfman_condition{kind="single-copy"} or (ALERTS{alertname="SelfmanSingleCopy", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 300s
