@@ -21,6 +21,8 @@ export interface DatabaseOrder {
 
 export interface FolderOrder {
   readonly record: Folder;
+  /** This peer is about to stop. */
+  readonly isLeaving: boolean;
   readonly spec?: DataSpec | undefined;
 }
 

@@ -180,7 +180,9 @@ export class DataPeer {
       self: this.#host.name,
       databases,
       backup: folderBackupsOf(this.#control.settings.backup),
-      folders: this.sets.flatMap((record) => (record.kind === 'folder' ? { record, spec: specOf(record, specs) } : [])),
+      folders: this.sets.flatMap((record) =>
+        record.kind === 'folder' ? { record, spec: specOf(record, specs), isLeaving: this.isLeaving } : [],
+      ),
       deleted: this.records.flatMap((one) => (one.kind === 'deleted' ? one.id : [])),
       relays: Object.fromEntries(this.#relays),
     };

@@ -69,7 +69,10 @@ export class Command extends Instance {
     };
 
     this.#group = this.machine.start(this.task, { release, home, env, input, isBuilding, kept }, onOutput);
-    this.#claim?.attach(this.#group, () => void onOutput(Buffer.from('Its folder is restored, or has moved.\n'), true));
+    this.#claim?.attach(
+      this.#group,
+      () => void onOutput(Buffer.from('It is stopped, because its folder is restored or moves.\n'), true),
+    );
     this.setState('ready', '', this.sinceMs);
 
     const { code, text } = await this.#group.ended;

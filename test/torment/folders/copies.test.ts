@@ -35,10 +35,14 @@ test('a planned move keeps mapped writes, closed folders, modes, holes and long 
     echo y > open/fixed; chmod 444 open/fixed; chmod 555 open; truncate -s 100M sparse; echo 0 > mapped
     sqlite3 u.db 'create table t (n)'; mv u.db ${'u'.repeat(253)}; cd ..; /usr/bin/python3 mapped.py`);
 
+  const run = apps.selfman(['run', 'shop', 'touch data/running; sleep 300']).catch(String);
+  await expect.poll(() => apps.inside('ls data'), patience).toContain('running');
+
   const list = 'cd data; stat -c "%n %a %s" * open/*; stat -c %b sparse; cat mapped';
   const before = await apps.inside(list);
   await apps.move();
 
+  expect(await run).toContain('because its folder is restored or moves');
   expect(await apps.inside(list)).toBe(before);
   expect(await apps.inside('chmod 700 data/closed; cat data/closed/contract')).toBe('x');
   await apps.untilWhole();

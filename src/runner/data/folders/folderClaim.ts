@@ -91,10 +91,12 @@ export class FolderClaim {
     return this.#user?.group.suspend();
   }
 
-  /** Stops its processes, because the folder is restored or has moved. The task may open it again. */
+  /** Stops its processes, because the folder is restored or moves. The task may open it again. */
   async evict(): Promise<void> {
     if (this.#user?.group.hasEnded === false) this.#user.onEvict();
     await this.#user?.group.end(this.task.stopMs);
+
+    if (this.isOpen) this.#host.folder()?.onRelease();
     this.isOpen = false;
   }
 

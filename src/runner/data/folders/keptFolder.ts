@@ -250,6 +250,8 @@ export class KeptFolder implements ClaimedFolder {
 
     if (!this.#isPrimary || this.#prepared !== this.#wanted) return;
 
+    await this.#evictLastRuns();
+
     const { record, spec } = this.#order;
     await this.#restorer.fetch(record, this.#repository, this.#owner);
 
@@ -264,6 +266,13 @@ export class KeptFolder implements ClaimedFolder {
 
     await this.#senders.follow(record, spec === undefined && this.#claims.length === 0);
     await this.#followRepository();
+  }
+
+  /** On a peer that stops, runs must not keep the folder from following its instance. */
+  async #evictLastRuns(): Promise<void> {
+    if (!this.#order.isLeaving || !this.#isInUse || this.#claims.some(({ isRun }) => !isRun)) return;
+
+    await Promise.all(this.#claims.map((claim) => claim.evict()));
   }
 
   async #followRepository(): Promise<void> {

@@ -62,7 +62,9 @@ export class Sweep {
   #list(folder: string): readonly string[] {
     try {
       const paths = this.#parts.tree.list(folder);
+      this.isDisturbed ||= paths.length === 0 && this.#parts.tree.find(folder) === undefined;
       this.#parts.backlog.remove(folder);
+
       return paths;
     } catch (error) {
       this.#onError(folder, error);
@@ -191,7 +193,10 @@ export class Sweep {
     );
 
     this.#cancel((path) => !this.#seen.has(path) && !(missing.has(path) && postponed.has(path)));
-    for (const path of missing) if (postponed.has(path)) backlog.add(path, this.#previous.beganMs);
+
+    // A postponed removal does not make the copy late, but a mark waits for it.
+    const sinceMs = this.#previous.beganMs < this.#markMs ? this.#previous.beganMs : this.#beganMs;
+    for (const path of missing) if (postponed.has(path)) backlog.add(path, sinceMs);
 
     // A database goes before its log, and a folder after its content.
     const due = [...missing].filter((path) => !postponed.has(path));

@@ -1,0 +1,19 @@
+import { expect, test } from 'vitest';
+import { newApp } from '../app.ts';
+import { checkLeftData } from './leftData.ts';
+
+const planOf = (...names: string[]) => ({ services: names.map((name) => ({ name, engine: 'postgres' })) });
+const app = { ...newApp('shop'), live: 1, releases: [{ number: 1, ...planOf('db') }] };
+const existing = ['shop.db', 'shop.older'].map((name) => ({ kind: 'database', name }));
+const noted = { ok: true, value: [expect.stringContaining('does not use the database shop.db')] };
+
+test('a renamed database stops a deployment, unless that is allowed', () => {
+  expect(checkLeftData(app, planOf('postgres'), existing, false).error).toContain('an empty shop.postgres');
+  expect(checkLeftData(app, planOf('postgres'), existing, true)).toEqual(noted);
+});
+
+test('removing a database, or changing to one that exists, gets a note', () => {
+  expect(checkLeftData(app, planOf(), existing, false)).toEqual(noted);
+  expect(checkLeftData(app, planOf('older'), existing, false)).toEqual(noted);
+  expect(checkLeftData(app, planOf('db', 'second'), existing, false)).toEqual({ ok: true, value: [] });
+});
