@@ -102,3 +102,5 @@ export const logMsMax = 30_000;
 /** How long a command that waits keeps asking peers that do not answer, and its longest timeout for one request. */
 export const silenceMsMax = 300_000;
 export const slowResponseMsMax = 30_000;
+/** How long a restore waits for a database that is being created. */
+export const newDatabaseMsMax = 180_000;

@@ -295,8 +295,11 @@ program
   .command('restore')
   .description('Load a backup into a running system. Nothing is written if the file is damaged or incomplete.')
   .argument('[file]', fileIn)
-  .option('--database <app.service>', 'restore this PostgreSQL database from the backup folder, instead of a file')
+  .option('--database <app.service>', 'restore this PostgreSQL database from its backups, instead of a file')
   .option('--at <time>', 'with --database: the time in UTC, such as 2026-12-22T13:00Z, or 10m for ten minutes ago')
+  .option('--snapshot <id>', 'take this backup, even if another system wrote it')
+  .option('--as <app.service>', 'restore into this other service, and leave the original as it is')
+  .option('--to <directory>', 'restore into a new directory on this machine')
   .option(...intoFilled)
   .option(
     '--with-system',

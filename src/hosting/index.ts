@@ -58,6 +58,7 @@ export {
   noPeer,
   type Restore,
   type RestoreOutcome,
+  type RestoreSource,
   withPrimary,
 } from './data/dataRecords.ts';
 export { chooseFolderBackup, type FolderBackupQuery, isRestoring } from './data/folderRestore.ts';
@@ -69,9 +70,11 @@ export {
   dataPeersKnownMs,
   deletedKeptMs,
   drainSessionsMs,
+  restoreReserveBytes,
   roomBytesMin,
   surveyMs,
 } from './data/limits.ts';
+export { bestForBackups, ownBackupsOf, sourceOfRestore } from './data/restoreRules.ts';
 export type { DataMember } from './data/situation.ts';
 export { Hosting } from './hosting.ts';
 export {

@@ -31,6 +31,10 @@ export interface DataReport {
   readonly discardedOn?: string;
   /** All connections of a database are in use. */
   readonly isCrowded?: true;
+  /** A database has not accepted clients yet. */
+  readonly isNew?: true;
+  /** The id of a database, and those of the databases that it was restored from. Missing before version 0.5.0. */
+  readonly backupOwners?: readonly string[];
   /** Why the backups of a database fail. */
   readonly backupProblem?: string;
   /** Its id, and those of the data that it was restored from. Missing before version 0.5.0. */

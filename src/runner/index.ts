@@ -1,5 +1,6 @@
 /** The process beside a peer that runs the instances of applications, and proxies requests to them. */
 
+export { writeLocalCopy } from './data/postgres/restore/localCopy.ts';
 export { isNetwork } from './ingress/trustedProxies.ts';
 export {
   hasToken,

@@ -154,13 +154,29 @@ export const dataRetryMs = 500;
 export const dataRetryMsMax = 15_000;
 /** The files from before a restore or a forced failover stay for this long. */
 export const oldLineageMs = 86_400_000;
-/** The interval at which an archiver checks whether a base backup is due. */
+/** The interval at which an archiver looks for work, and at which a backup or a restore looks for files that arrive. */
+export const archiverPollMs = 250;
 export const baseBackupPollMs = 1_000;
 /** The first and the longest pause after a failed base backup. Each attempt reads the whole database. */
 export const baseRetryMs = 15_000;
 export const baseRetryMsMax = 3_600_000;
-/** A stream of the log that has failed counts as working after it has lasted this long. */
-export const steadyLogMs = 5_000;
+/** The interval between two marks in the backup folder, and between two uploads of the log to the repository. */
+export const folderMarkMs = 10_000;
+export const logUploadMs = 60_000;
+/** How long a mark may take to reach its archiver, and how often that checks. */
+export const markMsMax = 30_000;
+export const markPollMs = 50;
+/** A full backup to the repository is due after this much log, or as much as the database has, if that is more. */
+export const seriesLogBytesMin = 1024 * 1024 * 1024;
+/** The free space that a restore or a full backup leaves, and that below which the log for the repository is dropped. */
+export const scratchReserveBytes = 2 * diskReserveBytes;
+export const spoolReserveBytes = 1.5 * diskReserveBytes;
+/** The interval at which the backup folder is probed, and the time after which it counts as hanging. */
+export const backupFolderPollMs = 1_000;
+export const backupFolderSilentMs = 15_000;
+/** The number of backups that one restore tries, and of other databases that its refusal names. */
+export const restoreAttemptsMax = 3;
+export const namedBackupsMax = 3;
 /** How long a base backup from a standby waits for the segment of the log in which it ends. */
 export const lastSegmentMsMax = 60_000;
 

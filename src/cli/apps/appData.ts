@@ -5,7 +5,6 @@ import { Exit } from '../exit.ts';
 import { printJson, size, table } from '../format.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
 import { deployPollMs, leadMsMax } from '../limits.ts';
-import { sinceMsOf } from './appLogs.ts';
 import { deployKeyIn } from './deployKey.ts';
 import { PatientReader } from './patientReader.ts';
 
@@ -66,33 +65,8 @@ export async function lead(
   throw new Exit(1, `${peer} does not serve as the primary after ${leadMsMax / 1_000} s. selfman apps shows why.`);
 }
 
-/** Restores a database to a time, and waits until it serves. `name`: `APP.SERVICE`. */
-export async function restoreDatabase(name: string, at: string | undefined, flags: PeerFlags): Promise<void> {
-  const [, app, service = ''] = /^([^.]+)\.([^.]+)$/.exec(name) ?? [];
-  if (app === undefined) throw new Exit(2, `Invalid option --database: ${name}. Use APP.SERVICE, such as shop.db.`);
-  if (at === undefined) throw new Exit(2, 'Name the time with --at, such as --at 2026-12-22T13:00Z or --at 10m.');
-
-  const target = new Date(sinceMsOf(at, Date.now(), '--at')).toISOString();
-  const { restore: id } = await change(app, service, `/restore?${new URLSearchParams({ at: target })}`, flags);
-  console.log(`Restoring ${name} to ${target}. It serves until the restored copy is ready.`);
-
-  const reader = new PatientReader(flags, 'The restore');
-  for (; ; await pause(deployPollMs)) {
-    const { restore, state, problem, copies } = await reportOf(app, service, 'database', reader);
-    if (restore === undefined || restore.id !== id) throw new Exit(1, 'Another restore has replaced this one.');
-    if (restore.state === 'failed') throw new Exit(1, `Nothing was restored: ${restore.problem}.`);
-    if (restore.state === 'running' && copies.some((one) => one.peer === restore.peer && one.state === 'absent'))
-      throw new Exit(1, `Peer ${restore.peer} stopped. It continues the restore when it is back.`);
-    if (state === 'unused' || problem.startsWith('it fails'))
-      throw new Exit(1, `${name} does not run. See selfman apps data.`);
-    if (restore.state === 'running' || state === 'unavailable') continue;
-
-    const end = restore.endMs === undefined ? undefined : new Date(restore.endMs).toISOString();
-    return console.log(`${name} is restored${end ? `. Its backup has no commit between ${end} and that time` : ''}.`);
-  }
-}
-
-async function change(
+/** Sends a request that changes a database or a folder. `rest` follows its path. */
+export async function change(
   app: string,
   service: string,
   rest: string,
@@ -104,7 +78,7 @@ async function change(
   return (await response.json()) as { readonly kind: DataReport['kind']; readonly restore?: string };
 }
 
-async function reportOf(
+export async function reportOf(
   app: string,
   service: string,
   kind: DataReport['kind'],

@@ -16,6 +16,9 @@ interface RestoreFlags extends FillingFlags {
   /** Restore a PostgreSQL database to a time instead. */
   readonly database?: string;
   readonly at?: string;
+  readonly snapshot?: string;
+  readonly as?: string;
+  readonly to?: string;
 }
 
 /** The counts and the deferred records that a restore collects while it writes the keys. */
@@ -30,11 +33,11 @@ const again =
   'If an earlier restore of this backup was interrupted, run it again with --into-filled. It starts from the beginning.';
 
 export async function restore(path: string | undefined, flags: RestoreFlags): Promise<void> {
-  const { database, at, intoFilled, withSystem } = flags;
-  if (path !== undefined && (database ?? at) === undefined) return restoreFile(path, flags);
+  const { database, at, snapshot, as, to, intoFilled, withSystem } = flags;
+  if (path !== undefined && (database ?? at ?? snapshot ?? as ?? to) === undefined) return restoreFile(path, flags);
   if (database === undefined || (path ?? intoFilled ?? withSystem) !== undefined)
     throw new Exit(2, 'Name either a file with a backup of the store, or --database APP.SERVICE --at TIME.');
-  return (await import('../apps/appData.ts')).restoreDatabase(database, at, flags);
+  return (await import('../apps/databaseRestore.ts')).restoreDatabase(database, flags);
 }
 
 /**

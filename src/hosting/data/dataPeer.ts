@@ -20,7 +20,7 @@ import {
   noPeer,
   withoutFigures,
 } from './dataRecords.ts';
-import { decideAsStandby, finishRestore, newDatabase } from './failoverRules.ts';
+import { decideAsStandby, newDatabase } from './failoverRules.ts';
 import { decideFolder, newFolder, possibleLossOf } from './folderRules.ts';
 import { assertDatabaseStep, assertFolderStep } from './invariants.ts';
 import {
@@ -33,6 +33,7 @@ import {
   staleReportMs,
 } from './limits.ts';
 import { decideAsPrimary } from './primaryRules.ts';
+import { finishRestore } from './restoreRules.ts';
 import {
   type DataHost,
   type DataMember,

@@ -38,6 +38,8 @@ export interface Database extends DataSet {
   /** The peer that writes the backups; empty: none. */
   readonly archiver: string;
   readonly restore?: Restore;
+  /** The ids of the other databases from whose backups it was restored, the last one first. */
+  readonly ancestors?: readonly string[];
 }
 
 /** The last restore of a database. */
@@ -46,7 +48,22 @@ export interface Restore {
   readonly peer: string;
   /** The target, in milliseconds since 1970. */
   readonly atMs: number;
+  /** The target is the end of the backup instead. Earlier versions write none of these three fields. */
+  readonly isToEnd?: boolean;
+  readonly beganMs?: number;
+  readonly source?: RestoreSource;
   readonly outcome?: RestoreOutcome;
+}
+
+/** The backups that the restore of a database may take (PG-7). */
+export interface RestoreSource {
+  readonly name: string;
+  /** The id of the database with that name, and its lineage. Empty if the system has none. */
+  readonly owners: readonly string[];
+  readonly ancestors: readonly string[];
+  /** The start of the id of one backup, which may be that of any database with the name. */
+  readonly snapshot?: string | undefined;
+  readonly hasRepository?: boolean;
 }
 
 /** `endMs`: the time of the last commit, if the backup ends before the target. `problem` is empty after a success. */
@@ -102,7 +119,10 @@ export interface DatabaseState {
   /** All connections of a primary are in use. */
   readonly isCrowded?: true;
   readonly problem: string;
-  readonly restored?: RestoreOutcome & { readonly lineage: string };
+  /** `major` and `owner`: the version and the database of the backup. */
+  readonly restored?: RestoreOutcome & { readonly lineage: string; readonly major?: number; readonly owner?: string };
+  /** On the archiver: the commits before the running restore are on their way to the backups. */
+  readonly isCatchingUp?: true;
   /** When the last base backup ended (0: never), and why backups fail now, be it only those of the primary. */
   readonly backup?: { readonly atMs: number; readonly problem: string };
   /** On the archiver. */
@@ -146,8 +166,10 @@ export interface MachineData {
   /** The installed versions of PostgreSQL. */
   readonly majors: readonly number[];
   readonly architecture: string;
-  /** Whether the backup folder of the policy exists. */
+  /** Whether the backup folder of the policy exists, and answers. */
   readonly hasBackupFolder: boolean;
+  /** Whether it has restic; missing while it knows of no repository. */
+  readonly repositoryAccess?: 'ready' | 'no program';
   /** By id. */
   readonly databases: Readonly<Record<string, DatabaseState>>;
   readonly folders: Readonly<Record<string, FolderState>>;

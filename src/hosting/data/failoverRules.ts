@@ -63,18 +63,3 @@ function failureOf({ id, primary, isMoving }: Database, { hosts, hasLasted }: Si
   if (!isDown) return undefined;
   return `PostgreSQL on ${primary} ${state?.problem ? `failed: ${state.problem}` : 'does not answer'}`;
 }
-
-/** The decision of the peer that restores a backup. The database changes only after the restore has succeeded. */
-export function finishRestore(database: Database, { self }: Situation): Step<Database> | undefined {
-  const { restore } = database;
-  const restored = self.databases[database.id]?.restored;
-  if (restore?.peer !== self.peer || restore.outcome !== undefined || restored?.lineage !== restore.lineage)
-    return undefined;
-
-  const { lineage, ...outcome } = restored;
-  const ended = { ...database, restore: { ...restore, outcome } };
-  if (outcome.problem !== '') return { record: ended };
-
-  const note = { change: 'lead', peer: self.peer, reason: 'a backup was restored there' } as const;
-  return { record: { ...withPrimary(ended, self.peer), lineage, origin: '' }, note };
-}

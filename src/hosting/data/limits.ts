@@ -42,6 +42,12 @@ export const firstStandbyMsMax = 30_000;
 export const replaceCopyMs = 60_000;
 /** A peer gets a copy only if this much space remains. Below it a primary moves to a standby with twice as much. */
 export const roomBytesMin = 1024 * 1024 * 1024;
+/** A restore needs this much free space on each copy, besides the size of the database. */
+export const restoreReserveBytes = roomBytesMin / 2;
+/** How long a restored database waits for the backup of the one that it replaces. */
+export const catchUpMsMax = 60_000;
+/** The number of databases that a record remembers as the sources of its restores. */
+export const ancestorsMax = 8;
 
 /** The folder of an absent peer continues from a copy after this time, if an instance waits for it. */
 export const holderAbsentMs = 10_000;

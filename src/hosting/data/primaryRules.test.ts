@@ -26,6 +26,7 @@ function named(sync, peers, forMs = 0) {
       machine: peer,
       isLeaving: false,
       freeBytes: 2 ** 40,
+      majors: [],
       databases: { x: state },
       ...peers[peer],
     };

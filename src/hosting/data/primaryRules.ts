@@ -8,6 +8,7 @@ import {
   roomBytesMin,
   standbySilentMs,
 } from './limits.ts';
+import { bestForBackups } from './restoreRules.ts';
 import { isStaying, type Situation, type Step } from './situation.ts';
 import { bestStandby } from './standbyChoice.ts';
 
@@ -167,10 +168,9 @@ function placeStandbys({ database, own, followers, situation }: Primary): Step<D
 
 /** The archiver stays as long as it can, because the backup folder may exist on each peer apart. */
 function chooseArchiver(database: Database, situation: Situation): Step<Database> | undefined {
-  const { archiver, major, architecture, primary } = database;
-  const able = [...situation.hosts.values()]
-    .filter((host) => host.hasBackupFolder && host.architecture === architecture && host.majors.includes(major))
-    .flatMap(({ peer, isLeaving }) => (isLeaving ? [] : [peer]));
+  const { archiver, primary } = database;
+  const staying = [...situation.hosts.values()].filter((host) => canRun(host, database) && !host.isLeaving);
+  const able = bestForBackups(staying).map(({ peer }) => peer);
   const next = able.find((peer) => peer !== primary) ?? able[0];
   const isLost = situation.hasLasted('archiver', !able.includes(archiver), archiver === noPeer ? 0 : aloneAfterMs);
   return isLost && next !== undefined ? { record: { ...database, archiver: next } } : undefined;

@@ -15,9 +15,10 @@ import { KeptFolder } from './folders/keptFolder.ts';
 import { replacedPollMs } from './folders/limits.ts';
 import { preserveSurplus, removeReplaced } from './folders/replacedFiles.ts';
 import { Gate } from './gate/gate.ts';
-import { Archiver } from './postgres/archiver.ts';
+import { DatabaseBackups } from './postgres/backup/databaseBackups.ts';
 import { DatabaseCopy } from './postgres/databaseCopy.ts';
 import { Installations } from './postgres/installations.ts';
+import type { DatabaseParts } from './postgres/postgresHome.ts';
 import { removeCopies, spaceOf } from './storeFolder.ts';
 
 export interface DataTierInit {
@@ -34,12 +35,12 @@ export class DataTier {
   readonly #context: DataContext;
   readonly #onReport: DataTierInit['onReport'];
   readonly #installations = new Installations();
+  readonly #databaseBackups = new DatabaseBackups((name) => this.#partsOf(name));
   readonly #claims: FolderClaims;
   /** By name. A gate keeps its port while the runner lives. */
   readonly #gates = new Map<string, Gate>();
   /** By id. */
   readonly #databases = new Map<string, DatabaseCopy>();
-  readonly #archivers = new Map<string, Archiver>();
   readonly #folders = new Map<string, KeptFolder>();
   /** The ids of copies that are stopping before their removal. */
   readonly #stopping = new Set<string>();
@@ -89,31 +90,29 @@ export class DataTier {
   }
 
   #followDatabases(order: DataMessage, own: readonly string[]): void {
-    const { self, databases, backup } = order;
+    const { self, databases } = order;
     for (const [name, gate] of this.#gates) if (databases.every(({ record }) => record.name !== name)) gate.follow();
 
-    const archived = databases.filter(({ record, spec }) => record.archiver === self && spec && backup);
-    for (const [id, archiver] of this.#archivers)
-      if (archived.every(({ record }) => record.id !== id) && this.#archivers.delete(id)) archiver.stop();
+    this.#databaseBackups.follow(order);
     for (const one of databases) {
       const { id, name, primary } = one.record;
-      const parts = { context: this.#context, installations: this.#installations, gate: this.#gateOf(name) };
+      const parts = this.#partsOf(name);
       if (own.includes(id) && !this.#stopping.has(id)) {
         const copy = this.#databases.get(id) ?? new DatabaseCopy(parts, one, order);
         this.#databases.set(id, copy);
-        copy.follow(one, order);
+        copy.follow(one);
       }
 
       const localCopyOf = (peer: string) => (peer === self ? this.#databases.get(id) : undefined);
       const local = localCopyOf(primary);
       const isFull = local?.state.isFull ?? one.isFull;
       parts.gate.follow(one.spec && { record: one.record, local, localCopyOf, isFull });
-      if (!archived.includes(one)) continue;
-
-      const archiver = this.#archivers.get(id) ?? new Archiver(parts, self);
-      this.#archivers.set(id, archiver);
-      archiver.follow(one.record, backup!);
     }
+  }
+
+  #partsOf(name: string): DatabaseParts {
+    const gate = this.#gateOf(name);
+    return { context: this.#context, installations: this.#installations, gate, places: this.#databaseBackups };
   }
 
   /** A copy whose record is merely missing keeps its files. */
@@ -164,7 +163,7 @@ export class DataTier {
 
   /** A clean shutdown sends the whole log to the standbys, so that this copy can follow the next primary as it is. */
   async stopDatabases(): Promise<void> {
-    for (const archiver of this.#archivers.values()) archiver.stop();
+    this.#databaseBackups.stop();
     await Promise.all([...this.#databases.values()].map((copy) => copy.stop()));
   }
 
@@ -185,14 +184,13 @@ export class DataTier {
     void this.#installations.search().then(() => {
       this.#isReportPending = false;
       const { stores } = this.#context;
-      const { backup } = this.#order!;
       const databases = Object.fromEntries([...this.#databases].map(([id, { state }]) => [id, state]));
-      for (const [id, archiver] of this.#archivers) databases[id] = archiver.addTo(databases[id]);
+      this.#databaseBackups.addTo(databases);
       this.#onReport({
         freeBytes: spaceOf(existsSync(stores) ? stores : dirname(stores)).free,
         majors: this.#installations.majors,
         architecture: `${process.platform} ${process.arch}`,
-        hasBackupFolder: backup !== undefined && existsSync(backup.folder),
+        ...this.#databaseBackups.report,
         databases,
         claims: this.#claims.tokens,
         folders: Object.fromEntries([...this.#folders].map(([id, { state }]) => [id, state])),

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { failure, type Result, success } from '../../../base/index.ts';
 import {
   type AppPlan,
+  backupLevel,
   checkLeftData,
   commonBuildOf,
   copiesWanted,
@@ -14,7 +15,6 @@ import {
   dataSpecsOf,
   deletedKeptMs,
   type Folder,
-  hasOpened,
   idOfRecord,
   isOnlyCopy,
   roomBytesMin,
@@ -24,11 +24,13 @@ import {
 } from '../../../hosting/index.ts';
 import type { DataReport } from '../../../httpApi/index.ts';
 import { systemRecords } from '../../../records/index.ts';
+import { reachesLevel } from '../featureLevel.ts';
 import { levelMsMax, surveyMsMax } from '../limits.ts';
 import { unreachable } from '../records/recordStore.ts';
 import type { SystemRepository } from '../repository/systemRepository.ts';
 import type { Root } from '../root.ts';
 import { poll } from '../timeLimit.ts';
+import { beginRestore, type DatabaseRestoreRequest } from './databaseRestore.ts';
 import { type DataSnapshot, dataReports, isUsed } from './dataReports.ts';
 import { beginFolderRestore, type FolderRestoreRequest } from './folderRestore.ts';
 
@@ -171,21 +173,22 @@ export class DataAdmin {
     return led;
   }
 
-  /** Begins to restore a database to a time. It serves until the restored copy is ready. */
-  restore(name: string, atMs: number): Promise<Result<Data, string>> {
-    return this.#change(name, (set, { hosts, specs, backupFolder }) => {
-      if (set.kind !== 'database') return failure(`${name} is a folder, and only databases have backups`);
-      if (!isUsed(set, specs) || !hasOpened(set)) return failure(`${name} does not run. Deploy its application first`);
-      if (backupFolder === undefined) return failure('the policy names no backup.folder');
-      if (atMs > Date.now()) return failure(`${new Date(atMs).toISOString()} is in the future. Times are in UTC`);
+  /** Begins to restore a database. It serves until the restored copy is ready. */
+  async restore(name: string, request: DatabaseRestoreRequest): Promise<Result<Data, string>> {
+    const { root } = this.#host;
+    const isPlain = request.atMs !== undefined && (request.snapshot ?? request.from) === undefined;
+    if (!isPlain && !(await reachesLevel(root, backupLevel)))
+      return failure('this restore needs version 0.5.0 on all peers. Upgrade them first');
 
-      const able = [set.archiver, ...set.copies].filter((one) => hosts.get(one)?.hasBackupFolder);
-      const [peer] = able;
-      if (peer === undefined) return failure(`no peer with PostgreSQL ${set.major} has the folder ${backupFolder}`);
+    const repository = await root.records.get(systemRecords.repository);
+    if (!repository.ok) return repository;
 
-      const copies = [...new Set([...set.copies, peer])];
-      return success({ ...set, copies, restore: { lineage: newDataId(), peer, atMs } });
-    });
+    const known = { lineage: newDataId(), hasRepository: repository.value?.address !== undefined };
+    return this.#change(name, (set, snapshot) =>
+      set.kind === 'database'
+        ? beginRestore(set, { ...request, ...known }, snapshot)
+        : failure(`${name} is a folder. Use --folder`),
+    );
   }
 
   /** Begins to restore a folder. It serves until the restored files are verified. */

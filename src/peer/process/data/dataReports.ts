@@ -6,6 +6,7 @@ import {
   type DataSpec,
   type Folder,
   type FolderRestore,
+  hasOpened,
   hasRoomForCopy,
   partsOfDataName,
 } from '../../../hosting/index.ts';
@@ -74,7 +75,7 @@ function databaseDetails(database: Database, { hosts, backupFolder }: DataSnapsh
     archiver === '' || hosts.has(archiver)
       ? `no peer with PostgreSQL ${major} has the folder ${backupFolder}`
       : `${archiver}, which writes them, does not answer`;
-  const backupProblem = noArchiver ? archiverProblem : backup?.problem;
+  const backupProblem = backup?.problem || (noArchiver ? archiverProblem : undefined);
   const failed = copies.find(({ state }) => state === 'failed')?.peer;
   const outage = outageOf(database, hosts);
   const problems = [
@@ -94,6 +95,8 @@ function databaseDetails(database: Database, { hosts, backupFolder }: DataSnapsh
     bytes: own?.figures.bytes ?? 0,
     major,
     copies,
+    backupOwners: [id, ...(database.ancestors ?? [])],
+    ...(!hasOpened(database) && { isNew: true }),
     ...(own?.isFull && { isReadOnly: true }),
     ...(own?.isCrowded && { isCrowded: true }),
     ...(backupProblem && { backupProblem }),

@@ -2,7 +2,7 @@ import type { Context } from 'hono';
 import { failure, type Result } from '../../../base/index.ts';
 import { type Database, dataNameOf, type Folder } from '../../../hosting/index.ts';
 import { jsonOr, type Operation, operation } from './operation.ts';
-import { flag, required } from './parameters.ts';
+import { flag, optional, required } from './parameters.ts';
 
 /** These can drop data, like a command in the application. */
 const change = { role: 'operate', needsDeployKey: true, keys: 'all' } as const;
@@ -26,12 +26,19 @@ export const appDataOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'POST /app-data/:name/:service/restore',
-    input: { at: required('TIME') },
-    summary: 'Begins to restore a database to a time in ISO 8601. JSON: `restore` has the id of the restore',
-    async run({ data }, { at }, context) {
-      const atMs = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)$/.test(at) ? Date.parse(at) : Number.NaN;
+    input: { at: required('TIME'), snapshot: optional('ID'), from: optional('APP.SERVICE') },
+    summary:
+      'Begins to restore a database to a time in ISO 8601, or to the `end` of its backup. `from` takes the backup of another database. JSON: `restore` has the id of the restore',
+    async run({ data }, { at, snapshot, from }, context) {
+      const timeMs = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)$/.test(at) ? Date.parse(at) : Number.NaN;
+      const atMs = at === 'end' ? undefined : timeMs;
       if (Number.isNaN(atMs)) return replyTo(failure(`${at} is no time such as 2026-12-22T13:00Z`));
-      return replyTo(await data.admin.restore(nameOf(context), atMs));
+      if (snapshot !== undefined && !/^[\w-]{4,64}$/.test(snapshot))
+        return replyTo(failure(`${snapshot} is no id of a backup. selfman backups lists them`));
+      if (from !== undefined && !/^[\w-]{1,64}\.[\w-]{1,64}$/.test(from))
+        return replyTo(failure(`${from} is no name such as shop.db`));
+
+      return replyTo(await data.admin.restore(nameOf(context), { atMs, snapshot, from }));
     },
   }),
   operation({

@@ -47,7 +47,7 @@ import {
 import { type DatabaseParts, PostgresHome } from './postgresHome.ts';
 import { PostgresServer } from './postgresServer.ts';
 import { PrimaryControl } from './primaryControl.ts';
-import { Restorer } from './restorer.ts';
+import { Restorer } from './restore/restorer.ts';
 import { type Settings, standbyNameOf, synchronousNames } from './settings.ts';
 
 /** The messages by which a standby says that it can never follow its primary. */
@@ -108,7 +108,7 @@ export class DatabaseCopy {
     };
   }
 
-  follow(order: DatabaseOrder, { backup }: DataOrder): void {
+  follow(order: DatabaseOrder): void {
     const before = this.#order;
     const { record, spec } = order;
     this.#order = order;
@@ -118,7 +118,7 @@ export class DatabaseCopy {
     if (hasNewRole) this.#cancelWork();
     if (hasNewRole || order.version !== before.version) this.#alarm.ring();
 
-    this.#restorer.follow(record.restore?.peer === this.#self && spec ? order : undefined, backup);
+    this.#restorer.follow(record.restore?.peer === this.#self && spec ? order : undefined);
   }
 
   async stop(): Promise<void> {

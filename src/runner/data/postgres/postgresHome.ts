@@ -7,6 +7,7 @@ import type { DataContext } from '../dataContext.ts';
 import type { Gate } from '../gate/gate.ts';
 import { StoreFolder } from '../storeFolder.ts';
 import type { Installations } from './installations.ts';
+import type { BackupPlaces } from './restore/backupSearch.ts';
 
 /** The line with which a server answers each poll while it starts. */
 const pollNoise = /^FATAL: {2}the database system is starting up\n$/;
@@ -16,6 +17,17 @@ export interface DatabaseParts {
   readonly context: DataContext;
   readonly installations: Installations;
   readonly gate: Gate;
+  readonly places: BackupPlaces;
+}
+
+/** A folder other than that of the copy. `isQuiet`: the output stays out of the log of the service. */
+interface Scratch {
+  readonly folder: StoreFolder;
+  readonly isQuiet: boolean | undefined;
+}
+
+interface ProgramOptions extends Partial<Pick<StartRequest, 'env' | 'input' | 'isNobody' | 'memoryGroup'>> {
+  readonly hasErrorsOnStdout?: true;
 }
 
 /** Throws the reason if a program fails. The signal kills it. */
@@ -41,8 +53,9 @@ export class PostgresHome {
   readonly context: DataContext;
   readonly #owner: Owner;
   readonly #programs: string;
+  readonly #isQuiet: boolean;
 
-  private constructor(context: DataContext, { record, spec }: DatabaseOrder, programs: string) {
+  private constructor(context: DataContext, { record, spec }: DatabaseOrder, programs: string, scratch?: Scratch) {
     const { machine } = context;
     const canIsolate = machine.shownIsolation({ isolation: 'any' }) !== 'none';
     if (!canIsolate && process.getuid?.() === 0)
@@ -52,7 +65,8 @@ export class PostgresHome {
 
     this.context = context;
     this.name = record.name;
-    this.folder = new StoreFolder(context.stores, record);
+    this.#isQuiet = scratch?.isQuiet ?? false;
+    this.folder = scratch?.folder ?? new StoreFolder(context.stores, record);
     this.memoryBytes = spec!.memoryBytes;
     this.#programs = programs;
     this.#owner = { app: record.name, isolation: canIsolate ? 'any' : spec!.isolation };
@@ -60,8 +74,12 @@ export class PostgresHome {
   }
 
   /** Throws if this machine cannot run the database. */
-  static async of({ context, installations }: DatabaseParts, order: DatabaseOrder): Promise<PostgresHome> {
-    return new PostgresHome(context, order, await installations.folderOf(order.record.major));
+  static async of(
+    { context, installations }: DatabaseParts,
+    order: DatabaseOrder,
+    scratch?: Scratch,
+  ): Promise<PostgresHome> {
+    return new PostgresHome(context, order, await installations.folderOf(order.record.major), scratch);
   }
 
   /** Returns the path of a data directory. */
@@ -72,7 +90,7 @@ export class PostgresHome {
   /** Starts a program. Its output goes to the log of the service, and to `onOutput`. */
   start(
     [program, ...words]: readonly string[],
-    options: Partial<Pick<StartRequest, 'env' | 'input' | 'isNobody' | 'memoryGroup'>>,
+    { hasErrorsOnStdout, ...options }: ProgramOptions,
     onOutput: (chunk: Buffer) => void,
   ): ProcessGroup {
     const command = `exec ${[join(this.#programs, program!), ...words].map(shellWord).join(' ')}`;
@@ -82,14 +100,14 @@ export class PostgresHome {
     const request = { ...options, release: base, home: own, env, readOnly, isForData: true };
 
     return this.context.machine.start({ ...this.#owner, command }, request, (chunk, isError) => {
-      if (!isError) return;
+      if (!isError && !hasErrorsOnStdout) return;
       onOutput(chunk);
-      if (!pollNoise.test(String(chunk))) this.context.log(this.name, chunk);
+      if (!this.#isQuiet && !pollNoise.test(String(chunk))) this.context.log(this.name, chunk);
     });
   }
 
   /** Runs a program to its end. Throws if it fails. */
-  run(words: readonly string[], options: Parameters<PostgresHome['start']>[1], signal: AbortSignal): Promise<void> {
+  run(words: readonly string[], options: ProgramOptions, signal: AbortSignal): Promise<void> {
     const tail = new ErrorTail();
     const group = this.start(words, options, (chunk) => tail.append(chunk));
     return outcomeOf(group, tail, words[0]!, signal);

@@ -14,13 +14,23 @@ import { accessRules, commonSettings, type Settings, superuser, textOfSettings }
 
 /** The shortest limit of the path of a socket on the supported systems. */
 const socketPathBytesMax = 103;
+/** Only names the socket and the file with the settings. */
+const port = 5432;
+const socketName = `.s.PGSQL.${port}`;
+
+/** The options of the superuser's sessions. They override those that an application has set for its database. */
+const sessionOptions = [
+  'synchronous_commit=local',
+  'default_transaction_read_only=off',
+  'search_path=pg_catalog',
+  'role=none',
+  'statement_timeout=0',
+].map((setting) => `-c ${setting}`);
 
 /** One run of a PostgreSQL server. */
 export class PostgresServer {
   readonly #home: PostgresHome;
   readonly #directory: string;
-  /** Only names the socket. */
-  readonly #port: number;
   readonly #tail = new ErrorTail();
   readonly #common: Settings;
   #group: ProcessGroup | undefined;
@@ -33,10 +43,9 @@ export class PostgresServer {
   #acceptedMs = Number.NEGATIVE_INFINITY;
   #probe: Socket | undefined;
 
-  constructor(home: PostgresHome, directory: string, port = 5432) {
+  constructor(home: PostgresHome, directory: string) {
     this.#home = home;
     this.#directory = directory;
-    this.#port = port;
     const { base } = home.folder;
     this.#common = { ...commonSettings(home.memoryBytes, spaceOf(base).total), port, hba_file: join(base, 'hba.conf') };
   }
@@ -72,22 +81,28 @@ export class PostgresServer {
   }
 
   get #settingsPath(): string {
-    return join(this.#home.folder.base, `postgresql.${this.#port}.conf`);
+    return join(this.#home.folder.base, `postgresql.${port}.conf`);
+  }
+
+  /** The value of `PGHOST` for the programs of its home. */
+  get socketFolder(): string {
+    const { own } = this.#home.folder;
+    return Buffer.byteLength(join(own, socketName)) <= socketPathBytesMax ? own : `/proc/self/cwd/${basename(own)}`;
   }
 
   /** Opens a connection to the server. */
   connect(): Socket {
-    const path = join(this.#home.folder.own, `.s.PGSQL.${this.#port}`);
+    const path = join(this.#home.folder.own, socketName);
     if (Buffer.byteLength(path) <= socketPathBytesMax) return connect(path);
     const folder = openSync(this.#home.folder.own, 'r');
-    return connect(`/proc/self/fd/${folder}/${basename(path)}`).once('close', () => closeSync(folder));
+    return connect(`/proc/self/fd/${folder}/${socketName}`).once('close', () => closeSync(folder));
   }
 
   /** Returns the rows of a query as the superuser; undefined if the server does not answer. */
   async query<Row>(text: string): Promise<readonly Row[] | undefined> {
     try {
       if (this.#client === undefined) {
-        this.#client = await this.#login(queryMsMax);
+        this.#client = await this.#login('postgres', queryMsMax);
         this.#acceptedMs = performance.now();
       }
 
@@ -118,29 +133,26 @@ export class PostgresServer {
     });
   }
 
-  /** Runs statements that may take long, in a session of their own. Returns whether they succeeded. */
-  async execute(statements: readonly string[]): Promise<boolean> {
-    const client = await this.#login(0).catch(() => undefined);
+  /** Runs statements that may take long, in a session of the superuser. */
+  async withSession<T>(database: string, use: (client: Client) => Promise<T>): Promise<T> {
+    const client = await this.#login(database, 0);
     try {
-      for (const statement of statements) await client?.query(statement);
-      return client !== undefined;
-    } catch {
-      return false;
+      return await use(client);
     } finally {
-      client?.connection.stream.destroy();
+      client.connection.stream.destroy();
     }
   }
 
-  async #login(timeoutMs: number): Promise<Client> {
+  async #login(database: string, timeoutMs: number): Promise<Client> {
     const { Client } = (await import('pg')).default;
     const socket = this.connect();
     // The library would connect the socket itself.
     const client = new Client({
       user: superuser,
-      database: 'postgres',
+      database,
       ssl: false,
       stream: () => Object.assign(socket, { connect() {} }),
-      options: '-c synchronous_commit=local -c default_transaction_read_only=off',
+      options: sessionOptions.join(' '),
       connectionTimeoutMillis: queryMsMax,
       query_timeout: timeoutMs,
     });

@@ -162,7 +162,8 @@ export class PrimaryControl {
   async #passBarrier(): Promise<void> {
     this.#barrier = 'running';
     const names = this.#names;
-    const isPassed = await this.#server.execute(['checkpoint', 'checkpoint']);
+    const checkpoints = this.#server.withSession('postgres', (client) => client.query('checkpoint; checkpoint'));
+    const isPassed = (await checkpoints.catch(() => undefined)) !== undefined;
     this.#barrier = isPassed && names === this.#names ? 'none' : 'needed';
   }
 

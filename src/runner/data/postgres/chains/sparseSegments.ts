@@ -1,6 +1,6 @@
 import { open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { renameDurably } from '../storeFolder.ts';
+import { renameDurably } from '../../storeFolder.ts';
 import { logFolderName, segmentsIn } from './backupChains.ts';
 
 const zeros = Buffer.alloc(64 * 1024);

@@ -1,20 +1,21 @@
 import { join } from 'node:path';
-import { type Database, shellWord } from '../../../hosting/index.ts';
-import { ErrorTail } from '../../instance/errorTail.ts';
-import { type DatabaseParts, outcomeOf } from './postgresHome.ts';
-import { backupNameOf } from './settings.ts';
+import { type Database, shellWord } from '../../../../hosting/index.ts';
+import { ErrorTail } from '../../../instance/errorTail.ts';
+import type { ChainFiles } from '../chains/chainFiles.ts';
+import { type DatabaseParts, outcomeOf } from '../postgresHome.ts';
 
 /** The writing of one chain of backups. */
 export interface BackupJob {
   readonly parts: DatabaseParts;
   readonly record: Database;
+  readonly files: ChainFiles;
   readonly chain: string;
   readonly signal: AbortSignal;
 }
 
 interface ProgramOptions {
-  /** The peer whose standby it reads; missing: it reads the primary. */
-  readonly standby?: string;
+  /** Its `application_name`. */
+  readonly name?: string;
   readonly onOutput?: (text: string) => void;
 }
 
@@ -22,14 +23,15 @@ interface ProgramOptions {
 export async function runBackupProgram(
   { parts, record, signal }: BackupJob,
   [program, ...words]: readonly string[],
-  { standby, onOutput }: ProgramOptions,
+  { name, onOutput }: ProgramOptions,
 ): Promise<void> {
   const { context, installations, gate } = parts;
   const path = join(await installations.folderOf(record.major), program!);
   const command = `exec ${[path, ...words, '--no-password'].map(shellWord).join(' ')}`;
-  const env = { ...(await gate.adminLogin()), ...(standby !== undefined && { PGAPPNAME: backupNameOf(standby) }) };
+  const env = { ...(await gate.adminLogin()), ...(name !== undefined && { PGAPPNAME: name }) };
   const request = { release: '/', home: '/', env, isForData: true };
   const tail = new ErrorTail();
+  signal.throwIfAborted();
 
   const group = context.machine.start({ app: record.name, isolation: 'none', command }, request, (chunk) => {
     tail.append(chunk);

@@ -1,0 +1,132 @@
+import { existsSync, mkdirSync, readdirSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { attempt } from '../../base/index.ts';
+import { partsOfDataName, shellWord } from '../../hosting/index.ts';
+import type { AppReport, DataReport } from '../../httpApi/index.ts';
+import { openRepository } from '../backups/openRepository.ts';
+import { Exit } from '../exit.ts';
+import type { PeerFlags } from '../httpClient.ts';
+import { deployPollMs, newDatabaseMsMax } from '../limits.ts';
+import { change, reportOf } from './appData.ts';
+import { sinceMsOf } from './appLogs.ts';
+import { PatientReader } from './patientReader.ts';
+
+export interface DatabaseRestoreFlags extends PeerFlags {
+  /** Missing: the end of the backup. */
+  readonly at?: string | undefined;
+  readonly snapshot?: string | undefined;
+  /** The database, or the directory on this machine, that gets the data instead. */
+  readonly as?: string | undefined;
+  readonly to?: string | undefined;
+}
+
+/** Restores a database, and waits until it serves. `name`: `APP.SERVICE`. */
+export async function restoreDatabase(name: string, flags: DatabaseRestoreFlags): Promise<void> {
+  const { at, snapshot, as = name, to } = flags;
+  checkName('--database', name);
+  checkName('--as', as);
+  if (flags.as !== undefined && to !== undefined) throw new Exit(2, 'Use either --as or --to.');
+  if (flags.as === name) throw new Exit(2, `--as needs another database. To replace ${name}, leave it out.`);
+  if (snapshot === '' || to === '') throw new Exit(2, `The option ${to === '' ? '--to' : '--snapshot'} is empty.`);
+  if ((at ?? snapshot ?? flags.as ?? to) === undefined)
+    throw new Exit(2, 'Name the time with --at, such as --at 2026-12-22T13:00Z or --at 10m.');
+
+  const atMs = at === undefined ? undefined : sinceMsOf(at, Date.now(), '--at');
+  return to === undefined ? replaceDatabase(as, name, atMs, flags) : writeDirectory(resolve(to), name, atMs, flags);
+}
+
+function checkName(option: string, name: string): void {
+  if (!/^[^.]+\.[^.]+$/.test(name))
+    throw new Exit(2, `Invalid option ${option}: ${name}. Use APP.SERVICE, such as shop.db.`);
+}
+
+async function replaceDatabase(
+  name: string,
+  from: string,
+  atMs: number | undefined,
+  flags: DatabaseRestoreFlags,
+): Promise<void> {
+  const { app, service } = partsOfDataName(name);
+  const { snapshot } = flags;
+
+  // A peer of an earlier version would ignore the new parameters, and restore another backup.
+  const report = await whenCreated(name, new PatientReader(flags));
+  if ((snapshot !== undefined || from !== name) && report !== undefined && report.backupOwners === undefined)
+    throw new Exit(1, '--snapshot and --as need version 0.5.0 on all peers. Upgrade them first.');
+
+  const at = atMs === undefined ? undefined : new Date(atMs).toISOString();
+  const query = new URLSearchParams({ at: at ?? 'end', ...(snapshot && { snapshot }), ...(from !== name && { from }) });
+  const { restore: id } = await change(app, service, `/restore?${query}`, flags);
+
+  const subject = from === name ? name : `${from} as ${name}`;
+  console.log(`Restoring ${subject} to ${at ?? 'the end of its backup'}. It serves until the restored copy is ready.`);
+
+  const { restore, major } = await whenRestored(name, id, new PatientReader(flags, 'The restore'));
+  const end = restore?.endMs === undefined ? '' : `, with the commits up to ${new Date(restore.endMs).toISOString()}`;
+  console.log(`${name} is restored${end}.`);
+  if (major !== report?.major) console.log(`It now runs PostgreSQL ${major}, the version of its backup.`);
+}
+
+/** Waits for the database of an application that was just deployed or recovered. Undefined if there is none. */
+async function whenCreated(name: string, reader: PatientReader): Promise<DataReport | undefined> {
+  const { app, service } = partsOfDataName(name);
+  for (const endMs = performance.now() + newDatabaseMsMax; performance.now() < endMs; await pause(deployPollMs)) {
+    const report = await findReport(name, reader);
+    if (report !== undefined && !report.isNew) return report;
+
+    const { services = [] } = (await reader.read<readonly AppReport[]>('/apps')).find((one) => one.name === app) ?? {};
+    if (!services.some((one) => one.name === service && one.engine !== undefined)) return report;
+  }
+  throw new Exit(
+    1,
+    `Nothing was restored: ${name} does not start. Check that the peers have PostgreSQL and 1 GB of free disk space, and see selfman apps data.`,
+  );
+}
+
+async function whenRestored(name: string, id: string | undefined, reader: PatientReader): Promise<DataReport> {
+  const { app, service } = partsOfDataName(name);
+  for (; ; await pause(deployPollMs)) {
+    const report = await reportOf(app, service, 'database', reader);
+    const { restore, state, problem, copies } = report;
+    if (restore === undefined || restore.id !== id) throw new Exit(1, 'Another restore has replaced this one.');
+    if (restore.state === 'failed') throw new Exit(1, `Nothing was restored: ${restore.problem}.`);
+    if (restore.state === 'running' && copies.some((one) => one.peer === restore.peer && one.state === 'absent'))
+      throw new Exit(1, `Peer ${restore.peer} stopped. It continues the restore when it is back.`);
+    if (state === 'unused' || (restore.state === 'done' && problem.startsWith('it fails')))
+      throw new Exit(1, `${name} does not run. See selfman apps data.`);
+    if (restore.state === 'done' && state !== 'unavailable') return report;
+  }
+}
+
+async function findReport(name: string, reader: PatientReader): Promise<DataReport | undefined> {
+  const all = await reader.read<readonly DataReport[]>('/app-data');
+  return all.find(({ kind, app, service }) => kind === 'database' && `${app}.${service}` === name);
+}
+
+async function writeDirectory(
+  directory: string,
+  name: string,
+  atMs: number | undefined,
+  flags: DatabaseRestoreFlags,
+): Promise<void> {
+  if (existsSync(directory) && attempt(() => readdirSync(directory).length) !== 0)
+    throw new Exit(1, `Nothing was restored: ${directory} is no empty directory. Name a new one.`);
+
+  const repository = await openRepository(flags);
+  const ids = (await findReport(name, new PatientReader(flags)))?.backupOwners ?? [];
+  const source = { name, owners: ids.slice(0, 1), ancestors: ids.slice(1), snapshot: flags.snapshot };
+  const { writeLocalCopy } = await import('../../runner/index.ts');
+
+  try {
+    mkdirSync(dirname(directory), { recursive: true });
+    const copy = await writeLocalCopy(repository, source, atMs ?? 'end', directory);
+
+    const path = shellWord(directory);
+    console.log(`${directory} has ${name} as of ${new Date(copy.atMs).toISOString()}.`);
+    console.log(`Open it with PostgreSQL ${copy.major}, as its owner, which must not be root:`);
+    console.log(`  pg_ctl -D ${path} start\n  psql -h ${path} -U ${copy.role}`);
+  } catch (error) {
+    throw new Exit(1, `Nothing was restored: ${(error as Error).message}.`);
+  }
+}

@@ -1,0 +1,248 @@
+import { mkdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { RepositoryState, Snapshot } from '../../../../backup/index.ts';
+import { Repository } from '../../../../backup/repository/index.ts';
+import type { RepositoryOrder } from '../../../../hosting/index.ts';
+import { remove } from '../../../instance/removal.ts';
+import {
+  baseRetryMs,
+  baseRetryMsMax,
+  dataRetryMs,
+  dataRetryMsMax,
+  logUploadMs,
+  seriesLogBytesMin,
+  spoolReserveBytes,
+} from '../../../limits.ts';
+import { spaceOf } from '../../storeFolder.ts';
+import { firstSegmentName, logFolderName, segmentBytes, segmentsIn } from '../chains/backupChains.ts';
+import { chainFiles } from '../chains/chainFiles.ts';
+import { removeLogBefore } from '../chains/retention.ts';
+import { checkRoom } from '../chains/unpacking.ts';
+import type { DatabaseParts } from '../postgresHome.ts';
+import { repositorySource } from '../restore/backupSources.ts';
+import { verifyBackup } from '../restore/verification.ts';
+import { withScratchFolder } from '../scratchFolder.ts';
+import { type ArchiveOrder, joinProblems, repeat } from './archiver.ts';
+import { Backoff } from './backoff.ts';
+import type { BackupJob } from './backupProgram.ts';
+import { BaseAttempts } from './baseAttempts.ts';
+import { LogStream } from './logStream.ts';
+import { beginningOf, Series } from './series.ts';
+
+export type WritableRepository = RepositoryOrder & { readonly dueMs: number };
+
+/** A chain on the disk of this peer, from which the snapshots are taken. */
+interface Spool {
+  readonly job: BackupJob;
+  readonly stream: LogStream;
+  /** The series that gets the log. */
+  current?: Series;
+  /** Its successor, until the repository has the first snapshot of that. */
+  next?: Series | undefined;
+  /** Its predecessor, until no upload reads the files of that. */
+  former?: Series | undefined;
+}
+
+/**
+ * Backs up one lineage to the repository. The log, base backups and trial restores each have a loop of their own, so the
+ * log never waits for the other two.
+ */
+export class RepositoryArchiver {
+  readonly #parts: DatabaseParts;
+  readonly #stopping = new AbortController();
+  readonly #spooling = new Backoff(dataRetryMs, logUploadMs);
+  readonly #streaming = new Backoff(dataRetryMs, dataRetryMsMax);
+  readonly #savingLog = new Backoff(dataRetryMs, dataRetryMsMax);
+  readonly #savingBase = new Backoff(dataRetryMs, logUploadMs);
+  readonly #verifying = new Backoff(baseRetryMs, baseRetryMsMax);
+  readonly #bases: BaseAttempts;
+  #order: ArchiveOrder;
+  #target: WritableRepository;
+  /** The last snapshot of the newest series of this database. */
+  #newest: Snapshot | undefined;
+  #check: RepositoryState['check'];
+  /** When the next upload of the log is due, on the monotonic clock. */
+  #nextUploadMs = 0;
+
+  constructor(parts: DatabaseParts, order: ArchiveOrder, target: WritableRepository) {
+    this.#parts = parts;
+    this.#order = order;
+    this.#target = target;
+    this.#bases = new BaseAttempts(order.record);
+
+    const { signal } = this.#stopping;
+    void repeat(signal, () => this.#spooling.attempt(signal, () => this.#run()));
+  }
+
+  get state(): RepositoryState {
+    const logProblem = this.#spooling.problem ?? this.#streaming.problem ?? this.#savingLog.problem;
+    return {
+      fullMs: this.#newest && beginningOf(this.#newest.series),
+      savedMs: this.#newest?.toMs,
+      problem: joinProblems(logProblem, this.#savingBase.problem, this.#bases.problem),
+      check: this.#check,
+    };
+  }
+
+  /** Whether it is about to reach the time for which a restore waits. */
+  get isCatchingUp(): boolean {
+    return this.state.problem === undefined && this.#isAwaited;
+  }
+
+  get #isAwaited(): boolean {
+    return (this.#newest?.toMs ?? 0) < this.#order.wantedMs;
+  }
+
+  /** With more log than this, a new base backup is smaller, and faster to restore. */
+  get #seriesLogBytes(): number {
+    return Math.max(seriesLogBytesMin, this.#order.bytes);
+  }
+
+  follow(order: ArchiveOrder, target: WritableRepository): void {
+    // The size is unknown during a failover.
+    this.#order = { ...order, bytes: order.bytes || this.#order.bytes };
+    this.#target = target;
+    this.#bases.follow(order.record);
+  }
+
+  stop(): void {
+    this.#stopping.abort();
+  }
+
+  /** A spool begins only while the repository answers. */
+  async #run(): Promise<void> {
+    const { signal } = this.#stopping;
+    const { snapshots } = await this.#repository(signal).list();
+    this.#newest = snapshots.find(({ kind, data }) => kind === 'database' && data === this.#order.record.id);
+
+    await this.#parts.gate.whenReachable(signal);
+    await withScratchFolder(this.#parts.context, ({ own }) => this.#useSpool(own));
+  }
+
+  /** Throws when the spool must be given up. */
+  async #useSpool(chain: string): Promise<void> {
+    checkRoom(chain, this.#order.bytes);
+    await mkdir(join(chain, logFolderName));
+
+    const attempt = new AbortController();
+    const signal = AbortSignal.any([this.#stopping.signal, attempt.signal]);
+    const job = { parts: this.#parts, record: this.#order.record, files: chainFiles, chain, signal };
+    const spool: Spool = { job, stream: new LogStream(job) };
+
+    const loops = [
+      repeat(signal, () => this.#checkSpool(spool)),
+      repeat(signal, () => this.#streaming.attempt(signal, () => this.#receiveLog(spool))),
+      repeat(signal, () => this.#savingLog.attempt(signal, () => this.#saveLogIfDue(spool))),
+      repeat(signal, () => this.#savingBase.attempt(signal, () => this.#saveBaseIfDue(spool))),
+      repeat(signal, () => this.#verifyIfDue(spool)),
+    ];
+
+    try {
+      await Promise.race(loops);
+    } finally {
+      attempt.abort();
+      await Promise.allSettled(loops);
+    }
+  }
+
+  async #checkSpool({ job: { chain }, stream }: Spool): Promise<void> {
+    if (stream.isBroken) throw new Error('the log has a gap, so a new full backup begins');
+    if (spaceOf(chain).free < spoolReserveBytes) throw new Error('the disk has no room for the log');
+    if ((await logBytesIn(chain)) > 2 * this.#seriesLogBytes)
+      throw new Error('the log grows faster than the repository takes it');
+  }
+
+  async #receiveLog({ stream }: Spool): Promise<void> {
+    // An upload shows that the stream works again.
+    this.#nextUploadMs = 0;
+    await stream.receive();
+  }
+
+  async #saveLogIfDue(spool: Spool): Promise<void> {
+    const { current, former } = spool;
+    if (current === undefined) return;
+
+    if (former !== undefined) {
+      await Promise.all([remove(former.directory), remove(former.base.path), removeLogBefore(current.base)]);
+      spool.former = undefined;
+    }
+
+    if (performance.now() < this.#nextUploadMs && !this.#isAwaited) return;
+
+    const snapshot = await this.#save(spool, current);
+    if (spool.current === current) this.#newest = snapshot;
+  }
+
+  async #saveBaseIfDue(spool: Spool): Promise<void> {
+    if (spool.former !== undefined) return;
+
+    spool.next ??= await this.#takeBaseIfDue(spool);
+    const { next, current } = spool;
+    if (next === undefined) return;
+
+    this.#newest = await this.#save(spool, next);
+    spool.former = current;
+    spool.current = next;
+    spool.next = undefined;
+
+    this.#spooling.reset();
+    this.#verifying.reset();
+  }
+
+  async #takeBaseIfDue({ job, current }: Spool): Promise<Series | undefined> {
+    const { dueMs } = this.#target;
+    const isDue =
+      current === undefined || current.beganMs < dueMs || (await logBytesIn(job.chain)) > this.#seriesLogBytes;
+    if (!this.#bases.mustTry(isDue)) return undefined;
+
+    checkRoom(job.chain, this.#order.bytes);
+
+    // The round was begun by another clock.
+    const beganMs = Math.max(Date.now(), dueMs, (current?.beganMs ?? 0) + 1);
+    const base = await this.#bases.take(job, isDue);
+    if (base === undefined) return undefined;
+
+    return new Series(job.record.lineage, beganMs, base, await readFile(join(base.path, firstSegmentName), 'utf8'));
+  }
+
+  /** Saves a series with the log up to the present. */
+  async #save({ job, stream }: Spool, series: Series): Promise<Snapshot> {
+    const beganMs = performance.now();
+    const toMs = await stream.mark();
+    this.#streaming.reset();
+
+    const { name, id, major } = job.record;
+    const identity = { system: this.#target.system, kind: 'database', name, data: id, series: series.name } as const;
+    const content = { fromMs: Math.min(series.base.atMs, toMs), toMs, bytes: await series.update(), major };
+    const snapshot = await this.#repository(job.signal).save({ ...identity, ...content }, series.directory);
+
+    this.#nextUploadMs = beganMs + logUploadMs;
+    return snapshot;
+  }
+
+  async #verifyIfDue({ job: { signal }, current }: Spool): Promise<void> {
+    const snapshot = this.#newest;
+    if (snapshot === undefined || snapshot.series !== current?.name) return;
+
+    const { series } = snapshot;
+    if (this.#check?.series === series && this.#check.problem === undefined) return;
+
+    await this.#verifying.attempt(signal, async () => {
+      try {
+        await verifyBackup(this.#parts, this.#order, repositorySource(this.#target.access, snapshot), signal);
+        this.#check = { atMs: Date.now(), series };
+      } catch (error) {
+        if (!signal.aborted) this.#check = { atMs: Date.now(), series, problem: (error as Error).message };
+        throw error;
+      }
+    });
+  }
+
+  #repository(signal: AbortSignal): Repository {
+    return new Repository(this.#target.access, { cache: this.#target.cache, signal });
+  }
+}
+
+async function logBytesIn(chain: string): Promise<number> {
+  return (await segmentsIn(chain)).length * segmentBytes;
+}

@@ -1,0 +1,24 @@
+import { mkdir, readdir, rm } from 'node:fs/promises';
+import { renameDurably } from '../../storeFolder.ts';
+import { chainsIn, lastSegmentOf, readNote, segmentsIn, writeNote } from './backupChains.ts';
+import { removeOldBackups } from './retention.ts';
+import { makeSegmentsSparse } from './sparseSegments.ts';
+import { unpackBackup } from './unpacking.ts';
+
+/** All operations on chains. The runner calls them itself only for its own disk, and otherwise through a `FileProcess`. */
+export const chainFiles = {
+  chainsIn,
+  lastSegmentOf,
+  makeSegmentsSparse,
+  mkdir,
+  readdir,
+  readNote,
+  removeOldBackups,
+  renameDurably,
+  rm,
+  segmentsIn,
+  unpackBackup,
+  writeNote,
+};
+
+export type ChainFiles = typeof chainFiles;

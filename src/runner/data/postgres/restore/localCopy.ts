@@ -1,0 +1,50 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Repository } from '../../../../backup/repository/index.ts';
+import type { RestoreSource } from '../../../../hosting/index.ts';
+import { connectionsMax } from '../../../limits.ts';
+import { renameDurably } from '../../storeFolder.ts';
+import { roleOf, textOfSettings } from '../settings.ts';
+import { chooseBackups, type Target, timeText } from './backupChoice.ts';
+import { snapshotsOf } from './backupSearch.ts';
+import { rangeOf, unpackSnapshot } from './backupSources.ts';
+import { recoverySettings } from './recovery.ts';
+
+/** A data directory that replays its log up to `atMs` at its first start. `role` also names its database. */
+export interface LocalCopy {
+  readonly major: number;
+  readonly atMs: number;
+  readonly role: string;
+}
+
+/** Writes a database from the repository to a missing or empty directory, wholly or not at all. It needs no PostgreSQL. */
+export async function writeLocalCopy(
+  repository: Repository,
+  source: RestoreSource,
+  target: Target,
+  directory: string,
+): Promise<LocalCopy> {
+  const { snapshots, damage } = await repository.list();
+  const backups = snapshotsOf(snapshots, source).map((snapshot) => ({ ...rangeOf(snapshot), snapshot }));
+  const { snapshot } = chooseBackups({ backups, problem: damage }, source, target)[0]!;
+
+  const atMs = target === 'end' ? snapshot.toMs : target;
+  if (atMs > snapshot.toMs)
+    throw new Error(damage ?? `the repository lacks that time. The nearest before it is ${timeText(snapshot.toMs)}`);
+
+  const scratch = await mkdtemp(`${directory}.restoring-`);
+  try {
+    const draft = join(scratch, 'data');
+    const { major, timeline } = await unpackSnapshot(repository, snapshot, draft, new AbortController().signal);
+
+    // It has no passwords, so it listens only in its private directory, and only after the replay.
+    const access = { listen_addresses: '', unix_socket_directories: '.', hot_standby: 'off' };
+    const settings = { ...access, max_connections: connectionsMax, ...recoverySettings(timeline, atMs) };
+    await writeFile(join(draft, 'postgresql.conf'), textOfSettings(settings));
+
+    await renameDurably(draft, directory);
+    return { major, atMs, role: roleOf(source.name) };
+  } finally {
+    await rm(scratch, { recursive: true, force: true });
+  }
+}

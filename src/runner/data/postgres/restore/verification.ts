@@ -1,0 +1,55 @@
+import type { DatabaseOrder } from '../../../../hosting/index.ts';
+import type { DatabaseParts } from '../postgresHome.ts';
+import type { PostgresServer } from '../postgresServer.ts';
+import { withScratchFolder } from '../scratchFolder.ts';
+import { roleOf, superuser } from '../settings.ts';
+import type { BackupSource } from './backupSources.ts';
+import { type Recovered, recoverBackup } from './recovery.ts';
+
+/** The first version with `pg_amcheck`. */
+const amcheckMajorMin = 14;
+
+/** The trial restore that has begun last. One runs at a time, which bounds their disk space and memory. */
+let lastTrial: Promise<unknown> = Promise.resolve();
+
+/** Restores a backup into a scratch folder, and checks its tables, indexes and pages. Throws if it finds a fault. */
+export function verifyBackup(
+  parts: DatabaseParts,
+  order: DatabaseOrder,
+  backup: BackupSource,
+  signal: AbortSignal,
+): Promise<void> {
+  const trial = lastTrial.then(() =>
+    withScratchFolder(parts.context, async (scratch) => {
+      const request = { parts, order, backup, scratch, signal, target: backup.toMs ?? 'end', isTrial: true } as const;
+      const { home, directory } = await recoverBackup(request, (server, place) =>
+        checkRelations(server, place, signal),
+      );
+      await home.run(['pg_checksums', '--check', '-D', directory], {}, signal);
+    }),
+  );
+  lastTrial = trial.catch(() => undefined);
+
+  // The caller does not wait in line after an abort.
+  return new Promise((resolve, reject) => {
+    const onAbort = (): void => reject(signal.reason);
+    signal.addEventListener('abort', onAbort);
+    void trial.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort));
+  });
+}
+
+async function checkRelations(server: PostgresServer, { home, major }: Recovered, signal: AbortSignal): Promise<void> {
+  const database = roleOf(home.name);
+  const canCheck = await server.withSession(database, async (client) => {
+    // The application could change the settings of the check, or overload its functions in a schema of its own.
+    await client.query(`alter database ${client.escapeIdentifier(database)} reset all`);
+    await client.query('drop extension if exists amcheck cascade');
+
+    const { rowCount } = await client.query("select from pg_available_extensions where name = 'amcheck'");
+    return rowCount === 1 && major >= amcheckMajorMin;
+  });
+  if (!canCheck) return;
+
+  const env = { PGHOST: server.socketFolder, PGUSER: superuser, PGDATABASE: database };
+  await home.run(['pg_amcheck', '--install-missing', '--on-error-stop'], { env, hasErrorsOnStdout: true }, signal);
+}
