@@ -17,6 +17,8 @@ export interface DatabaseOrder {
   /** The size, and whether the disk of the primary is nearly full. */
   readonly bytes: number;
   readonly isFull: boolean;
+  /** Missing until the primary of this term has reported. */
+  readonly primaryTimeline?: number | undefined;
 }
 
 export interface FolderOrder {

@@ -175,7 +175,10 @@ export class DataPeer {
       if (record.kind !== 'database') return [];
       const state = reported.find(({ peer }) => peer === record.primary)?.databases[record.id];
       const spec = specOf(record, specs);
-      return [{ record, version, spec, bytes: state?.figures.bytes ?? 0, isFull: state?.isFull ?? false }];
+      const primaryTimeline = state?.role === 'primary' && state.term === record.term ? state.timeline : undefined;
+      return [
+        { record, version, spec, primaryTimeline, bytes: state?.figures.bytes ?? 0, isFull: state?.isFull ?? false },
+      ];
     });
     return {
       self: this.#host.name,

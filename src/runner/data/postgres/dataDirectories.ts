@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, renameSync, statSync, utimesSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { attempt } from '../../../base/index.ts';
@@ -11,7 +11,20 @@ import { roleOf, superuser } from './settings.ts';
 
 /** A data directory gets the name of its lineage only when it is complete. */
 const draftName = 'draft';
+/** The suffix of a copy while its successor takes its name. */
 const replacedSuffix = '.replaced';
+const lineagePattern = /^[0-9a-f]+(\.replaced)?$/;
+/** A directory that is out of use since the time in its name. */
+const retiredPattern = /^[0-9a-f]+\.replaced-(\d+)$/;
+
+interface CopyRequest {
+  readonly lineage: string;
+  readonly bytes: number;
+  /** The variables for the gate. */
+  readonly login: Record<string, string>;
+  /** The earlier copy has followed this primary, so it has no commits of its own. */
+  readonly hasFollowed: boolean;
+}
 
 /** Creates a new database with the role of its application. */
 export async function createDirectory(home: PostgresHome, lineage: string, signal: AbortSignal): Promise<void> {
@@ -31,21 +44,23 @@ export async function createDirectory(home: PostgresHome, lineage: string, signa
   await renameDurably(draft, home.pathOf(lineage));
 }
 
-/** Copies the primary. An earlier copy stays beside it until `tidyDirectories`. `login`: variables for the gate. */
+/** Copies the primary. An earlier copy that may have other commits stays for a day (PG-9). */
 export async function copyDirectory(
   home: PostgresHome,
-  {
-    lineage,
-    bytes,
-    login,
-  }: { readonly lineage: string; readonly bytes: number; readonly login: Record<string, string> },
+  { lineage, bytes, login, hasFollowed }: CopyRequest,
   signal: AbortSignal,
 ): Promise<void> {
   const draft = home.pathOf(draftName);
   const path = home.pathOf(lineage);
   await remove(draft);
   await home.folder.prepare(home.uid);
-  if (spaceOf(home.folder.base).free < bytes + diskReserveBytes) throw new Error('the disk has no room for a copy');
+  if (spaceOf(home.folder.base).free < bytes + diskReserveBytes) {
+    removeExpired(home.folder.own);
+    const isKeeping = namesIn(home.folder.own).some((name) => lineagePattern.test(name) || retiredPattern.test(name));
+    throw new Error(
+      `the disk has no room for a copy${isKeeping ? ` beside the replaced one in ${home.folder.own}` : ''}`,
+    );
+  }
 
   try {
     const words = ['pg_basebackup', '-D', draft, '--checkpoint=fast', '--no-manifest', '--no-password'];
@@ -56,11 +71,12 @@ export async function copyDirectory(
   }
 
   if (existsSync(path)) {
-    await remove(path + replacedSuffix);
+    retire(home.folder.own, lineage + replacedSuffix);
     renameSync(path, path + replacedSuffix);
   }
 
   await renameDurably(draft, path);
+  if (hasFollowed) await remove(path + replacedSuffix);
 }
 
 /** Whether the files of a lineage are in `own`. It undoes a replacement that a crash has interrupted. */
@@ -70,21 +86,26 @@ export function hasDirectory(own: string, lineage: string): boolean {
   return existsSync(path);
 }
 
-/** Notes the time at which a lineage was last in use. */
-export function touchDirectory(home: PostgresHome, lineage: string): void {
-  attempt(() => utimesSync(home.pathOf(lineage), new Date(), new Date()));
+/** Begins the last day of all directories but those of the given lineages (PG-9). */
+export function retireOthers(own: string, lineages: readonly (string | undefined)[]): void {
+  for (const name of namesIn(own)) if (lineagePattern.test(name) && !lineages.includes(name)) retire(own, name);
 }
 
-/** Removes replaced copies, and other lineages but the last one, which stays for a day. The lineage must be in use. */
-export function tidyDirectories(home: PostgresHome, lineage: string): void {
-  const others = readdirSync(home.folder.own)
-    .filter((name) => /^[0-9a-f]+(\.replaced)?$/.test(name) && name !== lineage)
-    .map((name) => ({ name, usedMs: statSync(home.pathOf(name)).mtimeMs }))
-    .sort((a, b) => b.usedMs - a.usedMs);
-  const last = others.find(({ name, usedMs }) => !name.endsWith(replacedSuffix) && Date.now() - usedMs < oldLineageMs);
-  const leftovers = readdirSync(home.folder.own).filter((name) => name.startsWith(removedName));
-  for (const name of [...leftovers, ...others.map((one) => one.name)])
-    if (name !== last?.name) void remove(home.pathOf(name));
+/** Removes the directories whose last day is over, and finishes removals that a crash has interrupted. */
+export function removeExpired(own: string): void {
+  for (const name of namesIn(own)) {
+    const retiredMs = Number(retiredPattern.exec(name)?.[1]);
+    if (Date.now() - retiredMs > oldLineageMs || name.startsWith(removedName)) void remove(join(own, name));
+  }
+}
+
+function retire(own: string, name: string): void {
+  const [lineage] = name.split('.');
+  attempt(() => renameSync(join(own, name), join(own, `${lineage}${replacedSuffix}-${Date.now()}`)));
+}
+
+function namesIn(own: string): readonly string[] {
+  return attempt(() => readdirSync(own)) ?? [];
 }
 
 /** The lineage and the term in which this copy was promoted last. */

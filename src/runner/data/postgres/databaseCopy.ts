@@ -41,8 +41,8 @@ import {
   createDirectory,
   hasDirectory,
   Promotion,
-  tidyDirectories,
-  touchDirectory,
+  removeExpired,
+  retireOthers,
 } from './dataDirectories.ts';
 import { type DatabaseParts, PostgresHome } from './postgresHome.ts';
 import { PostgresServer } from './postgresServer.ts';
@@ -81,6 +81,8 @@ export class DatabaseCopy {
   #failures = 0;
   /** Why the files of this standby must be copied again; undefined while they are usable. */
   #copyReason: string | undefined;
+  /** The last term in which this standby has received the timeline of the primary. */
+  #followedTerm: number | undefined;
   #movingSinceMs: number | undefined;
   #tidiedMs = Number.NEGATIVE_INFINITY;
   #isOver = false;
@@ -287,7 +289,9 @@ export class DatabaseCopy {
     if (primary !== this.#self) {
       await this.#parts.gate.whenReachable(signal);
       this.#log(`Copying the database from ${primary}, because ${reason}.`);
-      await copyDirectory(home, { lineage, bytes, login: await this.#parts.gate.adminLogin() }, signal);
+
+      const login = await this.#parts.gate.adminLogin();
+      await copyDirectory(home, { lineage, bytes, login, hasFollowed: this.#followedTerm === record.term }, signal);
     } else if (origin === 'new') {
       this.#log('Creating the database, because it is new.');
       await createDirectory(home, lineage, signal);
@@ -318,9 +322,10 @@ export class DatabaseCopy {
     const timeline = rows?.[0]?.timeline ?? undefined;
     this.#enter({ kind: 'standby', run, timeline });
 
-    const { record } = this.#order;
+    const { record, primaryTimeline } = this.#order;
     if (timeline === undefined) return rows === undefined || !hasNamedStandby(record) ? busyServerPollMs : serverPollMs;
 
+    if (timeline === primaryTimeline) this.#followedTerm = record.term;
     this.#onHealthy(run, record);
     return serverPollMs;
   }
@@ -379,11 +384,15 @@ export class DatabaseCopy {
   #onHealthy({ home, lineage }: ServerRun, record: Database): void {
     this.#failures = 0;
     this.#problem = undefined;
-
-    // Older files go only while two machines have all commits.
-    if (!hasNamedStandby(record) || performance.now() - this.#tidiedMs < logCleanupMs) return;
+    if (performance.now() - this.#tidiedMs < logCleanupMs) return;
     this.#tidiedMs = performance.now();
-    tidyDirectories(home, lineage);
+
+    // A restore may have ended during this step.
+    const newest = this.#order.record;
+    retireOthers(home.folder.own, [lineage, newest.lineage, newest.restore?.lineage]);
+
+    // Older files go only while two machines have all commits, if there are two.
+    if (hasNamedStandby(record) || record.copies.length === 1) removeExpired(home.folder.own);
   }
 
   async #endServer(how: 'stop' | 'kill'): Promise<void> {
@@ -393,7 +402,6 @@ export class DatabaseCopy {
     if (how === 'kill') this.#closeClients();
     await run.server[how]();
 
-    touchDirectory(run.home, run.lineage);
     this.#enter({ kind: 'starting' });
   }
 
