@@ -48,9 +48,10 @@ export class Gate {
   }
 
   /** The variables with which the programs of PostgreSQL log in as the superuser. */
-  async adminLogin(): Promise<Record<'PGHOST' | 'PGPORT' | 'PGUSER' | 'PGPASSWORD', string>> {
+  async adminLogin(): Promise<Record<'PGHOST' | 'PGPORT' | 'PGUSER' | 'PGPASSWORD' | 'PGSSLMODE', string>> {
     const PGPORT = String(splitAddress(await this.#listen()).port);
-    return { PGHOST: host, PGPORT, PGUSER: superuser, PGPASSWORD: this.#links.secretFor(this.#purposeOf(superuser)) };
+    const PGPASSWORD = this.#links.secretFor(this.#purposeOf(superuser));
+    return { PGHOST: host, PGPORT, PGUSER: superuser, PGPASSWORD, PGSSLMODE: 'disable' };
   }
 
   /** Resolves when the primary runs. Throws if the signal comes first. */
@@ -82,17 +83,19 @@ export class Gate {
     return (this.#address = listen(server, host, 0));
   }
 
-  async #accept(client: Socket): Promise<void> {
-    client.on('error', () => client.destroy());
-    const timeout = setTimeout(() => client.destroy(), loginMsMax);
-    const greeting = await readGreeting(client);
+  async #accept(socket: Socket): Promise<void> {
+    socket.on('error', () => socket.destroy());
+    const timeout = setTimeout(() => socket.destroy(), loginMsMax);
+    const greeting = await readGreeting(socket);
     clearTimeout(timeout);
-    client.pause();
-    if (greeting?.kind === 'cancel') await this.#cancel(greeting.key, client);
-    else if (greeting !== undefined) await this.#logIn(greeting, client);
+    if (greeting === undefined) return;
+
+    greeting.client.pause();
+    if (greeting.kind === 'cancel') await this.#cancel(greeting.key, greeting.client);
+    else await this.#logIn(greeting);
   }
 
-  async #logIn({ version, parameters, password }: Greeting & { kind: 'login' }, client: Socket): Promise<void> {
+  async #logIn({ client, version, parameters, password }: Greeting & { kind: 'login' }): Promise<void> {
     const user = parameters.get('user') ?? '';
     const role = roleOf(this.#name);
     if (![role, superuser].includes(user) || !this.#links.isSecretFor(this.#purposeOf(user), password))

@@ -1,25 +1,37 @@
 import type { Socket } from 'node:net';
 import { loginBytesMax } from '../../limits.ts';
+import { secured } from './gateTls.ts';
 import { errorMessage, int32, message, parametersIn, requestCodes } from './wireMessages.ts';
 
 /** The first request of a connection. `key`: that of the session whose statement is to be cancelled. */
-export type Greeting =
+export type Greeting = {
+  /** The connection, with TLS if the client has asked for that. */
+  readonly client: Socket;
+} & (
   | { readonly kind: 'cancel'; readonly key: Buffer }
   | {
       readonly kind: 'login';
       readonly version: number;
       readonly parameters: Map<string, string>;
       readonly password: string;
-    };
+    }
+);
 
 const askForPassword = message('R', int32(3));
 
 /** Reads the startup message and the password. Returns undefined after it has closed an invalid connection. */
-export async function readGreeting(client: Socket): Promise<Greeting | undefined> {
+export async function readGreeting(socket: Socket): Promise<Greeting | undefined> {
+  let client = socket;
   let body = await readBody(client);
-  // The gate listens only on loopback, so it offers no encryption. A client may ask for two kinds.
-  for (let i = 0; i < 2 && isEncryptionRequest(body); i++) {
+  if (isRequest(body, requestCodes.gss)) {
     client.write('N');
+    body = await readBody(client);
+  }
+
+  // Bytes that follow the request count as part of the handshake, never as a message.
+  if (isRequest(body, requestCodes.tls) && !socket.destroyed) {
+    socket.write('S');
+    client = secured(socket);
     body = await readBody(client);
   }
 
@@ -29,7 +41,7 @@ export async function readGreeting(client: Socket): Promise<Greeting | undefined
   }
 
   const version = body.readUInt32BE();
-  if (version === requestCodes.cancel) return { kind: 'cancel', key: body.subarray(4) };
+  if (version === requestCodes.cancel) return { kind: 'cancel', client, key: body.subarray(4) };
 
   const parameters = version >>> 16 === 3 ? parametersIn(body.subarray(4)) : undefined;
   if (parameters === undefined) return refuse(client, '08P01', 'invalid startup message');
@@ -41,7 +53,7 @@ export async function readGreeting(client: Socket): Promise<Greeting | undefined
     return undefined;
   }
 
-  return { kind: 'login', version, parameters, password: password.toString('latin1').replace(/\0$/, '') };
+  return { kind: 'login', client, version, parameters, password: password.toString('latin1').replace(/\0$/, '') };
 }
 
 /** `code`: the SQLSTATE. */
@@ -49,8 +61,8 @@ export function refuse(client: Socket, code: string, text: string): undefined {
   client.end(errorMessage('FATAL', code, text), () => client.destroy());
 }
 
-function isEncryptionRequest(body: Buffer | undefined): boolean {
-  return body?.length === 4 && [requestCodes.tls, requestCodes.gss].some((code) => code === body.readUInt32BE());
+function isRequest(body: Buffer | undefined, code: number): boolean {
+  return body?.length === 4 && body.readUInt32BE() === code;
 }
 
 /** Reads a length and that many bytes. */
