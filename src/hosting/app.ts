@@ -1,3 +1,5 @@
+import type { PostgresOptions } from './data/postgresOptions.ts';
+
 /** How many instances a service may have. */
 export interface Count {
   readonly min: number;
@@ -11,6 +13,7 @@ export interface Service {
   readonly kind: 'program' | 'files' | 'store';
   /** The database of a store; missing: keys in the system's own store. */
   readonly engine?: 'postgres' | undefined;
+  readonly postgres?: PostgresOptions | undefined;
   /** The path in the release of a folder that outlives the one instance of a program. */
   readonly keep?: string | undefined;
   /** Run by a shell in the folder of the release. */

@@ -53,6 +53,7 @@ export {
   hasOpened,
   idOfRecord,
   isOnlyCopy,
+  isReadyWith,
   type MachineData,
   namesOf,
   noPeer,
@@ -70,10 +71,18 @@ export {
   dataPeersKnownMs,
   deletedKeptMs,
   drainSessionsMs,
+  postgresMajorMin,
   restoreReserveBytes,
   roomBytesMin,
   surveyMs,
 } from './data/limits.ts';
+export {
+  allowedExtensions,
+  type InstalledExtensions,
+  missingExtensions,
+  type PostgresOptions,
+  privilegedExtensions,
+} from './data/postgresOptions.ts';
 export { bestForBackups, ownBackupsOf, sourceOfRestore } from './data/restoreRules.ts';
 export type { DataMember } from './data/situation.ts';
 export { Hosting } from './hosting.ts';

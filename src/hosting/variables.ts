@@ -16,10 +16,14 @@ export interface UsedService {
   readonly service: string;
   readonly isStore: boolean;
   readonly isDatabase?: true;
+  /** The instance starts when its database has these. */
+  readonly extensions?: readonly string[];
 }
 
 export function asUsed(service: Service): UsedService {
-  return { service: service.name, isStore: isKeyStore(service), ...(service.engine && { isDatabase: true }) };
+  const extensions = service.postgres?.extensions;
+  const database = service.engine && { isDatabase: true as const, ...(extensions && { extensions }) };
+  return { service: service.name, isStore: isKeyStore(service), ...database };
 }
 
 /** Whether a secret reaches instances although no file lists it: it must not replace a variable that they get anyway. */

@@ -123,8 +123,7 @@ export const buildNiceness = 5;
 export const installMsMax = 1_800_000;
 export const installErrorLengthMax = 500;
 
-/** The oldest supported version of PostgreSQL, and how often the machine is searched for new ones. */
-export const postgresMajorMin = 13;
+/** How often the machine is searched for new versions of PostgreSQL. */
 export const installationsMs = 5_000;
 /** Connections of PostgreSQL. A standby needs at least as many as its primary, so the number is fixed. */
 export const connectionsMax = 200;

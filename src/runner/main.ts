@@ -94,8 +94,8 @@ const machine = new Machine(
   async ({ app, uses }) => {
     const urls = uses
       .filter(({ isStore }) => !isStore)
-      .map(async ({ service, isDatabase }) => {
-        const url = await (isDatabase ? data.urlOf(app, service) : addressOf(app, service));
+      .map(async ({ service, isDatabase, extensions }) => {
+        const url = await (isDatabase ? data.urlOf(app, service, extensions) : addressOf(app, service));
         return [service, url] as const;
       });
     return new Map(await Promise.all(urls));

@@ -1,6 +1,7 @@
 import type { DataSpec } from './dataOrder.ts';
 import type { MachineData } from './dataRecords.ts';
 import { copiesWanted, dataPeersKnownMs, versionsKnownMs } from './limits.ts';
+import { missingExtensions, type PostgresOptions } from './postgresOptions.ts';
 
 /** A version of PostgreSQL on one architecture, and the peers that have it. */
 export interface Build<Host> {
@@ -9,16 +10,24 @@ export interface Build<Host> {
   readonly able: readonly Host[];
 }
 
-/** Returns the highest version that most peers have; undefined if none has PostgreSQL. */
-export function commonBuildOf<Host extends MachineData>(hosts: readonly Host[]): Build<Host> | undefined {
+/** Returns the highest version that most peers have; undefined if none has one that meets the options. */
+export function commonBuildOf<Host extends MachineData>(
+  hosts: readonly Host[],
+  { version, extensions }: PostgresOptions = {},
+): Build<Host> | undefined {
+  const has = (host: Host, major: number): boolean =>
+    host.majors.includes(major) && missingExtensions(host, major, extensions).length === 0;
+
   const builds = hosts.flatMap(({ majors, architecture }) =>
     majors.map((major) => ({
       major,
       architecture,
-      able: hosts.filter((host) => host.architecture === architecture && host.majors.includes(major)),
+      able: hosts.filter((host) => host.architecture === architecture && has(host, major)),
     })),
   );
-  return builds.sort((a, b) => b.able.length - a.able.length || b.major - a.major)[0];
+
+  const fitting = builds.filter(({ major, able }) => major === (version ?? major) && able.length > 0);
+  return fitting.sort((a, b) => b.able.length - a.able.length || b.major - a.major)[0];
 }
 
 /** Returns how long new data waits for missing reports. `hosts`: the peers that have reported. */

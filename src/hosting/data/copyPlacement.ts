@@ -1,5 +1,6 @@
 import type { Database, DataPeerReport, DataSet } from './dataRecords.ts';
 import { copiesWanted, replaceCopyMs, roomBytesMin } from './limits.ts';
+import { missingExtensions } from './postgresOptions.ts';
 import { type DataHost, ifAllowed, isStaying, type Situation, type Step } from './situation.ts';
 
 /** The copies of a database or a folder, as its primary sees them. */
@@ -41,8 +42,9 @@ export function hasRoomFor({ isLeaving, freeBytes }: DataPeerReport, bytes: numb
   return !isLeaving && freeBytes > bytes + roomBytesMin;
 }
 
-export function canRun(host: DataPeerReport, { architecture, major }: Database): boolean {
-  return host.architecture === architecture && host.majors.includes(major);
+export function canRun(host: DataPeerReport, { architecture, major, extensions }: Database): boolean {
+  const hasExtensions = missingExtensions(host, major, extensions).length === 0;
+  return host.architecture === architecture && host.majors.includes(major) && hasExtensions;
 }
 
 /** Returns the first peer with further copies, spread as far as possible. */

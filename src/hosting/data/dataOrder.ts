@@ -4,7 +4,7 @@ import { type App, memoryOf, releaseOf, type Service } from '../app.ts';
 import type { Database, Folder } from './dataRecords.ts';
 
 /** A database or a folder that an application wants. */
-export interface DataSpec extends Pick<Service, 'memoryBytes' | 'isolation'> {
+export interface DataSpec extends Pick<Service, 'memoryBytes' | 'isolation' | 'postgres'> {
   readonly kind: 'database' | 'folder';
   readonly name: string;
 }
@@ -72,8 +72,9 @@ export function dataSpecsOf(app: App): readonly DataSpec[] {
   for (const service of [app.live, coming].flatMap((number) => releaseOf(app, number)?.services ?? [])) {
     const kind = dataKindOf(service);
     const name = dataNameOf(app.name, service.name);
+    const { isolation, postgres } = service;
     if (kind !== undefined)
-      specs.set(`${kind} ${name}`, { kind, name, memoryBytes: memoryOf(app, service), isolation: service.isolation });
+      specs.set(`${kind} ${name}`, { kind, name, memoryBytes: memoryOf(app, service), isolation, postgres });
   }
   return [...specs.values()];
 }

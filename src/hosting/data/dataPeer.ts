@@ -226,7 +226,7 @@ export class DataPeer {
     });
 
     const missing = specs.filter((spec) => this.sets.every((set) => specOf(set, [spec]) === undefined));
-    const created = missing.flatMap(({ kind, name }) => {
+    const created = missing.flatMap(({ kind, name, postgres }) => {
       const situation = situationFor(`${kind} ${name}`);
       // After a deletion this peer may not know yet that the application is gone.
       const wasDeleted = this.records.some((one) => one.kind === 'deleted' && one.name === name);
@@ -234,7 +234,7 @@ export class DataPeer {
         hosts.size < members.length ? reportWaitMsFor(kind, [...hosts.values()]) : wasDeleted ? idleDataTickMs : 0;
       if (!situation.hasLasted('missing', true, waitMs)) return [];
 
-      const record = kind === 'database' ? newDatabase(name, situation) : newFolder(name, situation);
+      const record = kind === 'database' ? newDatabase(name, situation, postgres) : newFolder(name, situation);
       return record === undefined ? [] : [{ record, version: 0 }];
     });
 

@@ -1,4 +1,5 @@
 import type { RepositoryState, Snapshot } from '../../backup/index.ts';
+import type { InstalledExtensions } from './postgresOptions.ts';
 
 /** The fields that databases and folders share. */
 export interface DataSet {
@@ -37,6 +38,8 @@ export interface Database extends DataSet {
   readonly isWaiting: boolean;
   /** The peer that writes the backups; empty: none. */
   readonly archiver: string;
+  /** The extensions of its application file that were created. Each copy needs their libraries. */
+  readonly extensions?: readonly string[];
   readonly restore?: Restore;
   /** The ids of the other databases from whose backups it was restored, the last one first. */
   readonly ancestors?: readonly string[];
@@ -118,6 +121,9 @@ export interface DatabaseState {
   readonly isFull: boolean;
   /** All connections of a primary are in use. */
   readonly isCrowded?: true;
+  /** On a primary: the extensions of the application file that exist, and why the next one does not. */
+  readonly extensions?: readonly string[];
+  readonly extensionProblem?: string;
   readonly problem: string;
   /** `major` and `owner`: the version and the database of the backup. */
   readonly restored?: RestoreOutcome & { readonly lineage: string; readonly major?: number; readonly owner?: string };
@@ -165,6 +171,7 @@ export interface MachineData {
   readonly freeBytes: number;
   /** The installed versions of PostgreSQL. */
   readonly majors: readonly number[];
+  readonly extensions?: InstalledExtensions;
   readonly architecture: string;
   /** Whether the backup folder of the policy exists, and answers. */
   readonly hasBackupFolder: boolean;
@@ -231,6 +238,10 @@ export function namesOf({ sync, next, isAlone }: Database): readonly string[] {
 /** Whether a database has accepted clients at some time. */
 export function hasOpened({ term, sync, isAlone }: Database): boolean {
   return term > 1 || sync !== noPeer || isAlone;
+}
+
+export function isReadyWith(database: Database, extensions: readonly string[]): boolean {
+  return hasOpened(database) && extensions.every((name) => database.extensions?.includes(name));
 }
 
 /** Returns the record for the next primary. Its commits wait until it has a standby or goes on alone. */

@@ -2,12 +2,13 @@ import { commonBuildOf } from './commonBuild.ts';
 import { bestHost, firstCopies, hasRoomFor } from './copyPlacement.ts';
 import { type Database, noPeer, withPrimary } from './dataRecords.ts';
 import { moveMsMax, primaryAbsentMs, primaryDownMs } from './limits.ts';
+import type { PostgresOptions } from './postgresOptions.ts';
 import { ifAllowed, type Situation, type Step } from './situation.ts';
 
-/** Returns the record of a new database, with the highest version of PostgreSQL that most peers have. */
-export function newDatabase(name: string, situation: Situation): Database | undefined {
+/** Returns the record of a new database; undefined while no peer can run it. */
+export function newDatabase(name: string, situation: Situation, options?: PostgresOptions): Database | undefined {
   const hosts = [...situation.hosts.values()].filter((host) => hasRoomFor(host, 0));
-  const build = commonBuildOf(hosts);
+  const build = commonBuildOf(hosts, options);
   if (build === undefined) return undefined;
 
   const { major, architecture, able } = build;

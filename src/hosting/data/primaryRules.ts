@@ -37,6 +37,7 @@ export function decideAsPrimary(database: Database, version: number, situation: 
   return (
     naming ??
     beginMove(primary) ??
+    noteExtensions(primary) ??
     improveStandby(primary) ??
     placeStandbys(primary) ??
     chooseArchiver(database, situation)
@@ -151,6 +152,13 @@ function finishMove(database: Database, own: DatabaseState, situation: Situation
   if (reason === undefined || !isReady) return { record: { ...database, isMoving: false } };
   if (own.role !== 'stopped') return undefined;
   return { record: withPrimary(database, sync), note: { change: 'lead', peer: sync, reason } };
+}
+
+/** Instances wait for this, and it lets them start also while the primary is down. */
+function noteExtensions({ database, own }: Primary): Step<Database> | undefined {
+  const known = database.extensions ?? [];
+  const added = own.extensions?.filter((name) => !known.includes(name)) ?? [];
+  return added.length === 0 ? undefined : { record: { ...database, extensions: [...known, ...added] } };
 }
 
 function placeStandbys({ database, own, followers, situation }: Primary): Step<Database> | undefined {

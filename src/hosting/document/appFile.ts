@@ -25,6 +25,7 @@ import {
   pathLengthMax,
   valueLengthMax,
 } from './limits.ts';
+import { postgresFields } from './postgresFields.ts';
 
 /** The content of an application file. */
 export interface AppFile extends AppPlan {
@@ -243,6 +244,7 @@ function readService(reading: Reading, name: string, group: Value): void {
       read: take((text) => (text === 'none' ? void (service.isolation = 'none') : 'Use none, or remove the line.')),
     },
     fallback: { read: take((text) => void (service.fallback = text.replace(/^\//, ''))) },
+    ...postgresFields(service),
     ...commonFields(service, reading),
   };
   document.readFields(group, ` in service ${name}`, fields, hints);
@@ -265,6 +267,8 @@ function addService({ services }: Reading, service: Open<Service>, group: Value)
     service.instances = { min: 1, max: 1 };
   if (service.engine !== undefined && group.entries?.some(([one]) => one === 'instances'))
     group.report(`A database has three copies if there are enough peers. Remove instances from ${name}.`);
+  if (service.engine === undefined && service.postgres !== undefined)
+    group.report(`Only store: postgres has version, extensions and settings. Remove them from ${name}.`);
 
   const problem = keepProblem(service, others);
   if (problem !== undefined) group.report(problem);

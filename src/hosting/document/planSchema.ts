@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { instancesMax, partsMax, startMsMost } from '../index.ts';
+import { allowedExtensions, instancesMax, partsMax, postgresMajorMin, startMsMost } from '../index.ts';
 import { appNamePattern, isWithin } from './appFile.ts';
 import { isKeepable } from './keepField.ts';
 import {
@@ -11,6 +11,7 @@ import {
   secretsMax,
   valueLengthMax,
 } from './limits.ts';
+import { settingProblem } from './postgresSettings.ts';
 
 const name = z.string().regex(appNamePattern);
 const command = z.string().max(commandLengthMax);
@@ -22,6 +23,14 @@ const surroundings = {
   secrets: z.array(z.string().max(pathLengthMax)).max(secretsMax),
   memoryBytes: z.number().int().min(0),
 };
+const postgres = z.object({
+  version: z.number().int().min(postgresMajorMin).optional(),
+  extensions: z.array(z.enum(allowedExtensions)).max(allowedExtensions.length).optional(),
+  settings: z
+    .record(path, path)
+    .refine((all) => Object.entries(all).every(([setting, text]) => settingProblem(setting, text) === undefined))
+    .optional(),
+});
 
 /** The plan that a client sends with the files of a release. */
 export const planSchema = z.object({
@@ -31,6 +40,7 @@ export const planSchema = z.object({
         name,
         kind: z.enum(['program', 'files', 'store']),
         engine: z.literal('postgres').optional(),
+        postgres: postgres.optional(),
         keep: path.refine(isKeepable).optional(),
         command,
         folder: path.refine(isWithin),

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { dataNameOf, hasOpened, type MachineData } from '../../hosting/index.ts';
+import { dataNameOf, isReadyWith, type MachineData } from '../../hosting/index.ts';
 import type { Handlers } from '../ingress/port.ts';
 import type { Machine } from '../instance/machine.ts';
 import { lastUpdateMsMax, newDatabaseMsMax, readyPollMs } from '../limits.ts';
@@ -137,11 +137,13 @@ export class DataTier {
     void removeReplaced(stores, deleted);
   }
 
-  /** Returns the URL of a database. It waits for a new one, so that the first migration finds it. */
-  async urlOf(app: string, service: string): Promise<string> {
+  /** Returns the URL of a database. It waits for a new one and for new extensions, so that a migration finds them. */
+  async urlOf(app: string, service: string, extensions: readonly string[] = []): Promise<string> {
     const name = dataNameOf(app, service);
     const isReady = (): boolean =>
-      this.#order?.databases.some(({ record, spec }) => record.name === name && spec && hasOpened(record)) ?? false;
+      this.#order?.databases.some(
+        ({ record, spec }) => record.name === name && spec && isReadyWith(record, extensions),
+      ) ?? false;
     for (const endMs = performance.now() + newDatabaseMsMax; !isReady(); await pause(readyPollMs))
       if (performance.now() > endMs)
         throw new Error(
@@ -189,6 +191,7 @@ export class DataTier {
       this.#onReport({
         freeBytes: spaceOf(existsSync(stores) ? stores : dirname(stores)).free,
         majors: this.#installations.majors,
+        extensions: this.#installations.extensions,
         architecture: `${process.platform} ${process.arch}`,
         ...this.#databaseBackups.report,
         databases,

@@ -17,7 +17,10 @@ import {
   type Folder,
   idOfRecord,
   isOnlyCopy,
+  missingExtensions,
+  type PostgresOptions,
   roomBytesMin,
+  type Service,
   surveyMs,
   withFailover,
   withPrimary,
@@ -33,6 +36,7 @@ import { poll } from '../timeLimit.ts';
 import { beginRestore, type DatabaseRestoreRequest } from './databaseRestore.ts';
 import { type DataSnapshot, dataReports, isUsed } from './dataReports.ts';
 import { beginFolderRestore, type FolderRestoreRequest } from './folderRestore.ts';
+import { optionsProblem } from './postgresCheck.ts';
 
 export interface DataAdminHost {
   readonly root: Root;
@@ -82,11 +86,23 @@ export class DataAdmin {
     if (!(await poll(async () => (await root.state()).versions.level >= dataLevel || undefined, levelMsMax)))
       return failure('postgres and keep need version 0.4.0 on all peers. Upgrade them first');
 
-    const known = (await this.#read())?.sets ?? [];
-    const isNew = (service: string): boolean =>
-      !known.some(({ kind, name }) => kind === 'database' && name === dataNameOf(app, service));
-    if (!services.some(({ engine, name }) => engine !== undefined && isNew(name))) return success('');
+    if (services.some(({ postgres }) => postgres) && !(await reachesLevel(root, backupLevel)))
+      return failure('version, extensions and settings need version 0.5.0 on all peers. Upgrade them first');
 
+    const { sets = [], hosts } = (await this.#read()) ?? {};
+    const created: Service[] = [];
+    for (const service of services.filter(({ engine }) => engine !== undefined)) {
+      const name = dataNameOf(app, service.name);
+      const database = sets.find((set): set is Database => set.kind === 'database' && set.name === name);
+      const problem = database && optionsProblem(service, database, [...hosts!.values()]);
+      if (problem !== undefined) return failure(problem);
+      if (database === undefined) created.push(service);
+    }
+
+    return created.length === 0 ? success('') : this.#checkNewDatabases(created);
+  }
+
+  async #checkNewDatabases(services: readonly Service[]): Promise<Result<string, string>> {
     const hosts = await this.#survey();
     if (hosts.length === 0)
       return failure(
@@ -97,12 +113,17 @@ export class DataAdmin {
     const able = hosts.filter(({ majors }) => majors.length > 0);
     const advice = `PostgreSQL 13 or later is missing on ${lacking.join(', ')}. Install it there (${packages})`;
     if (able.length === 0) return failure(advice);
-    if (able.every(({ freeBytes }) => freeBytes <= roomBytesMin))
-      return failure('no peer with PostgreSQL has 1 GB of free disk space');
+
+    const roomy = able.filter(({ freeBytes }) => freeBytes > roomBytesMin);
+    if (roomy.length === 0) return failure('no peer with PostgreSQL has 1 GB of free disk space');
+
+    const [problem] = services.flatMap((service) => optionsProblem(service, undefined, roomy) ?? []);
+    if (problem !== undefined) return failure(problem);
 
     const isScarce = lacking.length > 0 && able.length < copiesWanted;
     const warning = isScarce ? `${advice}, so that the database gets more copies.` : '';
-    return success(`${warning} ${fewCopiesWarning(able)}`.trim());
+    const warnings = new Set([warning, ...services.map(({ postgres }) => fewCopiesWarning(able, postgres))]);
+    return success([...warnings].filter(Boolean).join(' '));
   }
 
   /** Returns notes about the data that a plan leaves behind, or fails if a service with data seems to be renamed. */
@@ -269,13 +290,17 @@ export class DataAdmin {
 }
 
 /** Says which peers with PostgreSQL cannot hold a copy of a new database; empty if enough can. One must have room. */
-function fewCopiesWarning(hosts: readonly DataPeerReport[]): string {
-  const { major, architecture, able } = commonBuildOf(hosts.filter(({ freeBytes }) => freeBytes > roomBytesMin))!;
+function fewCopiesWarning(hosts: readonly DataPeerReport[], options: PostgresOptions | undefined): string {
+  const roomy = hosts.filter(({ freeBytes }) => freeBytes > roomBytesMin);
+  const { major, architecture, able } = commonBuildOf(roomy, options)!;
   if (able.length >= Math.min(copiesWanted, hosts.length)) return '';
 
   const needOf = (host: DataPeerReport): string => {
     if (host.architecture !== architecture) return `the architecture ${architecture}`;
-    return host.majors.includes(major) ? '1 GB of free disk space' : `PostgreSQL ${major}`;
+    if (!host.majors.includes(major)) return `PostgreSQL ${major}`;
+
+    const [missing] = missingExtensions(host, major, options?.extensions);
+    return missing === undefined ? '1 GB of free disk space' : `the extension ${missing}`;
   };
   const needs = hosts.filter((host) => !able.includes(host)).map((host) => `${host.peer} needs ${needOf(host)}`);
   return `The database gets only ${able.length} of ${copiesWanted} copies. For another one, ${needs.slice(0, copiesWanted).join(', or ')}.`;

@@ -82,6 +82,7 @@ function databaseDetails(database: Database, { hosts, backupFolder }: DataSnapsh
     outage,
     own?.isFull && `the disk of ${primary} is nearly full, so it accepts only reads`,
     own?.isCrowded && 'all its connections are in use',
+    own?.extensionProblem,
     failed && `the copy on ${failed} fails: ${stateOf(failed)!.problem}`,
     sync === '' && `only ${primary} has the last commits`,
     backupProblem && `backups fail: ${backupProblem}`,

@@ -63,7 +63,8 @@ export function reportOf(phase: Phase, record: Database): DatabaseState {
   if (phase.run === undefined) return { ...noCopy, role: phase.kind };
 
   const isUp = phase.run.lineage === record.lineage && phase.run.server.isResponding && !isDeposed(phase, record);
-  if (isUp && phase.kind === 'primary') return { ...noCopy, role: 'primary', ...phase.control.state };
+  if (isUp && phase.kind === 'primary')
+    return { ...noCopy, role: 'primary', ...phase.control.state, ...phase.control.installer.state };
   if (isUp && phase.kind === 'standby')
     return { ...noCopy, role: 'standby', timeline: phase.timeline ?? noCopy.timeline };
   return { ...noCopy, role: 'starting' };

@@ -6,7 +6,7 @@ import type { ProcessGroup } from '../../instance/processGroup.ts';
 import type { DataContext } from '../dataContext.ts';
 import type { Gate } from '../gate/gate.ts';
 import { StoreFolder } from '../storeFolder.ts';
-import type { Installations } from './installations.ts';
+import { extensionsBeside, type Installations } from './installations.ts';
 import type { BackupPlaces } from './restore/backupSearch.ts';
 
 /** The line with which a server answers each poll while it starts. */
@@ -80,6 +80,11 @@ export class PostgresHome {
     scratch?: Scratch,
   ): Promise<PostgresHome> {
     return new PostgresHome(context, order, await installations.folderOf(order.record.major), scratch);
+  }
+
+  /** The privileged extensions that are installed for its version. */
+  get extensions(): readonly string[] {
+    return extensionsBeside(this.#programs);
   }
 
   /** Returns the path of a data directory. */

@@ -10,22 +10,13 @@ import { hardMemoryFactor, queryMsMax, serverSilentMs, shutdownMsMax } from '../
 import { int32, message, requestCodes } from '../gate/wireMessages.ts';
 import { replaceFile, spaceOf } from '../storeFolder.ts';
 import type { PostgresHome } from './postgresHome.ts';
-import { accessRules, commonSettings, type Settings, superuser, textOfSettings } from './settings.ts';
+import { accessRules, commonSettings, type Settings, sessionOptions, superuser, textOfSettings } from './settings.ts';
 
 /** The shortest limit of the path of a socket on the supported systems. */
 const socketPathBytesMax = 103;
 /** Only names the socket and the file with the settings. */
 const port = 5432;
 const socketName = `.s.PGSQL.${port}`;
-
-/** The options of the superuser's sessions. They override those that an application has set for its database. */
-const sessionOptions = [
-  'synchronous_commit=local',
-  'default_transaction_read_only=off',
-  'search_path=pg_catalog',
-  'role=none',
-  'statement_timeout=0',
-].map((setting) => `-c ${setting}`);
 
 /** One run of a PostgreSQL server. */
 export class PostgresServer {
@@ -47,7 +38,8 @@ export class PostgresServer {
     this.#home = home;
     this.#directory = directory;
     const { base } = home.folder;
-    this.#common = { ...commonSettings(home.memoryBytes, spaceOf(base).total), port, hba_file: join(base, 'hba.conf') };
+    const common = commonSettings(home.memoryBytes, spaceOf(base).total, home.extensions);
+    this.#common = { ...common, port, hba_file: join(base, 'hba.conf') };
   }
 
   async start(settings: Settings, onOutput: (text: string) => void): Promise<void> {
@@ -152,7 +144,7 @@ export class PostgresServer {
       database,
       ssl: false,
       stream: () => Object.assign(socket, { connect() {} }),
-      options: sessionOptions.join(' '),
+      options: sessionOptions('local'),
       connectionTimeoutMillis: queryMsMax,
       query_timeout: timeoutMs,
     });

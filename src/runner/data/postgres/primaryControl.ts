@@ -9,8 +9,9 @@ import {
   noPeer,
 } from '../../../hosting/index.ts';
 import { databaseSizeMs, diskReserveBytes, standbyReplyMsMax } from '../../limits.ts';
+import { ExtensionInstaller } from './extensions.ts';
 import type { PostgresServer } from './postgresServer.ts';
-import { standbyNameOf, synchronousNames } from './settings.ts';
+import { applicationSettings, standbyNameOf, synchronousNames } from './settings.ts';
 
 interface Sender {
   readonly pid: number;
@@ -49,6 +50,7 @@ const nudge = "select pg_logical_emit_message(true, 'selfman', '')";
 /** Makes the commits of a running primary wait for the standbys that its record names (PG-3). */
 export class PrimaryControl {
   readonly #server: PostgresServer;
+  readonly installer: ExtensionInstaller;
   /** The standbys in its settings, and whether all of its processes act on them. */
   #names: readonly string[];
   #isInEffect = false;
@@ -74,6 +76,7 @@ export class PrimaryControl {
   /** `names`: those with which the server was started or promoted. */
   constructor(server: PostgresServer, names: readonly string[]) {
     this.#server = server;
+    this.installer = new ExtensionInstaller(server);
     this.#names = names;
   }
 
@@ -89,7 +92,11 @@ export class PrimaryControl {
     // Writes continue only with twice the reserve, so that the state does not flap.
     const isFull = freeBytes < (this.state.isFull ? 2 : 1) * diskReserveBytes;
     const readOnly = { default_transaction_read_only: isFull ? 'on' : 'off' };
-    await this.#server.configure({ synchronous_standby_names: synchronousNames(this.#names), ...readOnly });
+    await this.#server.configure({
+      ...applicationSettings(order.spec?.postgres),
+      synchronous_standby_names: synchronousNames(this.#names),
+      ...readOnly,
+    });
     if ((isFull && !this.state.isFull) || freeBytes < diskReserveBytes / 4) await this.#endWriters();
 
     const [status] = (await this.#server.query<Status>(statusQuery)) ?? [];
@@ -108,6 +115,8 @@ export class PrimaryControl {
       isFull,
       ...(status.isCrowded && { isCrowded: true }),
     };
+
+    if (this.state.isOpen) this.installer.follow(order);
     await this.#endDuplicates(status);
     await this.#measure();
   }

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { noPeer, partsOfDataName } from '../../../hosting/index.ts';
+import { noPeer, type PostgresOptions, partsOfDataName } from '../../../hosting/index.ts';
 import { connectionsMax, keptLogBytesMax, keptLogShareMax } from '../../limits.ts';
 
 /** No application can have this name. */
@@ -36,7 +36,7 @@ export function synchronousNames(peers: readonly string[]): string {
 }
 
 /** Returns the settings that a server has in any role. */
-export function commonSettings(memoryBytes: number, diskBytes: number): Settings {
+export function commonSettings(memoryBytes: number, diskBytes: number, installed: readonly string[]): Settings {
   const megabytes = (bytes: number, least: number): string => `${Math.max(least, Math.floor(bytes / 2 ** 20))}MB`;
   const keptBytes = Math.min(keptLogBytesMax, diskBytes * keptLogShareMax);
   return {
@@ -63,7 +63,33 @@ export function commonSettings(memoryBytes: number, diskBytes: number): Settings
     timezone: 'UTC',
     log_timezone: 'UTC',
     default_text_search_config: 'pg_catalog.english',
+    // Loading it later would need a restart. It records nothing until an application asks for it.
+    shared_preload_libraries: installed.includes('pg_stat_statements') ? 'pg_stat_statements' : '',
+    'pg_stat_statements.track': 'none',
   };
+}
+
+/** Returns the settings that a primary has from the application file. */
+export function applicationSettings({ settings, extensions }: PostgresOptions = {}): Settings {
+  return { ...settings, ...(extensions?.includes('pg_stat_statements') && { 'pg_stat_statements.track': 'top' }) };
+}
+
+/** Returns the options of a session of the superuser. They override the settings of the application. */
+export function sessionOptions(commit: 'local' | 'on'): string {
+  const settings = {
+    synchronous_commit: commit,
+    default_transaction_read_only: 'off',
+    search_path: 'pg_catalog',
+    role: 'none',
+    statement_timeout: 0,
+    lock_timeout: 0,
+    idle_in_transaction_session_timeout: 0,
+    log_min_duration_statement: -1,
+    'pg_stat_statements.track': 'none',
+  };
+  return Object.entries(settings)
+    .map(([name, value]) => `-c ${name}=${value}`)
+    .join(' ');
 }
 
 export function textOfSettings(settings: Settings): string {

@@ -1,4 +1,5 @@
 import type { Client } from 'pg';
+import { sessionOptions } from '../settings.ts';
 import type { BackupJob } from './backupProgram.ts';
 
 /** Runs `use` in a session of the superuser on the primary. A new term breaks it, and so does the signal of the job. */
@@ -11,7 +12,7 @@ export async function withPrimarySession<T>(
   const login = { host: PGHOST, port: Number(PGPORT), user: PGUSER, password: PGPASSWORD, database: 'postgres' };
   signal.throwIfAborted();
 
-  const client = new Client({ ...login, ssl: false, options: '-c synchronous_commit=on' });
+  const client = new Client({ ...login, ssl: false, options: sessionOptions('on') });
   const close = (): void => void client.connection.stream.destroy();
   client.on('error', close);
   signal.addEventListener('abort', close);
