@@ -50,9 +50,15 @@ async function replaceDatabase(
   const { app, service } = partsOfDataName(name);
   const { snapshot } = flags;
 
-  // A peer of an earlier version would ignore the new parameters, and restore another backup.
   const report = await whenCreated(name, new PatientReader(flags));
-  if ((snapshot !== undefined || from !== name) && report !== undefined && report.backupOwners === undefined)
+  if (report === undefined)
+    throw new Exit(
+      1,
+      `There is no database ${name}. Deploy ${app} with the service ${service}: { store: postgres } first.`,
+    );
+
+  // A peer of an earlier version would ignore the new parameters, and restore another backup.
+  if ((snapshot !== undefined || from !== name) && report.backupOwners === undefined)
     throw new Exit(1, '--snapshot and --as need version 0.5.0 on all peers. Upgrade them first.');
 
   const at = atMs === undefined ? undefined : new Date(atMs).toISOString();
@@ -65,7 +71,7 @@ async function replaceDatabase(
   const { restore, major } = await whenRestored(name, id, new PatientReader(flags, 'The restore'));
   const end = restore?.endMs === undefined ? '' : `, with the commits up to ${new Date(restore.endMs).toISOString()}`;
   console.log(`${name} is restored${end}.`);
-  if (major !== report?.major) console.log(`It now runs PostgreSQL ${major}, the version of its backup.`);
+  if (major !== report.major) console.log(`It now runs PostgreSQL ${major}, the version of its backup.`);
 }
 
 /** Waits for the database of an application that was just deployed or recovered. Undefined if there is none. */
@@ -125,7 +131,9 @@ async function writeDirectory(
     const path = shellWord(directory);
     console.log(`${directory} has ${name} as of ${new Date(copy.atMs).toISOString()}.`);
     console.log(`Open it with PostgreSQL ${copy.major}, as its owner, which must not be root:`);
-    console.log(`  pg_ctl -D ${path} start\n  psql -h ${path} -U ${copy.role}`);
+    console.log(`  pg_ctl -D ${path} -l ${path}/log start`);
+    console.log(`  until pg_isready -q -h ${path}; do sleep 1; done`);
+    console.log(`  psql -h ${path} -U ${copy.role}`);
   } catch (error) {
     throw new Exit(1, `Nothing was restored: ${(error as Error).message}.`);
   }
