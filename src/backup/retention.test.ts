@@ -36,3 +36,8 @@ test('a backup that is not verified replaces none (BACKUP-3)', () => {
 test('backups of another system, and of other data of that name, stay (BACKUP-3)', () => {
   expect(expired([snapshot(1, { system: 'other' }), snapshot(2, { data: 'd0' }), snapshot(400)], 400, 1)).toEqual([]);
 });
+
+test('a continuation stays as long as its series, and does not count as a backup', () => {
+  const continuations = [snapshot(250, { continues: '203' }), snapshot(350, { continues: '301' })];
+  expect(expired([...regular, ...continuations], 400, 2)).toEqual([100, 203, 250]);
+});

@@ -17,13 +17,15 @@ export function expiredSnapshots(
 ): readonly Snapshot[] {
   return parts.flatMap(({ check, ...part }) => {
     const own = snapshotsOf(snapshots, system, part);
-    const current = currentSnapshots(own).sort((a, b) => b.fromMs - a.fromMs);
+    const latest = currentSnapshots(own);
+    const current = latest.filter(({ continues }) => continues === undefined).sort((a, b) => b.fromMs - a.fromMs);
     const verified = current.findIndex(({ series }) => series === check?.series);
     if (verified < 0 || check?.problem !== undefined) return [];
 
     // Additional backups do not shorten the time that the regular ones cover. Half an interval absorbs their jitter.
     const sinceMs = current[verified]!.fromMs - (keep - 1.5) * everyMs;
     const kept = current.filter((_, i) => i < verified + keep || current[i - 1]!.fromMs > sinceMs);
-    return own.filter((one) => !kept.includes(one));
+    const continuations = latest.filter(({ continues }) => kept.some(({ series }) => series === continues));
+    return own.filter((one) => !kept.includes(one) && !continuations.includes(one));
   });
 }

@@ -19,6 +19,10 @@ export interface SnapshotLabel {
   readonly bytes: number;
   /** The version of PostgreSQL. */
   readonly major?: number;
+  /** The last segment in the log of a database. */
+  readonly segment?: string | undefined;
+  /** The series whose log it continues. It has no base backup, and is restored together with that series. */
+  readonly continues?: string | undefined;
 }
 
 /** A part of a system that has snapshots of its own. */
@@ -27,7 +31,7 @@ export type BackupPart = Pick<SnapshotLabel, 'kind' | 'name' | 'data'>;
 export const systemPart: BackupPart = { kind: 'system', name: 'system', data: 'system' };
 export const storePart: BackupPart = { kind: 'store', name: 'store', data: 'store' };
 
-/** Each snapshot can be restored without any other. */
+/** Each snapshot can be restored without any other, unless it `continues` a series. */
 export interface Snapshot extends SnapshotLabel {
   /** 64 hexadecimal digits. Users name it by a prefix. */
   readonly id: string;
@@ -49,8 +53,9 @@ export interface RepositoryState {
 export const formatTag = 'selfman=1';
 
 /** Returns a label as tags of restic, such as `kind=folder`. */
-export function tagsOf({ system, kind, name, data, series, fromMs, toMs, bytes, major }: SnapshotLabel): string[] {
-  const fields = Object.entries({ system, kind, name, data, series, fromMs, toMs, bytes, major });
+export function tagsOf(label: SnapshotLabel): string[] {
+  const { system, kind, name, data, series, fromMs, toMs, bytes, major, segment, continues } = label;
+  const fields = Object.entries({ system, kind, name, data, series, fromMs, toMs, bytes, major, segment, continues });
   return [formatTag, ...fields.flatMap(([field, value]) => (value === undefined ? [] : `${field}=${value}`))];
 }
 
@@ -67,7 +72,9 @@ export function labelIn(tags: readonly string[]): SnapshotLabel | undefined {
   if (!Object.values(numbers).every(Number.isFinite)) return undefined;
 
   const major = Number(textOf('major'));
-  return { system, kind, name, data, series, ...numbers, ...(major > 0 && { major }) };
+  const [segment, continues] = ['segment', 'continues'].map(textOf);
+  const ofDatabase = { ...(major > 0 && { major }), ...(segment && { segment }), ...(continues && { continues }) };
+  return { system, kind, name, data, series, ...numbers, ...ofDatabase };
 }
 
 /** Returns the snapshots that no other supersedes, the newest first. */

@@ -167,6 +167,8 @@ export const markMsMax = 30_000;
 export const markPollMs = 50;
 /** A full backup to the repository is due after this much log, or as much as the database has, if that is more. */
 export const seriesLogBytesMin = 1024 * 1024 * 1024;
+/** The largest piece of a base backup in the repository. A changed page makes restic send at most one again. */
+export const basePieceBytes = 4 * 1024 * 1024;
 /** The free space that a restore or a full backup leaves, and that below which the log for the repository is dropped. */
 export const scratchReserveBytes = 2 * diskReserveBytes;
 export const spoolReserveBytes = 1.5 * diskReserveBytes;

@@ -1,4 +1,4 @@
-import { mkdir, readFile } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { RepositoryState, Snapshot } from '../../../../backup/index.ts';
 import { Repository } from '../../../../backup/repository/index.ts';
@@ -14,7 +14,7 @@ import {
   spoolReserveBytes,
 } from '../../../limits.ts';
 import { spaceOf } from '../../storeFolder.ts';
-import { firstSegmentName, logFolderName, segmentBytes, segmentsIn } from '../chains/backupChains.ts';
+import { logFolderName, segmentBytes, segmentsIn } from '../chains/backupChains.ts';
 import { chainFiles } from '../chains/chainFiles.ts';
 import { removeLogBefore } from '../chains/retention.ts';
 import { checkRoom } from '../chains/unpacking.ts';
@@ -27,7 +27,7 @@ import { Backoff } from './backoff.ts';
 import type { BackupJob } from './backupProgram.ts';
 import { BaseAttempts } from './baseAttempts.ts';
 import { LogStream } from './logStream.ts';
-import { beginningOf, Series } from './series.ts';
+import { beginningOf, continueSeries, directoryOf, fullSeries, type Series, updateDirectory } from './series.ts';
 
 export type WritableRepository = RepositoryOrder & { readonly dueMs: number };
 
@@ -35,8 +35,8 @@ export type WritableRepository = RepositoryOrder & { readonly dueMs: number };
 interface Spool {
   readonly job: BackupJob;
   readonly stream: LogStream;
-  /** The series that gets the log. */
-  current?: Series;
+  /** The series that gets the log. At first that continues the series of the previous archiver. */
+  current: Series | undefined;
   /** Its successor, until the repository has the first snapshot of that. */
   next?: Series | undefined;
   /** Its predecessor, until no upload reads the files of that. */
@@ -63,6 +63,8 @@ export class RepositoryArchiver {
   #check: RepositoryState['check'];
   /** When the next upload of the log is due, on the monotonic clock. */
   #nextUploadMs = 0;
+  /** A series is continued once. If that spool is given up, the primary may no longer have the log for it. */
+  #mayContinue = true;
 
   constructor(parts: DatabaseParts, order: ArchiveOrder, target: WritableRepository) {
     this.#parts = parts;
@@ -76,11 +78,17 @@ export class RepositoryArchiver {
 
   get state(): RepositoryState {
     const logProblem = this.#spooling.problem ?? this.#streaming.problem ?? this.#savingLog.problem;
+    const fullMs = this.#newest && beginningOf(this.#newest.series);
+
+    // The late check of an older series must not pass for that of the newest one.
+    const check = this.#check;
+    const isOlder = check !== undefined && fullMs !== undefined && check.series !== this.#newest?.series;
+
     return {
-      fullMs: this.#newest && beginningOf(this.#newest.series),
+      fullMs,
       savedMs: this.#newest?.toMs,
       problem: joinProblems(logProblem, this.#savingBase.problem, this.#bases.problem),
-      check: this.#check,
+      check: isOlder ? { ...check, atMs: Math.min(check.atMs, fullMs - 1) } : check,
     };
   }
 
@@ -116,18 +124,21 @@ export class RepositoryArchiver {
     this.#newest = snapshots.find(({ kind, data }) => kind === 'database' && data === this.#order.record.id);
 
     await this.#parts.gate.whenReachable(signal);
-    await withScratchFolder(this.#parts.context, ({ own }) => this.#useSpool(own));
+    await withScratchFolder(this.#parts.context, ({ own }) => this.#useSpool(own, snapshots));
   }
 
   /** Throws when the spool must be given up. */
-  async #useSpool(chain: string): Promise<void> {
-    checkRoom(chain, this.#order.bytes);
+  async #useSpool(chain: string, snapshots: readonly Snapshot[]): Promise<void> {
+    checkRoom(chain, 0);
     await mkdir(join(chain, logFolderName));
+
+    const current = this.#mayContinue ? await continueSeries(this.#order.record.lineage, snapshots, chain) : undefined;
+    this.#mayContinue = false;
 
     const attempt = new AbortController();
     const signal = AbortSignal.any([this.#stopping.signal, attempt.signal]);
     const job = { parts: this.#parts, record: this.#order.record, files: chainFiles, chain, signal };
-    const spool: Spool = { job, stream: new LogStream(job) };
+    const spool: Spool = { job, stream: new LogStream(job), current };
 
     const loops = [
       repeat(signal, () => this.#checkSpool(spool)),
@@ -163,7 +174,9 @@ export class RepositoryArchiver {
     if (current === undefined) return;
 
     if (former !== undefined) {
-      await Promise.all([remove(former.directory), remove(former.base.path), removeLogBefore(current.base)]);
+      await remove(directoryOf(former));
+      if (former.base !== undefined) await remove(former.base.path);
+      await removeLogBefore(current.base!);
       spool.former = undefined;
     }
 
@@ -185,24 +198,26 @@ export class RepositoryArchiver {
     spool.current = next;
     spool.next = undefined;
 
+    this.#mayContinue = true;
     this.#spooling.reset();
     this.#verifying.reset();
   }
 
-  async #takeBaseIfDue({ job, current }: Spool): Promise<Series | undefined> {
+  async #takeBaseIfDue({ job, stream, current }: Spool): Promise<Series | undefined> {
     const { dueMs } = this.#target;
-    const isDue =
-      current === undefined || current.beganMs < dueMs || (await logBytesIn(job.chain)) > this.#seriesLogBytes;
+    const lastMs = current?.base === undefined ? Number.NEGATIVE_INFINITY : beginningOf(current.label.series);
+    const isDue = lastMs < dueMs || (await logBytesIn(job.chain)) > this.#seriesLogBytes;
     if (!this.#bases.mustTry(isDue)) return undefined;
 
     checkRoom(job.chain, this.#order.bytes);
 
-    // The round was begun by another clock.
-    const beganMs = Math.max(Date.now(), dueMs, (current?.beganMs ?? 0) + 1);
-    const base = await this.#bases.take(job, isDue);
-    if (base === undefined) return undefined;
+    // A base backup is of no use before the stream has reached the present.
+    await stream.mark();
 
-    return new Series(job.record.lineage, beganMs, base, await readFile(join(base.path, firstSegmentName), 'utf8'));
+    // The round was begun by another clock.
+    const beganMs = Math.max(Date.now(), dueMs, lastMs + 1);
+    const base = await this.#bases.take(job, isDue);
+    return base && fullSeries(job.record.lineage, beganMs, base);
   }
 
   /** Saves a series with the log up to the present. */
@@ -212,9 +227,10 @@ export class RepositoryArchiver {
     this.#streaming.reset();
 
     const { name, id, major } = job.record;
-    const identity = { system: this.#target.system, kind: 'database', name, data: id, series: series.name } as const;
-    const content = { fromMs: Math.min(series.base.atMs, toMs), toMs, bytes: await series.update(), major };
-    const snapshot = await this.#repository(job.signal).save({ ...identity, ...content }, series.directory);
+    const identity = { system: this.#target.system, kind: 'database', name, data: id, major } as const;
+    const times = { fromMs: Math.min(series.label.fromMs, toMs), toMs };
+    const label = { ...identity, ...series.label, ...times, ...(await updateDirectory(series)) };
+    const snapshot = await this.#repository(job.signal).save(label, directoryOf(series));
 
     this.#nextUploadMs = beganMs + logUploadMs;
     return snapshot;
@@ -222,14 +238,14 @@ export class RepositoryArchiver {
 
   async #verifyIfDue({ job: { signal }, current }: Spool): Promise<void> {
     const snapshot = this.#newest;
-    if (snapshot === undefined || snapshot.series !== current?.name) return;
+    if (current?.base === undefined || snapshot?.series !== current.label.series) return;
 
     const { series } = snapshot;
     if (this.#check?.series === series && this.#check.problem === undefined) return;
 
     await this.#verifying.attempt(signal, async () => {
       try {
-        await verifyBackup(this.#parts, this.#order, repositorySource(this.#target.access, snapshot), signal);
+        await verifyBackup(this.#parts, this.#order, repositorySource(this.#target.access, [snapshot]), signal);
         this.#check = { atMs: Date.now(), series };
       } catch (error) {
         if (!signal.aborted) this.#check = { atMs: Date.now(), series, problem: (error as Error).message };

@@ -1,47 +1,89 @@
-import { link, mkdir, stat } from 'node:fs/promises';
+import { link, mkdir, readFile, stat, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Snapshot, SnapshotLabel } from '../../../../backup/index.ts';
 import {
   type BaseBackup,
   finalNameOf,
+  firstSegmentName,
   historyPattern,
   logFolderName,
   namesIn,
+  segmentBytes,
   segmentPattern,
+  segmentsIn,
 } from '../chains/backupChains.ts';
+import { splitTar } from '../chains/tarPieces.ts';
 
-/** The folder with the base backup in a snapshot. */
+/** The folders of a snapshot with the pieces of `base.tar`, and with the other files of the base backup. */
+export const piecesFolderName = 'pieces';
 export const baseFolderName = 'base';
 
-/**
- * The files of the snapshots that share a base backup: hard links into a local chain. They keep their inodes, so restic
- * reads only those that have changed.
- */
-export class Series {
-  /** `LINEAGE-TIME`, with the time at which the base backup began. */
-  readonly name: string;
-  readonly beganMs: number;
-  readonly base: BaseBackup;
-  readonly directory: string;
-  readonly #firstSegment: string;
+/** The number of segments whose names share their middle part. */
+const segmentsPerId = 2 ** 32 / segmentBytes;
 
-  constructor(lineage: string, beganMs: number, base: BaseBackup, firstSegment: string) {
-    this.name = `${lineage}-${beganMs}`;
-    this.beganMs = beganMs;
-    this.base = base;
-    this.directory = join(base.chain, this.name);
-    this.#firstSegment = firstSegment;
-  }
+/** Snapshots that share their start, and differ in the length of their log. */
+export interface Series {
+  /** `series` is `LINEAGE-TIME`, with the time at which the base backup began. A continuation adds `-log`. */
+  readonly label: Pick<SnapshotLabel, 'series' | 'fromMs' | 'continues'>;
+  readonly chain: string;
+  readonly firstSegment: string;
+  /** Missing in a continuation. */
+  readonly base?: BaseBackup;
+  readonly baseBytes: number;
+}
 
-  /** Adds the files that have arrived, and returns the size of all. */
-  async update(): Promise<number> {
-    const { path, chain } = this.base;
-    const isNeeded = (name: string): boolean =>
-      historyPattern.test(name) || (segmentPattern.test(name) && name >= this.#firstSegment);
+export async function fullSeries(lineage: string, beganMs: number, base: BaseBackup): Promise<Series> {
+  const firstSegment = await readFile(join(base.path, firstSegmentName), 'utf8');
+  const label = { series: `${lineage}-${beganMs}`, fromMs: base.atMs };
+  const directory = directoryOf({ chain: base.chain, label });
 
-    const baseBytes = await linkFiles(path, join(this.directory, baseFolderName), () => true);
-    const logBytes = await linkFiles(join(chain, logFolderName), join(this.directory, logFolderName), isNeeded);
-    return baseBytes + logBytes;
-  }
+  const tar = join(base.path, 'base.tar');
+  const { size } = await stat(tar);
+  await splitTar(tar, join(directory, piecesFolderName));
+
+  const baseBytes = size + (await linkFiles(base.path, join(directory, baseFolderName), () => true));
+  return { label, chain: base.chain, firstSegment, base, baseBytes };
+}
+
+/** Makes an empty chain begin where the last full series of a lineage ends. Undefined if the repository has none. */
+export async function continueSeries(
+  lineage: string,
+  snapshots: readonly Snapshot[],
+  chain: string,
+): Promise<Series | undefined> {
+  const last = snapshots.find(({ series, continues }) => series.startsWith(`${lineage}-`) && continues === undefined);
+  if (last?.segment === undefined || !segmentPattern.test(last.segment)) return undefined;
+
+  // `pg_receivewal` begins after the last complete segment in its folder.
+  const placeholder = join(chain, logFolderName, segmentBefore(last.segment));
+  await writeFile(placeholder, '');
+  await truncate(placeholder, segmentBytes);
+
+  const label = { series: `${last.series}-log`, fromMs: last.toMs, continues: last.series };
+  return { label, chain, firstSegment: last.segment, baseBytes: 0 };
+}
+
+/** Returns the name of the previous segment, on the same timeline. */
+export function segmentBefore(name: string): string {
+  const number = Number.parseInt(name.slice(8, 16), 16) * segmentsPerId + Number.parseInt(name.slice(16), 16) - 1;
+  const parts = [Math.floor(number / segmentsPerId), number % segmentsPerId];
+  return name.slice(0, 8) + parts.map((part) => part.toString(16).toUpperCase().padStart(8, '0')).join('');
+}
+
+/** The directory has hard links into the chain. They keep their inodes, so restic reads only files that have changed. */
+export function directoryOf({ chain, label }: Pick<Series, 'chain' | 'label'>): string {
+  return join(chain, label.series);
+}
+
+/** Adds the files that have arrived to the directory of a series, and describes its content. */
+export async function updateDirectory(series: Series): Promise<Pick<SnapshotLabel, 'bytes' | 'segment'>> {
+  const { chain, baseBytes, firstSegment } = series;
+  const directory = directoryOf(series);
+  const isNeeded = (name: string): boolean =>
+    historyPattern.test(name) || (segmentPattern.test(name) && name >= firstSegment);
+
+  const logBytes = await linkFiles(join(chain, logFolderName), join(directory, logFolderName), isNeeded);
+  return { bytes: baseBytes + logBytes, segment: (await segmentsIn(directory)).at(-1) };
 }
 
 /** Returns when the base backup of a series began. */

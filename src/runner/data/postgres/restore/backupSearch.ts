@@ -7,7 +7,13 @@ import { baseBackupPollMs, logUploadMs } from '../../../limits.ts';
 import { chainsOf } from '../chains/backupChains.ts';
 import type { BackupFolder } from '../chains/backupFolder.ts';
 import { type BackupList, permittedGroups, type Target } from './backupChoice.ts';
-import { type BackupSource, folderSource, repositorySource, withFileProcess } from './backupSources.ts';
+import {
+  type BackupSource,
+  folderSource,
+  repositorySource,
+  type SnapshotPair,
+  withFileProcess,
+} from './backupSources.ts';
 
 /** The places of backups. They change with the policy. */
 export interface BackupPlaces {
@@ -39,9 +45,16 @@ export async function searchBackups(
 }
 
 /** Returns the snapshots of databases with the name of the source. Superseded ones count only if they are named. */
-export function snapshotsOf(all: readonly Snapshot[], source: RestoreSource): readonly Snapshot[] {
+export function pairsFor(all: readonly Snapshot[], source: RestoreSource): readonly SnapshotPair[] {
   const named = all.filter(({ kind, name }) => kind === 'database' && name === source.name);
-  return source.snapshot === undefined ? currentSnapshots(named) : named;
+  const current = currentSnapshots(named);
+
+  return (source.snapshot === undefined ? current : named).flatMap((snapshot): SnapshotPair[] => {
+    if (snapshot.continues === undefined) return [[snapshot]];
+
+    const full = current.find(({ series }) => series === snapshot.continues);
+    return full === undefined ? [] : [[full, snapshot]];
+  });
 }
 
 function isArriving({ backups }: Found, source: RestoreSource, target: Target): boolean {
@@ -76,5 +89,5 @@ async function listRepository(
   signal: AbortSignal,
 ): Promise<Found> {
   const { snapshots, damage } = await new Repository(access, { cache, signal }).list();
-  return { backups: snapshotsOf(snapshots, source).map((one) => repositorySource(access, one)), problem: damage };
+  return { backups: pairsFor(snapshots, source).map((one) => repositorySource(access, one)), problem: damage };
 }

@@ -1,9 +1,10 @@
+import { rename } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { RepositoryAccess, Snapshot } from '../../../../backup/index.ts';
 import { Repository } from '../../../../backup/repository/index.ts';
 import { remove } from '../../../instance/removal.ts';
-import { baseFolderName } from '../backup/series.ts';
-import type { BaseBackup, Chain } from '../chains/backupChains.ts';
+import { baseFolderName, piecesFolderName } from '../backup/series.ts';
+import { type BaseBackup, type Chain, logFolderName, namesIn } from '../chains/backupChains.ts';
 import type { BackupFolder } from '../chains/backupFolder.ts';
 import type { ChainFiles } from '../chains/chainFiles.ts';
 import { FileProcess } from '../chains/fileProcess.ts';
@@ -31,35 +32,51 @@ export function folderSource(
   };
 }
 
-export function repositorySource(access: RepositoryAccess, snapshot: Snapshot): BackupSource {
+/** A snapshot with a base backup, and perhaps one that continues its log. */
+export type SnapshotPair = readonly [full: Snapshot, continuation?: Snapshot];
+
+export function repositorySource(access: RepositoryAccess, pair: SnapshotPair): BackupSource {
   return {
-    ...rangeOf(snapshot),
-    unpack: (directory, signal) => unpackSnapshot(new Repository(access, { signal }), snapshot, directory, signal),
+    ...rangeOf(pair),
+    unpack: (directory, signal) => unpackSnapshots(new Repository(access, { signal }), pair, directory, signal),
   };
 }
 
-export function rangeOf({ id, data, fromMs, toMs }: Snapshot): BackupRange {
-  return { id, owner: data, fromMs, toMs };
+export function rangeOf([full, last = full]: SnapshotPair): BackupRange & { readonly toMs: number } {
+  return { id: last.id, owner: last.data, fromMs: full.fromMs, toMs: last.toMs };
 }
 
 /** Like `BackupSource.unpack`. */
-export async function unpackSnapshot(
+export async function unpackSnapshots(
   repository: Repository,
-  { id, bytes }: Snapshot,
+  [full, continuation]: SnapshotPair,
   directory: string,
   signal: AbortSignal,
 ): Promise<Unpacked> {
-  checkRoom(dirname(directory), 2 * bytes);
+  checkRoom(dirname(directory), 2 * (full.bytes + (continuation?.bytes ?? 0)));
 
   const download = `${directory}.download`;
   try {
-    await repository.restore(id, download);
-    return await withFileProcess([signal], (files) =>
-      files.unpackBackup(join(download, baseFolderName), download, directory),
-    );
+    await repository.restore(full.id, download);
+    if (continuation !== undefined) await addLog(repository, continuation, download);
+
+    return await withFileProcess([signal], async (files) => {
+      const base = join(download, baseFolderName);
+      await files.joinTar(join(download, piecesFolderName), join(base, 'base.tar'));
+      return files.unpackBackup(base, download, directory);
+    });
   } finally {
     await remove(download);
   }
+}
+
+/** The first segment of a continuation replaces its incomplete version. */
+async function addLog(repository: Repository, { id }: Snapshot, chain: string): Promise<void> {
+  const download = join(chain, 'continuation');
+  await repository.restore(id, download);
+
+  for (const name of await namesIn(join(download, logFolderName)))
+    await rename(join(download, logFolderName, name), join(chain, logFolderName, name));
 }
 
 /** Runs `use` with a process of its own, which each of the signals ends. */

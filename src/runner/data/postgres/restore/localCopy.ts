@@ -6,8 +6,8 @@ import { connectionsMax } from '../../../limits.ts';
 import { renameDurably } from '../../storeFolder.ts';
 import { roleOf, textOfSettings } from '../settings.ts';
 import { chooseBackups, type Target, timeText } from './backupChoice.ts';
-import { snapshotsOf } from './backupSearch.ts';
-import { rangeOf, unpackSnapshot } from './backupSources.ts';
+import { pairsFor } from './backupSearch.ts';
+import { rangeOf, unpackSnapshots } from './backupSources.ts';
 import { recoverySettings } from './recovery.ts';
 
 /** A data directory that replays its log up to `atMs` at its first start. `role` also names its database. */
@@ -25,17 +25,17 @@ export async function writeLocalCopy(
   directory: string,
 ): Promise<LocalCopy> {
   const { snapshots, damage } = await repository.list();
-  const backups = snapshotsOf(snapshots, source).map((snapshot) => ({ ...rangeOf(snapshot), snapshot }));
-  const { snapshot } = chooseBackups({ backups, problem: damage }, source, target)[0]!;
+  const backups = pairsFor(snapshots, source).map((pair) => ({ ...rangeOf(pair), pair }));
+  const { pair, toMs } = chooseBackups({ backups, problem: damage }, source, target)[0]!;
 
-  const atMs = target === 'end' ? snapshot.toMs : target;
-  if (atMs > snapshot.toMs)
-    throw new Error(damage ?? `the repository lacks that time. The nearest before it is ${timeText(snapshot.toMs)}`);
+  const atMs = target === 'end' ? toMs : target;
+  if (atMs > toMs)
+    throw new Error(damage ?? `the repository lacks that time. The nearest before it is ${timeText(toMs)}`);
 
   const scratch = await mkdtemp(`${directory}.restoring-`);
   try {
     const draft = join(scratch, 'data');
-    const { major, timeline } = await unpackSnapshot(repository, snapshot, draft, new AbortController().signal);
+    const { major, timeline } = await unpackSnapshots(repository, pair, draft, new AbortController().signal);
 
     // It has no passwords, so it listens only in its private directory, and only after the replay.
     const access = { listen_addresses: '', unix_socket_directories: '.', hot_standby: 'off' };
