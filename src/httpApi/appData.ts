@@ -33,12 +33,10 @@ export interface DataReport {
   readonly isCrowded?: true;
   /** A database has not accepted clients yet. */
   readonly isNew?: true;
-  /** The id of a database, and those of the databases that it was restored from. Missing before version 0.5.0. */
+  /** The id of the data, and those of the data that it was restored from. Missing before version 0.5.0. */
   readonly backupOwners?: readonly string[];
   /** Why the backups of a database fail. */
   readonly backupProblem?: string;
-  /** Its id, and those of the data that it was restored from. Missing before version 0.5.0. */
-  readonly backupOwners?: readonly string[];
   /** When the last base backup of a database ended; missing without one. */
   readonly backupAtMs?: number;
   /** The last restore. `endMs`: the time of the last commit, if the backup ended before the target. */

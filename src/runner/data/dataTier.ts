@@ -17,6 +17,7 @@ import { preserveSurplus, removeReplaced } from './folders/replacedFiles.ts';
 import { Gate } from './gate/gate.ts';
 import { DatabaseBackups } from './postgres/backup/databaseBackups.ts';
 import { DatabaseCopy } from './postgres/databaseCopy.ts';
+import { retireCopy } from './postgres/dataDirectories.ts';
 import { Installations } from './postgres/installations.ts';
 import type { DatabaseParts } from './postgres/postgresHome.ts';
 import { removeCopies, spaceOf } from './storeFolder.ts';
@@ -126,8 +127,9 @@ export class DataTier {
 
   #removeCopies(ids: readonly string[], withLeftovers: boolean): void {
     const { stores } = this.#context;
-    const { folders, deleted, self } = this.#order!;
+    const { databases, folders, deleted, self } = this.#order!;
 
+    for (const { record } of databases) if (ids.includes(record.id)) retireCopy(stores, record);
     preserveSurplus(
       stores,
       folders.flatMap(({ record }) => (ids.includes(record.id) ? record : [])),

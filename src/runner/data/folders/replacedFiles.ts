@@ -9,7 +9,7 @@ import { filesName } from './copier/receiving/storedUpdate.ts';
 import { replacedKeptMs } from './limits.ts';
 
 /** The folder in `stores` with entries `TIME.APP.SERVICE.ID/files`. */
-const replacedName = 'replaced';
+export const replacedName = 'replaced';
 
 /** The last term that a copy has followed, and the entry that gets its files until it has caught up. */
 interface History {

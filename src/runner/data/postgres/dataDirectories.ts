@@ -2,10 +2,13 @@ import { existsSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { attempt } from '../../../base/index.ts';
+import type { Database } from '../../../hosting/index.ts';
 import { remove, removedName } from '../../instance/removal.ts';
 import { nobodyUid } from '../../isolation/launcher.ts';
+import { makePassage } from '../../isolation/permissions.ts';
 import { diskReserveBytes, oldLineageMs } from '../../limits.ts';
-import { renameDurably, replaceFile, spaceOf } from '../storeFolder.ts';
+import { replacedName } from '../folders/replacedFiles.ts';
+import { renameDurably, replaceFile, StoreFolder, spaceOf } from '../storeFolder.ts';
 import type { PostgresHome } from './postgresHome.ts';
 import { roleOf, superuser } from './settings.ts';
 
@@ -56,7 +59,7 @@ export async function copyDirectory(
   await home.folder.prepare(home.uid);
   if (spaceOf(home.folder.base).free < bytes + diskReserveBytes) {
     removeExpired(home.folder.own);
-    const isKeeping = namesIn(home.folder.own).some((name) => lineagePattern.test(name) || retiredPattern.test(name));
+    const isKeeping = hasAnyDirectory(home.folder.own);
     throw new Error(
       `the disk has no room for a copy${isKeeping ? ` beside the replaced one in ${home.folder.own}` : ''}`,
     );
@@ -97,6 +100,22 @@ export function removeExpired(own: string): void {
     const retiredMs = Number(retiredPattern.exec(name)?.[1]);
     if (Date.now() - retiredMs > oldLineageMs || name.startsWith(removedName)) void remove(join(own, name));
   }
+}
+
+/** Moves a copy that another peer has replaced to the files that stay for a day. It may have commits of its own (PG-9). */
+export function retireCopy(stores: string, record: Pick<Database, 'name' | 'id'>): void {
+  const { base, own } = new StoreFolder(stores, record);
+  if (!hasAnyDirectory(own)) return;
+
+  // On a full disk this fails, and the copy is removed like any other.
+  attempt(() => {
+    makePassage(join(stores, replacedName));
+    renameSync(base, join(stores, replacedName, `${Date.now()}.${record.name}.${record.id}`));
+  });
+}
+
+function hasAnyDirectory(own: string): boolean {
+  return namesIn(own).some((name) => lineagePattern.test(name) || retiredPattern.test(name));
 }
 
 function retire(own: string, name: string): void {
