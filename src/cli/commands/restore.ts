@@ -13,8 +13,9 @@ import { sendRecords } from '../transfer/systemRecords.ts';
 interface RestoreFlags extends FillingFlags {
   /** Restore the system's own records too. */
   readonly withSystem?: boolean;
-  /** Restore a PostgreSQL database to a time instead. */
+  /** Restore a PostgreSQL database or a kept folder instead. */
   readonly database?: string;
+  readonly folder?: string;
   readonly at?: string;
   readonly snapshot?: string;
   readonly as?: string;
@@ -33,10 +34,18 @@ const again =
   'If an earlier restore of this backup was interrupted, run it again with --into-filled. It starts from the beginning.';
 
 export async function restore(path: string | undefined, flags: RestoreFlags): Promise<void> {
-  const { database, at, snapshot, as, to, intoFilled, withSystem } = flags;
-  if (path !== undefined && (database ?? at ?? snapshot ?? as ?? to) === undefined) return restoreFile(path, flags);
-  if (database === undefined || (path ?? intoFilled ?? withSystem) !== undefined)
-    throw new Exit(2, 'Name either a file with a backup of the store, or --database APP.SERVICE --at TIME.');
+  const { database, folder, at, snapshot, as, to, intoFilled, withSystem } = flags;
+  if (path !== undefined && (database ?? folder ?? at ?? snapshot ?? as ?? to) === undefined)
+    return restoreFile(path, flags);
+
+  if (folder !== undefined && (database ?? path ?? intoFilled ?? withSystem) === undefined)
+    return (await import('../folders/folderRestore.ts')).restoreFolder(folder, flags);
+
+  if (database === undefined || (folder ?? path ?? intoFilled ?? withSystem) !== undefined)
+    throw new Exit(
+      2,
+      'Name either a file with a backup of the store, or one of --database and --folder with APP.SERVICE --at TIME.',
+    );
   return (await import('../apps/databaseRestore.ts')).restoreDatabase(database, flags);
 }
 
