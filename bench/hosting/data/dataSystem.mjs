@@ -28,7 +28,7 @@ export class DataSystem extends DeployedApps {
 
   /** Runs a command at a peer, and returns its output. Throws if it fails. */
   selfman(words, { at = this.running[0], input = '' } = {}) {
-    const subcommands = words[0] === 'apps' || words[0] === 'policy' ? words.length : 1;
+    const subcommands = ['apps', 'backups', 'policy'].includes(words[0]) ? words.length : 1;
     const all = [program, ...words.slice(0, subcommands), '--data', at.folder, ...words.slice(subcommands)];
     return new Promise((resolve, reject) => {
       const child = execFile(process.execPath, all, (error, output, errors) =>
