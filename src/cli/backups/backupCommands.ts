@@ -29,4 +29,18 @@ export function addBackupCommands(program: Command, ofPeers: readonly Option[]):
   add(backups, 'key', 'print the recovery file, without which no backup can be read').action(async (options) =>
     (await import('./recoveryFile.ts')).printRecoveryFile(options),
   );
+
+  add(backups, 'restore', 'restore all data into a new system, after a total loss or as a rehearsal')
+    .argument('<file>', 'the recovery file')
+    .option(
+      '--take-over',
+      'the old system is gone: start its applications, and continue its backups, alerts and certificate',
+    )
+    .option(...from)
+    .option('--at <time>', 'a time in UTC such as 2026-12-22T13:00Z, or 10m for ten minutes ago (default: the latest)')
+    .option(
+      '--allow-missing',
+      'go on without parts whose backups are missing or damaged. Their applications stay stopped',
+    )
+    .action(async (file, options) => (await import('./recovery.ts')).recover(file, options));
 }

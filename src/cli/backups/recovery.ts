@@ -1,0 +1,198 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { readRecords, readStoreFiles, type SavedSystem } from '../../backup/files/index.ts';
+import { type SystemRecord, storePart, systemPart } from '../../backup/index.ts';
+import { partsOfDataName } from '../../hosting/index.ts';
+import { type LoginReport, partText, type RecoveryPhase } from '../../httpApi/index.ts';
+import { systemRecords } from '../../records/index.ts';
+import { untilRotated } from '../access/authority.ts';
+import { sinceMsOf } from '../apps/appLogs.ts';
+import { changeApp } from '../apps/apps.ts';
+import { restoreDatabase } from '../apps/databaseRestore.ts';
+import { deployKeyIn } from '../apps/deployKey.ts';
+import { followLines } from '../apps/deployLines.ts';
+import { Exit, interruptedCode } from '../exit.ts';
+import { restoreFolder } from '../folders/folderRestore.ts';
+import { counted } from '../format.ts';
+import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
+import { bulkWrite, countKeys, filledWords } from '../transfer/bulkWrite.ts';
+import { sendRecords } from '../transfer/systemRecords.ts';
+import { recordBatchBytes, recordBatchMax } from './limits.ts';
+import { type RecoveryFile, readRecoveryFile } from './recoveryFile.ts';
+import { RecoveryPlan } from './recoveryPlan.ts';
+import { policyWithout, policyWithRepository } from './restoredPolicy.ts';
+
+interface RecoveryFlags extends PeerFlags {
+  readonly from?: string;
+  readonly at?: string;
+  readonly takeOver?: boolean;
+  readonly allowMissing?: boolean;
+}
+
+interface Recovery {
+  readonly file: RecoveryFile;
+  readonly atMs: number;
+  readonly plan: RecoveryPlan;
+  readonly saved: SavedSystem;
+  readonly isTakeover: boolean;
+  readonly peer: PeerFlags;
+}
+
+const again = 'The recovery is not complete. Remove the cause, and run the same command again.';
+
+/** Restores a whole system into a new one. Each step can be repeated, so an interrupted command can be too. */
+export async function recover(
+  path: string,
+  { from, at, takeOver, allowMissing, ...peer }: RecoveryFlags,
+): Promise<void> {
+  const atMs = at === undefined ? Infinity : sinceMsOf(at, Date.now(), '--at');
+  const file = await readRecoveryFile(path, from);
+  const plan = await RecoveryPlan.choose({
+    file,
+    atMs,
+    allowsMissing: allowMissing ?? false,
+    scratch: scratchFolder(),
+  });
+
+  let phase = await announce('?check', file, plan, peer);
+  const keys = phase === 'new' ? await countKeys(peer) : 0;
+  if (keys > 0)
+    throw new Exit(
+      1,
+      `Nothing was restored: this system has ${counted(keys, 'key')}. Start a new system with empty folders for it.`,
+    );
+
+  const recovery = { file, atMs, plan, saved: await plan.verify(), isTakeover: takeOver ?? false, peer };
+  for await (const records of batchesOf(plan)) await sendRecords(records, peer, true);
+  phase = await announce('', file, plan, peer);
+
+  try {
+    if (phase !== 'serving') await restoreData(recovery);
+    await announce('?restored', file, plan, peer);
+    await finish(recovery);
+  } catch (error) {
+    throw error instanceof Exit ? new Exit(error.code, `${error.message.trim()}\n${again}`) : error;
+  }
+
+  if (plan.missing.length > 0)
+    throw new Exit(1, `Everything is restored except ${plan.missing.map(partText).join(', ')}.`);
+  console.log(
+    takeOver
+      ? 'Everything is restored. selfman status --wait returns when it has all its copies.'
+      : 'Everything is restored. The applications are stopped, because they could send mail or call other services: selfman apps start NAME starts one.',
+  );
+}
+
+/** `/tmp` is often in memory, and too small for the store. */
+function scratchFolder(): string {
+  const folder = mkdtempSync(join(process.env['TMPDIR'] ?? '/var/tmp', 'selfman-recovery-'));
+  process.once('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }));
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => process.exit(interruptedCode));
+  return folder;
+}
+
+async function announce(
+  query: string,
+  file: RecoveryFile,
+  { id }: RecoveryPlan,
+  peer: PeerFlags,
+): Promise<RecoveryPhase> {
+  const body = Buffer.from(JSON.stringify({ id, address: file.address, password: file.password }));
+  const response = await fetchText(`/backups/recovery${query}`, peer, 'PUT', body, deployKeyIn(peer.data));
+  return (await response.json()) as RecoveryPhase;
+}
+
+async function restoreData(recovery: Recovery): Promise<void> {
+  const { plan, atMs, peer } = recovery;
+  if (plan.verified.some(({ kind }) => kind === 'store')) {
+    const rows = readStoreFiles(plan.folderOf(storePart));
+    console.log(
+      `Restored ${filledWords(await bulkWrite(rows, { ...peer, intoFilled: true }, { verb: 'Restored', again: '' }))}`,
+    );
+  }
+
+  for await (const records of batchesOf(plan))
+    await sendRecords(
+      records.filter((one) => !isSteering(one)),
+      peer,
+      false,
+    );
+  console.log(`Restored ${partText(systemPart)}.`);
+
+  for (const { kind, name, id: snapshot, toMs } of plan.verified) {
+    const at = atMs < toMs ? new Date(atMs).toISOString() : undefined;
+    if (kind === 'database') await restoreDatabase(name, { ...peer, snapshot, at });
+    if (kind === 'folder') await restoreFolder(name, { ...peer, snapshot });
+  }
+
+  await restoreStreams(recovery);
+}
+
+async function restoreStreams({ plan, saved, isTakeover, peer }: Recovery): Promise<void> {
+  for (const stream of saved.streams.filter(({ id }) => plan.missing.every(({ data }) => data !== id))) {
+    const snapshot = plan.verified.find(({ data }) => data === stream.id)?.id ?? '';
+    const isStopped = stream.isStopped || (!isTakeover && stream.source.kind !== 'file');
+    const form = { type: 'application/json', body: Buffer.from(JSON.stringify({ ...stream, isStopped })) };
+
+    const end = await followLines(`/backups/recovery/stream?snapshot=${snapshot}`, 'PUT', peer, form);
+    if (end.kind === 'error') throw new Exit(1, `The stream ${stream.name} was not restored: ${end.error}.`);
+    console.log(`The stream ${stream.name} is restored.`);
+  }
+}
+
+/** The policy comes last, so that the first backup of this system has everything. */
+async function finish({ file, plan, saved, isTakeover, peer }: Recovery): Promise<void> {
+  if (isTakeover) {
+    if (saved.authority !== undefined) await adoptAuthority(saved.authority, plan, peer);
+
+    const lacksData = (app: string): boolean =>
+      plan.missing.some(
+        ({ kind, name }) => kind === 'store' || (kind !== 'video' && partsOfDataName(name).app === app),
+      );
+    for (const app of saved.runningApps.filter((one) => !lacksData(one))) await changeApp('start', app, peer);
+  }
+
+  const adapted = (record: SystemRecord): SystemRecord => {
+    if (!systemRecords.policy.matches(record.name)) return record;
+    return isTakeover ? policyWithRepository(record, file.address) : policyWithout(record, ['backup', 'alerts']);
+  };
+  for await (const record of readRecords(plan.folderOf(systemPart)))
+    if (isSteering(record)) await sendRecords([adapted(record)], peer, false);
+
+  await fetchText('/backups/recovery', peer, 'DELETE', undefined, deployKeyIn(peer.data));
+}
+
+/** An earlier key may have been replaced because it was stolen. */
+async function adoptAuthority(authority: string, { isLatest }: RecoveryPlan, peer: PeerFlags): Promise<void> {
+  const { isSecured } = await fetchJson<LoginReport>('/whoami', peer);
+  if (!isSecured) return console.error('The old system had TLS and passwords, and this one has none.');
+  if (!isLatest)
+    return console.error('This system keeps its own key. Give clients the certificate that selfman ca prints.');
+
+  await fetchText('/authority', peer, 'POST', Buffer.from(authority)).catch((error: Error) => {
+    // The system was started with this key in --ca.
+    if (!error.message.includes('has had this key')) throw error;
+  });
+  await untilRotated(peer);
+  console.log('The system has the key of the old one, so its clients trust it.');
+}
+
+/** These records could stop the loops that a recovery needs, or begin backups. */
+function isSteering({ name }: SystemRecord): boolean {
+  return systemRecords.policy.matches(name) || systemRecords.holds.matches(name);
+}
+
+async function* batchesOf(plan: RecoveryPlan): AsyncGenerator<readonly SystemRecord[]> {
+  let batch: SystemRecord[] = [];
+  let bytes = 0;
+  for await (const record of readRecords(plan.folderOf(systemPart))) {
+    batch.push(record);
+    bytes += record.value.length;
+    if (bytes < recordBatchBytes && batch.length < recordBatchMax) continue;
+
+    yield batch;
+    batch = [];
+    bytes = 0;
+  }
+  yield batch;
+}

@@ -1,0 +1,113 @@
+import { join } from 'node:path';
+import { checkStoreFiles, checkSystemFiles, type SavedSystem } from '../../backup/files/index.ts';
+import { type BackupPart, latestSystem, type Snapshot, snapshotAt, storePart, systemPart } from '../../backup/index.ts';
+import { Repository } from '../../backup/repository/index.ts';
+import { partText } from '../../httpApi/index.ts';
+import { Exit } from '../exit.ts';
+import { size } from '../format.ts';
+import { timeText } from './backupList.ts';
+import type { RecoveryFile } from './recoveryFile.ts';
+
+export interface RecoveryRequest {
+  readonly file: RecoveryFile;
+  /** Infinity: the latest. */
+  readonly atMs: number;
+  readonly allowsMissing: boolean;
+  /** An empty folder on this machine. */
+  readonly scratch: string;
+}
+
+const listAdvice = 'selfman backups --key FILE lists the times for --at';
+
+/** The snapshots that a recovery takes. All are read and verified before the system changes (BACKUP-4). */
+export class RecoveryPlan {
+  readonly system: Snapshot;
+  /** The parts after `verify`, with their present names. */
+  readonly verified: Snapshot[] = [];
+  readonly missing: BackupPart[] = [];
+  readonly #request: RecoveryRequest;
+  readonly #snapshots: readonly Snapshot[];
+
+  private constructor(request: RecoveryRequest, snapshots: readonly Snapshot[], system: Snapshot) {
+    this.#request = request;
+    this.#snapshots = snapshots;
+    this.system = system;
+  }
+
+  static async choose(request: RecoveryRequest): Promise<RecoveryPlan> {
+    const { file, atMs, allowsMissing } = request;
+    const { snapshots, damage } = await new Repository(file).list().catch(refuse);
+    if (damage !== undefined && !allowsMissing)
+      refuse({
+        message: `a snapshot cannot be read, and it may be the newest: ${damage}. To use the others, add --allow-missing`,
+      });
+
+    const system = snapshotAt(snapshots, latestSystem(snapshots, file.system, atMs), systemPart, atMs);
+    if (system === undefined)
+      refuse({ message: `there is no backup of the system${atMs === Infinity ? '' : ' at that time'}. ${listAdvice}` });
+    return new RecoveryPlan(request, snapshots, system);
+  }
+
+  /** The same for a command that is repeated. Keys of two backups must not mix. */
+  get id(): string {
+    return this.system.id + (this.#snapshotOf(storePart)?.id ?? '');
+  }
+
+  /** Whether it has the last records that were saved. */
+  get isLatest(): boolean {
+    return this.#snapshots.every(({ kind, toMs }) => kind !== 'system' || toMs <= this.system.toMs);
+  }
+
+  /** Returns the folder with the files of the records or of the store. */
+  folderOf({ kind }: BackupPart): string {
+    return join(this.#request.scratch, kind);
+  }
+
+  async verify(): Promise<SavedSystem> {
+    const saved = await this.#read(this.system)
+      .then(() => checkSystemFiles(this.folderOf(systemPart)))
+      .catch(({ message }: Error) => refuse({ message: `${partText(systemPart)}: ${message}. ${listAdvice}` }));
+
+    for (const part of saved.parts) {
+      await this.#verifyPart(part).catch(({ message }: Error) => {
+        const problem = `${partText(part)}: ${message}`;
+        if (!this.#request.allowsMissing)
+          refuse({ message: `${problem}. ${listAdvice}, and --allow-missing restores the rest` });
+
+        console.error(`Leaving out ${problem}.`);
+        this.missing.push(part);
+      });
+    }
+    return saved;
+  }
+
+  async #verifyPart(part: BackupPart): Promise<void> {
+    const snapshot = this.#snapshotOf(part);
+    if (snapshot === undefined) throw new Error('it has no backup');
+
+    await this.#read(snapshot);
+    if (part.kind === 'store') await checkStoreFiles(this.folderOf(part));
+    this.verified.push({ ...snapshot, name: part.name });
+  }
+
+  /** Peers fetch databases, folders and videos themselves. */
+  #read(snapshot: Snapshot): Promise<void> {
+    const { file, atMs } = this.#request;
+    const { id, kind, toMs, bytes } = snapshot;
+    console.error(`Checking ${partText(snapshot)} as of ${timeText(Math.min(atMs, toMs))} (${size(bytes)}).`);
+
+    const repository = new Repository(file);
+    return kind === 'system' || kind === 'store'
+      ? repository.restore(id, this.folderOf(snapshot))
+      : repository.verify(id);
+  }
+
+  /** A video never changes, so a later snapshot will do. */
+  #snapshotOf(part: BackupPart): Snapshot | undefined {
+    return snapshotAt(this.#snapshots, this.system.system, part, part.kind === 'video' ? Infinity : this.#request.atMs);
+  }
+}
+
+function refuse({ message }: { readonly message: string }): never {
+  throw new Exit(1, `Nothing was restored: ${message}.`);
+}
