@@ -37,7 +37,7 @@ export interface DataReport {
   readonly backupOwners?: readonly string[];
   /** Why the backups of a database fail. */
   readonly backupProblem?: string;
-  /** When the last base backup of a database ended; missing without one. */
+  /** The time of the last full backup; missing without one. */
   readonly backupAtMs?: number;
   /** The last restore. `endMs`: the time of the last commit, if the backup ended before the target. */
   readonly restore?: {

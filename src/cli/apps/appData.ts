@@ -29,7 +29,7 @@ function summaryOf(report: DataReport): string {
   const backup =
     backupAtMs === undefined ? 'no backup' : `last backup ${new Date(backupAtMs).toISOString().slice(0, 16)}Z`;
   const parts = [`primary ${primary}`, `${kind === 'database' ? 'standbys' : 'copies'} ${others.join(' ') || 'none'}`];
-  return [...parts, ...(bytes > 0 ? [size(bytes)] : []), ...(kind === 'database' ? [backup] : [])].join(', ');
+  return [...parts, ...(bytes > 0 ? [size(bytes)] : []), backup].join(', ');
 }
 
 /** Shows all databases and kept folders, also those of removed applications. */

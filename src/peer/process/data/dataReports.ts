@@ -39,9 +39,22 @@ export function dataReports(snapshot: DataSnapshot): readonly DataReport[] {
       term,
       spareCopies: spareCopiesOf(set, details.bytes, snapshot),
       ...details,
+      ...lastBackupOf(set, details, snapshot),
       ...unused,
     };
   });
+}
+
+/** The later one of those in the backup folder and in the repository. */
+function lastBackupOf(
+  { id }: Database | Folder,
+  details: Details,
+  { hosts }: DataSnapshot,
+): Pick<Details, 'backupAtMs'> {
+  const saved = [...hosts.values()].map(({ databases, folders }) => (databases[id] ?? folders[id])?.repository?.fullMs);
+  const times = [details.backupAtMs, ...saved].filter((atMs) => atMs !== undefined);
+
+  return times.length === 0 ? {} : { backupAtMs: Math.max(...times) };
 }
 
 function spareCopiesOf(set: Database | Folder, bytes: number, { hosts }: DataSnapshot): number {
