@@ -49,6 +49,8 @@ test('one command restores every kind of data after all machines were destroyed 
 
   // These come after the last round of backups, and after the recovery file.
   await first.selfman('secrets set notes TOKEN=s3cret', commandMsMax);
+  await first.run("sed -i 's/keep: data/&\\n    secrets: [TOKEN]/' notes/selfman.yaml");
+  await first.selfman('deploy ./notes', commandMsMax);
   await first.selfman('ca rotate');
   writeFileSync(join(bed.clients.home, 'ca.pem'), await first.selfman('ca'));
   await pause(lossMsMax);
