@@ -3,6 +3,7 @@ import type { Machine } from '../testBed/machine.ts';
 import { killProcessesIn } from '../testBed/namespaceProcesses.ts';
 import { commandMsMax } from './limits.ts';
 import type { Defect } from './outside.ts';
+import { restoreBeside } from './restores.ts';
 import { membersMin, type System } from './system.ts';
 import { tell } from './timeline.ts';
 
@@ -39,6 +40,7 @@ export const actions: readonly Action[] = [
       await machine.selfman('rollback shop', commandMsMax);
     },
   },
+  { name: 'restore', run: restoreBeside },
   {
     name: 'join',
     async run(system, machine) {

@@ -26,7 +26,7 @@ const interruption = new Promise<number>((resolve) => {
   });
 });
 
-const system = new System();
+const system = new System({ hasRepository: faults.includes('restore') });
 const ending = new AbortController();
 
 async function run(): Promise<number> {

@@ -24,7 +24,12 @@ export class System {
   /** The time at which the first release was live. */
   liveMs = 0;
   readonly #hardware = new Map<Machine, Hardware>();
+  readonly #hasRepository: boolean;
   #releases = 0;
+
+  constructor({ hasRepository }: { hasRepository: boolean }) {
+    this.#hasRepository = hasRepository;
+  }
 
   async start(checkout: string): Promise<void> {
     const { bed, hub } = this;
@@ -33,13 +38,15 @@ export class System {
     await bed.startSystem(checkout, membersMin);
     await hub.open(this.outside);
 
+    const repository = this.#hasRepository ? join(bed.folder, 'repository') : undefined;
     const policy = {
-      backup: { folder: this.backupFolder, every: `${backupEveryMs} ms`, keep: 2 },
+      backup: { folder: this.backupFolder, repository, every: `${backupEveryMs} ms`, keep: 2 },
       alerts: { webhook: `http://${hub.outsideAddress}/alerts` },
     };
     mkdirSync(this.backupFolder);
     writeFileSync(join(bed.first.home, 'policy.yaml'), JSON.stringify(policy));
     await bed.first.selfman('policy set policy.yaml');
+    if (this.#hasRepository) await bed.first.selfman('backups key');
 
     await this.deploy(bed.first);
     this.liveMs = performance.now();
