@@ -16,6 +16,9 @@ interface SecretFlags extends PeerFlags {
 export async function setSecrets(name: string, secret: string | undefined, flags: SecretFlags): Promise<void> {
   if ((secret === undefined) === (flags.file === undefined))
     throw new Exit(2, 'Name one secret, and give its value on standard input, or use --file FILE.');
+  if (secret?.includes('='))
+    throw new Exit(2, 'Give only the name here, and the value on standard input. Nothing was changed.');
+
   const values = flags.file === undefined ? { [secret!]: secretIn(readFileSync(0)) } : valuesIn(flags.file);
   await useSecrets(name, values, `${Object.keys(values).join(', ')} changed.`, flags);
 }

@@ -48,7 +48,9 @@ test('one command restores every kind of data after all machines were destroyed 
   await first.selfman('backups now', commandMsMax);
 
   // These come after the last round of backups, and after the recovery file.
-  await first.selfman('secrets set notes TOKEN=s3cret', commandMsMax);
+  await expect(first.selfman('secrets set notes TOKEN=s3cret')).rejects.toThrow('Give only the name');
+  writeFileSync(join(first.home, 'token'), 's3cret');
+  await first.selfman('secrets set notes TOKEN < token', commandMsMax);
   await first.run("sed -i 's/keep: data/&\\n    secrets: [TOKEN]/' notes/selfman.yaml");
   await first.selfman('deploy ./notes', commandMsMax);
   await first.selfman('ca rotate');
