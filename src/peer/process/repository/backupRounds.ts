@@ -8,7 +8,7 @@ import { systemRecords } from '../../../records/index.ts';
 import type { SecretSeal } from '../hosting/secretSeal.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 import { fingerprintOf, type Inventory, partStates, readInventory } from './inventory.ts';
-import { pruneMsMax, recordsCheckMs } from './limits.ts';
+import { pruneDelayMsMax, pruneMsMax, recordsCheckMs } from './limits.ts';
 import { localStore, localSystem } from './localParts.ts';
 import { PartBackups } from './partBackups.ts';
 import type { RepositoryRecord } from './repositoryRecord.ts';
@@ -82,7 +82,7 @@ export class BackupRounds {
       throw error instanceof RepositoryError && error.kind === 'wrong key' ? new Error(foreignRepository) : error;
     });
 
-    const fresh = { problem: undefined, parts: undefined, pruned: undefined };
+    const fresh = { problem: undefined, parts: undefined, pruned: { atMs: Date.now() } };
     await repository.update(() => ({ ...fresh, address: seal.seal(address), dueMs: Date.now() }));
   }
 
@@ -110,7 +110,8 @@ export class BackupRounds {
     const { atMs = 0, problem } = repository.record?.pruned ?? {};
     const parts = partStates(inventory, repository.record);
     const isDue = problem !== undefined || atMs < order.dueMs || Date.now() - atMs > pruneMsMax;
-    if (!isDue || !parts.every((part) => part.problem !== undefined || hasFinishedRound(part, order.dueMs))) return;
+    const isRoundOver = parts.every((part) => part.problem !== undefined || hasFinishedRound(part, order.dueMs));
+    if (!isDue || (!isRoundOver && Date.now() - atMs < pruneDelayMsMax)) return;
 
     const prune = async (): Promise<void> => {
       const restic = new Repository(order.access, { cache: order.cache, signal });

@@ -54,12 +54,15 @@ export class PartBackups {
     const goal = `${order.dueMs} ${part.version}`;
     const hasFailed = check?.problem !== undefined;
 
-    if (version !== part.version || (hasFailed && fullMs < order.dueMs!)) {
+    // Each backup gets its trial restore, even if the next one is due.
+    const series = String(fullMs);
+    const isUnchecked = state.snapshot !== undefined && check?.series !== series;
+    const isOutdated = version !== part.version || (hasFailed && fullMs < order.dueMs!);
+    if (isOutdated && !isUnchecked) {
       const onFailure = (reason: string) => this.#update(part, order, { problem: `on peer ${peer}, ${reason}` });
       return task.start(goal, () => this.#save(part, order), onFailure);
     }
 
-    const series = String(fullMs);
     if (check?.series === series && !hasFailed && Date.now() - check.atMs < (part.checkMs ?? Infinity)) return;
 
     const onEnd = (reason?: string) => {
