@@ -85,9 +85,16 @@ export class RecoveryPlan {
     const snapshot = this.#snapshotOf(part);
     if (snapshot === undefined) throw new Error('it has no backup');
 
+    if (snapshot.continues !== undefined) await this.#read(this.#baseOf(snapshot));
     await this.#read(snapshot);
     if (part.kind === 'store') await checkStoreFiles(this.folderOf(part));
     this.verified.push({ ...snapshot, name: part.name });
+  }
+
+  #baseOf({ data, continues }: Snapshot): Snapshot {
+    const base = this.#snapshots.find((one) => one.data === data && one.series === continues);
+    if (base === undefined) throw new Error('its base backup is missing');
+    return base;
   }
 
   /** Peers fetch databases, folders and videos themselves. */

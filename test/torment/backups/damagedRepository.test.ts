@@ -85,15 +85,15 @@ function copyOfRepository(): string {
   return copy;
 }
 
-/** The largest file of each kind, and the smallest pack, which has the names of files. */
+/** The largest file of each kind, and the smallest pack. */
 function fileOf(kind: string, copy: string): string {
   const paths = Object.keys(hashesIn(copy)).filter((path) =>
-    relative(copy, path).startsWith(kind === 'tree' ? 'data' : kind),
+    relative(copy, path).startsWith(kind === 'small pack' ? 'data' : kind),
   );
-  return paths.sort((a, b) => statSync(a).size - statSync(b).size).at(kind === 'tree' ? 0 : -1)!;
+  return paths.sort((a, b) => statSync(a).size - statSync(b).size).at(kind === 'small pack' ? 0 : -1)!;
 }
 
-const kinds = ['config', 'keys', 'snapshots', 'index', 'data', 'tree'];
+const kinds = ['config', 'keys', 'snapshots', 'index', 'data', 'small pack'];
 
 test.each(kinds.flatMap((kind) => Object.keys(damages).map((damage) => [kind, damage])))(
   '%s is %s',
