@@ -23,7 +23,10 @@ const anyLength = [5, 80] as const;
 const overAMinute = [72, 80] as const;
 
 const asCrash = ({ startMs, endMs }: Span): Span[] => [{ startMs: startMs - folderLagMs, endMs }];
-const asCutOff = ({ startMs, endMs }: Span): Span[] => asCrash({ startMs, endMs: endMs + cutOffServesMs });
+/** Requests wait as soon as the copies are late. */
+const asCutOff = ({ startMs, endMs }: Span): FolderLoss[] => [
+  { startMs: startMs - folderLagMs, endMs: endMs + cutOffServesMs, lengthMsMax: folderLagMs },
+];
 /** A machine that continues after a standstill is cut off until it has reached the others. */
 const asStandstill = (beginning: Span, endMs: number): Span[] => [
   ...asCrash(beginning),
@@ -32,7 +35,7 @@ const asStandstill = (beginning: Span, endMs: number): Span[] => [
 
 /** A starved machine is cut off from the moment at which it no longer reaches the store, which the drill cannot see. */
 const asLateCutOff = ({ startMs }: Span, endMs: number): FolderLoss[] => [
-  { startMs: startMs - folderLagMs, endMs: endMs + cutOffServesMs, lengthMsMax: folderLagMs + cutOffServesMs },
+  { startMs: startMs - folderLagMs, endMs: endMs + cutOffServesMs, lengthMsMax: folderLagMs },
 ];
 
 const powerOff: Fault['begin'] = async (_system, victims) => {
