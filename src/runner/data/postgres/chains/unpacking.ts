@@ -25,6 +25,10 @@ export interface Unpacked {
 
 /** Makes a data directory of a base backup and the log of its chain. Nothing is verified yet. */
 export async function unpackBackup(base: string, chain: string, directory: string): Promise<Unpacked> {
+  const names = await namesIn(base);
+  const missing = ['base.tar', 'pg_wal.tar', manifestName].find((name) => !names.includes(name));
+  if (missing !== undefined) throw new Error(`its base backup is damaged: ${join(base, missing)} is missing`);
+
   const log = join(directory, 'pg_wal');
   await mkdir(log, { recursive: true, mode: privateDirectoryMode });
 
