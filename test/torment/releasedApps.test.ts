@@ -239,7 +239,8 @@ test('the released peers store a database, a folder, a component, a video and ba
 
 test('the released peers serve both command lines', expectAllPeersToServe, stepMs);
 
-test.each(['a', 'b', 'c'])('all peers serve after the upgrade of peer %s', { timeout: stepMs }, async (name) => {
+// After the last upgrade the feature level rises, and no peer can go back.
+test.each(['a', 'b'])('all peers serve after the upgrade of peer %s', { timeout: stepMs }, async (name) => {
   await restartWith(current, videos.peer(name));
   await expectAllPeersToServe();
 });
@@ -256,8 +257,10 @@ test('a peer goes back to the released build, and leads the database', { timeout
   await expectAllPeersToServe();
 });
 
-test('all data is whole after that peer is upgraded again', { timeout: stepMs }, async () => {
+test('all data is whole after all peers are upgraded', { timeout: stepMs }, async () => {
   await restartWith(current, videos.peer('a'));
+  await untilCopiesFollow();
+  await restartWith(current, videos.peer('c'));
 
   await expectAllPeersToServe();
   await videos.stream('talk', ({ copies }) => copies.length === 3);
