@@ -47,7 +47,11 @@ ThreadingHTTPServer((os.environ['HOST'], int(os.environ['PORT'])), Handler).serv
 
 function filesOn({ home }) {
   const stores = join(home, 'a/stores');
-  return join(stores, readdirSync(stores).find((name) => name.startsWith('shop.web.')), 'own/files');
+  return join(
+    stores,
+    readdirSync(stores).find((name) => name.startsWith('shop.web.')),
+    'own/files',
+  );
 }
 
 /** Returns the time of the last commit in a copy; 0 while its log is being replaced. */
