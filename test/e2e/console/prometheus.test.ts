@@ -49,9 +49,9 @@ test('the dashboard keeps systems apart, and its numbers vanish when no peer ans
 
 test('each rule fires for its problem, and none for a healthy system', async () => {
   const series = [
-    ['up{job="selfman"}', ['1x40', '0x40']],
-    ['selfman_problems', ['0x40', '1x40']],
-    ...rows.map((row) => [`selfman_condition{kind="${kindOf(row)}"}`, ['1 stale', '1x40']]),
+    ['up{job="selfman"}', ['1x70', '0x70']],
+    ['selfman_problems', ['0x70', '1x70']],
+    ...rows.map((row) => [`selfman_condition{kind="${kindOf(row)}"}`, ['1 stale', '1x70']]),
   ];
   const tests = [0, rules.length].map((value, i) => ({
     interval: '1m',
@@ -59,7 +59,7 @@ test('each rule fires for its problem, and none for a healthy system', async () 
     promql_expr_test: [
       {
         expr: 'count(ALERTS{alertstate="firing"}) or vector(0)',
-        eval_time: '35m',
+        eval_time: '65m',
         exp_samples: [{ labels: '{}', value }],
       },
     ],
