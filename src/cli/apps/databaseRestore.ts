@@ -54,7 +54,7 @@ async function replaceDatabase(
   if (report === undefined)
     throw new Exit(
       1,
-      `There is no database ${name}. Deploy ${app} with the service ${service}: { store: postgres } first.`,
+      `There is no database or folder ${name}. Deploy ${app} with the service ${service}: { store: postgres } first.`,
     );
 
   // A peer of an earlier version would ignore the new parameters, and restore another backup.
