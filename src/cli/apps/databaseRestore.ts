@@ -53,7 +53,7 @@ async function replaceDatabase(
   const report = await whenCreated(name, new PatientReader(flags));
   if (report === undefined)
     throw new Exit(
-      1,
+      2,
       `There is no database or folder ${name}. Deploy ${app} with the service ${service}: { store: postgres } first.`,
     );
 
