@@ -1,7 +1,31 @@
-import type { AppPlan, Service } from '../app.ts';
+import { type AppPlan, releaseOf, type Service } from '../app.ts';
+import { dataNameOf } from '../data/dataOrder.ts';
+import type { Host, HostReport, Placement, Run } from '../instance.ts';
+import type { AppSnapshot } from '../placement.ts';
 
 /** Returns the service whose kept folder a run gets: the first such service among `preferred`, or else among all. */
 export function keeperFor({ services }: AppPlan, preferred: readonly string[] = []): Service | undefined {
   const keepers = services.filter(({ keep }) => keep !== undefined);
   return keepers.find(({ name }) => preferred.includes(name)) ?? keepers[0];
+}
+
+/** A folder follows its instance, so a run that uses it goes there, or else to its best copy. */
+export function holderFor({ app, placed, hosts }: AppSnapshot, keeper: string): Host | undefined {
+  const usesFolder = ({ service, release }: Placement) =>
+    service === keeper && releaseOf(app, release)?.services.find(({ name }) => name === keeper)?.keep !== undefined;
+  const instance = placed.instances.find(usesFolder);
+
+  const staying = hosts.filter(({ isLeaving }) => !isLeaving);
+  const withCopy = (role: string) => staying.find(({ folders }) => folders?.[dataNameOf(app.name, keeper)] === role);
+
+  return staying.find(({ peer }) => peer === instance?.peer) ?? withCopy('primary') ?? withCopy('current');
+}
+
+/** Whether the folder of a run exists, but is not on its peer. Once it has begun, it could not follow the folder. */
+export function awaitsFolder(app: string, { keeper, peer }: Run, hosts: readonly HostReport[]): boolean {
+  if (keeper === undefined) return false;
+
+  const roleAt = (host: HostReport) => host.folders?.[dataNameOf(app, keeper)];
+  const exists = hosts.some((host) => roleAt(host) !== undefined);
+  return exists && !hosts.some((host) => host.peer === peer && roleAt(host) === 'primary');
 }

@@ -1,6 +1,7 @@
 import type { WriteOutcome } from '../../records/index.ts';
 import type { AppRecords, Stored, StoredApp } from '../appRecords.ts';
 import type { InstanceReport, Run } from '../instance.ts';
+import { awaitsFolder } from './keeper.ts';
 
 /** One start of a peer. */
 export interface Boot {
@@ -47,7 +48,7 @@ export class OwnRuns {
         if (run.peer !== peer) continue;
 
         const name = `${stored.name} ${run.id}`;
-        if (run.state === 'placed' && isKnown)
+        if (run.state === 'placed' && isKnown && !awaitsFolder(stored.name, run, hosts))
           this.#write(name, (done) => this.#records.begin(stored, run, bootId, done));
         if (run.state !== 'begun') continue;
 

@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
-import { AppCluster } from '../../../test/rigs/appCluster.ts';
+import { AppCluster, web } from '../../../test/rigs/appCluster.ts';
 import { minuteText } from '../../base/index.ts';
 import type { Job } from '../app.ts';
 import { jobStatusesOf } from './jobStatus.ts';
+import { awaitsFolder } from './keeper.ts';
+import { placeRuns } from './runs.ts';
 import { lastDue, parseSchedule } from './schedule.ts';
 
 const nightly: Job = {
@@ -127,4 +129,24 @@ test.each([
 test('dates are those of the calendar', () => {
   for (let ms = at('1999-12-30T23:59Z'); ms < at('2104-03-02T00:00Z'); ms += 86_400_000 * 7 + 3_660_000)
     expect(minuteText(ms)).toBe(`${new Date(ms).toISOString().slice(0, 16)}Z`);
+});
+
+test('a job follows its folder until that has arrived, and fails if it stays unavailable', () => {
+  const cluster = new AppCluster('a');
+  cluster.deploy({ jobs: [nightly], services: [{ ...web, keep: 'data', instances: { min: 1, max: 1 } }] });
+  cluster.run(20);
+
+  const { app } = cluster;
+  const hostOf = (peer, role) => ({ peer, hasRoom: true, instances: [], folders: { 'shop.web': role } });
+  const decide = (placed, hosts, laterMs) =>
+    placeRuns({ app, placed, hosts, nowMs: cluster.nowMs + laterMs, goneMs: () => 0 });
+  const without = [hostOf('b', 'current')];
+  const returned = [hostOf('a', 'primary'), ...without];
+
+  const placed = decide(cluster.placed, without, 300_000);
+  expect(awaitsFolder('shop', placed.runs[0], without)).toBe(true);
+
+  const [moved] = decide(placed, returned, 301_000).runs;
+  expect([moved.peer, awaitsFolder('shop', moved, returned)]).toEqual(['a', false]);
+  expect(decide(placed, without, 7_200_000).runs[0].problem).toBe('the folder of web was unavailable');
 });

@@ -1,12 +1,11 @@
 import { minuteText } from '../../base/index.ts';
 import { type App, baseOf, isUnprepared, type Job, releaseOf } from '../app.ts';
-import { dataNameOf } from '../data/dataOrder.ts';
 import type { AppPlacements, Host, Run } from '../instance.ts';
 import { onceStartMs, runLateMsMax, runsKept } from '../limits.ts';
 import type { AppSnapshot } from '../placement.ts';
 import { preparationOf } from '../rollout/rollout.ts';
 import { hasEnded, isRunOf } from './jobStatus.ts';
-import { keeperFor } from './keeper.ts';
+import { awaitsFolder, holderFor, keeperFor } from './keeper.ts';
 import { lastDue, parseSchedule } from './schedule.ts';
 
 /**
@@ -90,7 +89,9 @@ function jobs(app: App, { runs, jobsUntilMs }: AppPlacements, nowMs: number): re
 function follow(run: Run, snapshot: AppSnapshot): Run {
   if (hasEnded(run)) return run;
 
-  const { hosts, goneMs } = snapshot;
+  const { app, hosts, goneMs } = snapshot;
+  if (run.state === 'placed' && awaitsFolder(app.name, run, hosts)) return followFolder(run, snapshot);
+
   const host = hosts.find(({ peer }) => peer === run.peer);
   const isBegun = run.state === 'begun';
   // A peer that is cut off stops its runs before this time.
@@ -103,13 +104,12 @@ function follow(run: Run, snapshot: AppSnapshot): Run {
   return other === undefined ? run : { ...run, peer: other.peer };
 }
 
-/** A folder follows its instance, so a run that uses it goes there, or else to its best copy. */
-function holderFor({ app, placed, hosts }: AppSnapshot, keeper: string): Host | undefined {
-  const staying = hosts.filter(({ isLeaving }) => !isLeaving);
-  const instance = placed.instances.find(({ service }) => service === keeper);
-  const withCopy = (role: string) => staying.find(({ folders }) => folders?.[dataNameOf(app.name, keeper)] === role);
+function followFolder(run: Run, snapshot: AppSnapshot): Run {
+  if (snapshot.nowMs - run.atMs > runLateMsMax)
+    return { ...run, state: 'failed', problem: `the folder of ${run.keeper} was unavailable` };
 
-  return staying.find(({ peer }) => peer === instance?.peer) ?? withCopy('primary') ?? withCopy('current');
+  const peer = holderFor(snapshot, run.keeper!)?.peer ?? run.peer;
+  return peer === run.peer ? run : { ...run, peer };
 }
 
 function hostFor(snapshot: AppSnapshot, keeper?: string): Host | undefined {
