@@ -89,7 +89,7 @@ export class Peer {
     const self = { name: this.name, http: localAddress(options, options.http, this.http) };
     this.#fetch = peerFetchOf(self, parts.network.peers, security?.credential);
 
-    const own = { by: this.name, status: () => this.status(), fetch: this.#fetch };
+    const own = { by: this.name, status: () => this.status(), fetch: this.#fetch, records: root.records };
     this.#backups = new BackupSchedule(backupHost({ manager, policy: this.#policy, log, ...own }), backupCheckMs);
     this.#backupStatus = new BackupStatus(root.records, this.#policy);
     this.#repository = new RepositoryService({
