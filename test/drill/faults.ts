@@ -115,9 +115,19 @@ export const faults: readonly Fault[] = [
     folderLosses: asStandstill,
     async begin(system, [victim]) {
       const hardware = system.hardwareOf(victim!);
-      await hardware.freezeDisk();
+      await hardware.disk.freeze();
 
       return () => hardware.repair();
+    },
+  },
+  {
+    name: 'hanging-backup-disk',
+    victims: 0,
+    seconds: overAMinute,
+    async begin({ backupDisk }) {
+      await backupDisk.freeze();
+
+      return () => backupDisk.thaw();
     },
   },
   {

@@ -1,14 +1,10 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Disk } from '../../bench/chaos/disk.mjs';
 import { until } from '../e2e/processes.ts';
 import type { Machine } from '../testBed/machine.ts';
 import { processesIn } from '../testBed/namespaceProcesses.ts';
+import { FreezableDisk } from './freezableDisk.ts';
 
-/** The image is sparse. A database moves only to a disk with more than 2 GB free. */
-const diskBytes = 4 * 1024 ** 3;
 const isCgroupV2 = existsSync('/sys/fs/cgroup/cgroup.controllers');
 const cgroups = isCgroupV2
   ? { root: '/sys/fs/cgroup', quotaFile: 'cpu.max', noQuota: 'max' }
@@ -16,28 +12,14 @@ const cgroups = isCgroupV2
 
 /** The disk and the processor of a machine. */
 export class Hardware {
-  readonly disk: Disk;
+  readonly disk: FreezableDisk;
   readonly #namespace: string;
   readonly #cgroup: string;
-  #freezer: ChildProcess | undefined;
 
   constructor({ home, namespace }: Machine) {
-    this.disk = new Disk(join(home, 'a'), true, diskBytes);
+    this.disk = new FreezableDisk(join(home, 'a'));
     this.#namespace = namespace;
     this.#cgroup = join(cgroups.root, namespace);
-  }
-
-  /** Blocks all writes to the disk. It thaws when a pipe closes, and so also if this process is killed. */
-  async freezeDisk(): Promise<void> {
-    const script = 'trap "" PIPE; fsfreeze --freeze "$0" || exit; echo; read line; fsfreeze --unfreeze "$0"';
-    const freezer = spawn('sh', ['-c', script, this.disk.folder], {
-      detached: true,
-      stdio: ['pipe', 'pipe', 'inherit'],
-    });
-    this.#freezer = freezer;
-
-    await once(freezer.stdout, 'readable');
-    if (freezer.stdout.read() === null) throw new Error(`Cannot freeze ${this.disk.folder}.`);
   }
 
   /** Limits all processes of the machine together to a percentage of one core. */
@@ -60,10 +42,7 @@ export class Hardware {
   /** Thaws the disk, and lifts the limit of the processor. */
   async repair(): Promise<void> {
     if (existsSync(this.#cgroup)) writeFileSync(join(this.#cgroup, cgroups.quotaFile), cgroups.noQuota);
-    if (this.#freezer?.exitCode !== null) return;
-
-    this.#freezer.stdin!.end();
-    await once(this.#freezer, 'exit');
+    await this.disk.thaw();
   }
 
   /** The processes of the machine must have been killed. */

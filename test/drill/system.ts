@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { Machine } from '../testBed/machine.ts';
 import { killProcessesIn } from '../testBed/namespaceProcesses.ts';
 import { TestBed } from '../testBed/testBed.ts';
+import { FreezableDisk } from './freezableDisk.ts';
 import { Hardware } from './hardware.ts';
 import { History } from './history.ts';
 import { HubAccess } from './hubAccess.ts';
@@ -17,7 +18,8 @@ export class System {
   readonly history = new History();
   readonly outside = new Outside(this.history);
   readonly hub = new HubAccess(this.bed);
-  readonly backupFolder = join(this.bed.folder, 'backups');
+  readonly backupDisk = new FreezableDisk(join(this.bed.folder, 'backup-disk'));
+  readonly backupFolder = join(this.backupDisk.folder, 'backups');
   /** The machines that belong to the system, and get requests. */
   readonly members: Machine[] = this.bed.machines.slice(0, membersMin);
   readonly spares: Machine[] = this.bed.machines.slice(membersMin);
@@ -38,7 +40,7 @@ export class System {
     await bed.startSystem(checkout, membersMin);
     await hub.open(this.outside);
 
-    const repository = this.#hasRepository ? join(bed.folder, 'repository') : undefined;
+    const repository = this.#hasRepository ? join(this.backupDisk.folder, 'repository') : undefined;
     const policy = {
       backup: { folder: this.backupFolder, repository, every: `${backupEveryMs} ms`, keep: 2 },
       alerts: { webhook: `http://${hub.outsideAddress}/alerts` },
@@ -72,11 +74,12 @@ export class System {
     const hardware = [...this.#hardware.values()];
 
     // A process that waits for a frozen disk cannot be killed.
-    await Promise.all(hardware.map((one) => one.repair()));
+    await Promise.all([this.backupDisk.thaw(), ...hardware.map((one) => one.repair())]);
     await Promise.all(this.bed.machines.map(({ namespace }) => killProcessesIn(namespace)));
 
     try {
       await Promise.all(hardware.map((one) => one.remove()));
+      this.backupDisk.remove();
     } finally {
       await this.bed.remove();
     }

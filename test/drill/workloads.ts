@@ -48,7 +48,7 @@ export const backgroundWorkloads: readonly BackgroundWorkload[] = [
   },
   {
     name: 'job',
-    namedBy: ['job/shop.report', ...ofData('db')],
+    namedBy: ['job/shop.report', ...ofData('db'), ...ofData('files')],
     ageMsMax: 75_000,
     lastResultMs: ({ outside }) => outside.lastReportMs,
   },
