@@ -82,8 +82,7 @@ export class DataAdmin {
     const { root } = this.#host;
     if (!services.some(dataKindOf)) return success('');
 
-    // A new system reaches the level a moment after its start.
-    if (!(await poll(async () => (await root.state()).versions.level >= dataLevel || undefined, levelMsMax)))
+    if (!(await reachesLevel(root, dataLevel)))
       return failure('postgres and keep need version 0.4.0 on all peers. Upgrade them first');
 
     if (services.some(({ postgres }) => postgres) && !(await reachesLevel(root, backupLevel)))
