@@ -162,6 +162,8 @@ export const baseRetryMsMax = 3_600_000;
 /** The interval between two marks in the backup folder, and between two uploads of the log to the repository. */
 export const folderMarkMs = 10_000;
 export const logUploadMs = 60_000;
+/** How long a large step of one backup may hold up that of another. */
+export const backupTurnMsMax = 180_000;
 /** How long a mark may take to reach its archiver, and how often that checks. */
 export const markMsMax = 30_000;
 export const markPollMs = 50;

@@ -1,10 +1,12 @@
 import type { Machine } from '../instance/machine.ts';
+import type { BackupQueue } from './backupQueue.ts';
 import type { DataLinks } from './dataLinks.ts';
 
 /** The parts of the runner that copies of databases and folders use. */
 export interface DataContext {
   readonly machine: Machine;
   readonly links: DataLinks;
+  readonly backupQueue: BackupQueue;
   /** The folder with all copies. */
   readonly stores: string;
   /** Adds output to the log of a service, by the name of its data. */

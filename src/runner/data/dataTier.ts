@@ -7,6 +7,7 @@ import type { Machine } from '../instance/machine.ts';
 import { lastUpdateMsMax, newDatabaseMsMax, readyPollMs } from '../limits.ts';
 import type { DataMessage, Task } from '../messages.ts';
 import type { PeerDialer } from '../peers/peerDialer.ts';
+import { BackupQueue } from './backupQueue.ts';
 import type { DataContext } from './dataContext.ts';
 import { DataLinks } from './dataLinks.ts';
 import type { FolderClaim } from './folders/folderClaim.ts';
@@ -51,6 +52,7 @@ export class DataTier {
   constructor({ machine, dialer, folder, logs, onReport }: DataTierInit) {
     this.#onReport = onReport;
     this.#context = {
+      backupQueue: new BackupQueue(),
       machine,
       links: new DataLinks(dialer),
       stores: folder,

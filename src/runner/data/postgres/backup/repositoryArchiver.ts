@@ -193,7 +193,7 @@ export class RepositoryArchiver {
     const { next, current } = spool;
     if (next === undefined) return;
 
-    this.#newest = await this.#save(spool, next);
+    this.#newest = await this.#parts.context.backupQueue.run(spool.job.signal, () => this.#save(spool, next));
     spool.former = current;
     spool.current = next;
     spool.next = undefined;

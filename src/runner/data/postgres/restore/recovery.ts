@@ -11,6 +11,9 @@ import type { Settings } from '../settings.ts';
 import { type Target, timeText } from './backupChoice.ts';
 import type { BackupSource } from './backupSources.ts';
 
+/** A trial restore is thrown away, and must not take the memory of the live database a second time. */
+const trialSettings = { fsync: 'off', shared_buffers: '16MB' } as const;
+
 export interface RecoveryRequest {
   readonly parts: DatabaseParts;
   readonly order: DatabaseOrder;
@@ -123,7 +126,7 @@ async function replayLog({ isTrial, signal }: RecoveryRequest, { home, directory
   let lastCommitMs: number | undefined;
   let hasEndedEarly = false;
 
-  await server.start({ ...settings, autovacuum: 'off', ...(isTrial && { fsync: 'off' }) }, (text) => {
+  await server.start({ ...settings, autovacuum: 'off', ...(isTrial && trialSettings) }, (text) => {
     output = output.slice(-errorTailBytesMax) + text;
     hasEndedEarly ||= output.includes('recovery ended before configured recovery target');
 

@@ -9,9 +9,6 @@ import { type Recovered, recoverBackup } from './recovery.ts';
 /** The first version with `pg_amcheck`. */
 const amcheckMajorMin = 14;
 
-/** The trial restore that has begun last. One runs at a time, which bounds their disk space and memory. */
-let lastTrial: Promise<unknown> = Promise.resolve();
-
 /** Restores a backup into a scratch folder, and checks its tables, indexes and pages. Throws if it finds a fault. */
 export function verifyBackup(
   parts: DatabaseParts,
@@ -19,7 +16,7 @@ export function verifyBackup(
   backup: BackupSource,
   signal: AbortSignal,
 ): Promise<void> {
-  const trial = lastTrial.then(() =>
+  return parts.context.backupQueue.run(signal, () =>
     withScratchFolder(parts.context, async (scratch) => {
       const request = { parts, order, backup, scratch, signal, target: backup.toMs ?? 'end', isTrial: true } as const;
       const { home, directory } = await recoverBackup(request, (server, place) =>
@@ -28,14 +25,6 @@ export function verifyBackup(
       await home.run(['pg_checksums', '--check', '-D', directory], {}, signal);
     }),
   );
-  lastTrial = trial.catch(() => undefined);
-
-  // The caller does not wait in line after an abort.
-  return new Promise((resolve, reject) => {
-    const onAbort = (): void => reject(signal.reason);
-    signal.addEventListener('abort', onAbort);
-    void trial.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort));
-  });
 }
 
 async function checkRelations(server: PostgresServer, { home, major }: Recovered, signal: AbortSignal): Promise<void> {
