@@ -43,6 +43,8 @@ export interface RepositoryState {
   readonly fullMs?: number | undefined;
   /** The repository has all that was written before this time. */
   readonly savedMs?: number | undefined;
+  /** The files of the last backup are from different moments. */
+  readonly isSpread?: boolean;
   /** Why the last attempt has failed. */
   readonly problem?: string | undefined;
   /** The last trial restore. It has succeeded unless it has a problem. */

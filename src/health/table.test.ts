@@ -103,6 +103,7 @@ const cases: [string, string, Fault][] = [
   ['backup-check/shop.db', 'last verified', { part: { check: { atMs: nowMs - 3 * dayMs } } }],
   ['first-backup', 'the database shop.db', { part: { check: undefined } }],
   ['recovery-file', 'No recovery file', { repository: { isKeySaved: false } }],
+  ['backup-spread/shop.db', 'different moments', { part: { isSpread: true } }],
   ['no-folder-backups', 'have no backup', { settings: { backup: { folder: '/backups', everyMs: dayMs } } }],
   [
     'certificate/example.org',

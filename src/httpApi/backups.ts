@@ -24,6 +24,8 @@ export interface BackupPartReport {
   readonly problem?: string | undefined;
   /** The end of the last trial restore. It has succeeded unless it has a problem. */
   readonly check?: { readonly atMs: number; readonly problem?: string } | undefined;
+  /** The files of its last backup are from different moments. */
+  readonly isSpread?: boolean;
 }
 
 /** Whether a part has a backup of the round that began at `dueMs`, and has tried to restore it. A video never changes. */

@@ -79,6 +79,16 @@ export const repositoryRows: readonly Row[] = [
     },
   }),
   row({
+    id: 'backup-spread/NAME',
+    severity: 'info',
+    when: 'the files of a folder never rested during its backup, and were too many or too large for a pause',
+    nextStep: 'Uploads and SQLite are safe. Let a job write a dump of any other database into the folder.',
+    source: 'repository',
+    *find(report) {
+      for (const part of report?.parts ?? []) if (part.isSpread) yield about(part, 'has files from different moments');
+    },
+  }),
+  row({
     id: 'no-folder-backups',
     severity: 'info',
     when: 'applications keep folders, and the policy names no repository',

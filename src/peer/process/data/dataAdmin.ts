@@ -28,7 +28,7 @@ import {
 import type { DataReport } from '../../../httpApi/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import { reachesLevel } from '../featureLevel.ts';
-import { levelMsMax, surveyMsMax } from '../limits.ts';
+import { surveyMsMax } from '../limits.ts';
 import { unreachable } from '../records/recordStore.ts';
 import type { SystemRepository } from '../repository/systemRepository.ts';
 import type { Root } from '../root.ts';

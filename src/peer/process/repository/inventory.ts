@@ -44,8 +44,8 @@ export function partStates(
     );
     // The report of a peer that had the job before may still exist.
     const [latest] = reported.sort((a, b) => (b.savedMs ?? 0) - (a.savedMs ?? 0));
-    const { fullMs, savedMs, problem, check } = latest ?? record?.parts?.[part.data] ?? {};
-    return { ...part, fullMs, savedMs, problem, check };
+    const { fullMs, savedMs, problem, check, isSpread } = latest ?? record?.parts?.[part.data] ?? {};
+    return { ...part, fullMs, savedMs, problem, check, ...(isSpread && { isSpread }) };
   });
 }
 

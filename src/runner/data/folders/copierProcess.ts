@@ -113,6 +113,7 @@ function statusIn(line: string): Status {
     commitsMs: 'number',
     filesMs: 'number',
     mustSuspend: 'boolean',
+    isAligned: 'boolean',
     lacksRoom: 'boolean',
     mark: 'string',
     problem: 'string',

@@ -83,6 +83,7 @@ export class FolderBackups {
 
   /** Returns whether there is a recent and verified backup now. */
   async #attempt(order: BackupOrder, signal: AbortSignal): Promise<boolean> {
+    const { backupQueue } = this.#context;
     const repository = new Repository(order.access, { cache: order.cache, signal });
 
     try {
@@ -93,11 +94,11 @@ export class FolderBackups {
       this.#report({ fullMs: newest?.fromMs, savedMs: newest?.toMs }, signal);
 
       const isRecent = newest !== undefined && newest.fromMs >= order.dueMs;
-      const snapshot = isRecent ? newest : await this.#save(repository, order, signal);
+      const snapshot = isRecent ? newest : await backupQueue.run(signal, () => this.#save(repository, order, signal));
       this.bytes = snapshot.bytes;
       this.#report({ fullMs: snapshot.fromMs, savedMs: snapshot.toMs, problem: undefined }, signal);
 
-      return await this.#verify(repository, snapshot, signal);
+      return await backupQueue.run(signal, () => this.#verify(repository, snapshot, signal));
     } catch (error) {
       this.#report({ problem: (error as Error).message }, signal);
       return false;
@@ -107,7 +108,8 @@ export class FolderBackups {
   async #save(repository: Repository, { system, dueMs }: BackupOrder, signal: AbortSignal): Promise<Snapshot> {
     // The clock of the peer that has set the due time may be ahead.
     const atMs = Math.max(Date.now(), dueMs);
-    const bytes = await this.#updateMirror(signal);
+    const { bytes = 0, isAligned } = await this.#updateMirror(signal);
+    this.#report({ isSpread: !isAligned }, signal);
 
     const { name, id: data } = this.#record;
     const label = {
@@ -123,8 +125,8 @@ export class FolderBackups {
     return repository.save(label, this.#mirror.folder.own, [filesName]);
   }
 
-  /** Returns the size of the files. */
-  async #updateMirror(signal: AbortSignal): Promise<number> {
+  /** Returns the last status of the sender. */
+  async #updateMirror(signal: AbortSignal): Promise<Status> {
     const [near, far] = linkPair();
     const sending = runCopier((onStatus) => this.#host.startSender(near, onStatus), signal).finally(() =>
       far.destroy(),
@@ -132,7 +134,7 @@ export class FolderBackups {
     const receiving = this.#mirror.run('receive', this.#host.isolation(), signal, far).finally(() => near.destroy());
 
     const [sent, received] = await Promise.allSettled([sending, receiving]);
-    if (sent.status === 'fulfilled') return sent.value.bytes ?? 0;
+    if (sent.status === 'fulfilled') return sent.value;
 
     // The side that has failed first names a problem, and the other one is killed.
     const isReceiverAtFault = received.status === 'rejected' && !(received.reason instanceof SilentEndError);

@@ -51,6 +51,9 @@ export const suspendShareMax = 0.05;
 export const stuckDatabaseMs = 10_000;
 /** A single copy, as for a backup, fails after this many rounds that ended with a file left over. */
 export const idleRoundsMax = 200;
+/** A backup compares the files this often, for at most this time each, before it has their writers suspended. */
+export const alignPassesMax = 2;
+export const alignPassMsMax = 60_000;
 
 /** An update is refused unless this much space remains after it. */
 export const reserveBytes = 256 * megabyte;

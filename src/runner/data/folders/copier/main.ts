@@ -27,6 +27,11 @@ function newReceiver(preserved: string | undefined): Receiver {
   return new Receiver('.', preserved === undefined ? undefined : new PreservedFiles(preserved, onNoRoom));
 }
 
+function sendOnce(sender: Sender): void {
+  const bytes = sender.complete();
+  printStatus({ bytes, isAligned: sender.align() });
+}
+
 /** The runner changes the mark when it needs to know that a copy has everything. */
 function follow(sender: Sender, markFile: string): never {
   const readMark = (): string => readFileSync(markFile, 'utf8');
@@ -68,7 +73,7 @@ function run([role, own = '', path]: readonly string[]): void {
 
   switch (role) {
     case 'send':
-      return path === undefined ? printStatus({ bytes: newSender().complete() }) : follow(newSender(), path);
+      return path === undefined ? sendOnce(newSender()) : follow(newSender(), path);
     case 'receive':
       return receive(newReceiver(path));
     case 'recover':

@@ -57,6 +57,8 @@ export interface Status extends Partial<Coverage> {
   readonly problem?: string;
   /** A sender asks the runner to suspend the writers of the folder, or to resume them. */
   readonly mustSuspend?: boolean;
+  /** A single copy has all files as they were at one moment. */
+  readonly isAligned?: boolean;
   /** A receiver has replaced a file that it should have preserved. */
   readonly lacksRoom?: boolean;
 }

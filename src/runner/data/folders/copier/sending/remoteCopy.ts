@@ -15,7 +15,7 @@ import { OlderLink } from './olderLink.ts';
 /** An entry of the copy. Only `entry` is known of one that an earlier connection has sent. */
 export interface Known {
   readonly entry: Entry;
-  /** Those of the local file from which it was made. */
+  /** The stamp and the inode of the local file from which it was made. */
   readonly stamp?: string;
   readonly inode?: number;
   readonly hashes?: readonly (string | undefined)[] | undefined;

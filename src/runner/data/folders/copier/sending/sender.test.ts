@@ -175,3 +175,27 @@ test('the hard links of a former primary become separate files', () => {
   pair.sender.complete();
   expect(contentsOf(pair.copy)).toEqual(contentsOf(pair.source));
 });
+
+test('a backup has files and commits of one moment, and suspends only writers of files (KEEP-11)', () => {
+  const pair = new CopiedFolder();
+  const database = pair.open('pragma journal_mode = wal; create table t (n); insert into t values (0)');
+  const commit = () => database.exec('update t set n = n + 1');
+  pair.sender.complete();
+
+  pair.onAccess = commit;
+  expect([pair.sender.align(), pair.suspensions]).toEqual([true, 0]);
+
+  database.exec('update t set n = 0');
+  let count = 0;
+  pair.onAccess = () => {
+    commit();
+    count++;
+    for (const name of ['x', 'y']) fs.writeFileSync(join(pair.source, name), String(count));
+  };
+  const copied = () => ['x', 'y'].map((name) => Number(fs.readFileSync(join(pair.copy, name), 'utf8')));
+  pair.sender.complete();
+  expect(new Set(copied()).size).toBe(2);
+
+  expect(pair.sender.align()).toBe(true);
+  expect([...copied(), pair.query('select n from t').n]).toEqual([count, count, count]);
+});

@@ -1,13 +1,21 @@
 import { monotonicMs, never, sleep, wallMsOf } from '../clock.ts';
-import { type FileTree, textOf } from '../fileTree.ts';
-import { idlePollMs, idleRoundsMax, roundMs, sweepMsPerEntry } from '../limits.ts';
+import { type FileTree, type Steps, textOf } from '../fileTree.ts';
+import {
+  alignPassesMax,
+  alignPassMsMax,
+  idlePollMs,
+  idleRoundsMax,
+  roundMs,
+  suspendMsMax,
+  sweepMsPerEntry,
+} from '../limits.ts';
 import type { Coverage, Link } from '../messages.ts';
 import { Backlog } from './backlog.ts';
 import { Databases } from './databases.ts';
 import { PlainFiles } from './plainFiles.ts';
 import { RemoteCopy } from './remoteCopy.ts';
 import { RoundBudget, Slice } from './roundBudget.ts';
-import { Suspension } from './suspension.ts';
+import { finishBefore, Suspension } from './suspension.ts';
 import { noSweep, Sweep, type SweepParts } from './sweep.ts';
 
 export interface SenderInit {
@@ -36,32 +44,43 @@ export interface Round {
 export class Sender {
   readonly #parts: SweepParts;
   readonly #budget = new RoundBudget();
+  readonly #suspension: Suspension;
   #sweep: Sweep | undefined;
   #swept = noSweep;
   #markMs = monotonicMs();
+  #databaseMarkMs = this.#markMs;
+  /** Counts the entries that sweeps and large files have changed on the copy. */
+  #fileChanges = 0;
   #followedMs = never;
   #turn = 0;
 
   constructor({ tree, link, scratch, onSuspend }: SenderInit) {
     const copy = new RemoteCopy(link, scratch);
     const backlog = new Backlog();
-    const databases = new Databases(tree, copy, new Suspension(onSuspend), (path, ms) => backlog.add(path, ms));
+    this.#suspension = new Suspension(onSuspend);
+    const databases = new Databases(tree, copy, this.#suspension, (path, ms) => backlog.add(path, ms));
     this.#parts = { tree, copy, backlog, databases, plainFiles: new PlainFiles(tree, copy) };
   }
 
   /** Begins to send all that was written until now, including writes that changed no file time. */
   mark(): void {
     this.#markMs = monotonicMs();
+    this.#databaseMarkMs = this.#markMs;
   }
 
   /** Sends one update: the new commits, and then as much of the other files as fits into the round. */
   round(): Round {
-    const { copy, databases, backlog } = this.#parts;
     const beganMs = monotonicMs();
-    databases.update(this.#markMs);
+    this.#parts.databases.update(this.#databaseMarkMs);
 
+    return this.#finishRound(beganMs);
+  }
+
+  #finishRound(beganMs: number): Round {
+    const { copy, databases, backlog } = this.#parts;
     const slice = new Slice(copy.sent, this.#budget);
     this.#sendFiles(slice);
+    this.#fileChanges += slice.used.entries;
 
     const commitsMs = Math.min(beganMs, databases.syncedMs);
     const filesMs = Math.min(this.#filesMs, commitsMs);
@@ -92,6 +111,34 @@ export class Sender {
 
       sleep(Math.min(roundMs, idleRounds * idlePollMs));
     }
+  }
+
+  /**
+   * KEEP-11: brings a complete copy to the state of one moment, so that programs find what a crash would leave. Returns
+   * false if the files never rest, and comparing them takes longer than writers may be suspended.
+   */
+  align(): boolean {
+    let passMs = 0;
+
+    for (let i = 0; i < alignPassesMax; i++) {
+      const beganMs = monotonicMs();
+      if (finishBefore(beganMs + alignPassMsMax, this.#compareAgain())) return true;
+      passMs = monotonicMs() - beganMs;
+    }
+
+    return passMs < suspendMsMax && this.#suspension.run(() => this.#compareAgain());
+  }
+
+  /** Sends the commits, and then compares all other files. If none differs, the copy has the moment between the two. */
+  *#compareAgain(): Steps<boolean> {
+    const changes = this.#fileChanges;
+    const beganMs = monotonicMs();
+    for (; this.#parts.databases.syncedMs < beganMs; yield) this.round();
+
+    this.#markMs = monotonicMs();
+    for (; this.#filesMs < this.#markMs; yield) this.#finishRound(monotonicMs());
+
+    return this.#fileChanges === changes;
   }
 
   /** Reads the logs of busy databases, if that is due. Called between rounds too. */

@@ -3,7 +3,7 @@ import type { Steps } from '../fileTree.ts';
 import { suspendMsMax, suspendShareMax } from '../limits.ts';
 
 /**
- * The last resort for a database that never rests: the runner suspends its writers. Unlike a lock, that changes the
+ * The last resort for files that never rest: the runner suspends their writers. Unlike a lock, that changes the
  * result of no call. A pass checks itself, so it needs no confirmation that they are suspended.
  */
 export class Suspension {
@@ -33,12 +33,16 @@ export class Suspension {
 }
 
 function repeatUntil(endMs: number, pass: () => Steps<boolean>): boolean {
-  let steps = pass();
+  while (monotonicMs() < endMs) if (finishBefore(endMs, pass())) return true;
 
+  return false;
+}
+
+/** Returns the result of a pass, or false if the time is up first. */
+export function finishBefore(endMs: number, steps: Steps<boolean>): boolean {
   while (monotonicMs() < endMs) {
     const { done, value } = steps.next();
-    if (done && value) return true;
-    if (done) steps = pass();
+    if (done) return value;
   }
 
   steps.return(false);
