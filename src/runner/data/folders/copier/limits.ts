@@ -5,7 +5,7 @@ export const partBytes = 64 * 1024;
 /** The largest message of a link. */
 export const messageBytesMax = 256 * megabyte;
 /** Output that is held back, so that a slow link does not prolong the reading of a database. */
-export const heldBytesMax = 32 * megabyte;
+export const heldBytesMax = { toPeer: 32 * megabyte, toMirror: partBytes } as const;
 /** The longest name of a file. */
 export const nameBytesMax = 255;
 

@@ -9,7 +9,7 @@
 import { readFileSync } from 'node:fs';
 import { monotonicMs, sleep } from './clock.ts';
 import { FileTree } from './fileTree.ts';
-import { idlePollMs, roundMs } from './limits.ts';
+import { heldBytesMax, idlePollMs, roundMs } from './limits.ts';
 import { encodeMessage, printStatus, type Request, readMessage, StandardLink, writeAll } from './messages.ts';
 import { PreservedFiles } from './receiving/preservedFiles.ts';
 import { Receiver } from './receiving/receiver.ts';
@@ -17,9 +17,9 @@ import { filesName } from './receiving/storedUpdate.ts';
 import { Sender } from './sending/sender.ts';
 import { checkDatabases } from './sqlite/integrityCheck.ts';
 
-function newSender(): Sender {
+function newSender(heldBytes: number): Sender {
   const onSuspend = (mustSuspend: boolean): void => printStatus({ mustSuspend });
-  return new Sender({ tree: new FileTree(filesName), link: new StandardLink(), scratch: '.', onSuspend });
+  return new Sender({ tree: new FileTree(filesName), link: new StandardLink(heldBytes), scratch: '.', onSuspend });
 }
 
 function newReceiver(preserved: string | undefined): Receiver {
@@ -27,13 +27,15 @@ function newReceiver(preserved: string | undefined): Receiver {
   return new Receiver('.', preserved === undefined ? undefined : new PreservedFiles(preserved, onNoRoom));
 }
 
-function sendOnce(sender: Sender): void {
+function sendOnce(): void {
+  const sender = newSender(heldBytesMax.toMirror);
   const bytes = sender.complete();
   printStatus({ bytes, isAligned: sender.align() });
 }
 
 /** The runner changes the mark when it needs to know that a copy has everything. */
-function follow(sender: Sender, markFile: string): never {
+function follow(markFile: string): never {
+  const sender = newSender(heldBytesMax.toPeer);
   const readMark = (): string => readFileSync(markFile, 'utf8');
   let mark: string | undefined;
   let covered: string | undefined;
@@ -73,7 +75,7 @@ function run([role, own = '', path]: readonly string[]): void {
 
   switch (role) {
     case 'send':
-      return path === undefined ? sendOnce(newSender()) : follow(newSender(), path);
+      return path === undefined ? sendOnce() : follow(path);
     case 'receive':
       return receive(newReceiver(path));
     case 'recover':

@@ -1,5 +1,5 @@
 import { readSync, writeSync } from 'node:fs';
-import { heldBytesMax, messageBytesMax } from './limits.ts';
+import { messageBytesMax } from './limits.ts';
 
 /** A file, a folder or a link. Paths and targets are bytes in `latin1`. */
 export type Entry =
@@ -115,13 +115,18 @@ export interface Link {
 
 /** A link over standard input and output. */
 export class StandardLink implements Link {
+  readonly #heldBytesMax: number;
   #held: Buffer[] = [];
   #heldBytes = 0;
+
+  constructor(heldBytesMax: number) {
+    this.#heldBytesMax = heldBytesMax;
+  }
 
   send(request: Request, bytes?: Buffer): void {
     this.#held.push(encodeMessage(request, bytes));
     this.#heldBytes += this.#held.at(-1)!.length;
-    if (this.#heldBytes > heldBytesMax) this.#flush();
+    if (this.#heldBytes > this.#heldBytesMax) this.#flush();
   }
 
   ask<T>(requests: readonly Request[]): T[] {
