@@ -1,6 +1,5 @@
 import { createReadStream } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
-import { plainYaml } from '../../autopilot/document/index.ts';
 import { addressForms, locationOf, type RepositoryAccess } from '../../backup/index.ts';
 import { attempt } from '../../base/index.ts';
 import type { StatusReport } from '../../httpApi/index.ts';
@@ -53,11 +52,13 @@ export async function readRecoveryFile(path: string, from: string | undefined): 
 /** Accepts a file that has passed through a note, a word processor or PowerShell. */
 export function parseRecoveryFile(bytes: Buffer): RecoveryFile | undefined {
   const encoding = bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8';
-  const text = plainYaml(new TextDecoder(encoding).decode(bytes))
+  const text = new TextDecoder(encoding)
+    .decode(bytes)
     .replace(/[\u201c-\u201f]/g, '"')
     .replaceAll('\u00a0', ' ');
 
-  const { system, address, password, ...rest } = attempt(() => JSON.parse(text)) ?? {};
+  const json = text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1);
+  const { system, address, password, ...rest } = attempt(() => JSON.parse(json)) ?? {};
   const isComplete = [system, address, password].every((value) => typeof value === 'string');
   if (rest.format !== format || !isComplete || !/^[0-9a-f]+$/.test(password)) return undefined;
 
