@@ -1,7 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { ConsolePage, launchBrowser } from '../console/consolePage.ts';
 import { outcomeOf } from '../processes.ts';
 import { hashesIn, LonePeer } from './lonePeer.ts';
 
@@ -36,6 +37,17 @@ test('one setting gives verified backups, and the system asks for the recovery f
   writeFileSync(key, await production.selfman('backups', 'key'));
   await expect.poll(() => conditionsOf(production)).not.toContain('recovery-file');
   expect(await production.selfman('backups')).toMatch(/LAST VERIFIED.*\nstore +20\S+ +20\S+.*CAN BE RESTORED TO/s);
+});
+
+test('the console shows when each part was verified', async () => {
+  const browser = await launchBrowser();
+  onTestFinished(() => browser.close());
+  const ui = await ConsolePage.open(browser, `http://${production.processes.peers[0]!.http}/`);
+
+  await ui.visit('Backups');
+  await ui.sees(/last verified/i);
+  await ui.picture('backups');
+  expect(ui.complaints).toEqual([]);
 });
 
 test('a system with data refuses a recovery', async () => {

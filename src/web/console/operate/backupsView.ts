@@ -40,7 +40,7 @@ export function BackupsView({ overview: { backups }, login }: ViewProps): JSX.El
             'p',
             {},
             h('a', { href: 'backup-file', download: file }, 'Download a backup'),
-            ' of all keys and of the records of the system.',
+            ' of all keys and of the records of the system. It has no databases, kept folders or videos.',
           )
         : note('This needs the role operate and access to all keys.'),
       note(
