@@ -14,11 +14,16 @@ export type HandoverMessage<Note> =
  */
 export class SocketSender<Note> {
   readonly #child: ChildProcess;
+  /** Each ends the wait for one write. Node never calls back if the child ends. */
+  readonly #writes = new Set<() => void>();
   #lastId = 0;
   #pending = 0;
 
   constructor(child: ChildProcess) {
     this.#child = child;
+    child.once('exit', () => {
+      for (const end of this.#writes) end();
+    });
   }
 
   /** The sockets are closed in this process, whether or not they arrive. */
@@ -37,21 +42,47 @@ export class SocketSender<Note> {
     if (this.#child.connected) this.#child.send(handover, () => undefined);
   }
 
-  #pass(socket: Socket, id: number): Promise<void> {
+  async #pass(socket: Socket, id: number): Promise<void> {
     // Otherwise the server that has accepted the socket cannot close before the child has closed it.
     Object.assign(socket, { server: null });
-    // Node never calls back if the child hangs or ends.
-    const timeout = setTimeout(() => socket.destroy(), stepMsMax).unref();
+    // The other side need not wait for a child that hangs.
+    const timeout = setTimeout(() => socket.end(), stepMsMax).unref();
 
+    const close = postponeClosing(socket);
+    await this.#write({ kind: 'socket', id }, socket);
+
+    clearTimeout(timeout);
+    close();
+  }
+
+  #write(message: HandoverMessage<Note>, socket: Socket): Promise<void> {
     return new Promise((resolve) => {
-      const message: HandoverMessage<Note> = { kind: 'socket', id };
-      this.#child.send(message, socket, { keepOpen: true }, () => {
-        clearTimeout(timeout);
-        socket.destroy();
+      const end = (): void => {
+        this.#writes.delete(end);
         resolve();
-      });
+      };
+
+      this.#writes.add(end);
+      this.#child.send(message, socket, { keepOpen: true }, end);
     });
   }
+}
+
+/**
+ * If a descriptor closes while its message waits in a full channel, Node drops the message. It then waits for the
+ * acknowledgement forever, and holds back all later messages. So only the returned function closes it.
+ */
+function postponeClosing(socket: Socket): () => void {
+  const destroy = socket._destroy.bind(socket);
+  let finish: (() => void) | undefined;
+  socket._destroy = (error, done) => {
+    finish = () => destroy(error, done);
+  };
+
+  return () => {
+    socket.destroy();
+    finish?.();
+  };
 }
 
 /** The child's side of `SocketSender`. */
