@@ -1,10 +1,16 @@
 import { isUtf8 } from 'node:buffer';
 import { createRequire } from 'node:module';
 import { type FileTree, textOf } from '../fileTree.ts';
-import { isDatabase } from './sqliteFormat.ts';
+import { hasSqliteHeader, isDatabase } from './sqliteFormat.ts';
 
 /** The package that stands in for `node:sqlite` before Node 22.13. */
 export const sqlitePackage = '@photostructure/sqlite';
+
+const databaseName = /\.(db3?|sqlite3?)$/i;
+/** These errors are no damage: the database needs code of its application. */
+const missingCode = /no such (collation|function|module|tokenizer)|unknown (function|tokenizer)|no query solution/;
+/** Nor are these: SQLite cannot work on a file with a very long name, or without the permission to write. */
+const unusablePlace = /unable to open database|readonly database/;
 
 interface Connection {
   function(name: string, call: (text: string) => number): void;
@@ -20,11 +26,16 @@ type Driver = new (path: string) => Connection;
 export function checkDatabases(tree: FileTree): void {
   for (const [path, entry] of tree.walk()) {
     const full = tree.pathOf(path);
-    if (entry.type !== 'file' || !isUtf8(full) || !isDatabase(tree, path)) continue;
+    if (entry.type !== 'file' || !isUtf8(full) || !mustCheck(tree, path)) continue;
 
     const damage = damageOf(loadDriver(), String(full));
     if (damage !== undefined) throw new Error(`the SQLite database ${textOf(path)} is damaged: ${damage}`);
   }
+}
+
+/** An encrypted database has no header. A cut file without the name of a database is taken for an unfinished upload. */
+function mustCheck(tree: FileTree, path: string): boolean {
+  return tree.read(path, hasSqliteHeader) === true && (databaseName.test(path) || isDatabase(tree, path));
 }
 
 function damageOf(driver: Driver, path: string): string | undefined {
@@ -32,19 +43,36 @@ function damageOf(driver: Driver, path: string): string | undefined {
 
   try {
     connection = new driver(path);
+    const results = select(connection, 'integrity_check', 'pragma_integrity_check');
+    if (results === undefined) readTables(connection);
 
-    // With the optional package, a prepared statement would keep the connection open.
-    const results: string[] = [];
-    connection.function('report', (text) => results.push(text));
-    connection.exec('select report(integrity_check) from pragma_integrity_check');
-
-    return results[0] === 'ok' ? undefined : results[0]?.replaceAll('\n', ' ');
+    return results?.find((result) => result !== 'ok')?.replaceAll('\n', ' ');
   } catch (error) {
-    // Other errors are no damage: a database may need a collation or a function of its application.
     const { message } = error as Error;
-    return message.includes('disk image is malformed') ? message : undefined;
+    return unusablePlace.test(message) ? undefined : message;
   } finally {
     connection?.close();
+  }
+}
+
+/** Throws if a page of a table is damaged. */
+function readTables(connection: Connection): void {
+  const tables = select(connection, 'name', "sqlite_schema where type = 'table' and rootpage > 0") ?? [];
+  for (const name of tables) select(connection, 'sum(1)', `"${name.replaceAll('"', '""')}" not indexed`);
+}
+
+/** Returns one column, or undefined if the query needs code of the application. */
+function select(connection: Connection, column: string, source: string): readonly string[] | undefined {
+  const values: string[] = [];
+
+  try {
+    // With the optional package, a prepared statement would keep the connection open.
+    connection.function('report', (text) => values.push(text));
+    connection.exec(`select report(${column}) from ${source}`);
+    return values;
+  } catch (error) {
+    if (missingCode.test((error as Error).message)) return undefined;
+    throw error;
   }
 }
 

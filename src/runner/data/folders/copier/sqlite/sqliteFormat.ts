@@ -17,7 +17,7 @@ export function databaseOf(path: string): string {
   return path.replace(/(?<=[^/])-(wal|shm|journal)$/, '');
 }
 
-function hasSqliteHeader(descriptor: number): boolean {
+export function hasSqliteHeader(descriptor: number): boolean {
   return bytesAt(descriptor, 0, magic.length).toString('latin1') === magic;
 }
 
