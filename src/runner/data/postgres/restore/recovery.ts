@@ -12,7 +12,7 @@ import { type Target, timeText } from './backupChoice.ts';
 import type { BackupSource } from './backupSources.ts';
 
 /** A trial restore is thrown away, and must not take the memory of the live database a second time. */
-const trialSettings = { fsync: 'off', shared_buffers: '16MB' } as const;
+const trialSettings = { fsync: 'off', shared_buffers: '16MB', maintenance_work_mem: '16MB' } as const;
 
 export interface RecoveryRequest {
   readonly parts: DatabaseParts;

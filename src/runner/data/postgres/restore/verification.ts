@@ -40,5 +40,16 @@ async function checkRelations(server: PostgresServer, { home, major }: Recovered
   if (!canCheck) return;
 
   const env = { PGHOST: server.socketFolder, PGUSER: superuser, PGDATABASE: database };
-  await home.run(['pg_amcheck', '--install-missing', '--on-error-stop'], { env, hasErrorsOnStdout: true }, signal);
+  const amcheck = (...words: string[]) =>
+    home.run(
+      ['pg_amcheck', '--install-missing', '--on-error-stop', ...words],
+      { env, hasErrorsOnStdout: true },
+      signal,
+    );
+
+  // Comparing indexes with their tables runs functions of the application, which may fail without its settings.
+  await amcheck('--heapallindexed').catch((error: Error) => {
+    if (error.message.includes('lacks matching index tuple')) throw error;
+    return amcheck();
+  });
 }
