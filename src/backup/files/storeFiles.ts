@@ -12,6 +12,8 @@ export type BeforeWrite = (bytes: number) => Promise<void>;
 
 /** This file has the number of keys in each of the others. */
 const countsName = 'counts.json';
+/** Each small collection is a piece of its own, and a write for each would take far longer than reading it. */
+const writeLengthMin = 64 * 1024;
 
 export async function writeStoreFiles(entry: SystemEntry, directory: string, beforeWrite: BeforeWrite): Promise<void> {
   const { cells } = await openSource(entry);
@@ -50,14 +52,20 @@ export async function checkStoreFiles(directory: string): Promise<void> {
 /** Returns the number of keys. */
 async function writeCell({ pieces }: CellStream, path: string, beforeWrite: BeforeWrite): Promise<number> {
   let keys = 0;
-  for await (const piece of pieces) {
-    const lines = rowsIn(piece).map((row) => `${jsonLineOf(row)}\n`);
-    const bytes = Buffer.from(lines.join(''));
-    keys += amountIn(piece).keys;
+  let text = '';
+  const flush = async (): Promise<void> => {
+    await beforeWrite(Buffer.byteLength(text));
+    await appendFile(path, text);
+    text = '';
+  };
 
-    await beforeWrite(bytes.length);
-    await appendFile(path, bytes);
+  for await (const piece of pieces) {
+    for (const row of rowsIn(piece)) text += `${jsonLineOf(row)}\n`;
+    keys += amountIn(piece).keys;
+    if (text.length >= writeLengthMin) await flush();
   }
+
+  await flush();
   return keys;
 }
 
