@@ -100,7 +100,11 @@ export class PartBackups {
     const { repository } = this.#init;
     await repository.update((record) => {
       const { parts } = record;
-      return repository.isAt(record, order.access.address)
+      // A former manager may finish after its successor.
+      const { fullMs = 0 } = parts?.[data] ?? {};
+      const isOvertaken = change.fullMs !== undefined && change.fullMs < fullMs && fullMs <= Date.now();
+
+      return !isOvertaken && repository.isAt(record, order.access.address)
         ? { parts: { ...parts, [data]: { ...parts?.[data], ...change } } }
         : {};
     });
