@@ -13,6 +13,7 @@ export class RepositoryError extends Error {
   }
 }
 
+export const noBucket = 'The specified bucket does not exist';
 const notFoundCode = 127;
 const incompleteCode = 3;
 
@@ -24,7 +25,10 @@ export function errorOf(code: number | null, errors: string, repository: string)
     return new RepositoryError('wrong key', `the key does not open the repository ${repository}`);
   if (errors.includes('repository is already locked'))
     return new RepositoryError('locked', `another program has locked the repository ${repository}`);
-  if (/unable to open config file.*(does not exist|no such file)|repository does not exist/.test(errors))
+  if (
+    errors.includes(noBucket) ||
+    /unable to open config file.*(does not exist|no such file)|repository does not exist/.test(errors)
+  )
     return new RepositoryError('no repository', `there is no repository at ${repository}`);
 
   const reason = reasonIn(errors) ?? 'it was killed';
