@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { database, snapshot } from '../../test/rigs/snapshots.ts';
-import { latestSystem, snapshotAt } from './recoveryChoice.ts';
+import { inheritedSnapshot, latestSystem, snapshotAt } from './recoveryChoice.ts';
 
 const of = (system: string, ...times: number[]) => times.map((ms) => snapshot(ms, { system, kind: 'system' }));
 
@@ -19,4 +19,12 @@ test('the snapshot that reaches a time is chosen, also if a later one has begun'
   const beginnings = [9, 15, 22, 28, Infinity].map((atMs) => snapshotAt(snapshots, 'old', database, atMs)?.fromMs);
 
   expect(beginnings).toEqual([undefined, 10, 20, 10, 10]);
+});
+
+test('a system that is lost before its first backup of a part leaves that of the system before', () => {
+  const snapshots = [snapshot(1), snapshot(2), ...of('next', 3), snapshot(4, { system: 'drill' })];
+  const restored = { ...database, data: 'new' };
+
+  expect(inheritedSnapshot(snapshots, 'next', restored)?.fromMs).toBe(2);
+  expect(inheritedSnapshot([...snapshots, snapshot(5, { system: 'next' })], 'next', restored)).toBeUndefined();
 });

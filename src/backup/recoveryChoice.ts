@@ -25,3 +25,19 @@ export function snapshotAt(
 
   return begun.sort((a, b) => reach(b) - reach(a) || b.fromMs - a.fromMs)[0];
 }
+
+/**
+ * Returns the last snapshot that an earlier system has made of a part, if `system` has made none under that name. That
+ * is the case when a system is lost during its first backup after a recovery.
+ */
+export function inheritedSnapshot(
+  snapshots: readonly Snapshot[],
+  system: string,
+  part: BackupPart,
+): Snapshot | undefined {
+  const named = snapshots.filter(({ kind, name }) => kind === part.kind && name === part.name);
+  if (named.some((one) => one.system === system)) return undefined;
+
+  const beganMs = snapshots.reduce((ms, one) => (one.system === system ? Math.min(ms, one.fromMs) : ms), Infinity);
+  return named.filter(({ toMs }) => toMs < beganMs).sort((a, b) => b.toMs - a.toMs)[0];
+}

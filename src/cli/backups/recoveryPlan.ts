@@ -1,6 +1,14 @@
 import { join } from 'node:path';
 import { checkStoreFiles, checkSystemFiles, type SavedSystem } from '../../backup/files/index.ts';
-import { type BackupPart, latestSystem, type Snapshot, snapshotAt, storePart, systemPart } from '../../backup/index.ts';
+import {
+  type BackupPart,
+  inheritedSnapshot,
+  latestSystem,
+  type Snapshot,
+  snapshotAt,
+  storePart,
+  systemPart,
+} from '../../backup/index.ts';
 import { Repository } from '../../backup/repository/index.ts';
 import { partText } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
@@ -88,7 +96,7 @@ export class RecoveryPlan {
     if (snapshot.continues !== undefined) await this.#read(this.#baseOf(snapshot));
     await this.#read(snapshot);
     if (part.kind === 'store') await checkStoreFiles(this.folderOf(part));
-    this.verified.push({ ...snapshot, name: part.name });
+    this.verified.push({ ...snapshot, name: part.name, data: part.data });
   }
 
   #baseOf({ data, continues }: Snapshot): Snapshot {
@@ -111,7 +119,10 @@ export class RecoveryPlan {
 
   /** A video never changes, so a later snapshot will do. */
   #snapshotOf(part: BackupPart): Snapshot | undefined {
-    return snapshotAt(this.#snapshots, this.system.system, part, part.kind === 'video' ? Infinity : this.#request.atMs);
+    const { system } = this.system;
+    const atMs = part.kind === 'video' ? Infinity : this.#request.atMs;
+
+    return snapshotAt(this.#snapshots, system, part, atMs) ?? inheritedSnapshot(this.#snapshots, system, part);
   }
 }
 
