@@ -8,7 +8,7 @@ import { OwnerAccess } from '../../src/runner/data/folders/copier/receiving/owne
 import type { PreservedFiles } from '../../src/runner/data/folders/copier/receiving/preservedFiles.ts';
 import { Receiver } from '../../src/runner/data/folders/copier/receiving/receiver.ts';
 import { Sender } from '../../src/runner/data/folders/copier/sending/sender.ts';
-import { sqlitePackage } from '../../src/runner/data/folders/copier/sqlite/integrityCheck.ts';
+import { sqlitePackage } from '../../src/runner/data/folders/copier/sqlite/driver.ts';
 
 export const { DatabaseSync } = createRequire(import.meta.url)(
   'sqlite' in process.versions ? 'node:sqlite' : sqlitePackage,

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { createGzip } from 'node:zlib';
@@ -47,7 +47,7 @@ export async function putFiles(name: string, source: string, path: string, flags
 
   const { isStopped, instances } = await appNamed(folder.app, flags);
   const command = `${remoteProgram} put ${shellWord(into)} ${isStopped && instances.length === 0 ? 'stopped' : 'running'}`;
-  const members = stats.isDirectory() ? ['-C', source, '.'] : ['-h', '-C', dirname(source), `./${basename(source)}`];
+  const members = stats.isDirectory() ? ['-C', source, '.'] : ['-h', '-C', dirname(source), ...withLogs(source)];
   const { tar, problem } = startTar(['-cf', '-', ...members]);
 
   // If tar cannot read a file, the archive gets no checksum, and the peer refuses it.
@@ -63,6 +63,11 @@ export async function putFiles(name: string, source: string, path: string, flags
 
   await runRemotely({ ...folder, command, input, output: process.stdout }, flags).finally(() => tar.kill());
   console.log(`${name} has the files.`);
+}
+
+/** Returns the members of an archive for one file. An SQLite database is incomplete without its log or journal. */
+function withLogs(path: string): readonly string[] {
+  return [path, `${path}-wal`, `${path}-journal`].filter((one) => existsSync(one)).map((one) => `./${basename(one)}`);
 }
 
 function checkedPath(path: string): string {

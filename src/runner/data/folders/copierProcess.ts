@@ -10,7 +10,7 @@ import type { ProcessGroup } from '../../instance/processGroup.ts';
 import { errorTailBytesMax } from '../../limits.ts';
 import type { StoreFolder } from '../storeFolder.ts';
 import type { Status } from './copier/messages.ts';
-import { sqlitePackage } from './copier/sqlite/integrityCheck.ts';
+import { sqlitePackage } from './copier/sqlite/driver.ts';
 import { problemLengthMax } from './limits.ts';
 
 const compiled = fileURLToPath(new URL('../../../../dist/runner/data/folders/copier', import.meta.url));

@@ -1,9 +1,13 @@
+import { isUtf8 } from 'node:buffer';
 import { statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { FileTree } from './fileTree.ts';
 import type { Link, Request } from './messages.ts';
 import { Receiver } from './receiving/receiver.ts';
+import { filesName } from './receiving/storedUpdate.ts';
 import { Sender } from './sending/sender.ts';
+import { type Connection, loadDriver } from './sqlite/driver.ts';
+import { hasSqliteHeader } from './sqlite/sqliteFormat.ts';
 
 /** A folder of which only one file counts. */
 class SingleFile extends FileTree {
@@ -27,6 +31,26 @@ export function exportFiles(folder: string, path: string, own: string): void {
 
   const tree = stats.isDirectory() ? new FileTree(source) : new SingleFile(source);
   new Sender({ tree, link: linkTo(new Receiver(own)), scratch: own, onSuspend: () => undefined }).complete();
+
+  const copy = new FileTree(join(own, filesName));
+  for (const [file, { type }] of [...copy.walk()])
+    if (type === 'file' && isUtf8(copy.pathOf(file)) && copy.read(file, hasSqliteHeader))
+      applyLog(String(copy.pathOf(file)));
+}
+
+/** Makes a database one file, because people pass it on without its log. */
+function applyLog(path: string): void {
+  let connection: Connection | undefined;
+
+  try {
+    const Database = loadDriver();
+    connection = new Database(path);
+    connection.exec('pragma schema_version');
+  } catch {
+    // The log stays beside the database.
+  } finally {
+    connection?.close();
+  }
 }
 
 function linkTo(receiver: Receiver): Link {

@@ -1,23 +1,13 @@
 import { isUtf8 } from 'node:buffer';
-import { createRequire } from 'node:module';
 import { type FileTree, textOf } from '../fileTree.ts';
+import { type Connection, type Driver, loadDriver } from './driver.ts';
 import { hasSqliteHeader, isDatabase } from './sqliteFormat.ts';
-
-/** The package that stands in for `node:sqlite` before Node 22.13. */
-export const sqlitePackage = '@photostructure/sqlite';
 
 const databaseName = /\.(db3?|sqlite3?)$/i;
 /** These errors are no damage: the database needs code of its application. */
 const missingCode = /no such (collation|function|module|tokenizer)|unknown (function|tokenizer)|no query solution/;
 /** Nor are these: SQLite cannot work on a file with a very long name, or without the permission to write. */
 const unusablePlace = /unable to open database|readonly database/;
-
-interface Connection {
-  function(name: string, call: (text: string) => number): void;
-  exec(statement: string): void;
-  close(): void;
-}
-type Driver = new (path: string) => Connection;
 
 /**
  * Runs `integrity_check` on each database in restored files, which no application uses yet. Throws for a damaged one.
@@ -74,16 +64,4 @@ function select(connection: Connection, column: string, source: string): readonl
     if (missingCode.test((error as Error).message)) return undefined;
     throw error;
   }
-}
-
-function loadDriver(): Driver {
-  for (const name of ['node:sqlite', sqlitePackage]) {
-    try {
-      return createRequire(import.meta.url)(name).DatabaseSync;
-    } catch {
-      // This version of Node lacks the module, or the optional package is missing.
-    }
-  }
-
-  throw new Error(`SQLite databases cannot be checked. Install Node 22.13 or later, or the package ${sqlitePackage}`);
 }
