@@ -22,6 +22,8 @@ export interface Found<Type extends Entry = Entry> {
   readonly stamp: string;
   readonly inode: number;
   readonly changedMs: number;
+  /** The last change of a folder was not one of its entries, so it may have been renamed. */
+  readonly seemsRenamed?: boolean;
 }
 
 /** An entry exists, but cannot be read. */
@@ -78,7 +80,7 @@ export class FileTree {
     if (stats === undefined) return undefined;
     if (stats.isFile()) return fileOf(stats);
 
-    const identity = { inode: stats.ino, changedMs: stats.ctimeMs };
+    const identity = { inode: stats.ino, changedMs: stats.ctimeMs, seemsRenamed: stats.ctimeMs !== stats.mtimeMs };
     const mode = stats.mode & permissionBits;
     if (stats.isDirectory()) return { ...identity, entry: { type: 'folder', mode }, stamp: `folder ${mode}` };
 

@@ -1,7 +1,7 @@
 import { fdatasyncSync, fstatSync, statfsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { monotonicMs } from '../clock.ts';
-import { type FileTree, type Found, fileOf, partsOf, type Steps } from '../fileTree.ts';
+import { type FileTree, type Found, fileOf, parentsOf, partsOf, type Steps } from '../fileTree.ts';
 import { fileClockMs, partBytes, stepParts, unstableReadsMax, writeBackMs } from '../limits.ts';
 import type { RemoteCopy } from './remoteCopy.ts';
 import { Transfer } from './transfer.ts';
@@ -78,8 +78,19 @@ export class PlainFiles {
 
   /** After a new connection, size and time decide about the files that were old when the copy last changed. */
   #wasSentEarlier(path: string, { entry, changedMs }: Found): boolean {
-    const isOld = changedMs < this.#copy.changedMs - 2 * writeBackMs;
-    return this.#hasWriteBack && isOld && isDeepStrictEqual(entry, this.#copy.known.get(path)?.entry);
+    const isSame = isDeepStrictEqual(entry, this.#copy.known.get(path)?.entry);
+    if (!this.#hasWriteBack || !this.#isOld(changedMs) || !isSame) return false;
+
+    // Renaming a folder changes no time of its files, and archives give different files the same whole second.
+    const isFromArchive = entry.type === 'file' && entry.mtimeMs % 1_000 === 0;
+    return parentsOf(path).every((parent) => {
+      const folder = this.#tree.find(parent);
+      return folder !== undefined && (this.#isOld(folder.changedMs) || !(folder.seemsRenamed || isFromArchive));
+    });
+  }
+
+  #isOld(changedMs: number): boolean {
+    return changedMs < this.#copy.changedMs - 2 * writeBackMs;
   }
 
   #isWrittenBack({ changedMs }: Found): boolean {
