@@ -13,6 +13,8 @@ export interface SavedSystem {
   readonly records: number;
   /** The other parts that the system had. */
   readonly parts: readonly BackupPart[];
+  /** The databases and folders of removed applications and services. */
+  readonly unused?: readonly BackupPart[];
   readonly runningApps: readonly string[];
   readonly streams: readonly Stream[];
   /** The key and the certificate of a system with TLS, as PEM. */
@@ -55,23 +57,26 @@ export async function writeSystemFiles(
 
   const runningApps = apps.filter(({ isStopped }) => !isStopped).map(({ name }) => name);
   const parts = partsOf(apps, data, streams);
-  const summary: SavedSystem = { records, parts, runningApps, streams, authority: secrets.authority };
+  const unused = setsIn(data).filter((set) => parts.every((part) => part.data !== set.data));
+  const summary: SavedSystem = { records, parts, unused, runningApps, streams, authority: secrets.authority };
   await writeFile(join(directory, summaryName), JSON.stringify(summary, undefined, 2));
 }
 
 /** Returns the store, the databases and folders that applications use, and the videos with files. */
 export function partsOf(apps: readonly App[], data: readonly DataRecord[], streams: readonly Stream[]): BackupPart[] {
   const used = new Set(apps.flatMap(dataSpecsOf).map(({ kind, name }) => `${kind} ${name}`));
-  const sets = data.filter((one) => one.kind === 'database' || one.kind === 'folder');
   const videos = streams.filter(({ source }) => source.kind === 'file');
 
   return [
     storePart,
-    ...sets
-      .filter(({ kind, name }) => used.has(`${kind} ${name}`))
-      .map(({ kind, name, id }) => ({ kind, name, data: id })),
+    ...setsIn(data).filter(({ kind, name }) => used.has(`${kind} ${name}`)),
     ...videos.map(({ name, id }) => ({ kind: 'video', name, data: id }) as const),
   ];
+}
+
+function setsIn(data: readonly DataRecord[]): BackupPart[] {
+  const sets = data.filter((one) => one.kind === 'database' || one.kind === 'folder');
+  return sets.map(({ kind, name, id }) => ({ kind, name, data: id }));
 }
 
 /** Reads all files. Throws if a record is invalid or missing. */
