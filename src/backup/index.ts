@@ -9,7 +9,7 @@ export {
 } from './limits.ts';
 export { type ArchivedCell, type BackupRecord, PieceWriter } from './piece.ts';
 export { PieceReader } from './pieceReader.ts';
-export { inheritedSnapshot, latestSystem, snapshotAt } from './recoveryChoice.ts';
+export { inheritedSnapshot, lastWriters, otherWriter, roundTimes, snapshotAt } from './recoveryChoice.ts';
 export { addressForms, locationOf, type RepositoryAccess } from './repositoryAddress.ts';
 export { expiredSnapshots } from './retention.ts';
 export {

@@ -1,17 +1,28 @@
 import { expect, test } from 'vitest';
 import { database, snapshot } from '../../test/rigs/snapshots.ts';
-import { inheritedSnapshot, latestSystem, snapshotAt } from './recoveryChoice.ts';
+import { inheritedSnapshot, lastWriters, otherWriter, roundTimes, snapshotAt } from './recoveryChoice.ts';
 
 const of = (system: string, ...times: number[]) => times.map((ms) => snapshot(ms, { system, kind: 'system' }));
+const writersAt = (snapshots, atMs) => lastWriters(snapshots, atMs).map(({ system }) => system);
 
 test('a recovery file leads to the systems that have taken over', () => {
   const snapshots = [...of('old', 1, 2), ...of('next', 3, 4), ...of('last', 5)];
 
-  expect([2, 4, Infinity].map((atMs) => latestSystem(snapshots, 'old', atMs))).toEqual(['old', 'next', 'last']);
+  expect([2, 4, Infinity].flatMap((atMs) => writersAt(snapshots, atMs))).toEqual(['old', 'next', 'last']);
 });
 
-test('a copy that wrote beside the system is not chosen, even if it wrote last', () => {
-  expect(latestSystem([...of('old', 1, 3), ...of('drill', 2, 4)], 'old', Infinity)).toBe('old');
+test('old machines that write after a takeover are noticed, and leave a choice (BACKUP-5)', () => {
+  const snapshots = [...of('old', 1, 3), ...of('next', 2, 4)];
+
+  expect([2, Infinity].map((atMs) => writersAt(snapshots, atMs))).toEqual([['next'], ['next', 'old']]);
+  expect([0, 3].map((sinceMs) => otherWriter(snapshots, 'next', sinceMs))).toEqual(['old', undefined]);
+  expect(otherWriter([...of('old', 1), ...of('next', 2)], 'next', 0)).toBeUndefined();
+});
+
+test('the time of a round is that of its last part', () => {
+  const stores = [100, 200].map((ms) => snapshot(ms, { kind: 'store', data: 'store' }));
+
+  expect(roundTimes([...stores, snapshot(108), snapshot(140), snapshot(199)], 'old')).toEqual([200, 108]);
 });
 
 test('the snapshot that reaches a time is chosen, also if a later one has begun', () => {

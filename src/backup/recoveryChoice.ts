@@ -1,16 +1,48 @@
 import { type BackupPart, currentSnapshots, type Snapshot, snapshotsOf } from './snapshot.ts';
 
-/**
- * Returns the system that has continued `system` up to a time: one that began to write after its end, and so on. A
- * system that wrote beside it is a copy, and is never chosen.
- */
-export function latestSystem(snapshots: readonly Snapshot[], system: string, atMs: number): string {
-  const endMs = snapshots.reduce((ms, one) => (one.system === system ? Math.max(ms, one.toMs) : ms), 0);
-  const overlapping = new Set(snapshots.filter(({ fromMs }) => fromMs <= endMs).map((one) => one.system));
+/** A system, and the time in which it has written to a repository. */
+export type Writer = Pick<Snapshot, 'system' | 'fromMs' | 'toMs'>;
 
-  const later = snapshots.filter((one) => one.kind === 'system' && one.fromMs <= atMs && !overlapping.has(one.system));
-  const [next] = later.sort((a, b) => a.fromMs - b.fromMs);
-  return next === undefined ? system : latestSystem(snapshots, next.system, atMs);
+/**
+ * Returns the system that began last before a time, and then those that have written since it began. BACKUP-5: with
+ * several only an operator knows the right one, because old machines may have returned, or a rehearsal has taken over.
+ */
+export function lastWriters(snapshots: readonly Snapshot[], atMs: number): readonly Writer[] {
+  const begun = snapshots.filter(({ fromMs }) => fromMs <= atMs);
+  const systems = new Set(begun.filter(({ kind }) => kind === 'system').map(({ system }) => system));
+  const writers = [...systems].map((system) => writerOf(begun, system)).sort((a, b) => b.fromMs - a.fromMs);
+
+  return writers.filter(({ toMs }) => toMs >= writers[0]!.fromMs);
+}
+
+/** Returns another system that has written beside this one since a time. */
+export function otherWriter(snapshots: readonly Snapshot[], system: string, sinceMs: number): string | undefined {
+  const afterMs = Math.max(sinceMs, writerOf(snapshots, system).fromMs);
+  return snapshots.find((one) => one.system !== system && one.toMs > afterMs)?.system;
+}
+
+function writerOf(snapshots: readonly Snapshot[], system: string): Writer {
+  const own = snapshots.filter((one) => one.system === system);
+  const fromMs = own.reduce((ms, one) => Math.min(ms, one.fromMs), Infinity);
+  const toMs = own.reduce((ms, one) => Math.max(ms, one.toMs), 0);
+
+  return { system, fromMs, toMs };
+}
+
+/** Returns, for each round of a system, the first time that selects its backups of all parts. The newest comes first. */
+export function roundTimes(snapshots: readonly Snapshot[], system: string): readonly number[] {
+  const own = currentSnapshots(snapshots).filter((one) => one.system === system && one.kind !== 'video');
+  const newestFirst = own.sort((a, b) => b.fromMs - a.fromMs);
+  const beginnings = newestFirst.filter(({ kind }) => kind === 'store').map(({ fromMs }) => fromMs);
+
+  return beginnings.map((beganMs, i) => {
+    // Another part may begin the next round shortly before the store does.
+    const endMs = (beganMs + (beginnings[i - 1] ?? Infinity)) / 2;
+    const within = newestFirst.filter(({ fromMs }) => fromMs >= beganMs && fromMs <= endMs);
+    const firstByPart = new Map(within.map(({ data, fromMs }) => [data, fromMs]));
+
+    return Math.max(...firstByPart.values());
+  });
 }
 
 /** Returns the snapshot of a part that comes closest to a time without passing it. */
@@ -38,6 +70,6 @@ export function inheritedSnapshot(
   const named = snapshots.filter(({ kind, name }) => kind === part.kind && name === part.name);
   if (named.some((one) => one.system === system)) return undefined;
 
-  const beganMs = snapshots.reduce((ms, one) => (one.system === system ? Math.min(ms, one.fromMs) : ms), Infinity);
+  const beganMs = writerOf(snapshots, system).fromMs;
   return named.filter(({ toMs }) => toMs < beganMs).sort((a, b) => b.toMs - a.toMs)[0];
 }

@@ -96,6 +96,7 @@ const cases: [string, string, Fault][] = [
   ['database-backup/shop.db', 'since 2026-12-29 00:00 UTC', { database: { backupAtMs: nowMs - 3 * dayMs } }],
   ['no-backups', 'no regular backup', { status: { backups: undefined }, settings: { backup: undefined } }],
   ['repository', 'Access Denied', { repository: { problem: 'Access Denied' } }],
+  ['repository-shared', 'system 1f writes', { repository: { otherWriter: '1f' } }],
   ['repository-backup/shop.db', 'restic is missing', { part: { problem: 'restic is missing' } }],
   ['repository-backup/shop.db', 'no commits after', { part: { savedMs: nowMs - 301_000 } }],
   ['repository-backup/store', 'is from', { part: { kind: 'store', name: 'store', fullMs: nowMs - 3 * dayMs } }],

@@ -9,6 +9,8 @@ export interface RepositoryReport {
   readonly isKeySaved: boolean;
   /** Why the repository cannot be opened, or old backups cannot be removed. */
   readonly problem?: string | undefined;
+  /** The id of another system that has recently written there. */
+  readonly otherWriter?: string | undefined;
   readonly parts: readonly BackupPartReport[];
 }
 

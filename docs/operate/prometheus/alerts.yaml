@@ -338,6 +338,14 @@ groups:
         annotations:
           summary: "Selfman: the repository cannot be opened, or old backups cannot be removed."
           description: selfman status has the cause. Check backup.repository in the policy, and the bucket.
+      - alert: SelfmanRepositoryShared
+        expr: max by (job, subject, app) (selfman_condition{kind="repository-shared"} or (ALERTS{alertname="SelfmanRepositoryShared", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 30s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Selfman: another system writes to the repository, such as the old machines after a takeover."
+          description: selfman status has the cause. Switch off the system that your clients do not use. selfman backups now checks again.
       - alert: SelfmanRepositoryBackupFailing
         expr: max by (job, subject, app) (selfman_condition{kind="repository-backup"} or (ALERTS{alertname="SelfmanRepositoryBackupFailing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 30s

@@ -38,6 +38,7 @@ export function addBackupCommands(program: Command, ofPeers: readonly Option[]):
     )
     .option(...from)
     .option('--at <time>', 'a time in UTC such as 2026-12-22T13:00Z, or 10m for ten minutes ago (default: the latest)')
+    .option('--system <id>', 'the system to restore, if several have written backups side by side')
     .option(
       '--allow-missing',
       'go on without parts whose backups are missing or damaged. Their applications stay stopped',

@@ -1,4 +1,4 @@
-import { currentSnapshots, latestSystem, type Snapshot } from '../../backup/index.ts';
+import { currentSnapshots, lastWriters, roundTimes, type Snapshot } from '../../backup/index.ts';
 import { Repository } from '../../backup/repository/index.ts';
 import { refusalIn } from '../../httpApi/client/index.ts';
 import type { BackupPartReport, RepositoryReport, StatusReport } from '../../httpApi/index.ts';
@@ -38,7 +38,7 @@ async function listOffline(path: string, flags: ListFlags): Promise<void> {
     throw new Exit(1, `Cannot list the backups: ${message}.`);
   });
 
-  printListing(listing, latestSystem(listing.snapshots, file.system, Infinity), flags, null);
+  printListing(listing, lastWriters(listing.snapshots, Infinity)[0]?.system ?? file.system, flags, null);
 }
 
 function printListing(listing: Listing, system: string, { json }: ListFlags, report: RepositoryReport | null): void {
@@ -50,7 +50,10 @@ function printListing(listing: Listing, system: string, { json }: ListFlags, rep
     timesOf(one) + (one.system === system ? '' : ` (of system ${one.system})`),
   ]);
 
-  if (json) printJson({ ...report, system, snapshots });
+  const rounds = roundTimes(snapshots, system);
+  for (const atMs of rounds) rows.push(['all parts', '', '', timesOf({ fromMs: atMs, toMs: atMs })]);
+
+  if (json) printJson({ ...report, system, snapshots, rounds });
   else if (rows.length === 0) console.log('The repository has no backup yet.');
   else console.log(table(['PART', 'SNAPSHOT', 'SIZE', 'CAN BE RESTORED TO'], rows));
 
@@ -78,7 +81,7 @@ function nameOf({ kind, name }: Pick<BackupPartReport, 'kind' | 'name'>): string
 }
 
 /** Each time that is shown selects its snapshot in `--at`. */
-function timesOf({ fromMs, toMs }: Snapshot): string {
+function timesOf({ fromMs, toMs }: Pick<Snapshot, 'fromMs' | 'toMs'>): string {
   const firstMs = Math.ceil(fromMs / 1_000) * 1_000;
   return toMs <= firstMs ? timeText(firstMs) : `any time from ${timeText(firstMs)} to ${timeText(toMs)}`;
 }

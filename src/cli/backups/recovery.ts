@@ -25,6 +25,7 @@ import { policyWithout, policyWithRepository } from './restoredPolicy.ts';
 interface RecoveryFlags extends PeerFlags {
   readonly from?: string;
   readonly at?: string;
+  readonly system?: string;
   readonly takeOver?: boolean;
   readonly allowMissing?: boolean;
 }
@@ -43,13 +44,14 @@ const again = 'The recovery is not complete. Remove the cause, and run the same 
 /** Restores a whole system into a new one. Each step can be repeated, so an interrupted command can be too. */
 export async function recover(
   path: string,
-  { from, at, takeOver, allowMissing, ...peer }: RecoveryFlags,
+  { from, at, system, takeOver, allowMissing, ...peer }: RecoveryFlags,
 ): Promise<void> {
   const atMs = at === undefined ? Infinity : sinceMsOf(at, Date.now(), '--at');
   const file = await readRecoveryFile(path, from);
   const plan = await RecoveryPlan.choose({
     file,
     atMs,
+    system,
     allowsMissing: allowMissing ?? false,
     scratch: scratchFolder(),
   });
@@ -73,6 +75,11 @@ export async function recover(
   } catch (error) {
     throw error instanceof Exit ? new Exit(error.code, `${error.message.trim()}\n${again}`) : error;
   }
+
+  for (const { kind, name, id } of plan.snapshotsOf(recovery.saved.unused ?? []))
+    console.log(
+      `No application used the ${kind} ${name}, so it stays in the repository. To get it, deploy one and run: selfman restore --${kind} ${name} --snapshot ${id.slice(0, 8)}`,
+    );
 
   if (plan.missing.length > 0)
     throw new Exit(1, `Everything is restored except ${plan.missing.map(partText).join(', ')}.`);

@@ -3,7 +3,7 @@ import { checkStoreFiles, checkSystemFiles, type SavedSystem } from '../../backu
 import {
   type BackupPart,
   inheritedSnapshot,
-  latestSystem,
+  lastWriters,
   type Snapshot,
   snapshotAt,
   storePart,
@@ -20,12 +20,14 @@ export interface RecoveryRequest {
   readonly file: RecoveryFile;
   /** Infinity: the latest. */
   readonly atMs: number;
+  /** The id of the system that the operator has chosen. */
+  readonly system: string | undefined;
   readonly allowsMissing: boolean;
   /** An empty folder on this machine. */
   readonly scratch: string;
 }
 
-const listAdvice = 'selfman backups --key FILE lists the times for --at';
+const listAdvice = 'selfman backups --key FILE lists the times of "all parts" for --at';
 
 /** The snapshots that a recovery takes. All are read and verified before the system changes (BACKUP-4). */
 export class RecoveryPlan {
@@ -50,7 +52,8 @@ export class RecoveryPlan {
         message: `a snapshot cannot be read, and it may be the newest: ${damage}. To use the others, add --allow-missing`,
       });
 
-    const system = snapshotAt(snapshots, latestSystem(snapshots, file.system, atMs), systemPart, atMs);
+    const writer = request.system ?? onlyWriter(snapshots, atMs) ?? file.system;
+    const system = snapshotAt(snapshots, writer, systemPart, atMs);
     if (system === undefined)
       refuse({ message: `there is no backup of the system${atMs === Infinity ? '' : ' at that time'}. ${listAdvice}` });
     return new RecoveryPlan(request, snapshots, system);
@@ -69,6 +72,11 @@ export class RecoveryPlan {
   /** Returns the folder with the files of the records or of the store. */
   folderOf({ kind }: BackupPart): string {
     return join(this.#request.scratch, kind);
+  }
+
+  /** Returns the snapshots that there are of some parts. */
+  snapshotsOf(parts: readonly BackupPart[]): readonly Snapshot[] {
+    return parts.flatMap((part) => this.#snapshotOf(part) ?? []);
   }
 
   async verify(): Promise<SavedSystem> {
@@ -124,6 +132,18 @@ export class RecoveryPlan {
 
     return snapshotAt(this.#snapshots, system, part, atMs) ?? inheritedSnapshot(this.#snapshots, system, part);
   }
+}
+
+function onlyWriter(snapshots: readonly Snapshot[], atMs: number): string | undefined {
+  const writers = lastWriters(snapshots, atMs);
+  if (writers.length <= 1) return writers[0]?.system;
+
+  const lines = writers.map(
+    ({ system, fromMs, toMs }) => `  --system ${system}   from ${timeText(fromMs)} to ${timeText(toMs)}`,
+  );
+  refuse({
+    message: `several systems have written backups side by side.\n${lines.join('\n')}\nAdd the option of the one that your clients used`,
+  });
 }
 
 function refuse({ message }: { readonly message: string }): never {

@@ -17,6 +17,18 @@ export const repositoryRows: readonly Row[] = [
     },
   }),
   row({
+    id: 'repository-shared',
+    severity: 'warning',
+    alert: { name: 'RepositoryShared', afterMs: 30 * secondMs },
+    when: 'another system writes to the repository, such as the old machines after a takeover',
+    nextStep: 'Switch off the system that your clients do not use. `selfman backups now` checks again.',
+    source: 'repository',
+    *find(report) {
+      if (report?.otherWriter !== undefined)
+        yield { cause: `The system ${report.otherWriter} writes to the same repository` };
+    },
+  }),
+  row({
     id: 'repository-backup/NAME',
     severity: 'warning',
     alert: { name: 'RepositoryBackupFailing', afterMs: 30 * secondMs },

@@ -1,5 +1,5 @@
 import type { BackupPolicy, PolicyRecord } from '../../../autopilot/index.ts';
-import { type BackupPart, expiredSnapshots } from '../../../backup/index.ts';
+import { type BackupPart, expiredSnapshots, otherWriter } from '../../../backup/index.ts';
 import { Repository, RepositoryError } from '../../../backup/repository/index.ts';
 import type { SystemEntry } from '../../../backup/writer/index.ts';
 import type { RepositoryOrder } from '../../../hosting/index.ts';
@@ -82,7 +82,7 @@ export class BackupRounds {
       throw error instanceof RepositoryError && error.kind === 'wrong key' ? new Error(foreignRepository) : error;
     });
 
-    const fresh = { problem: undefined, parts: undefined, pruned: { atMs: Date.now() } };
+    const fresh = { problem: undefined, parts: undefined, otherWriter: undefined, pruned: { atMs: Date.now() } };
     await repository.update(() => ({ ...fresh, address: seal.seal(address), dueMs: Date.now() }));
   }
 
@@ -117,6 +117,8 @@ export class BackupRounds {
       const restic = new Repository(order.access, { cache: order.cache, signal });
       const { snapshots, damage } = await restic.list();
       if (damage !== undefined) throw new Error(damage);
+
+      await repository.update(() => ({ otherWriter: otherWriter(snapshots, order.system, atMs) }));
 
       const expired = expiredSnapshots(snapshots, parts, { ...settings, system: order.system });
       if (expired.length > 0 && !(await restic.remove(expired.map(({ id }) => id)))) return;

@@ -24,6 +24,8 @@ export interface RepositoryRecord {
   readonly parts?: Readonly<Record<string, PartState>> | undefined;
   /** A recovery that has not ended. The id names its snapshots. `hasData`: it has restored them all. */
   readonly recovery?: { readonly id: string; readonly hasData: boolean } | undefined;
+  /** Another system that has written there before the last pruning, and after the one before. */
+  readonly otherWriter?: string | undefined;
   /** The last attempt to remove old backups. */
   readonly pruned?: { readonly atMs: number; readonly problem?: string | undefined } | undefined;
 }

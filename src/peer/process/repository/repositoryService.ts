@@ -84,6 +84,7 @@ export class RepositoryService {
       dueMs: isOpen ? record.dueMs : undefined,
       isKeySaved: record?.savedAddress === hashOfAddress(settings.repository),
       problem: record?.problem ?? (pruning && `old backups cannot be removed: ${pruning}`),
+      otherWriter: isOpen ? record.otherWriter : undefined,
       parts: isOpen ? partStates(inventory.value, record) : [],
     });
   }
