@@ -99,6 +99,15 @@ test('a second full backup after a change of 1% adds at most 5%', async () => {
   expect(bytesIn(repository) - first).toBeLessThan(0.05 * first);
 });
 
+test('a series reaches the beginning of the next one', async () => {
+  const { series, fromMs } = (await newest())!;
+  const formerEnd = async () =>
+    (await new Repository(access).list()).snapshots.find((one) => one.name === 'shop.db' && one.series !== series)
+      ?.toMs;
+
+  await expect.poll(formerEnd, slowly).toBeGreaterThanOrEqual(fromMs);
+});
+
 test('restic and PostgreSQL alone read a snapshot, as the manual says', async () => {
   const cwd = scratch();
   const ID = (await newest())!.id;

@@ -174,6 +174,8 @@ export class RepositoryArchiver {
     if (current === undefined) return;
 
     if (former !== undefined) {
+      // The times between its last upload and the new base backup are in no other series.
+      await this.#save(spool, former, current.label.fromMs);
       await remove(directoryOf(former));
       if (former.base !== undefined) await remove(former.base.path);
       await removeLogBefore(current.base!);
@@ -220,10 +222,10 @@ export class RepositoryArchiver {
     return base && fullSeries(job.record.lineage, beganMs, base);
   }
 
-  /** Saves a series with the log up to the present. */
-  async #save({ job, stream }: Spool, series: Series): Promise<Snapshot> {
+  /** Saves a series with the log up to the present. Its label ends at `endMs` at the latest. */
+  async #save({ job, stream, former }: Spool, series: Series, endMs = Infinity): Promise<Snapshot> {
     const beganMs = performance.now();
-    const toMs = await stream.mark();
+    const toMs = Math.min(await stream.mark(), endMs);
     this.#streaming.reset();
 
     const { name, id, major } = job.record;
@@ -232,7 +234,7 @@ export class RepositoryArchiver {
     const label = { ...identity, ...series.label, ...times, ...(await updateDirectory(series)) };
     const snapshot = await this.#repository(job.signal).save(label, directoryOf(series));
 
-    this.#nextUploadMs = beganMs + logUploadMs;
+    if (series !== former) this.#nextUploadMs = beganMs + logUploadMs;
     return snapshot;
   }
 
