@@ -126,7 +126,9 @@ async function restoreData(recovery: Recovery): Promise<void> {
     );
   console.log(`Restored ${partText(systemPart)}.`);
 
-  for (const { kind, name, id: snapshot, toMs } of plan.verified) {
+  for (const part of plan.verified) {
+    const { kind, name } = part;
+    const { id: snapshot, toMs } = kind === 'database' ? await plan.stillStored(part) : part;
     const at = atMs < toMs ? new Date(atMs).toISOString() : undefined;
     if (kind === 'database') await restoreDatabase(name, { ...peer, snapshot, at });
     if (kind === 'folder') await restoreFolder(name, { ...peer, snapshot });

@@ -79,6 +79,14 @@ export class RecoveryPlan {
     return parts.flatMap((part) => this.#snapshotOf(part) ?? []);
   }
 
+  /** During a rehearsal the running system may replace the snapshot of a database by one with more log. */
+  async stillStored(snapshot: Snapshot): Promise<Snapshot> {
+    const listing = await new Repository(this.#request.file).list().catch(() => undefined);
+    const ofSeries = listing?.snapshots.filter(({ series }) => series === snapshot.series) ?? [];
+
+    return ofSeries.find(({ id }) => id === snapshot.id) ?? ofSeries[0] ?? snapshot;
+  }
+
   async verify(): Promise<SavedSystem> {
     const saved = await this.#read(this.system)
       .then(() => checkSystemFiles(this.folderOf(systemPart)))
