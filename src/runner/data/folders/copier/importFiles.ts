@@ -1,9 +1,12 @@
 import { randomUUID } from 'node:crypto';
-import { copyFileSync, mkdirSync, renameSync, rmSync, symlinkSync, utimesSync } from 'node:fs';
+import { chmodSync, copyFileSync, mkdirSync, renameSync, rmSync, symlinkSync, utimesSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type FileTree, hasRoom, parentsOf, syncPath, textOf } from './fileTree.ts';
 import type { Entry } from './messages.ts';
 import { companionsOf, databaseOf, isDatabase } from './sqlite/sqliteFormat.ts';
+
+/** A new folder must take its files. */
+const ownerBits = 0o700;
 
 export interface ImportRequest {
   readonly source: FileTree;
@@ -43,7 +46,8 @@ function checkPlace({ target, mayReplaceDatabases }: ImportRequest, path: string
 
 function place(source: Buffer, entry: Entry, target: FileTree, path: string): void {
   if (entry.type === 'folder') {
-    mkdirSync(target.pathOf(path), { recursive: true });
+    const isNew = mkdirSync(target.pathOf(path), { recursive: true }) !== undefined;
+    if (isNew) chmodSync(target.pathOf(path), (entry.mode ?? 0) | ownerBits);
     return;
   }
 
