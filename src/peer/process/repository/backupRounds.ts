@@ -7,7 +7,7 @@ import { hasFinishedRound } from '../../../httpApi/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import type { SecretSeal } from '../hosting/secretSeal.ts';
 import type { RecordStore } from '../records/recordStore.ts';
-import { fingerprintOf, type Inventory, partStates, readInventory } from './inventory.ts';
+import { fingerprintOf, type Inventory, newChecks, partStates, readInventory } from './inventory.ts';
 import { pruneDelayMsMax, pruneMsMax, recordsCheckMs } from './limits.ts';
 import { localStore, localSystem } from './localParts.ts';
 import { PartBackups } from './partBackups.ts';
@@ -83,7 +83,7 @@ export class BackupRounds {
     });
 
     const fresh = { problem: undefined, parts: undefined, otherWriter: undefined, pruned: { atMs: Date.now() } };
-    await repository.update(() => ({ ...fresh, address: seal.seal(address), dueMs: Date.now() }));
+    await repository.update(() => ({ ...fresh, address: seal.seal(address), openedMs: Date.now(), dueMs: Date.now() }));
   }
 
   async #runRound(order: RepositoryOrder & { dueMs: number }, settings: BackupPolicy, policyVersion: number) {
@@ -97,11 +97,18 @@ export class BackupRounds {
 
       const fingerprint = fingerprintOf(inventory.value, [dueMs, policyVersion, [...users.value], authority()]);
       this.#seen = { atMs: performance.now(), dueMs, fingerprint };
+      await this.#storeChecks(inventory.value);
       this.#pruneIfDue(inventory.value, order, settings);
     }
 
     const secrets = { authority: authority(), exported: (json: string) => seal.exported(json) };
     this.#system.follow([localSystem(this.#init, secrets, this.#seen.fingerprint)], order);
+  }
+
+  async #storeChecks(inventory: Inventory): Promise<void> {
+    const { repository } = this.#init;
+    const checks = newChecks(inventory, repository.record);
+    if (Object.keys(checks).length > 0) await repository.update(({ parts }) => ({ parts: { ...parts, ...checks } }));
   }
 
   /** A pruning moves data, which would break a trial restore. So it waits for the end of the round. */

@@ -44,9 +44,19 @@ export function partStates(
     );
     // The report of a peer that had the job before may still exist.
     const [latest] = reported.sort((a, b) => (b.savedMs ?? 0) - (a.savedMs ?? 0));
-    const { fullMs, savedMs, problem, check, isSpread } = latest ?? record?.parts?.[part.data] ?? {};
+    const stored = record?.parts?.[part.data];
+    const { fullMs = stored?.fullMs, check = stored?.check, savedMs, problem, isSpread } = latest ?? stored ?? {};
     return { ...part, fullMs, savedMs, problem, check, ...(isSpread && { isSpread }) };
   });
+}
+
+/** Returns the new trial restores of databases and folders. Stored, they outlast the report of their peer. */
+export function newChecks(inventory: Inventory, record: RepositoryRecord | undefined): Record<string, RepositoryState> {
+  // Just after a change of the address, reports are still about the former repository.
+  const knownMs = (data: string): number => record?.parts?.[data]?.check?.atMs ?? record?.openedMs ?? 0;
+  const checked = partStates(inventory, record).filter(({ data, check }) => (check?.atMs ?? 0) > knownMs(data));
+
+  return Object.fromEntries(checked.map(({ data, fullMs, check }) => [data, { fullMs, check }]));
 }
 
 /**

@@ -16,11 +16,13 @@ export interface RepositoryRecord {
   readonly savedAddress?: string | undefined;
   /** Sealed. Missing until the repository of the policy exists, or a recovery names one. */
   readonly address?: string | undefined;
+  /** When this system began to write there. */
+  readonly openedMs?: number;
   /** When the current round of backups began. Missing: this system does not write there (BACKUP-2). */
   readonly dueMs?: number | undefined;
   /** Why the repository of the policy cannot be opened. */
   readonly problem?: string | undefined;
-  /** By the id of the data. Databases and folders have their state in the reports of peers. */
+  /** By the id of the data. Of databases and folders it has the last trial restore, and peers report the rest. */
   readonly parts?: Readonly<Record<string, PartState>> | undefined;
   /** A recovery that has not ended. The id names its snapshots. `hasData`: it has restored them all. */
   readonly recovery?: { readonly id: string; readonly hasData: boolean } | undefined;
