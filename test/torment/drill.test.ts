@@ -19,3 +19,13 @@ test.for(drillMutants)('the check $check finds the mutant $name', { timeout: tes
 
   rmSync(/The logs are in (.+)\./.exec(out)![1]!, { recursive: true });
 });
+
+test.for([
+  ['the runner gets its orders after a hanging disk', 5901, 'hanging-disk'],
+  ['a job follows its folder back to a restarted peer', 5801, 'killed-peer'],
+  ['nothing raises an alert without faults', 1, 'none'],
+])('%s', { timeout: testMsMax }, async ([, seed, faults]) => {
+  const { code, out, errors } = await runDrill({ minutes: 3, seed, faults });
+
+  expect(code, out + errors).toBe(0);
+});
