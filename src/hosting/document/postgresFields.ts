@@ -4,7 +4,7 @@ import { settingProblem } from './postgresSettings.ts';
 
 type Add = (options: PostgresOptions) => undefined;
 
-/** The extensions that are often asked for, and would let the role out of its database. */
+/** Popular extensions that would let the role out of its database. */
 const unsafePattern = /^(\w+_fdw|dblink|adminpack|pl\w+u|pg_cron|pg_net|http)$/;
 
 /** Returns the fields of a database. They write to `service.postgres`. */

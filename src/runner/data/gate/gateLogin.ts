@@ -5,7 +5,7 @@ import { errorMessage, int32, message, parametersIn, requestCodes } from './wire
 
 /** The first request of a connection. `key`: that of the session whose statement is to be cancelled. */
 export type Greeting = {
-  /** The connection, with TLS if the client has asked for that. */
+  /** The connection, with TLS if the client has requested it. */
   readonly client: Socket;
 } & (
   | { readonly kind: 'cancel'; readonly key: Buffer }
