@@ -18,3 +18,5 @@ export const reasonLengthMax = 300;
 export const forgottenMax = 2_000;
 /** How much one pruning may rewrite. Backups wait meanwhile. */
 export const repackedMax = '500M';
+/** How often a read begins before a missing file counts as damage. One pruning can break two attempts. */
+export const readAttemptsMax = 3;

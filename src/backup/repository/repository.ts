@@ -1,7 +1,18 @@
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { attempt } from '../../base/index.ts';
 import { formatTag, labelIn, type RepositoryAccess, type Snapshot, type SnapshotLabel, tagsOf } from '../index.ts';
-import { forgottenMax, listMsMax, lockMsMax, lockRetryMs, repackedMax, stallMsMax, transferMsMax } from './limits.ts';
+import {
+  forgottenMax,
+  listMsMax,
+  lockMsMax,
+  lockRetryMs,
+  readAttemptsMax,
+  repackedMax,
+  stallMsMax,
+  transferMsMax,
+} from './limits.ts';
 import { RepositoryError, reasonIn } from './repositoryError.ts';
 import { type ResticOutput, type ResticRequest, runRestic } from './resticProcess.ts';
 
@@ -96,12 +107,16 @@ export class Repository {
    */
   async restore(id: string, directory: string): Promise<void> {
     const words = ['restore', '--no-lock', '--no-cache', '--quiet', '--verify', '--target', directory, '--', id];
-    await this.#run(words, { msMax: transferMsMax });
+    await besidePruning(async (isRepeated) => {
+      if (isRepeated) await removeContent(directory);
+      await this.#run(words, { msMax: transferMsMax });
+    });
   }
 
   /** Reads a whole snapshot and compares it with its checksums. It needs no room on the disk. */
   async verify(id: string): Promise<void> {
-    await this.#run(['dump', '--no-lock', '--no-cache', '--', id, '/'], { msMax: transferMsMax, dropsOutput: true });
+    const words = ['dump', '--no-lock', '--no-cache', '--', id, '/'];
+    await besidePruning(() => this.#run(words, { msMax: transferMsMax, dropsOutput: true }));
   }
 
   /** Removes snapshots and the data that only they have. Returns false if a backup runs, which has priority. */
@@ -135,6 +150,23 @@ export class Repository {
   #run(words: readonly string[], request: Omit<ResticRequest, 'access' | 'words'>): Promise<ResticOutput> {
     return runRestic({ ...request, access: this.#access, words, signal: this.#signal });
   }
+}
+
+/** Reads take no lock, so a pruning may move their data to other files. The next attempt has the new index. */
+async function besidePruning(read: (isRepeated: boolean) => Promise<unknown>): Promise<void> {
+  for (let attempts = 1; ; attempts++) {
+    try {
+      await read(attempts > 1);
+      return;
+    } catch (error) {
+      if (!isOfKind(error, 'missing file') || attempts === readAttemptsMax) throw error;
+    }
+  }
+}
+
+async function removeContent(directory: string): Promise<void> {
+  const names = await readdir(directory).catch(() => []);
+  for (const name of names) await rm(join(directory, name), { recursive: true });
 }
 
 function isOfKind(error: unknown, kind: RepositoryError['kind']): boolean {

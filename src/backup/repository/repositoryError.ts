@@ -1,7 +1,7 @@
 import { reasonLengthMax } from './limits.ts';
 
 /** `incomplete`: restic could not read some files, but has made a snapshot. */
-type Kind = 'no program' | 'no repository' | 'wrong key' | 'locked' | 'incomplete' | 'other';
+type Kind = 'no program' | 'no repository' | 'wrong key' | 'locked' | 'incomplete' | 'missing file' | 'other';
 
 /** A failure of restic. The message is a clause without a full stop, and has no secret. */
 export class RepositoryError extends Error {
@@ -13,9 +13,15 @@ export class RepositoryError extends Error {
   }
 }
 
-export const noBucket = 'The specified bucket does not exist';
+const noBucket = 'The specified bucket does not exist';
+const missingFile = /(?:Load\(<(?:data|index)\/|pack )([\da-f]{8}).*(?:no such file|does not exist)/;
 const notFoundCode = 127;
 const incompleteCode = 3;
+
+/** Whether the retries of restic are in vain. Newer versions would go on for a quarter of an hour. */
+export function isFinal(errors: string): boolean {
+  return errors.includes(noBucket) || missingFile.test(errors);
+}
 
 /** Version 0.14 ends with code 1 for most failures, so the text decides. */
 export function errorOf(code: number | null, errors: string, repository: string): RepositoryError {
@@ -30,6 +36,10 @@ export function errorOf(code: number | null, errors: string, repository: string)
     /unable to open config file.*(does not exist|no such file)|repository does not exist/.test(errors)
   )
     return new RepositoryError('no repository', `there is no repository at ${repository}`);
+
+  const file = missingFile.exec(errors)?.[1];
+  if (file !== undefined)
+    return new RepositoryError('missing file', `the repository ${repository} lacks its file ${file}`);
 
   const reason = reasonIn(errors) ?? 'it was killed';
   return new RepositoryError(

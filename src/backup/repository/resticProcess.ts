@@ -4,7 +4,7 @@ import type { Writable } from 'node:stream';
 import { assert } from '../../base/index.ts';
 import { locationOf, type RepositoryAccess } from '../index.ts';
 import { cleanUpSeconds, errorsLengthMax, outputLengthMax } from './limits.ts';
-import { errorOf, noBucket, RepositoryError, reasonIn } from './repositoryError.ts';
+import { errorOf, isFinal, RepositoryError, reasonIn } from './repositoryError.ts';
 
 export interface ResticRequest {
   readonly access: RepositoryAccess;
@@ -61,8 +61,7 @@ export async function runRestic(request: ResticRequest): Promise<ResticOutput> {
 
   child.stderr!.setEncoding('utf8').on('data', (text: string) => {
     if (warnings.length < errorsLengthMax) warnings += text;
-    // Newer versions would wait a quarter of an hour for the bucket.
-    if (warnings.includes(noBucket)) interrupt(errorOf(null, warnings, env.RESTIC_REPOSITORY));
+    if (isFinal(warnings)) interrupt(errorOf(null, warnings, env.RESTIC_REPOSITORY));
   });
   child.stdout?.setEncoding('utf8').on('data', (text: string) => {
     if (output.length > outputLengthMax) return interrupt(new RepositoryError('other', 'restic printed too much'));
