@@ -1,5 +1,5 @@
 import type { RestoreSource } from '../../../../hosting/index.ts';
-import { namedBackupsMax } from '../../../limits.ts';
+import { logUploadMs, namedBackupsMax } from '../../../limits.ts';
 
 /** The times to which a backup can be restored, in milliseconds since 1970. */
 export interface BackupRange {
@@ -39,7 +39,7 @@ export function chooseBackups<Backup extends BackupRange>(
 
   const groups = permittedGroups(backups, source);
   for (const group of groups) {
-    const begun = group.filter(({ fromMs }) => target === 'end' || fromMs <= target);
+    const begun = group.filter((one) => (target === 'end' ? !awaitsMark(one, group) : one.fromMs <= target));
     const [newest] = begun.sort((a, b) => b.fromMs - a.fromMs || endOf(b) - endOf(a));
     if (newest === undefined) continue;
 
@@ -63,6 +63,11 @@ export function permittedGroups<Backup extends BackupRange>(
   if (named.some(({ id }) => id !== named[0]!.id))
     throw new Error(`several backups begin with ${snapshot}. Write more of the id`);
   return [named];
+}
+
+/** A base backup gets its first mark a moment after its end. Until then the last marked backup is the newest. */
+function awaitsMark({ fromMs, toMs }: BackupRange, group: readonly BackupRange[]): boolean {
+  return toMs === undefined && group.some((other) => other.toMs !== undefined && other.toMs > fromMs - 2 * logUploadMs);
 }
 
 function endOf({ fromMs, toMs = fromMs }: BackupRange): number {

@@ -1,0 +1,11 @@
+import { expect, test } from 'vitest';
+import { chooseBackups } from './backupChoice.ts';
+
+test('a restore to the end passes over a base backup without a mark only for one that is about as recent', () => {
+  const source = { name: 'shop.db', owners: ['x'], ancestors: [] };
+  const marked = { id: 'marked', owner: 'x', fromMs: 0, toMs: 1_000 };
+  const choose = (fromMs) =>
+    chooseBackups({ backups: [marked, { id: 'new', owner: 'x', fromMs }] }, source, 'end')[0].id;
+
+  expect([2_000, 3_600_000].map(choose)).toEqual(['marked', 'new']);
+});
