@@ -19,7 +19,9 @@ export async function readBack(system: System): Promise<string[]> {
 
 async function lossesOf(system: System, workload: WriteWorkload): Promise<string[]> {
   const { history, hub, members } = system;
-  const stored = new Set(workload.stored?.(system) ?? (await hub.requestApp<string[]>(members[0]!, workload.path)));
+  const read = () => hub.requestApp<string[]>(members[0]!, workload.path);
+  // Reading all uploads from a busy disk can exceed the time of one request.
+  const stored = new Set(workload.stored?.(system) ?? (await read().catch(read)));
 
   const writes = history.writes.filter((write) => write.workload === workload.name);
   const missing = writes.filter(({ name }) => !stored.has(name));
