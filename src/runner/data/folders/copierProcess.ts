@@ -35,6 +35,7 @@ export function startCopier(
   const program = [
     process.execPath,
     '--no-warnings',
+    '--expose-gc',
     '--max-semi-space-size=2',
     join(installCopier(machine.provided), 'main.js'),
   ];

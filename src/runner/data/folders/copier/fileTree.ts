@@ -13,6 +13,7 @@ import {
   statfsSync,
 } from 'node:fs';
 import { basename, dirname } from 'node:path';
+import { newBuffer } from './buffers.ts';
 import { nameBytesMax, partBytes, reserveBytes } from './limits.ts';
 import type { Entry, FileEntry } from './messages.ts';
 
@@ -157,7 +158,7 @@ export function textOf(path: string): string {
 
 /** Returns up to `length` bytes of a file. */
 export function bytesAt(descriptor: number, offset: number, length: number): Buffer {
-  const bytes = Buffer.allocUnsafe(length);
+  const bytes = newBuffer(length);
   return bytes.subarray(0, readSync(descriptor, bytes, 0, length, offset));
 }
 

@@ -6,6 +6,8 @@ export const partBytes = 64 * 1024;
 export const messageBytesMax = 256 * megabyte;
 /** Output that is held back, so that a slow link does not prolong the reading of a database. */
 export const heldBytesMax = { toPeer: 32 * megabyte, toMirror: partBytes } as const;
+/** Used buffers are collected after this many bytes were read. */
+export const garbageBytesMax = 2 * megabyte;
 /** The longest name of a file. */
 export const nameBytesMax = 255;
 

@@ -1,4 +1,5 @@
 import { readSync, writeSync } from 'node:fs';
+import { newBuffer } from './buffers.ts';
 import { messageBytesMax } from './limits.ts';
 
 /** A file, a folder or a link. Paths and targets are bytes in `latin1`. */
@@ -92,7 +93,7 @@ export function readMessage<T>(descriptor: number): { readonly value: T; readonl
 }
 
 function readExactly(descriptor: number, length: number): Buffer | undefined {
-  const bytes = Buffer.allocUnsafe(length);
+  const bytes = newBuffer(length);
   for (let at = 0; at < length; ) {
     const read = readSync(descriptor, bytes, at, length - at, null);
     if (read === 0) return undefined;
