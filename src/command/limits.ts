@@ -12,7 +12,9 @@ export const partBytesMax = 13 * 1024 * 1024;
 /** The largest group of operations that is sent as one message. */
 export const groupBytesMax = 4 * 1024 * 1024;
 
-/** The feature level of Redis streams and of the effects of scripts. No command needs a higher one. */
+/** The feature level of Redis streams and of the effects of scripts. */
 export const levelWithScripts = 4;
 /** The feature level from which a leader can decline votes, so that a backup has each transaction wholly. */
 export const levelWithVotePauses = 5;
+/** No command needs a higher feature level, so from this one on none is checked. */
+export const highestCommandLevel = 6;

@@ -21,10 +21,10 @@ import {
   cellOfSession,
   command,
   type Get,
+  highestCommandLevel,
   isFeed,
   isRead,
   levelOf,
-  levelWithScripts,
   movedResult,
   type TransactionName,
 } from '../command/index.ts';
@@ -455,7 +455,7 @@ class State implements CellState {
     if (opened === undefined) return refusalOf(parsed.ok ? parsed.value : undefined, this.#data.timeMs);
 
     // The client retries with the same id while it is blocked, or until the cell has reached the system's level.
-    if (parsed.ok && this.#data.level < levelWithScripts && levelOf(parsed.value) > this.#data.level) return locked;
+    if (parsed.ok && this.#data.level < highestCommandLevel && levelOf(parsed.value) > this.#data.level) return locked;
 
     const obstruction = parsed.ok && !isMoved ? lockConflictOf(this.#data, parsed.value) : undefined;
     if (obstruction !== undefined) return obstruction;

@@ -1,4 +1,4 @@
-import { levelOf, levelWithScripts } from '../../command/index.ts';
+import { highestCommandLevel, levelOf } from '../../command/index.ts';
 import { refuseCommand, refuseKeys } from '../access/accessCheck.ts';
 import { auditActionOf, hostOf } from '../access/auditEvent.ts';
 import { subcommandOf } from '../access/commandCategories.ts';
@@ -18,7 +18,7 @@ import type { ParsedCommand } from './replySlot.ts';
 import { refuseSize } from './requestSize.ts';
 
 const tooOld = noCommand(
-  'ERR this command is available when all peers run version 0.4.0 or newer. Upgrade the others: selfman status shows their versions',
+  'ERR this command is available when all peers run the version of this one. Upgrade the others: selfman status shows their versions',
 );
 
 /** Checks a request of a client and decides how it is executed. Inside MULTI it queues the request. */
@@ -85,7 +85,7 @@ function prepared(plan: Plan, request: Request, client: Client, context: Command
   }
 
   if (plan.kind === 'postponed') return 'level' in plan && client.hasWaited ? tooOld : plan;
-  if (plan.kind !== 'ask' || context.level() >= levelWithScripts) return plan;
+  if (plan.kind !== 'ask' || context.level() >= highestCommandLevel) return plan;
 
   const level = levelOf(plan.command);
   if (level <= context.level()) return plan;
