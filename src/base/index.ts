@@ -64,6 +64,7 @@ export {
   variant,
   varint,
 } from './schema.ts';
+export { sha256 } from './sha256.ts';
 export { allocate, type ByteSlice, lastingMax, reserveLasting, SlabAllocator, withoutOutboundSlab } from './slab.ts';
 export { lowerBound, partitionPoint, SortedMap } from './sortedMap.ts';
 export { StringHashMap } from './stringHashMap.ts';
