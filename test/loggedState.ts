@@ -7,6 +7,7 @@ import {
   type OperationResult,
   operationGroup,
   operationResult,
+  type SimpleCommand,
 } from '../src/command/index.ts';
 import { sessionNameOf } from '../src/command/sessionName.ts';
 import type { ReadResult } from '../src/state/cellState.ts';
@@ -103,6 +104,24 @@ export class LoggedState {
   read(request: Command, nowMs = this.timeMs): Answer | Exclude<ReadResult, Uint8Array> {
     const result = this.state.read(encode(command, request), nowMs);
     return typeof result === 'string' ? result : answerOf(decode(result));
+  }
+
+  /** Votes for the commands as a part of a transaction over several cells. Returns a function that delivers its outcome. */
+  prepare(commands: readonly SimpleCommand[]): (isCommitted: boolean) => void {
+    const name = { id: `t${this.sequence}`, beganMs: this.timeMs, participants: [this.range] };
+    const how = { waits: false, steps: [] };
+    const vote = this.run({ kind: 'prepare', name, pieces: [this.range], checks: [], ranges: [], commands, how });
+    if (vote.kind !== 'voted' || vote.vote !== 'yes') throw new Error('no vote');
+    return (isCommitted) => {
+      const outcomes = [{ id: name.id, version: isCommitted ? vote.version : 0 }];
+      this.run({ kind: 'settle', within: this.range, outcomes });
+    };
+  }
+
+  /** Writes a checkpoint, and drops everything in memory. */
+  restart(): void {
+    this.checkpoint();
+    this.state.load(this.range);
   }
 
   freeze(): void {

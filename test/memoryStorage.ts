@@ -7,6 +7,8 @@ export class MemoryStorage implements Storage {
   readonly damaged = new Set<Key>();
   readonly end: JournalPosition = 0;
   readonly waitingBytes = 0;
+  /** The lookups so far, and the rows that scans have returned. */
+  rowsRead = 0;
   #waiting: Batch[] = [];
   #ticket = 0;
 
@@ -23,6 +25,7 @@ export class MemoryStorage implements Storage {
   }
 
   get(key: Key): Bytes | undefined | 'damaged' {
+    this.rowsRead++;
     return this.damaged.has(key) ? 'damaged' : this.rows.get(key);
   }
 
@@ -65,6 +68,7 @@ export class MemoryStorage implements Storage {
     for (const [key, value] of entries) {
       if (this.damaged.has(key)) return 'damaged';
       if (rows.length >= limit.rowsMax) return { rows, more: true };
+      this.rowsRead++;
       rows.push({ key, value });
     }
     return { rows, more: false };

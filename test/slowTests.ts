@@ -27,6 +27,7 @@ export const slowTests = [
   'src/simulator/{crossing,degrees,growth,heldMove,readIndex,regressions,replicaTarget,script,scrubbing,twoPhase}.test.ts',
   'src/simulator/checks/linearizationSearch.test.ts',
   'src/simulator/workloads/{merges,splits}.test.ts',
+  'src/state/sortedSets/sortedSet.test.ts',
   'src/state/storage/mergeStates.test.ts',
   'src/world/real/{storage,tcpWire}.test.ts',
   'test/{commandOutput,commandReference,componentsCommand,policyCommand}.test.ts',

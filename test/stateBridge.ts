@@ -1,11 +1,11 @@
 import type { Bridge } from '../src/client/index.ts';
-import { type Command, isRead } from '../src/command/index.ts';
+import { type Command, highestCommandLevel, isRead } from '../src/command/index.ts';
 import type { Reply } from '../src/router/index.ts';
 import { LoggedState } from './loggedState.ts';
 
 /** The store of one cell without replication, as a client library sees it: what is asked in one turn is one entry of the log. */
 export class StateBridge implements Bridge {
-  readonly cell = new LoggedState();
+  readonly cell = new LoggedState().raise(highestCommandLevel);
   readonly isOver = false;
   /** Transactions that came to nothing, because what they had read was changed. */
   conflicts = 0;

@@ -207,6 +207,7 @@ export class Applier implements MergeApplierHost, CatchUpHost, ScrubberHost {
         }
         case 'raise':
           this.state.raise(position, entry.level);
+          if (this.state.isDamaged && !this.#isReplaying) return this.damaged();
           this.#host.applied(index, []);
           break;
         case 'stopSign':

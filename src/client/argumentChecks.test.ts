@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { StateBridge } from '../../test/stateBridge.ts';
+import { valueBytesMax } from '../state/index.ts';
 import { bytes, bytesKey, json, Store, type Transaction, text, textKey, tupleKey } from './index.ts';
-import { memberBytesMax } from './limits.ts';
 
 const invalid = { ok: false, error: { kind: 'invalid' } };
 
@@ -144,7 +144,7 @@ test.each<[string, (tx: Transaction<string, unknown>) => void, string]>([
   ['a counter under a long key', (tx) => tx.increment(longKey), 'longer than 1024 bytes'],
   ['a set under a long key', (tx) => tx.add(longKey, 'member'), 'longer than 1024 bytes'],
   ['a member to take out of such a set', (tx) => tx.remove(longKey, 'member'), 'longer than 1024 bytes'],
-  ['a long member', (tx) => tx.add('set', 'm'.repeat(2_000)), `limit is ${memberBytesMax} bytes`],
+  ['a long member', (tx) => tx.add('set', 'm'.repeat(valueBytesMax)), 'longer than 8388608 bytes'],
 ])('a transaction that would write %s has no effect, and the error contains the limit', async (_, write, limit) => {
   const { store, bridge } = openStateStore();
   await store.put('balance', 10);
@@ -162,7 +162,7 @@ test.each<[string, (tx: Transaction<string, unknown>) => void, string]>([
 test('the largest allowed key, value and member are written, with the same limits as outside of transactions', async () => {
   const { store } = openStateStore();
   const names = store.as(textKey, text);
-  const [fits, isLonger] = [memberBytesMax, memberBytesMax + 1].map((length) => 'm'.repeat(length - 'set'.length));
+  const [fits, isLonger] = [valueBytesMax, valueBytesMax + 1].map((length) => 'm'.repeat(length));
   expect([await names.add('set', fits!), await names.add('set', isLonger!)]).toMatchObject([
     { ok: true },
     { ok: false },

@@ -2,7 +2,6 @@ import { type Bytes, type Key, reservedFrom } from '../base/index.ts';
 import { type Expiry, type Integer, isInteger, type OperationId } from '../command/index.ts';
 import { keyBytesMax, reservedKeyBytesMax, validateNamed, valueBytesMax } from '../state/index.ts';
 import type { KeyCodec } from './keyCodec.ts';
-import { memberBytesMax } from './limits.ts';
 import { invalid, type StoreError } from './storeError.ts';
 import { TransactionAbort } from './transactions/transactionAbort.ts';
 
@@ -74,7 +73,7 @@ export function checkValue(value: Bytes): Bytes {
 export function checkName(key: Key, name: Key): Key {
   const refused = validateNamed(key, 'set', name, 0);
   if (refused?.kind !== 'error') return name;
-  throw new TransactionAbort(invalid(refused.problem, `${refused.text}. The limit is ${memberBytesMax} bytes`));
+  throw new TransactionAbort(invalid(refused.problem, refused.text));
 }
 
 /** The expiry for these options. Without options the value does not expire. */

@@ -41,8 +41,3 @@ export const rangeBytesMax = 64 * 1024 * 1024;
 export const watchPatienceMs = 10_000;
 /** How long a watch pauses if a cell does not answer. */
 export const watchRetryMs = 200;
-/**
- * Maximum bytes of a set member together with its key. A zero byte in the key counts as two. This number is for error
- * messages only: the state decides.
- */
-export const memberBytesMax = 1_773;

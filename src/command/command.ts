@@ -102,6 +102,8 @@ export const simpleRows = {
   lifetime: query(7, { key }, { key: 'read' }, { isBrief: true }),
   /** Answers `versions`: 0 for a key that does not exist. */
   versions: query(8, { keys: list(key) }, { keys: 'read' }, { split: 'byKey', isBrief: true }),
+  /** Answers `ok`. A transaction that contains it waits until the cell of the key can store long members. */
+  awaitLongNames: query(160, { key }, { key: 'read' }, { isBrief: true, level: 6 }),
   /**
    * Answers `integer`: the number of keys in the cell, including expired ones that are not removed yet. It ignores
    * undecided transactions.

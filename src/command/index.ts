@@ -87,7 +87,7 @@ export {
 } from './operation.ts';
 export { accessMessage, accessProtocol, type RequestMessage } from './requestMessages.ts';
 export { type Obstacle, type ReservationHolder, type ReservationRow, reservationRow } from './reservationCommand.ts';
-export { behindScore, bytesOfScore, scoreBefore, scoreOf, spelledScore } from './score.ts';
+export { behindScore, bytesOfScore, scoreBefore, scoreLength, scoreOf, spelledScore } from './score.ts';
 export { scriptTag } from './scriptCommand.ts';
 export { cellOfSession, sessionNameOf } from './sessionName.ts';
 export { splitMessage } from './splitMessage.ts';

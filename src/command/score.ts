@@ -1,6 +1,6 @@
 import { type Bytes, type Key, keyOfBytes } from '../base/index.ts';
 
-const scoreLength = 8;
+export const scoreLength = 8;
 const eight = new Uint8Array(scoreLength);
 const view = new DataView(eight.buffer);
 

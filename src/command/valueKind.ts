@@ -10,7 +10,10 @@ export const collectionKind = oneOf(['set', 'hash', 'list', 'sortedSet', 'stream
 export const basicCollectionKind = oneOf(['set', 'hash', 'list', 'sortedSet']);
 export type BasicCollectionKind = Infer<typeof basicCollectionKind>;
 
-/** The row of a collection's key: the number of elements, the bytes of their rows, and for a list where it begins. */
+/**
+ * The row of a collection's key: the number of elements, and the bytes of all rows. `first` depends on the type: where a
+ * list begins, how many members of a sorted set are in its rank index, and 1 for a set or hash without legacy rows.
+ */
 const collectionHead = record({ count: varint, bytes: varint, first: varint });
 export type CollectionHead = Infer<typeof collectionHead>;
 

@@ -137,7 +137,7 @@ export interface CellState {
    * Transactions over several cells that need attention: undecided, or remembered, for too long at the time `nowMs`.
    */
   overdue(nowMs: number): readonly TransactionName[];
-  /** When the next key expires, so that an idle leader can propose the batch that removes it. */
+  /** When the next key expires or the conversion continues, so that an idle leader can propose a batch for it. */
   nextExpiryMs(): number | undefined;
 
   /** Bytes of memory used by changes since the last checkpoint, including those being committed. */

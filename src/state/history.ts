@@ -1,7 +1,7 @@
 import { bytesOfKey, contains, intersection, type Key, type Range, type SlabAllocator } from '../base/index.ts';
 import { type ChangePosition, type ChangeRow, isBefore } from '../command/index.ts';
 import { type ChangeKind, ChangeRing } from './changeRing.ts';
-import type { Cause } from './commands/causes.ts';
+import { type Cause, replacedCause } from './commands/causes.ts';
 import type { Item } from './item.ts';
 import { historyBytesMax, historyChangesMax, historyPastsMax } from './limits.ts';
 
@@ -238,6 +238,7 @@ export class History {
   #namesAt(at: number): Cause {
     const kind = this.#changes.kindAt(at);
     const cause = this.#changes.causeAt(at);
+    if (cause === replacedCause) return '';
     if (kind === 'expire') return 'xexpired';
     if (kind !== 'delete') return this.#changes.isNewAt(at) ? `nnew ${cause}` : cause;
     // A pop that empties a list is reported before the deletion. An expiry in the past is a deletion alone.

@@ -1,12 +1,12 @@
 /** The state of a cell, and the effect of each command on it. It knows nothing about replication. */
 export type { AppliedGroup, CellState, LogPosition, SplitOff, StateRanges } from './cellState.ts';
-export { elementIn, nameOfRow } from './collections/collection.ts';
 export { contentRowsOf } from './collections/contentRows.ts';
+export { elementIn, nameOfRow } from './collections/namedRows.ts';
 export { locked as lockedResult } from './commands/cachedResults.ts';
 export type { TransactionFigures } from './figures.ts';
 export { History } from './history.ts';
 export { itemCodec, noExpiry } from './item.ts';
-export { levelOfBoundIds, levelWithWaiters } from './levels.ts';
+export { levelOfBoundIds, levelWithLargeCollections, levelWithWaiters } from './levels.ts';
 export {
   historyBytesMax,
   keyBytesMax,
@@ -28,7 +28,7 @@ export type { ScriptRequest, ScriptResult, ScriptRunner, ScriptStore } from './s
 export { WrittenKeys } from './scripts/writtenKeys.ts';
 export { makeState } from './state.ts';
 export { timeOfVersion } from './stateData.ts';
-export { metaPrefix, stateRanges } from './stateRanges.ts';
+export { homePrefix, metaPrefix, stateRanges } from './stateRanges.ts';
 export type { CellRow } from './storage/cellRow.ts';
 export { levelInRows, metaRow, uncountedSuffix } from './storage/checkpointMeta.ts';
 export { restoreRows } from './storage/restoreRows.ts';
@@ -51,4 +51,4 @@ export {
   slotRow,
 } from './storage/slotLayout.ts';
 export { rowRange } from './storage/table.ts';
-export { validateKey, validateNamed } from './validation.ts';
+export { levelOfNames, validateKey, validateNamed } from './validation.ts';

@@ -6,5 +6,7 @@ export const levelWithWaiters = 3;
 export const levelWithManySessions = 3;
 export const levelWithEvenRounding = 3;
 export const levelWithBulkRemoval = 3;
+/** Long names, the rank index of sorted sets, and renaming without a copy (docs/internals/collections.md). */
+export const levelWithLargeCollections = 6;
 /** From this level on resume tokens name their system, and ids of operations are signed for their user. */
 export const levelOfBoundIds = 3;

@@ -17,17 +17,40 @@ export const answerOverheadBytes = 20;
  * limit of the engine.
  */
 export const elementKeyBytesMax = 1_780;
+/** The longest member or field name that is stored in a row key. It is part of the stored format. */
+export const inlineNameBytesMax = 128;
+/**
+ * A node of a rank index is split above this size, and merged below a quarter of it. A change copies a node of each
+ * level. With long names nodes grow larger, so that they keep enough entries.
+ */
+export const nodeBytesMax = 1_024;
+export const nodeEntriesMin = 4;
+/** The conversion of sorted sets takes one step in this much log time. A unit of its work is one short member. */
+export const conversionEveryMs = 100;
+export const conversionWorkMax = 1_024;
+export const passedKeyWork = 1 / 4;
+/** The work of conversion that each write to a sorted set does. The steps pass no key that is locked. */
+export const conversionWorkPerWrite = 16;
+/** From this size on a renamed collection keeps its rows in place. A cell remembers that for a limited number of keys. */
+export const rehomedBytesMin = 64 * 1024;
+export const displacedKeysMax = 4_096;
+/** The rows that a command writes again after it has removed all rows of a collection in bulk. */
+export const rewrittenBytesMax = 4 * 1024 * 1024;
+/** Up to this many elements of a list are read one by one, which is cheaper than a scan. */
+export const pointReadsMax = 4;
 /** Elements of one collection. A full collection accepts no new ones. */
 export const elementsMax = 2 ** 22;
-/** Elements that a combination of collections reads. */
+/** Elements that a combination of collections reads, and their size. */
 export const combinedElementsMax = 2 ** 24;
+export const combinedBytesMax = 1024 * 1024 * 1024;
 /** Ranges without a key that a table remembers. One is remembered after a read has passed `passedMin` removed keys. */
 export const rememberedGapsMax = 1_024;
 export const passedMin = 32;
 /** From this many rows on a collection is removed as a range: the next checkpoint deletes its rows in steps. */
 export const bulkRemovalRowsMin = 128;
-/** Elements of one page of a collection. */
+/** Elements of one page of a collection, and the size above which it takes no further one. */
 export const pagedElementsMax = 10_000;
+export const pagedBytesMax = 4 * 1024 * 1024;
 /**
  * Collections up to this size are read completely to choose random elements. For larger ones only this many adjacent
  * rows are read for each choice, if that is less in total.

@@ -39,6 +39,7 @@ import { dispatch } from './dispatch.ts';
 import type { TransactionFigures } from './figures.ts';
 import { History } from './history.ts';
 import { noExpiry } from './item.ts';
+import { levelWithLargeCollections } from './levels.ts';
 import { LoadSampler } from './loadSampler.ts';
 import type { MergeStage } from './mergeStage.ts';
 import { readByScript } from './scripts/cellStore.ts';
@@ -46,12 +47,22 @@ import { type DraftedEntry, EntryDraft, type NextEntry } from './scripts/entryDr
 import { EffectsApplier } from './scripts/scriptEffects.ts';
 import type { ScriptRunner } from './scripts/scriptRunner.ts';
 import { type Session, Sessions } from './sessions.ts';
+import { convertSome, nextConversionMs } from './sortedSets/conversion.ts';
 import { StateData } from './stateData.ts';
-import { metaPrefix, reservationPrefix, sessionPrefix, transactionPrefix, waiterPrefix } from './stateRanges.ts';
+import {
+  homePrefix,
+  metaPrefix,
+  reservationPrefix,
+  sessionPrefix,
+  transactionPrefix,
+  waiterPrefix,
+} from './stateRanges.ts';
 import type { CellRow } from './storage/cellRow.ts';
 import {
   aheadRows,
   aheadSuffix,
+  conversionKey,
+  conversionRows,
   emptyMeta,
   levelKey,
   levelRows,
@@ -181,6 +192,8 @@ class State implements CellState {
 
     const parsed = parse(appliedBatch, bytes);
     assert(parsed.ok, () => `the entry ${position.index} is no batch: ${parsed.ok ? '' : parsed.error}`);
+
+    const isConversionDue = parsed.value.timeMs >= nextConversionMs(this.#data);
     this.#data.timeMs = Math.max(this.#data.timeMs, parsed.value.timeMs);
     endLeases(this.#data);
     this.#data.waiters.endClaims(this.#data.timeMs);
@@ -189,6 +202,8 @@ class State implements CellState {
     const groups: AppliedGroup[] = [];
     for (const group of parsed.value.groups) groups.push(this.#applyGroup(group));
     this.#data.purge();
+    if (isConversionDue) convertSome(this.#data);
+
     // Answers that depend on a damaged row are invalid and must not be sent.
     return this.isDamaged ? [] : groups;
   }
@@ -204,7 +219,12 @@ class State implements CellState {
 
   raise(position: LogPosition, level: number): void {
     this.#moveTo(position);
+    const beginsConversion = this.#data.level < levelWithLargeCollections && level >= levelWithLargeCollections;
     this.#data.level = Math.max(this.#data.level, level);
+    if (!beginsConversion) return;
+
+    this.#data.unconvertedFrom = this.#range.from;
+    convertSome(this.#data);
   }
 
   examine(upper: CellState): void {
@@ -233,6 +253,7 @@ class State implements CellState {
     const rows: CellRow[] = [];
     const past = this.history.partOf({ from: upper.from, to: this.#range.to });
     this.seeAll();
+    if (!this.isDamaged) this.#data.elements.separateAt(upper.from);
     if (this.isDamaged) return { clear, rows, past };
 
     const figures = this.#data.splitAt(upper, clear, rows);
@@ -311,7 +332,8 @@ class State implements CellState {
   }
 
   nextExpiryMs(): number | undefined {
-    return this.#data.nextExpiryMs();
+    const nextMs = Math.min(this.#data.nextExpiryMs() ?? noExpiry, nextConversionMs(this.#data));
+    return nextMs === noExpiry ? undefined : nextMs;
   }
 
   isDecidedUpTo(timeMs: number): boolean {
@@ -331,6 +353,9 @@ class State implements CellState {
     this.#data.reservations.freeze(reservationPrefix(this.#cell), rows);
     this.#data.waiters.freeze(waiterPrefix(this.#cell), rows);
     this.#sessions.freeze(sessionPrefix(this.#cell), rows);
+
+    this.#data.elements.homes.freeze(homePrefix(this.#cell), rows);
+    rows.push(...conversionRows(this.#cell, this.#data.level, this.#data.unconvertedFrom));
 
     const [meta, uncounted] = metaRows(this.#cell, this.#applied, this.#data.figures());
     rows.push(meta, ...aheadRows(this.#cell, this.history.offset), ...levelRows(this.#cell, this.#data.level));
@@ -371,8 +396,20 @@ class State implements CellState {
       restoreRows(this.#storage, transactionPrefix(this.#cell), (id, row) => intents.restore(id, row)),
       restoreRows(this.#storage, reservationPrefix(this.#cell), (key, row) => reservations.restore(key, row)),
       restoreRows(this.#storage, waiterPrefix(this.#cell), (key, row) => waiters.restore(key, row)),
+      this.#loadCollections(),
     ];
     if (!areWhole.every(Boolean) || !this.#loadCourse(meta.index)) this.#data.isDamaged = true;
+  }
+
+  /** Loads the homes of renamed collections and the progress of the conversion. Returns false if a row is damaged. */
+  #loadCollections(): boolean {
+    const from = this.#storage.get(conversionKey(this.#cell));
+    if (from === 'damaged') return false;
+    this.#data.unconvertedFrom = from && keyOfBytes(from);
+
+    const { homes } = this.#data.elements;
+    homes.clear();
+    return restoreRows(this.#storage, homePrefix(this.#cell), (key, row) => homes.restore(key, row));
   }
 
   /**

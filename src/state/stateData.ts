@@ -21,16 +21,18 @@ import {
 } from '../command/index.ts';
 import type { SplitOff } from './cellState.ts';
 import type { ChangeKind } from './changeRing.ts';
+import { hasLegacyRows } from './collections/collection.ts';
 import { Elements } from './collections/elements.ts';
 import { Waiters } from './collections/waiters.ts';
-import { type Cause, causeOf, causeOfRows } from './commands/causes.ts';
+import { type Cause, causeOf, causeOfRows, replacedCause } from './commands/causes.ts';
 import type { StateFigures } from './figures.ts';
 import { History } from './history.ts';
 import { type Item, itemCodec, makeItem, noExpiry } from './item.ts';
-import { levelWithBulkRemoval } from './levels.ts';
+import { levelWithBulkRemoval, levelWithLargeCollections } from './levels.ts';
 import { answerBytesMax, purgedPerBatchMin } from './limits.ts';
-import { expiryPrefix, reservationPrefix } from './stateRanges.ts';
+import { expiryPrefix, homePrefix, reservationPrefix } from './stateRanges.ts';
 import type { CellRow } from './storage/cellRow.ts';
+import { conversionRows } from './storage/checkpointMeta.ts';
 import { DeferredLookups } from './storage/deferredLookups.ts';
 import { Expiries } from './storage/expiries.ts';
 import type { RowReader } from './storage/rowSlots.ts';
@@ -82,6 +84,9 @@ export class StateData {
   command: SimpleCommand | undefined;
   /** Names the next changes instead of `command`, where the name depends on what the command did. */
   cause: Cause | undefined;
+  /** Sorted sets from this key on may have order rows. Undefined if there are none, and below their feature level. */
+  unconvertedFrom: Key | undefined;
+  #isUnreported = false;
   /** The recent changes. */
   history = new History();
   /** The previous values of the keys that were written during a trial. Undefined if there is no trial. */
@@ -171,6 +176,18 @@ export class StateData {
     for (const entry of this.#items.entries(within, isDown)) if (this.isLive(entry[1])) yield entry;
   }
 
+  /** Items of a range, expired or not. */
+  items(range: Range): Iterable<readonly [Key, Item]> {
+    return this.#items.entries(range);
+  }
+
+  /** Whether no transaction has locked or reserved the key. */
+  isUnlocked(key: Key): boolean {
+    return (
+      this.intents.admits(key) && this.reservations.rivalOf({ writes: [key], clears: false }, nobody) === undefined
+    );
+  }
+
   /** The first keys of a range, expired or not, each with its size. */
   walk(range: Range, keysMax: number): (readonly [Key, number])[] {
     const walked: (readonly [Key, number])[] = [];
@@ -237,6 +254,28 @@ export class StateData {
 
     this.#items.set(key, item);
     this.#note(kind === 'plain' ? 'put' : 'edit', key, item, old === undefined);
+    if (kind === 'sortedSet') this.#checkConverted(key, item);
+  }
+
+  /** Rows that were computed before the cell was raised may arrive after the conversion has passed their key (COL-4). */
+  #checkConverted(key: Key, item: Item): void {
+    if (this.isInTrial || this.level < levelWithLargeCollections) return;
+    const isPassed = this.unconvertedFrom === undefined || key < this.unconvertedFrom;
+    if (isPassed && hasLegacyRows(item.kind, item.collectionHeader)) this.unconvertedFrom = key;
+  }
+
+  /** Runs writes that change no value, so that change feeds do not report them. */
+  unreported(write: () => void): void {
+    this.#isUnreported = true;
+    write();
+    this.#isUnreported = false;
+  }
+
+  /** Removes a key that the same command writes again. Keyspace notifications do not report that. */
+  vacate(key: Key): void {
+    this.cause = replacedCause;
+    this.remove(key, this.find(key));
+    this.cause = undefined;
   }
 
   /**
@@ -267,7 +306,7 @@ export class StateData {
 
   /** Writes of a trial are not reported, because they are reverted. */
   #note(kind: ChangeKind, key: Key, item?: Item, isNew = false): void {
-    if (this.#trial !== undefined) return;
+    if (this.#trial !== undefined || this.#isUnreported) return;
     const cause = this.cause ?? (this.command === undefined ? causeOfRows(kind === 'put') : causeOf(this.command, key));
     this.history.add(kind, key, this.version, item, kind === 'clear' ? '' : cause, isNew);
     if (kind === 'clear') this.waiters.onClear(this.timeMs);
@@ -341,6 +380,7 @@ export class StateData {
     const { added } = this.#expiries;
     this.timeMs = Math.max(timeMs, atMs);
     this.beginTrial();
+    this.elements.allowSwaps();
 
     const result = run();
     this.endTrial();
@@ -424,6 +464,10 @@ export class StateData {
   splitAt({ cell, from }: SplitOff, clear: Range[], rows: CellRow[]): StateFigures {
     this.#items.splitAt(from, clear, rows);
     this.elements.splitAt(from, clear, rows);
+    for (const row of this.elements.homes.rows(homePrefix(cell), from)) rows.push(row);
+    this.elements.homes.resetFrom(from);
+    rows.push(...conversionRows(cell, this.level, this.unconvertedFrom));
+
     this.intents.splitAt({ cell, from }, this.#range, rows);
     this.reservations.splitAt(from, reservationPrefix(cell), rows);
     this.waiters.dropAll();

@@ -35,6 +35,11 @@ export function waiterPrefix(cell: string): Key {
   return `${metaPrefix(cell)}w`;
 }
 
+/** Keys whose elements are stored under another key: one row for each, with that key. */
+export function homePrefix(cell: string): Key {
+  return `${metaPrefix(cell)}h`;
+}
+
 /** The rows of a cell's state, for snapshots. */
 export const stateRanges: StateRanges = (cell, range) => [
   rowRange(itemPrefix, range),

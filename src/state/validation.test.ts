@@ -15,12 +15,12 @@ test('a value that another key cannot hold is refused before it is removed, also
   const move = { kind: 'moveElement', key: 'list', to: heavy, fromEnd: false, toEnd: false } as const;
   expect(cell.run(move)).toMatchObject({ kind: 'error', problem: 'tooLarge' });
   const found = { kind: 'value', value: bytesOfText('a'), version: 1, expiresAtMs: undefined } as const;
-  const renaming = planMultiCell({ kind: 'rename', key: 'a', to: long, whenAbsent: false })!;
+  const renaming = planMultiCell({ kind: 'rename', key: 'a', to: long, whenAbsent: false }, 0)!;
   expect(renaming.answer([found, { kind: 'integer', value: 0 }], 1)).toMatchObject({ kind: 'error' });
   const elements = { kind: 'elements', elements: [{ name: '', value: found.value }], next: undefined } as const;
   const versions = { kind: 'versions', versions: [1, 0] } as const;
   const size = { kind: 'integer', value: 0 } as const;
-  expect(planMultiCell(move)!.answer([versions, elements, size], 1)).toMatchObject({ kind: 'error' });
+  expect(planMultiCell(move, 0)!.answer([versions, elements, size], 1)).toMatchObject({ kind: 'error' });
 });
 
 test('a collection accepts elements up to the number that can be deleted in one turn, and can be read at any size', () => {
@@ -41,7 +41,10 @@ test('a combination has a limit, even if one key is named repeatedly, because al
   expect(combined(4_097)).toMatchObject({ problem: 'tooLarge' });
 });
 
-test.each(['set', 'hash', 'sortedSet'] as const)('the error for a long name in a %s quotes its start', (of) => {
-  const text = expect.stringContaining('the element "abababababababab"... are');
-  expect(validateNamed('k', of, 'ab'.repeat(1_000), 0)).toMatchObject({ text });
-});
+test.each(['set', 'hash', 'sortedSet'] as const)(
+  'below feature level 6 the error for a long name in a %s quotes its start',
+  (of) => {
+    const text = expect.stringContaining('the element "abababababababab"... are');
+    expect(validateNamed('k', of, 'ab'.repeat(1_000), 0, 0)).toMatchObject({ text });
+  },
+);

@@ -1,39 +1,51 @@
 import type { Key } from '../base/index.ts';
 import {
-  type CollectionKind,
+  type Combination,
+  type Command,
   type Edit,
   type Element,
   elementKeyBytes,
   type SimpleAnswer,
   type SimpleCommand,
+  spelledScore,
   type ValueKind,
 } from '../command/index.ts';
-import { longestRow, nameOfRow, rowOfName } from './collections/collection.ts';
+import { isNamed, nameOfRow, spelledPlace } from './collections/namedRows.ts';
+import { levelWithLargeCollections } from './levels.ts';
 import {
+  combinedBytesMax,
   combinedElementsMax,
   elementKeyBytesMax,
   elementsMax,
+  inlineNameBytesMax,
   keyBytesMax,
   reservedKeyBytesMax,
+  streamNameBytesMax,
   valueBytesMax,
 } from './limits.ts';
+import { orderPrefix } from './sortedSets/orderRows.ts';
 import type { StateData } from './stateData.ts';
 
 /** An error if the edit would create something that cannot be stored. */
-export function validateEdit({
-  key,
-  of,
-  does,
-}: SimpleCommand & { readonly kind: 'collectionEdit' }): SimpleAnswer | undefined {
+export function validateEdit(
+  { key, of, does }: SimpleCommand & { readonly kind: 'collectionEdit' },
+  level: number,
+): SimpleAnswer | undefined {
   const refused = validateKey(key);
   if (refused !== undefined) return refused;
   if (does.kind === 'add')
-    return firstProblem(does.elements, ({ name, value }) => validateNamed(key, of, name, value.length));
-  if (does.kind === 'score') return firstProblem(does.members, ({ name }) => validateNamed(key, of, name, 0));
-  if (does.kind === 'increment' || does.kind === 'incrementDecimal') return validateNamed(key, of, does.name, 0);
+    return firstProblem(does.elements, ({ name, value }) => validateNamed(key, of, name, value.length, level));
+  if (does.kind === 'score') return firstProblem(does.members, ({ name }) => validateNamed(key, of, name, 0, level));
+  if (does.kind === 'increment' || does.kind === 'incrementDecimal') return validateNamed(key, of, does.name, 0, level);
 
   const values = does.kind === 'push' ? does.values : 'value' in does ? [does.value] : [];
   return firstProblem(values, (value) => validateElement(key, '', value.length));
+}
+
+/** The feature level that the members or field names of a command need. */
+export function levelOfNames(command: Command): number {
+  if (command.kind !== 'collectionEdit' || validateEdit(command, 0) === undefined) return 0;
+  return validateEdit(command, levelWithLargeCollections) === undefined ? levelWithLargeCollections : 0;
 }
 
 const growing: ReadonlySet<Edit['kind']> = new Set(['add', 'score', 'increment', 'incrementDecimal', 'push', 'insert']);
@@ -62,31 +74,80 @@ export function validateCombination(data: StateData, command: SimpleCommand): Si
     if (item?.isPlain === false) count += item.collectionHeader.count;
   }
 
-  if (count <= combinedElementsMax) return undefined;
+  if (count <= combinedElementsMax) return validateHeldBytes(data, heldBytesOf(data, command.keys, command.how));
   return { kind: 'error', problem: 'tooLarge', text: `they have more than ${combinedElementsMax} elements together` };
+}
+
+/** The size of the inputs whose members a combination may keep in memory. */
+function heldBytesOf(data: StateData, keys: readonly Key[], how: Combination): number {
+  const heads = Array.from(new Set(keys), (key) => {
+    const item = data.live(key);
+    return item?.isPlain === false ? item.collectionHeader : { count: 0, bytes: 0 };
+  });
+
+  if (how === 'union') return heads.reduce((sum, { bytes }) => sum + bytes, 0);
+  if (how === 'intersection') heads.sort((a, b) => a.count - b.count);
+  return heads[0]?.bytes ?? 0;
+}
+
+/** An error if a command would keep too many long members in memory. */
+export function validateHeldBytes(data: StateData, bytes: number): SimpleAnswer | undefined {
+  if (bytes <= combinedBytesMax || data.level < levelWithLargeCollections) return undefined;
+  return { kind: 'error', problem: 'tooLarge', text: `the members take more than ${combinedBytesMax} bytes together` };
+}
+
+/** No row of feature level 6 is longer: that of a pending stream entry has two names, their lengths and an id. */
+const rowBytesMax = 2 * streamNameBytesMax + 32;
+
+/** Whether any row of feature level 6 can be stored under a key. False only with hundreds of zero bytes. */
+export function fitsAnyRow(key: Key): boolean {
+  return elementKeyBytes(key, '') + rowBytesMax <= elementKeyBytesMax;
 }
 
 /** An error if the elements of a key cannot be stored at another key. */
 export function validateRows(data: StateData, key: Key, to: Key): SimpleAnswer | undefined {
+  if (data.level >= levelWithLargeCollections && fitsAnyRow(to)) return undefined;
   return firstProblem(data.elements.entries(key, { from: '', to: undefined }), ([row]) =>
     validateElement(to, '', 0, row),
   );
 }
 
-export function validateNamed(key: Key, of: CollectionKind, name: Key, valueLength: number): SimpleAnswer | undefined {
-  return validateElementOf(of, key, rowOfName(name), valueLength);
+const anyPlace = spelledPlace(0);
+const anyOrderRow = orderPrefix + spelledScore(0);
+
+/** An error if a member or field cannot be stored. */
+export function validateNamed(
+  key: Key,
+  of: ValueKind,
+  name: Key,
+  valueLength: number,
+  level = levelWithLargeCollections,
+): SimpleAnswer | undefined {
+  const hasDigestRows = level >= levelWithLargeCollections && isNamed(of);
+  if (hasDigestRows && name.length > valueBytesMax) return tooLongName;
+
+  const inKey = hasDigestRows ? name.slice(0, inlineNameBytesMax) : name;
+  return validateElement(key, anyPlace + inKey, valueLength, (of === 'sortedSet' ? anyOrderRow : anyPlace) + inKey);
 }
 
-/** Like `validateElement`, but also checks the other rows that an element of this kind needs. */
-export function validateElementOf(of: ValueKind, key: Key, row: Key, valueLength: number): SimpleAnswer | undefined {
-  return validateElement(key, row, valueLength, longestRow(of, row));
-}
+const tooLongName: SimpleAnswer = {
+  kind: 'error',
+  problem: 'tooLarge',
+  text: `the member or field name is longer than ${valueBytesMax} bytes`,
+};
 
 /** An error if a key cannot hold the value of another one. Must be checked before the value is removed from there. */
-export function validateContents(to: Key, of: ValueKind, rows: readonly Element[]): SimpleAnswer | undefined {
+export function validateContents(
+  to: Key,
+  of: ValueKind,
+  rows: readonly Element[],
+  level = levelWithLargeCollections,
+): SimpleAnswer | undefined {
   const refused = validateKey(to);
   if (refused !== undefined || of === 'plain') return refused;
-  return firstProblem(rows, ({ name, value }) => validateElementOf(of, to, name, value.length));
+  return firstProblem(rows, ({ name: row, value }) =>
+    isNamed(of) ? validateNamed(to, of, nameOfRow(row), value.length, level) : validateElement(to, row, value.length),
+  );
 }
 
 export function validateKey(key: Key): SimpleAnswer | undefined {

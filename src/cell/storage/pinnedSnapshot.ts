@@ -1,4 +1,4 @@
-import { type Bytes, type Key, keyAfter, type Range } from '../../base/index.ts';
+import { type Bytes, type Key, keyAfter, keyOfBytes, type Range } from '../../base/index.ts';
 import {
   type Element,
   elementPrefix,
@@ -7,7 +7,16 @@ import {
   namesIn,
   type ValueKind,
 } from '../../command/index.ts';
-import { elementIn, itemCodec, itemPrefix, noExpiry, rowRange, type SlotLayout, scanSlot } from '../../state/index.ts';
+import {
+  elementIn,
+  homePrefix,
+  itemCodec,
+  itemPrefix,
+  noExpiry,
+  rowRange,
+  type SlotLayout,
+  scanSlot,
+} from '../../state/index.ts';
 import type { ScanLimit, Snapshot, World } from '../../world/index.ts';
 import type { CellReport } from '../cellReport.ts';
 import { reachFailpoint } from '../failpoints.ts';
@@ -115,7 +124,12 @@ export class PinnedSnapshot {
     if (!this.#isOpen) return 'closed';
 
     this.#usedMs = this.#world.clock.monotonicMs();
-    const page = scanSlot(this.#slot, this.#snapshot, rowRange(elementPrefix, elementsOf(key, after)), limit);
+    const homeRow = homePrefix(this.at.cell) + key;
+    const homes = scanSlot(this.#slot, this.#snapshot, { from: homeRow, to: keyAfter(homeRow) }, limit);
+    if (homes === 'damaged') return 'damaged';
+
+    const home = homes.rows[0] === undefined ? key : keyOfBytes(homes.rows[0].value);
+    const page = scanSlot(this.#slot, this.#snapshot, rowRange(elementPrefix, elementsOf(home, after)), limit);
     if (page === 'damaged') return 'damaged';
 
     const rows = page.rows.map((row) => ({ row: namesIn(row.key.slice(elementPrefix.length)).name, value: row.value }));

@@ -1,6 +1,6 @@
 import type { Key, Range } from '../../base/index.ts';
 import { type Command, type CommandOf, footprintOf, rangesOf, type SimpleAnswer } from '../../command/index.ts';
-import { leaseMsMax, rangeRowsMax, validateKey, validateNamed } from '../../state/index.ts';
+import { leaseMsMax, levelWithLargeCollections, rangeRowsMax, validateKey, validateNamed } from '../../state/index.ts';
 import { rangeBytesMax } from '../limits.ts';
 
 /** The name of a Redis command in ACL rules, such as `get` or `selfman|range`. */
@@ -25,18 +25,19 @@ export function keysOf(command: Command): readonly Range[] {
 }
 
 /**
- * Returns an error if a transaction writes a key or member that is too long with the prefix of a store. The library
- * cannot know that, and the store would execute the other writes.
+ * Returns an error if a transaction writes a key or member that is too long with the prefix of a store, or for older
+ * peers. The library cannot know that, and the store would execute the other writes.
  */
-export function tooLongIn(command: Command, prefix: Key): SimpleAnswer | undefined {
-  if (command.kind !== 'transaction' || prefix === '') return undefined;
+export function tooLongIn(command: Command, prefix: Key, level: number): SimpleAnswer | undefined {
+  if (command.kind !== 'transaction' || (prefix === '' && level >= levelWithLargeCollections)) return undefined;
   const errors = command.commands.flatMap((one) => {
     if (one.kind === 'put' || one.kind === 'increment') return [validateKey(prefix + one.key)];
     if (one.kind !== 'collectionEdit' || one.does.kind !== 'add') return [];
     const key = prefix + one.key;
-    return [validateKey(key), ...one.does.elements.map(({ name }) => validateNamed(key, 'set', name, 0))];
+    return [validateKey(key), ...one.does.elements.map(({ name }) => validateNamed(key, 'set', name, 0, level))];
   });
   const error = errors.find((one) => one?.kind === 'error');
+  if (prefix === '') return error;
   return error && { ...error, text: `${error.text}, with the ${prefix.length} bytes of the store's prefix` };
 }
 

@@ -65,7 +65,7 @@ function planCommand(request: CallRequest, client: Client, context: CommandConte
   if (reason !== undefined) return answerWith(denial(tag, reason));
 
   const { user, space } = client;
-  const tooLong = tooLongIn(parsed.value, client.prefix);
+  const tooLong = tooLongIn(parsed.value, client.prefix, context.level());
   if (tooLong !== undefined) return answerWith({ kind: 'done', tag, answer: tooLong });
 
   const signer = (space === '' ? context.users?.signer : context.stores) ?? unsigned;

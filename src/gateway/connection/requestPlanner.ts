@@ -1,4 +1,5 @@
 import { highestCommandLevel, levelOf } from '../../command/index.ts';
+import { levelOfNames } from '../../state/index.ts';
 import { refuseCommand, refuseKeys } from '../access/accessCheck.ts';
 import { auditActionOf, hostOf } from '../access/auditEvent.ts';
 import { subcommandOf } from '../access/commandCategories.ts';
@@ -87,7 +88,7 @@ function prepared(plan: Plan, request: Request, client: Client, context: Command
   if (plan.kind === 'postponed') return 'level' in plan && client.hasWaited ? tooOld : plan;
   if (plan.kind !== 'ask' || context.level() >= highestCommandLevel) return plan;
 
-  const level = levelOf(plan.command);
+  const level = Math.max(levelOf(plan.command), levelOfNames(plan.command));
   if (level <= context.level()) return plan;
   return client.hasWaited ? tooOld : { kind: 'postponed', level };
 }

@@ -19,9 +19,14 @@ test('a subscriber hears of writes through any peer, in any cell and database, b
     '0__:lpop l',
     '0__:del l',
     '0__:hset h',
-    '0__:rename_to i',
     '0__:rename_from h',
+    '0__:rename_to i',
   ]);
+  writer.pipeline('RPUSH l a b', 'RPOPLPUSH l l', 'RPOPLPUSH l m', 'RENAME l m');
+  writer.pipeline('XADD x MAXLEN 1 * f v', 'XADD x MAXLEN 1 * f v');
+  expect(heard(10).join().replaceAll('0__:', '')).toBe(
+    'rpush l,lpush l,rpop l,lpush m,rpop l,rename_from l,rename_to m,xadd x,xadd x,xtrim x',
+  );
   writer.pipeline('SELECT 2', 'SET k v PX 50');
   expect(heard(3)).toEqual(['2__:set k', '2__:expire k', '2__:expired k']);
   writer.pipeline('CONFIG SET notify-keyspace-events E$', 'SADD s 1');

@@ -13,7 +13,7 @@ import type { Reply, ReplyBody } from '../storePort.ts';
 import type { TransactionsHost } from '../transactions/fanOut.ts';
 
 /** Here `ask` takes commands over several cells too. */
-export type ScriptHost = Pick<TransactionsHost, 'nowMs' | 'logMs' | 'after' | 'fraction' | 'newId' | 'ask'>;
+export type ScriptHost = Pick<TransactionsHost, 'level' | 'nowMs' | 'logMs' | 'after' | 'fraction' | 'newId' | 'ask'>;
 
 const contested =
   'the keys of the script lie in several cells, and it could not commit in time. It was not executed: try again later';
@@ -52,7 +52,7 @@ export class SpanningScript {
   }
 
   begin(keys: readonly Key[] = []): void {
-    const run = new RemoteRun(this.request);
+    const run = new RemoteRun(this.request, this.#host.level);
     this.#fetch(run, run.firstReads(keys));
   }
 

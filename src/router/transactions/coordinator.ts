@@ -49,7 +49,7 @@ export class Coordinator {
   }
 
   begin(command: Command): void {
-    const multiCellCommand = planMultiCell(command);
+    const multiCellCommand = planMultiCell(command, this.#host.level);
     if (multiCellCommand === undefined) return this.#refuse(indivisible, 'apart');
     const problem = problemOf(multiCellCommand.work);
     if (problem !== undefined) return this.#answer(problem);

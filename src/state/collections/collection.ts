@@ -1,62 +1,60 @@
-import {
-  type Bytes,
-  bytesOfKey,
-  checksum,
-  copyBytes,
-  emptyBytes,
-  type Key,
-  prefixRange,
-  type Range,
-} from '../../base/index.ts';
-import {
-  type CollectionHead,
-  type CollectionKind,
-  type Element,
-  spelledScore,
-  streamRowPrefixes,
-  type ValueKind,
-} from '../../command/index.ts';
+import { assert, type Bytes, copyBytes, fullRange, type Key, type Range } from '../../base/index.ts';
+import type { CollectionHead, CollectionKind, Element, ValueKind } from '../../command/index.ts';
 import { type Item, noExpiry } from '../item.ts';
-import { levelWithBulkRemoval } from '../levels.ts';
-import { bulkRemovalRowsMin } from '../limits.ts';
+import { levelWithBulkRemoval, levelWithLargeCollections } from '../levels.ts';
+import { bulkRemovalRowsMin, elementKeyBytesMax, inlineNameBytesMax, rewrittenBytesMax } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
-import { orderPrefix } from './elements.ts';
+import { contentOf, digestRowOf, elementOf, isNamed, prefixOf, rowOfName, valueIn } from './namedRows.ts';
 
 const empty: CollectionHead = { count: 0, bytes: 0, first: 0 };
-/**
- * Rows of named elements begin with a checksum of the name. So their order looks random, and positions in it are
- * numbers.
- */
-const placeLength = 4;
-/** Rows of members of a sorted set begin with this. For the others see `orderPrefix`. */
-const memberPrefix: Key = 'm';
+/** The field `first` in the head of a set or hash that was created without legacy rows. */
+const noLegacyRows = 1;
 
-/** A collection of a cell, during one command that reads or changes it. */
+/** Whether a collection may have rows from before feature level 6: order rows, or long names in row keys. */
+export function hasLegacyRows(kind: ValueKind, { count, first }: CollectionHead): boolean {
+  if (kind === 'sortedSet') return first < count;
+  return isNamed(kind) && count > 0 && first !== noLegacyRows;
+}
+
+/** A collection of a cell, during one command that reads or changes it. See docs/internals/collections.md. */
 export class Collection {
+  readonly kind: CollectionKind;
+  /** Whether changes must be those of the versions before feature level 6 (UP-3). */
+  readonly writesLegacyRows: boolean;
+  /** See `CollectionHead`. */
+  first: number;
   readonly #data: StateData;
   readonly #key: Key;
-  readonly #kind: CollectionKind;
   readonly #prefix: Key;
   /** The result of `find` for the key. */
   readonly #old: Item | undefined;
   readonly #expiresAtMs: number;
+  readonly #hadLegacyRows: boolean;
   #count: number;
   #bytes: number;
-  first: number;
   #isChanged = false;
+  /** A command often looks a name up and then writes it. */
+  #lastDigest: { readonly name: Key; readonly row: Key } | undefined;
 
   private constructor(data: StateData, key: Key, kind: CollectionKind, old: Item | undefined, isLive: boolean) {
     this.#data = data;
     this.#key = key;
-    this.#kind = kind;
+    this.kind = kind;
     this.#prefix = prefixOf(kind);
     this.#old = old;
 
-    const { count, bytes, first } = isLive ? old!.collectionHeader : empty;
-    this.#count = count;
-    this.#bytes = bytes;
-    this.first = first;
+    const head = isLive ? old!.collectionHeader : empty;
+    this.#count = head.count;
+    this.#bytes = head.bytes;
     this.#expiresAtMs = isLive ? old!.expiresAtMs : noExpiry;
+    this.#hadLegacyRows = hasLegacyRows(kind, head);
+
+    // A script over several cells may run at a peer that has not heard of the cell's level yet.
+    const hasNewRows = isNamed(kind) && head.first > 0;
+    this.writesLegacyRows = data.level < levelWithLargeCollections && !hasNewRows;
+
+    const isNewTable = !isLive && (kind === 'set' || kind === 'hash');
+    this.first = isNewTable && !this.writesLegacyRows ? noLegacyRows : head.first;
   }
 
   /** The collection at a key, which may be empty. Undefined if the key holds another type. */
@@ -66,8 +64,56 @@ export class Collection {
     return isLive && old.kind !== kind ? undefined : new Collection(data, key, kind, old, isLive);
   }
 
+  /** An empty collection in place of the value of a key. At least one element must be added. */
+  static replacing(data: StateData, key: Key, kind: CollectionKind): Collection {
+    data.vacate(key);
+    return new Collection(data, key, kind, undefined, false);
+  }
+
   get count(): number {
     return this.#count;
+  }
+
+  get isDamaged(): boolean {
+    return this.#data.isDamaged;
+  }
+
+  get isChanged(): boolean {
+    return this.#isChanged;
+  }
+
+  /** The row that has the element with this name, or that would get it. */
+  rowOf(name: Key): Key {
+    if (name.length <= inlineNameBytesMax) return rowOfName(name);
+
+    const mayBeInline = this.#hadLegacyRows && name.length < elementKeyBytesMax;
+    if (mayBeInline && this.get(rowOfName(name)) !== undefined) return rowOfName(name);
+
+    if (this.#lastDigest?.name !== name) this.#lastDigest = { name, row: digestRowOf(name) };
+    const { row } = this.#lastDigest;
+    return this.writesLegacyRows && this.get(row) === undefined ? rowOfName(name) : row;
+  }
+
+  /** The value of the element with this name. */
+  lookUp(name: Key): Bytes | undefined {
+    const row = this.rowOf(name);
+    const content = this.get(row);
+    return content && valueIn(row, content);
+  }
+
+  /** Writes the element with this name. Returns true if it is new. */
+  put(name: Key, value: Bytes, row = this.rowOf(name)): boolean {
+    return this.#write(row, this.get(row), contentOf(row, name, value));
+  }
+
+  /** Like `put`, but an existing element is left as it is. */
+  putIfAbsent(name: Key, value: Bytes, row = this.rowOf(name)): boolean {
+    return this.get(row) === undefined && this.#write(row, undefined, contentOf(row, name, value));
+  }
+
+  /** All named elements. Change nothing during the iteration. */
+  *elements(): IterableIterator<Element> {
+    for (const entry of this.rows(fullRange)) yield elementOf(entry);
   }
 
   get(row: Key): Bytes | undefined {
@@ -75,30 +121,35 @@ export class Collection {
   }
 
   /** The rows of a range, in ascending or descending order. Change nothing during the iteration. */
-  *rows(range: Range, isDown = false): IterableIterator<readonly [Key, Bytes]> {
-    if (this.#count > 0) yield* this.#entries(this.#prefix, range, isDown);
+  rows(range: Range, isDown = false, prefix = this.#prefix): Iterable<readonly [Key, Bytes]> {
+    return this.#count === 0 ? [] : this.#data.elements.entries(this.#key, range, isDown, prefix);
   }
 
   /** Writes a row. Returns true if it is new. */
   set(row: Key, value: Bytes): boolean {
-    this.#beginChange();
-    const old = this.get(row);
-    if (old === undefined) this.#count++;
-    this.#bytes += old === undefined ? row.length + value.length : value.length - old.length;
-    this.#data.elements.set(this.#key, this.#prefix + row, copyBytes(value), old === undefined);
-    return old === undefined;
+    return this.#write(row, this.get(row), copyBytes(value));
   }
 
-  /** Removes a row. Returns false if there is none. */
-  delete(row: Key): boolean {
-    const old = this.get(row);
-    if (old === undefined) return false;
+  /** Writes a row that does not exist, which saves a read. */
+  add(row: Key, value: Bytes): void {
+    this.#write(row, undefined, copyBytes(value));
+  }
+
+  /** Removes a row. Returns false if there is none. A caller that knows the length of its value saves a read. */
+  delete(row: Key, length = this.get(row)?.length): boolean {
+    if (length === undefined) return false;
 
     this.#beginChange();
     this.#count--;
-    this.#bytes -= row.length + old.length;
+    this.#bytes -= row.length + length;
     this.#data.elements.delete(this.#key, this.#prefix + row);
     return true;
+  }
+
+  /** Removes the rows that a scan returns. Their values may not fit in memory together. */
+  deleteAll(rows: Iterable<readonly [Key, Bytes]>): void {
+    const found = Array.from(rows, ([row, { length }]) => ({ row, length }));
+    for (const { row, length } of found) this.delete(row, length);
   }
 
   /** Removes all elements in bulk, if there are many and the feature level allows it. Returns false otherwise. */
@@ -111,34 +162,57 @@ export class Collection {
     return true;
   }
 
-  /** The rows that define the order of a sorted set, ascending or descending. Change nothing during the iteration. */
-  *ordered(range: Range, isDown = false): IterableIterator<Key> {
-    if (this.#count > 0) yield* this.#data.elements.ordered(this.#key, range, isDown);
+  /** Removes all rows in bulk, and writes `keptCount` of them again. Returns false if that would not be faster. */
+  tryKeepOnly(keptCount: number, kept: Iterable<readonly [Key, Bytes]>): boolean {
+    if (this.writesLegacyRows || this.#count < Math.max(bulkRemovalRowsMin, 4 * keptCount)) return false;
+
+    const rows: (readonly [Key, Bytes])[] = [];
+    let bytes = 0;
+    for (const row of kept) {
+      bytes += this.#key.length + row[0].length + row[1].length;
+      if (bytes > rewrittenBytesMax) return false;
+      rows.push(row);
+    }
+
+    if (!this.tryRemoveAll()) return false;
+    for (const [row, value] of rows) this.#write(row, undefined, value);
+    return true;
   }
 
-  /** These rows are not elements but an index. Every change of a member changes both. */
-  addToOrder(row: Key): void {
-    this.#bytes += row.length;
-    this.#data.elements.set(this.#key, orderPrefix + row, emptyBytes, true);
+  /** Reads a row of an index. These rows have a prefix of their own, and do not count as elements. */
+  getIndex(prefix: Key, row: Key): Bytes | undefined {
+    return this.#data.elements.get(this.#key, prefix + row);
   }
 
-  dropFromOrder(row: Key): void {
-    this.#bytes -= row.length;
-    this.#data.elements.delete(this.#key, orderPrefix + row);
+  /** Replaces the content `old` of such a row, without a copy. Undefined means that there is no row. */
+  setIndex(prefix: Key, row: Key, old: Bytes | undefined, value: Bytes | undefined): void {
+    this.#beginChange();
+    if (old !== undefined) this.#bytes -= row.length + old.length;
+    if (value === undefined) return this.#data.elements.delete(this.#key, prefix + row);
+
+    this.#bytes += row.length + value.length;
+    this.#data.elements.set(this.#key, prefix + row, value, old === undefined);
+  }
+
+  /** Called when a row is missing that another one refers to. A damaged state is discarded after the command. */
+  onMissingRow(): void {
+    assert(this.#data.isDamaged, 'COL-2: a collection refers to a row that does not exist');
   }
 
   /** Updates the collection's head in the row of the key. Every change must end with this call. */
-  close(): void {
-    if (!this.#isChanged) return;
+  close(expiresAtMs = this.#expiresAtMs): void {
+    if (!this.#isChanged || this.#data.isDamaged) return;
     const head = { count: this.#count, bytes: this.#bytes, first: this.first };
     if (this.#count === 0) this.#data.remove(this.#key, this.#old, false);
-    else this.#data.putHead(this.#key, this.#old, this.#kind, head, this.#expiresAtMs);
+    else this.#data.putHead(this.#key, this.#old, this.kind, head, expiresAtMs);
   }
 
-  *#entries(prefix: Key, { from, to }: Range, isDown: boolean): IterableIterator<readonly [Key, Bytes]> {
-    const within = { from: prefix + from, to: to === undefined ? prefixRange(prefix).to : prefix + to };
-    for (const [row, value] of this.#data.elements.entries(this.#key, within, isDown))
-      yield [row.slice(prefix.length), value];
+  #write(row: Key, old: Bytes | undefined, content: Bytes): boolean {
+    this.#beginChange();
+    if (old === undefined) this.#count++;
+    this.#bytes += old === undefined ? row.length + content.length : content.length - old.length;
+    this.#data.elements.set(this.#key, this.#prefix + row, content, old === undefined);
+    return old === undefined;
   }
 
   /** Elements of an expired collection that are not removed yet must not reappear. */
@@ -147,49 +221,4 @@ export class Collection {
     this.#isChanged = true;
     if (this.#count === 0 && this.#old?.isPlain === false) this.#data.elements.clearOf(this.#key);
   }
-}
-
-export function rowOfName(name: Key): Key {
-  return spelledPlace(checksum(bytesOfKey(name))) + name;
-}
-
-export function nameOfRow(row: Key): Key {
-  return row.slice(placeLength);
-}
-
-/** The position of a row among all rows: a 32-bit number. */
-export function placeOfRow(row: Key): number {
-  let place = 0;
-  for (let i = 0; i < placeLength; i++) place = place * 0x100 + row.charCodeAt(i);
-  return place;
-}
-
-/** The rows from a position on. */
-export function fromPlace(place: number): Range {
-  return { from: spelledPlace(place), to: undefined };
-}
-
-export function elementOf([row, value]: readonly [Key, Bytes]): Element {
-  return { name: nameOfRow(row), value };
-}
-
-/** The element that a row contains. Undefined for a row that only belongs to the index. */
-export function elementIn(kind: ValueKind, row: Key, value: Bytes): Element | undefined {
-  if (kind === 'list') return { name: '', value };
-  if (kind === 'stream') return row.startsWith(streamRowPrefixes.owned) ? undefined : { name: row, value };
-  const prefix = prefixOf(kind);
-  return row.startsWith(prefix) ? elementOf([row.slice(prefix.length), value]) : undefined;
-}
-
-/** The longest row key that an element needs, given the row key of its name. */
-export function longestRow(kind: ValueKind, row: Key): Key {
-  return kind === 'sortedSet' ? orderPrefix + spelledScore(0) + nameOfRow(row) : row;
-}
-
-function prefixOf(kind: ValueKind): Key {
-  return kind === 'sortedSet' ? memberPrefix : '';
-}
-
-function spelledPlace(place: number): Key {
-  return String.fromCharCode((place >>> 24) & 0xff, (place >>> 16) & 0xff, (place >>> 8) & 0xff, place & 0xff);
 }

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { LoggedState } from '../../../test/loggedState.ts';
 import { emptyBytes, type Key, keyOfBytes } from '../../base/index.ts';
 import type { Answer, Combination } from '../../command/index.ts';
-import { placeOfRow, rowOfName } from './collection.ts';
+import { placeOfRow, rowOfName } from './namedRows.ts';
 
 /** The divisor of CRC-32, with its highest power in the lowest bit, in the order in which the checksum reads bits. */
 const divisor = 0x1_db71_0641n;

@@ -8,15 +8,24 @@ import type {
   SimpleAnswer,
 } from '../../command/index.ts';
 import { type Item, noExpiry } from '../item.ts';
-import { answerOverheadBytes, drawsInVainMax, pagedElementsMax, shuffledMax, windowRows } from '../limits.ts';
+import { levelWithLargeCollections } from '../levels.ts';
+import {
+  answerOverheadBytes,
+  drawsInVainMax,
+  pagedBytesMax,
+  pagedElementsMax,
+  shuffledMax,
+  windowRows,
+} from '../limits.ts';
+import { elementOfMember } from '../sortedSets/member.ts';
+import { combineScores, inOrder } from '../sortedSets/scoreCombination.ts';
+import { answerSortedQuery } from '../sortedSets/sortedSetReads.ts';
 import type { StateData } from '../stateData.ts';
 import { validateCombination } from '../validation.ts';
-import { Collection, elementOf, fromPlace, nameOfRow, placeOfRow, rowOfName } from './collection.ts';
+import { Collection } from './collection.ts';
 import { elementsAnswer, tooMuch } from './elementsAnswer.ts';
 import { positionsIn, sliceOf } from './listEdits.ts';
-import { combineScores, inOrder } from './scoreCombination.ts';
-import { elementOfMember } from './sortedSet.ts';
-import { answerSortedQuery } from './sortedSetReads.ts';
+import { elementOf, fromPlace, inlined, isNamed, nameOfRow, placeOfRow } from './namedRows.ts';
 
 export type CollectionRead = CommandOf<'collectionRead' | 'typeOf' | 'contents' | 'combine' | 'combineScores'>;
 
@@ -53,7 +62,7 @@ export function readCollection(data: StateData, command: CollectionRead): Simple
   }
 }
 
-/** The rows of the members in a combination of sets. Undefined if a key holds another type. */
+/** The inline rows of the members in a combination of sets. Undefined if a key holds another type. */
 export function combine(data: StateData, keys: readonly Key[], how: Combination): Set<Key> | undefined {
   const sets: Collection[] = [];
   for (const key of eachOnce(keys, how)) {
@@ -62,18 +71,18 @@ export function combine(data: StateData, keys: readonly Key[], how: Combination)
     sets.push(set);
   }
 
-  const [first, ...others] = sets;
+  if (how === 'intersection' && data.level >= levelWithLargeCollections) sets.sort((a, b) => a.count - b.count);
+
+  const sources = how === 'union' ? sets : sets.slice(0, 1);
+  const filters = sets.slice(sources.length);
   const rows = new Set<Key>();
-  for (const set of how === 'union' ? sets : first === undefined ? [] : [first]) {
-    for (const [row] of set.rows(fromPlace(0))) rows.add(row);
-  }
-
-  if (how === 'union') return rows;
-
-  for (const row of rows) {
-    const isIn = (set: Collection): boolean => set.get(row) !== undefined;
-    const stays = how === 'intersection' ? others.every(isIn) : !others.some(isIn);
-    if (!stays) rows.delete(row);
+  for (const source of sources) {
+    for (const entry of source.rows(fullRange)) {
+      const row = inlined(entry).name;
+      const passes = (set: Collection): boolean =>
+        (set.lookUp(nameOfRow(row)) !== undefined) === (how === 'intersection');
+      if (filters.every(passes)) rows.add(row);
+    }
   }
 
   return rows;
@@ -157,11 +166,11 @@ function answerQuery(data: StateData, collection: Collection, query: CollectionQ
     case 'size':
       return { kind: 'integer', value: collection.count };
     case 'holds':
-      return { kind: 'flags', flags: query.names.map((name) => collection.get(rowOfName(name)) !== undefined) };
+      return { kind: 'flags', flags: query.names.map((name) => collection.lookUp(name) !== undefined) };
     case 'values':
       return values(data, collection, query.names);
     case 'elements':
-      return elementsAnswer(data, mapped(collection.rows(fromPlace(0)), elementOf));
+      return elementsAnswer(data, collection.elements());
     case 'page':
       return page(data, collection, query.from, query.rowsMax);
     case 'slice':
@@ -182,7 +191,7 @@ function answerQuery(data: StateData, collection: Collection, query: CollectionQ
 function values(data: StateData, collection: Collection, names: readonly Key[]): SimpleAnswer {
   const answers: PlainAnswer[] = [];
   for (const name of names) {
-    const value = collection.get(rowOfName(name));
+    const value = collection.lookUp(name);
     if (value !== undefined) data.answerBytesLeft -= value.length + answerOverheadBytes;
     if (data.answerBytesLeft < 0) return tooMuch;
     answers.push(
@@ -195,15 +204,20 @@ function values(data: StateData, collection: Collection, names: readonly Key[]):
 /** A page ends only between two positions, so that the next one misses nothing. */
 function page(data: StateData, collection: Collection, from: number, rowsMax: number): SimpleAnswer {
   const found: Element[] = [];
+  const bytesMax = data.level >= levelWithLargeCollections ? pagedBytesMax : Number.POSITIVE_INFINITY;
+  let bytes = 0;
   let last = -1;
+
   for (const entry of collection.rows(fromPlace(from))) {
     const place = placeOfRow(entry[0]);
-    if (found.length >= Math.min(rowsMax, pagedElementsMax) && place !== last) {
-      return elementsAnswer(data, found, place);
-    }
+    bytes += entry[0].length + entry[1].length;
+    const isFull = found.length >= Math.min(rowsMax, pagedElementsMax) || (found.length > 0 && bytes > bytesMax);
+    if (isFull && place !== last) return elementsAnswer(data, found, place);
+
     found.push(elementOf(entry));
     last = place;
   }
+
   return elementsAnswer(data, found);
 }
 
@@ -215,10 +229,12 @@ function someOf(
   const random = new Random(seed);
   if (collection.count === 0) return elementsAnswer(data, []);
   const rows = repeats ? drawAgain(collection, count, random) : draw(collection, count, random);
-  return elementsAnswer(
-    data,
-    mapped(rows, (row) => elementOf([row, collection.get(row)!])),
-  );
+  return elementsAnswer(data, elementsAt(collection, rows));
+}
+
+/** The elements in rows that exist. */
+export function elementsAt(collection: Collection, rows: Iterable<Key>): Iterable<Element> {
+  return mapped(rows, (row) => elementOf([row, collection.get(row)!]));
 }
 
 function contentsOf(data: StateData, key: Key, item: Item | undefined): SimpleAnswer {
@@ -232,11 +248,12 @@ function contentsOf(data: StateData, key: Key, item: Item | undefined): SimpleAn
   if (kind === 'plain') return { kind: 'value', value: item.value, version, expiresAtMs: expiry };
 
   // The order index of a sorted set can be rebuilt from its members.
-  const rows = mapped(Collection.of(data, key, kind)!.rows(fullRange), ([name, value]) => ({ name, value }));
+  const stored = Collection.of(data, key, kind)!.rows(fullRange);
+  const rows = mapped(stored, isNamed(kind) ? inlined : ([name, value]) => ({ name, value }));
   return { kind: 'contents', of: kind, rows: [...rows], version, expiresAtMs: expiry };
 }
 
-function memberOf(row: Key): Element {
+export function memberOf(row: Key): Element {
   return { name: nameOfRow(row), value: noBytes };
 }
 

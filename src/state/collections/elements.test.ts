@@ -1,43 +1,13 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { LoggedState, startMs } from '../../../test/loggedState.ts';
-import { bytesOfText, emptyBytes, type Key, prefixRange } from '../../base/index.ts';
+import { elementRows, membersOf, namesFrom, sadd } from '../../../test/collectionCommands.ts';
+import { LoggedState } from '../../../test/loggedState.ts';
+import { bytesOfText, emptyBytes, type Key } from '../../base/index.ts';
 import { type Command, type Edit, elementPrefix, type SimpleCommand } from '../../command/index.ts';
 import { levelWithBulkRemoval } from '../levels.ts';
 import { bulkRemovalRowsMin } from '../limits.ts';
 
 const large = 2 * bulkRemovalRowsMin;
-const namesFrom = (first: number, count: number): Key[] => Array.from({ length: count }, (_, i) => `n${first + i}`);
-
-function add(key: Key, names: readonly Key[]): SimpleCommand {
-  const elements = names.map((name) => ({ name, value: emptyBytes }));
-  return { kind: 'collectionEdit', key, of: 'set', does: { kind: 'add', elements, whenAbsent: false } };
-}
-
-function membersOf(cell: LoggedState, key: Key): Key[] {
-  const answer = cell.read({ kind: 'collectionRead', key, of: 'set', at: { kind: 'elements' } });
-  if (typeof answer === 'string' || answer.kind !== 'elements') throw new Error('no elements');
-  return answer.elements.map(({ name }) => name).sort();
-}
-
-function elementRows({ storage }: LoggedState): number {
-  const { from, to } = prefixRange(elementPrefix);
-  return [...storage.rows.entries(from, to)].length;
-}
-
-/** Votes for the commands as a part of a transaction over several cells, and delivers its outcome. */
-function decide(cell: LoggedState, commands: readonly SimpleCommand[], isCommitted: boolean): void {
-  const name = { id: `t${cell.sequence}`, beganMs: startMs, participants: [cell.range] };
-  const how = { waits: false, steps: [] };
-  const vote = cell.run({ kind: 'prepare', name, pieces: [cell.range], checks: [], ranges: [], commands, how });
-  if (vote.kind !== 'voted' || vote.vote !== 'yes') throw new Error('no vote');
-  cell.run({
-    kind: 'settle',
-    within: cell.range,
-    outcomes: [{ id: name.id, version: isCommitted ? vote.version : 0 }],
-  });
-}
-
 const always = { when: { kind: 'always' }, expiry: { kind: 'never' }, returnPrevious: false } as const;
 const remove: SimpleCommand = { kind: 'delete', keys: ['k'] };
 const names = namesFrom(0, 20 * bulkRemovalRowsMin);
@@ -56,14 +26,14 @@ const everyScore = { kind: 'scores', from: -1, withoutFrom: false, to: 1e9, with
 const run = (command: Command) => (cell: LoggedState) => void cell.run(command);
 
 test.each<[string, Command, (cell: LoggedState) => void]>([
-  ['is deleted', add('k', names), run(remove)],
-  ['is overwritten', add('k', names), run({ kind: 'put', key: 'k', value: emptyBytes, ...always })],
+  ['is deleted', sadd('k', names), run(remove)],
+  ['is overwritten', sadd('k', names), run({ kind: 'put', key: 'k', value: emptyBytes, ...always })],
   [
     'is replaced by a combination',
-    add('k', names),
+    sadd('k', names),
     run({ kind: 'combineInto', keys: ['none'], how: 'union', to: 'k' }),
   ],
-  ['is deleted in a transaction over several cells', add('k', names), (cell) => decide(cell, [remove], true)],
+  ['is deleted in a transaction over several cells', sadd('k', names), (cell) => cell.prepare([remove])(true)],
   ['is trimmed to nothing', list, run(edit('list', { kind: 'trim', first: 1, last: 0 }))],
   [
     'loses all ranks',
@@ -73,7 +43,7 @@ test.each<[string, Command, (cell: LoggedState) => void]>([
   ['loses all scores', sorted, run(edit('sortedSet', { kind: 'removeIn', span: everyScore }))],
   [
     'expires',
-    add('k', names),
+    sadd('k', names),
     (cell) => {
       cell.run({ kind: 'setExpiry', key: 'k', expiry: { kind: 'after', afterMs: 1 }, when: 'always' });
       cell.timeMs += 2;
@@ -89,7 +59,7 @@ test.each<[string, Command, (cell: LoggedState) => void]>([
   expect(batch.rows.filter(({ key }) => key.startsWith(elementPrefix))).toEqual([]);
   cell.storage.commit(batch);
   cell.storage.settle();
-  expect(elementRows(cell)).toBe(0);
+  expect(elementRows(cell)).toHaveLength(0);
 });
 
 test('a sorted set keeps the members outside of a span that has only one of its ends', () => {
@@ -127,10 +97,10 @@ test('sets that are removed and filled again stay right across votes, checkpoint
       const commands = changes.map(({ key, first, count }): SimpleCommand => {
         const added = namesFrom(first, count);
         if (way !== 'aborted') model.set(key, count === 0 ? [] : [...new Set([...model.get(key)!, ...added])].sort());
-        return count === 0 ? { kind: 'delete', keys: [key] } : add(key, added);
+        return count === 0 ? { kind: 'delete', keys: [key] } : sadd(key, added);
       });
       if (way === 'plain') for (const command of commands) cell.run(command);
-      else decide(cell, commands, way === 'committed');
+      else cell.prepare(commands)(way === 'committed');
       if (advancesCheckpoint) advance();
       for (const key of keys) expect(membersOf(cell, key)).toEqual(model.get(key));
     }
@@ -139,7 +109,7 @@ test('sets that are removed and filled again stay right across votes, checkpoint
     cell.checkpoint();
     const upper = new LoggedState(cell.storage, { cell: '2', range: { from: 'm', to: undefined }, index: cell.index });
     expect([membersOf(cell, 'a'), membersOf(upper, 'z')]).toEqual([...model.values()]);
-    expect(elementRows(cell)).toBe([...model.values()].flat().length);
+    expect(elementRows(cell)).toHaveLength([...model.values()].flat().length);
   });
   fc.assert(property, { numRuns: 60 });
 });

@@ -1,9 +1,19 @@
-import { assert, type Bytes, contains, copyBytes, type Key, prefixRange, type Range } from '../../base/index.ts';
+import {
+  assert,
+  type Bytes,
+  contains,
+  copyBytes,
+  fullRange,
+  type Key,
+  prefixRange,
+  type Range,
+} from '../../base/index.ts';
 import { elementPrefix, type IntendedElement, namesIn, rowOf, spelled, spelledRange } from '../../command/index.ts';
 import { bulkRemovalRowsMin } from '../limits.ts';
 import type { CellRow } from '../storage/cellRow.ts';
 import type { RowReader } from '../storage/rowSlots.ts';
 import { type RowCodec, Table } from '../storage/table.ts';
+import { Homes } from './homes.ts';
 
 const elementCodec: RowCodec<Bytes> = {
   encode: (value) => value,
@@ -11,21 +21,21 @@ const elementCodec: RowCodec<Bytes> = {
   lengthOf: (value) => value.length,
 };
 
-/** Besides the rows of its members, a sorted set has rows that define their order. Those begin with this prefix. */
-export const orderPrefix: Key = 'o';
-const orderEnd = prefixRange(orderPrefix).to!;
 /** In a write intent, the deletion of this name removes all elements. No element has it. */
 const allElements: Key = '';
 
 /**
- * The elements of all collections in a cell: one row for each, stored after the key of its collection and in the order
+ * The elements of all collections in a cell: one row for each, stored after the home of its collection and in the order
  * of its name. The rows of a key are adjacent and in key order, so a split of the cell divides them correctly.
  */
 export class Elements {
+  readonly homes = new Homes();
   readonly #rows: Table<Bytes>;
   /** The previous content of the rows that were written during a trial. Undefined if there is no trial. */
   #trial: Map<Key, Bytes | undefined> | undefined;
-  /** The collections that the trial has removed in bulk, and how to revert that. Undefined if it may not. */
+  /** The swaps of homes in the trial. Undefined if it may not swap any. */
+  #swaps: (readonly [Key, Key])[] | undefined;
+  /** The homes that the trial has cleared in bulk, and how to revert that. Undefined if it may not. */
   #bulkRemovals: Map<Key, () => void> | undefined;
 
   constructor(storage: RowReader, range: Range, onDamage: () => void) {
@@ -48,45 +58,68 @@ export class Elements {
   }
 
   get(owner: Key, name: Key): Bytes | undefined {
-    return this.#rows.get(rowOf(owner, name));
+    return this.#rows.get(rowOf(this.homes.of(owner), name));
   }
 
   /** The value is kept without a copy, so it must not be a view of temporary bytes. `isNew`: `get` finds nothing. */
   set(owner: Key, name: Key, value: Bytes, isNew = false): void {
-    const row = rowOf(owner, name);
+    const row = rowOf(this.homes.of(owner), name);
     this.#remember(row);
     this.#rows.set(row, value, isNew);
   }
 
   delete(owner: Key, name: Key): void {
-    const row = rowOf(owner, name);
+    const row = rowOf(this.homes.of(owner), name);
     this.#remember(row);
     this.#rows.delete(row);
   }
 
-  /** The elements of a collection in a range of names, ascending or descending. Change nothing during the iteration. */
-  *entries(owner: Key, { from, to }: Range, isDown = false): IterableIterator<readonly [Key, Bytes]> {
-    const before = rowOf(owner, '');
+  /**
+   * The rows of a collection that have a prefix and then a name in the range, ascending or descending. Change nothing
+   * during the iteration.
+   */
+  *entries(owner: Key, { from, to }: Range, isDown = false, prefix: Key = ''): IterableIterator<readonly [Key, Bytes]> {
+    const before = rowOf(this.homes.of(owner), prefix);
     const range = { from: before + from, to: to === undefined ? prefixRange(before).to : before + to };
     for (const [row, value] of this.#rows.entries(range, isDown)) yield [row.slice(before.length), value];
   }
 
-  /** The rows of a range in the order index of a sorted set. Change nothing during the iteration. */
-  *ordered(owner: Key, { from, to }: Range, isDown: boolean): IterableIterator<Key> {
-    const wanted = { from: orderPrefix + from, to: to === undefined ? orderEnd : orderPrefix + to };
-    for (const [row] of this.entries(owner, wanted, isDown)) yield row.slice(orderPrefix.length);
+  /** False in a trial whose writes are needed, because write intents cannot express a swap. */
+  get canSwapHomes(): boolean {
+    return this.#trial === undefined || this.#swaps !== undefined;
+  }
+
+  /** Gives each of two keys the elements of the other, without touching a row. */
+  swapHomes(one: Key, other: Key): void {
+    this.homes.swap(one, other);
+    this.#swaps?.push([one, other]);
+  }
+
+  /** Moves the rows of each collection whose home is on the other side of a border, before a split (COL-5). */
+  separateAt(border: Key): void {
+    const crossing = this.homes.displaced.filter((owner) => owner < border !== this.homes.of(owner) < border);
+    const lower = crossing.filter((owner) => owner < border);
+    const upper = crossing.slice(lower.length);
+    assert(lower.length === upper.length, 'COL-5: the homes of a cell are no permutation of its keys');
+
+    for (const [i, one] of lower.entries()) {
+      const moved = [one, upper[i]!].map((owner) => ({ owner, rows: [...this.entries(owner, fullRange)] }));
+      for (const { owner } of moved) this.clearOf(owner);
+      this.homes.swap(one, upper[i]!);
+      for (const { owner, rows } of moved) for (const [name, value] of rows) this.set(owner, name, value);
+    }
   }
 
   /** Removes all elements of a collection. The time for a large one does not depend on its size in the engine. */
   clearOf(owner: Key): void {
-    const range = prefixRange(rowOf(owner, ''));
+    const range = prefixRange(rowOf(this.homes.of(owner), ''));
     const mayBulk = this.#trial === undefined || this.#bulkRemovals !== undefined;
     // Nothing may change while rows are read, and all their values together may not fit in memory.
     const rows: Key[] = [];
 
     for (const [row] of this.#rows.entries(range)) {
       rows.push(row);
-      if (mayBulk && rows.length === bulkRemovalRowsMin) return this.#removeInBulk(owner, range);
+      if (mayBulk && rows.length === bulkRemovalRowsMin) return this.#removeInBulk(this.homes.of(owner), range);
     }
 
     for (const row of rows) {
@@ -95,7 +128,7 @@ export class Elements {
     }
   }
 
-  #removeInBulk(owner: Key, range: Range): void {
+  #removeInBulk(home: Key, range: Range): void {
     // The end of the trial returns to the state at the removal, which must not contain earlier writes of the trial.
     for (const [row, old] of this.#trial ?? []) {
       if (!contains(range, row)) continue;
@@ -103,7 +136,7 @@ export class Elements {
       this.#trial!.delete(row);
     }
     const revert = this.#rows.clearRange(range);
-    if (this.#bulkRemovals?.has(owner) === false) this.#bulkRemovals.set(owner, revert);
+    if (this.#bulkRemovals?.has(home) === false) this.#bulkRemovals.set(home, revert);
   }
 
   /** Executes a write that `endTrial` returned. */
@@ -116,12 +149,18 @@ export class Elements {
   clear(): void {
     assert(this.#trial === undefined, 'TX-10: all is cleared past a transaction');
     this.#rows.clear();
+    this.homes.resetFrom('');
   }
 
   /** `mayBulk`: the removal of a large collection may be returned as one write. */
   beginTrial(mayBulk: boolean): void {
     this.#trial = new Map();
     this.#bulkRemovals = mayBulk ? new Map() : undefined;
+  }
+
+  /** Declares that the writes of the running trial will not be used. */
+  allowSwaps(): void {
+    this.#swaps = [];
   }
 
   /** Ends the trial: reverts its writes and returns them. */
@@ -133,13 +172,20 @@ export class Elements {
     const removals = [...(this.#bulkRemovals ?? [])];
     this.#bulkRemovals = undefined;
 
-    const writes: IntendedElement[] = removals.map(([owner]) => ({ owner, name: allElements, value: undefined }));
+    const writes: IntendedElement[] = removals.map(([home]) => ({
+      owner: this.homes.ownerOf(home),
+      name: allElements,
+      value: undefined,
+    }));
     for (const [row, old] of before) {
-      writes.push({ ...namesIn(row), value: this.#rows.get(row) });
+      const { owner: home, name } = namesIn(row);
+      writes.push({ owner: this.homes.ownerOf(home), name, value: this.#rows.get(row) });
       this.#restore(row, old);
     }
 
     for (const [, revert] of removals) revert();
+    for (const [one, other] of this.#swaps?.reverse() ?? []) this.homes.swap(one, other);
+    this.#swaps = undefined;
     return writes;
   }
 

@@ -1,4 +1,4 @@
-import { type Bytes, bytesEqual, type Key, type Range } from '../../base/index.ts';
+import { type Bytes, bytesEqual, type Key } from '../../base/index.ts';
 import {
   type CollectionQuery,
   type Edit,
@@ -8,7 +8,7 @@ import {
   type SimpleAnswer,
   timeOf,
 } from '../../command/index.ts';
-import { answerOverheadBytes } from '../limits.ts';
+import { answerOverheadBytes, pointReadsMax } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
 import type { Collection } from './collection.ts';
 import { elementsAnswer, tooMuch } from './elementsAnswer.ts';
@@ -46,7 +46,7 @@ export function sliceOf(
   { first, last }: CollectionQuery & { kind: 'slice' },
 ): SimpleAnswer {
   const [from, to] = bounds(list, first, last);
-  return elementsAnswer(data, from > to ? [] : elementsIn(list, { from: rowAt(list, from), to: rowAt(list, to + 1) }));
+  return elementsAnswer(data, elementsIn(list, from, to + 1));
 }
 
 export function positionsIn(
@@ -60,7 +60,7 @@ export function positionsIn(
   let walked = 0;
   let met = 0;
 
-  for (const [, one] of list.rows({ from: '', to: undefined }, isDown)) {
+  for (const [, one] of rowsIn(list, 0, list.count, isDown)) {
     if (places.length >= countMax || (lengthMax > 0 && walked >= lengthMax)) break;
 
     const place = isDown ? list.count - 1 - walked : walked;
@@ -80,8 +80,19 @@ export function firstOfRows(rows: readonly Element[]): number {
   return rows.reduce((least, { name }) => Math.min(least, timeOf(name)), Number.MAX_SAFE_INTEGER);
 }
 
-function* elementsIn(list: Collection, range: Range, isDown = false): Iterable<Element> {
-  for (const [, value] of list.rows(range, isDown)) yield { name: '', value };
+function* elementsIn(list: Collection, from: number, to: number, isDown = false): Iterable<Element> {
+  for (const [, value] of rowsIn(list, from, to, isDown)) yield { name: '', value };
+}
+
+/** The rows from one index (included) to another (excluded). Change nothing during the iteration. */
+function* rowsIn(list: Collection, from: number, to: number, isDown = false): Iterable<readonly [Key, Bytes]> {
+  if (to - from > pointReadsMax) return yield* list.rows({ from: rowAt(list, from), to: rowAt(list, to) }, isDown);
+
+  for (let i = 0; i < to - from; i++) {
+    const row = rowAt(list, isDown ? to - 1 - i : from + i);
+    const value = list.get(row);
+    if (value !== undefined) yield [row, value];
+  }
 }
 
 function rowAt(list: Collection, index: number): Key {
@@ -99,7 +110,7 @@ function push(list: Collection, { values, atEnd, whenPresent }: Only<'push'>): n
   if (list.count === 0) list.first = middle;
   for (const value of values) {
     if (!atEnd) list.first--;
-    list.set(rowAt(list, atEnd ? list.count : 0), value);
+    list.add(rowAt(list, atEnd ? list.count : 0), value);
   }
   return list.count;
 }
@@ -107,8 +118,7 @@ function push(list: Collection, { values, atEnd, whenPresent }: Only<'push'>): n
 function pop(data: StateData, list: Collection, { count, atEnd }: Only<'pop'>): SimpleAnswer {
   const most = Math.min(count, list.count);
   const from = atEnd ? list.count - most : 0;
-  const taken = { from: rowAt(list, from), to: rowAt(list, from + most) };
-  const answer = elementsAnswer(data, elementsIn(list, taken, atEnd));
+  const answer = elementsAnswer(data, elementsIn(list, from, from + most, atEnd));
   if (answer.kind !== 'elements') return answer;
 
   cut(list, most, atEnd);
@@ -117,10 +127,9 @@ function pop(data: StateData, list: Collection, { count, atEnd }: Only<'pop'>): 
 
 /** Removes `count` elements from one end. */
 function cut(list: Collection, count: number, atEnd: boolean): void {
-  for (let i = 0; i < count; i++) {
-    list.delete(rowAt(list, atEnd ? list.count - 1 : 0));
-    if (!atEnd) list.first++;
-  }
+  const from = atEnd ? list.count - count : 0;
+  list.deleteAll(rowsIn(list, from, from + count, atEnd));
+  if (!atEnd) list.first += count;
 }
 
 function assign(data: StateData, list: Collection, { index, value }: Only<'assign'>): SimpleAnswer {
@@ -135,26 +144,58 @@ function trim(list: Collection, { first, last }: Only<'trim'>): void {
   const { count } = list;
   const [from, to] = bounds(list, first, last);
   if (from > to) return list.tryRemoveAll() ? undefined : cut(list, count, true);
-  cut(list, count - 1 - to, true);
-  cut(list, from, false);
+
+  if (list.tryKeepOnly(to + 1 - from, rowsIn(list, from, to + 1))) list.first += from;
+  else {
+    cut(list, count - 1 - to, true);
+    cut(list, from, false);
+  }
 }
 
 /** A negative count means from the end, and 0 means all. */
 function removeValues(list: Collection, { count, value }: Only<'removeValues'>): number {
   const places = placesOf(list, value, count === 0 ? list.count : Math.abs(count), count < 0);
+  if (places.length === 0) return 0;
+
   const gone = new Set(places);
-  let to = (count < 0 ? places.at(-1) : places[0]) ?? list.count;
-  for (let from = to; from < list.count; from++) if (!gone.has(from)) put(list, to++, list.get(rowAt(list, from))!);
-  cut(list, gone.size, true);
+  const lowest = Math.min(places[0]!, places.at(-1)!);
+  const highest = Math.max(places[0]!, places.at(-1)!);
+  const movesHead = isHeadShorter(list, highest, list.count - 1 - lowest);
+  const step = movesHead ? -1 : 1;
+
+  let to = movesHead ? highest : lowest;
+  for (let from = to; from >= 0 && from < list.count; from += step) {
+    if (gone.has(from)) continue;
+    moveElement(list, from, to);
+    to += step;
+  }
+
+  cut(list, gone.size, !movesHead);
   return gone.size;
+}
+
+/** Whether the elements before a change move, rather than those after it. Older peers always move the latter. */
+function isHeadShorter(list: Collection, headCount: number, tailCount: number): boolean {
+  return !list.writesLegacyRows && headCount < tailCount;
+}
+
+function moveElement(list: Collection, from: number, to: number): void {
+  const value = list.get(rowAt(list, from));
+  if (value === undefined) list.onMissingRow();
+  else put(list, to, value);
 }
 
 /** Returns the new length, 0 if there is no list, -1 if no element equals the pivot. */
 function insert(list: Collection, { pivot, value, before }: Only<'insert'>): number {
   const [found] = placesOf(list, pivot, 1, false);
   if (found === undefined) return list.count === 0 ? 0 : -1;
+
   const at = before ? found : found + 1;
-  for (let to = list.count; to > at; to--) put(list, to, list.get(rowAt(list, to - 1))!);
+  if (isHeadShorter(list, at, list.count - at)) {
+    list.first--;
+    for (let to = 0; to < at; to++) moveElement(list, to + 1, to);
+  } else for (let to = list.count; to > at; to--) moveElement(list, to - 1, to);
+
   put(list, at, value);
   return list.count;
 }
@@ -165,9 +206,9 @@ function insert(list: Collection, { pivot, value, before }: Only<'insert'>): num
 function placesOf(list: Collection, value: Bytes, most: number, isDown: boolean): number[] {
   const places: number[] = [];
   let walked = 0;
-  for (const [, one] of list.rows({ from: '', to: undefined }, isDown)) {
-    if (places.length === most) break;
+  for (const [, one] of rowsIn(list, 0, list.count, isDown)) {
     if (bytesEqual(one, value)) places.push(isDown ? list.count - 1 - walked : walked);
+    if (places.length === most) break;
     walked++;
   }
   return places;

@@ -1,11 +1,12 @@
 import { copyBytes } from '../../base/index.ts';
 import type { CommandOf, SimpleAnswer } from '../../command/index.ts';
+import { levelWithLargeCollections } from '../levels.ts';
+import { editSortedSet } from '../sortedSets/sortedSetEdits.ts';
 import type { StateData } from '../stateData.ts';
 import { validateElement, validateKey } from '../validation.ts';
 import { Collection } from './collection.ts';
 import { wrongType } from './collectionReads.ts';
 import { editList } from './listEdits.ts';
-import { editSortedSet } from './sortedSetEdits.ts';
 
 export function moveElement(data: StateData, { key, to, fromEnd, toEnd }: CommandOf<'moveElement'>): SimpleAnswer {
   const from = Collection.of(data, key, 'list');
@@ -23,8 +24,12 @@ export function moveElement(data: StateData, { key, to, fromEnd, toEnd }: Comman
 
   const value = copyBytes(taken.elements[0]!.value);
   editList(data, target, { kind: 'push', values: [value], atEnd: toEnd, whenPresent: false });
-  from.close();
-  if (target !== from) target.close();
+
+  // Redis reports the push first. Older peers do not, and all replicas must have the same change feed.
+  const [first, second] = data.level >= levelWithLargeCollections ? [target, from] : [from, target];
+  first.close();
+  if (second !== first) second.close();
+
   data.noteTaken(key);
   return { kind: 'value', value, version: data.version, expiresAtMs: undefined };
 }

@@ -36,6 +36,11 @@ const streamEdits: Readonly<Record<string, Cause>> = {
 /** Reads and claims create consumers too. */
 export const newConsumerCause: Cause = 'txgroup-createconsumer';
 
+/** An addition to a stream that also removed entries. */
+export const trimmingAddCause: Cause = 'txadd txtrim';
+/** The removal of a value that the same command replaces. It has no notification. */
+export const replacedCause: Cause = 'replaced';
+
 /** Empty if Redis reports nothing but the deletion of the key, if there is one. */
 export function causeOf(command: SimpleCommand, key: Key): Cause {
   switch (command.kind) {
@@ -75,6 +80,7 @@ export function causeOf(command: SimpleCommand, key: Key): Cause {
     case 'moveMember':
       return key === command.to ? 'ssadd' : 'ssrem';
     case 'moveElement':
+      if (command.key === command.to) return `${causeOfPush(command.toEnd)} ${causeOfPop('list', command.fromEnd)}`;
       return key === command.to ? causeOfPush(command.toEnd) : causeOfPop('list', command.fromEnd);
     case 'popFirst':
       return causeOfPop(command.of, command.atEnd);

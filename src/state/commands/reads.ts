@@ -9,7 +9,9 @@ import { readStreams } from '../streams/deliveries.ts';
 import { queryStream } from '../streams/streamReads.ts';
 
 type ReadKind = 'get' | 'getMany' | 'range' | 'exists' | 'length' | 'part' | 'lifetime' | 'versions' | 'count';
-type ReadCommand = CommandOf<ReadKind | 'readStored' | 'streamRead' | 'readStreams'> | CollectionRead;
+type ReadCommand =
+  | CommandOf<ReadKind | 'awaitLongNames' | 'readStored' | 'streamRead' | 'readStreams'>
+  | CollectionRead;
 
 const missing: PlainAnswer = { kind: 'missing' };
 const tooMuch: PlainAnswer = {
@@ -39,6 +41,8 @@ export function executeRead(data: StateData, command: ReadCommand): SimpleAnswer
       return answerLifetime(data, data.live(command.key));
     case 'versions':
       return { kind: 'versions', versions: command.keys.map((key) => data.live(key)?.version ?? 0) };
+    case 'awaitLongNames':
+      return { kind: 'ok', version: 0 };
     case 'count':
       data.deferredLookups.resolveAll();
       // After a split or merge some keys may not be counted yet, and the members may differ in how many.

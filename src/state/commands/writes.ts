@@ -11,13 +11,14 @@ import {
   type SimpleCommand,
 } from '../../command/index.ts';
 import { wrongType } from '../collections/collectionReads.ts';
-import { combineInto, copy, duplicate, editCollection, moveMember, replace } from '../collections/collectionWrites.ts';
+import { combineInto, editCollection, moveMember } from '../collections/collectionWrites.ts';
+import { copy, move, replace } from '../collections/copies.ts';
 import { decimalSum } from '../collections/decimalSum.ts';
 import { moveElement, popFirst } from '../collections/moves.ts';
-import { keepScores } from '../collections/sortedSetWrites.ts';
 import { wait } from '../collections/waiters.ts';
 import { type Item, noExpiry } from '../item.ts';
 import { writeStored } from '../scripts/storedKeys.ts';
+import { keepScores } from '../sortedSets/sortedSetWrites.ts';
 import type { StateData } from '../stateData.ts';
 import { readGroup } from '../streams/deliveries.ts';
 import { editStream } from '../streams/streamEdits.ts';
@@ -239,8 +240,7 @@ function rename(data: StateData, command: CommandOf<'rename'>): SimpleAnswer {
   const tooLong = item.isPlain ? undefined : validateRows(data, command.key, command.to);
   if (tooLong !== undefined) return tooLong;
 
-  duplicate(data, command.key, item, command.to);
-  data.remove(command.key, item);
+  move(data, command.key, item, command.to);
   return done(data);
 }
 

@@ -1,8 +1,8 @@
 import { copyBytes, emptyBytes, type Key } from '../../base/index.ts';
 import type { Answer, CollectionKind, CommandOf, Expiry, SimpleAnswer, SimpleCommand } from '../../command/index.ts';
-import { rowOfName } from '../collections/collection.ts';
+import { rowOfName } from '../collections/namedRows.ts';
 import { validateContents, validateNamed } from '../validation.ts';
-import { type MultiCellCommand, reading } from './multiCellCommand.ts';
+import { levelCheck, type MultiCellCommand, reading } from './multiCellCommand.ts';
 
 type Found = SimpleAnswer & { readonly kind: 'value' | 'contents' };
 
@@ -10,41 +10,41 @@ const none: Answer = { kind: 'integer', value: 0 };
 const one: Answer = { kind: 'integer', value: 1 };
 
 /** Moves a value from one cell to another: it is read first, and must be unchanged when it is written. */
-export function renameTask(command: CommandOf<'rename'>): MultiCellCommand {
+export function renameTask(command: CommandOf<'rename'>, level: number): MultiCellCommand {
   return reading(
     [
       { kind: 'contents', key: command.key },
       { kind: 'exists', keys: [command.to] },
     ],
-    () => renameTask(command),
+    () => renameTask(command, level),
     ([found, target]) => {
       if (!isFound(found)) return found ?? { kind: 'missing' };
       if (command.whenAbsent && isThere(target)) return { kind: 'notDone' };
       const deletion: SimpleCommand = { kind: 'delete', keys: [command.key] };
       const done = (version: number): Answer => ({ kind: 'ok', version });
-      return writing(command.key, command.to, found, command.whenAbsent, [deletion], done, () => renameTask(command));
+      return writing(command, level, found, command.whenAbsent, [deletion], done, () => renameTask(command, level));
     },
   );
 }
 
-export function copyTask(command: CommandOf<'copy'>): MultiCellCommand {
+export function copyTask(command: CommandOf<'copy'>, level: number): MultiCellCommand {
   return reading(
     [
       { kind: 'contents', key: command.key },
       { kind: 'exists', keys: [command.to] },
     ],
-    () => copyTask(command),
+    () => copyTask(command, level),
     ([found, target]) => {
       if (!isFound(found)) return found?.kind === 'error' ? found : none;
       if (!command.replaces && isThere(target)) return none;
       return writing(
-        command.key,
-        command.to,
+        command,
+        level,
         found,
         !command.replaces,
         [],
         () => one,
-        () => copyTask(command),
+        () => copyTask(command, level),
       );
     },
   );
@@ -87,7 +87,7 @@ function keepTask(keys: readonly Key[], found: SimpleCommand, to: Key, of: Colle
   });
 }
 
-export function moveMemberTask(command: CommandOf<'moveMember'>): MultiCellCommand {
+export function moveMemberTask(command: CommandOf<'moveMember'>, level: number): MultiCellCommand {
   const { key, to, member } = command;
   return reading(
     [
@@ -95,14 +95,14 @@ export function moveMemberTask(command: CommandOf<'moveMember'>): MultiCellComma
       { kind: 'collectionRead', key, of: 'set', at: { kind: 'holds', names: [member] } },
       { kind: 'collectionRead', key: to, of: 'set', at: { kind: 'size' } },
     ],
-    () => moveMemberTask(command),
+    () => moveMemberTask(command, level),
     ([versions, held, target]) => {
       if (versions?.kind !== 'versions' || held?.kind !== 'flags') return held ?? none;
       if (versions.versions[0] === 0) return none;
       if (target?.kind === 'error') return target;
       if (!held.flags[0]) return none;
 
-      const refused = validateNamed(to, 'set', member, 0);
+      const refused = validateNamed(to, 'set', member, 0, level);
       if (refused !== undefined) return refused;
 
       const [ofKey, ofTarget] = versions.versions;
@@ -110,6 +110,7 @@ export function moveMemberTask(command: CommandOf<'moveMember'>): MultiCellComma
       const commands: SimpleCommand[] = [
         { kind: 'collectionEdit', key, of: 'set', does: { kind: 'remove', names: [member] } },
         { kind: 'collectionEdit', key: to, of: 'set', does: add },
+        ...levelCheck(to, level),
       ];
       const checks = [
         { key, version: ofKey! },
@@ -119,7 +120,7 @@ export function moveMemberTask(command: CommandOf<'moveMember'>): MultiCellComma
         work: { checks, ranges: [], commands },
         isRead: false,
         answer: ([, added]) => (added?.kind === 'error' ? added : one),
-        conflict: () => moveMemberTask(command),
+        conflict: () => moveMemberTask(command, level),
       };
     },
   );
@@ -127,8 +128,8 @@ export function moveMemberTask(command: CommandOf<'moveMember'>): MultiCellComma
 
 /** Writes the value to another key, if the original is unchanged. */
 function writing(
-  key: Key,
-  to: Key,
+  { key, to }: CommandOf<'rename' | 'copy'>,
+  level: number,
   found: Found,
   whenAbsent: boolean,
   further: readonly SimpleCommand[],
@@ -136,12 +137,12 @@ function writing(
   again: () => MultiCellCommand,
 ): Answer | MultiCellCommand {
   const rows = found.kind === 'contents' ? found.rows : [];
-  const refused = validateContents(to, found.kind === 'contents' ? found.of : 'plain', rows);
+  const refused = validateContents(to, found.kind === 'contents' ? found.of : 'plain', rows, level);
   if (refused !== undefined) return refused;
 
   const checks = [{ key, version: found.version }, ...(whenAbsent ? [{ key: to, version: 0 }] : [])];
   return {
-    work: { checks, ranges: [], commands: [putOf(to, found), ...further] },
+    work: { checks, ranges: [], commands: [putOf(to, found), ...further, ...levelCheck(to, level)] },
     isRead: false,
     answer: ([answer], version) => (answer?.kind === 'error' ? answer : done(version)),
     conflict: again,

@@ -1,8 +1,9 @@
 import type { Key } from '../../base/index.ts';
 import type { Combination, CommandOf, Element, SimpleAnswer, SimpleCommand } from '../../command/index.ts';
-import { rowOfName } from '../collections/collection.ts';
-import { inOrder, type Scores, united } from '../collections/scoreCombination.ts';
-import { elementOfMember, scoreIn } from '../collections/sortedSet.ts';
+import { memberOf } from '../collections/collectionReads.ts';
+import { rowOfName } from '../collections/namedRows.ts';
+import { elementOfMember, scoreIn } from '../sortedSets/member.ts';
+import { inOrder, type Scores, united } from '../sortedSets/scoreCombination.ts';
 
 type Parts = readonly { readonly command: SimpleCommand; readonly answer: SimpleAnswer }[];
 
@@ -19,8 +20,8 @@ export function joinResults(how: Combination, parts: Parts): SimpleAnswer {
     }
   }
 
-  const inPlace = [...first.values()].sort((a, b) => (rowOfName(a.name) < rowOfName(b.name) ? -1 : 1));
-  return { kind: 'elements', elements: inPlace, next: undefined };
+  const rows = Array.from(first.keys(), rowOfName).sort();
+  return { kind: 'elements', elements: rows.map(memberOf), next: undefined };
 }
 
 /** The same for sorted sets. */

@@ -1,4 +1,6 @@
+import type { Key } from '../../base/index.ts';
 import type { Answer, SimpleAnswer, SimpleCommand, Work } from '../../command/index.ts';
+import { levelWithLargeCollections } from '../levels.ts';
 
 /** A command over several cells, converted to a transaction: what to execute, and how to compute the answer. */
 export interface MultiCellCommand {
@@ -17,4 +19,9 @@ export function reading(
   answer: MultiCellCommand['answer'],
 ): MultiCellCommand {
   return { work: { checks: [], ranges: [], commands }, isRead: true, answer, conflict: again };
+}
+
+/** A cell may be raised later than the system. This makes a transaction wait that writes new rows of a collection there. */
+export function levelCheck(key: Key, level: number): SimpleCommand[] {
+  return level >= levelWithLargeCollections ? [{ kind: 'awaitLongNames', key }] : [];
 }

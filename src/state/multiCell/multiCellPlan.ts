@@ -12,8 +12,8 @@ import { moveElementTask, popFirstTask } from './moveTasks.ts';
 import type { MultiCellCommand } from './multiCellCommand.ts';
 import { readGroupTask } from './streamTasks.ts';
 
-/** Undefined for a command that only a single cell can execute. */
-export function planMultiCell(request: Command): MultiCellCommand | undefined {
+/** Undefined for a command that only a single cell can execute. `level` is the feature level of the system. */
+export function planMultiCell(request: Command, level: number): MultiCellCommand | undefined {
   switch (request.kind) {
     case 'transaction':
       // The attempt of a blocked client to move an element to another cell. Such a client is not registered.
@@ -32,9 +32,9 @@ export function planMultiCell(request: Command): MultiCellCommand | undefined {
       return { work, isRead: false, answer: firstOf, conflict: notDone };
     }
     case 'rename':
-      return renameTask(request);
+      return renameTask(request, level);
     case 'copy':
-      return copyTask(request);
+      return copyTask(request, level);
     case 'combineInto':
       return combineIntoTask(request);
     case 'combineScoresInto':
@@ -46,7 +46,7 @@ export function planMultiCell(request: Command): MultiCellCommand | undefined {
     case 'popFirst':
       return popFirstTask(request);
     case 'moveMember':
-      return moveMemberTask(request);
+      return moveMemberTask(request, level);
     case 'readGroup':
       return readGroupTask(request);
     default:

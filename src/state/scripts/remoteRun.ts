@@ -28,6 +28,7 @@ import {
 } from '../../command/index.ts';
 import type { Scan } from '../../world/index.ts';
 import { fetchedBytesMax, fetchesMax } from '../limits.ts';
+import { levelCheck } from '../multiCell/multiCellCommand.ts';
 import { StateData } from '../stateData.ts';
 import type { RowReader } from '../storage/rowSlots.ts';
 import { itemPrefix } from '../storage/slotLayout.ts';
@@ -52,6 +53,7 @@ const noRows: Scan = { rows: [], more: false };
  */
 export class RemoteRun {
   readonly #request: ScriptRequest;
+  readonly #level: number;
   readonly #keys = new Map<Key, FetchedKey>();
   readonly #listings = new Map<Key, SimpleAnswer & { readonly kind: 'rows' }>();
   #bytes = 0;
@@ -61,7 +63,9 @@ export class RemoteRun {
   #touched = new Set<Key>();
   #missing = new Map<Key, Fetch>();
 
-  constructor(request: ScriptRequest) {
+  /** `level`: the feature level of the system, which decides the format of new rows. */
+  constructor(request: ScriptRequest, level: number) {
+    this.#level = Math.max(level, levelWithScripts);
     this.#request = request;
   }
 
@@ -105,7 +109,7 @@ export class RemoteRun {
     this.#missing = new Map();
 
     const data = new StateData(this.#reader(), '', fullRange);
-    Object.assign(data, { timeMs: this.#nowMs, version: this.#newestVersion, level: levelWithScripts });
+    Object.assign(data, { timeMs: this.#nowMs, version: this.#newestVersion, level: this.#level });
     data.beginOperation();
     data.beginTrial();
 
@@ -125,7 +129,7 @@ export class RemoteRun {
       return { kind: 'fetch', reads: [...this.#missing.values()].slice(0, fetchesMax) };
 
     const checks = Array.from(this.#touched, (key) => ({ key, version: this.#keys.get(key)!.version }));
-    const commands = end.isAborted ? [] : commandsOf(data.endTrial());
+    const commands = end.isAborted ? [] : commandsOf(data.endTrial(), this.#level);
     return { kind: 'commit', work: { checks, ranges: [], commands }, result: end.result };
   }
 
@@ -185,10 +189,13 @@ function rowOfKey(key: Key): RowAnswer {
   return { key, value: emptyBytes, version: 0, expiresAtMs: undefined };
 }
 
-function commandsOf({ writes, elements }: Intended): SimpleCommand[] {
+function commandsOf({ writes, elements }: Intended, level: number): SimpleCommand[] {
   const rows = new Map(writes.map(({ key }) => [key, [] as IntendedElement[]]));
   for (const element of elements) rows.get(element.owner)!.push(element);
-  return writes.map(({ key, value, kind, expiresAtMs }) => {
-    return { kind: 'writeStored', key, value, of: kind, expiresAtMs, rows: kind === 'plain' ? [] : rows.get(key)! };
+  return writes.flatMap(({ key, value, kind, expiresAtMs }): SimpleCommand[] => {
+    const write = { kind: 'writeStored', key, value, of: kind, expiresAtMs } as const;
+    return kind === 'plain'
+      ? [{ ...write, rows: [] }]
+      : [{ ...write, rows: rows.get(key)! }, ...levelCheck(key, level)];
   });
 }

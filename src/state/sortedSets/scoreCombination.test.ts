@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { LoggedState } from '../../../test/loggedState.ts';
 import type { Key } from '../../base/index.ts';
 import type { Aggregate, Combination } from '../../command/index.ts';
-import { scoreIn } from './sortedSet.ts';
+import { scoreIn } from './member.ts';
 
 test('many sorted sets are combined in the given order, each with its weight', () => {
   const cell = new LoggedState();

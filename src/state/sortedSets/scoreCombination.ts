@@ -1,21 +1,38 @@
-import type { Key } from '../../base/index.ts';
+import type { Bytes, Key } from '../../base/index.ts';
 import type { Aggregate, SimpleCommand } from '../../command/index.ts';
+import { Collection } from '../collections/collection.ts';
+import { levelWithLargeCollections } from '../levels.ts';
 import type { StateData } from '../stateData.ts';
-import { Collection, fromPlace, nameOfRow } from './collection.ts';
-import { type Member, scoreIn } from './sortedSet.ts';
+import { compareMembers, type Member, scoreIn } from './member.ts';
 
 type Combination = Pick<SimpleCommand & { readonly kind: 'combineScores' }, 'keys' | 'weights' | 'how' | 'aggregate'>;
 export type Scores = Map<Key, number>;
 
+interface Input {
+  readonly rows: Collection;
+  readonly weight: number;
+}
+
 /** The combination of sets and sorted sets. Undefined if a key holds another type. */
 export function combineScores(data: StateData, { keys, weights, how, aggregate }: Combination): Scores | undefined {
-  let combined: Scores | undefined;
+  const inputs: Input[] = [];
   for (const [i, key] of keys.entries()) {
-    const scores = scoresOf(data, key, weights[i] ?? 1);
-    if (scores === undefined) return undefined;
-    // One after the other, because many large ones do not fit in memory together.
-    combined = combined === undefined ? scores : united([combined, scores], how, aggregate);
+    const rows = Collection.of(data, key, 'sortedSet') ?? Collection.of(data, key, 'set');
+    if (rows === undefined) return undefined;
+    inputs.push({ rows, weight: weights[i] ?? 1 });
   }
+
+  // Redis begins with the smallest input too. The order affects how sums are rounded.
+  if (how !== 'difference' && data.level >= levelWithLargeCollections)
+    inputs.sort((a, b) => a.rows.count - b.rows.count);
+
+  let combined: Scores | undefined;
+  for (const input of inputs) {
+    // One after the other, because many large ones do not fit in memory together.
+    if (combined === undefined) combined = scoresOf(input);
+    else united([combined, how === 'union' ? scoresOf(input) : scoresAmong(input, combined)], how, aggregate);
+  }
+
   return combined ?? new Map();
 }
 
@@ -42,20 +59,33 @@ export function united(
 /** Sorted by score, and by name if the scores are equal. */
 export function inOrder(scores: Scores): Member[] {
   const members = [...scores].map(([name, score]) => ({ name, score }));
-  return members.sort((a, b) => (a.score === b.score ? (a.name < b.name ? -1 : 1) : a.score < b.score ? -1 : 1));
+  return members.sort(compareMembers);
 }
 
-function scoresOf(data: StateData, key: Key, weight: number): Scores | undefined {
+function scoresOf(input: Input): Scores {
   const scores: Scores = new Map();
-  const sorted = Collection.of(data, key, 'sortedSet');
-  const rows = sorted ?? Collection.of(data, key, 'set');
-  if (rows === undefined) return undefined;
+  for (const { name, value } of input.rows.elements()) scores.set(name, weighted(input, value));
+  return scores;
+}
 
-  for (const [row, value] of rows.rows(fromPlace(0))) {
-    scores.set(nameOfRow(row), numberOr0((sorted === undefined ? 1 : scoreIn(value)) * weight));
+/** The scores of those members of an input that are also in `wanted`. Iterates over the smaller of the two. */
+function scoresAmong(input: Input, wanted: Scores): Scores {
+  const scores: Scores = new Map();
+  if (input.rows.count <= wanted.size) {
+    for (const { name, value } of input.rows.elements()) if (wanted.has(name)) scores.set(name, weighted(input, value));
+    return scores;
+  }
+
+  for (const name of wanted.keys()) {
+    const value = input.rows.lookUp(name);
+    if (value !== undefined) scores.set(name, weighted(input, value));
   }
 
   return scores;
+}
+
+function weighted({ rows, weight }: Input, value: Bytes): number {
+  return numberOr0((rows.kind === 'set' ? 1 : scoreIn(value)) * weight);
 }
 
 function aggregated(a: number | undefined, b: number, how: Aggregate): number {

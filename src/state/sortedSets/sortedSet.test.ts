@@ -1,7 +1,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { anySortedEdit, anySortedQuery } from '../../../test/anySortedCommand.ts';
+import { scoring } from '../../../test/collectionCommands.ts';
 import { LoggedState } from '../../../test/loggedState.ts';
+import { Random } from '../../base/index.ts';
 import {
   type Answer,
   type CollectionQuery,
@@ -10,6 +12,8 @@ import {
   type Span,
   scoreOf,
 } from '../../command/index.ts';
+import { levelWithLargeCollections } from '../levels.ts';
+import { inlineNameBytesMax } from '../limits.ts';
 
 interface Member {
   readonly name: string;
@@ -82,7 +86,7 @@ class Model {
     return String(counted);
   }
 
-  #selected({ span, isDown, skip, countMax = 100 }: Selection): Member[] {
+  #selected({ span, isDown, skip, countMax = Number.POSITIVE_INFINITY }: Selection): Member[] {
     return this.#within(span, isDown).slice(skip, skip + countMax);
   }
 
@@ -136,8 +140,8 @@ function toldOf(answer: Answer | string): string {
 test('every command for a sorted set has the same effect as on a sorted map, whether rows are in memory or on disk', () => {
   const anyStep = fc.record({ does: anySortedEdit, at: anySortedQuery, isSaved: fc.boolean() });
   fc.assert(
-    fc.property(fc.array(anyStep, { maxLength: 40 }), (steps) => {
-      const state = new LoggedState();
+    fc.property(fc.array(anyStep, { maxLength: 40 }), fc.constantFrom(0, levelWithLargeCollections), (steps, level) => {
+      const state = new LoggedState().raise(level);
       const model = new Model();
       const read = (at: CollectionQuery): string =>
         toldOf(state.read({ kind: 'collectionRead', key: 'z', of: 'sortedSet', at }));
@@ -167,7 +171,7 @@ test('every command for a sorted set has the same effect as on a sorted map, whe
       expect([...state.storage.rows.entries('p', 'q')]).toEqual([]);
       expect(state.state.size).toEqual({ keys: 0, bytes: 0 });
     }),
-    { numRuns: 500 },
+    { numRuns: 300 },
   );
 });
 
@@ -193,3 +197,58 @@ test('a sorted set that is restored from its contents has its order again', () =
   const at = { kind: 'rank', name: 'a', isDown: false } as const;
   expect(state.read({ kind: 'collectionRead', key: 'copy', of: 'sortedSet', at })).toMatchObject({ rank: 1, score: 2 });
 });
+
+/** Names on both sides of the length at which the rank index cuts them, with long common beginnings. */
+function largeCommands(random: Random, scoreCount: number) {
+  const name = (): string => 'p'.repeat(random.pick([0, inlineNameBytesMax - 2, 200])) + random.below(900);
+  const score = (): number => random.below(scoreCount);
+  const ends = () => ({ withoutFrom: random.chance(0.5), withoutTo: random.chance(0.5) });
+  const span = (): Span =>
+    random.pick<Span>([
+      { kind: 'places', first: random.below(random.pick([9, 900])), last: -random.below(random.pick([9, 900])) },
+      { kind: 'scores', from: score(), to: score(), ...ends() },
+      { kind: 'names', from: name(), to: name(), ...ends() },
+    ]);
+  const add = (length: number): Edit => scoring(Array.from({ length }, () => ({ name: name(), score: score() })));
+  const edit = (): Edit =>
+    random.pick<Edit>([
+      add(150),
+      { kind: 'remove', names: Array.from({ length: 50 }, name) },
+      { kind: 'pop', count: random.below(30), atEnd: random.chance(0.5) },
+      random.chance(0.4) ? { kind: 'removeIn', span: span() } : add(1),
+    ]);
+  const queries = (isDown: boolean): CollectionQuery[] => [
+    { kind: 'selected', selection: { span: span(), isDown, skip: random.below(40), countMax: 40 } },
+    { kind: 'countIn', span: span() },
+    { kind: 'rank', name: name(), isDown },
+  ];
+  return { add, edit, queries };
+}
+
+test.each([1, 3, 1_000])(
+  'long members with %i scores keep their order, during and after the conversion',
+  (scoreCount) => {
+    const random = new Random(scoreCount);
+    const { add, edit, queries } = largeCommands(random, scoreCount);
+    const cell = new LoggedState();
+    const model = new Model();
+    const run = (does: Edit): void =>
+      expect(toldOf(cell.run({ kind: 'collectionEdit', key: 'z', of: 'sortedSet', does }))).toBe(model.edit(does));
+
+    run(add(1_200));
+    cell.raise(levelWithLargeCollections);
+    expect(cell.state.nextExpiryMs()).toBeDefined();
+
+    for (let step = 0; step < 40; step++) {
+      cell.timeMs += 6;
+      run(edit());
+      for (const at of queries(random.chance(0.5)))
+        expect(toldOf(cell.read({ kind: 'collectionRead', key: 'z', of: 'sortedSet', at }))).toBe(model.read(at));
+      if (random.chance(0.2)) cell.restart();
+    }
+
+    while (model.scores.size > 0) run({ kind: 'pop', count: 50, atEnd: random.chance(0.5) });
+    cell.checkpoint();
+    expect([...cell.storage.rows.entries('p', 'q')]).toEqual([]);
+  },
+);

@@ -1,159 +1,203 @@
-import { type Bytes, type Key, keyAfter, must, prefixRange, type Range, unreachable } from '../../base/index.ts';
+import { assert, contains, fullRange, type Key, type Range } from '../../base/index.ts';
+import { behindScore, bytesOfScore, type Selection, type Span, scoreLength } from '../../command/index.ts';
+import type { Collection } from '../collections/collection.ts';
+import { isDigestRow, valueIn } from '../collections/namedRows.ts';
+import { bulkRemovalRowsMin, inlineNameBytesMax } from '../limits.ts';
 import {
-  behindScore,
-  bytesOfScore,
-  type Element,
-  type Selection,
-  type Span,
-  scoreBefore,
-  scoreOf,
-  spelledScore,
-} from '../../command/index.ts';
-import { type Collection, rowOfName } from './collection.ts';
+  compareMembers,
+  type Member,
+  memberOf,
+  type Ranks,
+  rangeOfNames,
+  rangeOfScores,
+  ranksOfPlaces,
+  type SortKey,
+  scoreIn,
+  sortKeyOf,
+} from './member.ts';
+import { OrderRows } from './orderRows.ts';
+import { RankIndex } from './rankIndex.ts';
 
-export interface Member {
-  readonly name: Key;
-  readonly score: number;
-}
-
-/** A collection with an additional index that orders its members by score. */
+/** A collection with an additional index that orders its members by score, during one command. */
 export class SortedSet {
   readonly #rows: Collection;
+  readonly #index: RankIndex;
+  readonly #orderRows: OrderRows;
 
   constructor(rows: Collection) {
     this.#rows = rows;
+    this.#index = new RankIndex(rows);
+    this.#orderRows = new OrderRows(rows, this.#index);
   }
 
   get count(): number {
     return this.#rows.count;
   }
 
+  /** Whether all members are in the rank index. */
+  get isConverted(): boolean {
+    return this.#index.size === this.count;
+  }
+
   scoreOf(name: Key): number | undefined {
-    const value = this.#rows.get(rowOfName(name));
-    return value === undefined ? undefined : scoreIn(value);
+    const value = this.#rows.lookUp(name);
+    return value && scoreIn(value);
   }
 
   put(name: Key, score: number): void {
-    this.#forget(name);
-    this.#rows.set(rowOfName(name), bytesOfScore(score));
-    this.#rows.addToOrder(spelledScore(score) + name);
-  }
+    const rows = this.#rows;
+    let row = rows.rowOf(name);
+    this.#removeFromOrder(name, row);
 
-  remove(name: Key): boolean {
-    this.#forget(name);
-    return this.#rows.delete(rowOfName(name));
-  }
-
-  /** The selected members, in order. Change nothing during the iteration. */
-  *selected({ span, isDown, skip, countMax }: Selection): Iterable<Member> {
-    let passed = 0;
-    const end = countMax === undefined ? Number.POSITIVE_INFINITY : skip + countMax;
-    if (end === 0) return;
-    for (const member of this.#within(span, isDown)) {
-      if (passed++ >= skip) yield member;
-      if (passed >= end) return;
-    }
-  }
-
-  /** The number of members before this one. Searches from both ends at the same time. */
-  rankOf(name: Key, score: number, isDown: boolean): number {
-    const row = spelledScore(score) + name;
-    const below = this.#rows.ordered({ from: '', to: row });
-    const above = this.#rows.ordered({ from: `${row}\0`, to: undefined }, true);
-    for (let walked = 0; ; walked++) {
-      if (below.next().done) return isDown ? this.count - 1 - walked : walked;
-      if (above.next().done) return isDown ? walked : this.count - 1 - walked;
-    }
-  }
-
-  #forget(name: Key): void {
-    const old = this.scoreOf(name);
-    if (old !== undefined) this.#rows.dropFromOrder(spelledScore(old) + name);
-  }
-
-  #within(span: Span, isDown: boolean): Iterable<Member> {
-    switch (span.kind) {
-      case 'places':
-        return this.#between(span.first, span.last, isDown);
-      case 'scores':
-        return this.#members(rangeOfScores(span), isDown);
-      case 'names':
-        return this.#named(span, isDown);
-      default:
-        return unreachable(span);
-    }
-  }
-
-  *#members(range: Range, isDown: boolean): Iterable<Member> {
-    for (const row of this.#rows.ordered(range, isDown)) yield memberOf(row);
-  }
-
-  /** Walks from the closer end. */
-  *#between(first: number, last: number, isDown: boolean): Iterable<Member> {
-    const from = Math.max(0, first < 0 ? this.count + first : first);
-    const to = Math.min(this.count - 1, last < 0 ? this.count + last : last);
-    if (from > to) return;
-
-    const isNear = from <= this.count - 1 - to;
-    const skipped = isNear ? from : this.count - 1 - to;
-    const found: Member[] = [];
-    let walked = 0;
-
-    for (const row of this.#rows.ordered({ from: '', to: undefined }, isNear === isDown)) {
-      if (walked++ < skipped) continue;
-      if (isNear) yield memberOf(row);
-      else found.push(memberOf(row));
-      if (walked - skipped > to - from) break;
+    // The rank index finds a long name only in a digest row.
+    if (!rows.writesLegacyRows && name.length > inlineNameBytesMax && !isDigestRow(row)) {
+      rows.delete(row);
+      row = rows.rowOf(name);
     }
 
-    yield* found.reverse();
+    rows.put(name, bytesOfScore(score), row);
+    if (rows.writesLegacyRows) this.#orderRows.add(sortKeyOf(name, score));
+    else this.#index.add(sortKeyOf(name, score), row);
   }
 
-  /** If all scores are equal, the index is in the order of names. Otherwise all members are checked. */
-  *#named(span: Span & { readonly kind: 'names' }, isDown: boolean): Iterable<Member> {
-    const names = rangeOfNames(span);
-    const [lowest] = this.#members({ from: '', to: undefined }, false);
-    const [highest] = this.#members({ from: '', to: undefined }, true);
-    if (lowest === undefined || highest === undefined) return;
-
-    const before = spelledScore(lowest.score);
-    if (lowest.score === highest.score) {
-      const to = names.to === undefined ? undefined : before + names.to;
-      yield* this.#members({ from: before + names.from, to }, isDown);
+  /** Adds members with distinct names to an empty sorted set. */
+  fill(members: readonly Member[]): void {
+    const rows = this.#rows;
+    if (rows.writesLegacyRows) {
+      for (const { name, score } of members) this.put(name, score);
       return;
     }
 
-    for (const member of this.#members({ from: '', to: undefined }, isDown)) {
-      if (member.name >= names.from && (names.to === undefined || member.name < names.to)) yield member;
+    const added = [...members].sort(compareMembers).flatMap(({ name, score }) => {
+      const row = rows.rowOf(name);
+      return rows.putIfAbsent(name, bytesOfScore(score), row) ? { sortKey: sortKeyOf(name, score), row } : [];
+    });
+    this.#index.append(added);
+  }
+
+  remove(name: Key): boolean {
+    const row = this.#rows.rowOf(name);
+    this.#removeFromOrder(name, row);
+    return this.#rows.delete(row);
+  }
+
+  /** Returns the number of removed members. */
+  removeIn(span: Span): number {
+    const { count } = this;
+    const ranks = this.#ranksOf(span, false);
+    if (ranks !== undefined) this.#index.removeMembers(ranks);
+    else if (this.#spansAll(span) && this.#rows.tryRemoveAll()) this.#index.onCleared();
+    else for (const sortKey of [...this.#scan(span, false)]) this.remove(behindScore(sortKey));
+    return count - this.count;
+  }
+
+  /** The selected members, in order. Change nothing during the iteration. */
+  *selected({ span, isDown, skip, countMax = this.count }: Selection): Iterable<Member> {
+    if (countMax === 0) return;
+
+    const ranks = this.#ranksOf(span, isDown);
+    if (ranks !== undefined) {
+      const count = Math.min(countMax, ranks.to - ranks.from - skip);
+      if (count <= 0) return;
+
+      const from = isDown ? ranks.to - skip - count : ranks.from + skip;
+      for (const sortKey of this.#index.sortKeys({ from, to: from + count }, isDown)) yield memberOf(sortKey);
+      return;
+    }
+
+    let passed = 0;
+    for (const sortKey of this.#scan(span, isDown)) {
+      if (passed++ >= skip) yield memberOf(sortKey);
+      if (passed >= skip + countMax) return;
     }
   }
-}
 
-export function elementOfMember({ name, score }: Member): Element {
-  return { name, value: bytesOfScore(score) };
-}
+  countIn(span: Span): number {
+    const ranks = this.#ranksOf(span, false);
+    if (ranks !== undefined) return ranks.to - ranks.from;
 
-export function scoreIn(value: Bytes): number {
-  return must(scoreOf(value), 'TX-17: a member of a sorted set has no score');
-}
+    let count = 0;
+    for (const _ of this.#scan(span, false)) count++;
+    return count;
+  }
 
-function memberOf(row: Key): Member {
-  const score = must(scoreBefore(row), 'TX-17: the order of a sorted set names no score');
-  return { name: behindScore(row), score };
-}
+  /** The number of members before this one. */
+  rankOf(name: Key, score: number, isDown: boolean): number {
+    const rank = (this.isConverted ? this.#index : this.#orderRows).rankOf(sortKeyOf(name, score));
+    return isDown ? this.count - 1 - rank : rank;
+  }
 
-function rangeOfScores({ from, withoutFrom, to, withoutTo }: Span & { readonly kind: 'scores' }): Range {
-  const lowest = prefixRange(spelledScore(from));
-  const highest = prefixRange(spelledScore(to));
-  return { from: withoutFrom ? behind(lowest) : lowest.from, to: withoutTo ? highest.from : highest.to };
-}
+  /** Moves members from order rows to the rank index. Returns the work done: a long member counts as several. */
+  convert(workMax: number): number {
+    assert(!this.#rows.writesLegacyRows, 'UP-3: a sorted set is converted below its feature level');
+    const members: Member[] = [];
+    let work = 0;
+    for (const sortKey of this.#orderRows.unconverted()) {
+      members.push(memberOf(sortKey));
+      work += Math.ceil(sortKey.length / inlineNameBytesMax);
+      if (work >= workMax) break;
+    }
 
-/** No encoded score is so high that nothing sorts after it. */
-function behind({ to }: Range): Key {
-  return must(to, 'there is a score above +inf');
-}
+    for (const { name, score } of members) this.put(name, score);
+    return work;
+  }
 
-function rangeOfNames({ from, withoutFrom, to, withoutTo }: Span & { readonly kind: 'names' }): Range {
-  const lowest = from === undefined ? '' : withoutFrom ? keyAfter(from) : from;
-  return { from: lowest, to: to === undefined || withoutTo ? to : keyAfter(to) };
+  /** Every change must end with this call, before the collection is closed. */
+  close(): void {
+    this.#index.close();
+  }
+
+  #removeFromOrder(name: Key, row: Key): void {
+    const content = this.#rows.get(row);
+    if (content === undefined) return;
+
+    const sortKey = sortKeyOf(name, scoreIn(valueIn(row, content)));
+    if (!this.isConverted && !isDigestRow(row) && this.#orderRows.has(sortKey)) this.#orderRows.remove(sortKey);
+    else this.#index.remove(sortKey);
+  }
+
+  /** Undefined if the members of the span must be found by a scan. */
+  #ranksOf(span: Span, isDown: boolean): Ranks | undefined {
+    if (!this.isConverted) return undefined;
+    if (span.kind === 'places') return ranksOfPlaces(span, this.count, isDown);
+
+    const range = span.kind === 'scores' ? rangeOfScores(span) : this.#rangeOfNames(span);
+    return range && this.#index.ranksOf(range);
+  }
+
+  /** Undefined if the scores differ, so that the members are not in the order of their names. */
+  #rangeOfNames(span: Span & { readonly kind: 'names' }): Range | undefined {
+    const lowest = this.#edge(false)?.slice(0, scoreLength);
+    const highest = this.#edge(true)?.slice(0, scoreLength);
+    return lowest === highest ? rangeOfNames(span, lowest) : undefined;
+  }
+
+  #edge(isLast: boolean): SortKey | undefined {
+    const [sortKey] = this.isConverted
+      ? this.#index.sortKeys({ from: 0, to: this.count }, isLast)
+      : this.#orderRows.within(fullRange, isLast);
+    return sortKey;
+  }
+
+  *#scan(span: Span, isDown: boolean): Iterable<SortKey> {
+    const order = this.#orderRows;
+    if (span.kind === 'places') return yield* order.ranked(ranksOfPlaces(span, this.count, isDown), isDown);
+    if (span.kind === 'scores') return yield* order.within(rangeOfScores(span), isDown);
+
+    const names = rangeOfNames(span);
+    for (const sortKey of order.within(this.#rangeOfNames(span) ?? fullRange, isDown))
+      if (contains(names, behindScore(sortKey))) yield sortKey;
+  }
+
+  /** Whether a span of places or scores contains all members of a large sorted set. */
+  #spansAll(span: Span): boolean {
+    if (this.count < bulkRemovalRowsMin || span.kind === 'names') return false;
+    if (span.kind === 'scores')
+      return [this.#edge(false), this.#edge(true)].every(
+        (edge) => edge !== undefined && contains(rangeOfScores(span), edge),
+      );
+
+    const { from, to } = ranksOfPlaces(span, this.count, false);
+    return to - from === this.count;
+  }
 }

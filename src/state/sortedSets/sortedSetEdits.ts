@@ -1,9 +1,10 @@
 import type { Edit, SimpleAnswer, Span } from '../../command/index.ts';
-import { bulkRemovalRowsMin } from '../limits.ts';
+import type { Collection } from '../collections/collection.ts';
+import { elementsAnswer } from '../collections/elementsAnswer.ts';
+import { conversionWorkPerWrite } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
-import type { Collection } from './collection.ts';
-import { elementsAnswer } from './elementsAnswer.ts';
-import { elementOfMember, SortedSet } from './sortedSet.ts';
+import { elementsOfMembers } from './member.ts';
+import { SortedSet } from './sortedSet.ts';
 
 type Only<K extends Edit['kind']> = Edit & { readonly kind: K };
 type Scoring = Only<'score'>;
@@ -14,34 +15,25 @@ const notANumber: SimpleAnswer = { kind: 'error', problem: 'notANumber', text: '
 /** Changes a sorted set. Undefined for a change that sorted sets do not support. */
 export function editSortedSet(data: StateData, rows: Collection, does: Edit): SimpleAnswer | undefined {
   const sorted = new SortedSet(rows);
+  const answer = change(data, sorted, does);
+  if (rows.isChanged && !rows.writesLegacyRows && !sorted.isConverted) sorted.convert(conversionWorkPerWrite);
+  sorted.close();
+  return answer;
+}
+
+function change(data: StateData, sorted: SortedSet, does: Edit): SimpleAnswer | undefined {
   switch (does.kind) {
     case 'score':
       return scoreAll(sorted, does);
     case 'remove':
       return { kind: 'integer', value: does.names.filter((name) => sorted.remove(name)).length };
-    case 'removeIn': {
-      const { count } = sorted;
-      if (spansAll(sorted, does.span) && rows.tryRemoveAll()) return { kind: 'integer', value: count };
-      const all = { span: does.span, isDown: false, skip: 0, countMax: undefined };
-      const gone = [...sorted.selected(all)];
-      for (const { name } of gone) sorted.remove(name);
-      return { kind: 'integer', value: gone.length };
-    }
+    case 'removeIn':
+      return { kind: 'integer', value: sorted.removeIn(does.span) };
     case 'pop':
       return pop(data, sorted, does);
     default:
       return undefined;
   }
-}
-
-/** Whether a span of places or scores contains the first and the last member, and so all of them. */
-function spansAll(sorted: SortedSet, span: Span): boolean {
-  if (sorted.count < bulkRemovalRowsMin || span.kind === 'names') return false;
-  const endOf = (of: Span, isDown: boolean) =>
-    [...sorted.selected({ span: of, isDown, skip: 0, countMax: 1 })][0]?.name;
-  if (span.kind === 'places')
-    return (span.first === 0 || span.first <= -sorted.count) && (span.last === -1 || span.last >= sorted.count - 1);
-  return [false, true].every((isDown) => endOf(span, isDown) === endOf(everyPlace, isDown));
 }
 
 function scoreAll(sorted: SortedSet, does: Scoring): SimpleAnswer {
@@ -71,10 +63,11 @@ function isLeftAlone(old: number | undefined, score: number, { when, than }: Sco
 }
 
 function pop(data: StateData, sorted: SortedSet, { count, atEnd }: Only<'pop'>): SimpleAnswer {
-  const taken = [
-    ...sorted.selected({ span: everyPlace, isDown: atEnd, skip: 0, countMax: Math.min(count, sorted.count) }),
-  ];
-  const answer = elementsAnswer(data, taken.map(elementOfMember));
-  if (answer.kind === 'elements') for (const { name } of taken) sorted.remove(name);
+  const taken = sorted.selected({ span: everyPlace, isDown: atEnd, skip: 0, countMax: count });
+  const answer = elementsAnswer(data, elementsOfMembers(taken));
+  if (answer.kind !== 'elements' || count === 0) return answer;
+
+  if (sorted.isConverted) sorted.removeIn({ kind: 'places', first: atEnd ? -count : 0, last: atEnd ? -1 : count - 1 });
+  else for (const { name } of answer.elements) sorted.remove(name);
   return answer;
 }

@@ -1,9 +1,10 @@
 import { unreachable } from '../../base/index.ts';
 import type { CollectionQuery, SimpleAnswer } from '../../command/index.ts';
+import type { Collection } from '../collections/collection.ts';
+import { elementsAnswer } from '../collections/elementsAnswer.ts';
 import type { StateData } from '../stateData.ts';
-import type { Collection } from './collection.ts';
-import { elementsAnswer } from './elementsAnswer.ts';
-import { elementOfMember, type Member, SortedSet } from './sortedSet.ts';
+import { elementsOfMembers } from './member.ts';
+import { SortedSet } from './sortedSet.ts';
 
 type SortedSetQuery = CollectionQuery & { readonly kind: 'selected' | 'countIn' | 'rank' };
 
@@ -11,12 +12,9 @@ export function answerSortedQuery(data: StateData, rows: Collection, query: Sort
   const sorted = new SortedSet(rows);
   switch (query.kind) {
     case 'selected':
-      return elementsAnswer(data, elementsOf(sorted.selected(query.selection)));
-    case 'countIn': {
-      let value = 0;
-      for (const _ of sorted.selected({ span: query.span, isDown: false, skip: 0, countMax: undefined })) value++;
-      return { kind: 'integer', value };
-    }
+      return elementsAnswer(data, elementsOfMembers(sorted.selected(query.selection)));
+    case 'countIn':
+      return { kind: 'integer', value: sorted.countIn(query.span) };
     case 'rank': {
       const score = sorted.scoreOf(query.name);
       if (score === undefined) return { kind: 'missing' };
@@ -25,8 +23,4 @@ export function answerSortedQuery(data: StateData, rows: Collection, query: Sort
     default:
       return unreachable(query);
   }
-}
-
-function* elementsOf(members: Iterable<Member>) {
-  for (const member of members) yield elementOfMember(member);
 }

@@ -1,6 +1,7 @@
 import { type Bytes, bytesOfKey, encode, f64, type Key, parse, record, varint } from '../../base/index.ts';
 import type { LogPosition } from '../cellState.ts';
 import type { StateFigures } from '../figures.ts';
+import { levelWithLargeCollections } from '../levels.ts';
 import { type MergeStage, stage } from '../mergeStage.ts';
 import { metaPrefix } from '../stateRanges.ts';
 import type { CellRow } from './cellRow.ts';
@@ -46,6 +47,16 @@ export function aheadRows(cell: string, ahead: number): CellRow[] {
 /** The row with the feature level of the cell, or none at level 0. */
 export function levelRows(cell: string, level: number): CellRow[] {
   return level === 0 ? [] : [{ key: levelKey(cell), value: encode(varint, level) }];
+}
+
+/** The row with the key at which the conversion of sorted sets continues. It is removed at the end. */
+export function conversionRows(cell: string, level: number, from: Key | undefined): CellRow[] {
+  if (level < levelWithLargeCollections) return [];
+  return [{ key: conversionKey(cell), value: from === undefined ? undefined : bytesOfKey(from) }];
+}
+
+export function conversionKey(cell: string): Key {
+  return `${metaPrefix(cell)}c`;
 }
 
 export function levelKey(cell: string): Key {

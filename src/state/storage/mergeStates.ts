@@ -2,12 +2,13 @@ import { fullRange, type Key, type Range } from '../../base/index.ts';
 import { bytesOfRecord } from '../../command/index.ts';
 import type { LogPosition, MergedRows } from '../cellState.ts';
 import { History } from '../history.ts';
+import { levelWithLargeCollections } from '../levels.ts';
 import type { Sessions } from '../sessions.ts';
 import type { StateData } from '../stateData.ts';
-import { expiryPrefix, reservationPrefix, sessionPrefix, transactionPrefix } from '../stateRanges.ts';
+import { expiryPrefix, homePrefix, reservationPrefix, sessionPrefix, transactionPrefix } from '../stateRanges.ts';
 import { mergeTransactions } from '../transactions/mergeTransactions.ts';
 import type { CellRow } from './cellRow.ts';
-import { aheadRows, levelRows, metaRows, stageRow, unitedFigures } from './checkpointMeta.ts';
+import { aheadRows, conversionRows, levelRows, metaRows, stageRow, unitedFigures } from './checkpointMeta.ts';
 import { isLaidOutByKey } from './slotLayout.ts';
 
 /** One of the two cells in a merge. */
@@ -54,17 +55,19 @@ export function mergeStates(cell: string, position: LogPosition, lower: MergeSid
   for (const row of upper.data.expiryRows(expiryPrefix(cell))) taken.push(row);
   for (const row of upper.sessions.rows(sessionPrefix(cell))) taken.push(row);
   for (const row of upper.data.reservations.rows(reservationPrefix(cell))) taken.push(row);
+  for (const row of upper.data.elements.homes.rows(homePrefix(cell), upper.range.from)) taken.push(row);
 
   const gone = [...lower.data.intents.records].map(({ name }) => ({ key: prefix + name.id, value: undefined }));
   const figures = unitedFigures(lower.data.figures(), upper.data.figures());
   const own = lower.freeze();
   const theirs = upper.freeze();
   const rows = new Map<Key, CellRow>();
-  const level = levelRows(cell, Math.max(lower.level, upper.level));
+  const level = Math.max(lower.level, upper.level);
   const meta = [
     ...metaRows(cell, position, figures),
     ...aheadRows(cell, past.offset),
-    ...level,
+    ...levelRows(cell, level),
+    ...conversionRows(cell, level, unconvertedFrom(lower) ?? unconvertedFrom(upper)),
     stageRow(cell, undefined),
   ];
   const items = theirs.rows.filter(({ key }) => isLaidOutByKey(key));
@@ -72,4 +75,11 @@ export function mergeStates(cell: string, position: LogPosition, lower: MergeSid
 
   const clear = [...own.clear, ...theirs.clear.filter(({ from }) => isLaidOutByKey(from))];
   return { clear, rows: [...rows.values()], taken, past };
+}
+
+/** The first key of a cell that may hold a sorted set with order rows. */
+function unconvertedFrom({ level, range, data }: MergeSide): Key | undefined {
+  if (level < levelWithLargeCollections) return range.from;
+  const from = data.unconvertedFrom;
+  return from === undefined || (range.to !== undefined && from >= range.to) ? undefined : from;
 }

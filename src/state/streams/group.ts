@@ -15,6 +15,7 @@ import {
   type StreamId,
   streamRecordOf,
 } from '../../command/index.ts';
+import { newConsumerCause } from '../commands/causes.ts';
 import { streamGroupRowsMax, streamNameBytesMax } from '../limits.ts';
 import { validateElement } from '../validation.ts';
 import { idRange, type Stream } from './stream.ts';
@@ -83,7 +84,7 @@ export class Group {
     const old = this.consumer(name);
     if (old === undefined) {
       this.update({ consumerCount: this.#record.consumerCount + 1 });
-      this.#stream.hasNewConsumer = true;
+      this.#stream.cause = newConsumerCause;
     }
     const activeMs = isActive ? nowMs : old?.activeMs;
     this.#changedConsumers.set(name, { seenMs: nowMs, activeMs, pendingCount: old?.pendingCount ?? 0 });

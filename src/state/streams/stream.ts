@@ -10,7 +10,7 @@ import {
   streamRowPrefixes,
 } from '../../command/index.ts';
 import { Collection } from '../collections/collection.ts';
-import { newConsumerCause } from '../commands/causes.ts';
+import type { Cause } from '../commands/causes.ts';
 import { bulkRemovalRowsMin } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
 
@@ -29,8 +29,8 @@ export class Stream {
   readonly rows: Collection;
   /** Whether the key existed before the command. */
   readonly exists: boolean;
-  /** Set by a group when the command has created a consumer. */
-  hasNewConsumer = false;
+  /** Names the change in keyspace notifications, if the command alone does not. */
+  cause: Cause | undefined;
   readonly #data: StateData;
   #header: StreamHeader;
   #isChanged = false;
@@ -85,7 +85,7 @@ export class Stream {
   /** The id must be above `lastId` (STREAM-1). */
   append(id: StreamId, fields: Bytes): void {
     const { length, entriesAdded } = this.#header;
-    this.rows.set(entryPrefix + id, fields);
+    this.rows.add(entryPrefix + id, fields);
     this.update({ length: length + 1, entriesAdded: entriesAdded + 1, lastId: id });
   }
 
@@ -106,14 +106,30 @@ export class Stream {
     return true;
   }
 
+  /** Removes the oldest entries. */
+  removeFirst(count: number): void {
+    if (count === 0) return;
+
+    const length = this.#header.length - count;
+    if (!this.rows.tryKeepOnly(this.groupRows + length, this.#rowsWithLast(length)))
+      this.rows.deleteAll(limited(this.rows.rows(prefixRange(entryPrefix)), count));
+    this.update({ length });
+  }
+
+  /** The rows of the newest entries, and all rows that are no entries. */
+  *#rowsWithLast(count: number): Iterable<readonly [Key, Bytes]> {
+    yield* limited(this.rows.rows(prefixRange(entryPrefix), true), count);
+    yield* this.rows.rows({ from: headerRow, to: undefined });
+  }
+
   removeRowsWith(prefix: Key): void {
-    for (const row of Array.from(this.rows.rows(prefixRange(prefix)), ([name]) => name)) this.rows.delete(row);
+    this.rows.deleteAll(this.rows.rows(prefixRange(prefix)));
   }
 
   /** Every change must end with this call. */
   close(): void {
     if (this.#isChanged) this.rows.set(headerRow, encode(streamHeader, this.#header));
-    if (this.hasNewConsumer) this.#data.cause = newConsumerCause;
+    this.#data.cause = this.cause;
     this.rows.close();
     this.#data.cause = undefined;
   }

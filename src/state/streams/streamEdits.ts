@@ -13,6 +13,7 @@ import {
   streamRowPrefixes,
 } from '../../command/index.ts';
 import { wrongType } from '../collections/collectionReads.ts';
+import { trimmingAddCause } from '../commands/causes.ts';
 import { elementsMax, streamBlockEntries } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
 import { validateElement, validateKey } from '../validation.ts';
@@ -72,6 +73,7 @@ function add(data: StateData, stream: Stream, does: EditOf<'add'>): SimpleAnswer
 
   stream.append(id, does.fields);
   if (does.trim !== undefined) trim(stream, does.trim);
+  if (stream.header.length <= length) stream.cause = trimmingAddCause;
   return { kind: 'entryId', id };
 }
 
@@ -98,10 +100,15 @@ function trim(stream: Stream, { lengthMax = 0, idMin, blockLimit }: StreamTrim):
   const isAll = countMax === length && (stream.edge(true)?.id ?? lowestId) <= last;
   if (isAll && stream.tryRemoveAll()) return length;
 
-  const ids = Array.from(limited(stream.entries(lowestId, last), countMax), ({ id }) => id);
-  ids.length = rounded(ids.length);
-  for (const id of ids) stream.remove(id);
-  return ids.length;
+  const count = rounded(idMin === undefined ? countMax : countOf(limited(stream.entries(lowestId, last), countMax)));
+  stream.removeFirst(count);
+  return count;
+}
+
+function countOf(items: Iterable<unknown>): number {
+  let count = 0;
+  for (const _ of items) count++;
+  return count;
 }
 
 function remove(stream: Stream, ids: readonly StreamId[]): number {
