@@ -9,6 +9,7 @@ import { AppController, type Change, type ReconcileInput } from './appController
 import { loopActionsIn, noteChange } from './appDecisions.ts';
 import { AppRecords, type Stored, type StoredApp } from './appRecords.ts';
 import { CrashRecorder } from './crashRecorder.ts';
+import type { DataMember } from './data/situation.ts';
 import type { Host, HostReport } from './instance.ts';
 import { jobStatusesOf } from './jobs/jobStatus.ts';
 import { OwnRuns } from './jobs/ownRuns.ts';
@@ -19,7 +20,6 @@ import {
   idleReconcileMs,
   leaveAloneMs,
   leaveMsMax,
-  onceStopMs,
   reconcileMs,
   reportMs,
   stateLevel,
@@ -30,6 +30,7 @@ import { Apps, type ServiceFigures } from './port.ts';
 import { Backlogs } from './scaling/backlog.ts';
 import { figuresOf, SharedFigures } from './scaling/sharedFigures.ts';
 import { TrafficHistory } from './scaling/trafficHistory.ts';
+import { StoreContact } from './storeContact.ts';
 
 export interface HostingInit {
   readonly world: World;
@@ -78,7 +79,8 @@ class HostingPeer {
   #adviser: AppController | undefined;
   #view: View | undefined;
   #stored: Stored = { apps: [], hosts: [], hasFigures: false };
-  #readMs = Number.NEGATIVE_INFINITY;
+  /** Undefined before the first read. */
+  #contact: StoreContact | undefined;
   #reportedFailures = 0;
   #passes = 0;
   #actions = { instances: 0, scale: 0 };
@@ -117,11 +119,7 @@ class HostingPeer {
       this.#reconcile();
     });
 
-    context.provides.apps.on.members(({ reply }) =>
-      reply.tell(
-        this.#view?.peers.filter(isAlive).map(({ name, zone, host }) => ({ peer: name, zone, machine: host })) ?? [],
-      ),
-    );
+    context.provides.apps.on.members(({ reply }) => reply.tell(this.#members()));
 
     context.provides.apps.on.figures(({ reply }) => {
       if (this.#stored.hasFigures || this.#stored.apps.length === 0) reply.tell(this.#figures());
@@ -177,7 +175,7 @@ class HostingPeer {
       if (stored !== undefined) {
         if (this.#stored.hasFigures && !stored.hasFigures) this.#traffic = new TrafficHistory(calmMs);
         this.#stored = stored;
-        this.#readMs = this.#nowMs;
+        this.#contact = new StoreContact(this.#init.world, this.#view);
         this.#reports.learn(stored.hosts, this.#nowMs);
         if (stored.hasFigures) this.#traffic.learn(this.#hosts(), this.#wallMs);
       }
@@ -207,13 +205,13 @@ class HostingPeer {
 
   /** Passes the desired state from the records to the runner, and reports its actual state. */
   #run(): void {
-    if (this.#readMs === Number.NEGATIVE_INFINITY) return;
+    if (this.#contact === undefined) return;
 
     const { runner } = this.#init;
     const isActive = this.#stored.apps.length > 0 || runner.report.instances.length > 0;
     if (isActive) {
       // Without the store this peer cannot know whether others have taken over.
-      const isCut = this.#nowMs - this.#readMs > onceStopMs;
+      const isCut = this.#contact.hasExpired(this.#view);
       if (isCut) this.#runs.stop();
       this.#runs.follow(this.#stored, runner.report.instances);
       const order = orderFor(this.#name, this.#placedApps, this.#hosts(), this.#runs.names);
@@ -230,9 +228,20 @@ class HostingPeer {
    */
   #leaveInTime(): void {
     const hasOthers = this.#view?.peers.some((one) => one.name !== this.#name && isAlive(one));
-    const aloneMs = this.#nowMs - this.#readMs;
+    const aloneMs = this.#contact?.ageMs ?? Number.POSITIVE_INFINITY;
     if (this.#nowMs > (this.#leaving?.untilMs ?? 0) || aloneMs > (hasOthers ? leaveAloneMs : 2 * reconcileMs))
       this.#endLeaving();
+  }
+
+  #members(): readonly DataMember[] {
+    const { busyPeers } = this.#init.world;
+    const alive = this.#view?.peers.filter(isAlive) ?? [];
+    return alive.map(({ name, zone, host, address }) => ({
+      peer: name,
+      zone,
+      machine: host,
+      isBehind: busyPeers?.isBehind(address),
+    }));
   }
 
   #figures(): readonly ServiceFigures[] {

@@ -41,6 +41,8 @@ export const silentMsMax = 15_000;
  */
 export const onceStopMs = 10_000;
 export const onceStartMs = 15_000;
+/** The same limit behind a slow command. Others wait longer for a peer that is alive: its report must expire first. */
+export const busyStopMs = reportKeptMs - 2 * reportMs + silentMsMax + onceStopMs;
 /**
  * When most peers are silent at once, nothing is replaced until they have been gone for the first time, or back for the
  * second one.

@@ -22,6 +22,7 @@ export interface ChannelsHost {
   /** Whether this peer needs a channel to stay open. */
   isUsed(channel: string, peer: string): boolean;
   onDialBack(peer: string, ticket: string): void;
+  onRelayedBusy(peer: string): void;
   /** `kind`: that of the channel on which the query came. */
   onQuery(query: Query, kind: PathKind): Promise<Reply>;
   /** A channel was opened or closed. */
@@ -181,6 +182,8 @@ export class Channels {
         return this.#table.onHeartbeat(id, heartbeat.roundTripMs, message.isBlocked);
       case 'dialBack':
         return this.#host.onDialBack(peer, message.ticket);
+      case 'busy':
+        return this.#host.onRelayedBusy(message.peer);
       case 'query':
         void this.#host
           .onQuery(message.query, kind)

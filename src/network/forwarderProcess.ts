@@ -1,11 +1,8 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import type { Socket } from 'node:net';
-import { fileURLToPath } from 'node:url';
 import { attempt } from '../base/index.ts';
+import { forwarderProgram } from './programs.ts';
 import { SocketSender } from './socketHandover.ts';
-
-// The same path leads there from the source, the build and the bundle.
-const program = fileURLToPath(new URL('../../dist/network/forwarderMain.js', import.meta.url));
 
 /** The process that copies the bytes between two other peers, outside the store's thread. It runs only on demand. */
 export class ForwarderProcess {
@@ -25,7 +22,7 @@ export class ForwarderProcess {
 }
 
 function start(): { readonly child: ChildProcess; readonly sender: SocketSender<undefined> } {
-  const child = fork(program, [], { stdio: ['ignore', 'ignore', 'inherit', 'ipc'], execArgv: [] });
+  const child = fork(forwarderProgram, [], { stdio: ['ignore', 'ignore', 'inherit', 'ipc'], execArgv: [] });
   // The peers whose connections fail look for a path again, which starts another process.
   child.on('error', () => undefined);
   child.unref();

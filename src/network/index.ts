@@ -1,5 +1,6 @@
 /** Streams between peers over the peer port: directly, by dialling back, or through a third peer. */
 export { authenticate, authenticator } from './authentication.ts';
+export { BusySender } from './busy/busySender.ts';
 export { dial, ignoreErrors, joinStreams } from './connection.ts';
 export type { Member } from './members.ts';
 export { PeerNetwork } from './peerNetwork.ts';

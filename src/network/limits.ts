@@ -43,3 +43,19 @@ export const streamsMax = 100_000;
 /** The forwarder exits after this time without a connection, and this long after its peer. */
 export const forwarderIdleMs = 30_000;
 export const forwarderLingerMs = 4_000;
+
+/** The interval at which a second thread checks the turn of its peer, and sends a busy signal if it is still the same. */
+export const busySignalMs = 50;
+/** Signals end after a turn has lasted this long, or its thread has neither run nor waited for a core for this long. */
+export const busyTurnMsMax = 120_000;
+export const blockedMsMax = 300;
+/** Without figures for single threads, this much processor time of the process counts as progress. */
+export const progressCpuMs = 20;
+/** The peers that get the signals, and those of them that pass signals on to peers which cannot be dialled. */
+export const busyTargetsMax = 128;
+export const busyRelaysMax = 3;
+/** A connection for signals is closed after this time without one. */
+export const busyIdleMs = 10_000;
+export const busySignalBytesMax = 1_024;
+/** How long the number of a peer's last signal is kept. After a restart with an earlier clock its numbers are lower. */
+export const busySequenceKeptMs = 600_000;

@@ -1,11 +1,22 @@
 import type { Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { PeerCredential } from '../security/index.ts';
+import { BusyReceiver } from './busy/busyReceiver.ts';
+import type { SignalPlan } from './busy/busySender.ts';
 import { refused } from './channel.ts';
 import { Channels, type ChannelsHost } from './channels.ts';
 import { ignoreErrors, readPreamble } from './connection.ts';
 import { Connector } from './connector.ts';
-import { demandMs, neighboursMax, offeredLinkMs, pathPollMs, stepMsMax, undialledMs } from './limits.ts';
+import {
+  busyRelaysMax,
+  busyTargetsMax,
+  demandMs,
+  neighboursMax,
+  offeredLinkMs,
+  pathPollMs,
+  stepMsMax,
+  undialledMs,
+} from './limits.ts';
 import type { Member, Members } from './members.ts';
 import { PathFinder } from './pathFinder.ts';
 import {
@@ -27,6 +38,8 @@ export interface PeerNetworkHost extends Pick<ChannelsHost, 'onLinkBroken'> {
   onStream(service: Service, connection: PortConnection): void;
   /** Called after a channel was opened or closed, and at each tick. */
   onPaths(paths: Paths): void;
+  /** The peer at this address is in a long turn. */
+  onBusy(address: string): void;
   /** Whether another process of this peer has streams on a channel. */
   isUsedElsewhere(channel: string): boolean;
 }
@@ -40,6 +53,15 @@ export class PeerNetwork {
   readonly #channels: Channels;
   readonly #connector: Connector;
   readonly #finder: PathFinder;
+  readonly #credential: PeerCredential | undefined;
+  readonly #busyReceiver = new BusyReceiver({
+    secret: () => this.#signalSecret,
+    isMember: (peer) => this.#members.others.has(peer),
+    onSignal: ({ peer, mustRelay }) => {
+      this.#onBusy(peer);
+      if (mustRelay) this.#relayBusy(peer);
+    },
+  });
   readonly #timer = setInterval(() => this.#tick(), channelTickMs).unref();
   /** When a path to each peer was last needed. */
   readonly #demands = new Map<string, number>();
@@ -51,12 +73,14 @@ export class PeerNetwork {
 
   constructor(self: string, credential: PeerCredential | undefined, host: PeerNetworkHost) {
     this.#host = host;
+    this.#credential = credential;
     this.#members = { systemId: undefined, self, others: new Map() };
     this.streams = new Streams(credential);
     this.#channels = new Channels(this.#table, credential, {
       members: () => this.#members,
       isUsed: (channel, peer) => this.#isUsed(channel, peer),
       onDialBack: (peer, ticket) => void this.#dialBack(peer, ticket),
+      onRelayedBusy: (peer) => this.#onBusy(peer),
       onQuery: (query, kind) => this.#answer(query, kind),
       onLinkBroken: (peer) => host.onLinkBroken(peer),
       onChange: () => this.#publish(),
@@ -106,9 +130,23 @@ export class PeerNetwork {
 
     if (preamble?.kind === 'channel') this.#channels.accept(tcp);
     else if (preamble?.kind === 'ticket') this.#connector.redeem(preamble.ticket, tcp);
+    else if (preamble?.kind === 'busy') this.#busyReceiver.accept(tcp, preamble.signal);
     else if (preamble && this.#table.has(preamble.channel))
       this.#host.onStream(preamble.service, { tcp, channel: preamble.channel });
     else tcp.destroy();
+  }
+
+  /** Chooses the receivers of this peer's busy signals. In a large system those that it talks to come first. */
+  planSignals(isInUse: (address: string) => boolean): SignalPlan {
+    const isDirect = ({ name }: Member): boolean => (this.#table.usable(name)?.kind ?? 'direct') === 'direct';
+    const direct = this.#ring.filter(isDirect);
+    const relays = direct.length < this.#ring.length ? busyRelaysMax : 0;
+
+    const targets = direct
+      .sort((a, b) => Number(isInUse(b.address)) - Number(isInUse(a.address)))
+      .slice(0, busyTargetsMax)
+      .map(({ address }, place) => ({ address, mustRelay: place < relays }));
+    return { peer: this.#members.self, secret: this.#signalSecret, targets };
   }
 
   /** The state of the links that this peer monitors. */
@@ -137,6 +175,23 @@ export class PeerNetwork {
     this.#finder.reconcile([]);
     this.#connector.close();
     this.streams.follow(noPaths);
+  }
+
+  get #signalSecret(): string {
+    return `${this.#members.systemId} ${this.#credential?.keys.authority.key.trim() ?? ''}`;
+  }
+
+  #onBusy(peer: string): void {
+    const member = this.#members.others.get(peer);
+    if (member === undefined) return;
+
+    this.#table.onBusy(peer);
+    this.#host.onBusy(member.address);
+  }
+
+  #relayBusy(peer: string): void {
+    for (const path of this.#table.paths.best)
+      if (path.peer !== peer) this.#channels.send(path, { kind: 'busy', peer });
   }
 
   #tick(): void {

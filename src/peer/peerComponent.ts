@@ -35,7 +35,7 @@ import {
 } from '../membership/index.ts';
 import { EventualFigures, Relay, Router, relayProtocol, reservedKeys, StorePort } from '../router/index.ts';
 import { stateRanges } from '../state/index.ts';
-import type { Address, Platform } from '../world/index.ts';
+import { type Address, type Platform, patientClockOf } from '../world/index.ts';
 import { Absences } from './absences.ts';
 import { HealthFacts } from './healthFacts.ts';
 import { Lifecycle, type PeerState } from './lifecycle.ts';
@@ -260,7 +260,12 @@ class Assembly {
     const { transport, relay, listener, overlay } = this.#parts;
     const { platform, eventual } = this.#init;
     const { world } = platform;
-    const common = { world, address: platform.address, localReads: this.#localReads, scripts: this.#scripts };
+    const common = {
+      world: { ...world, clock: patientClockOf(world) },
+      address: platform.address,
+      localReads: this.#localReads,
+      scripts: this.#scripts,
+    };
     const router = this.#context.create(Router, { ...common, eventual });
     const gateway = this.#context.create(Gateway, { ...this.#init.gateway, world, scripts: this.#scripts });
     connect(relay.provides.access, router.requires.network);

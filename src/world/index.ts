@@ -31,6 +31,7 @@ export {
   variant,
   varint,
 } from '../base/index.ts';
+export { type BusyPeers, patientClockOf } from './busyPeers.ts';
 export { type ClientStreams, listenerOver, type StreamReport } from './clientStreams.ts';
 export * from './deprecated.ts';
 export { type DiskReport, durabilityOver, type ReportingDisk } from './durability.ts';

@@ -69,7 +69,8 @@ export const Links = port('links', {
     up: event<{ readonly address: Address }>(),
     down: event<{ readonly address: Address; readonly reason: string }>(),
     /**
-     * A large frame is being sent to or received from this address. Answers may be late by `lateMs`, but are not lost.
+     * The peer at this address is in a long turn, or a large frame is being sent to or received from it. Answers may be
+     * late by `lateMs`, but are not lost.
      */
     busy: event<{ readonly address: Address; readonly lateMs: number }>(),
     /** A frame from this address was refused, for example because its sender belongs to another system. */

@@ -1,4 +1,5 @@
 import type { Ref } from '../component/index.ts';
+import type { BusyPeers } from './busyPeers.ts';
 import type { Storage } from './storage.ts';
 
 /** The capabilities of a world: passed to components at setup, called synchronously, and repeatable in a simulation. */
@@ -8,6 +9,8 @@ export interface World {
   readonly entropy: Entropy;
   readonly storage: Storage;
   readonly log: Log;
+  /** Missing in the simulator, where a turn takes no time. */
+  readonly busyPeers?: BusyPeers;
 }
 
 /**

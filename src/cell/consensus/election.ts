@@ -82,7 +82,7 @@ export class Election {
    */
   hear(from: PeerId, { ballot, hasQuorum, promise }: Candidacy, nowMs: number): void {
     if (compareBallots(promise, this.#leader) > 0) this.#mayResume = false;
-    const atMs = Math.max(nowMs - this.#stoodStillMs, this.#heard.get(from)?.atMs ?? 0);
+    const atMs = Math.max(this.#listenedMs(nowMs), this.#heard.get(from)?.atMs ?? 0);
     this.#heard.set(from, { ballot, hasQuorum, atMs });
   }
 
@@ -90,7 +90,7 @@ export class Election {
   expectLate(member: PeerId, lateMs: number, nowMs: number): void {
     const heard = this.#heard.get(member);
     if (heard === undefined || !this.hears(member, nowMs)) return;
-    heard.atMs = Math.max(heard.atMs, nowMs - this.#stoodStillMs + lateMs);
+    heard.atMs = Math.max(heard.atMs, this.#listenedMs(nowMs) + lateMs);
   }
 
   /** A ballot was promised: its holder counts as the leader until it is found to be gone. */
@@ -143,7 +143,12 @@ export class Election {
   }
 
   #silenceMs({ atMs }: Heard, nowMs: number): number {
-    return nowMs - this.#stoodStillMs - atMs;
+    return this.#listenedMs(nowMs) - atMs;
+  }
+
+  /** The time without the stalls of this member, including one that no round has measured yet. */
+  #listenedMs(nowMs: number): number {
+    return Math.min(nowMs, this.#lastRoundMs + roundLateMs) - this.#stoodStillMs;
   }
 
   #decide(best: Ballot, nowMs: number): Ballot | undefined {

@@ -84,7 +84,8 @@ export class HeartbeatRounds {
     for (const replica of this.#replicas.values()) replica.endRound();
     const now = momentOf(this.#world.clock);
     this.#roundMs = now.monotonicMs;
-    this.#stalls.onRound(now.monotonicMs);
+    // Long turns are no stalls here: peers signal those, so they need not delay later elections.
+    this.#stalls.onRound(now.monotonicMs - (this.#world.busyPeers?.ownBusyMs ?? 0));
     this.#begun.set(++this.#round, now);
     this.#begun.delete(this.#round - roundsKept);
 

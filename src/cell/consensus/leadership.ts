@@ -173,6 +173,8 @@ export class Leadership {
     if (!this.#acceptor.isPromiseDurable) return;
     const now = this.#context.nowMs();
     for (const follower of this.#followers.values()) {
+      if (this.#context.world.busyPeers?.isBusy(this.#context.addressOf(follower.member))) continue;
+
       if (follower.promised === undefined || (this.#isLeading && !follower.isSynced)) {
         // A candidate retries faster: a promise may only be waiting for a lease that ends soon.
         if (now - follower.progressMs >= (this.#isLeading ? resendMs : prepareMs)) this.#prepare(follower);

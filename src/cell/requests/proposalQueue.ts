@@ -1,7 +1,7 @@
 import { type Bytes, copyBytes, encodeLasting, IntMap, must } from '../../base/index.ts';
 import { batch } from '../../command/index.ts';
 import { type AppliedGroup, type CellState, hasScript, lockedResult } from '../../state/index.ts';
-import type { Address } from '../../world/index.ts';
+import { type Address, patientClockOf } from '../../world/index.ts';
 import type { Acceptor } from '../consensus/acceptor.ts';
 import type { Leadership } from '../consensus/leadership.ts';
 import { entriesInFlightBytesMax, entriesInFlightMax, entryBytesMax, waitingBytesMax } from '../limits.ts';
@@ -20,7 +20,7 @@ interface Waiting {
   group: Bytes;
   readonly from: Address;
   readonly sinceMs: number;
-  /** The caller has given up by then. */
+  /** The caller has given up by then, on the patient clock. */
   readonly untilMs: number;
   isKept: boolean;
   readonly hasScript: boolean;
@@ -38,6 +38,8 @@ export class ProposalQueue {
   #waitingBytes = 0;
   /** The senders of the groups in each entry in flight. */
   readonly #origins = new IntMap<readonly Address[]>();
+  /** When an entry of this leader was last drafted or applied. */
+  #progressMs = Number.NEGATIVE_INFINITY;
   entries = 0;
   groups = 0;
   /** Until this time the cell votes for no new transaction over several cells. */
@@ -58,7 +60,7 @@ export class ProposalQueue {
       group,
       from,
       sinceMs,
-      untilMs: sinceMs + timeoutMs,
+      untilMs: patientClockOf(this.#context.world).monotonicMs() + timeoutMs,
       isKept: false,
       hasScript: hasScript(group),
     });
@@ -94,6 +96,7 @@ export class ProposalQueue {
     const origins = this.#origins.get(index);
     if (origins === undefined) return;
     this.#origins.delete(index);
+    this.#progressMs = this.#context.nowMs();
     groups.forEach(({ session, results }, i) => {
       const to = must(origins[i], 'a batch gave more results than it has groups');
       const isHeld = ({ sequence, result }: AppliedGroup['results'][number]): boolean =>
@@ -115,8 +118,10 @@ export class ProposalQueue {
     for (const to of callers) this.#context.answer(to, { kind: 'leaderChanged', cell: this.#cell, leader });
   }
 
-  /** Redirects callers that have waited since `beforeMs` or longer. */
+  /** Redirects callers that have waited since `beforeMs` or longer, unless the queue has moved since then. */
   sendAway(leader: Address, beforeMs: number): void {
+    if (this.#progressMs > beforeMs) return;
+
     const late = this.#waiting.filter(({ sinceMs }) => sinceMs <= beforeMs);
     if (late.length === 0) return;
     this.#waiting = this.#waiting.filter(({ sinceMs }) => sinceMs > beforeMs);
@@ -147,7 +152,7 @@ export class ProposalQueue {
 
   /** Drops groups at the front whose callers have given up, so that they take no space in the log. */
   #dropExpired(): void {
-    const now = this.#context.world.clock.monotonicMs();
+    const now = patientClockOf(this.#context.world).monotonicMs();
     let count = 0;
     for (const { untilMs, group } of this.#waiting) {
       if (untilMs > now) break;
@@ -187,6 +192,7 @@ export class ProposalQueue {
     if (left.length > 0) this.#waiting = [...left, ...this.#waiting];
 
     if (drafted !== undefined && groups.length > 0) {
+      this.#progressMs = this.#context.nowMs();
       const index = this.#propose(leadership, next.slice(0, groups.length), groups, timeMs);
       if (index > acceptor.chosen) this.#scripts.onProposed(acceptor.log.get(index), drafted);
     }

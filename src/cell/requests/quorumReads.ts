@@ -76,7 +76,7 @@ export class QuorumReads {
     return true;
   }
 
-  /** Answers reads without a round. The caller holds a lease, which `isStillValid` checks again before answering. */
+  /** Answers reads without a round. The caller has just checked its lease; `isStillValid` checks it again. */
   readNow(
     reads: readonly { readonly id: number; readonly command: Bytes }[],
     from: ReadOrigin,
@@ -88,6 +88,7 @@ export class QuorumReads {
     const postponed: { id: number; command: Bytes }[] = [];
     const waiting: { id: number; command: Bytes }[] = [];
     let done = 0;
+    let hasAdminRequest = false;
 
     for (const read of reads) {
       if (this.#context.readTime.isOver()) break;
@@ -99,6 +100,7 @@ export class QuorumReads {
       if (result === 'needs leader') {
         // A stop-sign that is proposed for the request gives up the lease, so all of these reads wait again. A caller
         // without an answer repeats its request.
+        hasAdminRequest = true;
         const adminResult = this.#host.grant(read.command);
         if (typeof adminResult !== 'string') answers.push({ id: read.id, result: adminResult });
       } else if (result === 'needs change') waiting.push(read);
@@ -107,8 +109,8 @@ export class QuorumReads {
       else answers.push({ id: read.id, result });
     }
 
-    // The state was read before this check: if the lease is valid now, it was valid then (CELL-6).
-    if (!isStillValid()) {
+    // The state has not changed since the caller's check, so a slow read may outlast the lease (CELL-6).
+    if (hasAdminRequest && !isStillValid()) {
       this.take(reads, from);
       return;
     }

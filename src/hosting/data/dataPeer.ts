@@ -244,14 +244,17 @@ export class DataPeer {
 
   /** Returns the members with recent reports. That of this peer is the newest. A state without figures has no age. */
   #hostsIn(stored: Stored, members: readonly DataMember[], hasFigures: boolean): ReadonlyMap<string, DataHost> {
+    const behind = new Set(members.filter(({ isBehind }) => isBehind).map(({ peer }) => peer));
+    const kept = [...this.#hosts.values()].filter(({ peer }) => behind.has(peer));
     const others = stored.flatMap(({ value, version }) => {
       if (value.kind !== 'peer' || value.peer === this.#host.name) return [];
-      return this.#durations.hasLasted(`report ${value.peer} ${version}`, hasFigures, staleReportMs) ? [] : [value];
+      const isAgeing = hasFigures && !kept.some(({ peer }) => peer === value.peer);
+      return this.#durations.hasLasted(`report ${value.peer} ${version}`, isAgeing, staleReportMs) ? [] : [value];
     });
     const own = this.#report();
     const byName = new Map(members.map((member) => [member.peer, member]));
     return new Map(
-      (own === undefined ? others : [own, ...others]).flatMap((report) => {
+      [...(own === undefined ? [] : [own]), ...kept, ...others].flatMap((report) => {
         const member = byName.get(report.peer);
         return member === undefined ? [] : [[report.peer, { ...report, ...member }] as const];
       }),

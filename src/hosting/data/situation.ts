@@ -6,6 +6,8 @@ import type { DataPeerReport, DataSet } from './dataRecords.ts';
 export interface DataMember extends Pick<Host, 'peer' | 'zone' | 'machine'> {
   /** From the peer that decides; undefined if it is not known. */
   readonly roundTripMs?: number | undefined;
+  /** A slow command keeps it from reporting, so its last report stays valid. */
+  readonly isBehind?: boolean | undefined;
 }
 
 /** A member with a recent report. */

@@ -276,6 +276,7 @@ export class FailureDetector {
     const probe = this.#probes.get(sequence);
     const target = probe && this.#table.byGeneration(probe.observedPeer.generation);
     if (probe === undefined || target === undefined) return;
+    if (this.#isBusy(probe.observedPeer)) return this.#excuse(probe.observedPeer);
 
     probe.wasMissed = true;
     probe.observedPeer.missed();
@@ -299,10 +300,24 @@ export class FailureDetector {
   #giveUp(sequence: number): void {
     const probe = this.#end(sequence);
     if (probe === undefined) return;
+    if (this.#isBusy(probe.observedPeer)) return this.#excuse(probe.observedPeer);
+
     // Helpers did not answer either: the problem is probably on this peer's side.
     if (probe.awaited > 0) this.#health.worsen();
     probe.observedPeer.silent(this.#now());
     this.#judge(probe.observedPeer);
+  }
+
+  #isBusy({ generation }: ObservedPeer): boolean {
+    const peer = this.#table.byGeneration(generation);
+    return peer !== undefined && this.#world.busyPeers?.isBusy(peer.address) === true;
+  }
+
+  /** A busy subject is alive. Its probe ends without a measurement. */
+  #excuse(observedPeer: ObservedPeer): void {
+    if (observedPeer.probe !== undefined) this.#end(observedPeer.probe);
+    observedPeer.heard();
+    this.#judge(observedPeer);
   }
 
   /**

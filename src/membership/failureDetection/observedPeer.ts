@@ -35,7 +35,7 @@ class ProbeOutcomes {
 
 /**
  * One subject as its observer sees it: its round trips, its missed probes, and the resulting finding. Only an answer to
- * a probe counts as a sign of life, because it alone proves that both directions work.
+ * a probe proves that both directions work, so other messages are no sign of life, except for busy signals.
  */
 export class ObservedPeer {
   readonly generation: number;
@@ -77,7 +77,7 @@ export class ObservedPeer {
       this.#meanMs === 0 ? afterMs / 2 : this.#deviationMs + (Math.abs(error) - this.#deviationMs) / 4;
     this.#meanMs = this.#meanMs === 0 ? afterMs : this.#meanMs + error / 8;
     this.#direct.add(false);
-    this.#heard();
+    this.heard();
   }
 
   /** The subject did not answer in time. Helpers are asked next. */
@@ -88,7 +88,7 @@ export class ObservedPeer {
   /** A helper reports whether the subject answered it. */
   helperAnswered(isThere: boolean): void {
     this.#helped.add(!isThere);
-    if (isThere) this.#heard();
+    if (isThere) this.heard();
   }
 
   /** Neither this peer nor a helper got an answer. */
@@ -131,7 +131,7 @@ export class ObservedPeer {
     if (this.#silentSinceMs !== undefined) this.#silentSinceMs = atMs;
   }
 
-  #heard(): void {
+  heard(): void {
     this.#silentSinceMs = undefined;
     this.#isGone = false;
   }

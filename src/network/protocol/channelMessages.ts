@@ -58,5 +58,7 @@ export const channelMessage = union({
   dialBack: variant(4, { ticket: text }),
   query: variant(5, { id: varint, query }),
   reply: variant(6, { id: varint, reply }),
+  /** Passes on the busy signal of a third peer. */
+  busy: variant(7, { peer: text }),
 });
 export type ChannelMessage = Infer<typeof channelMessage>;

@@ -104,6 +104,11 @@ export class PathTable {
       overtakenBy.set(channel, (overtakenBy.get(channel) ?? 0) + 1);
   }
 
+  /** A busy peer sends no heartbeats. Its channels become silent, so that new streams avoid it, but do not break. */
+  onBusy(peer: string): void {
+    for (const entry of this.#entriesOf(peer)) entry.quietMs = Math.min(entry.quietMs, silentMsMax / 2);
+  }
+
   onDial(peer: string, hasFailed: boolean): void {
     for (const entry of this.#entriesOf(peer)) if (entry.identity.kind === 'direct') entry.hasDialFailed = hasFailed;
   }

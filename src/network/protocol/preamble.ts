@@ -15,7 +15,9 @@ export type Preamble =
   /** `channel`: the id of the channel that monitors the path of this stream. */
   | { readonly kind: 'stream'; readonly service: Service; readonly channel: string }
   /** The connection was agreed on over a channel: it is dialled back, or is to be forwarded. */
-  | { readonly kind: 'ticket'; readonly ticket: string };
+  | { readonly kind: 'ticket'; readonly ticket: string }
+  /** Further lines of this kind follow, and none is answered. */
+  | { readonly kind: 'busy'; readonly signal: string };
 
 /** Returns the line without its line feed. */
 export function formatPreamble(preamble: Preamble): string {
@@ -26,6 +28,8 @@ export function formatPreamble(preamble: Preamble): string {
       return `${preambleStart}stream ${preamble.channel} ${preamble.service}`;
     case 'ticket':
       return `${preambleStart}ticket ${preamble.ticket}`;
+    case 'busy':
+      return `${preambleStart}busy ${preamble.signal}`;
   }
 }
 
@@ -38,6 +42,7 @@ export function parsePreamble(line: string): Preamble | undefined {
   if (kind === 'channel' && words.length === 1) return { kind };
   if (!/^[0-9a-f]+$/.test(token)) return undefined;
   if (kind === 'ticket' && words.length === 2) return { kind, ticket: token };
+  if (kind === 'busy' && words.length === 2) return { kind, signal: token };
 
   const service = services.find((one) => one === name);
   return kind === 'stream' && words.length === 3 && service ? { kind, service, channel: token } : undefined;

@@ -129,6 +129,10 @@ export class OutboundLink {
     if (!this.#isClosed) this.#dial();
   }
 
+  get isInUse(): boolean {
+    return this.#idleMs <= linkIdleMs;
+  }
+
   /** Whether so many bytes wait to be sent that new messages will be late. */
   get isLate(): boolean {
     return this.#waitingBytes + (this.#stream?.writableLength ?? 0) >= largeFrameBytes;
@@ -152,6 +156,10 @@ export class OutboundLink {
   /** Something arrived from the peer: on a connection that it made itself, or on this one. */
   heard(isOnOwnConnection: boolean): void {
     this.#dialsBack = isOnOwnConnection;
+    this.excuseSilence();
+  }
+
+  excuseSilence(): void {
     this.#unansweredSinceMs = undefined;
     this.#vainKnocks = 0;
   }

@@ -13,6 +13,7 @@ import { meterOf } from './meter.ts';
 import { RealStorage } from './storage.ts';
 import { TcpStreams } from './streams.ts';
 import { TcpWire, type WireSecurity } from './tcpWire.ts';
+import { BusyTracker } from './thread/busyTracker.ts';
 import { RealTimer } from './timer.ts';
 
 /** The data folder of a peer, its name, and the addresses on which it listens. */
@@ -43,17 +44,21 @@ export interface RealPlatform extends Platform {
   readonly scheduler: Scheduler;
   /** @internal The peer port, which streams between peers use too. */
   readonly wire: TcpWire;
+  /** @internal */
+  readonly busyPeers: BusyTracker;
   /** Number of frames that were dropped because too many waited for their peer. */
   readonly framesDropped: number;
   /** Writes what was appended, then closes everything. Stop the peer first. */
   close(): Promise<void>;
 }
 
-const scheduler: Scheduler = {
-  nowMs: () => performance.now(),
-  wake: (run) => void setImmediate(run),
-  after: (delayMs, run) => void setTimeout(run, delayMs).unref(),
-};
+function schedulerOf(busyPeers: BusyTracker): Scheduler {
+  return {
+    nowMs: () => performance.now(),
+    wake: (run) => void setImmediate(() => busyPeers.runTurn(run)),
+    after: (delayMs, run) => void setTimeout(run, delayMs).unref(),
+  };
+}
 
 /** Opens the folder, the disk and the sockets of a peer. A failure says what happened and what to do. */
 export async function openPlatform(options: PlatformOptions): Promise<Result<RealPlatform, string>> {
@@ -90,16 +95,18 @@ export async function openPlatform(options: PlatformOptions): Promise<Result<Rea
   opened.push(() => timer.close());
 
   const { log } = options;
+  const busyPeers = new BusyTracker(realClock);
   return success({
     identity: folder.value,
     folder: folder.value,
     address: wire.value.address,
     clientAddress: streams.value.address && dialled(streams.value.address, wire.value.address),
-    world: { clock: realClock, timer, entropy: realEntropy(), storage: storage.value, log },
+    world: { clock: realClock, timer, entropy: realEntropy(), storage: storage.value, log, busyPeers },
     transport: (protocols) => transportOver(wire.value, protocols),
     listener: listenerOver(streams.value),
     durability: durabilityOver(storage.value),
-    scheduler,
+    scheduler: schedulerOf(busyPeers),
+    busyPeers,
     wire: wire.value,
     meter: meterOf(options.data, storage.value),
     get framesDropped() {

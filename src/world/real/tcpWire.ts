@@ -132,7 +132,18 @@ export class TcpWire implements Wire {
     this.#outbound.get(to)?.reconnect();
   }
 
-  /** Reads the other end of such a stream. */
+  /** Whether frames were sent to a peer lately. */
+  isInUse(to: Address): boolean {
+    return this.#outbound.get(to)?.isInUse ?? false;
+  }
+
+  /** A peer has signalled that it is busy, so its silence is no fault of the connection. */
+  onBusySignal(address: Address): void {
+    this.#outbound.get(address)?.excuseSilence();
+    this.#report({ kind: 'busy', address, lateMs: 0 });
+  }
+
+  /** Reads the other end of a stream through a third peer. */
   readFrom(stream: Socket): void {
     let from: Address | undefined;
     this.#read(stream, (frame) => (from ??= addressOfSender(frame)));

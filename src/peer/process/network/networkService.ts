@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { hasStreams, type NetworkReport } from '../../../httpApi/index.ts';
 import type { PeerInfo, View } from '../../../membership/index.ts';
-import { PeerNetwork } from '../../../network/index.ts';
+import { BusySender, PeerNetwork } from '../../../network/index.ts';
 import type { Path, Paths } from '../../../network/protocol/index.ts';
 import type { PeerCredential } from '../../../security/index.ts';
 import type { RealPlatform } from '../../../world/real/index.ts';
@@ -23,6 +23,7 @@ export interface NetworkServiceInit {
 export class NetworkService {
   readonly peers: PeerNetwork;
   readonly #init: NetworkServiceInit;
+  readonly #busySender: BusySender;
   /** By the id of a peer. A peer that has just restarted keeps its last version until it announces one. */
   #versions = new Map<string, string>();
   /** One peer for each name, including this one. */
@@ -36,8 +37,15 @@ export class NetworkService {
 
   constructor(init: NetworkServiceInit) {
     const { platform, credential, runner, serveHttp } = init;
-    const { wire } = platform;
+    const { wire, busyPeers, world } = platform;
     this.#init = init;
+    this.#busySender = new BusySender(busyPeers.turnCounter, ({ message }) =>
+      world.log.note(
+        'error',
+        'network',
+        () => `slow commands can cause elections until this peer restarts: ${message}`,
+      ),
+    );
 
     this.peers = new PeerNetwork(platform.identity.name, credential, {
       onStream: (service, connection) => {
@@ -48,6 +56,10 @@ export class NetworkService {
       onPaths: (paths) => this.#onPaths(paths),
       onLinkBroken: (peer) => {
         for (const { name, address } of this.#members) if (name === peer) wire.reconnect(address);
+      },
+      onBusy: (address) => {
+        busyPeers.onSignal(address);
+        wire.onBusySignal(address);
       },
       isUsedElsewhere: (channel) => runner?.isUsing(channel) ?? false,
     });
@@ -85,6 +97,7 @@ export class NetworkService {
   close(): void {
     clearImmediate(this.#update);
     this.peers.close();
+    this.#busySender.close();
   }
 
   #apply(view: View, versions: PeerState['versions']): void {
@@ -110,6 +123,7 @@ export class NetworkService {
 
   #onPaths(paths: Paths): void {
     this.#init.runner?.follow({ kind: 'paths', paths, olderPeers: this.#olderPeers });
+    this.#busySender.follow(this.peers.planSignals((address) => this.#init.platform.wire.isInUse(address)));
 
     for (const path of paths.best.filter(({ state }) => state === 'responsive')) {
       this.#logChange(path);
