@@ -13,6 +13,7 @@ const isolated = [
   // These set a flag of V8 to collect garbage.
   'src/client/watch.test.ts',
   'src/gateway/protocol/requestParser.test.ts',
+  'src/lua/runtime/memoryWatch.test.ts',
   'src/state/history.test.ts',
 ];
 const patience = { testTimeout: 3 * hangMs, hookTimeout: 3 * hangMs, expect: { poll: { timeout: hangMs } } };

@@ -57,6 +57,8 @@ export interface AutopilotInit {
   readonly cells: Pick<CellDirectory, 'hints' | 'cellBelow' | 'get'>;
   /** The commands that began at this peer so far. */
   readonly calls: () => number;
+  /** Called with the settings that hold at this peer, after the policy was read or has changed. */
+  readonly onSettings: (settings: Settings) => void;
   /** Settings from the command line of this peer. */
   readonly options: Partial<Settings>;
   /** Returns the version that created the system, if this peer knows that it had loops. */
@@ -227,6 +229,8 @@ class AutopilotPeer {
 
   /** An operator may have changed a setting of this peer by hand. That stays until the policy changes. */
   #apply(rules: Rules): void {
+    this.#init.onSettings(rules.settings);
+
     const settings = governedBy(rules);
     if (JSON.stringify(settings) === JSON.stringify(this.#governed)) return;
     this.#governed = settings;

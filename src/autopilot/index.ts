@@ -4,7 +4,7 @@
  */
 
 export type { DataChange } from './action.ts';
-export { Autopilot } from './autopilot.ts';
+export { Autopilot, type AutopilotInit } from './autopilot.ts';
 export { size } from './figures.ts';
 export { ordersIn } from './governor.ts';
 export { hourId, type Minute, minutesIn } from './history/minute.ts';

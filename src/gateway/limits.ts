@@ -215,17 +215,20 @@ export const restoredBytesMax = 12 * 1024 * 1024;
 /** The largest time or counter of a restored stream. It leaves room to count on. */
 export const restoredNumberMax = 2 ** 52;
 
-/** The time of one script or procedure. A member counts as silent after 550 ms. */
-export const scriptMsMax = 250;
-/** A run that had used less than this before a stall gets the same time after it. */
-export const scriptGraceMs = 50;
-/**
- * The time of scripts adds up, and every other millisecond makes up for `scriptRecovery` of them. Above the first limit a
- * leader closes its entry. Above the second no script starts.
- */
-export const scriptYieldAtMs = 10;
-export const scriptPauseAtMs = 40;
-export const scriptRecovery = 4;
+/** The steps of Lua that Redis takes in a millisecond. The budget of a program is given in such milliseconds. */
+export const stepsPerMs = 1_000_000;
+/** The steps that count for a command, for a row that it reads, for an element that a procedure handles, and for a byte. */
+export const commandSteps = 300;
+export const rowSteps = 50;
+export const elementSteps = 20;
+export const byteSteps = 0.25;
+/** The steps for a line that a script writes to the log of its peer. */
+export const logLineSteps = 10_000;
+/** The live memory of one script. */
+export const scriptMemoryBytesMax = 192 * 1024 * 1024;
+/** After a program with more steps, no other one starts for this time. */
+export const longScriptSteps = 20 * stepsPerMs;
+export const scriptPauseMs = 20;
 /** The compiled scripts of a peer, and the size of their sources. */
 export const cachedScriptsMax = 2_000;
 export const cachedScriptBytesMax = 16 * 1024 * 1024;

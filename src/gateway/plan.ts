@@ -37,8 +37,8 @@ export interface ProcedureStore {
   executeRaw(command: SimpleCommand): SimpleAnswer;
   /** Whether the user may use a key that the request does not name. */
   readonly mayUse: (key: Key) => boolean;
-  /** Ends the run if it has taken too long. A long computation calls it now and then. */
-  checkTime(): void;
+  /** Counts computation towards the budget of the run, in elements that are compared, hashed or encoded. */
+  charge(elements: number): void;
   /** Ends the run with an error reply, and reverts its writes and those of its script or transaction. */
   abort(error: string): never;
 }

@@ -16,6 +16,17 @@ export interface ScriptHost {
   /** Answers `redis.acl_check_cmd`. A string is the error text for an unknown command. */
   mayCall(words: readonly string[]): boolean | string;
   log(level: number, text: string): void;
-  /** Polled every few thousand steps and after each command. True aborts the run. */
-  isLate(): boolean;
+  /** Reports work, every few thousand steps and after each command. The host throws to end a run that does too much. */
+  charge(steps: number): void;
+  /** The live memory that a run may have. */
+  readonly memoryBytesMax: number;
+  /** Without it, garbage counts as live. */
+  readonly heap: Heap | undefined;
+}
+
+/** The heap of the JavaScript engine. */
+export interface Heap {
+  /** Includes garbage. */
+  usedBytes(): number;
+  collectGarbage(): void;
 }

@@ -6,9 +6,16 @@ import { sourceBytesMax } from './index.ts';
 const aborted = 'ERR Script aborted, its writes were discarded: ';
 const guarded = (source: string): string => `return select(2, pcall(function(...) ${source} end))`;
 
-test.each(endless)('the time limit ends %s', (source) => {
+function evaluateWithBudget(source: string): unknown {
   let polls = 0;
-  expect(evaluate(guarded(source), { isLate: () => ++polls > 100 })).toBe(`${aborted}it exceeded its time limit`);
+  const charge = (): void => {
+    if (++polls > 100) throw new Error('over budget');
+  };
+  return evaluate(source, { charge });
+}
+
+test.each(endless)('the budget ends %s', (source) => {
+  expect(() => evaluateWithBudget(guarded(source))).toThrow('over budget');
 });
 
 test.each(greedy)('the memory limit ends %s', (source) => {
@@ -23,10 +30,6 @@ test.each(recursive)('the depth limit ends %s', (source) => {
   expect(evaluate(guarded(source))).toBe(`${aborted}stack overflow`);
 });
 
-test('the step limit ends a loop while the clock stands still', () => {
-  expect(evaluate('while true do end')).toBe(`${aborted}it exceeded the limit of 100000000 steps`);
-});
-
 test('appending to a string is charged by its final size', () => {
   expect(evaluate('local s = "" while #s < 1e6 do s = s .. "0123456789" end return s:len()')).toBe(1e6);
 });
@@ -37,9 +40,8 @@ test('tail calls need no stack', () => {
   ).toBe(50_005_000);
 });
 
-test('the time limit ends a reply that grows without end', () => {
-  let polls = 0;
-  expect(evaluate('local t = {} t[1], t[2] = t, t return t', { isLate: () => ++polls > 100 })).toContain('time limit');
+test('the budget ends a reply that grows without end', () => {
+  expect(() => evaluateWithBudget('local t = {} t[1], t[2] = t, t return t')).toThrow('over budget');
 });
 
 test('a reply that contains itself ends in an error', () => {

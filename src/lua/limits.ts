@@ -12,12 +12,14 @@ export const localsMax = 200;
 /** Parameters, arguments or assigned values in one list of the source. Lua has as many registers. */
 export const listItemsMax = 250;
 
-/** Work of one run. A step is one node of the syntax tree, or a few nanoseconds in a library function. */
-export const stepsMax = 100_000_000;
-/** Work between two calls of `isLate`. */
+/** Steps between two reports to the host. A step is one node of the syntax tree, or a few nanoseconds in a library. */
 export const pollSteps = 4096;
-/** Memory that one run may allocate in total. Garbage counts, because the collector is not deterministic. */
-export const memoryBytesMax = 64 * 1024 * 1024;
+/** Steps between two measurements of the heap. */
+export const heapCheckSteps = 16 * pollSteps;
+/** From this length on a new string is copied at once, so that the heap shows its size. */
+export const flatBytesMin = 1024;
+/** Size of the arguments of one command, and of the reply of a script. Both can repeat one string many times. */
+export const copiedBytesMax = 64 * 1024 * 1024;
 /** Length of one string. Copying or comparing it cannot be interrupted. */
 export const stringBytesMax = 32 * 1024 * 1024;
 /** Nested calls. The JavaScript stack holds more, so this limit is normally reached first, at a repeatable point. */

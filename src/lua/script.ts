@@ -73,7 +73,7 @@ function errorReply({ value, site }: LuaError, sha: string): Resp {
   return { kind: 'error', text: replyLine(`${untilZero(text)} script: ${sha}, on ${site.source}:${site.line}.`) };
 }
 
-/** Runs a script. The outcome depends only on the input and the answers of the host. */
+/** Runs a script. Unless memory runs out, the outcome depends only on the input and the answers of the host. */
 export function runScript(script: Script, input: ScriptInput, host: ScriptHost): ScriptOutcome {
   assert(run.host === undefined, 'a script must not start while another one runs');
   const environment = globals();

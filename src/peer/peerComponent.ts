@@ -1,4 +1,11 @@
-import { Autopilot, autopilotProtocol, Loops, Protection, type Settings } from '../autopilot/index.ts';
+import {
+  Autopilot,
+  type AutopilotInit,
+  autopilotProtocol,
+  Loops,
+  Protection,
+  type Settings,
+} from '../autopilot/index.ts';
 import { type Bytes, failure, parse } from '../base/index.ts';
 import {
   CellDirectory,
@@ -120,7 +127,7 @@ class Assembly {
   readonly #withoutData = new PeersWithoutData();
   readonly #health = new HealthFacts();
   readonly #localReads = new LocalReads();
-  readonly #scripts = new ProgramRunner();
+  readonly #scripts: ProgramRunner;
   #view: View | undefined;
   #replicaTarget: number | undefined;
   #status: InsideRequired<typeof CellStatus> | undefined;
@@ -133,10 +140,17 @@ class Assembly {
   constructor(context: PeerContext, init: PeerComponentInit) {
     this.#context = context;
     this.#init = init;
+    this.#scripts = new ProgramRunner(init.platform.heap);
     this.#parts = outside(context, init);
 
     const { overlay, durability } = this.#parts;
-    this.#autopilot = autopilotOf(context, init, this.#parts, this.#cells, () => this.#status !== undefined);
+    this.#autopilot = autopilotOf(context, init, this.#parts, {
+      cells: this.#cells,
+      hasJoined: () => this.#status !== undefined,
+      onSettings: ({ scriptBudgetMs }) => {
+        this.#scripts.budgetMs = scriptBudgetMs;
+      },
+    });
     context.connect(this.#autopilot.provides.loops, context.inner.provides.loops);
     this.#hosting = hostingOf(context, init, this.#parts, {
       hasJoined: () => this.#status !== undefined,
@@ -400,8 +414,7 @@ function autopilotOf(
   context: PeerContext,
   init: PeerComponentInit,
   parts: Outside,
-  cells: CellDirectory,
-  hasJoined: () => boolean,
+  standing: Pick<AutopilotInit, 'cells' | 'hasJoined' | 'onSettings'>,
 ) {
   const { platform, eventual, gateway, loopOptions = {}, version } = init;
   const { world, meter } = platform;
@@ -410,8 +423,7 @@ function autopilotOf(
     meter,
     protection: gateway.users?.protection ?? new Protection(),
     self: idOf(platform),
-    hasJoined,
-    cells,
+    ...standing,
     calls: () => eventual.calls,
     options: loopOptions,
     begunBy: () => (originLevelIn(world.storage) === undefined ? undefined : version.program),

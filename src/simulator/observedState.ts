@@ -206,9 +206,10 @@ function storingOf(
   state: CellState,
 ): Pick<
   CellState,
-  'walk' | 'draftEntry' | 'isLocked' | 'whenSettled' | 'nextExpiryMs' | 'freeze' | 'committed' | 'load'
+  'walk' | 'scriptClock' | 'draftEntry' | 'isLocked' | 'whenSettled' | 'nextExpiryMs' | 'freeze' | 'committed' | 'load'
 > {
   return {
+    scriptClock: state.scriptClock,
     draftEntry: (entry) => state.draftEntry(entry),
     walk: (from, keysMax) => state.walk(from, keysMax),
     isLocked: (command) => state.isLocked(command),

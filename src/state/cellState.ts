@@ -5,6 +5,7 @@ import type { History } from './history.ts';
 import type { LoadSampler } from './loadSampler.ts';
 import type { MergeStage } from './mergeStage.ts';
 import type { DraftedEntry, NextEntry } from './scripts/entryDraft.ts';
+import type { ScriptClock } from './scripts/scriptClock.ts';
 import type { CellRow } from './storage/cellRow.ts';
 
 /** A position in the log of a cell: the epoch of its configuration, and the index, which continues across epochs. */
@@ -60,6 +61,7 @@ export interface CellState {
   readonly isCounted: boolean;
   /** A sample of the commands to this cell, to measure its load. */
   readonly loadSampler: LoadSampler;
+  readonly scriptClock: ScriptClock;
   /** The recent changes. A cell that is split off continues with the history of its old cell. */
   history: History;
   /** True if a damaged row was found. The replica must fetch the state from another member before it votes again. */

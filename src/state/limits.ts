@@ -126,8 +126,17 @@ export const claimMs = 500;
 // Scripts.
 /** Effects that close an entry. Larger ones of a single script get an entry of their own. */
 export const effectsBytesMax = 256 * 1024;
-/** New rows of elements whose sorting a script may have to wait for. */
-export const unsortedMax = 2_048;
+/** The steps of scripts that close an entry: those of about 20 ms. */
+export const entryStepsMax = 1_000_000;
+/** A script that touches more keys runs with nothing before it, and so needs no further checks. */
+export const checkedKeysMax = 4_096;
+/** The work of writing a row, and the bytes of a value that take as much as reading one. */
+export const rowWriteWork = 2;
+export const bytesPerRowWork = 2_048;
+/** The microseconds for TIME that must be left in the millisecond of an entry when a program starts. */
+export const programMicrosMin = 500;
+/** A read ignores earlier values of TIME that are further ahead of its clock. */
+export const scriptClockLeadMsMax = 1_000;
 /** A script over several cells: the reads of one round, the size of all answers, and the pages of a collection. */
 export const fetchesMax = 512;
 export const fetchedBytesMax = 64 * 1024 * 1024;

@@ -42,8 +42,9 @@ import { noExpiry } from './item.ts';
 import { levelWithLargeCollections } from './levels.ts';
 import { LoadSampler } from './loadSampler.ts';
 import type { MergeStage } from './mergeStage.ts';
-import { readByScript } from './scripts/cellStore.ts';
+import { readByScript, type ScriptCell } from './scripts/cellStore.ts';
 import { type DraftedEntry, EntryDraft, type NextEntry } from './scripts/entryDraft.ts';
+import { ScriptClock } from './scripts/scriptClock.ts';
 import { EffectsApplier } from './scripts/scriptEffects.ts';
 import type { ScriptRunner } from './scripts/scriptRunner.ts';
 import { type Session, Sessions } from './sessions.ts';
@@ -103,6 +104,7 @@ class State implements CellState {
   readonly #scripts: ScriptRunner | undefined;
   readonly #effects = new EffectsApplier();
   readonly loadSampler = new LoadSampler();
+  readonly scriptClock = new ScriptClock();
   #onSettled: (() => void) | undefined;
   #applied: LogPosition = { epoch: 0, index: 0 };
   /** The engine may contain the row about uncounted keys. */
@@ -209,7 +211,11 @@ class State implements CellState {
   }
 
   draftEntry(entry: NextEntry): DraftedEntry {
-    return new EntryDraft(this.#data, this.#sessions, this.#served, this.#scripts, entry).draft();
+    return new EntryDraft(this.#scriptCell, this.#sessions, entry).draft();
+  }
+
+  get #scriptCell(): ScriptCell {
+    return { data: this.#data, range: this.#served, clock: this.scriptClock, runner: this.#scripts };
   }
 
   skip(position: LogPosition, now?: MergeStage): void {
@@ -289,7 +295,7 @@ class State implements CellState {
     this.#data.beginRead(nowMs);
     const encoded =
       parsed.value.kind === 'readScript'
-        ? readByScript(this.#data, this.#served, parsed.value, this.#scripts)
+        ? readByScript(this.#scriptCell, parsed.value)
         : doneBytes(dispatch(this.#data, this.#sessions, parsed.value));
     if (this.isDamaged) return 'damaged';
     if (this.#data.needsTime) return 'needs time';

@@ -54,6 +54,11 @@ export function timeOfVersion(version: number): number {
   return Math.floor(version / versionsPerMs);
 }
 
+/** A time in microseconds that is later than that of the operation with that version, and rises with the version. */
+export function microsAfterVersion(version: number): number {
+  return timeOfVersion(version) * 1000 + (version % versionsPerMs) + 1;
+}
+
 /**
  * The keys of a cell with their values and the index of their expiries, as commands see them: a key that has expired by
  * log time does not exist, whether it is already removed or not.
@@ -125,6 +130,11 @@ export class StateData {
   /** Whether the key is in the range of the cell. */
   holds(key: Key): boolean {
     return contains(this.#range, key);
+  }
+
+  /** The work of all reads and writes so far, in reads of one short row. */
+  get work(): number {
+    return this.#items.work + this.elements.work;
   }
 
   get pendingBytes(): number {

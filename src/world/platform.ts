@@ -28,4 +28,6 @@ export interface Platform {
   readonly durability: Provider<{ readonly durability: typeof Durability }>;
   /** Missing if this world measures nothing: then the load of the peer is unknown. */
   readonly meter?: Meter;
+  /** Measures the memory of scripts. Missing if this world cannot: then their garbage counts too. */
+  readonly heap?: { usedBytes(): number; collectGarbage(): void };
 }

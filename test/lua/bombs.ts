@@ -56,7 +56,7 @@ export const greedy: readonly string[] = [
   `${big} string.format(("%s"):rep(9), s, s, s, s, s, s, s, s, s)`,
   `${big} s:gsub(".", s)`,
   `${big} table.concat({1, 2, 3, 4, 5, 6, 7, 8, 9}, s)`,
-  forever(big, 'redis.call("set", "k", s)'),
+  `${big} redis.call("rpush", "k", s, s, s, s, s, s, s, s, s)`,
   forever('local t', 't = {t}'),
   forever('local f', 'local g = f f = function() return g end'),
 ];

@@ -1,11 +1,13 @@
 import { compileScript, type Resp, runScript, type ScriptHost, type ScriptInput } from '../../src/lua/index.ts';
 
-/** Answers every command with its own words, and is never late. */
+/** Answers every command with its own words, and has no budget. */
 export const echoHost: ScriptHost = {
   call: (words) => ({ kind: 'array', items: words.map((text) => ({ kind: 'bulk', text })) }),
   mayCall: () => true,
   log: () => {},
-  isLate: () => false,
+  charge: () => {},
+  memoryBytesMax: 64 * 1024 * 1024,
+  heap: undefined,
 };
 
 /** Returns the reply of a script. A script that does not compile or is aborted gives an error reply too. */

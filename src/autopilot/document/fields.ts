@@ -12,6 +12,8 @@ import {
   keepMost,
   loadLeast,
   memberDeadMost,
+  scriptBudgetLeast,
+  scriptBudgetMost,
   sizeLeast,
   sizeMost,
 } from './limits.ts';
@@ -104,6 +106,12 @@ export const fields: Readonly<Record<SettingPath, Field>> = {
     notation: size({ min: instanceBytesLeast, max: defaultSettings.instanceBytesMax }),
     about: 'most memory of each instance, whatever the file says',
     alsoCalled: ['memory', 'max-memory'],
+  },
+  scriptBudgetMs: {
+    name: 'guardrails.script-budget',
+    notation: duration({ min: scriptBudgetLeast, max: scriptBudgetMost }, 's'),
+    about: 'a Redis script is aborted after the work that Redis does in this time',
+    alsoCalled: ['lua-time-limit', 'busy-reply-threshold'],
   },
   'authority.configure': {
     name: 'loops.configure',

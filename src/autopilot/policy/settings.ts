@@ -29,6 +29,8 @@ export interface Settings {
   /** The most instances of a service of an application, and the most memory of each, in bytes. */
   readonly instancesMax: number;
   readonly instanceBytesMax: number;
+  /** A script may do the work that Redis does in this time, in milliseconds. */
+  readonly scriptBudgetMs: number;
   /** The authority of the loops of each axis. */
   readonly authority: Readonly<Record<Axis, Authority>>;
   /** Regular backups; undefined: none. */
@@ -81,6 +83,7 @@ export const defaultSettings: Settings = {
   copiedBytesPerHourMax: 100 * 1024 * mebibyte,
   instancesMax: 100,
   instanceBytesMax: 1024 * 1024 * mebibyte,
+  scriptBudgetMs: 1_000,
   authority: { configure: 'act', heal: 'act', tune: 'act', protect: 'act' },
   backup: undefined,
   alertWebhook: undefined,

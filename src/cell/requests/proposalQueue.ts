@@ -183,7 +183,7 @@ export class ProposalQueue {
 
   /** Returns false if operations are left for a later entry. They keep their place, so no script waits for ever. */
   #proposeScripts(leadership: Leadership, acceptor: Acceptor, next: readonly Waiting[]): boolean {
-    const timeMs = leadership.clock.nowMs;
+    const timeMs = this.#scripts.nextTimeMs(leadership.clock);
     const drafted = this.#scripts.draft(groupsOf(next), timeMs, acceptor);
     const { groups = [], rest } = drafted ?? {};
     const left = next.slice(groups.length);

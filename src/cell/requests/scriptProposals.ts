@@ -2,6 +2,7 @@ import type { Bytes } from '../../base/index.ts';
 import { type CellState, type DraftedEntry, WrittenKeys } from '../../state/index.ts';
 import type { Acceptor } from '../consensus/acceptor.ts';
 import type { Entry } from '../consensus/entry.ts';
+import type { LogClock } from '../consensus/logClock.ts';
 
 /** Has the state run the scripts of the next entry, and tells it what the entries in flight write. */
 export class ScriptProposals {
@@ -9,9 +10,21 @@ export class ScriptProposals {
   readonly #writes = new WeakMap<Entry, WrittenKeys>();
   /** The applied index at which the first waiting script could not run. Only the next entry can change that. */
   #stuckAt = -1;
+  /** The clock of the ballot in which scripts last ran. */
+  #logClock: LogClock | undefined;
 
   constructor(state: CellState) {
     this.#state = state;
+  }
+
+  /** Returns the log time for the next entry with scripts (SCRIPT-6). */
+  nextTimeMs(logClock: LogClock): number {
+    const { scriptClock } = this.#state;
+    const { latestMs, nowMs } = logClock;
+    if (logClock !== this.#logClock) scriptClock.onLeading(latestMs, nowMs);
+    this.#logClock = logClock;
+
+    return Math.max(nowMs, scriptClock.entryMsMin);
   }
 
   /** Undefined if nothing can be proposed before the next entry is applied. */

@@ -21,13 +21,22 @@ import { outOfMemory } from '../commands/server/memoryLimit.ts';
 import { renderTime } from '../commands/server/serverCommands.ts';
 import { pageByPage } from '../commands/wholeSpace.ts';
 import { refuseSize } from '../connection/requestSize.ts';
-import { scriptFailuresMax, scriptMsMax, writerBytesMax } from '../limits.ts';
+import {
+  byteSteps,
+  commandSteps,
+  elementSteps,
+  logLineSteps,
+  rowSteps,
+  scriptFailuresMax,
+  scriptMemoryBytesMax,
+  writerBytesMax,
+} from '../limits.ts';
 import { type Ask, fail, noCommand, type Plan, type Procedure, type ProcedureStore, replyWith } from '../plan.ts';
 import { ReplyWriter } from '../protocol/replyWriter.ts';
 import { Request } from '../protocol/request.ts';
+import { Abort, type Budget } from './budget.ts';
 import type { CallFailure, Message, Program, ProgramResult, Step, StepResult } from './program.ts';
 import { respOf, writeResp } from './resp.ts';
-import { TimeLimit } from './timeLimit.ts';
 
 const notAllowed = fail('ERR This Redis command is not allowed from script');
 const unknownCommand = 'ERR Unknown Redis command called from script';
@@ -37,15 +46,6 @@ const logLevels = ['debug', 'debug', 'info', 'warn'] as const;
 
 type LuaStep = Step & { readonly kind: 'lua' };
 
-/** Ends a run at a limit. It passes through Lua's `pcall`. */
-class Abort {
-  readonly error: string;
-
-  constructor(error: string) {
-    this.error = error;
-  }
-}
-
 /** Runs never overlap, so they share one. */
 let writer = new ReplyWriter();
 
@@ -54,16 +54,18 @@ export class ProgramRun {
   readonly #client: Client;
   readonly #context: CommandContext;
   readonly #store: ScriptStore;
-  readonly #limit: TimeLimit;
+  readonly #budget: Budget;
   readonly #messages: Message[] = [];
   readonly #failures: CallFailure[] = [];
   #writtenBytes = 0;
+  /** The reply of TIME in the current script; undefined before its first call. */
+  #micros: number | undefined;
 
-  constructor(client: Client, context: CommandContext, store: ScriptStore) {
+  constructor(client: Client, context: CommandContext, store: ScriptStore, budget: Budget) {
     this.#client = client;
     this.#context = context;
     this.#store = store;
-    this.#limit = new TimeLimit(() => context.world.clock.monotonicMs());
+    this.#budget = budget;
   }
 
   run(program: Program, scripts: ReadonlyMap<string, Script>): ProgramResult {
@@ -97,6 +99,7 @@ export class ProgramRun {
       this.#reply(plan ?? fail(unknownCommand));
     } else {
       const { keys, args } = step;
+      this.#micros = undefined;
       const outcome = runScript(scripts.get(step.sha)!, { keys, args, seed, protocol }, this.#hostFor(step));
       if (outcome.kind === 'aborted') throw new Abort(outcome.error);
       writer.reset(protocol);
@@ -135,9 +138,13 @@ export class ProgramRun {
         const mayUse = usableKeys(this.#client, this.#context.users);
         return this.#denial(entry, request) === undefined && keys.every(mayUse) && this.#mayUseOthers(entry, request);
       },
-      log: (level, text) =>
-        this.#context.world.log.note(logLevels[level] ?? 'debug', 'script', () => JSON.stringify(text.slice(0, 1024))),
-      isLate: () => this.#limit.isLate(),
+      log: (level, text) => {
+        this.#budget.charge(logLineSteps);
+        this.#context.world.log.note(logLevels[level] ?? 'debug', 'script', () => JSON.stringify(text.slice(0, 1024)));
+      },
+      charge: this.#budget.charge,
+      memoryBytesMax: scriptMemoryBytesMax,
+      heap: this.#budget.heap,
     };
   }
 
@@ -190,8 +197,9 @@ export class ProgramRun {
     if (isOutOfMemory && this.#writtenBytes === 0 && entry.flags.includes('denyoom')) return outOfMemory;
 
     const { size } = request;
-    if (isWrite) this.#count(size);
-    if (entry.name === 'time') return replyWith((reply) => renderTime(reply, this.#store.nowMs));
+    // A deletion is logged without its missing keys, so its size is known only at the end.
+    if (isWrite) this.#count(entry.name === 'del' || entry.name === 'unlink' ? 1 : size);
+    if (entry.name === 'time') return this.#time();
 
     const plan = refuseSize(size, request) ?? entry.plan(request, this.#client, this.#context);
     const refused = this.#isChecked ? refuseKeys(plan, this.#client, undefined) : undefined;
@@ -237,7 +245,7 @@ export class ProgramRun {
         prefix === '' ? this.#execute(command) : withoutPrefix(this.#execute(withPrefix(command, prefix)), prefix),
       executeRaw: (command) => this.#execute(command),
       mayUse: usableKeys(client, this.#context.users),
-      checkTime: () => this.#checkTime(),
+      charge: (elements) => this.#budget.charge(elements * elementSteps),
       abort: (error) => {
         throw new Abort(error);
       },
@@ -246,17 +254,28 @@ export class ProgramRun {
   }
 
   #execute(command: SimpleCommand): SimpleAnswer {
-    this.#checkTime();
-    if (command.kind !== 'count' && command.kind !== 'clear') return this.#store.execute(command);
+    if (command.kind !== 'count' && command.kind !== 'clear') return this.#executeCharged(command);
     const pages = pageByPage(command.kind, fullRange);
     let page = pages.next();
     while (!page.done) page = pages.next(this.#execute(page.value));
     return page.value;
   }
 
-  #checkTime(): void {
-    if (this.#limit.isLate())
-      throw new Abort(`ERR the command ran for more than ${scriptMsMax} ms. Nothing was changed`);
+  #executeCharged(command: SimpleCommand): SimpleAnswer {
+    const workBefore = this.#store.work();
+    const answer = this.#store.execute(command);
+
+    const rows = this.#store.work() - workBefore;
+    const bytes = answer.kind === 'value' ? answer.value.length : 0;
+    this.#budget.charge(commandSteps + rows * rowSteps + bytes * byteSteps);
+    return answer;
+  }
+
+  /** The time stands still during a script. */
+  #time(): Plan {
+    this.#micros ??= this.#store.takeMicros();
+    const micros = this.#micros;
+    return replyWith((reply) => renderTime(reply, micros));
   }
 
   /** Ends the run early if its writes and replies cannot fit an entry of the log. */

@@ -1,27 +1,34 @@
+import { defaultSettings } from '../../autopilot/index.ts';
 import { encode, parse, Random } from '../../base/index.ts';
 import { levelWithScripts } from '../../command/index.ts';
-import type { Script } from '../../lua/index.ts';
+import type { Heap, Script } from '../../lua/index.ts';
 import type { ScriptRequest, ScriptResult, ScriptRunner, ScriptStore } from '../../state/index.ts';
 import { Rights } from '../access/rights.ts';
 import { newUser } from '../access/user.ts';
 import { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
-import { scriptPauseAtMs, scriptRecovery, scriptYieldAtMs, usersMax } from '../limits.ts';
+import { longScriptSteps, scriptPauseMs, usersMax } from '../limits.ts';
+import { Budget } from './budget.ts';
 import { type Program, type ProgramResult, programResult, program as programSchema } from './program.ts';
 import { ProgramRun } from './programRun.ts';
 import { ScriptCache } from './scriptCache.ts';
 
 /**
  * Runs scripts for the cells and the router of a peer, with the commands of its gateway. Scripts run in the peer's
- * only thread, so it pauses after long ones: heartbeats must get through (SCRIPT-4).
+ * only thread, so it pauses after long ones: its other work must get through.
  */
 export class ProgramRunner implements ScriptRunner {
   readonly cache = new ScriptCache();
   readonly #rights = new Map<string, Rights>();
   #context: CommandContext | undefined;
-  /** The time that scripts have taken and that is not made up for by other time, as of the end of the last run. */
-  #debtMs = 0;
-  #endedMs = 0;
+  readonly #heap: Heap | undefined;
+  #pauseUntilMs = Number.NEGATIVE_INFINITY;
+  /** The setting `guardrails.script-budget`. */
+  budgetMs: number = defaultSettings.scriptBudgetMs;
+
+  constructor(heap?: Heap) {
+    this.#heap = heap;
+  }
 
   /** Called by the gateway when it starts. */
   serve(context: CommandContext): void {
@@ -29,50 +36,44 @@ export class ProgramRunner implements ScriptRunner {
     this.#context = { ...context, level: () => Math.max(context.level(), levelWithScripts) };
   }
 
-  get shouldYield(): boolean {
-    return this.#debtMs > scriptYieldAtMs;
+  get isPausing(): boolean {
+    return this.#context !== undefined && this.#context.world.clock.monotonicMs() < this.#pauseUntilMs;
   }
 
   run(request: ScriptRequest, store: ScriptStore): ScriptResult | undefined {
-    if (this.#context === undefined) return undefined;
+    if (this.#context === undefined || this.isPausing) return undefined;
 
-    const { clock } = this.#context.world;
-    const beganMs = clock.monotonicMs();
-    const debtMs = Math.max(0, this.#debtMs - (beganMs - this.#endedMs) * scriptRecovery);
-    if (debtMs > scriptPauseAtMs) return undefined;
-
+    const budget = new Budget(this.budgetMs, this.#heap);
     try {
-      const result = this.#run(request, store, this.#context);
-      return result && { result: encode(programResult, result), isAborted: result.kind === 'aborted' };
+      const result = this.#run(request, store, this.#context, budget);
+      return (
+        result && { result: encode(programResult, result), isAborted: result.kind === 'aborted', steps: budget.steps }
+      );
     } finally {
-      this.#endedMs = clock.monotonicMs();
-      this.#debtMs = debtMs + this.#endedMs - beganMs;
+      if (budget.steps > longScriptSteps) this.#pauseUntilMs = this.#context.world.clock.monotonicMs() + scriptPauseMs;
     }
   }
 
-  #run(request: ScriptRequest, store: ScriptStore, context: CommandContext): ProgramResult | undefined {
+  #run(request: ScriptRequest, store: ScriptStore, context: CommandContext, budget: Budget): ProgramResult | undefined {
     const parsed = parse(programSchema, request.program);
     if (!parsed.ok) return { kind: 'aborted', error: `ERR the script cannot be read: ${parsed.error}` };
 
     const program = parsed.value;
     const scripts = new Map<string, Script>();
-    const untilMs = context.world.clock.monotonicMs() + scriptPauseAtMs;
     for (const step of program.steps) {
       if (step.kind !== 'lua' || scripts.has(step.sha)) continue;
 
-      // The sources are in the order of their first use. Those that there is no time for wait for the next attempt.
+      // The sources are in the order of their first use.
       const source = request.sources[scripts.size];
-      if (source !== undefined && this.cache.get(program.space, step.sha) === undefined) {
-        if (scripts.size > 0 && context.world.clock.monotonicMs() > untilMs) return undefined;
+      if (source !== undefined && this.cache.get(program.space, step.sha) === undefined)
         this.cache.add(program.space, source);
-      }
 
       const cached = this.cache.get(program.space, step.sha);
       if (cached === undefined) return undefined;
       scripts.set(step.sha, cached.script);
     }
 
-    return new ProgramRun(this.#clientOf(program), context, store).run(program, scripts);
+    return new ProgramRun(this.#clientOf(program), context, store, budget).run(program, scripts);
   }
 
   #clientOf({ user, rules, space, protocol, seed }: Program): Client {

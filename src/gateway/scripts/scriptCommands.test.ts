@@ -162,3 +162,26 @@ test('a transaction takes a limited number of different scripts, and a leader le
     /QUEUED -ERR transaction too large.* different scripts -EXECABORT/,
   );
 });
+
+test('each script gets a later microsecond, which stands still during it (SCRIPT-6)', () => {
+  const system = servingSystem(1);
+  const client = simulatedRedis(system);
+  const script = "local t = redis.call('time') assert(t[2] == redis.call('time')[2]) return t[1] * 1e6 + t[2]";
+
+  const times = ['EVAL', 'EVAL_RO', 'EVAL'].flatMap((name) => client.pipeline(...Array(600).fill([name, script, 0])));
+
+  expect(times).toEqual([...new Set(times.map(Number))].sort((a, b) => a - b));
+  expect(problems(system)).toEqual([]);
+});
+
+test('a script may delete more missing keys than fit into an entry', () => {
+  const system = servingSystem(1);
+  const client = simulatedRedis(system);
+  const script = "local n = 0 for i = 1, 15000 do n = n + redis.call('del', ARGV[1] .. i) end return n";
+  const prefix = 'k'.repeat(900);
+
+  const replies = client.pipeline(`SET ${prefix}9000 1`, ['EVAL', script, 0, prefix], `GET ${prefix}9000`);
+
+  expect(replies).toEqual(['OK', 1, null]);
+  expect(problems(system)).toEqual([]);
+});

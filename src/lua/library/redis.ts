@@ -1,5 +1,5 @@
 import { formatLossless } from '../runtime/numbers.ts';
-import { allocate, caller, charge, LuaError, poll, reserveStack, run } from '../runtime/run.ts';
+import { allocate, caller, charge, checkCopied, LuaError, poll, reserveStack, run } from '../runtime/run.ts';
 import type { Table } from '../runtime/table.ts';
 import { none, type Results, toNumber, toText, untilZero, type Value } from '../runtime/values.ts';
 import { digest } from '../sha1.ts';
@@ -7,7 +7,7 @@ import type { Arguments } from './arguments.ts';
 import { errorTable, singleField, valueOfReply } from './replies.ts';
 import { TextBuilder } from './textBuilder.ts';
 
-/** The cost of a call of the host. Its real time is seen by the poll after it. */
+/** The cost of a call of the host. The host counts its own work. */
 const hostSteps = 200;
 
 function raise(error: Table): never {
@@ -31,6 +31,7 @@ function wordsOf(args: Arguments): string[] | Table {
     words.push(word);
   }
 
+  checkCopied(bytes);
   allocate(bytes);
   charge(hostSteps);
   return words;

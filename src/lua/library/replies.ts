@@ -2,7 +2,7 @@
 import type { Resp } from '../host.ts';
 import { replyLevelsMax } from '../limits.ts';
 import { formatLossless, parseNumber, toLong } from '../runtime/numbers.ts';
-import { allocate, charge, run } from '../runtime/run.ts';
+import { allocate, charge, checkCopied, run } from '../runtime/run.ts';
 import { Table, tableOf } from '../runtime/table.ts';
 import { untilZero, type Value } from '../runtime/values.ts';
 
@@ -65,9 +65,15 @@ export function oneLine(text: string): string {
   return text.replace(/[\r\n]/g, ' ');
 }
 
+function allocateReply(bytes: number): void {
+  run.replyBytes += bytes;
+  checkCopied(run.replyBytes);
+  allocate(bytes);
+}
+
 /** Charges for a text of a simple reply or an error, and makes it one line. */
 export function replyLine(text: string): string {
-  allocate(text.length);
+  allocateReply(text.length);
   let line = '';
   for (let at = 0; at < text.length; at += 4096) {
     const piece = text.slice(at, at + 4096);
@@ -79,7 +85,7 @@ export function replyLine(text: string): string {
 
 /** Converts the result of a script to the types that a client of `protocol` can receive. */
 export function replyOfValue(value: Value, protocol: 2 | 3, level = 0): Resp {
-  allocate(typeof value === 'string' ? 32 + value.length : 32);
+  allocateReply(typeof value === 'string' ? 32 + value.length : 32);
   if (level > replyLevelsMax) return { kind: 'error', text: 'ERR reached lua stack limit' };
   if (typeof value === 'string') return { kind: 'bulk', text: value };
   if (typeof value === 'number') {
@@ -118,7 +124,7 @@ function scalarReply(table: Table, protocol: 2 | 3): Resp | undefined {
   const text = verbatim.get('string');
   if (typeof format !== 'string' || typeof text !== 'string') return undefined;
 
-  allocate(text.length);
+  allocateReply(text.length);
   return protocol === 3
     ? { kind: 'verbatim', format: untilZero(format.slice(0, 3)).padEnd(3), text }
     : { kind: 'bulk', text };
@@ -126,7 +132,7 @@ function scalarReply(table: Table, protocol: 2 | 3): Resp | undefined {
 
 function collectionReply(table: Table, protocol: 2 | 3, level: number): Resp {
   const items: Resp[] = [];
-  allocate(64);
+  allocateReply(64);
   for (const kind of ['map', 'set'] as const) {
     const entries = table.get(kind);
     if (!(entries instanceof Table)) continue;

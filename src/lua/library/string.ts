@@ -1,6 +1,6 @@
 import { valuesMax } from '../limits.ts';
 import { call, index } from '../runtime/operators.ts';
-import { allocate, allocateString, charge, fail, nativeSite } from '../runtime/run.ts';
+import { allocate, allocateString, charge, fail, flattened, nativeSite } from '../runtime/run.ts';
 import { Table } from '../runtime/table.ts';
 import { first, isTrue, none, type Results, toText, typeName, untilZero, type Value } from '../runtime/values.ts';
 import { type Arguments, failOnArgument, functionAt, intAt, type Library, longAt, textAt } from './arguments.ts';
@@ -54,7 +54,7 @@ function rep(...args: Value[]): string {
   const text = textAt(args, 0);
   const count = Math.max(intAt(args, 1), 0);
   allocateString(text.length * count);
-  return text.repeat(count);
+  return flattened(text.repeat(count));
 }
 
 function reverse(...args: Value[]): string {

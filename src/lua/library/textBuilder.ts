@@ -1,4 +1,4 @@
-import { allocate, charge, checkLength } from '../runtime/run.ts';
+import { allocate, charge, checkLength, flattened } from '../runtime/run.ts';
 
 /** Pieces are joined in batches, so that no long rope remains to be flattened in one go. */
 const batchPieces = 1024;
@@ -24,6 +24,6 @@ export class TextBuilder {
 
   text(): string {
     allocate(16);
-    return this.done + this.pieces.join('');
+    return flattened(this.done + this.pieces.join(''));
   }
 }

@@ -1,6 +1,17 @@
 /** The operators of Lua, with their metamethods and error messages. Generated code calls them. */
 import { callDepthMax, keptTailCallsMax, metatableLinksMax, valuesMax } from '../limits.ts';
-import { allocate, allocateString, charge, checkLength, fail, nativeSite, run, type Site, tooDeep } from './run.ts';
+import {
+  allocate,
+  allocateString,
+  charge,
+  checkLength,
+  fail,
+  flattened,
+  nativeSite,
+  run,
+  type Site,
+  tooDeep,
+} from './run.ts';
 import { Table } from './table.ts';
 import { first, isTrue, type LuaFunction, type Results, toNumber, toText, typeName, type Value } from './values.ts';
 
@@ -179,7 +190,7 @@ export function concat(a: Value, b: Value, site: Site): Value {
   const y = toText(b);
   if (x !== undefined && y !== undefined) {
     allocateString(x.length + y.length);
-    return x + y;
+    return flattened(x + y);
   }
 
   const handler = metamethod(a, '__concat') ?? metamethod(b, '__concat');
@@ -200,8 +211,10 @@ export function append(a: Value, b: Value, site: Site): Value {
 
 /** Charges for a string that `append` built, at its first other use. */
 export function settle(value: Value): Value {
-  if (typeof value === 'string') allocateString(value.length);
-  return value;
+  if (typeof value !== 'string') return value;
+
+  allocateString(value.length);
+  return flattened(value);
 }
 
 export function isRawEqual(a: Value, b: Value): boolean {

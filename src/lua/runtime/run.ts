@@ -1,5 +1,14 @@
 import type { ScriptHost } from '../host.ts';
-import { commandStackWords, memoryBytesMax, pollSteps, shallowCallsMax, stepsMax, stringBytesMax } from '../limits.ts';
+import {
+  commandStackWords,
+  copiedBytesMax,
+  flatBytesMin,
+  heapCheckSteps,
+  pollSteps,
+  shallowCallsMax,
+  stringBytesMax,
+} from '../limits.ts';
+import { MemoryWatch } from './memoryWatch.ts';
 import type { Value } from './values.ts';
 
 /** A place in the source where an operation can fail or call a function. */
@@ -41,8 +50,10 @@ export const run = {
   host: undefined as ScriptHost | undefined,
   /** Steps until the next poll. Generated code decrements it. */
   fuel: 0,
-  steps: 0,
+  stepsSinceHeapCheck: 0,
+  /** All allocations, garbage included. */
   bytes: 0,
+  replyBytes: 0,
   depth: 0,
   /** The site of each active call, up to `depth`. */
   sites: [] as Site[],
@@ -55,7 +66,7 @@ export const run = {
 export function beginRun(host: ScriptHost, seed: number): void {
   run.host = host;
   run.fuel = pollSteps;
-  run.steps = run.bytes = run.depth = 0;
+  run.stepsSinceHeapCheck = run.bytes = run.replyBytes = run.depth = 0;
   run.protocol = 2;
   run.seed = seed;
 }
@@ -72,10 +83,27 @@ export function perRun<T>(create: () => T): T {
 }
 
 export function poll(): void {
-  run.steps += pollSteps - run.fuel;
+  const host = run.host!;
+  const steps = pollSteps - run.fuel;
   run.fuel = pollSteps;
-  if (run.steps > stepsMax) throw new Abort(`it exceeded the limit of ${stepsMax} steps`);
-  if (run.host!.isLate()) throw new Abort('it exceeded its time limit');
+  host.charge(steps);
+
+  run.stepsSinceHeapCheck += steps;
+  if (run.stepsSinceHeapCheck < heapCheckSteps) return;
+
+  run.stepsSinceHeapCheck = 0;
+  if (isOutOfMemory(host)) throw new Abort(`it exceeded the memory limit of ${host.memoryBytesMax} bytes`);
+}
+
+/** The heap also grows by the writes of commands, so the run's own allocations must be above the limit too. */
+function isOutOfMemory({ heap, memoryBytesMax }: ScriptHost): boolean {
+  if (run.bytes <= memoryBytesMax) return false;
+  return heap === undefined || perRun(newMemoryWatch).isExceeded();
+}
+
+function newMemoryWatch(): MemoryWatch {
+  const { heap, memoryBytesMax } = run.host!;
+  return new MemoryWatch(heap!, memoryBytesMax);
 }
 
 /** Counts work. Call it before the work, so that too much of it never starts. */
@@ -85,9 +113,8 @@ export function charge(steps: number): void {
 
 /** Counts memory, and the work of filling it. */
 export function allocate(bytes: number): void {
-  if (bytes > memoryBytesMax - run.bytes) throw new Abort(`it exceeded the memory limit of ${memoryBytesMax} bytes`);
   run.bytes += bytes;
-  charge(bytes >> 3);
+  charge(Math.floor(bytes / 8));
 }
 
 export function checkLength(length: number): void {
@@ -97,6 +124,19 @@ export function checkLength(length: number): void {
 export function allocateString(length: number): void {
   checkLength(length);
   allocate(length + 16);
+}
+
+export function checkCopied(bytes: number): void {
+  if (bytes > copiedBytesMax)
+    throw new Abort(`it exceeded the memory limit of ${copiedBytesMax} bytes for a command or a reply`);
+}
+
+const anyStart = /^/;
+
+/** The engine joins strings lazily, and could copy many of them between two checks of the heap. A match forces the copy. */
+export function flattened(text: string): string {
+  if (text.length >= flatBytesMin) anyStart.test(text);
+  return text;
 }
 
 export function tooDeep(): Abort {

@@ -52,9 +52,8 @@ export class Elements {
     return this.#rows.pendingBytes;
   }
 
-  /** Called before a script, whose time must not depend on the writes before it. */
-  presort(): void {
-    this.#rows.presort();
+  get work(): number {
+    return this.#rows.work;
   }
 
   get(owner: Key, name: Key): Bytes | undefined {

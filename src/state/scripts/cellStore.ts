@@ -15,10 +15,24 @@ import { executeWrite } from '../commands/writes.ts';
 import { answerBytesMax } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
 import { lockConflictOf } from '../transactions/lockConflicts.ts';
-import { runUntilStop, type ScriptRequest, type ScriptRunner, ScriptStop } from './scriptRunner.ts';
+import type { ScriptClock } from './scriptClock.ts';
+import { runUntilStop, type ScriptRequest, type ScriptRunner, ScriptStop, type ScriptStore } from './scriptRunner.ts';
 
 /** Like `locked`, but the leader does not keep the read waiting for a lock to end. */
 const sendAgain = locked.slice();
+
+/** The parts of a cell's state that its scripts use. */
+export interface ScriptCell {
+  readonly data: StateData;
+  readonly range: Range;
+  readonly clock: ScriptClock;
+  readonly runner: ScriptRunner | undefined;
+}
+
+export function storeOf({ data, clock }: ScriptCell, execute: ScriptStore['execute']): ScriptStore {
+  const { nowMs } = data;
+  return { nowMs, takeMicros: () => clock.take(nowMs), work: () => data.work, execute };
+}
 
 /** The result of a command that a script cannot execute in this cell now; undefined if it can. */
 export function obstacleOf(data: StateData, range: Range, command: SimpleCommand): Bytes | undefined {
@@ -36,7 +50,8 @@ export function executeInScript(data: StateData, command: SimpleCommand): Simple
 }
 
 /** Runs a script that only reads, on the applied state. Returns an encoded `OperationResult`. */
-export function readByScript(data: StateData, range: Range, request: ScriptRequest, runner?: ScriptRunner): Bytes {
+export function readByScript(cell: ScriptCell, request: ScriptRequest): Bytes {
+  const { data, range, runner } = cell;
   const execute = (command: SimpleCommand): SimpleAnswer => {
     assert(isRead(command), 'SCRIPT-2: a script writes outside a trial');
     const obstacle = obstacleOf(data, range, command);
@@ -44,8 +59,7 @@ export function readByScript(data: StateData, range: Range, request: ScriptReque
     return executeInScript(data, command);
   };
 
-  data.elements.presort();
-  const end = runner && runUntilStop<Bytes>(runner, request, { nowMs: data.nowMs, execute });
+  const end = runner && runUntilStop<Bytes>(runner, request, storeOf(cell, execute));
   if (end instanceof ScriptStop) return end.reason;
   return end === undefined ? sendAgain : doneBytes({ kind: 'ran', result: end.result });
 }

@@ -1,4 +1,4 @@
-import { type Bytes, encode, type Key, parse, type Range } from '../../base/index.ts';
+import { type Bytes, encode, type Key, parse } from '../../base/index.ts';
 import {
   appliedGroup,
   command,
@@ -13,12 +13,12 @@ import {
   scriptTag,
 } from '../../command/index.ts';
 import { coversKeys } from '../commands/rangeCheck.ts';
-import { effectsBytesMax } from '../limits.ts';
+import { checkedKeysMax, effectsBytesMax, entryStepsMax } from '../limits.ts';
 import type { Sessions } from '../sessions.ts';
 import type { StateData } from '../stateData.ts';
-import { executeInScript, obstacleOf } from './cellStore.ts';
+import { executeInScript, obstacleOf, type ScriptCell, storeOf } from './cellStore.ts';
 import { type ScriptEffects, versionOf, versionOfPlace } from './scriptEffects.ts';
-import { runUntilStop, type ScriptRequest, type ScriptRunner, ScriptStop } from './scriptRunner.ts';
+import { runUntilStop, type ScriptRequest, ScriptStop } from './scriptRunner.ts';
 import { WrittenKeys } from './writtenKeys.ts';
 
 /** The entry that a leader is about to propose. */
@@ -51,7 +51,7 @@ export function hasScript(group: Bytes): boolean {
 type Checks = ScriptEffects['checks'];
 type Commands = ScriptEffects['commands'];
 
-/** `wait`: an earlier operation that is not applied yet writes one of its keys. */
+/** `wait`: an earlier operation that is not applied yet writes one of its keys, or it has too many keys to check. */
 type Stop = 'wait' | 'apart' | SimpleCommand;
 
 /**
@@ -61,8 +61,7 @@ type Stop = 'wait' | 'apart' | SimpleCommand;
 export class EntryDraft {
   readonly #data: StateData;
   readonly #sessions: Sessions;
-  readonly #range: Range;
-  readonly #runner: ScriptRunner | undefined;
+  readonly #cell: ScriptCell;
   readonly #entry: NextEntry;
   /** The writes of the other operations of this entry, which the trial does not contain. */
   readonly #unapplied = new WrittenKeys();
@@ -71,18 +70,17 @@ export class EntryDraft {
   #place = 0;
   #operations = 0;
   #bytes = 0;
+  #steps = 0;
   #isClosed = false;
 
-  constructor(data: StateData, sessions: Sessions, range: Range, runner: ScriptRunner | undefined, entry: NextEntry) {
-    this.#data = data;
+  constructor(cell: ScriptCell, sessions: Sessions, entry: NextEntry) {
+    this.#data = cell.data;
     this.#sessions = sessions;
-    this.#range = range;
-    this.#runner = runner;
+    this.#cell = cell;
     this.#entry = entry;
   }
 
   draft(): DraftedEntry {
-    this.#data.elements.presort();
     const { groups, rest } = this.#data.speculate(this.#entry.timeMs, () => {
       const groups: Bytes[] = [];
       for (const bytes of this.#entry.groups) {
@@ -119,21 +117,43 @@ export class EntryDraft {
     return taken;
   }
 
-  #loggedFor(session: string, { sequence, command: bytes }: Operation): Bytes | undefined {
-    const parsed = parse(command, bytes);
-    if (!parsed.ok) return bytes;
+  #loggedFor(session: string, operation: Operation): Bytes | undefined {
+    const parsed = parse(command, operation.command);
+    if (!parsed.ok) return operation.command;
+
+    const isDue = this.#isDue(session, operation);
     if (parsed.value.kind !== 'script') {
       this.#unapplied.add(parsed.value);
-      return bytes;
+      if (isDue) this.#unapplied.addOperation(session, operation.sequence);
+      return operation.command;
     }
 
-    // The replicas repeat the result of an operation that they have executed.
-    const isRepeated = this.#sessions.get(session)?.results.has(sequence) === true;
-    const effects = isRepeated ? this.#effectsOf(parsed.value) : this.#run(parsed.value);
+    const effects = isDue ? this.#run(parsed.value) : this.#effectsOf(parsed.value);
     const logged = effects && this.#encoded(effects);
-    this.#isClosed ||= logged === undefined || this.#runner?.shouldYield === true;
+    if (logged !== undefined && effects?.result !== undefined)
+      this.#unapplied.addOperation(session, operation.sequence);
+
+    this.#isClosed ||= logged === undefined || this.#isFull;
     this.#place++;
     return logged;
+  }
+
+  get #isFull(): boolean {
+    return this.#steps > entryStepsMax || this.#cell.clock.entryMsMin > this.#entry.timeMs;
+  }
+
+  /**
+   * Whether the replicas will execute the operation: it is no repetition, and does not overtake the one that it must
+   * follow. The writes of any other script would invalidate the later ones of the trial (SCRIPT-7).
+   */
+  #isDue(session: string, { sequence, after }: Operation): boolean {
+    return !this.#comesEarlier(session, sequence) && (after === 0 || this.#comesEarlier(session, after));
+  }
+
+  #comesEarlier(session: string, sequence: number): boolean {
+    const known = this.#sessions.get(session);
+    const isApplied = known !== undefined && (sequence < known.floor || known.results.has(sequence));
+    return isApplied || this.#isAwaited((written) => written.hasOperation(session, sequence));
   }
 
   /** Large effects get an entry of their own with nothing in flight, so that a new leader can receive the log's end. */
@@ -144,8 +164,12 @@ export class EntryDraft {
     if (bytes.length > commandBytesMax)
       return encode(command, { ...effects, checks: [], commands: [], result: undefined, stop: 'tooLarge' });
 
-    const isAlone = this.#operations === 0 && this.#entry.inFlight.length === 0;
-    return bytes.length <= effectsBytesMax || isAlone ? bytes : undefined;
+    return bytes.length <= effectsBytesMax || this.#isAlone ? bytes : undefined;
+  }
+
+  /** Whether the next operation will be applied to exactly the state that the trial began with. */
+  get #isAlone(): boolean {
+    return this.#operations === 0 && this.#entry.inFlight.length === 0;
   }
 
   /** Every field is named, because this runs for each script and spreading costs ten times as much. */
@@ -156,17 +180,19 @@ export class EntryDraft {
 
   /** Undefined if the script must wait for a later entry. */
   #run(request: ScriptRequest): ScriptEffects | undefined {
-    if (this.#runner === undefined) return this.#effectsOf(request);
-    if (!coversKeys(request, this.#range)) return { ...this.#effectsOf(request), stop: 'apart' };
-    if (request.keys.some((key) => this.#isAwaited((keys) => keys.has(key)))) return undefined;
+    const { runner, range } = this.#cell;
+    if (runner === undefined) return this.#effectsOf(request);
+    if (!coversKeys(request, range)) return { ...this.#effectsOf(request), stop: 'apart' };
+    if (runner.isPausing || request.keys.some((key) => this.#isAwaited((keys) => keys.has(key)))) return undefined;
 
     const checks = new Map<Key, number>();
     const commands: SimpleCommand[] = [];
     const execute = (one: SimpleCommand): SimpleAnswer => this.#execute(one, checks, commands);
     this.#data.beginOperation();
 
-    const end = runUntilStop<Stop>(this.#runner, request, { nowMs: this.#data.timeMs, execute });
+    const end = runUntilStop<Stop>(runner, request, storeOf(this.#cell, execute));
     const hasEnded = end !== undefined && !(end instanceof ScriptStop) && !this.#data.isDamaged;
+    if (hasEnded) this.#steps += end.steps;
     if (hasEnded && !end.isAborted) {
       for (const one of commands) for (const key of footprintOf(one).writes) this.#writers.set(key, this.#place);
       const checked: Checks[number][] = [];
@@ -184,7 +210,7 @@ export class EntryDraft {
   }
 
   #execute(one: SimpleCommand, checks: Map<Key, number>, commands: SimpleCommand[]): SimpleAnswer {
-    const obstacle = obstacleOf(this.#data, this.#range, one);
+    const obstacle = obstacleOf(this.#data, this.#cell.range, one);
     if (obstacle !== undefined) throw new ScriptStop<Stop>(obstacle === movedResult ? 'apart' : one);
 
     const footprint = footprintOf(one);
@@ -193,13 +219,27 @@ export class EntryDraft {
     for (const keys of [footprint.reads, footprint.writes]) {
       for (const key of keys) {
         if (checks.has(key)) continue;
+        if (checks.size >= checkedKeysMax) {
+          if (this.#isAlone) break;
+          throw new ScriptStop<Stop>('wait');
+        }
+
         const writer = this.#writers.get(key);
         checks.set(key, writer === undefined ? versionOf(this.#data, key) : versionOfPlace(writer));
       }
     }
 
-    if (!isRead(one)) commands.push(one);
+    const logged = isRead(one) ? undefined : this.#withoutMissingKeys(one);
+    if (logged !== undefined) commands.push(logged);
     return executeInScript(this.#data, one);
+  }
+
+  /** Job queues delete several keys for each job, most of which do not exist. Undefined if nothing is left to log. */
+  #withoutMissingKeys(write: SimpleCommand): SimpleCommand | undefined {
+    if (write.kind !== 'delete') return write;
+
+    const keys = write.keys.filter((key) => this.#data.find(key) !== undefined);
+    return keys.length === 0 ? undefined : { kind: 'delete', keys };
   }
 
   #isAwaited(isAffected: (keys: WrittenKeys) => boolean): boolean {

@@ -29,7 +29,7 @@ import {
 import type { Scan } from '../../world/index.ts';
 import { fetchedBytesMax, fetchesMax } from '../limits.ts';
 import { levelCheck } from '../multiCell/multiCellCommand.ts';
-import { StateData } from '../stateData.ts';
+import { microsAfterVersion, StateData } from '../stateData.ts';
 import type { RowReader } from '../storage/rowSlots.ts';
 import { itemPrefix } from '../storage/slotLayout.ts';
 import { executeInScript } from './cellStore.ts';
@@ -123,7 +123,9 @@ export class RemoteRun {
       return executeInScript(data, one);
     };
 
-    const end = runUntilStop(runner, this.#request, { nowMs: this.#nowMs, execute });
+    let micros = Math.max(Math.floor(this.#nowMs) * 1000, microsAfterVersion(this.#newestVersion));
+    const store = { nowMs: this.#nowMs, takeMicros: () => micros++, work: () => data.work, execute };
+    const end = runUntilStop(runner, this.#request, store);
     if (end === undefined) return { kind: 'later' };
     if (end instanceof ScriptStop || this.#missing.size > 0)
       return { kind: 'fetch', reads: [...this.#missing.values()].slice(0, fetchesMax) };

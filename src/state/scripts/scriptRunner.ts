@@ -7,6 +7,10 @@ export type ScriptRequest = CommandOf<'script' | 'readScript'>;
 export interface ScriptStore {
   /** Log time. It stands still during the run. */
   readonly nowMs: number;
+  /** Returns the time for one script, in microseconds since 1970. */
+  takeMicros(): number;
+  /** Returns a counter of the work of commands, in reads of one short row. */
+  work(): number;
   /** Throws if the run cannot go on here. The runner must let that exception pass. */
   execute(command: SimpleCommand): SimpleAnswer;
 }
@@ -16,12 +20,14 @@ export interface ScriptResult {
   readonly result: Bytes;
   /** The script exceeded a limit, and its writes must be discarded. */
   readonly isAborted: boolean;
+  /** The part of its budget that it used. */
+  readonly steps: number;
 }
 
 /** Runs the programs of `script` commands. A peer has one, which its gateway implements. */
 export interface ScriptRunner {
-  /** Scripts have run for a while: the peer should handle its messages before the next one. */
-  readonly shouldYield: boolean;
+  /** A long script has just ended: the peer handles its messages before the next one. */
+  readonly isPausing: boolean;
   /** Undefined if the script must be sent again: this peer lacks a source, or pauses after a long script. */
   run(request: ScriptRequest, store: ScriptStore): ScriptResult | undefined;
 }

@@ -1,9 +1,10 @@
 import { type Bytes, contains, type Key, parse } from '../../base/index.ts';
 import { appliedBatch, appliedGroup, type Command, command, type Footprint, footprintOf } from '../../command/index.ts';
 
-/** The keys that some operations may write. */
+/** The operations of an entry that are expected to be executed, and the keys that they may write. */
 export class WrittenKeys {
   readonly #keys = new Set<Key>();
+  readonly #sequences = new Map<string, Set<number>>();
   #clears = false;
 
   /** The keys of an encoded batch. */
@@ -12,12 +13,24 @@ export class WrittenKeys {
     const parsed = parse(appliedBatch, batch);
     for (const { bytes, at, end } of parsed.ok ? parsed.value.groups : []) {
       const group = parse(appliedGroup, bytes, at, end);
-      for (const { command: slice } of group.ok ? group.value.operations : []) {
+      if (!group.ok) continue;
+
+      for (const { sequence, command: slice } of group.value.operations) {
+        written.addOperation(group.value.session, sequence);
         const one = parse(command, slice.bytes, slice.at, slice.end);
         if (one.ok) written.add(one.value);
       }
     }
     return written;
+  }
+
+  addOperation(session: string, sequence: number): void {
+    const sequences = this.#sequences.get(session) ?? new Set();
+    this.#sequences.set(session, sequences.add(sequence));
+  }
+
+  hasOperation(session: string, sequence: number): boolean {
+    return this.#sequences.get(session)?.has(sequence) ?? false;
   }
 
   add(one: Command): void {

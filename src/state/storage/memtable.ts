@@ -99,7 +99,7 @@ export class Memtable<V> {
 
   /** Changes of the keys in [from, to), in ascending or descending order. */
   *entries(from: Key, to: Key | undefined, isDown: boolean): IterableIterator<readonly [Key, V | null]> {
-    this.sort();
+    this.#sort();
     const keys = isDown ? this.#order.entriesDown(from, to) : this.#order.entries(from, to);
     for (const [key] of keys) yield [key, this.changes.get(key)!];
   }
@@ -111,12 +111,7 @@ export class Memtable<V> {
     this.bytes -= key.length + rowOverheadBytes + (value === null ? 0 : this.#lengthOf(value));
   }
 
-  /** The keys that the next ordered read must sort first. */
-  get unsorted(): number {
-    return this.#unordered.size;
-  }
-
-  sort(): void {
+  #sort(): void {
     for (const key of this.#unordered) this.#order.set(key, true);
     this.#unordered.clear();
   }

@@ -10,15 +10,16 @@ import {
 } from '../../base/index.ts';
 import type { Row, Scan } from '../../world/index.ts';
 import {
+  bytesPerRowWork,
   passedMin,
   rowCacheBytesMax,
   rowCacheKept,
   rowCachesBytesMax,
   rowOverheadBytes,
+  rowWriteWork,
   tableFirstPageRows,
   tablePageBytesMax,
   tablePageRowsMax,
-  unsortedMax,
 } from '../limits.ts';
 import type { CellRow } from './cellRow.ts';
 import { DeletedRanges } from './deletedRanges.ts';
@@ -63,6 +64,8 @@ export class Table<V> {
   /** Rows that were read from the engine and not changed since, the oldest first. */
   readonly #cache = new Map<Key, V>();
   #cacheBytes = 0;
+  /** The work so far, for the budget of scripts. The unit is the read of one short row. */
+  work = 0;
 
   constructor(options: TableOptions<V>) {
     this.#options = options;
@@ -75,13 +78,8 @@ export class Table<V> {
     return this.#changes.bytes + (this.#frozen?.bytes ?? 0);
   }
 
-  /** Sorts the changes now if they are many, so that the next ordered read does not take that time. */
-  presort(): void {
-    for (const layer of [this.#changes, this.#frozen])
-      if (layer !== undefined && layer.unsorted > unsortedMax) layer.sort();
-  }
-
   get(key: Key): V | undefined {
+    this.work++;
     const changed = this.#changes.get(key);
     if (changed !== undefined) return changed ?? undefined;
     if (this.#changes.hides(key)) return undefined;
@@ -124,12 +122,14 @@ export class Table<V> {
   set(key: Key, value: V, isNew = false): void {
     assert(contains(this.#range, key), () => `the key ${JSON.stringify(key)} is outside the range of the cell`);
     this.#dropCached(key);
+    this.work += rowWriteWork + this.#options.codec.lengthOf(value) / bytesPerRowWork;
     this.#deletedRanges.onInsert(key);
     this.#changes.set(key, value, isNew);
   }
 
   delete(key: Key): void {
     this.#dropCached(key);
+    this.work += rowWriteWork;
     this.#deletedRanges.onDelete(key);
     this.#changes.delete(key);
   }
@@ -191,6 +191,8 @@ export class Table<V> {
       if (passed !== undefined && passed >= passedMin) this.#remember(wanted, key, isDown);
       passed = undefined;
       if (key === undefined || value === undefined) return;
+
+      this.work += 1 + this.#options.codec.lengthOf(value) / bytesPerRowWork;
       yield [key, value];
     }
   }

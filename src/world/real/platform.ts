@@ -14,6 +14,7 @@ import { RealStorage } from './storage.ts';
 import { TcpStreams } from './streams.ts';
 import { TcpWire, type WireSecurity } from './tcpWire.ts';
 import { BusyTracker } from './thread/busyTracker.ts';
+import { realHeap } from './thread/heap.ts';
 import { RealTimer } from './timer.ts';
 
 /** The data folder of a peer, its name, and the addresses on which it listens. */
@@ -109,6 +110,7 @@ export async function openPlatform(options: PlatformOptions): Promise<Result<Rea
     busyPeers,
     wire: wire.value,
     meter: meterOf(options.data, storage.value),
+    heap: realHeap,
     get framesDropped() {
       return wire.value.dropped;
     },

@@ -35,10 +35,8 @@ export function planBitfield(request: Request): Plan {
 
   return procedure(isRead ? 'read' : 'write', [key], (store, reply) => {
     const patch = new StringPatch(stringAt(store, key) ?? emptyBytes);
-    const results = operations.map((operation, i) => {
-      if (i % 256 === 255) store.checkTime();
-      return apply(patch, operation);
-    });
+    store.charge(operations.length);
+    const results = operations.map((operation) => apply(patch, operation));
 
     patch.write(store, key);
     reply.array(results.length);

@@ -32,8 +32,8 @@ function planDump(request: Request): Plan {
   const run = (store: ProcedureStore, reply: ReplyWriter): void => {
     const found = store.execute({ kind: 'contents', key });
     if (found.kind !== 'value' && found.kind !== 'contents') return renderAnswer(reply, found);
-    store.checkTime();
-    reply.bulk(payloadOf(found.kind === 'value' ? { of: 'plain', value: found.value } : found, store.checkTime));
+    store.charge(found.kind === 'value' ? 1 : found.rows.length);
+    reply.bulk(payloadOf(found.kind === 'value' ? { of: 'plain', value: found.value } : found));
   };
   return { kind: 'procedure', keys: [key], isRead: true, run };
 }

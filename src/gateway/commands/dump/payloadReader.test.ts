@@ -12,7 +12,7 @@ import { writeString } from './rdbWriter.ts';
 import { rowsOfStream, streamOfRows } from './streamValue.ts';
 
 const hex = (text: string) => Uint8Array.from(Buffer.from(text.replaceAll(' ', ''), 'hex'));
-const dump = (value: Value) => payloadOf(value, () => {});
+const dump = (value: Value) => payloadOf(value);
 
 function sealed(body: Uint8Array, version = 11): Uint8Array {
   const writer = new Writer();

@@ -12,15 +12,14 @@ const types = { plain: 0, list: 1, set: 2, hash: 4, sortedSet: 5, stream: 19 } a
 /** A server refuses versions above its own. 9 is that of Redis 5 and 6, and 10 that of Redis 7.0. */
 const versions = { usual: 9, stream: 10 };
 
-/** The reply of DUMP. `onProgress` is called now and then, and may throw to end the work. */
-export function payloadOf(value: Value, onProgress: () => void): Bytes {
+/** The reply of DUMP. */
+export function payloadOf(value: Value): Bytes {
   const writer = new Writer();
   writer.u8(types[value.of]);
   if (value.of === 'plain') writeString(writer, value.value);
-  else if (value.of === 'stream') writeStream(writer, streamOfRows(value.rows), onProgress);
+  else if (value.of === 'stream') writeStream(writer, streamOfRows(value.rows));
   else writeElements(writer, value.of, value.rows);
 
-  onProgress();
   writer.u16(value.of === 'stream' ? versions.stream : versions.usual);
   writer.i64(crc64(writer.peek()));
   return writer.take();

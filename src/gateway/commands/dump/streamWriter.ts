@@ -7,11 +7,10 @@ import { sameFields } from './streamReader.ts';
 import { type Entry, type Group, idsByConsumer, type StreamValue } from './streamValue.ts';
 
 /** Writes revision 2, the newest that Redis 7.0 reads. */
-export function writeStream(writer: Writer, stream: StreamValue, onProgress: () => void): void {
+export function writeStream(writer: Writer, stream: StreamValue): void {
   const { entries, lastId, maxDeletedId, entriesAdded, groups } = stream;
   writeLength(writer, Math.ceil(entries.length / streamBlockEntries));
   for (let at = 0; at < entries.length; at += streamBlockEntries) {
-    onProgress();
     writeString(writer, bytesOfKey(entries[at]!.id));
     writeString(writer, listpackOf(itemsOfNode(entries.slice(at, at + streamBlockEntries))));
   }

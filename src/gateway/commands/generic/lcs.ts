@@ -83,7 +83,8 @@ function lengthTable(store: ProcedureStore, first: Bytes, second: Bytes): Uint16
 
   const lengths = new Uint16Array((first.length + 1) * width);
   for (let i = 0; i < first.length; i++) {
-    if (i % 256 === 0) store.checkTime();
+    // A pair of bytes takes about an eighth of the time of an element.
+    store.charge(width / 8);
     for (let j = 0, diagonal = i * width; j < second.length; j++, diagonal++) {
       lengths[diagonal + width + 1] =
         first[i] === second[j] ? lengths[diagonal]! + 1 : Math.max(lengths[diagonal + 1]!, lengths[diagonal + width]!);

@@ -69,10 +69,9 @@ function select(store: ProcedureStore, key: Key, options: SortOptions): Key[] {
     ? rowsOf(store, elements, options)
     : elements.map((element) => ({ element, score: 0, text: element }));
   const sign = options.isDown ? -1 : 1;
-  let comparisons = 0;
 
   rows.sort((a, b) => {
-    if (++comparisons % 8192 === 0) store.checkTime();
+    store.charge(1);
     return sign * compareRows(a, b);
   });
 
@@ -106,7 +105,6 @@ function inOwnOrder(store: ProcedureStore, key: Key, of: Sortable, { isDown, ski
 function rowsOf(store: ProcedureStore, elements: readonly Key[], { by, isAlpha }: SortOptions): Row[] {
   const weights = by === undefined ? elements : new SortPatterns(store, 'BY').valuesOf(by, elements);
   return elements.map((element, i) => {
-    if (i % 8192 === 0) store.checkTime();
     const weight = weights[i];
     return isAlpha ? { element, score: 0, text: weight } : { element, score: scoreOfWeight(weight), text: element };
   });

@@ -54,7 +54,7 @@ function find(store: ProcedureStore, search: Search): Match[] {
   const order = search.order ?? (count < Infinity && !flags.has('any') ? 'asc' : undefined);
   if (order !== undefined)
     matches.sort((a, b) => (order === 'asc' ? a.distance - b.distance : b.distance - a.distance));
-  store.checkTime();
+  store.charge(matches.length);
   return matches.slice(0, count);
 }
 

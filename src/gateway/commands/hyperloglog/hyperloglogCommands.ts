@@ -21,6 +21,9 @@ export const hyperloglogCommands: readonly CommandEntry[] = [
 ];
 
 function valueAt(store: ProcedureStore, key: Key): Bytes | undefined {
+  // Even a short value is decoded to all registers, of which about 16 take the time of one element.
+  store.charge(registerCount / 16);
+
   const value = stringAt(store, key);
   if (value === undefined || hasValidHeader(value)) return value;
   throw new Refusal('WRONGTYPE Key is not a valid HyperLogLog string value.');
@@ -54,10 +57,8 @@ function planAdd(request: Request): Plan {
     const old = valueAt(store, key);
     const registers = registersOf(old);
     let isChanged = old === undefined;
-    for (const [i, element] of elements.entries()) {
-      if (i % 1024 === 1023) store.checkTime();
-      if (addElement(registers, element)) isChanged = true;
-    }
+    store.charge(elements.length);
+    for (const element of elements) if (addElement(registers, element)) isChanged = true;
 
     const before = old ?? emptyValue;
     if (isChanged) write(store, key, old, encodeRegisters(registers, before, isDense(before)));

@@ -33,11 +33,11 @@ function planInfo(request: Request, client: Client, commandContext: CommandConte
 }
 
 function planTime(_request: Request, _client: Client, { world }: CommandContext): Plan {
-  return replyWith((reply) => renderTime(reply, world.clock.wallMs()));
+  return replyWith((reply) => renderTime(reply, world.clock.wallMs() * 1000));
 }
 
-export function renderTime(reply: ReplyWriter, nowMs: number): void {
+export function renderTime(reply: ReplyWriter, micros: number): void {
   reply.array(2);
-  reply.bulkKey(String(Math.floor(nowMs / 1000)));
-  reply.bulkKey(String(Math.floor((nowMs % 1000) * 1000)));
+  reply.bulkKey(String(Math.floor(micros / 1_000_000)));
+  reply.bulkKey(String(Math.floor(micros % 1_000_000)));
 }
