@@ -26,6 +26,7 @@ import {
   notAgainMs,
   policyMs,
   returnRestMs,
+  splitCeilingTimes,
   splitEffectMs,
   tickMs,
 } from './limits.ts';
@@ -144,7 +145,12 @@ class AutopilotPeer {
     });
     this.#actuator = new Actuator({
       call: (command, timeoutMs, done) => this.#users.call(command, done, timeoutMs),
-      findBorder: (cell, isForLoad, done) => status.emit.findBorder({ cell, isForLoad, reply: context.ref(done) }),
+      findBorder: (cell, isForLoad, done) =>
+        status.emit.findBorder({
+          cell,
+          goal: { isForLoad, ceilingBytes: this.#ceilingBytes },
+          reply: context.ref(done),
+        }),
       firstKeyOf: (cell) => this.#replicas.find((replica) => replica.cell === cell)?.from,
     });
     membership.on.view((view) => this.#onView(view));
@@ -161,6 +167,10 @@ class AutopilotPeer {
     context.provides.loops.on.loads(({ reply }) => reply.tell(this.#sensors.loadsIn(this.#view, this.#published)));
     context.provides.loops.on.refresh(() => this.#govern());
     context.onStart(() => this.#start());
+  }
+
+  get #ceilingBytes(): number {
+    return splitCeilingTimes * this.#governor.rules.settings.cellBytesMax;
   }
 
   #start(): void {

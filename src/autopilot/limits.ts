@@ -115,3 +115,5 @@ export const hostingPolicyMs = 10_000;
 /** The same advice counts as new after this time without it. A repair is proposed in each pass while it is needed. */
 export const healingAdviceGapMs = 10_000;
 export const adviceGapMs = 3_600_000;
+/** Keys that scripts use together stay in one cell until it has this many times the size for a split. */
+export const splitCeilingTimes = 8;

@@ -4,7 +4,7 @@ import type { CellReport } from './cellReport.ts';
 import type { MembersChange } from './placement/membersChange.ts';
 import type { DataLoss } from './placement/quorumLossRecovery.ts';
 import type { CellPolicy } from './replicaContext.ts';
-import type { BorderFound } from './splitMerge/borderSearch.ts';
+import type { BorderFound, BorderGoal } from './splitMerge/borderSearch.ts';
 import type { PinReply } from './storage/pinnedSnapshot.ts';
 
 /**
@@ -39,8 +39,8 @@ export const CellStatus = port('cell status', {
     govern: event<GovernedSettings>(),
     /** The number of members for cells without a factor of their own, as just read from the system's records. */
     setReplicaTarget: event<{ readonly replicas: number }>(),
-    /** Finds the key at which a cell that this peer leads should be split. `isForLoad`: to divide its load. */
-    findBorder: event<{ readonly cell: string; readonly isForLoad: boolean; readonly reply: Ref<BorderFound> }>(),
+    /** Finds the key at which a cell that this peer leads should be split. */
+    findBorder: event<{ readonly cell: string; readonly goal: BorderGoal; readonly reply: Ref<BorderFound> }>(),
   },
   indications: {
     /** A cell that this peer leads has proposed other members. The change may still fail. */

@@ -175,10 +175,10 @@ class CellHost {
       reply.tell(recoverFromQuorumLoss(this.#replicas.get(cell), this.#init.self, known, consent));
     });
 
-    status.on.findBorder(({ cell, isForLoad, reply }) => {
+    status.on.findBorder(({ cell, goal, reply }) => {
       const replica = this.#replicas.get(cell);
       if (replica === undefined) reply.tell({ reason: 'notLeading' });
-      else replica.findBorder(isForLoad, (found) => reply.tell(found));
+      else replica.findBorder(goal, (found) => reply.tell(found));
     });
 
     status.on.standDown(({ reply }) => {
@@ -285,7 +285,7 @@ class CellHost {
     });
   }
 
-  #startSplitOff({ checkpoint, slot, leads, timeMs, version, past }: SplitOffCell): void {
+  #startSplitOff({ checkpoint, slot, leads, timeMs, version, past }: SplitOffCell, parent: Replica): void {
     const replica = this.#host(checkpoint, slot);
     const { state } = replica.applier;
     const goesOn = state.timeMs >= timeMs && state.version >= version;
@@ -294,6 +294,7 @@ class CellHost {
       'CELL-13: a new cell does not continue from the log time of the cell that was split',
     );
     state.history = past;
+    state.loadSampler.scriptSpans.inherit(parent.applier.state.loadSampler.scriptSpans);
     replica.applier.begin(false);
     if (leads) replica.campaignAfterSplit();
   }
@@ -362,7 +363,7 @@ class CellHost {
       noteMembersChange: (change) => this.#ports.provides.status.emit.membersChange(change),
       view: () => this.#viewOfHolders(),
       votesAbove: (cell) => this.#gone.get(cell) ?? 0,
-      startSplitOff: (splitOffCell) => this.#startSplitOff(splitOffCell),
+      startSplitOff: (splitOffCell) => this.#startSplitOff(splitOffCell, replica()),
       removeReplica: (epoch) => this.#removeReplica(replica(), epoch),
       neighbour: (cell) => this.#replicas.get(cell),
       cellBelow: (key) => this.#neighbours.cellDirectory.cellBelow(key),

@@ -184,6 +184,8 @@ export const countedKeys = 32;
 export const countingMs = 2;
 /** Number of candidates for the split point. */
 export const middleMarks = 64;
+/** A split beside keys that scripts use together must give each part this share of the bytes. */
+export const partShareMin = 0.1;
 /**
  * A split for load needs this many sampled commands and must give each part at least this share of them. At most this
  * share of them may use keys of both parts: transactions over two cells cost several times as much.

@@ -28,7 +28,7 @@ import type { LocalReplica, ReplicaContext } from './replicaContext.ts';
 import { reportOf } from './replicaReport.ts';
 import { AdminRequests, type AdminResult } from './requests/adminRequests.ts';
 import { RequestHandler, type RequestHandlerHost } from './requests/requestHandler.ts';
-import { type BorderFound, BorderSearch } from './splitMerge/borderSearch.ts';
+import { type BorderFound, type BorderGoal, BorderSearch } from './splitMerge/borderSearch.ts';
 import { Merger } from './splitMerge/merger.ts';
 import { Splitter } from './splitMerge/splitter.ts';
 import type { TickPacer } from './tickPacer.ts';
@@ -451,10 +451,10 @@ export class Replica
     this.#startLeading();
   }
 
-  /** Finds the key at which this cell should be split. `isForLoad`: so that each part gets enough of the load. */
-  findBorder(isForLoad: boolean, done: (found: BorderFound) => void): void {
+  /** Finds the key at which this cell should be split. */
+  findBorder(goal: BorderGoal, done: (found: BorderFound) => void): void {
     this.wake();
-    if (this.isLeading) this.#borderSearch.begin(this.config.from, isForLoad, done);
+    if (this.isLeading) this.#borderSearch.begin(this.config.from, goal, done);
     else done({ reason: 'notLeading' });
   }
 

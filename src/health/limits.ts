@@ -63,3 +63,5 @@ export const alertsMax = 2_000;
 export const machineConditionsMax = 50;
 /** How far the log of a database in the repository may be behind. */
 export const savedLogMsMax = 5 * minuteMs;
+/** The size of a cell, as a share of that at which it is split even between the keys of a script. */
+export const ceilingShareMax = 0.5;

@@ -37,6 +37,8 @@ export interface MachineState {
   readonly runner: { readonly silentMs: number; readonly problem: string } | undefined;
   readonly forwarded: readonly { readonly to: string; readonly via: string }[];
   readonly surges: readonly SurgeReport[];
+  /** The largest cell with several keys that it leads, and its size as a share of the ceiling for splits. */
+  readonly largestCell: { readonly cell: string; readonly ceilingShare: number } | undefined;
   /** The cells in which scrubbing has lately found different rows. */
   readonly differingCells: readonly string[];
   readonly undelivered: readonly { readonly receiver: string; readonly reason: string }[];

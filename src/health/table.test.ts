@@ -46,6 +46,7 @@ const cases: [string, string, Fault][] = [
   ['too-few-peers', 'no substitute', expelled],
   ['cell-change', 'adding d', { cell: { repairs: ['adding d'] } }],
   ['cell-placement', 'share zone', { cell: { warnings: ['a and b share zone east'] } }],
+  ['cell-size/b', '60 % of the size', { machine: { largestCell: { cell: 'c1', ceilingShare: 0.6 } } }],
   ['commands/b', '30 of the last 60', { interval: { commands: { ended: 10, failed: 5, slow: 0 } } }],
   ['commands-slow/b', 'more than 500 ms', { interval: { commands: { ended: 10, failed: 0, slow: 5 } } }],
   ['lost-writes/b', 'has lost 6', { interval: { lostWrites: 1 } }],

@@ -137,6 +137,9 @@ export const bytesPerRowWork = 2_048;
 export const programMicrosMin = 500;
 /** A read ignores earlier values of TIME that are further ahead of its clock. */
 export const scriptClockLeadMsMax = 1_000;
+/** The groups of keys that a cell remembers as used together by scripts, and for how long after their last use. */
+export const scriptSpansMax = 4_096;
+export const scriptSpanKeptMs = 86_400_000;
 /** A script over several cells: the reads of one round, the size of all answers, and the pages of a collection. */
 export const fetchesMax = 512;
 export const fetchedBytesMax = 64 * 1024 * 1024;

@@ -1,6 +1,7 @@
 import { Random, type Range } from '../base/index.ts';
 import { type Command, rangeOf } from '../command/index.ts';
 import { bytesPerWork, demandEvery, demandKeysMax } from './limits.ts';
+import { ScriptSpans } from './scripts/scriptSpans.ts';
 
 /**
  * Measures the load of a cell on this peer: the commands, their approximate cost, and a sample of their keys. It is not
@@ -13,6 +14,8 @@ export class LoadSampler {
   work = 0;
   /** The part of it that all members have: writes. Reads are the leader's alone. */
   writeWork = 0;
+  /** These outlast a split. */
+  readonly scriptSpans: ScriptSpans = new ScriptSpans();
   /** A fixed stride would always meet the same keys if a client uses a few in turn. */
   readonly #random = new Random(1);
   #ranges: Range[] = [];

@@ -102,8 +102,8 @@ class State implements CellState {
   readonly #data: StateData;
   readonly #sessions = new Sessions();
   readonly #scripts: ScriptRunner | undefined;
-  readonly #effects = new EffectsApplier();
   readonly loadSampler = new LoadSampler();
+  readonly #effects = new EffectsApplier(this.loadSampler.scriptSpans);
   readonly scriptClock = new ScriptClock();
   #onSettled: (() => void) | undefined;
   #applied: LogPosition = { epoch: 0, index: 0 };
@@ -215,7 +215,13 @@ class State implements CellState {
   }
 
   get #scriptCell(): ScriptCell {
-    return { data: this.#data, range: this.#served, clock: this.scriptClock, runner: this.#scripts };
+    return {
+      data: this.#data,
+      range: this.#served,
+      clock: this.scriptClock,
+      spans: this.loadSampler.scriptSpans,
+      runner: this.#scripts,
+    };
   }
 
   skip(position: LogPosition, now?: MergeStage): void {

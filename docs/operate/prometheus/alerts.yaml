@@ -154,6 +154,14 @@ groups:
         annotations:
           summary: "Selfman: members of a cell share a zone, a host or a process without need, or there are too few peers for its setting."
           description: selfman status has the cause. If it lasts, check the disk and the log of the newest peer.
+      - alert: SelfmanCellTooLarge
+        expr: max by (job, subject, app) (selfman_condition{kind="cell-size"})
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a cell has 50 % of the size at which it is split even between keys that scripts use together."
+          description: selfman status has the cause. If it holds a job queue, work off or remove jobs. Otherwise raise guardrails.split-size.
       - alert: SelfmanCommandsFailing
         expr: max by (job, subject, app) (selfman_condition{kind="commands"})
         for: 5s

@@ -6,9 +6,16 @@ import { SplitPoint, type SplitPointFound } from './splitPoint.ts';
 /** The result of a search; `notLeading`: this replica does not lead the cell any more. */
 export type BorderFound = SplitPointFound | { readonly reason: 'notLeading' };
 
+export interface BorderGoal {
+  /** The border must divide the load, and not only the size. */
+  readonly isForLoad: boolean;
+  /** A larger cell is split even between keys that scripts use together. */
+  readonly ceilingBytes: number;
+}
+
 interface Search {
   readonly splitPoint: SplitPoint;
-  readonly isForLoad: boolean;
+  readonly goal: BorderGoal;
   readonly done: (found: BorderFound) => void;
   at: Key;
 }
@@ -26,10 +33,13 @@ export class BorderSearch {
     return this.#search !== undefined;
   }
 
-  /** `isForLoad`: the border must divide the load, and not only the size. An earlier search ends without a result. */
-  begin(from: Key, isForLoad: boolean, done: (found: BorderFound) => void): void {
+  /** An earlier search ends without a result. */
+  begin(from: Key, goal: BorderGoal, done: (found: BorderFound) => void): void {
     this.end();
-    this.#search = { splitPoint: new SplitPoint(this.#state.size.bytes), isForLoad, done, at: from };
+
+    const { size, loadSampler, timeMs } = this.#state;
+    const splitPoint = new SplitPoint(size.bytes, loadSampler.scriptSpans.ranges(timeMs));
+    this.#search = { splitPoint, goal, done, at: from };
   }
 
   /** This replica does not lead any more. */
@@ -49,6 +59,7 @@ export class BorderSearch {
     if (slice.length === walkedKeysMax) return;
 
     this.#search = undefined;
-    search.done(search.splitPoint.best(this.#state.loadSampler.sample(), search.isForLoad));
+    const { isForLoad, ceilingBytes } = search.goal;
+    search.done(search.splitPoint.best(this.#state.loadSampler.sample(), isForLoad, ceilingBytes));
   }
 }

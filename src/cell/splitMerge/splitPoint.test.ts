@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type Key, keyAfter, type Range } from '../../base/index.ts';
+import { type Key, keyAfter, prefixRange, type Range } from '../../base/index.ts';
 import { demandKeysMin } from '../limits.ts';
 import { SplitPoint, type SplitPointFound } from './splitPoint.ts';
 
@@ -78,3 +78,24 @@ test('appended keys do not cause a split for load, because the load would stay i
   const appended = keys.map((key) => ({ from: key, to: keyAfter(key) }));
   expect(middleOf(keys.map((key) => [key, 10] as const)).best(appended, true)).toEqual({ reason: 'moving' });
 });
+
+test.each([
+  {
+    spans: [
+      { from: 'k', to: 'k333' },
+      { from: 'k333', to: 'l' },
+    ],
+    ceilingBytes: 10_000,
+    found: { at: 'k333' },
+  },
+  { spans: [{ from: 'k020', to: 'l' }], ceilingBytes: 10_000, found: { reason: 'together' } },
+  { spans: [prefixRange('k'), { from: 'k4', to: 'k7' }], ceilingBytes: 9_999, found: { at: 'k4' } },
+])(
+  'a split by size cuts no keys of scripts below the ceiling, and few above (SCRIPT-8): $found',
+  ({ spans, ceilingBytes, found }) => {
+    const splitPoint = new SplitPoint(10_000, spans);
+    splitPoint.add(keys.map((key) => [key, 10]));
+
+    expect(splitPoint.best([], false, ceilingBytes)).toEqual(found);
+  },
+);

@@ -1,10 +1,12 @@
-import type { Key, Range } from '../../base/index.ts';
-import { demandDriftMax, demandKeysMin, demandShareMin, middleMarks, sharedShareMax } from '../limits.ts';
+import { compareKeys, type Key, type Range } from '../../base/index.ts';
+import { demandDriftMax, demandKeysMin, demandShareMin, middleMarks, partShareMin, sharedShareMax } from '../limits.ts';
 
 /** A key, and the total size of all keys before it. */
 interface Mark {
   readonly key: Key;
   readonly before: number;
+  /** The number of spans that a border at this key would cut. */
+  readonly cuts: number;
 }
 
 /**
@@ -20,20 +22,52 @@ export type SplitPointFound = { readonly at: Key } | { readonly reason: NoSplitP
 export class SplitPoint {
   readonly #stepBytes: number;
   readonly #marks: Mark[] = [];
+  /** The edges of the spans that the visit has not passed, the highest first. */
+  readonly #edges: { readonly key: Key; readonly isStart: boolean }[];
+  #openSpans = 0;
   #bytes = 0;
 
-  /** `bytes` is the approximate size of the cell. */
-  constructor(bytes: number) {
+  /** `bytes` is the approximate size of the cell. `spans`: the ranges of keys that scripts use together. */
+  constructor(bytes: number, spans: readonly Range[] = []) {
+    const starts = spans.map(({ from }) => ({ key: from, isStart: true }));
+    const ends = spans.flatMap(({ to }) => (to === undefined ? [] : { key: to, isStart: false }));
+    this.#edges = [...starts, ...ends].sort((a, b) => compareKeys(b.key, a.key));
     this.#stepBytes = bytes / middleMarks;
   }
 
   /** The next keys in order, with the bytes of each. */
   add(slice: readonly (readonly [Key, number])[]): void {
     for (const [key, bytes] of slice) {
+      this.#passEdges(key);
+
       const last = this.#marks.at(-1)?.before ?? 0;
-      if (this.#bytes > 0 && this.#bytes - last >= this.#stepBytes) this.#marks.push({ key, before: this.#bytes });
+      if (this.#bytes - last >= this.#stepBytes) this.#mark(key);
       this.#bytes += bytes;
     }
+  }
+
+  /** Marks the edges up to `key`, because two queues side by side can be divided only there. */
+  #passEdges(key: Key): void {
+    while (this.#edges.length > 0 && this.#edges.at(-1)!.key <= key) {
+      const edge = this.#edges.pop()!;
+      if (!edge.isStart) this.#openSpans--;
+      this.#mark(edge.key);
+      if (edge.isStart) this.#openSpans++;
+    }
+  }
+
+  #mark(key: Key): void {
+    if (this.#bytes > 0) this.#marks.push({ key, before: this.#bytes, cuts: this.#openSpans });
+  }
+
+  /** The marks that cut no span (SCRIPT-8). Above the ceiling, those that cut the fewest. */
+  #allowedMarks(ceilingBytes: number): readonly Mark[] {
+    const marks = this.#marks;
+    if (marks.every(({ cuts }) => cuts === 0)) return marks;
+
+    const useful = marks.filter(({ before }) => Math.min(before, this.#bytes - before) >= partShareMin * this.#bytes);
+    const cutsMax = this.#bytes > ceilingBytes ? Math.min(...useful.map(({ cuts }) => cuts)) : 0;
+    return useful.filter(({ cuts }) => cuts <= cutsMax);
   }
 
   /**
@@ -41,14 +75,17 @@ export class SplitPoint {
    * is a sample of the commands, the oldest first. With `isForDemand` only a key that gives each part enough of the load, and that few
    * commands span: a split does not help against one hot key, nor between keys that are used together.
    */
-  best(demand: readonly Range[], isForDemand: boolean): SplitPointFound {
+  best(demand: readonly Range[], isForDemand: boolean, ceilingBytes = Number.POSITIVE_INFINITY): SplitPointFound {
     const counts = demand.length >= demandKeysMin;
     if (isForDemand && !counts) return { reason: 'tooFewCommands' };
 
+    const marks = this.#allowedMarks(ceilingBytes);
+    if (marks.length === 0) return { reason: this.#marks.length === 0 ? 'tooFewKeys' : 'together' };
+
     let best: Key | undefined;
     let least = Number.POSITIVE_INFINITY;
-    let obstacle: NoSplitPoint = this.#marks.length === 0 ? 'tooFewKeys' : 'oneKey';
-    for (const { key, before } of this.#marks) {
+    let obstacle: NoSplitPoint = 'oneKey';
+    for (const { key, before } of marks) {
       const held = before / this.#bytes;
       const { below, across } = counts ? sharesAt(demand, key) : { below: held, across: 0 };
       if (isForDemand && Math.min(below, 1 - below) < demandShareMin) continue;

@@ -1,6 +1,6 @@
 import { allCells, type CellReport, type StatusReport, unavailableCells } from '../../httpApi/index.ts';
 import { lastingFailure, sumOf } from '../intervals.ts';
-import { failedShareMax, minuteMs, secondMs, slowCommandMs, slowShareMax } from '../limits.ts';
+import { ceilingShareMax, failedShareMax, minuteMs, secondMs, slowCommandMs, slowShareMax } from '../limits.ts';
 import { type Row, row } from '../row.ts';
 import { counted, listed, percent } from '../words.ts';
 import { isExpected } from './peers.ts';
@@ -89,6 +89,23 @@ export const cellRows: readonly Row[] = [
       const cells = status.cells.filter(({ warnings }) => warnings.length > 0);
       if (cells.length > 0)
         yield { cause: `Cell ${cells[0]!.cell}: ${cells[0]!.warnings.join('. ')}.${othersLike(cells)}` };
+    },
+  }),
+  row({
+    id: 'cell-size/PEER',
+    severity: 'warning',
+    alert: { name: 'CellTooLarge', afterMs: 5 * minuteMs },
+    when: `a cell has ${percent(ceilingShareMax)} of the size at which it is split even between [keys that scripts use together](../program/redis.md#scripts)`,
+    nextStep: 'If it holds a job queue, work off or remove jobs. Otherwise raise `guardrails.split-size`.',
+    source: 'machine',
+    *find({ peer, largestCell }) {
+      if (largestCell === undefined || largestCell.ceilingShare < ceilingShareMax) return;
+
+      const { cell, ceilingShare } = largestCell;
+      yield {
+        name: peer,
+        cause: `Cell ${cell} has ${percent(ceilingShare)} of the size at which it is split in any case`,
+      };
     },
   }),
   row({

@@ -17,6 +17,7 @@ import type { StateData } from '../stateData.ts';
 import { lockConflictOf } from '../transactions/lockConflicts.ts';
 import type { ScriptClock } from './scriptClock.ts';
 import { runUntilStop, type ScriptRequest, type ScriptRunner, ScriptStop, type ScriptStore } from './scriptRunner.ts';
+import type { ScriptSpans } from './scriptSpans.ts';
 
 /** Like `locked`, but the leader does not keep the read waiting for a lock to end. */
 const sendAgain = locked.slice();
@@ -26,6 +27,7 @@ export interface ScriptCell {
   readonly data: StateData;
   readonly range: Range;
   readonly clock: ScriptClock;
+  readonly spans: ScriptSpans;
   readonly runner: ScriptRunner | undefined;
 }
 
@@ -58,6 +60,8 @@ export function readByScript(cell: ScriptCell, request: ScriptRequest): Bytes {
     if (obstacle !== undefined) throw new ScriptStop(obstacle);
     return executeInScript(data, command);
   };
+
+  cell.spans.note(request.keys, data.nowMs);
 
   const end = runner && runUntilStop<Bytes>(runner, request, storeOf(cell, execute));
   if (end instanceof ScriptStop) return end.reason;

@@ -6,6 +6,7 @@ import { StateData } from '../stateData.ts';
 import { EntryDraft } from './entryDraft.ts';
 import { ScriptClock } from './scriptClock.ts';
 import type { ScriptRunner } from './scriptRunner.ts';
+import { ScriptSpans } from './scriptSpans.ts';
 import type { WrittenKeys } from './writtenKeys.ts';
 
 const noRows = { rows: [], more: false };
@@ -19,7 +20,13 @@ function runsOf(entries: readonly (readonly number[])[], withoutSource?: number)
     return { result: emptyBytes, isAborted: false, steps: 1 };
   };
   const data = new StateData({ get: () => undefined, scan: () => noRows, scanDown: () => noRows }, '1', fullRange);
-  const cell = { data, range: fullRange, clock: new ScriptClock(), runner: { isPausing: false, run } };
+  const cell = {
+    data,
+    range: fullRange,
+    clock: new ScriptClock(),
+    spans: new ScriptSpans(),
+    runner: { isPausing: false, run },
+  };
   const inFlight: WrittenKeys[] = [];
 
   for (const sequences of entries) {

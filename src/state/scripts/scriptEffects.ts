@@ -2,6 +2,7 @@ import type { Key } from '../../base/index.ts';
 import { type Answer, type CommandOf, commandBytesMax, footprintOf } from '../../command/index.ts';
 import type { StateData } from '../stateData.ts';
 import { executeInScript } from './cellStore.ts';
+import type { ScriptSpans } from './scriptSpans.ts';
 
 export type ScriptEffects = CommandOf<'scriptEffects'>;
 
@@ -20,6 +21,11 @@ export function versionOfPlace(place: number): number {
 export class EffectsApplier {
   /** For each key, the last script of the entry that wrote it, and the version that it left. */
   readonly #writers = new Map<Key, { readonly place: number; readonly version: number }>();
+  readonly #spans: ScriptSpans;
+
+  constructor(spans: ScriptSpans) {
+    this.#spans = spans;
+  }
 
   beginEntry(): void {
     if (this.#writers.size > 0) this.#writers.clear();
@@ -37,8 +43,12 @@ export class EffectsApplier {
     return writer !== undefined && versionOfPlace(writer.place) === expected && writer.version === current;
   }
 
-  apply(data: StateData, { commands, place, result }: ScriptEffects): Answer {
+  apply(data: StateData, { checks, commands, place, result }: ScriptEffects): Answer {
     if (result === undefined) return tooLarge;
+
+    const keys = checks.map(({ key }) => key);
+    this.#spans.note(keys, data.timeMs);
+
     for (const command of commands) {
       executeInScript(data, command);
       for (const key of footprintOf(command).writes) this.#writers.set(key, { place, version: versionOf(data, key) });

@@ -1,5 +1,11 @@
 import { join } from 'node:path';
-import { effectiveSettings, publishEveryMs, type Settings, slownessOf } from '../../../autopilot/index.ts';
+import {
+  defaultSettings,
+  effectiveSettings,
+  publishEveryMs,
+  type Settings,
+  slownessOf,
+} from '../../../autopilot/index.ts';
 import { must } from '../../../base/index.ts';
 import {
   assess,
@@ -62,7 +68,8 @@ export class HealthService {
 
   /** Returns the current report of this peer about its machine. */
   machineReport({ replicas }: PeerState): MachineReport {
-    return machineReportOf(this.#sensor.read(replicas, this.#alerts?.undelivered ?? []));
+    const { cellBytesMax } = this.#started === undefined ? defaultSettings : this.#settings;
+    return machineReportOf(this.#sensor.read(replicas, this.#alerts?.undelivered ?? [], cellBytesMax));
   }
 
   /** `recent`: a read of the last few seconds will do. */

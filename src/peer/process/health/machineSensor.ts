@@ -1,4 +1,6 @@
 import { availableParallelism, cpus } from 'node:os';
+import { splitCeilingTimes } from '../../../autopilot/index.ts';
+import { isReservedCell } from '../../../cell/index.ts';
 import { type Interval, type MachineState, slowCommandMs } from '../../../health/index.ts';
 import { bucketOf } from '../../../hosting/index.ts';
 import { expiryWarning } from '../../../security/index.ts';
@@ -44,7 +46,7 @@ export class MachineSensor {
     this.#intervals = [...this.#intervals, interval].slice(-intervalsKept);
   }
 
-  read(replicas: PeerState['replicas'], undelivered: MachineState['undelivered']): MachineState {
+  read(replicas: PeerState['replicas'], undelivered: MachineState['undelivered'], cellBytesMax: number): MachineState {
     const { platform, runtime, network, monitor, security } = this.#parts;
     const { runner } = runtime;
 
@@ -56,6 +58,7 @@ export class MachineSensor {
       runner: runner?.heartbeats && { silentMs: runner.heartbeats.silentMs, problem: runner.report.problem },
       forwarded: network.peers.links.flatMap(({ to, path }) => (path?.via === undefined ? [] : { to, via: path.via })),
       surges: monitor.surgeDetector.surges,
+      largestCell: largestLedCell(replicas, cellBytesMax),
       differingCells: this.#differingCells(replicas),
       undelivered,
       authorityWarning: security && expiryWarning(security.credential.keys.authority, Date.now()),
@@ -82,4 +85,10 @@ export class MachineSensor {
 
     return { atMs, cpuMs, waitMs, commands, slow, failed: figures.busy + figures.unknown, lostWrites: eventual.lost };
   }
+}
+
+function largestLedCell(replicas: PeerState['replicas'], cellBytesMax: number): MachineState['largestCell'] {
+  const led = replicas.filter((replica) => replica.role === 'leader' && replica.keys > 1 && !isReservedCell(replica));
+  const [largest] = led.sort((a, b) => b.bytes - a.bytes);
+  return largest && { cell: largest.cell, ceilingShare: largest.bytes / (splitCeilingTimes * cellBytesMax) };
 }

@@ -1,0 +1,29 @@
+import { expect, test } from 'vitest';
+import { prefixRange } from '../../base/index.ts';
+import { scriptSpanKeptMs, scriptSpansMax } from '../limits.ts';
+import { ScriptSpans } from './scriptSpans.ts';
+
+test('a span has the common prefix of its keys, and ends when it is not used', () => {
+  const spans = new ScriptSpans();
+  for (const keys of [
+    ['q:wait', '', 'q:74'],
+    ['q:75', 'q:id'],
+    ['one', 'one'],
+    ['b', 'a'],
+  ])
+    spans.note(keys, 0);
+
+  expect(spans.ranges(1)).toEqual([prefixRange('q:'), { from: 'a', to: 'b\0' }]);
+  expect(spans.ranges(scriptSpanKeptMs)).toEqual([]);
+});
+
+test('a span in use outlasts many others', () => {
+  const spans = new ScriptSpans();
+  for (let i = 0; i < 2 * scriptSpansMax; i++) {
+    if (i % 1_000 === 0) spans.note(['q:1', 'q:wait'], i);
+    spans.note([`user${i}:a`, `user${i}:b`], i);
+  }
+
+  expect(spans.ranges(0)[0]).toEqual(prefixRange('q:'));
+  expect(spans.ranges(0).length).toBeLessThanOrEqual(scriptSpansMax);
+});

@@ -1,0 +1,60 @@
+import { type Key, keyAfter, prefixRange, type Range } from '../../base/index.ts';
+import { scriptSpanKeptMs, scriptSpansMax } from '../limits.ts';
+
+interface Span {
+  readonly range: Range;
+  usedMs: number;
+}
+
+/**
+ * The ranges of keys that scripts have lately used together, which splits avoid. A sample of the commands would miss a
+ * quiet queue beside a busy cache. This is no part of the replicated state.
+ */
+export class ScriptSpans {
+  readonly #spans = new Map<string, Span>();
+
+  /** A span has all keys with the common prefix of `keys`, because the next script of a queue uses other jobs. */
+  note(keys: readonly Key[], nowMs: number): void {
+    // Libraries pass the empty key for one that they do not need.
+    const used = keys.filter((key) => key !== '');
+    if (used.length < 2) return;
+
+    const first = used.reduce((a, b) => (a < b ? a : b));
+    const last = used.reduce((a, b) => (a > b ? a : b));
+    if (first === last) return;
+
+    const prefix = commonPrefix(first, last);
+    const name = prefix === '' ? `between ${first} ${last}` : `prefix ${prefix}`;
+    const known = this.#spans.get(name);
+    if (known !== undefined) {
+      known.usedMs = nowMs;
+      return;
+    }
+
+    if (this.#spans.size >= scriptSpansMax) this.#removeOlderHalf();
+    const range = prefix === '' ? { from: first, to: keyAfter(last) } : prefixRange(prefix);
+    this.#spans.set(name, { range, usedMs: nowMs });
+  }
+
+  /** Takes over the spans of the cell from which this one was split off. */
+  inherit(parent: ScriptSpans): void {
+    for (const [name, span] of parent.#spans) this.#spans.set(name, { ...span });
+  }
+
+  ranges(nowMs: number): readonly Range[] {
+    return [...this.#spans.values()]
+      .filter(({ usedMs }) => nowMs - usedMs < scriptSpanKeptMs)
+      .map(({ range }) => range);
+  }
+
+  #removeOlderHalf(): void {
+    const oldestFirst = [...this.#spans].sort(([, a], [, b]) => a.usedMs - b.usedMs);
+    for (const [name] of oldestFirst.slice(0, scriptSpansMax / 2)) this.#spans.delete(name);
+  }
+}
+
+function commonPrefix(a: Key, b: Key): Key {
+  let length = 0;
+  while (length < a.length && a[length] === b[length]) length++;
+  return a.slice(0, length);
+}
