@@ -7,12 +7,10 @@ import {
   type Infer,
   key,
   list,
-  MalformedError,
   oneOf,
   optional,
   type Range,
   record,
-  type Schema,
   text,
   union,
   variant,
@@ -33,7 +31,8 @@ import { scoreCombination, selection } from './collections/sortedSetCommand.ts';
 import { allKeys, mutation, protocol, query, rangeOfKeys } from './commandRow.ts';
 import { partOfRange } from './databases.ts';
 import { integer } from './integer.ts';
-import { levelWithScripts } from './limits.ts';
+import { levelWithRuns, levelWithScripts } from './limits.ts';
+import { preparation } from './preparation.ts';
 import { scriptRows, storedKeyRows } from './scriptCommand.ts';
 import { streamRows } from './streams/streamCommand.ts';
 import { keyRange, transactionName } from './transactionName.ts';
@@ -251,39 +250,6 @@ const work = {
   commands: list(simpleCommand),
 };
 
-/** How a cell votes on its part of a transaction over several cells. */
-interface Preparation {
-  /** The vote waits while another transaction holds a lock. Otherwise the vote is `busy`. */
-  readonly waits: boolean;
-  /**
-   * For transactions that are committed together and write the same keys one after the other: the number of commands of
-   * each. The n-th one writes versions that are higher by n. Empty for a single transaction. Needs feature level 1.
-   */
-  readonly steps: readonly number[];
-  /** The vote is `busy`. The leader sets this while a backup pins the cells. Needs `levelWithVotePauses`. */
-  readonly isDeclined?: true;
-}
-
-const hasWaits = 1;
-const hasSteps = 2;
-const hasDeclined = 4;
-const stepCounts = list(varint);
-
-/** One byte, as before steps were introduced, followed by the steps if there are any. */
-const preparation: Schema<Preparation> = {
-  write: (writer, { waits, steps, isDeclined }) => {
-    writer.u8((waits ? hasWaits : 0) + (steps.length > 0 ? hasSteps : 0) + (isDeclined ? hasDeclined : 0));
-    if (steps.length > 0) stepCounts.write(writer, steps);
-  },
-  read: (reader) => {
-    const has = reader.u8();
-    if (has > hasWaits + hasSteps + hasDeclined) throw new MalformedError(`a preparation begins with ${has}`);
-
-    const how = { waits: (has & hasWaits) !== 0, steps: (has & hasSteps) === 0 ? [] : stepCounts.read(reader) };
-    return (has & hasDeclined) === 0 ? how : { ...how, isDeclined: true };
-  },
-};
-
 const feed = {
   from: key,
   to: optional(key),
@@ -346,7 +312,17 @@ export const commandRows = {
   prepare: protocol(
     46,
     { name: transactionName, pieces: list(keyRange), ...work, how: preparation },
-    { range: rangeOfPieces },
+    { range: rangeOfPieces, level: ({ how }) => (how.isRun ? levelWithRuns : 0) },
+  ),
+  /**
+   * Answers `integer`: how many of the first keys have certainly not changed since they were read. Then they had these
+   * `versions`, and their cell had the version `since`.
+   */
+  countUnchanged: query(
+    53,
+    { keys: list(key), versions: list(f64), since: f64 },
+    { keys: 'read' },
+    { level: levelWithRuns },
   ),
   /** Asks for the vote of the cell on these pieces. If it has not voted yet, it never votes yes. Answers `voted`. */
   inquire: protocol(

@@ -16,5 +16,7 @@ export const groupBytesMax = 4 * 1024 * 1024;
 export const levelWithScripts = 4;
 /** The feature level from which a leader can decline votes, so that a backup has each transaction wholly. */
 export const levelWithVotePauses = 5;
+/** The feature level from which pipelined commands over several cells are executed as runs. */
+export const levelWithRuns = 6;
 /** No command needs a higher feature level, so from this one on none is checked. */
 export const highestCommandLevel = 6;

@@ -1,5 +1,6 @@
 import {
   type Bytes,
+  bool,
   bytes,
   encode,
   f64,
@@ -13,6 +14,7 @@ import {
   parse,
   type Range,
   record,
+  text,
   varint,
 } from '../base/index.ts';
 import { keyRange, transactionName, within } from './transactionName.ts';
@@ -33,9 +35,15 @@ export interface IntendedWrite {
 const intendedElement = record({ owner: key, name: key, value: optional(bytes) });
 export type IntendedElement = Infer<typeof intendedElement>;
 
+/** One change of a key, as change feeds report it. A deletion has no kind of value. */
+const intendedChange = record({ key, of: optional(valueKind), value: bytes, cause: text, isNew: bool });
+export type IntendedChange = Infer<typeof intendedChange>;
+
 export interface Intended {
   readonly writes: readonly IntendedWrite[];
   readonly elements: readonly IntendedElement[];
+  /** For a run: every change in order. Feeds get these in place of the writes of their keys. */
+  readonly changes?: readonly IntendedChange[] | undefined;
 }
 
 const recordFields = {
@@ -64,12 +72,15 @@ const plainRecord = record(recordFields);
 const wholeRecord = record({ ...recordFields, kinds: list(valueKind), elements: list(intendedElement) });
 
 /** Since feature level 1: for transactions that are committed as one and write a key several times. */
-const steppedRecord = record({
+const steppedFields = {
   ...recordFields,
   kinds: list(valueKind),
   elements: list(intendedElement),
   steps: list(varint),
-});
+};
+const steppedRecord = record(steppedFields);
+/** Since feature level 6: for runs. */
+const runRecord = record({ ...steppedFields, changes: list(intendedChange) });
 
 /** A cell's record of a transaction over several cells. Stored as a row of its state. */
 export type TransactionRecord = Omit<Infer<typeof plainRecord>, 'writes'> & Intended;
@@ -83,6 +94,8 @@ export function barOf(name: TransactionRecord['name'], sinceMs: number): Transac
 export function bytesOfRecord(whole: TransactionRecord): Bytes {
   const kinds = whole.writes.map(({ kind }) => kind);
   const steps = whole.writes.map(({ step = 0 }) => step);
+  const { changes = [] } = whole;
+  if (changes.length > 0) return encode(runRecord, { ...whole, kinds, steps, changes });
   if (steps.some((step) => step > 0)) return encode(steppedRecord, { ...whole, kinds, steps });
   const isPlain = whole.elements.length === 0 && whole.writes.every(({ kind }) => kind === 'plain');
   return isPlain ? encode(plainRecord, whole) : encode(wholeRecord, { ...whole, kinds });
@@ -97,7 +110,7 @@ export function recordOf(row: Bytes): TransactionRecord | undefined {
   }
 
   const whole = parse(wholeRecord, row);
-  const stepped = whole.ok ? undefined : parse(steppedRecord, row);
+  const stepped = whole.ok ? undefined : [parse(steppedRecord, row), parse(runRecord, row)].find(({ ok }) => ok);
   const found = whole.ok ? whole.value : stepped?.ok ? stepped.value : undefined;
   if (found === undefined || found.kinds.length !== found.writes.length) return undefined;
 
@@ -122,5 +135,6 @@ export function partOfRecord(whole: TransactionRecord, range: Range): Transactio
     ownKeys: whole.ownKeys.filter(holds),
     writes: whole.writes.filter((write) => holds(write.key)),
     elements: whole.elements.filter(({ owner }) => holds(owner)),
+    changes: whole.changes?.filter((change) => holds(change.key)),
   };
 }

@@ -6,6 +6,7 @@ import type { StateData } from './stateData.ts';
 import { participate } from './transactions/participant.ts';
 import { release, reserve } from './transactions/reservationCommands.ts';
 import { executeTransaction } from './transactions/transaction.ts';
+import { countUnchanged } from './transactions/unchangedKeys.ts';
 
 /** Executes a command that nothing blocks, at its position in the log, or answers a read. */
 export function dispatch(data: StateData, sessions: Sessions, command: Command): Answer {
@@ -26,6 +27,8 @@ export function dispatch(data: StateData, sessions: Sessions, command: Command):
     case 'settle':
     case 'forget':
       return participate(data, command);
+    case 'countUnchanged':
+      return countUnchanged(data, command);
     case 'reserve':
       return reserve(data, command);
     case 'release':

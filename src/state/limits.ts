@@ -98,6 +98,9 @@ export const transactionBytesMax = 256 * 1024 * 1024;
 export const intendedOverheadBytes = 8;
 /** The write intents of one transaction in a cell. They are stored in one row, which must fit into a message. */
 export const intendedBytesMax = 14 * 1024 * 1024;
+/** The answers to the part of a run, which its session must keep, and the values of its changes. */
+export const runAnswerBytesMax = sessionResultBytesMax / 4;
+export const runChangeBytesMax = 4 * 1024 * 1024;
 /** How long after its start a transaction can be voted for and its outcome can be queried. */
 export const transactionKeepMs = 600_000;
 /**

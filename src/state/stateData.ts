@@ -40,6 +40,7 @@ import { itemPrefix } from './storage/slotLayout.ts';
 import { Table } from './storage/table.ts';
 import { Intents } from './transactions/intents.ts';
 import { Reservations } from './transactions/reservations.ts';
+import { type RunChanges, reportChanges } from './transactions/runChanges.ts';
 
 /**
  * Up to this many operations in one millisecond of log time have versions within that millisecond. Further ones run
@@ -94,6 +95,12 @@ export class StateData {
   #isUnreported = false;
   /** The recent changes. */
   history = new History();
+  /** Set during the vote for a run. */
+  runChanges: RunChanges | undefined;
+  /** No removed item had a higher version. */
+  newestRemoved = 0;
+  /** Keys whose changes are reported from the record of the run that is being executed. */
+  #recordedKeys: ReadonlySet<Key> | undefined;
   /** The previous values of the keys that were written during a trial. Undefined if there is no trial. */
   #trial: Map<Key, Item | undefined> | undefined;
   /** Keys that were written in the current step of the trial. Undefined if it has no steps. */
@@ -316,9 +323,13 @@ export class StateData {
 
   /** Writes of a trial are not reported, because they are reverted. */
   #note(kind: ChangeKind, key: Key, item?: Item, isNew = false): void {
-    if (this.#trial !== undefined || this.#isUnreported) return;
+    if (this.#isUnreported || (this.#trial !== undefined && this.runChanges === undefined)) return;
+
     const cause = this.cause ?? (this.command === undefined ? causeOfRows(kind === 'put') : causeOf(this.command, key));
-    this.history.add(kind, key, this.version, item, kind === 'clear' ? '' : cause, isNew);
+    if (this.runChanges !== undefined) return this.runChanges.add(key, item, cause, isNew);
+
+    if (!this.#recordedKeys?.has(key))
+      this.history.add(kind, key, this.version, item, kind === 'clear' ? '' : cause, isNew);
     if (kind === 'clear') this.waiters.onClear(this.timeMs);
     else this.waiters.onChange(key, item?.kind, this.timeMs);
   }
@@ -336,6 +347,7 @@ export class StateData {
   }
 
   #drop(key: Key, old: Item): void {
+    if (!this.isInTrial) this.newestRemoved = Math.max(this.newestRemoved, old.version);
     this.#count(key, old.weight, -1);
     if (old.expiresAtMs !== noExpiry) this.#expiries.remove(old.expiresAtMs, key);
     this.#items.delete(key);
@@ -345,6 +357,7 @@ export class StateData {
     assert(this.intents.isFree && this.#trial === undefined, 'TX-10: all is cleared past a transaction');
     assert(this.reservations.isFree, 'TX-20: all is cleared past a reservation');
     this.#note('clear', this.#range.from);
+    this.newestRemoved = this.version;
     this.#items.clear();
     this.elements.clear();
     this.#expiries.clear();
@@ -416,7 +429,6 @@ export class StateData {
   /** Ends the trial: reverts its writes and returns them. */
   endTrial(): Intended {
     const before = must(this.#trial, 'a trial ends that did not begin');
-    this.#trial = undefined;
     this.#step = undefined;
 
     const elements = this.elements.endTrial();
@@ -429,16 +441,18 @@ export class StateData {
       if (old !== undefined) this.#putBack(key, old);
     }
 
+    this.#trial = undefined;
     return { writes, elements };
   }
 
   /** Executes write intents with the given version. */
-  fulfil({ writes, elements }: Intended, version: number): void {
+  fulfil({ writes, elements, changes }: Intended, version: number): void {
     this.deferredLookups.resolveAll();
     let highest = Math.max(this.version, version);
     this.command = undefined;
     this.holders = undefined;
     this.version = version;
+    this.#recordedKeys = changes && new Set(changes.map(({ key }) => key));
     for (const element of elements) this.elements.fulfil(element);
 
     for (const { key, value, expiresAtMs, kind, step = 0 } of writes) {
@@ -452,6 +466,8 @@ export class StateData {
     }
 
     this.version = highest;
+    this.#recordedKeys = undefined;
+    if (changes !== undefined) reportChanges(changes, version, this.history, (key) => this.find(key) !== undefined);
   }
 
   #putBack(key: Key, item: Item): void {
@@ -527,6 +543,7 @@ export class StateData {
     this.isDamaged = false;
     this.timeMs = figures.timeMs;
     this.version = figures.version;
+    this.newestRemoved = figures.version;
     this.keys = figures.keys;
     this.bytes = figures.bytes;
     this.#uncountedFrom = figures.uncountedFrom;

@@ -4,6 +4,7 @@ import type { Address } from '../../world/index.ts';
 import { lockWaitMs, lockWaitsMax } from '../limits.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
 import type { Read, ReadOrigin } from './quorumReads.ts';
+import { Starvation } from './starvation.ts';
 
 interface LockedWrite {
   readonly session: string;
@@ -21,6 +22,7 @@ export class LockWaits {
   readonly #context: ReplicaContext;
   readonly #cell: string;
   readonly #state: CellState;
+  readonly #starvation = new Starvation();
   #reads: Read[] = [];
   #writes: LockedWrite[] = [];
 
@@ -30,8 +32,14 @@ export class LockWaits {
     this.#state = state;
   }
 
+  /** Whether a command has been kept from its keys for long. */
+  get isStarving(): boolean {
+    return this.#starvation.isOngoing(this.#context.nowMs());
+  }
+
   /** Keeps a read that met a lock; false if too many wait. */
   addRead(id: number, command: Bytes, from: ReadOrigin): boolean {
+    this.#starvation.onLock(from.reader, id, this.#context.nowMs());
     if (this.#reads.length >= lockWaitsMax) return false;
     this.#reads.push({ id, command: copyBytes(command), from, sinceMs: this.#context.nowMs() });
     return true;
@@ -42,6 +50,7 @@ export class LockWaits {
    * answer.
    */
   addWrite(session: string, sequence: number, command: Bytes, to: Address): boolean {
+    this.#starvation.onLock(session, sequence, this.#context.nowMs());
     if (this.#writes.length >= lockWaitsMax) return false;
     this.#writes.push({ session, sequence, command: copyBytes(command), to, sinceMs: this.#context.nowMs() });
     return true;

@@ -208,7 +208,10 @@ export class ProposalQueue {
   ): number {
     const isDeclining =
       this.declinesUntilMs !== undefined && this.#context.world.clock.monotonicMs() < this.declinesUntilMs;
-    const bytes = encodeLasting(batch, { timeMs, groups: isDeclining ? groups.map(withDeclinedVotes) : groups });
+    const bytes = encodeLasting(batch, {
+      timeMs,
+      groups: isDeclining ? groups.map((group) => withDeclinedVotes(group)) : groups,
+    });
     const index = leadership.propose({ kind: 'batch', batch: bytes });
     this.#origins.set(
       index,

@@ -19,6 +19,7 @@ import type { Leadership } from '../consensus/leadership.ts';
 import { expiryBatchesMax, waitingMs } from '../limits.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
 import type { AdminResult } from './adminRequests.ts';
+import { withDeclinedVotes } from './declinedVotes.ts';
 import { FollowerReads, type FollowerReadsHost } from './followerReads.ts';
 import { type Find, type ReadableReplica, readIndexCommand } from './localReads.ts';
 import { LockWaits } from './lockWaits.ts';
@@ -234,7 +235,9 @@ export class RequestHandler implements ReadableReplica {
     const { takesNoEntries, takesNoWrites } = this.#context;
     const isStuck = takesNoEntries || (takesNoWrites && !needsNoSpaceIn(group)) || !this.#host.hearsMajority;
     if (isStuck) return this.proposalQueue.redirect(group, from, '');
-    if (!this.proposalQueue.enqueue(group, from, timeoutMs))
+
+    const admitted = this.#lockWaits.isStarving ? withDeclinedVotes(group, 'runs') : group;
+    if (!this.proposalQueue.enqueue(admitted, from, timeoutMs))
       return this.proposalQueue.redirect(group, from, this.#context.address);
     this.#context.flushLater();
   }

@@ -60,13 +60,16 @@ export class Waiters {
 
   /** Whether a command must wait for a blocked client. Commands that only add elements pass, so producers never wait. */
   blocks(command: Command): boolean {
-    if (this.#claimed.size === 0) return false;
+    // A command of a run might see an element that an earlier one has added.
+    const kept = command.kind === 'prepare' && command.how.isRun ? this.#rows : this.#claimed;
+    if (kept.size === 0) return false;
+
     const parts: readonly Command[] = 'commands' in command ? command.commands : [command];
     if (parts.some(({ kind }) => kind === 'wait')) return false;
     return parts.some((part) => {
       if (part.kind === 'collectionEdit' && (part.does.kind === 'push' || part.does.kind === 'score')) return false;
       const { reads, writes } = footprintOf(part);
-      return [reads, writes].some((keys) => keys.some((key) => this.#claimed.has(key)));
+      return [reads, writes].some((keys) => keys.some((key) => kept.has(key)));
     });
   }
 

@@ -305,10 +305,11 @@ function endOf({ name }: TransactionRecord): number {
 }
 
 /** Approximate memory of the write intents. */
-export function sizeOfIntended({ writes, elements }: Intended): number {
+export function sizeOfIntended({ writes, elements, changes = none }: Intended): number {
   let size = (writes.length + elements.length) * intendedOverheadBytes;
   for (const { key, value } of writes) size += key.length + (value?.length ?? 0);
   for (const { owner, name, value } of elements) size += owner.length + name.length + (value?.length ?? 0);
+  for (const { key, value, cause } of changes) size += intendedOverheadBytes + key.length + value.length + cause.length;
   return size;
 }
 

@@ -1,6 +1,7 @@
 import { type Bytes, encode } from '../../base/index.ts';
 import { type Command, footprintOf, operationResult } from '../../command/index.ts';
 import { locked } from '../commands/cachedResults.ts';
+import { overdueMs } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
 import { holdersIn } from './reservationCommands.ts';
 
@@ -16,10 +17,13 @@ export function lockConflictOf(
   if (intents.isFree && reservations.isFree && waiters.claims === 0) return undefined;
   // A vote does not wait, unless the command says so.
   if (command.kind === 'prepare' && !command.how.waits) return undefined;
-  if (waiters.blocks(command)) return locked;
 
   const footprint = footprintOf(command);
-  if (intents.blocking(footprint) !== undefined) return locked;
+  const blocker = intents.blocking(footprint);
+  // A run has commands of many clients, so it waits only for a transaction that is about to be decided.
+  if (command.kind === 'prepare' && command.how.isRun)
+    return blocker !== undefined && timeMs - blocker.sinceMs < overdueMs ? locked : undefined;
+  if (blocker !== undefined || waiters.blocks(command)) return locked;
 
   const rival = reservations.rivalOf(footprint, holdersIn(command));
   if (rival === undefined) return undefined;

@@ -55,6 +55,7 @@ function uniteKnown(
       ownKeys: [...a.ownKeys, ...b.ownKeys],
       writes: [...a.writes, ...b.writes],
       elements: [...a.elements, ...b.elements],
+      changes: [...(a.changes ?? []), ...(b.changes ?? [])],
     };
   }
 

@@ -13,11 +13,19 @@ import {
 } from '../../command/index.ts';
 import { blindWritesOf } from '../commands/blindWrites.ts';
 import { done, executeWrite } from '../commands/writes.ts';
-import { intendedBytesMax, transactionAheadMsMax, transactionBytesMax, transactionKeepMs } from '../limits.ts';
+import {
+  answerBytesMax,
+  intendedBytesMax,
+  runAnswerBytesMax,
+  transactionAheadMsMax,
+  transactionBytesMax,
+  transactionKeepMs,
+} from '../limits.ts';
 import type { StateData } from '../stateData.ts';
 import { sizeOfIntended } from './intents.ts';
 import { locksOf } from './locks.ts';
 import { holdersIn } from './reservationCommands.ts';
+import { RunChanges } from './runChanges.ts';
 import { checksHold } from './transaction.ts';
 
 const none: readonly never[] = [];
@@ -63,14 +71,25 @@ function prepare(data: StateData, command: CommandOf<'prepare'>): Answer {
 
   const { sharedKeys, ownKeys } = locksOf(data, footprint);
   const { version, timeMs: sinceMs } = data;
-  const { answers, writes, elements } =
-    command.how.steps.length === 0 ? tried(data, command.commands) : triedInSteps(data, command);
-  if (sizeOfIntended({ writes, elements }) > intendedBytesMax) return tooMuchIntended;
+  const trial = trialOf(data, command);
+  if (trial === undefined || sizeOfIntended(trial) > intendedBytesMax) return tooMuchIntended;
 
   // Every field is named, here and where the outcome is delivered. Records are created for each vote, and spreading
   // costs ten times as much.
   const { ranges: sharedRanges } = footprint;
-  intents.add({ name, state: 'prepared', version, sinceMs, sharedKeys, sharedRanges, ownKeys, writes, elements });
+  const { answers, writes, elements, changes } = trial;
+  intents.add({
+    name,
+    state: 'prepared',
+    version,
+    sinceMs,
+    sharedKeys,
+    sharedRanges,
+    ownKeys,
+    writes,
+    elements,
+    changes,
+  });
   return voted(name, 'yes', version, answers);
 }
 
@@ -82,8 +101,28 @@ function isTimely(timeMs: number, { beganMs }: TransactionName): boolean {
   return timeMs <= beganMs + transactionKeepMs && beganMs <= timeMs + transactionAheadMsMax;
 }
 
-/** The write intents and the answers of the commands. */
-function tried(data: StateData, commands: readonly SimpleCommand[]): Intended & { answers: readonly SimpleAnswer[] } {
+/** The write intents and the answers of some commands. */
+type Trial = Intended & { readonly answers: readonly SimpleAnswer[] };
+
+function trialOf(data: StateData, command: CommandOf<'prepare'>): Trial | undefined {
+  if (command.how.isRun) return triedAsRun(data, command.commands);
+  return command.how.steps.length === 0 ? tried(data, command.commands) : triedInSteps(data, command);
+}
+
+/** Undefined if the commands reach a limit together, which none may reach alone (TX-27). */
+function triedAsRun(data: StateData, commands: readonly SimpleCommand[]): Trial | undefined {
+  const changes = new RunChanges();
+  data.runChanges = changes;
+  const { answers, writes, elements } = tried(data, commands);
+  data.runChanges = undefined;
+
+  const isTooLarge =
+    answerBytesMax - data.answerBytesLeft > runAnswerBytesMax ||
+    answers.some((answer) => answer.kind === 'error' && answer.problem === 'tooLarge');
+  return isTooLarge || !changes.isComplete ? undefined : { answers, writes, elements, changes: changes.all };
+}
+
+function tried(data: StateData, commands: readonly SimpleCommand[]): Trial {
   const blind = blindWritesOf(commands);
   if (blind !== undefined) return { answers: commands.map(() => done(data)), writes: blind, elements: none };
 
@@ -99,13 +138,10 @@ function tried(data: StateData, commands: readonly SimpleCommand[]): Intended & 
 }
 
 /**
- * The same for transactions that are committed as one although they write the same keys. Each one sees the writes of
+ * For transactions that are committed as one although they write the same keys. Each one sees the writes of
  * those before it, and its own writes are separate changes with their own version.
  */
-function triedInSteps(
-  data: StateData,
-  { commands, how: { steps } }: CommandOf<'prepare'>,
-): Intended & { answers: readonly SimpleAnswer[] } {
+function triedInSteps(data: StateData, { commands, how: { steps } }: CommandOf<'prepare'>): Trial {
   data.beginTrial(true);
   const first = data.version;
   const answers: SimpleAnswer[] = [];
