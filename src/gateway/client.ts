@@ -70,6 +70,8 @@ export class Client {
   maxStalenessMs = 0;
   /** Its plain writes are answered before they are committed (eventual writes). */
   isEventual = false;
+  /** Its pipelined commands may overtake those on other keys. */
+  isOrderedByKey = false;
   /** Which replies are suppressed, as set with CLIENT REPLY. */
   silence: 'none' | 'next' | 'all' = 'none';
   /** The database of the last SELECT if that was refused: no command is executed until a SELECT or RESET succeeds. */
@@ -136,6 +138,7 @@ export class Client {
     this.protocol = 2;
     this.maxStalenessMs = 0;
     this.isEventual = false;
+    this.isOrderedByKey = false;
     this.silence = 'none';
     this.refusedDatabase = undefined;
     this.transaction = undefined;

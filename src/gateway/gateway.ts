@@ -390,6 +390,8 @@ class ClientRegistry implements ConnectionHost {
       reply: this.#replies,
       tag,
       connectionOrder: order,
+      isOrderedByKey: client.isOrderedByKey,
+      expectsLargeAnswer: replySlot.connection.hasLargeReplies,
       maxStalenessMs,
       isEventual,
     };
@@ -521,7 +523,9 @@ class ClientRegistry implements ConnectionHost {
 
     this.#inFlight.delete(reply.tag);
     const now = this.#nowMs;
-    this.#admission.leave(now, now - replySlot.calledMs, this.#admissionQueue.waiting);
+    // The wait for earlier commands of the same client says nothing about the load of the store.
+    const heldMs = reply.kind === 'done' ? (reply.heldMs ?? 0) : 0;
+    this.#admission.leave(now, Math.max(0, now - replySlot.calledMs - heldMs), this.#admissionQueue.waiting);
     if (this.#admissionQueue.waiting > 0) this.#serveAtTurnEnd();
     this.#figures.inFlight = this.#inFlight.size;
     if (reply.kind === 'unknown') this.#figures.unknown++;

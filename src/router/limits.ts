@@ -101,3 +101,21 @@ export const scriptKeysReservedMax = 256;
 export const scriptLeaseMs = 2_000;
 /** How long the split at the border of a database may take. The next call that needs it asks again. */
 export const borderPatienceMs = 10_000;
+
+// Pipelines.
+/** A read behind a write goes through the log if one of this many unfinished calls of its order is a write. */
+export const callsPerWriteMax = 32;
+/** Calls form a run if they would otherwise take this many round trips. */
+export const runRoundTripsMin = 4;
+/** A run ends at this many consecutive calls for one cell, or consecutive reads: those are faster without it. */
+export const runStretchMax = 64;
+/** The cells of a run, and the commands and bytes that are committed together. */
+export const runCellsMax = 32;
+export const runCommandsMax = 4_096;
+export const runBytesMax = 1024 * 1024;
+/** A run includes only cells that have answered within this time: a silent one would keep keys of the others locked. */
+export const runSilenceMsMax = 1_000;
+/** Runs share the earliest deadline, so a call with less time left joins none. */
+export const runPatienceMsMin = 2_000;
+/** After a run has failed, the next one of its order is shorter by this factor. */
+export const runShrinkFactor = 4;

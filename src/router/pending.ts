@@ -1,6 +1,6 @@
 import { AssertionError, type Bytes, type Key, must, parse, unreachable } from '../base/index.ts';
 import { changesHoldMs } from '../cell/index.ts';
-import { type Command, isFeed, type OperationResult, operationResult } from '../command/index.ts';
+import { type Command, isFeed, type OperationId, type OperationResult, operationResult } from '../command/index.ts';
 import type { Address } from '../world/index.ts';
 import { carriedBytesPerMs, leaderSilenceMs, silenceDoublingsMax } from './limits.ts';
 import type { BlockedResult } from './routing/cancelWrite.ts';
@@ -14,8 +14,13 @@ export const timedOut =
 export interface Pending {
   readonly call: Call;
   command: Bytes;
-  readonly isRead: boolean;
-  readonly deadlineMs: number;
+  /** It is sent as a read: without a session, and past the log. */
+  isRead: boolean;
+  /** It only reads, but is sent as a write, so that it keeps its place among the writes of its order. */
+  isLoggedRead: boolean;
+  deadlineMs: number;
+  /** How long it has waited for earlier calls of its order, if at all. */
+  heldMs: number | undefined;
   /** Where the call was sent, and its index among the calls in flight of its order. */
   destination: Destination;
   slot: number;
@@ -49,7 +54,7 @@ export interface Pending {
   /** The nearest member could not answer, so the leader is asked. */
   isDeclined: boolean;
   /** A cell that does not hold the keys, whatever its hints up to that version say. */
-  readonly avoidedCell: Shunned | undefined;
+  avoidedCell: Shunned | undefined;
 }
 
 export interface Shunned {
@@ -71,7 +76,9 @@ export function pendingOf(
     call,
     command,
     isRead,
+    isLoggedRead: false,
     deadlineMs,
+    heldMs: undefined,
     destination: 'none yet',
     slot: 0,
     keys: undefined,
@@ -91,6 +98,23 @@ export function pendingOf(
   };
 }
 
+/** Lets the timeout of a call begin again, because an earlier call of its order was answered at that time. */
+export function renewTimeout(pending: Pending, answeredMs: number): void {
+  const addedMs = answeredMs + pending.call.timeoutMs - pending.deadlineMs;
+  if (addedMs <= 0) return;
+
+  pending.deadlineMs += addedMs;
+  pending.heldMs = (pending.heldMs ?? 0) + addedMs;
+}
+
+/** Prepares a call that was not executed, and that no route holds any more, for another start. */
+export function markUnsent(pending: Pending): void {
+  pending.isRead ||= pending.isLoggedRead;
+  pending.isLoggedRead = false;
+  pending.sends = 0;
+  pending.sentMs = Number.POSITIVE_INFINITY;
+}
+
 export function decodeResult(bytes: Bytes): OperationResult {
   const parsed = parse(operationResult, bytes);
   return must(parsed.ok ? parsed.value : undefined, 'a leader answered with a result that cannot be read');
@@ -101,16 +125,16 @@ export function hasMoved(result: OperationResult | Reply): boolean {
   return result.kind === 'done' && result.answer.kind === 'error' && result.answer.problem === 'moved';
 }
 
-export function replyFor(call: Call, result: OperationResult, session: string, sequence: number): Reply {
-  const { tag } = call;
+export function replyFor(pending: Pending, result: OperationResult, session: string, sequence: number): Reply {
+  const { tag } = pending.call;
   switch (result.kind) {
     case 'done':
-      return { kind: 'done', tag, answer: result.answer };
+      return { kind: 'done', tag, answer: result.answer, heldMs: pending.heldMs };
     case 'barred':
       return { kind: 'refused', tag, reason: 'it was resolved as never executed' };
     case 'unknownSession':
     case 'forgotten':
-      return { kind: 'unknown', tag, operation: { session, sequence } };
+      return unknownReply(pending, { session, sequence });
     case 'early':
     case 'locked':
     case 'reserved':
@@ -124,8 +148,9 @@ export function refuse(call: Call, reason: string): void {
   call.reply.tell({ kind: 'refused', tag: call.tag, reason });
 }
 
-export function tellUnknown(call: Call, session: string, sequence: number): void {
-  call.reply.tell({ kind: 'unknown', tag: call.tag, operation: { session, sequence } });
+/** The reply to a call whose operation may have been executed. A read has no outcome, so it is refused. */
+export function unknownReply({ call: { tag }, isRead, isLoggedRead }: Pending, operation: OperationId): Reply {
+  return isRead || isLoggedRead ? { kind: 'refused', tag, reason: timedOut } : { kind: 'unknown', tag, operation };
 }
 
 /** Whether the command is repeated until it is acknowledged: then its outcome is never resolved. */

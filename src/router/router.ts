@@ -1,10 +1,9 @@
 import { type Bytes, encode, must, parse, unreachable } from '../base/index.ts';
-import { type CellHint, cellHint, cellTopicPrefix, type LocalReads } from '../cell/index.ts';
+import { cellHint, cellTopicPrefix, type LocalReads } from '../cell/index.ts';
 import {
   type Answer,
   accessProtocol,
   type Command,
-  cellOfSession,
   command,
   isRead,
   isScript,
@@ -20,7 +19,16 @@ import { refuseCommand, refusePart } from './commandSize.ts';
 import type { EventualFigures } from './eventualFigures.ts';
 import { borderPatienceMs, callsBytesMax, callsMax, routerTickMs } from './limits.ts';
 import { EventualWrites } from './ordering/eventualWrites.ts';
-import { decodeResult, hasMoved, type Pending, pendingOf, refuse, replyFor, tellUnknown, timedOut } from './pending.ts';
+import {
+  decodeResult,
+  hasMoved,
+  type Pending,
+  pendingOf,
+  refuse,
+  replyFor,
+  timedOut,
+  unknownReply,
+} from './pending.ts';
 import { CallTimeouts } from './routing/callTimeouts.ts';
 import { Dispatcher } from './routing/dispatcher.ts';
 import { FollowerReadCalls } from './routing/followerReads.ts';
@@ -28,11 +36,13 @@ import { InternalCalls } from './routing/internalCalls.ts';
 import { type KeySpace, userKeys } from './routing/keySpace.ts';
 import { LeaderTracker } from './routing/leaderTracker.ts';
 import { LockRetries } from './routing/lockRetries.ts';
+import { MovedCalls } from './routing/movedCalls.ts';
 import { ReadIndex } from './routing/readIndex.ts';
 import { RequestBatch } from './routing/requestBatch.ts';
 import type { Route } from './routing/route.ts';
 import { Routes } from './routing/routes.ts';
 import { SessionOpener } from './routing/sessionOpener.ts';
+import { Runs } from './runs/runs.ts';
 import { SpanningScripts } from './scripts/spanningScripts.ts';
 import { type Call, type Reply, type ReplyBody, replyTo, StorePort } from './storePort.ts';
 import type { TransactionsHost } from './transactions/fanOut.ts';
@@ -86,6 +96,7 @@ class RouterImpl {
   readonly #leaderTracker: LeaderTracker;
   readonly #eventualWrites: EventualWrites;
   readonly #lockRetries: LockRetries;
+  readonly #movedCalls: MovedCalls;
   readonly #near: FollowerReadCalls;
   readonly #callTimeouts: CallTimeouts;
   readonly #sessionOpener: SessionOpener;
@@ -124,7 +135,7 @@ class RouterImpl {
     context.requires.membership.on.hint((fact) => versions.learn(fact));
     this.#lockRetries = new LockRetries(this.#requestBatch, after, versions);
     this.#callTimeouts = new CallTimeouts({
-      settle: (route, id, pending) => this.#finish(route, id, pending),
+      settle: (route, id, pending) => this.#finish(route, id, pending, pending.isRead ? 'refused' : 'unknown'),
       ask: (command, deadlineMs, then) => this.#ask(command, deadlineMs, then),
     });
     this.#sessionOpener = new SessionOpener(world, {
@@ -141,7 +152,8 @@ class RouterImpl {
       scripts,
     );
     this.#transactions = new Transactions(hostWith(ask), spanning);
-    this.#dispatcher = this.#makeDispatcher(after);
+    this.#dispatcher = this.#makeDispatcher(hostWith(ask));
+    this.#movedCalls = this.#makeMovedCalls();
     this.#eventualWrites = new EventualWrites(eventual, {
       replies: context.ref<Reply>((reply) => this.#eventualWrites.onDone(reply)),
       isFull: (command) => this.#routes.isFull(rangeOf(command)),
@@ -159,8 +171,23 @@ class RouterImpl {
     context.requires.network.on.received(({ from, message }) => this.#receive(from, message));
   }
 
-  #makeDispatcher(after: TransactionsHost['after']): Dispatcher {
+  #makeMovedCalls(): MovedCalls {
+    return new MovedCalls(this.#requestBatch, {
+      nowMs: () => this.#world.clock.monotonicMs(),
+      forward: ({ call, deadlineMs, isPart }, avoidedCell, then) =>
+        this.#ask(call.command, deadlineMs, then, { avoidedCell, isPart }),
+      restart: (unsent) => this.#dispatcher.restart(unsent),
+      finish: (route, id, pending, end) => this.#finish(route, id, pending, end),
+    });
+  }
+
+  #makeDispatcher(host: TransactionsHost): Dispatcher {
+    const { after, atTurnEnd } = host;
     return new Dispatcher(this.#routes, {
+      runs: new Runs(host, this.#routes, this.#transactions.outcomes, (pending, reply) => this.#reply(pending, reply)),
+      nowMs: () => host.nowMs,
+      atTurnEnd,
+      drop: (pending, reason) => this.#drop(pending, reason),
       send: (route, pending) => this.#enqueue(route, pending),
       refuse: (pending, reason) => this.#refuse(pending, reason),
       done: (pending, reply) => this.#reply(pending, reply),
@@ -208,8 +235,8 @@ class RouterImpl {
   }
 
   #reply(pending: Pending, reply: ReplyBody): void {
-    this.#release(pending);
-    pending.call.reply.tell(replyTo(pending.call.tag, reply));
+    this.#release(pending, reply.kind);
+    pending.call.reply.tell(replyTo(pending.call.tag, reply, pending.heldMs));
   }
 
   #enqueue(route: Route, pending: Pending): void {
@@ -243,20 +270,8 @@ class RouterImpl {
       if (known.target !== before) this.#requestBatch.sendAll(known);
     }
 
-    for (const route of this.#routes.retire(hint, version)) this.#onCellMerged(route, hint, version);
+    for (const route of this.#routes.retire(hint, version)) this.#movedCalls.onMerged(route, hint, version);
     this.#dispatcher.learned();
-  }
-
-  /**
-   * The cell was merged into another one. That one is asked for the outcomes of the writes in flight; everything else
-   * is sent to it again.
-   */
-  #onCellMerged(route: Route, fact: CellHint, version: number): void {
-    const unsent = route.unopened.splice(0);
-    for (const [id, pending] of [...route.reads]) this.#retryInOtherCell(route, id, pending);
-    route.redirect(fact, version);
-    this.#requestBatch.send(route, [...route.writes.keys()], []);
-    for (const pending of unsent) this.#dispatcher.resume(pending);
   }
 
   #receive(from: string, message: RequestMessage): void {
@@ -291,6 +306,7 @@ class RouterImpl {
     const route = this.#routes.find(message.cell, ({ session }) => session === message.session);
     if (route === undefined) return;
 
+    route.answeredMs = this.#world.clock.monotonicMs();
     const early = new Set<number>();
     for (const { sequence, result } of message.results) {
       const pending = route.writes.get(sequence);
@@ -306,9 +322,8 @@ class RouterImpl {
 
       if (pending.isForwarded || this.#isDeferred(route, sequence, pending, decoded)) continue;
 
-      this.#finish(route, sequence, pending);
-      const { call } = pending;
-      this.#transactions.resolve(replyFor(call, decoded, route.session, sequence), call.reply);
+      this.#finish(route, sequence, pending, 'done');
+      this.#transactions.resolve(replyFor(pending, decoded, route.session, sequence), pending.call.reply);
     }
 
     // The writes that these must follow were lost, or arrive after them. Sent together, they arrive in order.
@@ -318,6 +333,8 @@ class RouterImpl {
   #onReadResults(leader: Address, message: RequestMessage & { kind: 'answers' }): void {
     const route = this.#routes.find(message.cell, ({ reader }) => reader === message.reader);
     if (route === undefined) return;
+
+    route.answeredMs = this.#world.clock.monotonicMs();
     const { cell, index } = message;
     for (const { id, result: bytes } of message.answers) {
       const result = decodeResult(bytes);
@@ -336,13 +353,13 @@ class RouterImpl {
       return this.#requestBatch.add(route, route.renumber(id, pending), true);
     if (this.#isDeferred(route, id, pending, result)) return;
 
-    this.#finish(route, id, pending);
-    pending.call.reply.tell(replyFor(pending.call, result, route.session, id));
+    this.#finish(route, id, pending, 'done');
+    pending.call.reply.tell(replyFor(pending, result, route.session, id));
   }
 
   /** Whether the operation was not executed: another cell has to execute it, or it is sent again shortly. */
   #isDeferred(route: Route, id: number, pending: Pending, result: OperationResult): boolean {
-    if (hasMoved(result)) this.#retryInOtherCell(route, id, pending);
+    if (hasMoved(result)) this.#movedCalls.add(route, id, pending);
     else if (result.kind === 'locked' || result.kind === 'reserved') {
       pending.obstacle = result;
       this.#addSources(pending);
@@ -358,33 +375,6 @@ class RouterImpl {
     const whole = encode(command, pending.call.command);
     this.#waitingBytes += whole.length - pending.command.length;
     pending.command = whole;
-  }
-
-  /**
-   * Sends a call, under another name, to the cell that holds its keys, because this cell will never execute it
-   * (CELL-15). The call keeps its place here until it is done: calls that must follow it wait, and this cell keeps
-   * their results.
-   */
-  #retryInOtherCell(route: Route, sequence: number, pending: Pending): void {
-    const { call, isRead: read, deadlineMs, version, isPart } = pending;
-    pending.isMoved = true;
-    if (pending.isForwarded) return;
-    if (!read && route.writes.has(pending.after)) {
-      route.moved.add(sequence);
-      return;
-    }
-
-    pending.isForwarded = true;
-    route.moved.delete(sequence);
-
-    const then = (reply: Reply): void => {
-      if ((read ? route.reads : route.writes).get(sequence) === pending) this.#finish(route, sequence, pending);
-      call.reply.tell(replyTo(call.tag, reply));
-    };
-
-    // The cell of the session gave this answer. The cell that absorbed it repeats the answer, but may hold the keys.
-    const shunned = { cell: cellOfSession(route.session), version };
-    this.#ask(call.command, deadlineMs, then, { avoidedCell: shunned, isPart });
   }
 
   /** Makes a call of the router itself, as part of an earlier one. */
@@ -403,10 +393,10 @@ class RouterImpl {
   #sessionLost(route: Route): void {
     const { session } = route;
     for (const [sequence, pending] of route.resetSession(this.#sessionOpener.nameFor(route.hint.cell))) {
-      this.#release(pending);
+      this.#release(pending, 'unknown');
       if (pending.isForwarded) continue;
       if (pending.isMoved) refuse(pending.call, timedOut);
-      else tellUnknown(pending.call, session, sequence);
+      else pending.call.reply.tell(unknownReply(pending, { session, sequence }));
     }
   }
 
@@ -424,16 +414,8 @@ class RouterImpl {
       if (route.unopened.length > 0) this.#sessionOpener.isReady(route);
     }
 
-    for (const pending of this.#eventualWrites.expire(now)) {
-      this.#uncount(pending);
-      refuse(pending.call, lateBehind);
-    }
-
-    this.#dispatcher.expire(now, (pending, reason) => {
-      this.#uncount(pending);
-      refuse(pending.call, reason);
-    });
-
+    for (const pending of this.#eventualWrites.expire(now)) this.#drop(pending, lateBehind);
+    this.#dispatcher.expire(now);
     this.#keepTicking();
   }
 
@@ -446,31 +428,28 @@ class RouterImpl {
     );
   }
 
-  #finish(route: Route, id: number, pending: Pending): void {
+  #finish(route: Route, id: number, pending: Pending, end: Reply['kind']): void {
     (pending.isRead ? route.reads : route.writes).delete(id);
-    this.#release(pending);
 
     const again = route.orders.end(pending.call.connectionOrder, id, pending.isRead);
     for (const read of again) {
       const overtaking = must(route.reads.get(read), 'TX-8: a finished read is sent again');
-      if (!overtaking.isMoved) this.#requestBatch.add(route, route.renumber(read, overtaking), true);
+      this.#requestBatch.add(route, route.renumber(read, overtaking), true);
     }
 
-    if (!pending.isRead) this.#afterWrite(route, id, pending);
+    if (!pending.isRead) this.#movedCalls.afterWrite(route, pending, end);
+    this.#release(pending, end);
   }
 
-  /** Calls that another cell must execute may have waited for a write here, and calls here for a write there. */
-  #afterWrite(route: Route, sequence: number, { call, isMoved }: Pending): void {
-    if (route.moved.size > 0) {
-      route.moved.delete(sequence);
-      for (const one of [...route.moved]) this.#retryInOtherCell(route, one, route.writes.get(one)!);
-    }
-    if (isMoved) this.#requestBatch.send(route, route.orders.writesOf(call.connectionOrder), []);
-  }
-
-  #release(pending: Pending): void {
+  #release(pending: Pending, end: Reply['kind']): void {
     this.#uncount(pending);
-    this.#dispatcher.over(pending);
+    this.#dispatcher.over(pending, end);
+  }
+
+  /** Refuses a call that its order has not started. */
+  #drop(pending: Pending, reason: string): void {
+    this.#uncount(pending);
+    refuse(pending.call, reason);
   }
 
   #uncount(pending: Pending): void {

@@ -10,7 +10,8 @@ export type Obstruction = 'locked' | 'reserved' | 'apart' | 'denied';
 
 /** The result of a call. */
 export type Reply =
-  | { readonly kind: 'done'; readonly tag: number; readonly answer: Answer }
+  /** `heldMs`: how long the call waited for earlier ones of its order. */
+  | { readonly kind: 'done'; readonly tag: number; readonly answer: Answer; readonly heldMs?: number | undefined }
   /**
    * The command may or may not have been executed: the command `resolve` finds out. Read-only commands never return
    * this.
@@ -30,9 +31,9 @@ export type Reply =
 /** The reply without the call's tag. */
 export type ReplyBody = Reply extends infer R ? (R extends Reply ? Omit<R, 'tag'> : never) : never;
 
-export function replyTo(tag: number, reply: ReplyBody): Reply {
+export function replyTo(tag: number, reply: ReplyBody, heldMs?: number): Reply {
   // Most replies are of this kind, and a spread costs ten times as much.
-  return reply.kind === 'done' ? { kind: 'done', tag, answer: reply.answer } : { ...reply, tag };
+  return reply.kind === 'done' ? { kind: 'done', tag, answer: reply.answer, heldMs } : { ...reply, tag };
 }
 
 /** A command to be sent to the cell that holds its keys. */
@@ -46,10 +47,14 @@ export interface Call {
   readonly reply: Ref<Reply>;
   readonly tag: number;
   /**
-   * Consecutive reads, or consecutive writes, with the same number are executed in the order of the calls, as long as
-   * their outcomes are known. Calls with 0 have no order.
+   * Calls with the same number take effect in the order in which they were made, as long as their outcomes are known
+   * (TX-8). The timeout of one that must wait counts from the answer to the one before. Calls with 0 have no order.
    */
   readonly connectionOrder: number;
+  /** The call may overtake those of its order that touch other keys. */
+  readonly isOrderedByKey?: boolean | undefined;
+  /** If the call is a read, it stays out of the log, where every replica would keep its answer. */
+  readonly expectsLargeAnswer?: boolean | undefined;
   /**
    * Maximum age of the data in milliseconds, for a read-only command without an order. The nearest member answers if it
    * can prove that it is fresh enough, otherwise the leader does. Infinity accepts data of any age.

@@ -38,6 +38,7 @@ const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
     get: 'command|docs command|info',
     'get x': 'command|getkeys',
     on: 'client|no-touch client|reply',
+    all: 'selfman|order',
     off: 'client|tracking selfman|eventual',
     'lib-name x': 'client|setinfo',
     'USER secret': 'auth',

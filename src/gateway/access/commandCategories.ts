@@ -49,6 +49,7 @@ const special: Readonly<Record<string, readonly string[]>> = {
   'selfman|outcome': ['connection', 'slow'],
   'selfman|call': ['connection', 'slow'],
   'selfman|stale': ['connection', 'fast'],
+  'selfman|order': ['connection', 'fast'],
   'selfman|eventual': ['connection', 'fast'],
 };
 

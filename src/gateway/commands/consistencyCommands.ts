@@ -55,6 +55,15 @@ export function planEventual(request: Request, client: Client): Plan {
   return sayOk;
 }
 
+/** SELFMAN ORDER all|key: whether pipelined commands of this connection keep their order among all keys or for each. */
+export function planOrder(request: Request, client: Client): Plan {
+  if (client.transaction !== undefined) return insideMulti('ORDER');
+  const word = request.word(2);
+  if (word !== 'all' && word !== 'key') return fail('ERR invalid value, use SELFMAN ORDER ALL or KEY');
+  client.isOrderedByKey = word === 'key';
+  return { ...sayOk, isExclusive: true };
+}
+
 const badStale = fail(`ERR invalid age, use SELFMAN STALE with 0 (off) to ${stalenessMsMax} milliseconds, or ANY`);
 
 function insideMulti(word: string): Plan {

@@ -8,7 +8,7 @@ import { type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
 import { rangeBytesMax } from '../limits.ts';
 import { ask, fail, notAnInteger, type Plan, syntaxError } from '../plan.ts';
 import type { Request } from '../protocol/request.ts';
-import { planEventual, planStale } from './consistencyCommands.ts';
+import { planEventual, planOrder, planStale } from './consistencyCommands.ts';
 import { numberAt } from './numbers.ts';
 import { renderAnswer } from './render.ts';
 import { planSubcommand } from './subcommands.ts';
@@ -22,7 +22,7 @@ export const selfmanCommands: readonly CommandEntry[] = [
     -2,
     '',
     '7.2.0',
-    'RANGE returns keys and values in order. OUTCOME returns the outcome of a command that was answered UNKNOWN. STALE allows replicas to answer reads. EVENTUAL answers writes before they are committed. CALL carries a command of the TypeScript client.',
+    'RANGE returns keys and values in order. OUTCOME returns the outcome of a command that was answered UNKNOWN. STALE allows replicas to answer reads. EVENTUAL answers writes before they are committed. ORDER lets pipelined commands on different keys overtake each other. CALL carries a command of the TypeScript client.',
     (request: Request, client: Client, commandContext: CommandContext) =>
       planSubcommand('selfman', subcommands, request, client, commandContext),
   ),
@@ -33,6 +33,7 @@ const subcommands = new Map([
   ['outcome', { arity: 3, plan: planOutcome }],
   ['stale', { arity: 3, plan: planStale }],
   ['eventual', { arity: 3, plan: planEventual }],
+  ['order', { arity: 3, plan: planOrder }],
   ['call', { arity: 3, plan: planCall }],
 ]);
 

@@ -59,8 +59,7 @@ export interface ConnectionHost {
 }
 
 /**
- * The requests and replies of one client, in order. Pipelined commands go to the store together, which keeps the order
- * of those that touch the same keys. So a client that pipelines finds each key as its earlier commands left it.
+ * The requests and replies of one client, in order. Pipelined commands go to the store together, which keeps their order.
  * Calls of the client library have no order: each takes its place among the replies when it is answered.
  */
 export class Connection {
@@ -116,6 +115,10 @@ export class Connection {
   /** Bytes of replies that the client has not read. */
   get replyBytes(): number {
     return this.#heldBytes + this.#reading.waitingBytes;
+  }
+
+  get hasLargeReplies(): boolean {
+    return this.#window.hasLargeReplies;
   }
 
   receive(chunk: Bytes): void {

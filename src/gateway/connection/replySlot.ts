@@ -22,6 +22,7 @@ export interface ReplyTarget {
   readonly client: Client;
   /** The client has sent its last byte. */
   readonly hasEnded: boolean;
+  readonly hasLargeReplies: boolean;
   onReply(replySlot: ReplySlot, reply: Reply): void;
 }
 

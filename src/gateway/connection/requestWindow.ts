@@ -1,4 +1,5 @@
 import {
+  loggedRepliesBytesMax,
   queueingMsMax,
   repliesBytesMax,
   requestBytesMax,
@@ -28,6 +29,7 @@ export class RequestWindow {
   /** When the window was last halved. Commands that were sent before say nothing about the new one. */
   #halvedMs = Number.NEGATIVE_INFINITY;
   #isStalled = false;
+  #meanReplyBytes = 0;
 
   get hasRoom(): boolean {
     return this.#commands < this.#commandsMax && this.#bytes < this.#bytesMax;
@@ -35,6 +37,11 @@ export class RequestWindow {
 
   get isEmpty(): boolean {
     return this.#commands === 0;
+  }
+
+  /** Whether the replies in progress are probably too large for the replicas to keep. */
+  get hasLargeReplies(): boolean {
+    return this.#commands * this.#meanReplyBytes > loggedRepliesBytesMax;
   }
 
   enter(size: number): void {
@@ -59,6 +66,8 @@ export class RequestWindow {
 
   /** A reply of this size was written. Keeps the replies in progress within a memory limit, whatever their size. */
   onReply(replyBytes: number): void {
+    this.#meanReplyBytes += (replyBytes - this.#meanReplyBytes) / 16;
+
     const fitting = Math.max(1, Math.floor(repliesBytesMax / (replyBytes + 1)));
     this.#commandsMax = Math.min(requestsMax, fitting, this.#commandsMax + (this.#isStalled ? 0 : 1));
   }

@@ -47,9 +47,23 @@ export class CallOrders {
     return this.#lines.get(order)?.writes.findLast((one) => one < sequence) ?? 0;
   }
 
+  firstWrite(order: number): number | undefined {
+    return this.#lines.get(order)?.writes[0];
+  }
+
   /** The numbers of the open writes of an order, sorted. */
   writesOf(order: number): readonly number[] {
     return [...(this.#lines.get(order)?.writes ?? [])];
+  }
+
+  /** Removes the unanswered reads of an order, and returns their numbers in the order of the calls. */
+  takeReads(order: number): readonly number[] {
+    const line = this.#lines.get(order);
+    if (line === undefined) return none;
+
+    line.isOvertaken = false;
+    if (line.writes.length === 0) this.#lines.delete(order);
+    return line.reads.splice(0);
   }
 
   /** Whether the answer to a read comes before that of an earlier one: then it is not valid. */

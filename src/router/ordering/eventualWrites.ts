@@ -22,25 +22,26 @@ interface EventualWritesHost {
 }
 
 interface Owed {
-  readonly places: readonly (Key | number)[];
+  readonly places: readonly Place[];
   readonly bytes: number;
 }
 
 /** The chain with the eventual writes of all programs: calls on several keys wait there. */
 const programs = 0;
+type Place = Key | typeof programs;
 
 /**
  * Eventual writes are answered as soon as this peer has taken them, which is then responsible for them. Each one is
  * sent like any other write, once, under one name, with its own timeout (TX-23). No later call of the same client
- * through this peer overtakes them (TX-24): writes of a connection keep their order, and its reads wait here. For
- * programs, every call that names the key waits.
+ * through this peer overtakes them (TX-24): the calls of a connection keep their order anyway. For programs, every
+ * call that names the key waits here.
  */
 export class EventualWrites {
   readonly #host: EventualWritesHost;
   readonly #figures: EventualFigures;
   readonly #owed = new IntMap<Owed>();
-  /** By connection order, or by the key that a program wrote. */
-  readonly #eventualWriteChains = new Map<Key | number, EventualWriteChain>();
+  /** By the key that a program wrote. */
+  readonly #eventualWriteChains = new Map<Place, EventualWriteChain>();
   #owedBytes = 0;
   #lastTicket = 0;
   /** Lost writes in this turn. */
@@ -66,7 +67,7 @@ export class EventualWrites {
     if (key === undefined || isFull || this.#host.isFull(command)) return call;
 
     const ticket = ++this.#lastTicket;
-    const places = order === 0 ? [key, programs] : [order];
+    const places: Place[] = order === 0 ? [key, programs] : [];
     for (const place of places) this.#strandAt(place).add(ticket);
     this.#owed.set(ticket, { places, bytes });
     this.#owedBytes += bytes;
@@ -74,8 +75,16 @@ export class EventualWrites {
     this.#figures.owed = this.#owed.size;
     call.reply.tell({ kind: 'done', tag: call.tag, answer: answerTo(command) });
 
-    const own = this.#strandAt(places[0]!).order;
-    return { command, timeoutMs: eventualPatienceMs, reply: this.#host.replies, tag: ticket, connectionOrder: own };
+    const own = order === 0 ? this.#strandAt(key).order : order;
+    return {
+      command,
+      timeoutMs: eventualPatienceMs,
+      reply: this.#host.replies,
+      tag: ticket,
+      connectionOrder: own,
+      isOrderedByKey: call.isOrderedByKey,
+      isEventual: true,
+    };
   }
 
   /** Whether no eventual write is pending. */
@@ -121,7 +130,7 @@ export class EventualWrites {
     });
   }
 
-  #end(place: Key | number, ticket: number): void {
+  #end(place: Place, ticket: number): void {
     const eventualWriteChain = must(
       this.#eventualWriteChains.get(place),
       'TX-24: calls that wait for an eventual write were lost',
@@ -131,7 +140,7 @@ export class EventualWrites {
     for (const pending of free) this.#host.dispatch(pending);
   }
 
-  #strandAt(place: Key | number): EventualWriteChain {
+  #strandAt(place: Place): EventualWriteChain {
     const known = this.#eventualWriteChains.get(place);
     if (known !== undefined) return known;
     const eventualWriteChain = new EventualWriteChain(typeof place === 'number' ? place : --this.#lastOrder);
@@ -155,12 +164,9 @@ function answerTo({ kind }: Command): Answer {
 }
 
 /** The chain of writes for which a call must wait. */
-function placeOf({
-  call: { command, connectionOrder: order, maxStalenessMs },
-  isRead,
-}: Pending): Key | number | undefined {
+function placeOf({ call: { command, connectionOrder: order, maxStalenessMs }, isRead }: Pending): Place | undefined {
   if (isRead && maxStalenessMs !== undefined) return undefined;
-  if (order !== 0) return isRead ? order : undefined;
+  if (order !== 0) return undefined;
   const { reads, writes, ranges, clears } = footprintOf(command);
   const isOfOne = reads.length + writes.length === 1 && ranges.length === 0 && !clears;
   if (isOfOne) return reads[0] ?? writes[0];

@@ -1,6 +1,6 @@
 import { must } from '../../base/index.ts';
 import { type Command, needsNoSpace } from '../../command/index.ts';
-import { isAcknowledged, type Pending, refuse, tellUnknown, timedOut } from '../pending.ts';
+import { isAcknowledged, type Pending, refuse, timedOut, unknownReply } from '../pending.ts';
 import type { Reply } from '../storePort.ts';
 import { type BlockedResult, cancelWrite, fullDisk, reasonOf, type WriteObstacle } from './cancelWrite.ts';
 import type { Route } from './route.ts';
@@ -39,8 +39,8 @@ export class CallTimeouts {
     const { call, isMoved } = pending;
     this.#host.settle(route, sequence, pending);
     if (isMoved) return refuse(call, timedOut);
-    if (!isAcknowledged(call.command)) route.keepUnknown(sequence, nowMs);
-    tellUnknown(call, route.session, sequence);
+    if (!isAcknowledged(call.command) && !pending.isLoggedRead) route.keepUnknown(sequence, nowMs);
+    call.reply.tell(unknownReply(pending, { session: route.session, sequence }));
   }
 
   /** The call keeps its place until the outcome is known, like one that another cell executes. */
@@ -54,7 +54,7 @@ export class CallTimeouts {
       const isOpen = route.writes.get(sequence) === pending;
       if (isOpen && reply.kind === 'unknown') route.keepUnknown(sequence, nowMs);
       if (isOpen) this.#host.settle(route, sequence, pending);
-      pending.call.reply.tell(reply);
+      pending.call.reply.tell(reply.kind === 'unknown' ? unknownReply(pending, reply.operation) : reply);
     });
   }
 }

@@ -10,7 +10,7 @@ import {
   rangeOf,
   reachesDatabases,
 } from '../../command/index.ts';
-import { OrderedCallQueues } from '../ordering/orderedCalls.ts';
+import { OrderedCallQueues, type OrderedCallsHost } from '../ordering/orderedCallQueues.ts';
 import type { Destination, Pending, Shunned } from '../pending.ts';
 import type { Reply, ReplyBody } from '../storePort.ts';
 import { fullDisk } from './cancelWrite.ts';
@@ -21,10 +21,12 @@ import type { Route } from './route.ts';
 import type { Routes } from './routes.ts';
 
 /** The services of the router that a dispatcher needs. */
-interface DispatcherHost {
+interface DispatcherHost extends Pick<OrderedCallsHost, 'runs' | 'nowMs' | 'atTurnEnd'> {
   send(route: Route, pending: Pending): void;
   /** Refuses the call and tells its caller why. */
   refuse(pending: Pending, reason: string): void;
+  /** The same for a call that its order has not started. */
+  drop(pending: Pending, reason: string): void;
   /** Replies to the call. */
   done(pending: Pending, reply: ReplyBody): void;
   /** Makes a call of the dispatcher itself, which is a part of another one. */
@@ -43,29 +45,45 @@ export class Dispatcher {
   readonly #routes: Routes;
   readonly #host: DispatcherHost;
   readonly #borders: DatabaseBorders;
-  /** Calls that may be sent, but whose cell is not known yet. */
+  /** Calls without an order whose cell is not known yet. */
   #homeless: Pending[] = [];
-  readonly #orderedCallQueues = new OrderedCallQueues();
-  /** Created once, because they are passed on with every call. */
-  readonly #find = (pending: Pending): Destination => this.#headingOf(pending);
-  readonly #send = (pending: Pending, destination: Destination): void => this.#go(pending, destination);
+  readonly #orderedCallQueues: OrderedCallQueues;
 
   constructor(routes: Routes, host: DispatcherHost) {
     this.#routes = routes;
     this.#host = host;
     this.#borders = new DatabaseBorders(routes, host.requestBorder);
+    this.#orderedCallQueues = new OrderedCallQueues({
+      runs: host.runs,
+      nowMs: host.nowMs,
+      atTurnEnd: host.atTurnEnd,
+      destinationOf: (pending) => this.#headingOf(pending),
+      send: (pending, destination) => this.#go(pending, destination),
+      drop: (pending) => host.drop(pending, this.#headingOf(pending) === 'none yet' ? unknownCell : lateBefore),
+    });
   }
 
   dispatch(pending: Pending): void {
-    const { connectionOrder: order } = pending.call;
-    if (order === 0) return this.resume(pending);
-    this.#orderedCallQueues.add(pending);
-    this.#pump(order);
+    if (pending.call.connectionOrder === 0) this.resume(pending);
+    else this.#orderedCallQueues.add(pending);
   }
 
-  /** Sends a call again to another destination. It keeps its place in its order. */
+  /** Sends a call without an order to the destination that it has now. */
   resume(pending: Pending): void {
     this.#go(pending, this.#headingOf(pending));
+  }
+
+  /** Sends calls again that were not executed and that no route holds. They are the latest ones of their orders. */
+  restart(unsent: readonly Pending[]): void {
+    const byOrder = new Map<number, Pending[]>();
+    for (const pending of unsent) {
+      const { connectionOrder: order } = pending.call;
+      if (order === 0) this.resume(pending);
+      else if (byOrder.has(order)) byOrder.get(order)!.push(pending);
+      else byOrder.set(order, [pending]);
+    }
+
+    for (const calls of byOrder.values()) this.#orderedCallQueues.restart(calls);
   }
 
   /** The ranges of cells have changed: calls that wait for their cell may go. */
@@ -73,7 +91,7 @@ export class Dispatcher {
     const homeless = this.#homeless;
     this.#homeless = [];
     for (const pending of homeless) this.resume(pending);
-    for (const order of this.#orderedCallQueues.waiting) this.#pump(order);
+    this.#orderedCallQueues.startAll();
   }
 
   /** Whether no call of an order is in flight or waiting. */
@@ -82,24 +100,16 @@ export class Dispatcher {
   }
 
   /** A call is finished: others of its order that waited for it may go. */
-  over(pending: Pending): void {
-    const { connectionOrder: order } = pending.call;
-    if (order !== 0 && this.#orderedCallQueues.finish(pending)) this.#pump(order);
+  over(pending: Pending, end: Reply['kind']): void {
+    if (pending.call.connectionOrder !== 0) this.#orderedCallQueues.finish(pending, end);
   }
 
-  /** Removes calls whose timeout has passed; calls `drop` with the reason for each. */
-  expire(nowMs: number, drop: (pending: Pending, reason: string) => void): void {
+  /** Refuses the calls whose timeout has passed. */
+  expire(nowMs: number): void {
     const late = this.#homeless.filter(({ deadlineMs }) => deadlineMs <= nowMs);
     this.#homeless = this.#homeless.filter(({ deadlineMs }) => deadlineMs > nowMs);
-    for (const pending of [...late, ...this.#orderedCallQueues.expire(nowMs)]) {
-      drop(pending, this.#headingOf(pending) === 'none yet' ? unknownCell : lateBefore);
-    }
-    // Their order counts them as started.
-    for (const pending of late) this.over(pending);
-  }
-
-  #pump(order: number): void {
-    this.#orderedCallQueues.startReady(order, this.#find, this.#send);
+    for (const pending of late) this.#host.refuse(pending, unknownCell);
+    this.#orderedCallQueues.expire();
   }
 
   #headingOf({ call: { command }, avoidedCell: shunned, isPart }: Pending): Destination {

@@ -78,7 +78,7 @@ export class FollowerReadCalls {
       else {
         this.#sent.delete(id);
         const { pending } = read;
-        this.#host.done(pending, replyFor(pending.call, decoded, '', id));
+        this.#host.done(pending, replyFor(pending, decoded, '', id));
       }
     }
   }

@@ -23,6 +23,8 @@ export class Route {
   /** An opening is in progress. There is only one at a time, because a failed one ends the session. */
   isOpening = false;
   lastUsedMs = 0;
+  /** When a leader of the cell last sent results. */
+  answeredMs = Number.NEGATIVE_INFINITY;
   /** The cell has too many sessions: it is not asked for another one before this time. */
   refusedUntilMs = 0;
   /** How far log time is ahead of the clock here, if the cell has reported it. */
@@ -36,8 +38,6 @@ export class Route {
   /** No such request is sent before this time. */
   readIndexFromMs = 0;
   readonly orders = new CallOrders();
-  /** Writes that another cell must execute, after those that they must follow. */
-  readonly moved = new Set<number>();
   #unknown: { readonly sequence: number; readonly sinceMs: number }[] = [];
   #nextMember = 0;
   /** Whether the current target has answered since it became the target. */
@@ -77,6 +77,15 @@ export class Route {
     return next;
   }
 
+  /** Removes the unanswered reads of an order, and returns them in that order. */
+  takeReads(order: number): Pending[] {
+    return this.orders.takeReads(order).map((id) => {
+      const pending = this.reads.get(id)!;
+      this.reads.delete(id);
+      return pending;
+    });
+  }
+
   /** Lets gets wait for a request for the leader's index. Returns the number of that request. */
   holdForIndex(ids: readonly number[], nowMs: number): number {
     for (const id of ids) this.#markSent(this.reads.get(id)!, nowMs);
@@ -102,7 +111,6 @@ export class Route {
     const underWay = [...this.writes];
     for (const [sequence, { call }] of underWay) this.orders.end(call.connectionOrder, sequence, false);
     this.writes.clear();
-    this.moved.clear();
     this.#unknown = [];
     this.session = session;
     this.isOpen = false;

@@ -37,6 +37,11 @@ export class Routes {
     });
   }
 
+  /** The number of known cells. */
+  get count(): number {
+    return this.#routes.length;
+  }
+
   get(cell: string): Route | undefined {
     return this.#named.get(cell);
   }

@@ -35,6 +35,8 @@ interface CommitOptions {
   readonly twoPhase: TwoPhase | undefined;
   /** If several transactions that write the same keys are committed as a group: the number of commands of each. */
   readonly steps?: readonly number[];
+  /** The commands are separate ones of pipelines. */
+  readonly isRun?: boolean;
 }
 
 /**
@@ -86,7 +88,8 @@ export class Commit {
     this.#open++;
 
     const commands = part.commands.map(({ command }) => command);
-    const how = { waits: this.#options.isOrdered, steps: this.#stepsOf(part) };
+    const { isOrdered: waits, isRun } = this.#options;
+    const how = isRun ? { waits, steps: [], isRun } : { waits, steps: this.#stepsOf(part) };
     const request = { kind: 'prepare', name: this.#name, pieces, checks, ranges, commands, how } as const;
     this.#host.ask(request, this.#options.deadlineMs, (reply) => {
       this.#take(part, reply);

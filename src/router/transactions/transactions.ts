@@ -19,7 +19,7 @@ import { TwoPhase } from './twoPhase.ts';
 /** The transactions over several cells that this peer coordinates, and abandoned ones that it finishes. */
 export class Transactions {
   readonly #host: TransactionsHost;
-  readonly #outcomes: Outcomes;
+  readonly outcomes: Outcomes;
   readonly #groupCommit: GroupCommit;
   readonly #twoPhase: TwoPhase;
   readonly #scripts: SpanningScripts;
@@ -27,9 +27,9 @@ export class Transactions {
   constructor(host: TransactionsHost, scripts: SpanningScripts) {
     this.#scripts = scripts;
     this.#host = host;
-    this.#outcomes = new Outcomes(host);
-    this.#groupCommit = new GroupCommit(host, this.#outcomes);
-    this.#twoPhase = new TwoPhase(host, this.#outcomes);
+    this.outcomes = new Outcomes(host);
+    this.#groupCommit = new GroupCommit(host, this.outcomes);
+    this.#twoPhase = new TwoPhase(host, this.outcomes);
   }
 
   /** Executes a call over several cells. */
@@ -37,7 +37,7 @@ export class Transactions {
     if (isScript(call.command)) return this.#scripts.add(call.command, deadlineMs, done);
     const twoPhase = call.commit === 'twoPhase' ? this.#twoPhase : undefined;
     const options = { deadlineMs, bytes: command.length, twoPhase };
-    new Coordinator(this.#host, this.#outcomes, this.#groupCommit, options, done).begin(call.command);
+    new Coordinator(this.#host, this.outcomes, this.#groupCommit, options, done).begin(call.command);
   }
 
   /** A part of a transaction waits for a lock of another coordinator. */
@@ -53,7 +53,7 @@ export class Transactions {
   /** With two-phase commit only the coordinator knows the outcome. */
   #finish(name: TransactionName, then: (outcome: Outcome) => void = () => undefined): void {
     const coordinator = coordinatorOf(name);
-    if (coordinator === undefined) this.#outcomes.finish(name, then);
+    if (coordinator === undefined) this.outcomes.finish(name, then);
     else if (coordinator === this.#host.address) this.#twoPhase.finish(name, then);
     else then('unknown');
   }
