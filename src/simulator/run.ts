@@ -22,6 +22,7 @@ import { LockingClients } from './workloads/lockingClients.ts';
 import { LoopInstances } from './workloads/loopInstances.ts';
 import { Merges } from './workloads/merges.ts';
 import { MultiCellTransactions } from './workloads/multiCellTransactions.ts';
+import { PipelineClients } from './workloads/pipelineClients.ts';
 import { RedisClients } from './workloads/redisClients.ts';
 import { RemoteClients } from './workloads/remoteClients.ts';
 import { ScriptClients } from './workloads/scriptClients.ts';
@@ -205,7 +206,10 @@ class Run {
     if (scenario.hasRedisClients) this.#redis = new RedisClients(this.#subject, random.fork(), this.#history);
 
     const clients = [this.#watchClients, staleReaders, this.#eventualWriters, this.#lockingClients, this.#apps];
-    this.#clients = [...clients, this.#loopInstances, this.#scriptClients].filter((one) => one !== undefined);
+    const pipelines = scenario.hasPipelines ? new PipelineClients(this.#subject, seed) : undefined;
+    this.#clients = [...clients, this.#loopInstances, this.#scriptClients, pipelines].filter(
+      (one) => one !== undefined,
+    );
   }
 
   /** The recorded steps, in order of time. */

@@ -49,6 +49,8 @@ export interface Scenario {
   readonly hasAppLoops?: boolean;
   /** Whether Redis clients run scripts over streams and other types, in several databases. */
   readonly hasScripts?: boolean;
+  /** Whether Redis clients check the order of their pipelines over several keys. */
+  readonly hasPipelines?: boolean;
   /** Whether some clients read slightly old data from the nearest member. */
   readonly hasStaleReaders?: boolean;
   /** Whether some clients send eventual writes, which are answered before they are done. */
@@ -426,6 +428,19 @@ export const scenarios: readonly Scenario[] = [
     chaosMs: 5_000,
     afterMs: 500,
     hasScripts: true,
+  },
+  {
+    name: 'pipelines',
+    about: 'Redis clients rely on the order of their pipelines, while cells split and merge, and peers and links fail.',
+    peers: { least: 3, most: 3 },
+    nemesis: { ...overCells.nemesis, pauseMs: 1_500 },
+    targets: ['leader change', 'transaction over cells', 'cell split'],
+    hasRedisClients: false,
+    tellers: 0,
+    clients: 1,
+    chaosMs: 5_000,
+    afterMs: 500,
+    hasPipelines: true,
   },
   {
     name: 'app-loops',

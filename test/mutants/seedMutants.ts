@@ -3,6 +3,7 @@ import { clientSeedMutants } from './clientMutants.ts';
 import { dataMutants } from './dataMutants.ts';
 import { mergeMutants } from './mergeMutants.ts';
 import { mutants } from './mutants.ts';
+import { pipelineMutants } from './pipelineMutants.ts';
 import { placementMutants } from './placementMutants.ts';
 import { ringMutants } from './ringMutants.ts';
 import { scriptMutants } from './scriptMutants.ts';
@@ -20,5 +21,6 @@ export const seedMutants = [
   ...clientSeedMutants,
   ...appMutants,
   ...scriptMutants,
+  ...pipelineMutants,
   ...dataMutants,
 ];

@@ -105,7 +105,10 @@ function addFirstWrites(
  * A transaction that had ended comes before all that began later. An edge for each pair would be too many. So the edges
  * lead only to transactions that began before any other later one had ended: the rest follows from these.
  */
-function addTimes(records: readonly TransactionRecord[], edges: DependencyEdge[]): void {
+export function addTimes(
+  records: readonly Pick<TransactionRecord, 'invokedMs' | 'returnedMs'>[],
+  edges: DependencyEdge[],
+): void {
   const byBegin = records.map((_, index) => index).sort((a, b) => records[a]!.invokedMs - records[b]!.invokedMs);
   for (const [from, { returnedMs }] of records.entries()) {
     let endMs = Number.POSITIVE_INFINITY;
