@@ -29,9 +29,9 @@ import {
 } from './collections/collectionCommand.ts';
 import { scoreCombination, selection } from './collections/sortedSetCommand.ts';
 import { allKeys, mutation, protocol, query, rangeOfKeys } from './commandRow.ts';
-import { partOfRange } from './databases.ts';
+import { partOfRange, belowDatabases } from './databases.ts';
 import { integer } from './integer.ts';
-import { levelWithRuns, levelWithScripts } from './limits.ts';
+import { levelWithRuns, levelWithScripts, levelWithLowestCell } from './limits.ts';
 import { preparation } from './preparation.ts';
 import { scriptRows, storedKeyRows } from './scriptCommand.ts';
 import { streamRows } from './streams/streamCommand.ts';
@@ -61,6 +61,8 @@ export type Condition = Infer<typeof condition>;
 /** The condition on the old expiry for setting a new one. No expiry counts as infinitely late. */
 const expiryCondition = oneOf(['always', 'absent', 'present', 'later', 'earlier', 'earlierIfPresent']);
 export type ExpiryCondition = Infer<typeof expiryCondition>;
+
+const lowestCell = { range: () => belowDatabases, split: 'never', level: levelWithLowestCell } as const;
 
 /**
  * The rows of the commands that are allowed inside a transaction. A row gives the tag, the fields, the use of each field
@@ -151,6 +153,9 @@ export const simpleRows = {
   rename: mutation(30, { key, to: key, whenAbsent: bool }, { key: 'write', to: 'write' }),
   /** Deletes all keys of the cell. Answers `ok`. */
   clear: mutation(31, {}, {}, { range: () => fullRange, footprint: () => allKeys, split: 'never', needsNoSpace: true }),
+  /** Like `count` and `clear`, for a cell that holds all keys below the databases. */
+  countLowest: query(32, {}, {}, lowestCell),
+  clearLowest: mutation(33, {}, {}, { ...lowestCell, footprint: () => allKeys, needsNoSpace: true }),
 
   /** Answers as described for the read. `error` if the key holds another type. */
   collectionRead: query(60, { key, of: basicCollectionKind, at: collectionRead }, { key: 'read', at: 'data' }),

@@ -7,6 +7,10 @@ export const databaseCount = 16;
 /** Sorts above all text, and is too unusual to begin a key that was stored before databases existed. */
 const mark: Key = '\xff\xff\xff\xff\xfeDB\0';
 
+/** The keys of database 0 below the other databases, which include all text, and those above them. */
+export const belowDatabases: Range = { from: '', to: mark + String.fromCharCode(1) };
+export const aboveDatabases: Range = { from: mark + String.fromCharCode(databaseCount), to: undefined };
+
 export function prefixOfDatabase(database: number): Key {
   return database === 0 ? '' : mark + String.fromCharCode(database);
 }

@@ -53,6 +53,7 @@ export {
   withPrefix,
 } from './commandTraits.ts';
 export {
+  aboveDatabases,
   databaseCount,
   databaseOfKey,
   databaseOfRange,
@@ -71,7 +72,7 @@ export {
   commandBytesMax,
   groupBytesMax,
   highestCommandLevel,
-  levelWithRuns,
+  levelWithLowestCell, levelWithRuns,
   levelWithScripts,
   levelWithVotePauses,
   partBytesMax,

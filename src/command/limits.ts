@@ -18,5 +18,7 @@ export const levelWithScripts = 4;
 export const levelWithVotePauses = 5;
 /** The feature level from which pipelined commands over several cells are executed as runs. */
 export const levelWithRuns = 6;
+/** The feature level of `countLowest` and `clearLowest`. */
+export const levelWithLowestCell = 6;
 /** No command needs a higher feature level, so from this one on none is checked. */
 export const highestCommandLevel = 6;

@@ -93,6 +93,8 @@ export interface Ask {
   readonly part?: ProgramPart | undefined;
   /** For paged commands: returns the command for the next page, or undefined after the last answer. */
   readonly next?: (answer: Answer) => Command | undefined;
+  /** Returns the plan to go on with if the command needs one cell and its keys lie in several. Needs `next`. */
+  readonly ifApart?: () => Ask;
   /**
    * For blocking commands: how long to wait while the answer is `missing`. The command is sent again when an element
    * may have arrived. Inside a transaction it does not wait.
@@ -132,6 +134,10 @@ export function replyWith(what: (reply: ReplyWriter) => void): Say {
 
 export function ask(command: Command, renderReply: RenderReply): Ask {
   return { kind: 'ask', command, renderReply };
+}
+
+export function otherPlanAfter(reply: Reply, plan: ReadyPlan): Ask | undefined {
+  return reply.kind === 'refused' && reply.blockedBy === 'apart' && plan.kind === 'ask' ? plan.ifApart?.() : undefined;
 }
 
 /** A plan whose reply is written from the result of `start`. */

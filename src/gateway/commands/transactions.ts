@@ -1,4 +1,5 @@
-import { commandBytesMax, isSimple, type SimpleCommand } from '../../command/index.ts';
+import { inLowestCell, needsOneCell, partOfQueued } from './procedures/spanningTransaction.ts';
+import { commandBytesMax, isSimple, type SimpleCommand, levelWithLowestCell } from '../../command/index.ts';
 import { type Client, Transaction } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import { allKeys, type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
@@ -120,7 +121,8 @@ function planExec(_request: Request, client: Client, context: CommandContext): P
   }
 
   const hasScript = asks.some(({ part }) => part !== undefined);
-  const whole = hasScript ? asProgram(plans, checks, prepare, client, context) : asTransaction(plans, checks, prepare);
+  const program = (): Ask => asProgram(plans, checks, prepare, client, context);
+  const whole = hasScript ? program() : overAnyCells(asTransaction(plans, checks, prepare), program, context);
   if (places.size > 0) return unlessTouched(places, whole);
   // Queued commands that this peer answers itself may change the connection (HELLO, CLIENT REPLY). So their replies are
   // rendered in order, as for the last page of a paged command.
@@ -145,6 +147,13 @@ function asTransaction(plans: readonly ReadyPlan[], checks: Checks, afterCommit:
   };
 }
 
+/** `next` makes later commands of the connection wait for all attempts (TX-8). */
+function overAnyCells(plan: Ask, program: () => Ask, { level }: CommandContext): Ask {
+  const mayBeApart = plan.command.kind === 'transaction' && plan.command.commands.some(needsOneCell);
+  if (!mayBeApart || level() < levelWithLowestCell) return plan;
+  return { ...plan, next: () => undefined, ifApart: () => inLowestCell(plan, program) };
+}
+
 /** A transaction with a script or a procedure runs as one script. */
 function asProgram(
   plans: readonly ReadyPlan[],
@@ -154,7 +163,7 @@ function asProgram(
   context: CommandContext,
 ): Ask {
   const parts = plans.flatMap((plan) =>
-    plan.kind === 'ask' ? [plan.part ?? partOfCommand(plan.command as SimpleCommand)] : [],
+    plan.kind === 'ask' ? [partOfQueued(plan)] : [],
   );
   const render = (reply: ReplyWriter, results: readonly StepResult[]): void =>
     renderAll(reply, plans, (plan, place) => renderStep(reply, results[place]!, plan.renderReply));

@@ -23,6 +23,9 @@ export function keysOf({ from, to }: Range, rowsMax: number): SimpleCommand {
   return { kind: 'range', from, to, rowsMax, bytesMax: keysBytesMax, isDown: false, withValues: false };
 }
 
+/** FLUSHALL in a transaction. It holds only in a system of one cell, which has no other databases. */
+export const clearOfAll: SimpleCommand = { kind: 'clear' };
+
 const otherDatabases = Array.from({ length: databaseCount - 1 }, (_, i) => i + 1);
 
 /** The selected database, or all that have keys. */
@@ -48,14 +51,13 @@ export function planCount(
 }
 
 export function planClear(which: Which, client: Client, context: CommandContext): Plan {
-  if (isOneCommand(which, client, context)) return ask({ kind: 'clear' }, renderAnswer);
+  if (isOneCommand(which, client, context)) return ask(which === 'all' ? clearOfAll : { kind: 'clear' }, renderAnswer);
   function* clear(database: number): Questions {
     yield* whole('clear', client, database);
   }
   return planEach(which, client, false, clear, (reply) => reply.ok());
 }
 
-/** A transaction with `clear` or `count` is refused if there are several cells, so it misses no other database. */
 function isOneCommand(which: Which, client: Client, { hasDatabases }: CommandContext): boolean {
   return client.prefix === '' && (which === 'selected' || (client.transaction !== undefined && !hasDatabases()));
 }

@@ -19,7 +19,7 @@ import {
   unreadMessageBytesMax,
   writerBytesMax,
 } from '../limits.ts';
-import { type ClientCall, fail } from '../plan.ts';
+import { type ClientCall, fail, otherPlanAfter } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import { Request } from '../protocol/request.ts';
 import { type Parsed, RequestParser } from '../protocol/requestParser.ts';
@@ -156,6 +156,12 @@ export class Connection {
     if (call !== undefined) return this.#endCall(call, replySlot, reply);
     if (replySlot.plan.kind === 'ask' && replySlot.plan.waitMs !== undefined && this.#host.keeps(replySlot, reply))
       return;
+
+    const other = otherPlanAfter(reply, replySlot.plan);
+    if (other !== undefined) {
+      replySlot.plan = other;
+      return this.#host.call(other.command, replySlot);
+    }
 
     if (reply.kind === 'done' && replySlot.plan.kind === 'ask') {
       const next = replySlot.plan.next?.(reply.answer);

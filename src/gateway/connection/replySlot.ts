@@ -29,7 +29,7 @@ export interface ReplyTarget {
 /** A request and its place in the order of replies. */
 export class ReplySlot {
   readonly connection: ReplyTarget;
-  readonly plan: ReadyPlan;
+  plan: ReadyPlan;
   readonly size: number;
   readonly isAlone: boolean;
   readonly name: string | undefined;

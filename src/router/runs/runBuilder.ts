@@ -16,7 +16,7 @@ import type { Routes } from '../routing/routes.ts';
 import { commandsOf, type Run } from './run.ts';
 
 /** The results of these depend on their cell, their caller or the room in the answer. */
-const loneKinds: ReadonlySet<SimpleCommand['kind']> = new Set(['count', 'wait', 'renew', 'readGroup', 'readStreams']);
+const loneKinds: ReadonlySet<SimpleCommand['kind']> = new Set(['count', 'countLowest', 'wait', 'renew', 'readGroup', 'readStreams']);
 
 /** Collects the first waiting calls of an order for as long as they fit one run. */
 export class RunBuilder {

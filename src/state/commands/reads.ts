@@ -10,7 +10,7 @@ import { queryStream } from '../streams/streamReads.ts';
 
 type ReadKind = 'get' | 'getMany' | 'range' | 'exists' | 'length' | 'part' | 'lifetime' | 'versions' | 'count';
 type ReadCommand =
-  | CommandOf<ReadKind | 'awaitLongNames' | 'readStored' | 'streamRead' | 'readStreams'>
+  | CommandOf<ReadKind | 'countLowest' | 'awaitLongNames' | 'readStored' | 'streamRead' | 'readStreams'>
   | CollectionRead;
 
 const missing: PlainAnswer = { kind: 'missing' };
@@ -44,6 +44,7 @@ export function executeRead(data: StateData, command: ReadCommand): SimpleAnswer
     case 'awaitLongNames':
       return { kind: 'ok', version: 0 };
     case 'count':
+    case 'countLowest':
       data.deferredLookups.resolveAll();
       // After a split or merge some keys may not be counted yet, and the members may differ in how many.
       while (data.figures().uncountedFrom !== undefined) data.countSome(countedAtOnce);

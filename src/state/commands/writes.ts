@@ -80,6 +80,7 @@ export function executeWrite(data: StateData, command: SimpleCommand): SimpleAns
     case 'readGroup':
       return readGroup(data, command);
     case 'clear':
+    case 'clearLowest':
       return clear(data);
     case 'wait':
       return wait(data, command);
