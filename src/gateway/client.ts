@@ -4,6 +4,7 @@ import type { ConnectionId } from '../world/index.ts';
 import type { Rights } from './access/rights.ts';
 import { defaultUser } from './access/userDirectory.ts';
 import type { CommandEntry } from './commandEntry.ts';
+import type { CommandExcerpt } from './inspection/commandExcerpt.ts';
 import { transactionCommandsMax } from './limits.ts';
 import type { Failure, ReadyPlan } from './plan.ts';
 import type { Topic, TopicKind } from './pubsub/topics.ts';
@@ -17,6 +18,8 @@ export class Transaction {
   readonly checks: (() => Failure | undefined)[] = [];
   /** The sources of the queued scripts. They count towards `bytes` once. */
   readonly sources = new Set<string>();
+  /** The queued commands for monitors, which see them at EXEC. */
+  readonly excerpts: CommandExcerpt[] = [];
   bytes = 0;
   addsData = false;
   /** A command could not be queued, so EXEC will refuse. */
@@ -41,6 +44,8 @@ interface WatchedKey {
 /** A client as commands see it: its identity and the settings of its connection. */
 export class Client {
   readonly id: ConnectionId;
+  /** The id that commands show. It differs from those at other peers. */
+  readonly publicId: number;
   readonly remote: string;
   readonly openedMs: number;
   lastRequestMs: number;
@@ -85,8 +90,9 @@ export class Client {
   isClosing = false;
   #subscriptions: Record<TopicKind, Map<Key, Topic>> | undefined;
 
-  constructor(id: ConnectionId, remote: string, nowMs: number) {
+  constructor(id: ConnectionId, remote: string, nowMs: number, firstPublicId = 0) {
     this.id = id;
+    this.publicId = firstPublicId + id;
     this.remote = remote;
     this.openedMs = nowMs;
     this.lastRequestMs = nowMs;
@@ -166,7 +172,7 @@ export class Client {
     const flags = `${this.isSubscribed ? 'P' : ''}${this.maxStalenessMs > 0 ? 'r' : ''}` || 'N';
     const { channel, pattern, shard } = this.subscriptions;
     return (
-      `id=${this.id} addr=${this.remote} laddr=${localAddress} fd=-1 name=${this.name} age=${age} idle=${idle} flags=${flags} db=${this.database} sub=${channel.size} ` +
+      `id=${this.publicId} addr=${this.remote} laddr=${localAddress} fd=-1 name=${this.name} age=${age} idle=${idle} flags=${flags} db=${this.database} sub=${channel.size} ` +
       `psub=${pattern.size} ssub=${shard.size} multi=${queued} watch=${this.watches.size} qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 omem=0 tot-mem=0 events=r redir=-1 cmd=${this.lastCommand} user=${this.user} ` +
       `resp=${this.protocol} lib-name=${this.libraryName} lib-ver=${this.libraryVersion}`
     );

@@ -10,6 +10,8 @@ import type { ClientPause } from './commands/client/clientPause.ts';
 import type { Cursors } from './commands/cursors.ts';
 import type { MemoryLimit } from './commands/server/memoryLimit.ts';
 import type { Figures } from './figures.ts';
+import type { Monitors } from './inspection/monitors.ts';
+import type { SlowLog } from './inspection/slowLog.ts';
 import type { Broker } from './pubsub/broker.ts';
 import type { KeyspaceEvents } from './pubsub/keyspaceEvents.ts';
 import type { ScriptCache } from './scripts/scriptCache.ts';
@@ -23,7 +25,17 @@ export interface Identity {
   readonly platform: string;
   readonly processId: number;
   /** The resources of the process. Missing in the simulator. */
-  readonly usage?: () => Readonly<Record<'heapBytes' | 'residentBytes' | 'userSeconds' | 'systemSeconds', number>>;
+  readonly usage?: () => ProcessUsage;
+}
+
+interface ProcessUsage {
+  readonly heapBytes: number;
+  readonly residentBytes: number;
+  /** The most that was ever resident. */
+  readonly peakBytes: number;
+  readonly machineBytes: number;
+  readonly userSeconds: number;
+  readonly systemSeconds: number;
 }
 
 /** The blocked clients of this peer, as INFO and CLIENT UNBLOCK see them. */
@@ -37,6 +49,8 @@ interface BlockedClientList {
 export interface CommandContext {
   readonly world: World;
   readonly identity: Identity;
+  /** Forty hex digits that differ for each peer and each start. */
+  readonly runId: string;
   readonly figures: Figures;
   readonly clientsMax: number;
   readonly commands: ReadonlyMap<string, CommandEntry>;
@@ -44,6 +58,8 @@ export interface CommandContext {
   readonly broker: Broker;
   readonly keyspaceEvents: KeyspaceEvents;
   readonly memoryLimit: MemoryLimit;
+  readonly slowLog: SlowLog;
+  readonly monitors: Monitors;
   readonly pause: ClientPause;
   readonly scripts: ScriptCache;
   readonly cellProbes: CellProbes;

@@ -1,3 +1,4 @@
+import { CommandRate } from './commands/server/commandRate.ts';
 import { CommandStatistics } from './commands/server/commandStatistics.ts';
 
 const statistics = ['clientsEver', 'clientsRefused', 'commands', 'busy', 'unknown', 'bytesIn', 'bytesOut'] as const;
@@ -30,6 +31,7 @@ export class Figures {
 
   /** For INFO alone. */
   commandStatistics = new CommandStatistics();
+  readonly commandRate = new CommandRate();
 
   resetStatistics(): void {
     this.commandStatistics = new CommandStatistics();

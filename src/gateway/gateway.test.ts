@@ -191,7 +191,7 @@ describe('connections', () => {
   });
 
   test('unsupported and unknown commands get an error', () => {
-    expect(ask('MONITOR')).toBe("-ERR Redis command 'monitor' is not supported\r\n");
+    expect(ask('MIGRATE')).toBe("-ERR Redis command 'migrate' is not supported\r\n");
     expect(ask('FOO bar "b z"')).toBe("-ERR unknown command 'FOO', with args beginning with: 'bar' 'b z' \r\n");
     expect(ask('SELECT 16', 'SELECT 0', 'SELECT x')).toBe(
       '-ERR DB index is out of range\r\n+OK\r\n-ERR value is not an integer or out of range\r\n',

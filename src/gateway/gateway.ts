@@ -26,6 +26,9 @@ import type { ReplySlot } from './connection/replySlot.ts';
 import { mayBeOld } from './connection/staleReads.ts';
 import { replyToTaking } from './connection/waitRegistration.ts';
 import type { Figures } from './figures.ts';
+import { Monitors } from './inspection/monitors.ts';
+import { firstClientIdOf, runIdOf } from './inspection/runId.ts';
+import { SlowLog } from './inspection/slowLog.ts';
 import {
   admissionPolicy,
   clientsMax,
@@ -124,7 +127,7 @@ class ClientRegistry implements ConnectionHost {
     atTurnEnd: (run) => this.#context.atTurnEnd(run),
     send: (to, message) => this.#context.requires.pubsub.emit.send({ to, message }),
     push: ({ id }, bytes) => this.#connections.get(id)?.push(bytes),
-    onAnnouncement: (announcement, done) => onAnnouncement(announcement, this.#commandContext, done),
+    onAnnouncement: (announcement, done, from) => onAnnouncement(announcement, this.#commandContext, done, from),
     onChange: (topic) => this.#commandContext.keyspaceEvents.onChange(topic),
   });
   readonly #context: GatewayContext;
@@ -194,6 +197,9 @@ class ClientRegistry implements ConnectionHost {
       ...shared,
       clientsMax: Math.min(clientsMax, init.clientsMax ?? clientsMax),
       cellProbes: cellProbesOf(this.#context, init.world),
+      runId: runIdOf(init.identity, init.world.clock.wallMs()),
+      slowLog: new SlowLog(init.world.clock),
+      monitors: this.#makeMonitors(init),
       commands: commandTable,
       broker: this.broker,
       keyspaceEvents: new KeyspaceEvents({ ...shared, subscriptions, ask: askOf(access), mayUseKey }),
@@ -208,6 +214,19 @@ class ClientRegistry implements ConnectionHost {
       peersAlive: () => Math.max(1, this.peers.filter(({ status }) => status === 'alive').length),
       disconnect: (client) => this.#disconnect(client),
     };
+  }
+
+  #makeMonitors({ world, users }: GatewayInit): Monitors {
+    return new Monitors({
+      clock: world.clock,
+      broker: this.broker,
+      users,
+      level: () => this.versions.level,
+      after: (delayMs, then) => this.after(delayMs, then),
+      atTurnEnd: (run) => this.#context.atTurnEnd(run),
+      push: ({ id }, bytes) => this.#connections.get(id)?.push(bytes),
+      mayMonitor: (client) => rightsOf(client, users)?.mayRun(commandTable.get('monitor')!, '') ?? users === undefined,
+    });
   }
 
   onHint(fact: Fact): void {
@@ -227,7 +246,8 @@ class ClientRegistry implements ConnectionHost {
       return;
     }
 
-    const client = new Client(id, remote, this.#commandContext.world.clock.monotonicMs());
+    const { world, runId } = this.#commandContext;
+    const client = new Client(id, remote, world.clock.monotonicMs(), firstClientIdOf(runId));
     this.#clients.set(id, client);
     this.#connections.set(id, new Connection(client, this.#commandContext, this));
     this.#figures.clients = this.#clients.size;
@@ -336,6 +356,7 @@ class ClientRegistry implements ConnectionHost {
     this.#admissionQueue.forget(connection);
     this.#blockedClients.forget(connection);
     this.broker.subscriptions.removeAll(connection.client);
+    this.#commandContext.monitors.remove(connection.client);
     this.#count(connection);
     this.#connections.delete(id);
     this.#clients.delete(id);
@@ -525,11 +546,13 @@ class ClientRegistry implements ConnectionHost {
     const now = this.#nowMs;
     // The wait for earlier commands of the same client says nothing about the load of the store.
     const heldMs = reply.kind === 'done' ? (reply.heldMs ?? 0) : 0;
-    this.#admission.leave(now, Math.max(0, now - replySlot.calledMs - heldMs), this.#admissionQueue.waiting);
+    const storeMs = Math.max(0, now - replySlot.calledMs - heldMs);
+    this.#admission.leave(now, storeMs, this.#admissionQueue.waiting);
     if (this.#admissionQueue.waiting > 0) this.#serveAtTurnEnd();
     this.#figures.inFlight = this.#inFlight.size;
     if (reply.kind === 'unknown') this.#figures.unknown++;
     replySlot.tookMs = now - replySlot.calledMs;
+    replySlot.storeMs = replySlot.hasWaited ? storeMs : replySlot.storeMs + storeMs;
     if (!replySlot.hasWaited) this.#figures.onLatency?.(replySlot.waitedMs + replySlot.tookMs);
     replySlot.connection.onReply(replySlot, replySlot.hasWaited ? replyToTaking(reply) : reply);
   }

@@ -253,3 +253,27 @@ export const errorCodesMax = 128;
 export const memoryCheckMs = 100;
 /** The failed commands of one script that INFO counts. */
 export const scriptFailuresMax = 16;
+
+// What operators look at.
+/** The feature level from which CLIENT, SLOWLOG and MONITOR reach the other peers. */
+export const levelWithInspection = 6;
+/** The lines with which one peer answers them. */
+export const inspectedBytesMax = 8 * 1024 * 1024;
+/** The ids in one CLIENT LIST. */
+export const listedClientIdsMax = 10_000;
+/** The defaults of Redis for the slow log, and the most entries that a peer keeps. */
+export const slowMicrosUsual = 10_000;
+export const slowEntriesUsual = 128;
+export const slowEntriesMax = 10_000;
+/** Commands that take constant time are logged only below this threshold. They would displace those that delay them. */
+export const slowFastMicrosMax = 1_000;
+/** How much of a command SLOWLOG and MONITOR show. */
+export const slowLogExcerpt = { wordsMax: 32, wordBytesMax: 128 } as const;
+export const monitorExcerpt = { wordsMax: 256, wordBytesMax: 4_096 } as const;
+/** How often a peer with monitors asks the others for their commands, and how long that holds. */
+export const monitorRenewMs = 1_000;
+export const monitorLeaseMs = 10_000;
+/** Commands that wait to be sent to such a peer. Further ones are only counted. */
+export const monitorBacklogBytesMax = 4 * 1024 * 1024;
+/** INFO computes the current rate of commands over one to two periods of this length. */
+export const ratePeriodMs = 1_000;

@@ -11,7 +11,7 @@ export interface RedisRequest {
 /** By the lowest role that may run them: arguments, and the commands that take these. `a|b` is a subcommand. */
 const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
   read: {
-    '': 'acl|whoami client|getname client|getredir client|id client|info client|trackinginfo command|count command|list dbsize discard exec hello info multi ping pubsub|channels pubsub|numpat pubsub|numsub pubsub|shardchannels pubsub|shardnumsub punsubscribe quit randomkey readonly readwrite reset sunsubscribe time unsubscribe unwatch',
+    '': 'acl|whoami client|getname client|getredir client|id client|info client|list lolwut client|trackinginfo command|count command|list dbsize discard exec hello info multi ping pubsub|channels pubsub|numpat pubsub|numsub pubsub|shardchannels pubsub|shardnumsub punsubscribe quit randomkey readonly readwrite reset sunsubscribe time unsubscribe unwatch',
     K: 'dump exists expiretime get hgetall hkeys hlen hrandfield hvals llen memory|usage mget object|encoding object|freq object|idletime object|refcount pexpiretime pttl scard sdiff sinter smembers srandmember strlen sunion touch ttl type watch xinfo|groups xinfo|stream xlen zcard zrandmember',
     'K x':
       'hexists hget hmget hstrlen lpos sismember smismember xinfo|consumers xpending zmscore zrank zrevrank zscore',
@@ -38,6 +38,7 @@ const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
     get: 'command|docs command|info',
     'get x': 'command|getkeys',
     on: 'client|no-touch client|reply',
+    '999999': 'client|unblock',
     all: 'selfman|order',
     off: 'client|tracking selfman|eventual',
     'lib-name x': 'client|setinfo',
@@ -93,13 +94,12 @@ const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
     K: 'sort_ro',
   },
   admin: {
-    '': 'acl|cat acl|genpass acl|list acl|load acl|save acl|users client|list client|unpause config|resetstat function|flush function|list latency|histogram latency|latest latency|reset pfselftest slowlog|get slowlog|len slowlog|reset',
+    '': 'acl|cat acl|genpass acl|list acl|load acl|save acl|users bgrewriteaof bgsave lastsave module|list monitor role save client|unpause config|resetstat function|flush function|list latency|histogram latency|latest latency|reset pfselftest slowlog|get slowlog|len slowlog|reset',
     other: 'acl|deluser acl|getuser acl|setuser config|get function|load latency|history',
     'ENCODING K': 'pfdebug',
     '0': 'client|pause',
     'read get x': 'acl|dryrun',
     'ID 999999': 'client|kill',
-    '999999': 'client|unblock',
     on: 'client|no-evict',
     'timeout 0': 'config|set',
   },

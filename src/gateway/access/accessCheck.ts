@@ -32,6 +32,7 @@ export function refuseCommand(
   const rights = rightsOf(client, users);
   if (rights?.mayRun(entry, part) || entry.flags.includes('no_auth')) return undefined;
   if (rights === undefined) return noLogin;
+  if (rights.mayRunOnOwnClients(entry, part)) return undefined;
   return noCommand(`NOPERM User ${client.user} has no permissions to run the '${ruleNameOf(entry, part)}' command`);
 }
 

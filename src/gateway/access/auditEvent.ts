@@ -10,10 +10,10 @@ export interface AuditEvent {
   readonly what: string;
 }
 
-/** Commands that change the system, or much of its data at once. */
+/** Commands that change the system, or change or show much of its data at once. */
 const audited = new Set([
   ...['acl|setuser', 'acl|deluser', 'config|set', 'config|rewrite', 'config|resetstat'],
-  ...['client|kill', 'flushall', 'flushdb', 'shutdown', 'debug'],
+  ...['client|kill', 'monitor', 'flushall', 'flushdb', 'shutdown', 'debug'],
 ]);
 
 /** Returns the action that the audit trail records for a command; undefined for most commands. */

@@ -7,6 +7,7 @@ import type { User } from './user.ts';
 
 /** The size limit of the cache of decisions. A client can invent any number of subcommands. */
 const knownMax = 1_024;
+const ownClientCommands: ReadonlySet<string> = new Set(['client|list', 'client|unblock']);
 
 /** The permissions of a user. Each change of the user creates a new object. */
 export class Rights {
@@ -34,6 +35,15 @@ export class Rights {
     const mayRun = this.#decide(new Set(names));
     if (this.#known.size < knownMax) this.#known.set(name, mayRun);
     return mayRun;
+  }
+
+  /**
+   * Job queues find and unblock their workers with commands that Redis reserves for administrators. A user that may
+   * describe its connection may run them on its own clients, unless a rule names and forbids them.
+   */
+  mayRunOnOwnClients(entry: CommandEntry, part: string): boolean {
+    const name = ruleNameOf(entry, part);
+    return ownClientCommands.has(name) && this.mayRun(entry, 'info') && !this.user.commands.includes(`-${name}`);
   }
 
   /** Whether the user may run the commands of a category, on any port. */

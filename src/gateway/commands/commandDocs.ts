@@ -1,13 +1,10 @@
-import type { Key } from '../../base/index.ts';
 import { categoriesOf } from '../access/commandCategories.ts';
 import { type CommandEntry, entriesOf, isFitting, noKeys } from '../commandEntry.ts';
+import { keysOfRequest } from '../inspection/requestKeys.ts';
 import { fail, type Plan, replyWith, sayKeys, syntaxError } from '../plan.ts';
 import { Glob } from '../protocol/glob.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
-import { numberAt } from './numbers.ts';
-import { destinationKeysOf } from './procedures/destinationKeys.ts';
-import { streamKeysOf } from './streams/readCommands.ts';
 import { planSubcommand } from './subcommands.ts';
 
 const serverEntry = entriesOf('server', noKeys);
@@ -58,28 +55,8 @@ function planKeys(table: ReadonlyMap<string, CommandEntry>, request: Request): P
   if (entry.keys[0] === 0 && !isMovable) return fail('ERR The command has no key arguments');
   if (!isFitting(entry.arity, request.count - 2)) return fail('ERR Invalid number of arguments specified for command');
 
-  const movable = isMovable ? movableKeys(entry, request) : [];
-  if (movable === undefined) return fail('ERR Invalid arguments specified for command');
-  return sayKeys([...fixedKeys(entry, request), ...movable]);
-}
-
-function fixedKeys({ keys: [first, last, step] }: CommandEntry, request: Request): Key[] {
-  const keys: Key[] = [];
-  const end = last < 0 ? request.count + last : last + 2;
-  for (let i = first + 2; first > 0 && i <= end; i += step) keys.push(request.key(i));
-  return keys;
-}
-
-/** The number of keys comes after the fixed keys, a script, or the timeout of a blocking command. */
-function movableKeys({ keys, flags, group }: CommandEntry, request: Request): Key[] | undefined {
-  if (group === 'stream') return streamKeysOf(request.from(2));
-  if (group === 'generic' || group === 'geo') return destinationKeysOf(request.from(2));
-
-  const numbered = 2 + keys[1] + (flags.includes('blocking') || group === 'scripting' ? 2 : 1);
-  const count = numberAt(request, numbered) ?? 0;
-  const found = request.keys(numbered + 1).slice(0, Math.max(0, count));
-  if (flags.includes('no_mandatory_keys')) return found.length === count ? found : [];
-  return count > 0 && found.length === count ? found : undefined;
+  const keys = keysOfRequest(entry, request.from(2));
+  return keys === undefined ? fail('ERR Invalid arguments specified for command') : sayKeys(keys);
 }
 
 function planInfo(table: ReadonlyMap<string, CommandEntry>, request: Request): Plan {

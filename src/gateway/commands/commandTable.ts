@@ -1,6 +1,7 @@
 import { aclCommand } from '../access/aclCommand.ts';
 import type { Client } from '../client.ts';
 import type { CommandEntry } from '../commandEntry.ts';
+import { inspectionCommands } from '../inspection/inspectionCommands.ts';
 import { argumentTextMax } from '../limits.ts';
 import type { Request } from '../protocol/request.ts';
 import { pubsubCommands } from '../pubsub/pubsubCommands.ts';
@@ -28,6 +29,7 @@ import { keyspaceCommands } from './keyspace.ts';
 import { popCommands } from './pops.ts';
 import { selfmanCommands } from './selfmanCommand.ts';
 import { diagnosticCommands } from './server/diagnostics.ts';
+import { persistenceCommands } from './server/persistenceCommands.ts';
 import { serverCommands } from './server/serverCommands.ts';
 import { entryCommands } from './streams/entryCommands.ts';
 import { groupCommand } from './streams/groupCommands.ts';
@@ -71,6 +73,8 @@ function makeTable(): ReadonlyMap<string, CommandEntry> {
     clientCommands,
     serverCommands,
     diagnosticCommands,
+    inspectionCommands,
+    persistenceCommands,
     transactionCommands,
     consistencyCommands,
     selfmanCommands,
@@ -84,8 +88,7 @@ function makeTable(): ReadonlyMap<string, CommandEntry> {
 /** The error message for a command that is not in the table. */
 export function unknownCommand(request: Request, { transaction }: Client): string {
   const name = request.word(0);
-  if (transaction !== undefined && (name === 'save' || name === 'shutdown'))
-    return 'ERR Command not allowed inside a transaction';
+  if (transaction !== undefined && name === 'shutdown') return 'ERR Command not allowed inside a transaction';
   if (name === 'cluster') return 'ERR This instance has cluster support disabled';
   if (unsupportedCommands.has(name)) return `ERR Redis command '${name}' is not supported`;
 

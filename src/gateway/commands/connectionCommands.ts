@@ -35,10 +35,11 @@ export const connectionCommands: readonly CommandEntry[] = [
     noAuth,
     '6.2.0',
     'Resets the connection to its initial settings.',
-    (_request, client, { broker }) =>
+    (_request, client, { broker, monitors }) =>
       replyWith((reply) => {
         if (client.silence === 'all') reply.isSilent = false;
         broker.subscriptions.removeAll(client);
+        monitors.remove(client);
         client.reset();
         reply.protocol = client.protocol;
         reply.simple('RESET');
@@ -99,7 +100,7 @@ function sayHello(reply: ReplyWriter, client: Client, commandContext: CommandCon
     ['server', 'redis'],
     ['version', redisVersion],
     ['proto', client.protocol],
-    ['id', client.id],
+    ['id', client.publicId],
     ['mode', 'standalone'],
     ['role', 'master'],
     ['selfman', commandContext.identity.version],

@@ -112,5 +112,8 @@ test('MOVE, COPY, SWAPDB, transactions and scripts work across databases', () =>
   const script = "redis.call('select', 7) redis.call('set', 'k', 7) return redis.call('dbsize')";
   expect(a.pipeline(['EVAL', script, 0], 'GET k', 'SELECT 7', 'GET k')).toEqual([1, null, 'OK', '7']);
   expect(b.pipeline('MULTI', 'FLUSHALL', 'EXEC', 'INFO keyspace').slice(2)).toEqual([['OK'], '# Keyspace\r\n']);
+
+  // The cell above the newest database may still be electing its leader.
+  system.universe.runFor(1_000);
   expect(problems(system)).toEqual([]);
 });

@@ -1,5 +1,4 @@
-import { inLowestCell, needsOneCell, partOfQueued } from './procedures/spanningTransaction.ts';
-import { commandBytesMax, isSimple, type SimpleCommand, levelWithLowestCell } from '../../command/index.ts';
+import { commandBytesMax, isSimple, levelWithLowestCell, type SimpleCommand } from '../../command/index.ts';
 import { type Client, Transaction } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import { allKeys, type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
@@ -8,7 +7,8 @@ import { type Ask, fail, type Plan, type ReadyPlan, replyWith, type Say, sayOk }
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
 import type { Program, StepResult } from '../scripts/program.ts';
-import { partOfCommand, planProgram } from '../scripts/programPlan.ts';
+import { planProgram } from '../scripts/programPlan.ts';
+import { inLowestCell, needsOneCell, partOfQueued } from './procedures/spanningTransaction.ts';
 import { renderAnswer, renderStep } from './render.ts';
 import { outOfMemory } from './server/memoryLimit.ts';
 import { planWatch, unlessTouched } from './watches.ts';
@@ -162,9 +162,7 @@ function asProgram(
   client: Client,
   context: CommandContext,
 ): Ask {
-  const parts = plans.flatMap((plan) =>
-    plan.kind === 'ask' ? [partOfQueued(plan)] : [],
-  );
+  const parts = plans.flatMap((plan) => (plan.kind === 'ask' ? [partOfQueued(plan)] : []));
   const render = (reply: ReplyWriter, results: readonly StepResult[]): void =>
     renderAll(reply, plans, (plan, place) => renderStep(reply, results[place]!, plan.renderReply));
   return planProgram({ parts, checks, ownKeys: [], render, afterCommit }, client, context);

@@ -47,7 +47,7 @@ test('they are executed even if the client has disconnected and reads no reply',
   gateway.isHolding = false;
   const other = gateway.connect();
   other.send('DBSIZE\r\nCLIENT LIST\r\n');
-  expect(other.replies()).toMatch(new RegExp(`^:${3 * requestsMax}\r\n.*id=2 [^\n]*\n\r\n$`, 's'));
+  expect(other.replies()).toMatch(new RegExp(`^:${3 * requestsMax}\r\n.*:40002 [^\n]*\n\r\n$`, 's'));
   expect(gateway.figures.clients).toBe(1);
 });
 
@@ -200,7 +200,7 @@ test('a client that disconnects while its commands are with the store causes no 
   const other = gateway.connect();
   gateway.isHolding = true;
   client.send('SET k v\r\n');
-  other.send(`CLIENT KILL ID ${client.connection}\r\n`);
+  other.send('CLIENT KILL TYPE normal\r\n');
   expect(client.isClosed).toBe(true);
   gateway.release(0);
   expect(other.replies()).toBe(':1\r\n');

@@ -124,12 +124,13 @@ export class Connection {
   receive(chunk: Bytes): void {
     if (this.#isEnding || this.isClosed) return;
 
-    this.client.lastRequestMs = this.#commandContext.world.clock.monotonicMs();
+    const { world, figures, users } = this.#commandContext;
+    this.client.lastRequestMs = world.clock.monotonicMs();
+    figures.commandRate.sample(this.client.lastRequestMs, figures.commands);
     this.#arrivals.add(chunk.length, this.client.lastRequestMs);
     this.#parser.add(chunk);
     this.proceed();
 
-    const { users } = this.#commandContext;
     const isStranger = users !== undefined && rightsOf(this.client, users) === undefined;
     if (this.#parser.waitingBytes > (isStranger ? loginBytesMax : queryBytesMax)) this.#host.close(this, true);
   }
@@ -319,12 +320,14 @@ export class Connection {
     if (replySlot.plan.kind === 'ask') this.#window.onReply(writer.renderedBytes - before);
   }
 
-  #render(writer: ReplyWriter, { plan, answer, failure, name, tookMs }: ReplySlot): void {
+  #render(writer: ReplyWriter, { plan, answer, failure, name, tookMs, excerpt, storeMs }: ReplySlot): void {
     writer.lastError = undefined;
     if (failure !== undefined) writer.error(failure);
     else if (plan.kind === 'say') plan.say(writer);
     else if (plan.kind === 'fail') writer.error(plan.error);
     else if (answer !== undefined) plan.renderReply(writer, answer);
+
+    if (excerpt !== undefined) this.#commandContext.slowLog.onReply(excerpt, this.client, storeMs);
 
     const { commandStatistics } = this.#commandContext.figures;
     commandStatistics.onReply(name, tookMs, writer.lastError, plan.kind === 'fail' && plan.abortsTransaction === true);

@@ -2,6 +2,7 @@ import { type Bytes, bytesOfText } from '../../base/index.ts';
 import type { Answer } from '../../command/index.ts';
 import type { Reply } from '../../router/index.ts';
 import type { Client } from '../client.ts';
+import type { CommandExcerpt } from '../inspection/commandExcerpt.ts';
 import { refusalsMax } from '../limits.ts';
 import type { ReadyPlan } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
@@ -15,6 +16,8 @@ export interface ParsedCommand {
   readonly sentMs: number;
   /** The name of the command, if it is known. */
   readonly name?: string | undefined;
+  /** Set if the slow log may want the command. */
+  readonly excerpt?: CommandExcerpt | undefined;
 }
 
 /** The connection that a request came from, as the code that replies to it sees it. */
@@ -33,6 +36,7 @@ export class ReplySlot {
   readonly size: number;
   readonly isAlone: boolean;
   readonly name: string | undefined;
+  readonly excerpt: CommandExcerpt | undefined;
   isReady: boolean;
   /** The command is a blocking one, and its client has waited for an element. */
   hasWaited = false;
@@ -41,17 +45,24 @@ export class ReplySlot {
   /** When its command went to the store, and how long the response took. */
   calledMs = 0;
   tookMs = 0;
+  /** The time of all its calls, without waits for earlier commands of its connection or for an element. */
+  storeMs = 0;
   answer: Answer | undefined;
   /** The error reply, if the store gave no answer. */
   failure: string | undefined;
   /** The rendered reply, if it has to wait for an earlier one. */
   reply: Bytes | undefined;
 
-  constructor(connection: ReplyTarget, { plan, size, isExclusive: isAlone, name }: ParsedCommand, waitedMs: number) {
+  constructor(
+    connection: ReplyTarget,
+    { plan, size, isExclusive: isAlone, name, excerpt }: ParsedCommand,
+    waitedMs: number,
+  ) {
     this.connection = connection;
     this.plan = plan;
     this.size = size;
     this.name = name;
+    this.excerpt = excerpt;
     this.isAlone = isAlone;
     this.waitedMs = waitedMs;
     this.isReady = plan.kind === 'fail' || (plan.kind === 'say' && plan.prepare === undefined);

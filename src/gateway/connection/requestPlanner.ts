@@ -11,6 +11,9 @@ import { unknownCommand } from '../commands/commandTable.ts';
 import { refuseUnselected } from '../commands/database.ts';
 import { outOfMemory } from '../commands/server/memoryLimit.ts';
 import { queue } from '../commands/transactions.ts';
+import { excerptOf, excerptOfCall } from '../inspection/commandExcerpt.ts';
+import { showRequest } from '../inspection/inspectionCommands.ts';
+import { monitorExcerpt, slowLogExcerpt } from '../limits.ts';
 import { type Failure, noCommand, type Plan, type Postponed, type ReadyPlan, wrongArity } from '../plan.ts';
 import type { Request } from '../protocol/request.ts';
 import { refuseSubscribed } from '../pubsub/pubsubCommands.ts';
@@ -39,11 +42,8 @@ export function planRequest(
   if (context.pause.holds(entry) && client.transaction?.queues(entry) !== true)
     return { kind: 'postponed', wait: (done) => context.pause.wait(done), isPause: true };
 
-  if (name === 'selfman' && request.count === 3 && request.word(1) === 'call') {
-    client.lastCommand = 'selfman|call';
-    const plan = entry.plan(request, client, context) as ReadyPlan;
-    return { plan: confined(plan, client), size, isExclusive: false, sentMs, name };
-  }
+  if (name === 'selfman' && request.count === 3 && request.word(1) === 'call')
+    return { plan: planLibraryCall(entry, request, client, context), size, isExclusive: false, sentMs, name };
 
   const { users } = context;
   const isChecked = users !== undefined || client.space !== '';
@@ -55,13 +55,14 @@ export function planRequest(
   if (refusal !== undefined) return refuse(refusal, size, client, name);
 
   client.lastCommand = name;
+  const { transaction } = client;
   const planned = prepared(refuseSize(size, request) ?? entry.plan(request, client, context), request, client, context);
   if (planned.kind === 'postponed') return planned;
 
   const plan = confined((isChecked ? refuseKeys(planned, client, users) : undefined) ?? planned, client);
   if (plan.kind === 'fail' && plan.abortsTransaction) return refuse(plan, size, client, name);
 
-  const { transaction } = client;
+  if (context.monitors.isActive) showRequest(entry, request, client, transaction, context);
   if (transaction?.queues(entry)) {
     transaction.addsData ||= entry.flags.includes('denyoom');
     const part = subcommandOf(entry, request);
@@ -73,7 +74,17 @@ export function planRequest(
   // No later command of the client runs between the pages of a paged command.
   const isAlone = plan.kind === 'ask' ? plan.next !== undefined : plan.kind === 'say' && plan.isExclusive === true;
   const isExclusive = isAlone || entry.order === 'alone' || entry.order === 'throughAlone';
-  return { plan, size, isExclusive, sentMs, name };
+  const mayBeSlow = context.slowLog.concerns(entry, request.count);
+  const excerpt = mayBeSlow ? excerptOf(entry, request, client, slowLogExcerpt) : undefined;
+  return { plan, size, isExclusive, sentMs, name, excerpt };
+}
+
+function planLibraryCall(entry: CommandEntry, request: Request, client: Client, context: CommandContext): ReadyPlan {
+  client.lastCommand = 'selfman|call';
+  const plan = entry.plan(request, client, context) as ReadyPlan;
+  if (context.monitors.isActive && plan.kind === 'ask' && plan.call?.callClass !== 'poll')
+    context.monitors.show(excerptOfCall(plan.command, client, monitorExcerpt), client.remote);
+  return confined(plan, client);
 }
 
 /** Turns a procedure into a script, and postpones a command that needs a higher feature level. */

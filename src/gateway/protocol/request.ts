@@ -78,6 +78,13 @@ export class Request {
     return keyIn(this.#bytes, this.#spans[2 * index]!, this.#spans[2 * index + 1]!);
   }
 
+  /** The start of an argument, with a note about the rest. */
+  excerpt(index: number, bytesMax: number): Key {
+    const from = this.#spans[2 * index]!;
+    const rest = this.#spans[2 * index + 1]! - from - bytesMax;
+    return rest <= 0 ? this.key(index) : `${keyIn(this.#bytes, from, from + bytesMax)}... (${rest} more bytes)`;
+  }
+
   keys(first: number): Key[] {
     const keys: Key[] = [];
     for (let i = first; i < this.count; i++) keys.push(this.key(i));

@@ -1,10 +1,20 @@
 import { unreachable } from '../../base/index.ts';
+import type { Address } from '../../world/index.ts';
 import type { CommandContext } from '../commandContext.ts';
+import { actOnClients } from '../commands/client/clientActions.ts';
+import { inspectedBytesMax, levelWithInspection } from '../limits.ts';
 import { deferred, type Plan } from '../plan.ts';
+import type { ReplyWriter } from '../protocol/replyWriter.ts';
+import type { OnAnswer } from './broker.ts';
 import type { Announcement } from './messages.ts';
 
 /** Applies a command that concerns the gateways of all peers to this one. */
-export function onAnnouncement(announcement: Announcement, context: CommandContext, done: () => void): void {
+export function onAnnouncement(
+  announcement: Announcement,
+  context: CommandContext,
+  done: OnAnswer,
+  from?: Address,
+): void {
   switch (announcement.kind) {
     case 'scriptsFlushed':
       context.scripts.flush(announcement.space);
@@ -21,6 +31,22 @@ export function onAnnouncement(announcement: Announcement, context: CommandConte
     case 'unpause':
       context.pause.end();
       return done();
+    case 'clients':
+      return done(fitting(actOnClients(announcement, context)));
+    case 'slowLog':
+      return done(fitting(context.slowLog.newestFirst.map((entry) => JSON.stringify(entry))));
+    case 'slowLogReset':
+      context.slowLog.reset();
+      return done();
+    case 'slowLogSetting':
+      context.slowLog.configure(announcement);
+      return done();
+    case 'monitor':
+      if (from !== undefined) context.monitors.addPeer(from);
+      return done();
+    case 'monitored':
+      context.monitors.deliver(announcement.lines, announcement.skipped);
+      return done();
     default:
       unreachable(announcement);
   }
@@ -33,4 +59,26 @@ export function planAnnouncement(announcement: Announcement, { broker }: Command
     (reply) => reply.ok(),
   );
   return { ...plan, isExclusive: true };
+}
+
+/** Replies with the answers of all peers. During an upgrade only this peer is asked. */
+export function planInspection(
+  announcement: Announcement,
+  context: CommandContext,
+  say: (reply: ReplyWriter, lines: readonly string[]) => void,
+): Plan {
+  const plan = deferred<readonly string[]>((done) => {
+    if (context.level() >= levelWithInspection) context.broker.gather(announcement, done);
+    else onAnnouncement(announcement, context, (lines = []) => done(lines));
+  }, say);
+  return { ...plan, isExclusive: true };
+}
+
+/** The first lines, as many as fit a message. */
+function fitting(lines: readonly string[]): readonly string[] {
+  let bytes = 0;
+  return lines.filter(({ length }) => {
+    bytes += length;
+    return bytes <= inspectedBytesMax;
+  });
 }

@@ -8,14 +8,17 @@ import { Subscriptions } from './subscriptions.ts';
 import { RemoteTopics, TopicFeed } from './topicFeed.ts';
 import type { Topic } from './topics.ts';
 
+/** Gets the lines of the answer, if the announcement has one. */
+export type OnAnswer = (lines?: readonly string[]) => void;
+
 export interface BrokerHost {
   nowMs(): number;
   after(delayMs: number, then: () => void): void;
   atTurnEnd(run: () => void): void;
   send(to: Address, message: PubsubMessage): void;
   push(client: Client, bytes: Bytes): void;
-  /** `done` is called when the news has taken effect. */
-  onAnnouncement(announcement: Announcement, done: () => void): void;
+  /** `done` is called when the news has taken effect. `from` is missing for news of this peer. */
+  onAnnouncement(announcement: Announcement, done: OnAnswer, from?: Address): void;
   /** A topic got its first subscriber, or lost its last one. */
   onChange?(topic: Topic): void;
 }
@@ -126,8 +129,22 @@ export class Broker {
 
   /** Tells all peers, this one too. A peer that does not respond in time may miss it. */
   announce(announcement: Announcement, done: () => void): void {
+    this.gather(announcement, () => done());
+  }
+
+  /** The same with the answers of all peers that respond. */
+  gather(announcement: Announcement, done: (lines: readonly string[]) => void): void {
     const messageOf = (id: number): PubsubMessage => ({ kind: 'announce', id, announcement });
-    this.#host.onAnnouncement(announcement, () => this.#askAll(messageOf, () => done()));
+    this.#host.onAnnouncement(announcement, (own = []) =>
+      this.#askAll(messageOf, (results) => done([...own, ...results.flatMap(({ topics }) => topics)])),
+    );
+  }
+
+  /** Tells one other peer. `done` is called when it has responded, or the wait for that has ended. */
+  tell(to: Address, announcement: Announcement, done: () => void): void {
+    const remote = this.#remotes.get(to);
+    if (remote === undefined || remote.isSilent) return done();
+    this.#ask(remote, (id) => ({ kind: 'announce', id, announcement }), done);
   }
 
   /** The subscribers of each topic, at all peers. */
@@ -159,7 +176,11 @@ export class Broker {
       case 'list':
         return this.#respond(from, message, { topics: this.subscriptions.topics.select(message.filter) });
       case 'announce':
-        return this.#host.onAnnouncement(message.announcement, () => this.#respond(from, message, {}));
+        return this.#host.onAnnouncement(
+          message.announcement,
+          (topics = []) => this.#respond(from, message, { topics }),
+          from,
+        );
       case 'result':
         return this.#finish(message.id, message);
       case 'changes':

@@ -1,17 +1,67 @@
-import { bool, bytes, f64, type Infer, key, list, record, u32, union, variant, varint } from '../../base/index.ts';
+import {
+  bool,
+  bytes,
+  f64,
+  type Infer,
+  key,
+  list,
+  oneOf,
+  optional,
+  record,
+  text,
+  u32,
+  union,
+  variant,
+  varint,
+} from '../../base/index.ts';
 import { protocol } from '../../world/index.ts';
 
 /** Names one transfer of a peer's topics. `generation` is that of the peer, and `number` grows within it. */
 const feedId = record({ generation: u32, number: varint });
 export type FeedId = Infer<typeof feedId>;
 
-/** News for the gateways of all peers. */
+/** Selects the clients that match every field that is set. */
+const clientFilter = record({
+  ids: optional(list(f64)),
+  exceptId: optional(f64),
+  type: optional(oneOf(['normal', 'pubsub', 'replica'])),
+  address: optional(text),
+  localAddress: optional(text),
+  user: optional(key),
+  space: optional(key),
+});
+export type ClientFilter = Infer<typeof clientFilter>;
+
+/** Who sent a command, and what another user must be allowed to use in order to see it. */
+const commandOrigin = record({
+  user: key,
+  space: key,
+  /** Missing if it may use keys that it does not name. */
+  keys: optional(list(key)),
+  usesChannels: bool,
+});
+export type CommandOrigin = Infer<typeof commandOrigin>;
+
+const monitorLine = record({ origin: commandOrigin, text: key });
+export type MonitorLine = Infer<typeof monitorLine>;
+
+/** News and questions for the gateways of all peers. Those from tag 20 on need `levelWithInspection`. */
 const announcement = union({
   scriptsFlushed: variant(1, { space: key }),
   keyspaceEvents: variant(2, { flags: key }),
   pause: variant(3, { forMs: varint, isAll: bool }),
   unpause: variant(4, {}),
   memoryLimit: variant(5, { bytesMax: f64 }),
+  /** Answered by a line for each client to which the action applied. `caller` is the id of the client that asks. */
+  clients: variant(20, { filter: clientFilter, action: oneOf(['list', 'kill', 'timeout', 'error']), caller: f64 }),
+  /** Answered by the entries, as JSON. */
+  slowLog: variant(21, {}),
+  slowLogReset: variant(22, {}),
+  slowLogSetting: variant(23, { thresholdMicros: optional(f64), entriesMax: optional(varint) }),
+  /** The sender has monitors. */
+  monitor: variant(24, {}),
+  /** For such a peer alone. `skipped` commands did not fit. */
+  monitored: variant(25, { lines: list(monitorLine), skipped: varint }),
 });
 export type Announcement = Infer<typeof announcement>;
 
@@ -34,7 +84,7 @@ export const pubsubMessage = union({
   changes: variant(5, { feed: feedId, sequence: varint, added: list(key), removed: list(key), isComplete: bool }),
   /** The last changes that were applied; 0 if the feed is unknown. */
   applied: variant(6, { feed: feedId, sequence: varint }),
-  /** Answered by an empty `result`. */
+  /** Answered by a `result` whose `topics` are the lines of the answer. */
   announce: variant(7, { id: varint, announcement }),
 });
 export type PubsubMessage = Infer<typeof pubsubMessage>;

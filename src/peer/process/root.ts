@@ -1,4 +1,4 @@
-import { release } from 'node:os';
+import { release, totalmem } from 'node:os';
 import type { Loops } from '../../autopilot/index.ts';
 import type { Range } from '../../base/index.ts';
 import { BridgeComponent, type PeerBridge } from '../../client/index.ts';
@@ -131,6 +131,8 @@ function peerInit(init: RootInit): PeerComponentInit {
       return {
         heapBytes: heapUsed + external,
         residentBytes: rss,
+        peakBytes: process.resourceUsage().maxRSS * 1024,
+        machineBytes: totalmem(),
         userSeconds: user / 1e6,
         systemSeconds: system / 1e6,
       };

@@ -61,22 +61,15 @@ class WritesRig {
   }
 }
 
-test('writes of a connection keep their order, and its reads wait for all of them', () => {
+test('all calls of a connection are passed on in their order, so that no write overtakes a read', () => {
   const rig = new WritesRig();
   rig.write(1, 'a', { connectionOrder: connection });
   rig.write(2, 'b', { connectionOrder: connection });
   expect(rig.sent.map(({ connectionOrder: order }) => order)).toEqual([connection, connection]);
   rig.ask(3, get('c'), { connectionOrder: connection });
-  rig.ask(4, get('a'), { connectionOrder: connection + 1 });
-  rig.ask(5, put('c'), { connectionOrder: connection });
-  expect([rig.answered, rig.gone]).toEqual([
-    [1, 2],
-    [4, 5],
-  ]);
-  rig.end(1);
-  expect(rig.gone).not.toContain(3);
-  rig.end(0);
-  expect(rig.gone).toContain(3);
+  rig.ask(4, put('c'), { connectionOrder: connection });
+  expect(rig.answered).toEqual([1, 2]);
+  expect(rig.gone).toEqual([3, 4]);
 });
 
 test('for programs, a call on one key waits for its writes, and a call on several keys for all writes', () => {

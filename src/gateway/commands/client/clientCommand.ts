@@ -1,4 +1,5 @@
 import type { Client } from '../../client.ts';
+import type { CommandContext } from '../../commandContext.ts';
 import { type CommandEntry, entriesOf, noKeys } from '../../commandEntry.ts';
 import { fail, type Plan, replyWith, sayOk, syntaxError } from '../../plan.ts';
 import type { ReplyWriter } from '../../protocol/replyWriter.ts';
@@ -6,7 +7,7 @@ import type { Request } from '../../protocol/request.ts';
 import { planAnnouncement } from '../../pubsub/announcements.ts';
 import { badName, clientName } from '../connectionCommands.ts';
 import { planSubcommand, type Subcommand } from '../subcommands.ts';
-import { listOf, planKill, planList, planUnblock } from './clientFilter.ts';
+import { planKill, planList, planUnblock } from './clientFilter.ts';
 import { planPause } from './clientPause.ts';
 
 const entry = entriesOf('connection', noKeys);
@@ -24,11 +25,11 @@ export const clientCommands: readonly CommandEntry[] = [
 ];
 
 const subcommands: ReadonlyMap<string, Subcommand> = new Map<string, Subcommand>([
-  ['id', { arity: 2, plan: (_request, client) => replyWith((reply) => reply.integer(client.id)) }],
+  ['id', { arity: 2, plan: (_request, client) => replyWith((reply) => reply.integer(client.publicId)) }],
   ['getname', { arity: 2, plan: (_request, client) => replyWith((reply) => sayName(reply, client)) }],
   ['setname', { arity: 3, plan: planSetName }],
   ['setinfo', { arity: 4, plan: planSetInfo }],
-  ['info', { arity: 2, plan: (_request, client, commandContext) => listOf((one) => one === client, commandContext) }],
+  ['info', { arity: 2, plan: planInfo }],
   ['list', { arity: -2, plan: planList }],
   ['kill', { arity: -3, plan: planKill }],
   ['unblock', { arity: -3, plan: planUnblock }],
@@ -45,6 +46,10 @@ const subcommands: ReadonlyMap<string, Subcommand> = new Map<string, Subcommand>
 function sayName(reply: { bulkText(text: string): void; nil(): void }, client: Client): void {
   if (client.name === '') reply.nil();
   else reply.bulkText(client.name);
+}
+
+function planInfo(_request: Request, client: Client, { world, identity }: CommandContext): Plan {
+  return replyWith((reply) => reply.verbatim(`${client.describe(world.clock.monotonicMs(), identity.address)}\n`));
 }
 
 function planSetName(request: Request, client: Client): Plan {

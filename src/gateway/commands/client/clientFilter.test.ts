@@ -1,11 +1,13 @@
 import { expect, test } from 'vitest';
 import { type TestClient, TestGateway } from '../../../../test/rigs/testGateway.ts';
 
-/** The reply to each line. */
+/** The reply to each line. The client is the first one, and ids in lines and lists count from 1. */
 function each(client: TestClient, ...lines: string[]): string[] {
+  client.send('CLIENT ID\r\n');
+  const offset = Number(client.replies().slice(1)) - 1;
   return lines.map((line) => {
-    client.send(`${line}\r\n`);
-    return client.replies();
+    client.send(`${line.replace(/(?<= )\d+(?= |$)/g, (id) => String(Number(id) + offset))}\r\n`);
+    return client.replies().replace(/(?<=^id=)\d+/gm, (id) => String(Number(id) - offset));
   });
 }
 

@@ -1,128 +1,138 @@
+import { rightsOf } from '../../access/accessCheck.ts';
 import { defaultUser } from '../../access/userDirectory.ts';
 import type { Client } from '../../client.ts';
 import type { CommandContext } from '../../commandContext.ts';
-import { type Failure, fail, notAnInteger, type Plan, replyWith, syntaxError } from '../../plan.ts';
+import { listedClientIdsMax } from '../../limits.ts';
+import { type Failure, fail, notAnInteger, type Plan, syntaxError } from '../../plan.ts';
 import type { Request } from '../../protocol/request.ts';
+import { planInspection } from '../../pubsub/announcements.ts';
+import type { ClientFilter } from '../../pubsub/messages.ts';
 import { numberAt } from '../numbers.ts';
+import { type ClientAction, idOf } from './clientActions.ts';
 
-type ClientFilter = (one: Client) => boolean;
+type Choice = Partial<ClientFilter>;
 
-const all: ClientFilter = () => true;
-const none: ClientFilter = () => false;
+const everyClient: ClientFilter = {
+  ids: undefined,
+  exceptId: undefined,
+  type: undefined,
+  address: undefined,
+  localAddress: undefined,
+  user: undefined,
+  space: undefined,
+};
+
 /** Client types of Redis. Replicas are no clients here. */
-const types: ReadonlyMap<string, ClientFilter> = new Map<string, ClientFilter>([
-  ['normal', ({ isSubscribed }) => !isSubscribed],
-  ['master', none],
-  ['slave', none],
-  ['replica', none],
-  ['pubsub', ({ isSubscribed }) => isSubscribed],
+const types = new Map<string, ClientFilter['type']>([
+  ['normal', 'normal'],
+  ['master', 'replica'],
+  ['slave', 'replica'],
+  ['replica', 'replica'],
+  ['pubsub', 'pubsub'],
 ]);
 
 /** LIST, LIST TYPE type, or LIST ID id ... */
-export function planList(request: Request, _client: Client, commandContext: CommandContext): Plan {
-  if (request.count === 2) return listOf(all, commandContext);
+export function planList(request: Request, client: Client, context: CommandContext): Plan {
+  const choice = listedIn(request);
+  if ('kind' in choice) return choice;
 
-  const option = request.word(2);
-  if (option === 'type' && request.count === 4) {
-    const clientFilter = typeAt(request, 3);
-    return typeof clientFilter === 'function' ? listOf(clientFilter, commandContext) : clientFilter;
-  }
-
-  if (option !== 'id' || request.count === 3) return syntaxError;
-
-  const ids = new Set<number | undefined>();
-  for (let i = 3; i < request.count; i++) ids.add(numberAt(request, i));
-  return ids.has(undefined) ? fail('ERR Invalid client ID') : listOf(({ id }) => ids.has(id), commandContext);
+  const action = actionOf('list', { ...choice, ...reachOf('list', client, context) }, client);
+  return planInspection(action, context, (reply, lines) => reply.verbatim(lines.map((line) => `${line}\n`).join('')));
 }
 
-export function listOf(clientFilter: ClientFilter, commandContext: CommandContext): Plan {
-  return replyWith((reply) => {
-    const nowMs = commandContext.world.clock.monotonicMs();
-    const lines = [...commandContext.clientRegistry.values()]
-      .filter(clientFilter)
-      .map((one) => `${one.describe(nowMs, commandContext.identity.address)}\n`);
-    reply.verbatim(lines.join(''));
-  });
+function listedIn(request: Request): Choice | Failure {
+  if (request.count === 2) return {};
+
+  const option = request.word(2);
+  if (option === 'type' && request.count === 4) return typeAt(request, 3);
+  if (option !== 'id' || request.count === 3) return syntaxError;
+  if (request.count - 3 > listedClientIdsMax) return fail(`ERR name at most ${listedClientIdsMax} clients`);
+
+  const ids = Array.from({ length: request.count - 3 }, (_, i) => numberAt(request, i + 3));
+  return ids.every((id) => id !== undefined) ? { ids } : fail('ERR Invalid client ID');
 }
 
 /**
  * KILL address:port, or KILL with filters that must all match. The second form skips the calling client, unless SKIPME
  * no is given.
  */
-export function planKill(request: Request, client: Client, commandContext: CommandContext): Plan {
+export function planKill(request: Request, client: Client, context: CommandContext): Plan {
   const isOld = request.count === 3;
-  const clientFilters = isOld ? [addressAt(request, 2)] : choicesOf(request, client, commandContext);
-  if ('kind' in clientFilters) return clientFilters;
-  return replyWith((reply) => {
-    const chosen = [...commandContext.clientRegistry.values()].filter((one) =>
-      clientFilters.every((clientFilter) => clientFilter(one)),
-    );
-    for (const one of chosen) if (one !== client) commandContext.disconnect(one);
-    if (!isOld) reply.integer(chosen.length);
-    else if (chosen.length > 0) reply.ok();
+  const choice = isOld ? { address: request.text(2) } : killedIn(request, client, context);
+  if ('kind' in choice) return choice;
+
+  return planInspection(actionOf('kill', choice, client), context, (reply, ids) => {
+    if (!isOld) reply.integer(ids.length);
+    else if (ids.length > 0) reply.ok();
     else reply.error('ERR No such client');
-    if (chosen.includes(client)) client.isClosing = true;
+    if (ids.includes(idOf(client))) client.isClosing = true;
   });
 }
 
 /** If a filter is given twice, the last one counts. */
-function choicesOf(request: Request, client: Client, context: CommandContext): ClientFilter[] | Failure {
+function killedIn(request: Request, client: Client, context: CommandContext): Choice | Failure {
   if (request.count % 2 !== 0) return syntaxError;
 
-  const others: ClientFilter = (one) => one !== client;
-  const clientFilters = new Map([['skipme', others]]);
-  for (let i = 2; i < request.count; i += 2) {
-    const name = request.word(i);
-    const clientFilter =
-      name === 'skipme' ? skippingAt(request, i + 1, others) : choiceAt(request, i + 1, name, context);
-    if (typeof clientFilter !== 'function') return clientFilter;
-    clientFilters.set(name, clientFilter);
+  let whole: Choice = { exceptId: client.publicId };
+  for (let i = 3; i < request.count; i += 2) {
+    const choice = choiceAt(request, i, client, context);
+    if ('kind' in choice) return choice;
+    whole = { ...whole, ...choice };
   }
 
-  return [...clientFilters.values()];
+  return whole;
 }
 
-function skippingAt(request: Request, index: number, others: ClientFilter): ClientFilter | Failure {
-  const word = request.word(index);
-  if (word === 'yes') return others;
-  return word === 'no' ? all : syntaxError;
-}
-
-function choiceAt(request: Request, index: number, name: string, { users }: CommandContext): ClientFilter | Failure {
-  if (name === 'addr') return addressAt(request, index);
-  if (name === 'type') return typeAt(request, index);
-  if (name === 'user') {
-    const user = request.key(index);
-    const exists = user === defaultUser || users?.rightsOf(user) !== undefined;
-    return exists ? (one) => one.user === user : fail(`ERR No such user '${user.slice(0, 128)}'`);
+/** The filter whose value is at that index. */
+function choiceAt(request: Request, index: number, client: Client, { users }: CommandContext): Choice | Failure {
+  switch (request.word(index - 1)) {
+    case 'addr':
+      return { address: request.text(index) };
+    case 'laddr':
+      return { localAddress: request.text(index) };
+    case 'type':
+      return typeAt(request, index);
+    case 'skipme':
+      if (request.word(index) === 'yes') return { exceptId: client.publicId };
+      return request.word(index) === 'no' ? { exceptId: undefined } : syntaxError;
+    case 'user': {
+      const user = request.key(index);
+      const exists = user === defaultUser || users?.rightsOf(user) !== undefined;
+      return exists ? { user } : fail(`ERR No such user '${user.slice(0, 128)}'`);
+    }
+    case 'id': {
+      const id = numberAt(request, index);
+      return id === undefined || id < 1 ? fail('ERR client-id should be greater than 0') : { ids: [id] };
+    }
+    default:
+      return syntaxError;
   }
-
-  if (name !== 'id') return syntaxError;
-
-  const id = numberAt(request, index);
-  return id === undefined || id < 1 ? fail('ERR client-id should be greater than 0') : (one) => one.id === id;
 }
 
-function addressAt(request: Request, index: number): ClientFilter {
-  const address = request.text(index);
-  return ({ remote }) => remote === address;
-}
-
-function typeAt(request: Request, index: number): ClientFilter | Failure {
-  return types.get(request.word(index)) ?? fail(`ERR Unknown client type '${request.key(index).slice(0, 128)}'`);
+function typeAt(request: Request, index: number): Choice | Failure {
+  const type = types.get(request.word(index));
+  return type === undefined ? fail(`ERR Unknown client type '${request.key(index).slice(0, 128)}'`) : { type };
 }
 
 /** UNBLOCK id [TIMEOUT | ERROR]: the blocked client gets the reply of a timeout, or an error. */
-export function planUnblock(request: Request, _client: Client, commandContext: CommandContext): Plan {
+export function planUnblock(request: Request, client: Client, context: CommandContext): Plan {
   const id = numberAt(request, 2);
   const reason = request.count === 3 ? 'timeout' : request.word(3);
   if (request.count > 4) return syntaxError;
-  if (reason !== 'timeout' && reason !== 'error') {
-    return fail('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
-  }
-
+  if (reason !== 'timeout' && reason !== 'error') return fail('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
   if (id === undefined) return notAnInteger;
 
-  const error = reason === 'error' ? 'UNBLOCKED client unblocked via CLIENT UNBLOCK' : undefined;
-  return replyWith((reply) => reply.integer(commandContext.blockedClients.release(id, error) ? 1 : 0));
+  const action = actionOf(reason, { ids: [id], ...reachOf('unblock', client, context) }, client);
+  return planInspection(action, context, (reply, ids) => reply.integer(ids.length));
+}
+
+/** Without the permission for a subcommand, a user reaches only its own clients. */
+function reachOf(subcommand: string, client: Client, { users, commands }: CommandContext): Choice {
+  const isOpenSystem = users === undefined && client.space === '';
+  const reachesAll = isOpenSystem || rightsOf(client, users)?.mayRun(commands.get('client')!, subcommand);
+  return reachesAll ? {} : { user: client.user, space: client.space };
+}
+
+function actionOf(action: ClientAction['action'], choice: Choice, { publicId }: Client): ClientAction {
+  return { kind: 'clients', filter: { ...everyClient, ...choice }, action, caller: publicId };
 }

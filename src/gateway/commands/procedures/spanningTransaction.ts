@@ -5,7 +5,6 @@ import {
   type CommandOf,
   footprintOf,
   isDivisible,
-  isRead,
   rangesOf,
   type SimpleCommand,
 } from '../../../command/index.ts';

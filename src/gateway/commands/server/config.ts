@@ -5,22 +5,31 @@ import { valueBytesMax } from '../../../state/index.ts';
 import { setDefaultPassword } from '../../access/userChanges.ts';
 import type { Client } from '../../client.ts';
 import type { CommandContext } from '../../commandContext.ts';
-import { patternBytesMax } from '../../limits.ts';
+import { patternBytesMax, slowEntriesMax } from '../../limits.ts';
 import { deferred, fail, noRecords, type Plan, replyWith, sayOk } from '../../plan.ts';
 import { Glob } from '../../protocol/glob.ts';
 import type { ReplyWriter } from '../../protocol/replyWriter.ts';
 import type { Request } from '../../protocol/request.ts';
-import { planAnnouncement } from '../../pubsub/announcements.ts';
+import { planAnnouncement, planInspection } from '../../pubsub/announcements.ts';
 import { normalizedFlags } from '../../pubsub/keyspaceEvents.ts';
+import { numberAt } from '../numbers.ts';
 import { parseMemory } from './memoryLimit.ts';
 
 const eventsSetting = 'notify-keyspace-events';
+const slowThresholdSetting = 'slowlog-log-slower-than';
+const slowLengthSetting = 'slowlog-max-len';
 
 /** Settings that clients check before they use a server. */
-const settingsOf = ({ clientsMax, keyspaceEvents, memoryLimit }: CommandContext): ReadonlyMap<string, string> =>
+const settingsOf = ({
+  clientsMax,
+  keyspaceEvents,
+  memoryLimit,
+  slowLog,
+}: CommandContext): ReadonlyMap<string, string> =>
   new Map([
     ['appendfsync', 'always'],
     ['appendonly', 'yes'],
+    ['cluster-enabled', 'no'],
     ['databases', String(databaseCount)],
     ['latency-monitor-threshold', '0'],
     ['latency-tracking', 'no'],
@@ -31,7 +40,8 @@ const settingsOf = ({ clientsMax, keyspaceEvents, memoryLimit }: CommandContext)
     ['proto-max-bulk-len', String(valueBytesMax)],
     ['requirepass', ''],
     ['save', ''],
-    ['slowlog-log-slower-than', '-1'],
+    [slowThresholdSetting, String(slowLog.thresholdMicros)],
+    [slowLengthSetting, String(slowLog.entriesMax)],
     ['tcp-keepalive', '300'],
     ['timeout', '0'],
   ]);
@@ -86,6 +96,7 @@ function planConfigSet(request: Request, _client: Client, context: CommandContex
   if (users !== undefined && request.count === 4 && request.word(2) === 'requirepass')
     return setDefaultPassword(request.key(3), users);
   if (request.count % 2 !== 0) return fail("ERR wrong number of arguments for 'config|set' command");
+  if (namesIn(request).some(isOfSlowLog)) return planSlowLogSettings(request, context);
 
   let flags: string | undefined;
   let bytesMax: number | undefined;
@@ -116,6 +127,31 @@ function planConfigSet(request: Request, _client: Client, context: CommandContex
   if (flags !== undefined && bytesMax !== undefined) return setFailure('maxmemory', 'set it with a command of its own');
   if (bytesMax !== undefined) return planAnnouncement({ kind: 'memoryLimit', bytesMax }, context);
   return flags === undefined ? sayOk : planEventsSetting(flags, context);
+}
+
+function namesIn(request: Request): string[] {
+  return Array.from({ length: request.count / 2 - 1 }, (_, pair) => request.word(2 + 2 * pair));
+}
+
+function isOfSlowLog(name: string): boolean {
+  return name === slowThresholdSetting || name === slowLengthSetting;
+}
+
+function planSlowLogSettings(request: Request, context: CommandContext): Plan {
+  const values = new Map<string, number>();
+  for (const [pair, name] of namesIn(request).entries()) {
+    if (!isOfSlowLog(name)) return setFailure(name, 'set it with a command of its own');
+
+    const value = numberAt(request, 3 + 2 * pair);
+    const [least, most] = name === slowLengthSetting ? [0, slowEntriesMax] : [-1, Number.MAX_SAFE_INTEGER];
+    if (value === undefined) return setFailure(name, "argument couldn't be parsed into an integer");
+    if (value < least || value > most)
+      return setFailure(name, `argument must be between ${least} and ${most} inclusive`);
+    values.set(name, value);
+  }
+
+  const settings = { thresholdMicros: values.get(slowThresholdSetting), entriesMax: values.get(slowLengthSetting) };
+  return planInspection({ kind: 'slowLogSetting', ...settings }, context, (reply) => reply.ok());
 }
 
 function setFailure(name: string, reason: string): Plan {

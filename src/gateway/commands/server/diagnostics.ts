@@ -27,11 +27,7 @@ type Parts = Readonly<Record<string, readonly [number, Plan]>>;
  * which CONFIG GET reports.
  */
 export const diagnosticCommands: readonly CommandEntry[] = [
-  family('server', 'slowlog', 'admin loading stale', '2.2.12', 'The log of slow commands, which is turned off.', {
-    get: [-2, empty],
-    len: [2, zero],
-    reset: [2, sayOk],
-  }),
+  family('server', 'module', 'admin noscript', '4.0.0', 'Lists modules. None can be loaded.', { list: [2, empty] }),
   family('server', 'latency', 'admin noscript loading stale', '2.8.13', 'The latency monitor, which is turned off.', {
     latest: [2, empty],
     history: [3, empty],

@@ -1,11 +1,19 @@
 import { splitAddress } from '../../../base/index.ts';
 import type { Client } from '../../client.ts';
 import type { CommandContext } from '../../commandContext.ts';
+import { type TopicKind, topicOf } from '../../pubsub/topics.ts';
 import { redisVersion } from '../connectionCommands.ts';
+import { lastSaveSeconds } from './persistenceCommands.ts';
 
 type Facts = readonly (readonly [string, string | number])[];
 
 const everySection = new Set(['all', 'everything']);
+const replicationFacts: Facts = [
+  ['role', 'master'],
+  ['connected_slaves', 0],
+  ['master_repl_offset', 0],
+];
+const sizeUnits = 'BKMGTP';
 
 /** Whether INFO must count the keys. That needs a request to the store, so it is done only if the section is named. */
 export function wantsKeyspace(sections: readonly string[]): boolean {
@@ -44,6 +52,7 @@ function sectionsOf(
       'Clients',
       [
         ['connected_clients', figures.clients],
+        ['maxclients', commandContext.clientsMax],
         ['blocked_clients', blockedClients.count],
       ],
     ],
@@ -52,26 +61,13 @@ function sectionsOf(
       [
         ...memory,
         ['number_of_cached_scripts', commandContext.scripts.scriptsOf(space).length],
-        ['maxmemory', commandContext.memoryLimit.bytesMax],
+        ...sizeFacts('maxmemory', commandContext.memoryLimit.bytesMax),
         ['maxmemory_policy', 'noeviction'],
       ],
     ],
-    [
-      'Persistence',
-      [
-        ['loading', 0],
-        ['aof_enabled', 1],
-        ['rdb_changes_since_last_save', 0],
-      ],
-    ],
-    ['Stats', statisticFacts(figures)],
-    [
-      'Replication',
-      [
-        ['role', 'master'],
-        ['connected_slaves', 0],
-      ],
-    ],
+    ['Persistence', persistenceFacts(commandContext)],
+    ['Stats', statisticFacts(commandContext, space)],
+    ['Replication', replicationFacts],
     ['CPU', cpu],
     ['Commandstats', commandFacts(figures)],
     [
@@ -91,17 +87,45 @@ function sectionsOf(
   ];
 }
 
-function statisticFacts(figures: CommandContext['figures']): Facts {
+function persistenceFacts(context: CommandContext): Facts {
+  return [
+    ['loading', 0],
+    ['aof_enabled', 1],
+    ['aof_rewrite_in_progress', 0],
+    ['rdb_changes_since_last_save', 0],
+    ['rdb_bgsave_in_progress', 0],
+    ['rdb_last_save_time', lastSaveSeconds(context)],
+    ['rdb_last_bgsave_status', 'ok'],
+  ];
+}
+
+/** A number of bytes, and the same for people: `1.50M`. */
+function sizeFacts(name: string, bytes: number): Facts {
+  const power = Math.floor(Math.log2(Math.max(1, bytes)) / 10);
+  const human = (bytes / 1024 ** power).toFixed(power === 0 ? 0 : 2) + sizeUnits[power];
+  return [
+    [name, bytes],
+    [`${name}_human`, human],
+  ];
+}
+
+function statisticFacts({ figures, world, broker }: CommandContext, space: string): Facts {
+  const topics = (kind: TopicKind): number => broker.subscriptions.topics.select(topicOf(kind, space, '*')).length;
   const { errors, hits, misses } = figures.commandStatistics;
   return [
     ['total_connections_received', figures.sinceReset('clientsEver')],
     ['total_commands_processed', figures.sinceReset('commands')],
+    ['instantaneous_ops_per_sec', figures.commandRate.perSecond(world.clock.monotonicMs(), figures.commands)],
     ['total_net_input_bytes', figures.sinceReset('bytesIn')],
     ['total_net_output_bytes', figures.sinceReset('bytesOut')],
     ['rejected_connections', figures.sinceReset('clientsRefused')],
     ['total_error_replies', [...errors.values()].reduce((sum, count) => sum + count, 0)],
     ['keyspace_hits', hits],
     ['keyspace_misses', misses],
+    ['evicted_keys', 0],
+    ['pubsub_channels', topics('channel')],
+    ['pubsub_patterns', topics('pattern')],
+    ['pubsubshard_channels', topics('shard')],
   ];
 }
 
@@ -118,8 +142,11 @@ function usageFacts({ identity }: CommandContext): Record<'memory' | 'cpu', Fact
   if (usage === undefined) return { memory: [], cpu: [] };
   return {
     memory: [
-      ['used_memory', usage.heapBytes],
-      ['used_memory_rss', usage.residentBytes],
+      ...sizeFacts('used_memory', usage.heapBytes),
+      ...sizeFacts('used_memory_rss', usage.residentBytes),
+      ...sizeFacts('used_memory_peak', Math.max(usage.peakBytes, usage.heapBytes)),
+      ...sizeFacts('total_system_memory', usage.machineBytes),
+      ['mem_fragmentation_ratio', (usage.residentBytes / usage.heapBytes).toFixed(2)],
       // A script keeps no memory between its runs.
       ['used_memory_lua', 0],
     ],
@@ -142,13 +169,14 @@ function ownFacts({ identity, figures, peersAlive, systemId }: CommandContext): 
   ];
 }
 
-function serverFacts({ identity, world }: CommandContext, uptimeSeconds: number): Facts {
+function serverFacts({ identity, world, runId }: CommandContext, uptimeSeconds: number): Facts {
   return [
     ['redis_version', redisVersion],
     ['redis_mode', 'standalone'],
     ['os', identity.platform],
     ['arch_bits', 64],
     ['process_id', identity.processId],
+    ['run_id', runId],
     ['tcp_port', splitAddress(identity.address).port],
     ['server_time_usec', Math.floor(world.clock.wallMs() * 1000)],
     ['uptime_in_seconds', uptimeSeconds],

@@ -4,6 +4,7 @@ import { type CommandEntry, entriesOf, noKeys } from '../../commandEntry.ts';
 import { type Plan, replyWith } from '../../plan.ts';
 import type { ReplyWriter } from '../../protocol/replyWriter.ts';
 import type { Request } from '../../protocol/request.ts';
+import { redisVersion } from '../connectionCommands.ts';
 import { planSubcommand } from '../subcommands.ts';
 import { planCount } from '../wholeSpace.ts';
 import { configSubcommands } from './config.ts';
@@ -15,6 +16,10 @@ const entry = entriesOf('server', noKeys);
 export const serverCommands: readonly CommandEntry[] = [
   entry('info', -1, 'loading stale', '1.0.0', 'Returns information and statistics about the peer.', planInfo),
   entry('time', 1, 'loading stale fast', '2.6.0', 'Returns the time of the peer.', planTime),
+  entry('role', 1, 'noscript loading stale fast', '2.8.12', 'Every peer is a master.', () => replyWith(sayRole)),
+  entry('lolwut', -1, 'readonly fast', '5.0.0', 'Returns the version.', (_request, _client, { identity }) =>
+    replyWith((reply) => reply.verbatim(`Selfman ${identity.version}, as Redis ver. ${redisVersion}\n`)),
+  ),
   entry(
     'config',
     -2,
@@ -30,6 +35,13 @@ function planInfo(request: Request, client: Client, commandContext: CommandConte
   const say = (reply: ReplyWriter, keys: ReadonlyMap<number, number> = new Map()): void =>
     reply.verbatim(infoText(commandContext, sections, keys, client));
   return wantsKeyspace(sections) ? planCount('all', client, commandContext, say) : replyWith(say);
+}
+
+function sayRole(reply: ReplyWriter): void {
+  reply.array(3);
+  reply.bulkKey('master');
+  reply.integer(0);
+  reply.array(0);
 }
 
 function planTime(_request: Request, _client: Client, { world }: CommandContext): Plan {
