@@ -1,20 +1,27 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { lostWrites } from './checks/lostWrites.ts';
+import { unnamedMsMax } from './limits.ts';
 import type { System } from './system.ts';
 import { clockOf, tell } from './timeline.ts';
 import { type WriteWorkload, writeWorkloads } from './workloads.ts';
 
-const drainMs = 5_000;
-
 /** Reads the data of all workloads after the clients have stopped, and describes the losses. */
 export async function readBack(system: System): Promise<string[]> {
-  while (performance.now() - system.outside.lastTaskMs < drainMs) await pause(500);
+  await untilDrained(system);
 
   const losses = writeWorkloads.map((workload) =>
     lossesOf(system, workload).catch((error: Error) => [`${workload.name} cannot be read: ${error.message}`]),
   );
 
   return (await Promise.all(losses)).flat();
+}
+
+/** A slow worker may be minutes behind. Its tasks count as lost only when it has delivered none for a minute. */
+async function untilDrained({ history, outside }: System): Promise<void> {
+  const tasks = history.writes.filter(({ workload }) => workload === 'queue');
+  const isDrained = () => tasks.every(({ name }) => outside.deliveredTasks.has(name));
+
+  while (!isDrained() && performance.now() - outside.lastTaskMs < unnamedMsMax) await pause(500);
 }
 
 async function lossesOf(system: System, workload: WriteWorkload): Promise<string[]> {
