@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ViewedRun } from './viewedRun.ts';
+import { ViewedRun } from '../e2e/viewedRun.ts';
 
 const pollMs = 60_000;
 

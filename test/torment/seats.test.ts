@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { checkLinearizable } from '../../src/simulator/checks/linearizability.ts';
-import type { PeerProcess } from './peerProcess.ts';
-import { Processes, portOf, run, until } from './processes.ts';
-import { Swarm } from './swarm.ts';
+import type { PeerProcess } from '../e2e/peerProcess.ts';
+import { Processes, portOf, run, until } from '../e2e/processes.ts';
+import { Swarm } from '../e2e/swarm.ts';
 
 const dist = join(import.meta.dirname, '../../dist');
 const program = join(dist, 'cli/main.js');

@@ -3,8 +3,8 @@ import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { connect, json, must, tupleKey } from '../../src/client/node/index.ts';
-import { HostedApps } from './hostedApps.ts';
-import { portOf, run } from './processes.ts';
+import { HostedApps } from '../e2e/hostedApps.ts';
+import { portOf, run } from '../e2e/processes.ts';
 
 const quiet = ['--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update'];
 const wait = { timeout: 30_000, interval: 20 };
