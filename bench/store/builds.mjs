@@ -106,7 +106,7 @@ function tableOf(jobs, seen, names) {
   const rows = [];
   const ratios = [];
   const cpuRatios = [];
-  for (const [i, { work, callers }] of jobs.entries()) {
+  for (const [i, { work, title = work, lines, pipeline, callers = lines * pipeline }] of jobs.entries()) {
     const [ours, theirs] = summaries(seen[i]);
     const { ratio, ratios: all } = theirs;
     const cpuRatio = ours.cpuMicros / theirs.cpuMicros;
@@ -114,7 +114,7 @@ function tableOf(jobs, seen, names) {
     const spread = `${Math.min(...all).toFixed(2)} to ${Math.max(...all).toFixed(2)}`;
     const others = Math.max(ours.othersCores, theirs.othersCores).toFixed(2);
     const figures = [ratio.toFixed(3), spread, cpuRatio.toFixed(3), others, noteOf(ours, theirs)];
-    rows.push([work, callers, ...rates, ...figures]);
+    rows.push([title, callers, ...rates, ...figures]);
     ratios.push(ratio);
     cpuRatios.push(cpuRatio);
   }

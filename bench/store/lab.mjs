@@ -97,13 +97,16 @@ export class Lab {
 
   /**
    * Runs one workload against one store. Returns the measurements, with the CPU that the store used. A job with
-   * `pipeline` is run by redis-benchmark.
+   * `pipeline` is run by redis-benchmark. `borders` are keys at which cells must begin.
    */
   async measure(cluster, job) {
+    for (const key of job.borders ?? []) await cluster.split(key);
+    const addresses = await addressesAt(cluster, job.place);
+
     const before = cluster.cpuSeconds();
     const machineBefore = machineSeconds();
     const begin = performance.now();
-    const { store, addresses } = cluster;
+    const { store } = cluster;
     const run = job.pipeline === undefined ? runGenerator : runRedisBenchmark;
     const seen = await run({ store, addresses, durationMs: this.#seconds * 1_000, ...job });
     const seconds = (performance.now() - begin) / 1_000;
@@ -157,6 +160,13 @@ export class Lab {
   async close() {
     for (const cluster of this.#running.values()) await cluster.stop();
   }
+}
+
+/** All peers, the one that leads the first cell, or one that does not. */
+async function addressesAt(cluster, place) {
+  if (place === undefined) return cluster.addresses;
+  const leader = await cluster.leaderAddress();
+  return [place === 'at the leader' ? leader : cluster.addresses.find((address) => address !== leader)];
 }
 
 function runGenerator(job) {

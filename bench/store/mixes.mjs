@@ -8,12 +8,13 @@ const workloads = [
   ['F: half reads, half read and write', { reads: 0.5 }],
 ];
 
+const jobs = workloads.map(([title, options]) => ({ title, work: 'mix', callers: 64, options }));
+
 async function run(lab) {
   const rows = [];
-  for (const [what, options] of workloads) {
-    const job = { work: 'mix', callers: 64, options };
+  for (const job of jobs) {
     const [ours, etcd] = await lab.inTurns(['selfman', job], ['etcd', job]);
-    rows.push([what, ...cells(ours), ...cells(etcd), Number(etcd.ratio.toFixed(2)), noteOf(ours, etcd)]);
+    rows.push([job.title, ...cells(ours), ...cells(etcd), Number(etcd.ratio.toFixed(2)), noteOf(ours, etcd)]);
   }
   const columns = ['workload', ...cellNames('selfman'), ...cellNames('etcd'), 'ratio', 'generator'];
   return {
@@ -25,4 +26,4 @@ async function run(lab) {
   };
 }
 
-export const measurement = { title: 'Mixes of YCSB', beside: ['etcd'], run };
+export const measurement = { title: 'Mixes of YCSB', beside: ['etcd'], jobs, run };

@@ -3,12 +3,6 @@ import { cellNames, cells, noteOf } from './lab.mjs';
 const round = (value) => Number(value.toFixed(2));
 const rivalNames = { redis: 'Redis Cluster', valkey: 'one Valkey' };
 
-/** The peer that leads the first cell, and one that does not. */
-async function placesOf(cluster) {
-  const leader = await cluster.leaderAddress();
-  return { 'at the leader': [leader], 'at another peer': [cluster.addresses.find((address) => address !== leader)] };
-}
-
 const waitedPut = (inFlight) => ({ work: 'put', lines: 48, callers: 48 * inFlight });
 const native = (work, pipeline) => ({ work, lines: 50, pipeline });
 
@@ -24,14 +18,18 @@ const cases = [
   [native('get', 16), 'valkey', 'at the leader', 0.5],
 ];
 
+const jobs = cases.map(([job, , place]) => {
+  const inFlight = job.pipeline ?? job.callers / job.lines;
+  const title = [job.work, `${job.lines} connections`, `${inFlight} in flight`, place].filter(Boolean).join(', ');
+  return { ...job, place, title };
+});
+
 async function run(lab) {
   for (const name of ['selfman', 'redis', 'valkey']) await lab.measure(await lab.store(name), native('put', 16));
   const [rows, goals] = [[], []];
-  for (const [job, rival, place, goal] of cases) {
-    const addresses = (await placesOf(await lab.store('selfman')))[place];
-    const [seen, theirs] = await lab.inTurns(['selfman', { ...job, ...(addresses && { addresses }) }], [rival, job]);
-    const inFlight = job.pipeline ?? job.callers / job.lines;
-    const what = [job.work, `${job.lines} connections`, `${inFlight} in flight`, place].filter(Boolean).join(', ');
+  for (const [i, [job, rival, , goal]] of cases.entries()) {
+    const [seen, theirs] = await lab.inTurns(['selfman', jobs[i]], [rival, job]);
+    const what = jobs[i].title;
     rows.push([what, ...cells(seen), rivalNames[rival], ...cells(theirs), round(theirs.ratio), noteOf(seen, theirs)]);
     if (goal === undefined) continue;
     goals.push({
@@ -49,4 +47,9 @@ async function run(lab) {
   return { method, columns, rows, goals };
 }
 
-export const measurement = { title: 'Pipelines beside Redis Cluster and Valkey', beside: ['redis', 'valkey'], run };
+export const measurement = {
+  title: 'Pipelines beside Redis Cluster and Valkey',
+  beside: ['redis', 'valkey'],
+  jobs,
+  run,
+};
