@@ -29,9 +29,9 @@ import {
 } from './collections/collectionCommand.ts';
 import { scoreCombination, selection } from './collections/sortedSetCommand.ts';
 import { allKeys, mutation, protocol, query, rangeOfKeys } from './commandRow.ts';
-import { partOfRange, belowDatabases } from './databases.ts';
+import { belowDatabases, partOfRange } from './databases.ts';
 import { integer } from './integer.ts';
-import { levelWithRuns, levelWithScripts, levelWithLowestCell } from './limits.ts';
+import { levelWithLowestCell, levelWithRuns, levelWithScripts } from './limits.ts';
 import { preparation } from './preparation.ts';
 import { scriptRows, storedKeyRows } from './scriptCommand.ts';
 import { streamRows } from './streams/streamCommand.ts';

@@ -412,7 +412,7 @@ class ClientRegistry implements ConnectionHost {
       tag,
       connectionOrder: order,
       isOrderedByKey: client.isOrderedByKey,
-      expectsLargeAnswer: replySlot.connection.hasLargeReplies,
+      meanAnswerBytes: replySlot.connection.meanReplyBytes,
       maxStalenessMs,
       isEventual,
     };

@@ -57,8 +57,6 @@ export const requestBytesMax = 16 * 1024 * 1024;
 export const windowInitial = 8;
 /** Target for the bytes of replies in progress for one connection. */
 export const repliesBytesMax = 16 * 1024 * 1024;
-/** Above this many of them, the reads of a connection wait for its writes instead of following them into the log. */
-export const loggedRepliesBytesMax = 256 * 1024;
 /** The initial and minimum window for the bytes of requests in flight. One request is always allowed. */
 export const windowBytesMin = 64 * 1024;
 /** That number is halved when a response takes this much longer than twice the fastest one of the connection. */

@@ -105,6 +105,8 @@ export const borderPatienceMs = 10_000;
 // Pipelines.
 /** A read behind a write goes through the log if one of this many unfinished calls of its order is a write. */
 export const callsPerWriteMax = 32;
+/** It waits while the answers in flight are expected to be larger than this: a session keeps only 2 MiB of them. */
+export const loggedAnswerBytesMax = 256 * 1024;
 /** Calls form a run if they would otherwise take this many round trips. */
 export const runRoundTripsMin = 4;
 /** A run ends at this many consecutive calls for one cell, or consecutive reads: those are faster without it. */
@@ -113,6 +115,8 @@ export const runStretchMax = 64;
 export const runCellsMax = 32;
 export const runCommandsMax = 4_096;
 export const runBytesMax = 1024 * 1024;
+/** Expected answers count several times towards those bytes, because a cell takes less of them. */
+export const runAnswerWeight = 2;
 /** A run includes only cells that have answered within this time: a silent one would keep keys of the others locked. */
 export const runSilenceMsMax = 1_000;
 /** Runs share the earliest deadline, so a call with less time left joins none. */

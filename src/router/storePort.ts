@@ -53,8 +53,8 @@ export interface Call {
   readonly connectionOrder: number;
   /** The call may overtake those of its order that touch other keys. */
   readonly isOrderedByKey?: boolean | undefined;
-  /** If the call is a read, it stays out of the log, where every replica would keep its answer. */
-  readonly expectsLargeAnswer?: boolean | undefined;
+  /** The usual size of an answer in its order. It limits the reads whose answers every replica must keep. */
+  readonly meanAnswerBytes?: number | undefined;
   /**
    * Maximum age of the data in milliseconds, for a read-only command without an order. The nearest member answers if it
    * can prove that it is fresh enough, otherwise the leader does. Infinity accepts data of any age.

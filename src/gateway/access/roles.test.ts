@@ -10,7 +10,7 @@ const parts: Readonly<Record<string, string>> = {
   client: 'getname getredir id info kill list no-evict no-touch reply setinfo setname tracking unblock',
   command: 'count docs getkeys info list',
   config: 'get resetstat rewrite set',
-  selfman: 'eventual outcome range stale',
+  selfman: 'eventual order outcome range stale',
   xgroup: 'create createconsumer delconsumer destroy setid',
   xinfo: 'consumers groups stream',
 };
@@ -21,7 +21,9 @@ const rights = roles.map((role) => [role, new Rights({ ...newUser(role), command
 function table(): string {
   const lines = [...commandTable.values()].flatMap((entry) =>
     (parts[entry.name]?.split(' ') ?? ['']).map((part) => {
-      const may = rights.filter(([, one]) => one.mayRun(entry, part)).map(([role]) => role);
+      const may = rights
+        .filter(([, one]) => one.mayRun(entry, part) || one.mayRunOnOwnClients(entry, part))
+        .map(([role]) => role);
       return `${`${entry.name} ${part}`.trim().padEnd(20)}${may.join(' ')}`;
     }),
   );

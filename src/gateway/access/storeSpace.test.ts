@@ -30,7 +30,14 @@ test('a store sees its own keys alone: others are neither read, counted nor dele
   expect(said(data, 'FLUSHALL')).toBe('+OK\r\n');
   expect(said(data, 'DBSIZE')).toBe(':0\r\n');
   expect([said(everybody, 'GET a'), said(cache, 'GET a')]).toEqual(['$1\r\n1\r\n', '$1\r\n9\r\n']);
-  for (const line of ['CONFIG SET requirepass x', 'CLIENT KILL ID 1', 'MONITOR', 'SLOWLOG GET', 'ACL LIST', 'SELFMAN RANGE "" ""'])
+  for (const line of [
+    'CONFIG SET requirepass x',
+    'CLIENT KILL ID 1',
+    'MONITOR',
+    'SLOWLOG GET',
+    'ACL LIST',
+    'SELFMAN RANGE "" ""',
+  ])
     expect(said(data, line)).toMatch(/^-NOPERM/);
   expect(said(data, 'CLIENT LIST').match(/user=\S+/g)).toEqual(['user=shop.data']);
   expect(said(gateway.connect(), 'AUTH shop.data wrong')).toMatch(/^-WRONGPASS/);

@@ -26,6 +26,7 @@ export const storeRights = new Rights({
     '-@admin',
     '-@dangerous',
     '-selfman',
+    '+selfman|order',
     '+keys',
     '+flushdb',
     '+flushall',

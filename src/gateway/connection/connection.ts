@@ -117,8 +117,8 @@ export class Connection {
     return this.#heldBytes + this.#reading.waitingBytes;
   }
 
-  get hasLargeReplies(): boolean {
-    return this.#window.hasLargeReplies;
+  get meanReplyBytes(): number {
+    return this.#window.meanReplyBytes;
   }
 
   receive(chunk: Bytes): void {

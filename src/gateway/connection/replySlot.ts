@@ -25,7 +25,7 @@ export interface ReplyTarget {
   readonly client: Client;
   /** The client has sent its last byte. */
   readonly hasEnded: boolean;
-  readonly hasLargeReplies: boolean;
+  readonly meanReplyBytes: number;
   onReply(replySlot: ReplySlot, reply: Reply): void;
 }
 

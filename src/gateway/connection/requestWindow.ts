@@ -1,5 +1,4 @@
 import {
-  loggedRepliesBytesMax,
   queueingMsMax,
   repliesBytesMax,
   requestBytesMax,
@@ -39,9 +38,8 @@ export class RequestWindow {
     return this.#commands === 0;
   }
 
-  /** Whether the replies in progress are probably too large for the replicas to keep. */
-  get hasLargeReplies(): boolean {
-    return this.#commands * this.#meanReplyBytes > loggedRepliesBytesMax;
+  get meanReplyBytes(): number {
+    return Math.round(this.#meanReplyBytes);
   }
 
   enter(size: number): void {

@@ -94,7 +94,9 @@ function gatewayWithUsers() {
 
 test('MONITOR and SLOWLOG show no password, and nothing of keys or channels that the user may not use', () => {
   const { admin, add } = gatewayWithUsers();
-  const [monitor, reader, fullMonitor] = [add('shop', '~shop:* +@all'), add('shop', ''), add('all', '~* &* +@all')];
+  const monitor = add('shop', '~shop:* +@all');
+  const reader = add('shop', '');
+  const fullMonitor = add('all', '~* &* +@all');
   admin('CONFIG SET slowlog-log-slower-than 0');
   for (const client of [monitor, fullMonitor]) client('MONITOR');
 
@@ -114,7 +116,7 @@ test('MONITOR and SLOWLOG show no password, and nothing of keys or channels that
 test('a user with the role write lists and unblocks its own clients, and no others', () => {
   const { admin, add } = gatewayWithUsers();
   const rules = `~* ${rulesOfRole.write.join(' ')}`;
-  const [queue, worker, stranger] = [add('shop', rules), add('shop', ''), add('bank', rules)];
+  const [queue, worker, stranger] = ['shop', 'shop', 'bank'].map((name) => add(name, rules));
   const ids = [worker, stranger].map((client) => Number(client('CLIENT ID', 'BLPOP jobs 0').slice(1)));
 
   expect(queue('CLIENT LIST').match(/user=\w+/g)).toEqual(['user=shop', 'user=shop']);

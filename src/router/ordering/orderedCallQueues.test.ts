@@ -146,9 +146,11 @@ test('reads follow the writes of their cell into the log, unless writes are rare
   line.end(...line.gone);
   expect(line.open.get('ay100')).toMatchObject({ isRead: true, isLoggedRead: false });
 
-  const large = new Line({ expectsLargeAnswer: true });
-  large.ask('Wax1', 'ay2');
-  expect(large.gone).toEqual(['Wax1']);
+  const large = new Line({ meanAnswerBytes: 100_000 });
+  large.ask('Wax1', 'ay2', 'Wax3', 'ay4');
+  expect(large.gone).toHaveLength(3);
+  large.end('Wax1');
+  expect(large.open.get('ay4').isLoggedRead).toBe(true);
 });
 
 test('the timeout of a waiting call counts from the answer before it', () => {

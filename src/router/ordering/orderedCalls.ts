@@ -1,5 +1,5 @@
 import { isSimple } from '../../command/index.ts';
-import { callsPerWriteMax, runCommandsMax } from '../limits.ts';
+import { callsPerWriteMax, loggedAnswerBytesMax, runCommandsMax } from '../limits.ts';
 import { type Destination, markUnsent, type Pending } from '../pending.ts';
 import { isAlike, KeyUses, keysOf } from './keyUses.ts';
 
@@ -90,6 +90,7 @@ export class OrderedCalls {
     const first = this.#open[0];
     if (!next.isRead || first === undefined || first.isRead || next.call.isOrderedByKey) return false;
     if (this.#keyUses !== undefined || !isAlike(first, false, destination)) return false;
+    if (this.#open.length * (next.call.meanAnswerBytes ?? 0) > loggedAnswerBytesMax) return false;
     return this.#open.length + this.waiting.length <= this.#writes * callsPerWriteMax && fitsLog(next);
   }
 
@@ -122,8 +123,8 @@ export class OrderedCalls {
   }
 }
 
-/** Whether every replica may execute a read and keep its answer. */
-export function fitsLog(pending: Pending): boolean {
-  const { command, expectsLargeAnswer } = pending.call;
-  return !expectsLargeAnswer && (isSimple(command) || command.kind === 'transaction') && keysOf(pending) !== undefined;
+/** Only a leader executes scripts, and ranges would cost each replica too much. */
+function fitsLog(pending: Pending): boolean {
+  const { command } = pending.call;
+  return (isSimple(command) || command.kind === 'transaction') && keysOf(pending) !== undefined;
 }

@@ -9,7 +9,7 @@ export interface Run {
   /** The names of the cells, sorted. */
   readonly cells: readonly string[];
   readonly isRead: boolean;
-  /** The size of the encoded commands. */
+  /** The size of the encoded commands, and the weighted size of their expected answers. */
   readonly bytes: number;
   readonly deadlineMs: number;
 }

@@ -1,6 +1,7 @@
 import { isDivisible, rangeOf, type SimpleCommand } from '../../command/index.ts';
 import { problemOf } from '../../state/index.ts';
 import {
+  runAnswerWeight,
   runBytesMax,
   runCellsMax,
   runCommandsMax,
@@ -10,13 +11,19 @@ import {
   runStretchMax,
 } from '../limits.ts';
 import { keysOf } from '../ordering/keyUses.ts';
-import { fitsLog } from '../ordering/orderedCalls.ts';
 import type { Destination, Pending } from '../pending.ts';
 import type { Routes } from '../routing/routes.ts';
 import { commandsOf, type Run } from './run.ts';
 
 /** The results of these depend on their cell, their caller or the room in the answer. */
-const loneKinds: ReadonlySet<SimpleCommand['kind']> = new Set(['count', 'countLowest', 'wait', 'renew', 'readGroup', 'readStreams']);
+const loneKinds: ReadonlySet<SimpleCommand['kind']> = new Set([
+  'count',
+  'countLowest',
+  'wait',
+  'renew',
+  'readGroup',
+  'readStreams',
+]);
 
 /** Collects the first waiting calls of an order for as long as they fit one run. */
 export class RunBuilder {
@@ -28,7 +35,6 @@ export class RunBuilder {
   #bytes = 0;
   #deadlineMs = Number.POSITIVE_INFINITY;
   #hasWrites = false;
-  #hasLargeReads = false;
   /** What the calls would take without a run. */
   #roundTrips = 0;
   #lastDestination: Destination = 'none yet';
@@ -49,10 +55,9 @@ export class RunBuilder {
 
     this.#calls.push(pending);
     for (const command of commands) this.#commands.push(command);
-    this.#bytes += pending.command.length;
+    this.#bytes += bytesOf(pending);
     this.#deadlineMs = Math.min(this.#deadlineMs, pending.deadlineMs);
     this.#hasWrites ||= !pending.isRead;
-    this.#hasLargeReads ||= pending.isRead && !fitsLog(pending);
     this.#readStretch = pending.isRead ? this.#readStretch + 1 : 0;
     this.#countRoundTrips(destination);
     return true;
@@ -79,11 +84,11 @@ export class RunBuilder {
 
   #hasRoom(pending: Pending, commands: readonly SimpleCommand[]): boolean {
     if (this.#commands.length + commands.length > runCommandsMax) return false;
-    if (this.#bytes + pending.command.length > runBytesMax || this.#cellStretch >= runStretchMax) return false;
+    if (this.#bytes + bytesOf(pending) > runBytesMax || this.#cellStretch >= runStretchMax) return false;
 
     // A run with a write takes all its reads through the logs.
     if (pending.isRead && !this.#hasWrites) return true;
-    return this.#readStretch < runStretchMax && (pending.isRead ? fitsLog(pending) : !this.#hasLargeReads);
+    return this.#readStretch < runStretchMax;
   }
 
   #addCells(pending: Pending, commands: readonly SimpleCommand[], destination: Destination): boolean {
@@ -118,4 +123,8 @@ export class RunBuilder {
     this.#lastDestination = destination;
     this.#cellStretch = 1;
   }
+}
+
+function bytesOf({ command, call }: Pending): number {
+  return command.length + runAnswerWeight * (call.meanAnswerBytes ?? 0);
 }

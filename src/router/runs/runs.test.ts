@@ -94,7 +94,8 @@ test('TX-26: a blocked client gets its element before a later command of the pip
 
 test('a reserved key delays only the connection that writes it', () => {
   const { system, connect, virtualMs } = threeCells();
-  const [stuck, other] = [connect(), connect()];
+  const stuck = connect();
+  const other = connect();
   ask(system, { kind: 'reserve', key: 'mTaken', holder: 'h', label: 'h', isExclusive: true, leaseMs: 2_000 });
 
   stuck.send(...times(9, () => ['INCR a', 'INCR mTaken', 'INCR z']));
@@ -104,7 +105,8 @@ test('a reserved key delays only the connection that writes it', () => {
 
 test('runs that follow each other without a gap let a single write of their key through', () => {
   const { system, connect, virtualMs } = threeCells();
-  const [single, ...busy] = [connect(1), connect(), connect()];
+  const single = connect(1);
+  const busy = [connect(), connect()];
   let isDone = false;
   const feed = () => {
     for (const redis of busy) redis.send('INCR a', 'INCR z', 'INCR a', 'INCR z');

@@ -33,6 +33,10 @@ const noBytes = new Uint8Array(0);
 /** Executes one command at its position in the log. */
 export function executeWrite(data: StateData, command: SimpleCommand): SimpleAnswer {
   data.command = command;
+  return executeByKind(data, command);
+}
+
+function executeByKind(data: StateData, command: SimpleCommand): SimpleAnswer {
   switch (command.kind) {
     case 'put':
       return put(data, command);
