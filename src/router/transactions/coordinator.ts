@@ -85,7 +85,14 @@ export class Coordinator {
     if (verdict === 'changed') return this.#retry(multiCellCommand);
     if (verdict === 'conflict') return this.#goOn(multiCellCommand.conflict());
     if ('reason' in verdict) return this.#refuse(verdict.reason);
-    this.#goOn(multiCellCommand.answer(verdict, 0));
+
+    const next = multiCellCommand.answer(verdict, 0);
+    const readsOn = 'work' in next && next.isRead && this.#host.nowMs < this.#options.deadlineMs;
+    if (!readsOn) return this.#goOn(next);
+
+    // A read that depends on this one is no new attempt.
+    this.#tries--;
+    this.#try(next);
   }
 
   #onCommit(multiCellCommand: MultiCellCommand, verdict: CommitVerdict): void {
