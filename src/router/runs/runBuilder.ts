@@ -15,14 +15,21 @@ import type { Destination, Pending } from '../pending.ts';
 import type { Routes } from '../routing/routes.ts';
 import { commandsOf, type Run } from './run.ts';
 
-/** The results of these depend on their cell, their caller or the room in the answer. */
-const loneKinds: ReadonlySet<SimpleCommand['kind']> = new Set([
+/** Commands that join no run. */
+const loneKinds = new Set<SimpleCommand['kind']>([
+  // Their results depend on their cell, their caller or the room in the answer.
   'count',
   'countLowest',
   'wait',
   'renew',
   'readGroup',
   'readStreams',
+  // A vote would have to list a whole collection.
+  'rename',
+  'copy',
+  'combineInto',
+  'combineScoresInto',
+  'keepSelected',
 ]);
 
 /** Collects the first waiting calls of an order for as long as they fit one run. */
