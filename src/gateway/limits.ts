@@ -273,5 +273,7 @@ export const monitorRenewMs = 1_000;
 export const monitorLeaseMs = 10_000;
 /** Commands that wait to be sent to such a peer. Further ones are only counted. */
 export const monitorBacklogBytesMax = 4 * 1024 * 1024;
+/** The size of a line besides its words. */
+export const monitorLineBytesMin = 64;
 /** INFO computes the current rate of commands over one to two periods of this length. */
 export const ratePeriodMs = 1_000;

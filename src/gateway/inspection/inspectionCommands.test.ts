@@ -36,6 +36,9 @@ test('MONITOR shows the commands of other peers for as long as it runs, each on 
     '"SET" "a" "\\xc3\\xa9\\"\\r\\n+x"',
     ...['"MULTI"', '"DISCARD"', '"MULTI"', '"INCR" "n"', '"EXEC"'],
   ]);
+
+  other.call(['EVAL', 'return redis.call("incr", "n")', 0]);
+  expect(monitor.take(2)).toContainEqual(expect.stringContaining('[0 lua] "incr" "n"'));
 });
 
 test('SLOWLOG has the newest slow commands of all peers, shortened, without the wait of a blocked client', () => {

@@ -21,6 +21,7 @@ import { outOfMemory } from '../commands/server/memoryLimit.ts';
 import { renderTime } from '../commands/server/serverCommands.ts';
 import { pageByPage } from '../commands/wholeSpace.ts';
 import { refuseSize } from '../connection/requestSize.ts';
+import { ScriptCalls } from '../inspection/scriptCalls.ts';
 import {
   byteSteps,
   commandSteps,
@@ -57,6 +58,8 @@ export class ProgramRun {
   readonly #budget: Budget;
   readonly #messages: Message[] = [];
   readonly #failures: CallFailure[] = [];
+  /** Set while a client is in MONITOR. */
+  readonly #calls: ScriptCalls | undefined;
   #writtenBytes = 0;
   /** The reply of TIME in the current script; undefined before its first call. */
   #micros: number | undefined;
@@ -66,12 +69,14 @@ export class ProgramRun {
     this.#context = context;
     this.#store = store;
     this.#budget = budget;
+    this.#calls = context.monitors.isActive ? new ScriptCalls() : undefined;
   }
 
   run(program: Program, scripts: ReadonlyMap<string, Script>): ProgramResult {
     if (!this.#checksHold(program)) return { kind: 'conflict' };
     try {
       const steps = program.steps.map((step, i) => this.#runStep(step, program, scripts, program.seed + i));
+      this.#calls?.showTo(this.#context.monitors);
       return { kind: 'done', steps, messages: this.#messages, failures: this.#failures };
     } catch (thrown) {
       if (thrown instanceof Abort) return { kind: 'aborted', error: thrown.error };
@@ -195,6 +200,8 @@ export class ProgramRun {
 
     // As in Redis, a script that has written may go on.
     if (isOutOfMemory && this.#writtenBytes === 0 && entry.flags.includes('denyoom')) return outOfMemory;
+
+    this.#calls?.add(entry, request, this.#client);
 
     const { size } = request;
     // A deletion is logged without its missing keys, so its size is known only at the end.
