@@ -5,7 +5,7 @@ import { type Context, component } from '../component/index.ts';
 import { type Fact, Membership, type PeerInfo, PeerVersions } from '../membership/index.ts';
 import { type Call, type Reply, StorePort } from '../router/index.ts';
 import { levelWithWaiters } from '../state/index.ts';
-import { type ConnectionId, Listener, type Timeout, type World } from '../world/index.ts';
+import { type ConnectionId, Listener, patientClockOf, type Timeout, type World } from '../world/index.ts';
 import { mayUseTopics, rightsOf, usableKeys } from './access/accessCheck.ts';
 import type { StoreUsers } from './access/storeSpace.ts';
 import type { UserDirectory } from './access/userDirectory.ts';
@@ -24,6 +24,7 @@ import { Connection, type ConnectionHost } from './connection/connection.ts';
 import { waitForLevel } from './connection/levelWait.ts';
 import type { ReplySlot } from './connection/replySlot.ts';
 import { mayBeOld } from './connection/staleReads.ts';
+import { TurnClock } from './connection/turnClock.ts';
 import { replyToTaking } from './connection/waitRegistration.ts';
 import type { Figures } from './figures.ts';
 import { Monitors } from './inspection/monitors.ts';
@@ -122,7 +123,7 @@ class ClientRegistry implements ConnectionHost {
   #hasDatabases = false;
   readonly versions = new PeerVersions();
   readonly broker = new Broker({
-    nowMs: () => this.#nowMs,
+    nowMs: () => this.#clock.patientMs,
     after: (delayMs, then) => this.after(delayMs, then),
     atTurnEnd: (run) => this.#context.atTurnEnd(run),
     send: (to, message) => this.#context.requires.pubsub.emit.send({ to, message }),
@@ -153,7 +154,7 @@ class ClientRegistry implements ConnectionHost {
     const reply = this.#context.ref(onReply);
     this.#context.requires.access.emit.call({ command, timeoutMs, reply, tag: 0, connectionOrder: 0 });
   });
-  #turnMs: number | undefined;
+  readonly #clock: TurnClock;
   #queryBytes = 0;
   #replyBytes = 0;
   #writer = new ReplyWriter();
@@ -161,12 +162,13 @@ class ClientRegistry implements ConnectionHost {
 
   constructor(context: GatewayContext, init: GatewayInit) {
     this.#context = context;
+    this.#clock = new TurnClock(init.world, (run) => context.atTurnEnd(run));
     this.#figures = init.figures;
     this.#figures.startedMs = init.world.clock.monotonicMs();
     this.#blockedClients = this.#makeWaiters();
     this.#commandContext = this.#makeContext(init);
     init.scripts.serve(this.#commandContext);
-    this.#admission = new Admission(init.admission ?? admissionPolicy, this.#figures.startedMs);
+    this.#admission = new Admission(init.admission ?? admissionPolicy, patientClockOf(init.world).monotonicMs());
     this.#admissionQueue = new AdmissionQueue(this.#admission, init.users?.protection);
     this.#replies = context.ref<Reply>((reply) => this.#answered(reply));
 
@@ -203,8 +205,8 @@ class ClientRegistry implements ConnectionHost {
       commands: commandTable,
       broker: this.broker,
       keyspaceEvents: new KeyspaceEvents({ ...shared, subscriptions, ask: askOf(access), mayUseKey }),
-      memoryLimit: new MemoryLimit(init.identity.usage, () => this.#nowMs),
-      pause: new ClientPause({ nowMs: () => this.#nowMs, after: shared.after }),
+      memoryLimit: new MemoryLimit(init.identity.usage, () => this.#clock.nowMs),
+      pause: new ClientPause({ nowMs: () => this.#clock.nowMs, after: shared.after }),
       scripts: init.scripts.cache,
       cursors: new Cursors(init.world.entropy),
       clientRegistry: this.#clients,
@@ -388,7 +390,7 @@ class ClientRegistry implements ConnectionHost {
   /** Counts a command as in flight. Returns the tag for its call. */
   #enter(replySlot: ReplySlot): number {
     this.#inFlight.set(++this.#lastTag, replySlot);
-    replySlot.calledMs = this.#nowMs;
+    replySlot.calledMs = this.#clock.nowMs;
     this.#admission.enter();
     this.#figures.inFlight = this.#inFlight.size;
     return this.#lastTag;
@@ -426,7 +428,7 @@ class ClientRegistry implements ConnectionHost {
 
   #makeWaiters(): BlockedClients {
     const review = this.#context.ref<void>(() => this.#blockedClients.review());
-    const nowMs = (): number => this.#nowMs;
+    const nowMs = (): number => this.#clock.nowMs;
     const ignored = this.#context.ref<Reply>(() => undefined);
     return new BlockedClients({
       get nowMs() {
@@ -446,21 +448,8 @@ class ClientRegistry implements ConnectionHost {
     });
   }
 
-  /**
-   * The time of the first reading in this turn. Many commands share one reading of the clock, which costs as much as
-   * finding a key.
-   */
-  get #nowMs(): number {
-    if (this.#turnMs !== undefined) return this.#turnMs;
-    this.#context.atTurnEnd(() => {
-      this.#turnMs = undefined;
-    });
-    this.#turnMs = this.#commandContext.world.clock.monotonicMs();
-    return this.#turnMs;
-  }
-
   get waitMs(): number {
-    return this.#admission.waitMs(this.#nowMs);
+    return this.#admission.waitMs(this.#clock.patientMs);
   }
 
   get isSparing(): boolean {
@@ -468,11 +457,11 @@ class ClientRegistry implements ConnectionHost {
   }
 
   get share(): number {
-    return this.#admission.share(this.#nowMs, this.#admissionQueue.waiting);
+    return this.#admission.share(this.#clock.patientMs, this.#admissionQueue.waiting);
   }
 
   admits(connection: Connection): boolean {
-    if (this.#admissionQueue.admits(connection, this.#nowMs)) return true;
+    if (this.#admissionQueue.admits(connection, this.#clock.patientMs)) return true;
     this.#keepReviewing();
     return false;
   }
@@ -543,11 +532,11 @@ class ClientRegistry implements ConnectionHost {
     if (replySlot === undefined) return;
 
     this.#inFlight.delete(reply.tag);
-    const now = this.#nowMs;
+    const now = this.#clock.nowMs;
     // The wait for earlier commands of the same client says nothing about the load of the store.
     const heldMs = reply.kind === 'done' ? (reply.heldMs ?? 0) : 0;
     const storeMs = Math.max(0, now - replySlot.calledMs - heldMs);
-    this.#admission.leave(now, storeMs, this.#admissionQueue.waiting);
+    this.#admission.leave(this.#clock.patientMs, storeMs, this.#admissionQueue.waiting);
     if (this.#admissionQueue.waiting > 0) this.#serveAtTurnEnd();
     this.#figures.inFlight = this.#inFlight.size;
     if (reply.kind === 'unknown') this.#figures.unknown++;

@@ -1,7 +1,7 @@
 import type { Bytes } from '../../base/index.ts';
 import type { Answer, Command } from '../../command/index.ts';
 import type { Reply } from '../../router/index.ts';
-import type { Timeout } from '../../world/index.ts';
+import { type Clock, patientClockOf, type Timeout } from '../../world/index.ts';
 import { rightsOf } from '../access/accessCheck.ts';
 import { CallsInFlight } from '../calls/callsInFlight.ts';
 import type { Client } from '../client.ts';
@@ -66,6 +66,7 @@ export class Connection {
   readonly client: Client;
   readonly #commandContext: CommandContext;
   readonly #host: ConnectionHost;
+  readonly #patientClock: Clock;
   readonly #parser = new RequestParser();
   readonly #arrivals = new Arrivals();
   /** Since when a command of this connection has been waiting for admission. */
@@ -99,6 +100,7 @@ export class Connection {
     this.client = client;
     this.#commandContext = commandContext;
     this.#host = host;
+    this.#patientClock = patientClockOf(commandContext.world);
     const cut = (): void => host.close(this, true);
     this.#reading = new SlowReaderCheck({ after: (delayMs, then) => host.after(delayMs, then), cut });
   }
@@ -127,7 +129,7 @@ export class Connection {
     const { world, figures, users } = this.#commandContext;
     this.client.lastRequestMs = world.clock.monotonicMs();
     figures.commandRate.sample(this.client.lastRequestMs, figures.commands);
-    this.#arrivals.add(chunk.length, this.client.lastRequestMs);
+    this.#arrivals.add(chunk.length, this.#patientClock.monotonicMs());
     this.#parser.add(chunk);
     this.proceed();
 
@@ -403,7 +405,7 @@ export class Connection {
 
   #isAdmitted(parsedCommand: ParsedCommand): boolean {
     if (!needsAdmission(parsedCommand) || this.#host.admits(this)) return true;
-    this.#deniedMs ??= this.#commandContext.world.clock.monotonicMs();
+    this.#deniedMs ??= this.#patientClock.monotonicMs();
     return false;
   }
 
@@ -418,7 +420,7 @@ export class Connection {
 
   #waitedMs({ sentMs }: ParsedCommand): number {
     if (this.#deniedMs === undefined) return 0;
-    return this.#commandContext.world.clock.monotonicMs() - Math.max(sentMs, this.#deniedMs);
+    return this.#patientClock.monotonicMs() - Math.max(sentMs, this.#deniedMs);
   }
 
   /** Whether more requests wait for admission than can be executed in time. */
@@ -535,7 +537,7 @@ export class Connection {
       if (this.isClosed) return;
       this.client.hasWaited = !('isPause' in planned);
       this.#isPostponed = false;
-      this.#waiting = this.#planRequest(copy, this.#commandContext.world.clock.monotonicMs());
+      this.#waiting = this.#planRequest(copy, this.#patientClock.monotonicMs());
       this.client.hasWaited = false;
       this.proceed();
     };
