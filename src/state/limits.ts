@@ -43,6 +43,10 @@ export const elementsMax = 2 ** 22;
 /** Elements that a combination of collections reads, and their size. */
 export const combinedElementsMax = 2 ** 24;
 export const combinedBytesMax = 1024 * 1024 * 1024;
+/** A combination over several cells looks up the names of an input, if they are few and another input is much larger. */
+export const probedNamesMax = 100_000;
+export const probedBytesMax = 4 * 1024 * 1024;
+export const probedRatioMin = 8;
 /** Ranges without a key that a table remembers. One is remembered after a read has passed `passedMin` removed keys. */
 export const rememberedGapsMax = 1_024;
 export const passedMin = 32;

@@ -2,6 +2,7 @@ import { copyBytes, emptyBytes, type Key } from '../../base/index.ts';
 import type { Answer, CollectionKind, CommandOf, Expiry, SimpleAnswer, SimpleCommand } from '../../command/index.ts';
 import { rowOfName } from '../collections/namedRows.ts';
 import { validateContents, validateNamed } from '../validation.ts';
+import { combinationTask } from './combinationTasks.ts';
 import { levelCheck, type MultiCellCommand, reading } from './multiCellCommand.ts';
 
 type Found = SimpleAnswer & { readonly kind: 'value' | 'contents' };
@@ -71,7 +72,7 @@ export function keepSelectedTask({ key, selection, to }: CommandOf<'keepSelected
 /** Stores the result of a read as a collection at another key. */
 function keepTask(keys: readonly Key[], found: SimpleCommand, to: Key, of: CollectionKind): MultiCellCommand {
   const again = (): MultiCellCommand => keepTask(keys, found, to, of);
-  return reading([{ kind: 'versions', keys }, found], again, ([versions, combined]) => {
+  const store = ([versions, combined]: readonly SimpleAnswer[]): Answer | MultiCellCommand => {
     if (versions?.kind !== 'versions' || combined?.kind !== 'elements') return combined ?? none;
 
     // The answer is valid during this turn only, so its values are copied.
@@ -84,7 +85,10 @@ function keepTask(keys: readonly Key[], found: SimpleCommand, to: Key, of: Colle
       answer: ([done]) => (done?.kind === 'error' ? done : { kind: 'integer', value: rows.length }),
       conflict: again,
     };
-  });
+  };
+
+  if (found.kind === 'combine' || found.kind === 'combineScores') return combinationTask(found, store);
+  return reading([{ kind: 'versions', keys }, found], again, store);
 }
 
 export function moveMemberTask(command: CommandOf<'moveMember'>, level: number): MultiCellCommand {

@@ -8,6 +8,7 @@ import {
   moveMemberTask,
   renameTask,
 } from './collectionTasks.ts';
+import { combinationTask } from './combinationTasks.ts';
 import { moveElementTask, popFirstTask } from './moveTasks.ts';
 import type { MultiCellCommand } from './multiCellCommand.ts';
 import { readGroupTask } from './streamTasks.ts';
@@ -35,6 +36,9 @@ export function planMultiCell(request: Command, level: number): MultiCellCommand
       return renameTask(request, level);
     case 'copy':
       return copyTask(request, level);
+    case 'combine':
+    case 'combineScores':
+      return combinationTask(request, ([, combined]) => combined!);
     case 'combineInto':
       return combineIntoTask(request);
     case 'combineScoresInto':

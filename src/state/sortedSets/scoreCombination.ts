@@ -1,5 +1,5 @@
 import type { Bytes, Key } from '../../base/index.ts';
-import type { Aggregate, SimpleCommand } from '../../command/index.ts';
+import type { Aggregate, CollectionKind, SimpleCommand } from '../../command/index.ts';
 import { Collection } from '../collections/collection.ts';
 import { levelWithLargeCollections } from '../levels.ts';
 import type { StateData } from '../stateData.ts';
@@ -62,30 +62,32 @@ export function inOrder(scores: Scores): Member[] {
   return members.sort(compareMembers);
 }
 
-function scoresOf(input: Input): Scores {
+function scoresOf({ rows, weight }: Input): Scores {
   const scores: Scores = new Map();
-  for (const { name, value } of input.rows.elements()) scores.set(name, weighted(input, value));
+  for (const { name, value } of rows.elements()) scores.set(name, weightedScore(rows.kind, value, weight));
   return scores;
 }
 
 /** The scores of those members of an input that are also in `wanted`. Iterates over the smaller of the two. */
-function scoresAmong(input: Input, wanted: Scores): Scores {
+function scoresAmong({ rows, weight }: Input, wanted: Scores): Scores {
   const scores: Scores = new Map();
-  if (input.rows.count <= wanted.size) {
-    for (const { name, value } of input.rows.elements()) if (wanted.has(name)) scores.set(name, weighted(input, value));
+  if (rows.count <= wanted.size) {
+    for (const { name, value } of rows.elements())
+      if (wanted.has(name)) scores.set(name, weightedScore(rows.kind, value, weight));
     return scores;
   }
 
   for (const name of wanted.keys()) {
-    const value = input.rows.lookUp(name);
-    if (value !== undefined) scores.set(name, weighted(input, value));
+    const value = rows.lookUp(name);
+    if (value !== undefined) scores.set(name, weightedScore(rows.kind, value, weight));
   }
 
   return scores;
 }
 
-function weighted({ rows, weight }: Input, value: Bytes): number {
-  return numberOr0((rows.kind === 'set' ? 1 : scoreIn(value)) * weight);
+/** A member of a plain set has the score 1. */
+export function weightedScore(kind: CollectionKind, value: Bytes, weight: number): number {
+  return numberOr0((kind === 'set' ? 1 : scoreIn(value)) * weight);
 }
 
 function aggregated(a: number | undefined, b: number, how: Aggregate): number {
