@@ -9,7 +9,7 @@ import {
   type Range,
 } from '../../base/index.ts';
 import { elementPrefix, type IntendedElement, namesIn, rowOf, spelled, spelledRange } from '../../command/index.ts';
-import { bulkRemovalRowsMin } from '../limits.ts';
+import { bulkRemovalRowsMin, bytesPerRowWork } from '../limits.ts';
 import type { CellRow } from '../storage/cellRow.ts';
 import type { RowReader } from '../storage/rowSlots.ts';
 import { type RowCodec, Table } from '../storage/table.ts';
@@ -57,7 +57,10 @@ export class Elements {
   }
 
   get(owner: Key, name: Key): Bytes | undefined {
-    return this.#rows.get(rowOf(this.homes.of(owner), name));
+    const value = this.#rows.get(rowOf(this.homes.of(owner), name));
+    // A node or a long name is read without appearing in the reply.
+    this.#rows.work += (value?.length ?? 0) / bytesPerRowWork;
+    return value;
   }
 
   /** The value is kept without a copy, so it must not be a view of temporary bytes. `isNew`: `get` finds nothing. */
