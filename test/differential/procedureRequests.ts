@@ -1,21 +1,5 @@
-import type { Random } from '../../src/base/index.ts';
-
-/** Makes random requests of one family. Their keys lie on both sides of `m`, and `text` often has the wrong type. */
-type Family = (random: Random) => () => string;
-
-function toolsOf(random: Random) {
-  const one = (words: string): string => random.pick(words.split('|'));
-  return {
-    one,
-    int: (low: number, high: number): number => low + random.below(high - low + 1),
-    maybe: (words: string, probability = 0.4): string => (random.chance(probability) ? words : ''),
-    some: (max: number, make: () => string): string => Array.from({ length: 1 + random.below(max) }, make).join(' '),
-    either:
-      (...makers: (() => string)[]) =>
-      (): string =>
-        random.pick(makers)(),
-  };
-}
+// Requests for the commands that run like scripts. The keys `text` and `list` often have the wrong type.
+import { type Family, toolsOf } from './family.ts';
 
 const bitmaps: Family = (random) => {
   const { one, int, maybe, some, either } = toolsOf(random);
