@@ -16,6 +16,7 @@ import { runRedisBenchmark } from './redisBenchmark.mjs';
 
 const starters = {
   selfman: startPeers,
+  'one cell': (folder) => startPeers(folder, 7900, ['--split-bytes', String(2 ** 40), '--split-commands', String(1e9)]),
   'with TLS': startSecuredPeers,
   etcd: startEtcd,
   redis: startRedis,
@@ -85,7 +86,11 @@ export class Lab {
       mkdirSync(folder);
       const cluster = await this.#starters[name](folder);
       this.#running.set(name, cluster);
-      const works = { redis: ['put', 'get'], 'one redis': ['put'], valkey: ['put'] }[name] ?? ['put', 'get', 'pair'];
+      const works = { 'one cell': [], redis: ['put', 'get'], 'one redis': ['put'], valkey: ['put'] }[name] ?? [
+        'put',
+        'get',
+        'pair',
+      ];
       for (const work of works) await this.warmUp(cluster, work);
     }
     return this.#running.get(name);
