@@ -8,7 +8,8 @@ import { type Outcome, outcomeOf, Processes, portOf } from './processes.ts';
 import { type RedisServer, startRedis } from './redisServer.ts';
 
 const databases = [0, 3, 15];
-const keys = ['same', 'list', 'log'];
+const keys = ['same', 'list', 'log', 'set', 'hash', 'sorted'];
+const longNames = [200, 200, 100_000].map((length, i) => `${'x'.repeat(length)}${i}`);
 let systems: Processes[] = [];
 let server: RedisServer;
 let expected: unknown;
@@ -37,6 +38,8 @@ beforeAll(async () => {
     await using(server, database, async (client) => {
       await (database === 3 ? client.hset('same', 'in', database) : client.set('same', database));
       await client.multi().rpush('list', 'a', database).expire('list', 1_000).xadd('log', '1-1', 'in', database).exec();
+      for (const name of longNames)
+        await client.multi().sadd('set', name).hset('hash', name, 1).zadd('sorted', 1, name).exec();
     });
   expected = await everything(server);
 });
@@ -50,21 +53,23 @@ test('an import copies all databases, and names one that has no place', async ()
   await using(server, 17, (client) => client.set('far', 1));
   const { code, errors } = await selfman(systems[0]!, 'import', `redis://127.0.0.1:${server.port}`);
   expect(errors).toMatch(
-    /^Database 17 has 1 keys.*\nCopying 3 keys of database 0, .* of database 15\.\nImported 9 keys/,
+    /^Database 17 has 1 keys.*\nCopying 6 keys of database 0, .* of database 15\.\nImported 18 keys/,
   );
   expect(code).toBe(1);
   expect(await everything(systems[0]!)).toEqual(expected);
 });
 
 test('a restore puts each database into a cell of its own', async () => {
+  // The rows of this key are now stored under another one.
+  await using(systems[0]!, 0, (client) => client.copy('sorted', 'copy').then(() => client.rename('copy', 'sorted')));
   await selfman(systems[0]!, 'backup', 'all.backup');
   expect(await selfman(systems[1]!, 'restore', 'all.backup')).toMatchObject({ code: 0 });
   const cellsWithKeys = async () =>
     (await systems[1]!.status())!.cells.filter((cell) => cell.keys).map((cell) => [cell.databaseRange, cell.keys]);
   await expect.poll(cellsWithKeys, { timeout: 30_000 }).toEqual([
-    ['lowest .. start of database 3', 3],
-    ['database 3', 3],
-    ['database 15', 3],
+    ['lowest .. start of database 3', 6],
+    ['database 3', 6],
+    ['database 15', 6],
   ]);
   expect(await everything(systems[1]!)).toEqual(expected);
   expect((await selfman(systems[1]!, 'status')).out).toMatch(/ {2}database 3 {2}/);

@@ -125,6 +125,9 @@ describe.each(releases)('from commit $commit', ({ commit, level, format }) => {
           ['SELECT', '1'],
         ].map((words) => run('redis-cli', ['-p', portOf(redis), ...words])),
       );
+    const board = (command: string, ...words: string[]) =>
+      run('redis-cli', ['-p', portOf(peers[0]!.redis), command, 'board', ...words]);
+    await board('ZADD', ...Array.from({ length: 3_000 }, (_, i) => [String(i), `player${i}`]).flat());
     for (const adder of adders) adder.start();
     for (const peer of peers) {
       expect(peers.map(formatOf)).toEqual([format, format, format]);
@@ -148,6 +151,8 @@ describe.each(releases)('from commit $commit', ({ commit, level, format }) => {
     expect(await newCommands(peers[0])).toEqual(['1\n', '1-1\n', 'OK\n']);
     await pause(1_000);
     for (const adder of adders) await adder.stop();
+    expect(await board('ZADD', '1', 'x'.repeat(5_000))).toBe('1\n');
+    expect(await board('ZRANK', 'player2000')).toBe('2001\n');
 
     expect(adders.flatMap(({ failed }) => failed)).toEqual([]);
     const added = adders.flatMap((adder) => adder.added).sort();

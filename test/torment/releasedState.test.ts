@@ -2,23 +2,27 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { builtCommit } from '../../bench/builtCommit.mjs';
-import { type Bytes, fullRange, type Key, type Range } from '../../src/base/index.ts';
-import { type Command, type Edit, type SimpleCommand, sessionNameOf } from '../../src/command/index.ts';
+import { type Bytes, bytesOfKey, fullRange, type Key, type Range } from '../../src/base/index.ts';
+import { type Command, type SimpleCommand, sessionNameOf } from '../../src/command/index.ts';
 import type { AppliedEntry } from '../../src/simulator/observedState.ts';
 import { runSeed } from '../../src/simulator/run.ts';
 import { scenarios } from '../../src/simulator/scenario.ts';
 import { type CellState, makeState, stateRanges } from '../../src/state/index.ts';
+import { levelWithLargeCollections } from '../../src/state/levels.ts';
 import { bulkRemovalRowsMin, sessionsKept } from '../../src/state/limits.ts';
 import { isLaidOutByKey } from '../../src/state/storage/slotLayout.ts';
 import { anyCollectionCommand } from '../anyCollectionCommand.ts';
 import { anyCommand } from '../anyCommand.ts';
 import { anyListCommand } from '../anyListCommand.ts';
 import { anySortedCommand } from '../anySortedCommand.ts';
+import { edit, elementRows, namesFrom, query, rename, sadd, scoring, zadd } from '../collectionCommands.ts';
 import { LoggedState, startMs } from '../loggedState.ts';
 import { MemoryStorage } from '../memoryStorage.ts';
 
 /** Entries after which both builds write a checkpoint. */
 const checkpointEvery = 40;
+
+const longNames = namesFrom(0, 900).map((name, i) => name.padStart([0, 200, 1_700][i % 3]!));
 
 type MakeState = typeof makeState;
 
@@ -147,6 +151,36 @@ describe.each(releases)('at feature level $level this build computes what $commi
       );
   });
 
+  test('commands whose results change at feature level 6', () => {
+    compare(
+      makeReleased,
+      level,
+      onLargeCollections().map((command) => ({ command, laterMs: 1, hasCheckpoint: command.kind === 'settle' })),
+    );
+  });
+
+  test('a sorted set of the released build has the same members at each step of its conversion', () => {
+    const released = new LoggedState(undefined, { make: makeReleased });
+    const span = { kind: 'places', first: 0, last: -1 } as const;
+    const all = query('z', 'sortedSet', {
+      kind: 'selected',
+      selection: { span, isDown: false, skip: 0, countMax: undefined },
+    });
+    released.run(edit('z', 'sortedSet', scoring(longNames.map((name, i) => ({ name, score: i % 2 })))));
+    released.checkpoint();
+
+    const expected = released.read(all);
+    const current = new LoggedState(released.storage, { index: released.index }).raise(levelWithLargeCollections);
+    for (let dueMs = current.state.nextExpiryMs(); dueMs !== undefined; dueMs = current.state.nextExpiryMs()) {
+      current.timeMs = dueMs;
+      current.apply([]);
+      current.restart();
+      expect(current.read(all)).toEqual(expected);
+    }
+
+    expect(elementRows(current).filter((row) => row.startsWith('pz\0\0o'))).toEqual([]);
+  });
+
   test('more sessions within an hour than the released build accepts', () => {
     const [released, current] = [makeReleased, makeState].map((make) => {
       const state = new LoggedState(undefined, { make });
@@ -185,9 +219,11 @@ function compare(makeReleased: MakeState, level: number, steps: readonly Step[])
 /** A decimal that is rounded, and a large list that is removed: alone, and within a vote that fills it again. */
 function changedLater(): Command[] {
   const values = Array.from({ length: 2 * bulkRemovalRowsMin }, () => new Uint8Array(1));
-  const edit = (does: Edit): SimpleCommand => ({ kind: 'collectionEdit', key: 'list', of: 'list', does });
-  const fill = edit({ kind: 'push', values, atEnd: true, whenPresent: false });
-  const removals: SimpleCommand[] = [{ kind: 'delete', keys: ['list'] }, edit({ kind: 'trim', first: 1, last: 0 })];
+  const fill = edit('list', 'list', { kind: 'push', values, atEnd: true, whenPresent: false });
+  const removals: SimpleCommand[] = [
+    { kind: 'delete', keys: ['list'] },
+    edit('list', 'list', { kind: 'trim', first: 1, last: 0 }),
+  ];
   const removed = removals.flatMap((removal, i): Command[] => {
     const name = { id: `t${i}`, beganMs: startMs, participants: [fullRange] };
     const work = { checks: [], ranges: [], commands: [removal, fill], how: { waits: false, steps: [] } };
@@ -201,4 +237,42 @@ function changedLater(): Command[] {
     ];
   });
   return [...removed, { kind: 'incrementDecimal', key: 'f', by: '0.024390243902439025' }];
+}
+
+/** Long names, renames and removals. Each command is also voted on, so that its write intents are compared. */
+function onLargeCollections(): Command[] {
+  const values = longNames.map(bytesOfKey);
+  const commands: SimpleCommand[] = [
+    ...[sadd, zadd].flatMap((add) => [
+      add('k', longNames),
+      add('k', ['x'.repeat(2_000)]),
+      rename('k', 'k'.repeat(500)),
+      rename('k', add.name),
+    ]),
+    { kind: 'combineInto', keys: ['sadd'], how: 'union', to: 'union' },
+    {
+      kind: 'combineScoresInto',
+      keys: ['zadd', 'sadd'],
+      how: 'intersection',
+      weights: [],
+      aggregate: 'sum',
+      to: 'both',
+    },
+    edit('zadd', 'sortedSet', { kind: 'pop', count: 9, atEnd: true }),
+    edit('zadd', 'sortedSet', { kind: 'removeIn', span: { kind: 'places', first: 3, last: -2 } }),
+    edit('l', 'list', { kind: 'push', values, atEnd: true, whenPresent: false }),
+    edit('l', 'list', { kind: 'removeValues', count: 1, value: values[2]! }),
+    edit('l', 'list', { kind: 'insert', pivot: values[3]!, value: values[0]!, before: true }),
+    { kind: 'moveElement', key: 'l', to: 'other', fromEnd: true, toEnd: false },
+    edit('l', 'list', { kind: 'trim', first: 20, last: 29 }),
+  ];
+  return commands.flatMap((command, i): Command[] => {
+    const name = { id: `t${i}`, beganMs: startMs, participants: [fullRange] };
+    const work = { checks: [], ranges: [], commands: [command], how: { waits: false, steps: [] } };
+    return [
+      { kind: 'prepare', name, pieces: [fullRange], ...work },
+      { kind: 'settle', within: fullRange, outcomes: [{ id: name.id, version: 0 }] },
+      command,
+    ];
+  });
 }
