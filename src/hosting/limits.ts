@@ -121,6 +121,8 @@ export const busyShareMin = 0.5;
 
 /** A run that should have begun earlier is left out. */
 export const runLateMsMax = 3_600_000;
+/** A younger run began late, so it stands for the next one too and is not stuck. Just below the shortest schedule. */
+export const runStuckMsMin = 55_000;
 
 /** How long a peer that stops waits until its instances run elsewhere. */
 export const leaveMsMax = 60_000;

@@ -65,6 +65,15 @@ test('a job whose run does not end is stuck, and keeps the time of its last succ
   expect(jobStatusesOf(cluster.app, cluster.placed)).toMatchObject([{ succeededAtMs: 1, hasFailed: true, stuck }]);
 });
 
+test.each([70, 90, 110])('a run that a migration of %i s has delayed until the next is due is not stuck', (seconds) => {
+  const cluster = new AppCluster('abc', { runMs: 1_000 * seconds });
+  cluster.deploy({ prepare: 'migrate', jobs: [{ ...nightly, schedule: '* * * * *' }] });
+  const isStuck = () => jobStatusesOf(cluster.app, cluster.placed)[0].stuck !== undefined;
+
+  cluster.run(seconds + 45);
+  expect([cluster.stage.runs.length, isStuck()]).toEqual([2, false]);
+});
+
 test('a run that takes long is remembered, however many others end meanwhile', () => {
   const cluster = new AppCluster('abc', { runMs: 2_700_000 });
   cluster.deploy({ prepare: 'migrate' });

@@ -1,7 +1,7 @@
 import { minuteText } from '../../base/index.ts';
 import { type App, baseOf, isUnprepared, type Job, releaseOf } from '../app.ts';
 import type { AppPlacements, Host, Run } from '../instance.ts';
-import { onceStartMs, runLateMsMax, runsKept } from '../limits.ts';
+import { onceStartMs, runLateMsMax, runStuckMsMin, runsKept } from '../limits.ts';
 import type { AppSnapshot } from '../placement.ts';
 import { preparationOf } from '../rollout/rollout.ts';
 import { hasEnded, isRunOf } from './jobStatus.ts';
@@ -17,7 +17,8 @@ export function placeRuns(snapshot: AppSnapshot): AppPlacements {
   const due = hostFor(snapshot) === undefined ? [] : [...preparation(app), ...jobs(app, placed, nowMs)];
   const known = placed.runs.map((run) => {
     const isBlocking = due.some(({ id, blockedBy }) => blockedBy === run && id !== run.id);
-    return follow(isBlocking ? { ...run, skipped: (run.skipped ?? 0) + 1 } : run, snapshot);
+    const isStuck = isBlocking && nowMs - run.atMs >= runStuckMsMin;
+    return follow(isStuck ? { ...run, skipped: (run.skipped ?? 0) + 1 } : run, snapshot);
   });
 
   const begun = due.filter(({ blockedBy, id }) => blockedBy === undefined && known.every((run) => run.id !== id));
