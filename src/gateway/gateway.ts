@@ -449,7 +449,11 @@ class ClientRegistry implements ConnectionHost {
   }
 
   get waitMs(): number {
-    return this.#admission.waitMs(this.#clock.patientMs);
+    return this.#admission.waitMs(this.#clock.patientMs, this.#admissionQueue.waiting);
+  }
+
+  get hasFewWaiting(): boolean {
+    return this.#admission.areFew(this.#admissionQueue.waiting);
   }
 
   get isSparing(): boolean {

@@ -127,6 +127,7 @@ export const admissionPolicy = {
   burstWaitMs: 2_000,
   standingWaitMs: 400,
   queueMs: 50,
+  bulkClientsMax: 8,
 } as const;
 /** Refusals in a row that are sent together. */
 export const refusalsMax = 1_024;

@@ -10,7 +10,14 @@ function bulk(word: string): string {
 
 /** A gateway that admits two commands at once, with a store so slow that a short queue would hold nothing. */
 function openGateway(): TestGateway {
-  const gateway = new TestGateway({ ...admissionPolicy, callsInitial: 2, callsMin: 2, callsMax: 2, queueMs: 200 });
+  const gateway = new TestGateway({
+    ...admissionPolicy,
+    callsInitial: 2,
+    callsMin: 2,
+    callsMax: 2,
+    queueMs: 200,
+    bulkClientsMax: -1,
+  });
   gateway.isHolding = true;
   return gateway;
 }
@@ -175,4 +182,17 @@ test('a command that waited for an earlier one of its client is not refused as B
   gateway.release(0);
   gateway.pass(11_000);
   expect(client.replies()).toBe('*-1\r\n$1\r\n1\r\n');
+});
+
+test('a few clients with deep pipelines are slowed down and not refused, however long they take', () => {
+  const gateway = new TestGateway({ ...admissionPolicy, callsInitial: 2, callsMin: 2, callsMax: 2 });
+  gateway.isHolding = true;
+  const clients = [gateway.connect(), gateway.connect()];
+  for (const client of clients) client.send('SET k v\r\n'.repeat(30));
+
+  while (gateway.heldCalls > 0) {
+    gateway.pass(300);
+    gateway.release(0);
+  }
+  for (const client of clients) expect(client.replies()).toBe('+OK\r\n'.repeat(30));
 });

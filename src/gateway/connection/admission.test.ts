@@ -4,6 +4,8 @@ import { admissionPolicy } from '../limits.ts';
 import { Admission } from './admission.ts';
 import { AdmissionQueue } from './admissionQueue.ts';
 
+const clients = 16;
+
 interface Outcome {
   done: number;
   refused: number;
@@ -46,7 +48,11 @@ function live(donePerMs: number, requestsPerMs: (nowMs: number) => number): Outc
       waiting.push(now);
     }
     while (waiting.length > 0) {
-      if (now - waiting.first > admission.waitMs(now) || waiting.length > admission.share(now, 1)) refuse(now);
+      if (
+        now - waiting.first > admission.waitMs(now, clients) ||
+        waiting.length > clients * admission.share(now, clients)
+      )
+        refuse(now);
       else if (admission.hasRoom) {
         admission.enter();
         underWay.push({ sentMs: waiting.take(), calledMs: now });

@@ -25,6 +25,8 @@ export interface AdmissionPolicy {
    * every command wait longer.
    */
   readonly queueMs: number;
+  /** If only this many clients wait, they send bulk loads. Those are slowed down, and refused only if they stall. */
+  readonly bulkClientsMax: number;
 }
 
 /**
@@ -96,9 +98,14 @@ export class Admission {
       this.#adjustLimits(nowMs);
   }
 
-  /** How long a command may wait for admission. */
-  waitMs(nowMs: number): number {
-    return this.#isStanding(nowMs) ? this.#policy.standingWaitMs : this.#policy.burstWaitMs;
+  /** Whether that number of waiting clients is too small to count as an overload. */
+  areFew(clients: number): boolean {
+    return clients <= this.#policy.bulkClientsMax;
+  }
+
+  /** How long a command may wait for admission, while that many clients wait. */
+  waitMs(nowMs: number, clients: number): number {
+    return this.#isStanding(nowMs) && !this.areFew(clients) ? this.#policy.standingWaitMs : this.#policy.burstWaitMs;
   }
 
   /**
@@ -106,7 +113,7 @@ export class Admission {
    * soon.
    */
   share(nowMs: number, clients: number): number {
-    if (!this.#isStanding(nowMs)) return Number.POSITIVE_INFINITY;
+    if (!this.#isStanding(nowMs) || this.areFew(clients)) return Number.POSITIVE_INFINITY;
     return Math.max(1, (this.#perMs * this.#policy.queueMs) / Math.max(1, clients));
   }
 

@@ -38,6 +38,8 @@ export interface ConnectionHost {
   readonly waitMs: number;
   /** How many commands of one connection may wait for admission. The connection refuses the rest. */
   readonly share: number;
+  /** Whether so few connections wait for admission that their wait counts only from their last admitted command. */
+  readonly hasFewWaiting: boolean;
   /** Whether unread replies take so much memory that each connection may have only one command in progress. */
   readonly isSparing: boolean;
   readonly hasRoomForPoll: boolean;
@@ -404,9 +406,12 @@ export class Connection {
   }
 
   #isAdmitted(parsedCommand: ParsedCommand): boolean {
-    if (!needsAdmission(parsedCommand) || this.#host.admits(this)) return true;
-    this.#deniedMs ??= this.#patientClock.monotonicMs();
-    return false;
+    if (!needsAdmission(parsedCommand)) return true;
+
+    const isAdmitted = this.#host.admits(this);
+    if (!isAdmitted) this.#deniedMs ??= this.#patientClock.monotonicMs();
+    else if (this.#deniedMs !== undefined && this.#host.hasFewWaiting) this.#deniedMs = undefined;
+    return isAdmitted;
   }
 
   /**
