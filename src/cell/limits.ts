@@ -57,6 +57,8 @@ export const readsPerClockCheck = 8;
  */
 export const lockWaitMs = 100;
 export const lockWaitsMax = 4_096;
+/** While a command has met locks for this long, the cell votes for no run of pipelined commands. */
+export const starvingMs = 1_000;
 /** How long groups and reads wait for the election of a leader before they are redirected. */
 export const waitingMs = 1_500;
 /** The part of a ballot's log that is not known to be chosen is sent whole, so it must fit a message between peers. */

@@ -121,5 +121,7 @@ export const runAnswerWeight = 2;
 export const runSilenceMsMax = 1_000;
 /** Runs share the earliest deadline, so a call with less time left joins none. */
 export const runPatienceMsMin = 2_000;
+/** A run fails after this many votes that met locks. */
+export const runAttemptsMax = 8;
 /** After a run has failed, the next one of its order is shorter by this factor. */
 export const runShrinkFactor = 4;

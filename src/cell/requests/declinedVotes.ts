@@ -1,7 +1,7 @@
 import { type Bytes, encode, parse } from '../../base/index.ts';
 import { command, operationGroup } from '../../command/index.ts';
 
-type Votes = 'all' | 'runs';
+export type Votes = 'all' | 'runs' | 'runs that do not wait';
 
 /** Returns a group in which each `prepare` gets the vote `busy`. Its coordinator then tries again. */
 export function withDeclinedVotes(group: Bytes, which: Votes = 'all'): Bytes {
@@ -15,7 +15,10 @@ export function withDeclinedVotes(group: Bytes, which: Votes = 'all'): Bytes {
 function declined(bytes: Bytes, which: Votes): Bytes {
   const parsed = parse(command, bytes);
   if (!parsed.ok || parsed.value.kind !== 'prepare') return bytes;
-  if (which === 'runs' && !parsed.value.how.isRun) return bytes;
+
+  const { isRun, waits } = parsed.value.how;
+  const isDeclined = which === 'all' || (isRun && (which === 'runs' || !waits));
+  if (!isDeclined) return bytes;
 
   return encode(command, { ...parsed.value, how: { ...parsed.value.how, waits: false, isDeclined: true } });
 }

@@ -3,6 +3,7 @@ import { type CellState, lockedResult } from '../../state/index.ts';
 import type { Address } from '../../world/index.ts';
 import { lockWaitMs, lockWaitsMax } from '../limits.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
+import type { Votes } from './declinedVotes.ts';
 import type { Read, ReadOrigin } from './quorumReads.ts';
 import { Starvation } from './starvation.ts';
 
@@ -32,9 +33,9 @@ export class LockWaits {
     this.#state = state;
   }
 
-  /** Whether a command has been kept from its keys for long. */
-  get isStarving(): boolean {
-    return this.#starvation.isOngoing(this.#context.nowMs());
+  /** The votes that must give way to a command that has waited long. */
+  get declinedVotes(): Votes | undefined {
+    return this.#starvation.declinedVotes(this.#context.nowMs());
   }
 
   /** Keeps a read that met a lock; false if too many wait. */

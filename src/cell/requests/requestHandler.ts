@@ -236,7 +236,8 @@ export class RequestHandler implements ReadableReplica {
     const isStuck = takesNoEntries || (takesNoWrites && !needsNoSpaceIn(group)) || !this.#host.hearsMajority;
     if (isStuck) return this.proposalQueue.redirect(group, from, '');
 
-    const admitted = this.#lockWaits.isStarving ? withDeclinedVotes(group, 'runs') : group;
+    const { declinedVotes } = this.#lockWaits;
+    const admitted = declinedVotes === undefined ? group : withDeclinedVotes(group, declinedVotes);
     if (!this.proposalQueue.enqueue(admitted, from, timeoutMs))
       return this.proposalQueue.redirect(group, from, this.#context.address);
     this.#context.flushLater();

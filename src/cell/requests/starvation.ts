@@ -1,23 +1,29 @@
-import { lockWaitMs, lockWaitsMax } from '../limits.ts';
+import { lockWaitMs, lockWaitsMax, starvingMs } from '../limits.ts';
+import type { Votes } from './declinedVotes.ts';
 
 /**
  * Notices commands that meet a lock again and again. Runs follow each other without a gap, so they could keep a busy key
- * locked for ever.
+ * locked for ever. A coordinator whose vote is declined goes on with votes that wait, and with pauses between them.
  */
 export class Starvation {
   /** When each command first met a lock, by its name. The oldest come first. */
   readonly #sinceMs = new Map<string, number>();
-  #untilMs = Number.NEGATIVE_INFINITY;
+  /** When a command was last seen that had waited for `lockWaitMs`, and for `starvingMs`. */
+  #delayedAtMs = Number.NEGATIVE_INFINITY;
+  #starvingAtMs = Number.NEGATIVE_INFINITY;
 
   onLock(sender: string, id: number, nowMs: number): void {
     const name = `${sender} ${id}`;
     const sinceMs = this.#sinceMs.get(name);
-    if (sinceMs === undefined) this.#remember(name, nowMs);
-    else if (nowMs - sinceMs >= lockWaitMs) this.#untilMs = nowMs + lockWaitMs;
+    if (sinceMs === undefined) return this.#remember(name, nowMs);
+
+    if (nowMs - sinceMs >= lockWaitMs) this.#delayedAtMs = nowMs;
+    if (nowMs - sinceMs >= starvingMs) this.#starvingAtMs = nowMs;
   }
 
-  isOngoing(nowMs: number): boolean {
-    return nowMs < this.#untilMs;
+  declinedVotes(nowMs: number): Votes | undefined {
+    if (nowMs - this.#starvingAtMs < lockWaitMs) return 'runs';
+    return nowMs - this.#delayedAtMs < lockWaitMs ? 'runs that do not wait' : undefined;
   }
 
   #remember(name: string, nowMs: number): void {

@@ -1,4 +1,4 @@
-import { contestedMs, runBytesMax, runCommandsMax, runPatienceMsMin, turnPauseMs } from '../limits.ts';
+import { contestedMs, runAttemptsMax, runBytesMax, runCommandsMax, runPatienceMsMin, turnPauseMs } from '../limits.ts';
 import { Commit, type CommitVerdict } from '../transactions/commit.ts';
 import type { TransactionsHost } from '../transactions/fanOut.ts';
 import type { Outcomes } from '../transactions/outcomes.ts';
@@ -55,7 +55,7 @@ export class RunCommits {
       return;
     }
 
-    this.#commit(group, this.#isContested, (verdict) => {
+    this.#commit(group, 1, (verdict) => {
       tell(group, verdict);
 
       // The pause lets the votes of other coordinators take the locks.
@@ -84,21 +84,25 @@ export class RunCommits {
     return group;
   }
 
-  #commit(group: readonly QueuedRun[], isOrdered: boolean, then: OnVerdict): void {
+  #commit(group: readonly QueuedRun[], attempt: number, then: OnVerdict): void {
     const work = { checks: [], ranges: [], commands: group.flatMap(({ run }) => run.commands) };
     const cellPlan = planByCell(work, this.#host.spans);
     if (typeof cellPlan === 'string') return then(notExecuted);
 
+    const isOrdered = this.#isContested;
+    const deadlineMs = Math.min(...group.map(({ run }) => run.deadlineMs));
     const onVerdict = (verdict: CommitVerdict): void => {
       // The outcome must reach the cells before the next calls, which would meet the locks.
       this.#outcomes.hurry();
-      if (verdict.kind !== 'busy' || isOrdered) return then(verdict);
 
-      this.#contestedUntilMs = this.#host.nowMs + contestedMs;
-      this.#commit(group, true, then);
+      const { nowMs } = this.#host;
+      const mayRetry = attempt < runAttemptsMax && deadlineMs - nowMs >= runPatienceMsMin;
+      if (verdict.kind !== 'busy' || !mayRetry) return then(verdict);
+
+      this.#contestedUntilMs = nowMs + contestedMs;
+      this.#host.after(attempt * turnPauseMs, () => this.#commit(group, attempt + 1, then));
     };
 
-    const deadlineMs = Math.min(...group.map(({ run }) => run.deadlineMs));
     const options = { work, cellPlan, deadlineMs, isOrdered, twoPhase: undefined, isRun: true };
     new Commit(this.#host, this.#outcomes, options, (verdict) =>
       this.#host.atTurnEnd(() => onVerdict(verdict)),

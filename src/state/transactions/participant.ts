@@ -65,8 +65,11 @@ function prepare(data: StateData, command: CommandOf<'prepare'>): Answer {
   const footprint = footprintOfWork(command);
   data.holders = holdersIn(command);
 
-  const isBlocked = intents.blocking(footprint) ?? data.reservations.rivalOf(footprint, data.holders);
-  if (isFull || isBlocked !== undefined || data.waiters.blocks(command)) return voted(name, 'busy');
+  if (isFull || intents.blocking(footprint) !== undefined) return voted(name, 'busy');
+
+  // These may last, so a run is divided instead of repeated.
+  const isTaken = data.reservations.rivalOf(footprint, data.holders) !== undefined || data.waiters.blocks(command);
+  if (isTaken) return voted(name, command.how.isRun ? 'no' : 'busy');
   if (!checksHold(data, command)) return voted(name, 'no');
 
   const { sharedKeys, ownKeys } = locksOf(data, footprint);
