@@ -2,7 +2,7 @@
 export type { AppliedGroup, CellState, LogPosition, SplitOff, StateRanges } from './cellState.ts';
 export { contentRowsOf } from './collections/contentRows.ts';
 export { elementIn, nameOfRow } from './collections/namedRows.ts';
-export { locked as lockedResult } from './commands/cachedResults.ts';
+export { early as earlyResult, locked as lockedResult } from './commands/cachedResults.ts';
 export type { TransactionFigures } from './figures.ts';
 export { History } from './history.ts';
 export { itemCodec, noExpiry } from './item.ts';

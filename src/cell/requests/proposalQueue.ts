@@ -1,6 +1,6 @@
 import { type Bytes, copyBytes, encodeLasting, IntMap, must } from '../../base/index.ts';
 import { batch } from '../../command/index.ts';
-import { type AppliedGroup, type CellState, hasScript, lockedResult } from '../../state/index.ts';
+import { type AppliedGroup, type CellState, earlyResult, hasScript, lockedResult } from '../../state/index.ts';
 import { type Address, patientClockOf } from '../../world/index.ts';
 import type { Acceptor } from '../consensus/acceptor.ts';
 import type { Leadership } from '../consensus/leadership.ts';
@@ -101,9 +101,11 @@ export class ProposalQueue {
       const to = must(origins[i], 'a batch gave more results than it has groups');
       const isHeld = ({ sequence, result }: AppliedGroup['results'][number]): boolean =>
         result === lockedResult && wait(i, session, sequence, to);
-      const told = results.some(({ result }) => result === lockedResult)
+      const free = results.some(({ result }) => result === lockedResult)
         ? results.filter((one) => !isHeld(one))
         : results;
+      // The router sends the followers of a held write again with it. `early` would make it send all of them at once.
+      const told = free.length < results.length ? free.filter(({ result }) => result !== earlyResult) : free;
       if (told.length > 0) this.#context.answer(to, { kind: 'results', cell: this.#cell, session, results: told });
     });
   }
