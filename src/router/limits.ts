@@ -109,6 +109,8 @@ export const callsPerWriteMax = 32;
 export const loggedAnswerBytesMax = 256 * 1024;
 /** Calls form a run if they would otherwise take this many round trips. */
 export const runRoundTripsMin = 4;
+/** The same for calls that write, while runs meet the locks of others and so take several round trips themselves. */
+export const contestedRoundTripsMin = 8;
 /** A run ends at this many consecutive calls for one cell, or consecutive reads: those are faster without it. */
 export const runStretchMax = 64;
 /** The cells of a run, and the commands and bytes that are committed together. */

@@ -1,6 +1,7 @@
 import { isDivisible, rangeOf, type SimpleCommand } from '../../command/index.ts';
 import { problemOf } from '../../state/index.ts';
 import {
+  contestedRoundTripsMin,
   runAnswerWeight,
   runBytesMax,
   runCellsMax,
@@ -71,8 +72,9 @@ export class RunBuilder {
   }
 
   /** Undefined if the calls are faster one cell after the other. */
-  build(): Run | undefined {
-    if (this.#roundTrips < runRoundTripsMin) return undefined;
+  build(isContested: boolean): Run | undefined {
+    const roundTripsMin = isContested && this.#hasWrites ? contestedRoundTripsMin : runRoundTripsMin;
+    if (this.#roundTrips < roundTripsMin) return undefined;
 
     return {
       calls: this.#calls,

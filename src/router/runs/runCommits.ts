@@ -44,7 +44,7 @@ export class RunCommits {
     this.#host.atTurnEnd(() => this.#commitNext(name));
   }
 
-  get #isContested(): boolean {
+  get isContested(): boolean {
     return this.#host.nowMs < this.#contestedUntilMs;
   }
 
@@ -59,7 +59,7 @@ export class RunCommits {
       tell(group, verdict);
 
       // The pause lets the votes of other coordinators take the locks.
-      if (this.#isContested) this.#host.after(turnPauseMs, () => this.#commitNext(name));
+      if (this.isContested) this.#host.after(turnPauseMs, () => this.#commitNext(name));
       else this.#commitNext(name);
     });
   }
@@ -89,7 +89,7 @@ export class RunCommits {
     const cellPlan = planByCell(work, this.#host.spans);
     if (typeof cellPlan === 'string') return then(notExecuted);
 
-    const isOrdered = this.#isContested;
+    const isOrdered = this.isContested;
     const deadlineMs = Math.min(...group.map(({ run }) => run.deadlineMs));
     const onVerdict = (verdict: CommitVerdict): void => {
       // The outcome must reach the cells before the next calls, which would meet the locks.

@@ -47,7 +47,7 @@ export class Runs {
       if (!builder.add(pending, destinationOf(pending))) break;
     }
 
-    return builder.build();
+    return builder.build(this.#commits.isContested);
   }
 
   begin(run: Run, restart: Restart): void {
