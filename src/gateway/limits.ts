@@ -211,7 +211,7 @@ export const levelPollMs = 20;
 /** The keys of each database that SWAPDB exchanges. */
 export const swappedKeysMax = 5_000;
 /** The strings and numbers in the payload of RESTORE, and their bytes after decompression. */
-export const restoredItemsMax = 100_000;
+export const restoredItemsMax = 1_000_000;
 export const restoredBytesMax = 12 * 1024 * 1024;
 /** The largest time or counter of a restored stream. It leaves room to count on. */
 export const restoredNumberMax = 2 ** 52;

@@ -160,3 +160,12 @@ test('time in which a member was stalled itself does not count as silence of the
   expect(election.hears('b', 1_000)).toBe(true);
   expect(election.hasQuorum).toBe(true);
 });
+
+test('an answer that is handled at the end of an own long turn does not hide a later silence', () => {
+  const election = new Election('a', 3, noBallot, 0);
+  election.hear('b', { ballot: noBallot, hasQuorum: true, promise: noBallot }, 10_000);
+
+  for (let nowMs = 10_000; nowMs <= 11_000; nowMs += beatMs) election.endRound(nowMs, true);
+
+  expect(election.hears('b', 11_000)).toBe(false);
+});

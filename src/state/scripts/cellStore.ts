@@ -12,7 +12,7 @@ import {
 import { doneBytes, locked } from '../commands/cachedResults.ts';
 import { coversKeys } from '../commands/rangeCheck.ts';
 import { executeWrite } from '../commands/writes.ts';
-import { answerBytesMax } from '../limits.ts';
+import { answerBytesMax, scriptReadBytesMax } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
 import { lockConflictOf } from '../transactions/lockConflicts.ts';
 import type { ScriptClock } from './scriptClock.ts';
@@ -47,7 +47,7 @@ export function obstacleOf(data: StateData, range: Range, command: SimpleCommand
 
 /** Each command of a script may have an answer of the full size. */
 export function executeInScript(data: StateData, command: SimpleCommand): SimpleAnswer {
-  data.answerBytesLeft = answerBytesMax;
+  data.answerBytesLeft = command.kind === 'collectionRead' ? scriptReadBytesMax : answerBytesMax;
   return executeWrite(data, command);
 }
 
