@@ -1,0 +1,2 @@
+/** For tests outside this folder, where the package is not installed. */
+export { Queue, Worker } from 'bullmq';
