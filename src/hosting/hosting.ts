@@ -4,7 +4,7 @@ import { type Context, component, type Ref } from '../component/index.ts';
 import { Membership, nameOfPeer, type PeerId, type View } from '../membership/index.ts';
 import { RecordClient, type WriteOutcome } from '../records/index.ts';
 import { type Reply, StorePort } from '../router/index.ts';
-import type { World } from '../world/index.ts';
+import { patientClockOf, type World } from '../world/index.ts';
 import { AppController, type Change, type ReconcileInput } from './appController.ts';
 import { loopActionsIn, noteChange } from './appDecisions.ts';
 import { AppRecords, type Stored, type StoredApp } from './appRecords.ts';
@@ -176,7 +176,7 @@ class HostingPeer {
         if (this.#stored.hasFigures && !stored.hasFigures) this.#traffic = new TrafficHistory(calmMs);
         this.#stored = stored;
         this.#contact = new StoreContact(this.#init.world, this.#view);
-        this.#reports.learn(stored.hosts, this.#nowMs);
+        this.#reports.learn(stored.hosts, patientClockOf(this.#init.world).monotonicMs());
         if (stored.hasFigures) this.#traffic.learn(this.#hosts(), this.#wallMs);
       }
 
@@ -211,7 +211,7 @@ class HostingPeer {
     const isActive = this.#stored.apps.length > 0 || runner.report.instances.length > 0;
     if (isActive) {
       // Without the store this peer cannot know whether others have taken over.
-      const isCut = this.#contact.hasExpired(this.#view);
+      const isCut = this.#contact.hasExpired(this.#view, this.#init.level());
       if (isCut) this.#runs.stop();
       this.#runs.follow(this.#stored, runner.report.instances);
       const order = orderFor(this.#name, this.#placedApps, this.#hosts(), this.#runs.names);
@@ -306,7 +306,7 @@ class HostingPeer {
       return done();
     }
     this.#shared.publish(this.#nowMs, () => this.#figures());
-    if (!this.#control.isInformed) return done();
+    if (!this.#control.isInformed || this.#lacksBusyReport()) return done();
     const wallMs = this.#wallMs;
     this.#controller ??= new AppController(wallMs, this.#traffic);
     const { instancesMax, instanceBytesMax } = this.#control.settings;
@@ -337,6 +337,14 @@ class HostingPeer {
       if (fence === undefined) return done();
       this.#write(changes, gone, led.level, done);
     });
+  }
+
+  /** Whether a busy peer runs instances, and its report had expired before this peer could read it (BUSY-4). */
+  #lacksBusyReport(): boolean {
+    const isReported = (name: string): boolean => this.#reports.all.some(({ peer }) => peer === name);
+    const isUsed = (name: string): boolean =>
+      this.#placedApps.some(({ placed }) => placed.instances.some(({ peer }) => peer === name));
+    return this.#members().some(({ peer, isBehind }) => isBehind && !isReported(peer) && isUsed(peer));
   }
 
   /** Records the decisions that the loops would take if they did not only advise. */

@@ -41,8 +41,9 @@ export const silentMsMax = 15_000;
  */
 export const onceStopMs = 10_000;
 export const onceStartMs = 15_000;
-/** The same limit behind a slow command. Others wait longer for a peer that is alive: its report must expire first. */
-export const busyStopMs = reportKeptMs - 2 * reportMs + silentMsMax + onceStopMs;
+/** The same limit behind a slow command, from the feature level on at which every manager waits for busy peers too. */
+export const busyStopMs = 300_000;
+export const busyLevel = 6;
 /**
  * When most peers are silent at once, nothing is replaced until they have been gone for the first time, or back for the
  * second one.

@@ -1,6 +1,6 @@
 import type { View } from '../membership/index.ts';
 import { patientClockOf, type World } from '../world/index.ts';
-import { busyStopMs, onceStopMs } from './limits.ts';
+import { busyLevel, busyStopMs, onceStopMs } from './limits.ts';
 import { isAlive } from './peerReports.ts';
 
 /** One successful read of the records. It permits this peer for a while to run instances that must exist only once. */
@@ -25,8 +25,9 @@ export class StoreContact {
    * Whether others may soon take over. The wait for a slow command does not count while this peer still reaches all
    * others, because then they count it as alive too (BUSY-4).
    */
-  hasExpired(view: View | undefined): boolean {
+  hasExpired(view: View | undefined, level: number): boolean {
     if (this.ageMs <= onceStopMs) return false;
+    if (level < busyLevel) return true;
 
     const patientAgeMs = patientClockOf(this.#world).monotonicMs() - this.#patientAtMs;
     return patientAgeMs > onceStopMs || this.ageMs > busyStopMs || this.#hasLostPeer(view);

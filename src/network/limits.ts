@@ -48,7 +48,10 @@ export const forwarderLingerMs = 4_000;
 export const busySignalMs = 50;
 /** Signals end after a turn has lasted this long, or its thread has neither run nor waited for a core for this long. */
 export const busyTurnMsMax = 120_000;
-export const blockedMsMax = 300;
+export const blockedMsMax = 1_000;
+/** The same between two turns, where the garbage collector works too. An idle peer has a turn every 50 ms. */
+export const busyGapMsMin = 100;
+export const busyGapMsMax = 5_000;
 /** Without figures for single threads, this much processor time of the process counts as progress. */
 export const progressCpuMs = 20;
 /** The peers that get the signals, and those of them that pass signals on to peers which cannot be dialled. */

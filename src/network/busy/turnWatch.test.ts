@@ -5,7 +5,8 @@ import { TurnWatch } from './turnWatch.ts';
 const wholeTurnMs = busyTurnMsMax - busySignalMs;
 
 test.each([
-  { thread: 'is idle', counter: () => 2, isRunnable: false, ticks: () => 1, busyMs: 0 },
+  { thread: 'is idle', counter: (ms) => 2 + ms - (ms % 100), isRunnable: false, ticks: () => 1, busyMs: 0 },
+  { thread: 'computes between turns', counter: () => 2, isRunnable: true, ticks: () => 1, busyMs: 4_900 },
   { thread: 'has short turns', counter: (ms) => ms + 1, isRunnable: true, ticks: (ms) => ms, busyMs: 0 },
   { thread: 'reads from its disk', counter: () => 1, isRunnable: false, ticks: (ms) => ms, busyMs: wholeTurnMs },
   { thread: 'waits for a core', counter: () => -1, isRunnable: true, ticks: () => 1, busyMs: wholeTurnMs },
