@@ -65,7 +65,15 @@ export {
   varint,
 } from './schema.ts';
 export { sha256 } from './sha256.ts';
-export { allocate, type ByteSlice, lastingMax, reserveLasting, SlabAllocator, withoutOutboundSlab } from './slab.ts';
+export {
+  allocate,
+  allocateLongLived,
+  type ByteSlice,
+  lastingMax,
+  reserveLasting,
+  SlabAllocator,
+  withoutOutboundSlab,
+} from './slab.ts';
 export { lowerBound, partitionPoint, SortedMap } from './sortedMap.ts';
 export { StringHashMap } from './stringHashMap.ts';
 export { Writer } from './writer.ts';

@@ -33,7 +33,8 @@ export class Collection {
   #count: number;
   #bytes: number;
   #isChanged = false;
-  /** A command often looks a name up and then writes it. */
+  /** A command often looks an element up and then writes it. */
+  #lastRead: { readonly row: Key; readonly content: Bytes | undefined } | undefined;
   #lastDigest: { readonly name: Key; readonly row: Key } | undefined;
 
   private constructor(data: StateData, key: Key, kind: CollectionKind, old: Item | undefined, isLive: boolean) {
@@ -117,7 +118,10 @@ export class Collection {
   }
 
   get(row: Key): Bytes | undefined {
-    return this.#count === 0 ? undefined : this.#data.elements.get(this.#key, this.#prefix + row);
+    if (this.#count === 0) return undefined;
+    if (this.#lastRead?.row !== row)
+      this.#lastRead = { row, content: this.#data.elements.get(this.#key, this.#prefix + row) };
+    return this.#lastRead.content;
   }
 
   /** The rows of a range, in ascending or descending order. Change nothing during the iteration. */
@@ -140,6 +144,7 @@ export class Collection {
     if (length === undefined) return false;
 
     this.#beginChange();
+    this.#lastRead = undefined;
     this.#count--;
     this.#bytes -= row.length + length;
     this.#data.elements.delete(this.#key, this.#prefix + row);
@@ -209,6 +214,7 @@ export class Collection {
 
   #write(row: Key, old: Bytes | undefined, content: Bytes): boolean {
     this.#beginChange();
+    this.#lastRead = undefined;
     if (old === undefined) this.#count++;
     this.#bytes += old === undefined ? row.length + content.length : content.length - old.length;
     this.#data.elements.set(this.#key, this.#prefix + row, content, old === undefined);

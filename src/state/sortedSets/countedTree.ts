@@ -154,10 +154,10 @@ function linkTo(id: number, node: TreeNode): Link {
   return { key: node.keyAt(0), id, count: node.countBefore(node.length) };
 }
 
-function isOverfull({ bytes, length }: TreeNode): boolean {
-  return bytes.length > nodeBytesMax && length >= 4 * nodeEntriesMin;
+function isOverfull({ byteLength, length }: TreeNode): boolean {
+  return byteLength > nodeBytesMax && length >= 4 * nodeEntriesMin;
 }
 
-function isUnderfull({ bytes, length }: TreeNode): boolean {
-  return bytes.length < nodeBytesMax / 4 || length < nodeEntriesMin;
+function isUnderfull({ byteLength, length }: TreeNode): boolean {
+  return byteLength < nodeBytesMax / 4 || length < nodeEntriesMin;
 }

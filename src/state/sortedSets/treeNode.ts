@@ -1,4 +1,4 @@
-import { type Bytes, emptyBytes, type Key, keyIn } from '../../base/index.ts';
+import { allocateLongLived, type Bytes, emptyBytes, type Key, keyIn } from '../../base/index.ts';
 
 /** The entry of a branch for one child. */
 export interface Link {
@@ -23,14 +23,15 @@ export class TreeNode {
   readonly isLeaf: boolean;
   #bytes: Bytes;
   /** Where each entry begins, and where the last one ends. */
-  #offsets: number[];
+  readonly #offsets = [tagBytes];
+  #length = 0;
   /** The bytes of a stored row must not be changed in place. */
   #isShared = true;
 
   constructor(bytes: Bytes) {
     this.isLeaf = bytes[0] === leafTag;
     this.#bytes = bytes;
-    this.#offsets = this.#findOffsets();
+    this.#findOffsets(0, bytes.length);
   }
 
   static empty(kind: 'leaf' | 'branch'): TreeNode {
@@ -38,12 +39,16 @@ export class TreeNode {
   }
 
   get bytes(): Bytes {
-    return this.#bytes;
+    return this.byteLength === this.#bytes.length ? this.#bytes : this.#bytes.subarray(0, this.byteLength);
+  }
+
+  get byteLength(): number {
+    return this.#offsets[this.#length]!;
   }
 
   /** The number of entries. */
   get length(): number {
-    return this.#offsets.length - 1;
+    return this.#length;
   }
 
   keyAt(index: number): Key {
@@ -99,8 +104,8 @@ export class TreeNode {
 
   /** Changes the key and the count of an entry. */
   updateLink(index: number, link: Link): void {
-    if (this.#isShared || link.key !== this.keyAt(index)) this.#splice(index, 1, entryOfLink(link));
-    else writeNumber(this.#bytes, this.#offsets[index + 1]! - countBytes, countBytes, link.count);
+    if (link.key !== this.keyAt(index)) this.#splice(index, 1, entryOfLink(link));
+    else writeNumber(this.#writable(this.byteLength), this.#offsets[index + 1]! - countBytes, countBytes, link.count);
   }
 
   remove(index: number, count: number): void {
@@ -109,7 +114,7 @@ export class TreeNode {
 
   /** Adds the entries of another node from one index on. */
   append(other: TreeNode, from = 0): void {
-    this.#splice(this.length, 0, other.#bytes.subarray(other.#offsets[from]!));
+    this.#splice(this.length, 0, other.#bytes.subarray(other.#offsets[from]!, other.byteLength));
   }
 
   /** Moves the entries from one index on to a new node. */
@@ -121,26 +126,39 @@ export class TreeNode {
   }
 
   #splice(index: number, removedCount: number, entries: Bytes): void {
-    const old = this.#bytes;
     const from = this.#offsets[index]!;
     const to = this.#offsets[index + removedCount]!;
-    const bytes = new Uint8Array(old.length - (to - from) + entries.length);
-    bytes.set(old.subarray(0, from));
+    const end = this.byteLength - (to - from) + entries.length;
+    const bytes = this.#writable(end);
+    bytes.copyWithin(from + entries.length, to, this.byteLength);
     bytes.set(entries, from);
-    bytes.set(old.subarray(to), from + entries.length);
-
-    this.#bytes = bytes;
-    this.#offsets = this.#findOffsets();
-    this.#isShared = false;
+    this.#findOffsets(index, end);
   }
 
-  #findOffsets(): number[] {
+  /** The bytes for a change in place, with at least this length. */
+  #writable(length: number): Uint8Array {
+    if (!this.#isShared && length <= this.#bytes.length) return this.#bytes;
+
+    // Most commands change a node once. One that changes it again will probably go on.
+    const bytes = allocateLongLived(this.#isShared ? Math.max(length, this.byteLength) : length + (length >>> 2));
+    bytes.set(this.#bytes);
+    this.#bytes = bytes;
+    this.#isShared = false;
+    return bytes;
+  }
+
+  /** Updates the offsets after that of one entry. */
+  #findOffsets(from: number, end: number): void {
     const bytes = this.#bytes;
+    const offsets = this.#offsets;
     const fixedBytes = this.isLeaf ? 1 : 1 + idBytes + countBytes;
-    const offsets: number[] = [];
-    for (let at = tagBytes; at < bytes.length; at += fixedBytes + bytes[at]!) offsets.push(at);
-    offsets.push(bytes.length);
-    return offsets;
+    let index = from;
+    for (let at = offsets[index]!; at < end; ) {
+      at += fixedBytes + bytes[at]!;
+      offsets[++index] = at;
+    }
+
+    this.#length = index;
   }
 }
 
