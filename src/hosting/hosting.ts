@@ -306,7 +306,7 @@ class HostingPeer {
       return done();
     }
     this.#shared.publish(this.#nowMs, () => this.#figures());
-    if (!this.#control.isInformed || this.#lacksBusyReport()) return done();
+    if (!this.#control.isInformed || this.#suspectsBusyPeer() || this.#lacksBusyReport()) return done();
     const wallMs = this.#wallMs;
     this.#controller ??= new AppController(wallMs, this.#traffic);
     const { instancesMax, instanceBytesMax } = this.#control.settings;
@@ -337,6 +337,13 @@ class HostingPeer {
       if (fence === undefined) return done();
       this.#write(changes, gone, led.level, done);
     });
+  }
+
+  /** On a crowded machine a probe can fail before the first busy signal arrives. Such a suspicion ends in a moment. */
+  #suspectsBusyPeer(): boolean {
+    const { busyPeers } = this.#init.world;
+    const peers = this.#view?.peers ?? [];
+    return peers.some(({ status, address }) => status === 'suspected' && busyPeers?.isBusy(address));
   }
 
   /** Whether a busy peer runs instances, and its report had expired before this peer could read it (BUSY-4). */

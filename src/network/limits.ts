@@ -46,12 +46,14 @@ export const forwarderLingerMs = 4_000;
 
 /** The interval at which a second thread checks the turn of its peer, and sends a busy signal if it is still the same. */
 export const busySignalMs = 50;
-/** Signals end after a turn has lasted this long, or its thread has neither run nor waited for a core for this long. */
+/** Signals end after this much processor time in a turn, or this long without running or waiting for a core. */
 export const busyTurnMsMax = 120_000;
 export const blockedMsMax = 1_000;
 /** The same between two turns, where the garbage collector works too. An idle peer has a turn every 50 ms. */
 export const busyGapMsMin = 100;
 export const busyGapMsMax = 5_000;
+/** On a crowded machine both may last this many times as long as their processor time. */
+export const busySlowdownMax = 5;
 /** Without figures for single threads, this much processor time of the process counts as progress. */
 export const progressCpuMs = 20;
 /** The peers that get the signals, and those of them that pass signals on to peers which cannot be dialled. */

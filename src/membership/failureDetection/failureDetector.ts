@@ -211,6 +211,8 @@ export class FailureDetector {
 
   /** Probes a silent subject more often than the others, and reports it as gone when its suspicion time is over. */
   #pursue(observedPeer: ObservedPeer, now: number): void {
+    if (this.#isBusy(observedPeer)) return this.#excuse(observedPeer);
+
     if (now - observedPeer.silentSinceMs! >= this.#suspicionMs(observedPeer)) {
       observedPeer.end();
       this.#judge(observedPeer);

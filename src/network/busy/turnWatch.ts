@@ -1,11 +1,13 @@
-import { blockedMsMax, busyGapMsMax, busyGapMsMin, busyTurnMsMax } from '../limits.ts';
+import { blockedMsMax, busyGapMsMax, busyGapMsMin, busySlowdownMax, busyTurnMsMax } from '../limits.ts';
 import type { ThreadActivity } from './threadActivity.ts';
 
 /** Decides from samples whether a thread is busy. One that hangs on its disk, or loops for ever, is not (BUSY-1). */
 export class TurnWatch {
   readonly #readActivity: () => ThreadActivity;
   #counter = 0;
-  #ticks = 0;
+  #cpuMs = 0;
+  /** The processor time at the first signal of this turn or gap. */
+  #firstCpuMs: number | undefined;
   #beganMs = 0;
   #activeMs = 0;
 
@@ -18,18 +20,20 @@ export class TurnWatch {
     if (counter !== this.#counter) {
       this.#counter = counter;
       this.#beganMs = nowMs;
+      this.#firstCpuMs = undefined;
       return false;
     }
 
     const isInTurn = counter % 2 !== 0;
-    const lastedMs = nowMs - this.#beganMs;
-    const isWithinLimits = isInTurn ? lastedMs < busyTurnMsMax : lastedMs >= busyGapMsMin && lastedMs < busyGapMsMax;
-    if (!isWithinLimits) return false;
+    if (!isInTurn && nowMs - this.#beganMs < busyGapMsMin) return false;
 
-    const { isRunnable, ticks } = this.#readActivity();
-    if (isRunnable || ticks !== this.#ticks) this.#activeMs = nowMs;
-    this.#ticks = ticks;
+    const { isRunnable, cpuMs } = this.#readActivity();
+    if (isRunnable || cpuMs !== this.#cpuMs) this.#activeMs = nowMs;
+    this.#cpuMs = cpuMs;
+    this.#firstCpuMs ??= cpuMs;
 
-    return nowMs - this.#activeMs < blockedMsMax;
+    const cpuMsMax = isInTurn ? busyTurnMsMax : busyGapMsMax;
+    const isOverdue = cpuMs - this.#firstCpuMs >= cpuMsMax || nowMs - this.#beganMs > busySlowdownMax * cpuMsMax;
+    return !isOverdue && nowMs - this.#activeMs < blockedMsMax;
   }
 }

@@ -9,13 +9,13 @@ beforeEach(() => {
   tracker = new BusyTracker({ wallMs: () => nowMs, monotonicMs: () => nowMs });
 });
 
-test('the patient clock counts idle time and short turns, and a hundredth of a long turn', () => {
+test('the patient clock counts idle time and short turns, and little of a long turn', () => {
   nowMs += 1_000;
   tracker.runTurn(() => void (nowMs += 40));
   expect(tracker.patientClock.monotonicMs()).toBe(1_040);
 
   tracker.runTurn(() => void (nowMs += 10_050));
-  expect(tracker.patientClock.monotonicMs()).toBe(1_190);
+  expect(tracker.patientClock.monotonicMs()).toBe(1_110);
 });
 
 test('a peer is busy only while its signals arrive, and is behind for a while after many', () => {
@@ -24,10 +24,10 @@ test('a peer is busy only while its signals arrive, and is behind for a while af
   expect(state()).toEqual([true, false]);
 
   for (; nowMs < 10_000; nowMs += 50) tracker.onSignal('a:1');
-  expect(tracker.patientClock.monotonicMs()).toBe(100);
+  expect(tracker.patientClock.monotonicMs()).toBeCloseTo(20);
   expect(tracker.isBusy('b:1')).toBe(false);
 
-  nowMs += 200;
+  nowMs += 500;
   expect(state()).toEqual([false, true]);
 
   nowMs += 3_000;

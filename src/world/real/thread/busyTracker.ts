@@ -1,5 +1,5 @@
 import type { Address, BusyPeers, Clock } from '../../index.ts';
-import { behindAfterMs, busyClockRate, busySignalValidMs, catchUpMs, longTurnMs } from './limits.ts';
+import { behindAfterMs, busyClockMs, busyClockRate, busySignalValidMs, catchUpMs, longTurnMs } from './limits.ts';
 
 /** The busy signals of one peer. */
 interface Signals {
@@ -47,7 +47,7 @@ export class BusyTracker implements BusyPeers {
   onSignal(address: Address): void {
     this.#advance();
     const nowMs = this.#advancedMs;
-    this.#othersBusyUntilMs = nowMs + busySignalValidMs;
+    this.#othersBusyUntilMs = nowMs + busyClockMs;
 
     for (const [other, { lastMs }] of this.#signals) if (nowMs - lastMs > catchUpMs) this.#signals.delete(other);
 
