@@ -232,6 +232,12 @@ class Peers extends Cluster {
     return peers.find(({ name }) => name === cells[0].leader).redis;
   }
 
+  /** Stops the loops from splitting cells and moving their leaders. */
+  async holdLoops() {
+    const response = await fetch(`http://${this.#http}/hold`, { method: 'POST' });
+    if (!response.ok) throw new Error(`the loops are not held: ${await response.text()}`);
+  }
+
   /** Splits a cell at this key, and waits until the new cell has a leader. */
   async split(key) {
     const response = await fetch(`http://${this.#http}/split?key=${encodeURIComponent(key)}`, { method: 'POST' });

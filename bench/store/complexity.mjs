@@ -50,6 +50,8 @@ async function countElections(cluster) {
 
 async function run(lab) {
   const cluster = await lab.store('one cell');
+  await cluster.holdLoops();
+
   const client = new RedisClient(await cluster.leaderAddress());
   await client.ready;
   for (const size of [small, large]) for (const line of fillingOf(size)) await msOf(client, [line]);
