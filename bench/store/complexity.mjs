@@ -6,7 +6,7 @@ const [small, large] = [10_000, 1_000_000];
 const ratioMax = 3;
 /** A pipeline spreads the round trip and the sync over its commands, which would otherwise hide their work. */
 const pipelineLength = 10;
-const pipelines = 15;
+const pipelines = 31;
 
 /** Sends the lines in one pipeline. Returns the milliseconds, and the last error if there is one. */
 async function timed(client, lines) {
@@ -22,14 +22,14 @@ async function msOf(client, lines) {
   return ms;
 }
 
-/** The median microseconds of a command at each size. The sizes take turns. */
+/** The median microseconds of a command at each size. The sizes take turns to go first. */
 async function measure(client, linesOf) {
   const times = new Map([
     [small, []],
     [large, []],
   ]);
   for (let pipeline = 0; pipeline < pipelines; pipeline++) {
-    for (const [size, samples] of times) {
+    for (const [size, samples] of pipeline % 2 === 0 ? times : [...times].reverse()) {
       const turns = Array.from({ length: pipelineLength }, (_, i) => pipeline * pipelineLength + i);
       const lines = turns.flatMap((turn) => linesOf(size, turn));
       samples.push((1_000 * (await msOf(client, lines))) / lines.length);
