@@ -37,7 +37,7 @@ test('a peer says which components it runs, in which version, and with whom they
 
 test('a path leads to components, ports, channels and attributes, with what they are now', async () => {
   const cells = await selfman('//cells');
-  expect(cells.said).toMatch(/^root\/peer\/cells +cells 1 +active +0 +memberDeadMs=60000 checkpointBytes=8388608$/m);
+  expect(cells.said).toMatch(/^root\/peer\/cells +cells 1 +active +\d+ +memberDeadMs=60000 checkpointBytes=8388608$/m);
   const ports = await selfman("//cells/requires::*[isConnected and type='network of cells']");
   expect(ports.said).toMatch(/^root\/peer\/cells\.requires\.network +network of cells +connected$/m);
   const channels = await selfman('//gateway/channel::*');

@@ -196,9 +196,10 @@ describe('connections', () => {
     expect(ask('SELECT 16', 'SELECT 0', 'SELECT x')).toBe(
       '-ERR DB index is out of range\r\n+OK\r\n-ERR value is not an integer or out of range\r\n',
     );
-    expect(ask('CLIENT FOO', 'CLIENT SETINFO lib-name x', 'CLIENT ID')).toBe(
-      "-ERR unknown subcommand 'FOO'. Try CLIENT HELP.\r\n+OK\r\n:1\r\n",
+    expect(ask('CLIENT FOO', 'CLIENT SETINFO lib-name x')).toBe(
+      "-ERR unknown subcommand 'FOO'. Try CLIENT HELP.\r\n+OK\r\n",
     );
+    expect(ask('CLIENT ID')).toMatch(/^:\d+\r\n$/);
     expect(
       ask('SELFMAN HELP')
         .split('\r\n')

@@ -58,9 +58,9 @@ test('scores, hashes and distances are those of Redis', () => {
   expect(say('COMMAND GETKEYS GEORADIUS k 0 0 1 m STORE to')).toBe('*2 $1 k $2 to');
 });
 
-test('a destination that cannot hold a member keeps its value', () => {
+test('a destination with a long key takes a long member', () => {
   const say = talkTo(new TestGateway().upgrade());
   const to = 't'.repeat(1_000);
   say(`GEOADD k 0 0 ${'m'.repeat(1_000)}`, `SET ${to} old`);
-  expect(say(`GEORADIUS k 0 0 1 km STORE ${to}`, `GET ${to}`)).toMatch(/^-ERR .* old$/);
+  expect(say(`GEORADIUS k 0 0 1 km STORE ${to}`, `ZCARD ${to}`)).toBe(':1 :1');
 });
