@@ -152,8 +152,7 @@ function planDryRun(request: Request, table: Table, context: CommandContext): Pl
   const part = tested.count > 1 ? tested.word(1) : '';
   const denied = (what: string) => (reply: ReplyWriter) =>
     reply.bulk(bytesOfText(`User ${user.name} has no permissions to ${what}`));
-  if (!rights.mayRun(entry, part) && !rights.mayRunOnOwnClients(entry, part))
-    return replyWith(denied(`run the '${ruleNameOf(entry, part)}' command`));
+  if (!rights.mayRun(entry, part)) return replyWith(denied(`run the '${ruleNameOf(entry, part)}' command`));
 
   // Some commands change their client as soon as they are planned.
   const client = new Client(0, '', 0);
