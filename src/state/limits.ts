@@ -116,6 +116,8 @@ export const transactionAheadMsMax = 86_400_000;
 export const overdueMs = 300;
 /** How many of those the leader reports at once. */
 export const overdueMax = 64;
+/** A count of keys ignores a run that has been undecided for longer. */
+export const countWaitMsMax = 3_000;
 // Reservations.
 /** Reserved keys of a cell, and holders that share one key. */
 export const reservationsMax = 16_384;

@@ -78,7 +78,7 @@ import {
 import { examineForUnion, type MergeSide, mergeStates } from './storage/mergeStates.ts';
 import { restoreRows } from './storage/restoreRows.ts';
 import type { RowReader } from './storage/rowSlots.ts';
-import { lockConflictOf } from './transactions/lockConflicts.ts';
+import { lockConflictOf, readConflictOf } from './transactions/lockConflicts.ts';
 import { endLeases } from './transactions/reservationCommands.ts';
 
 interface StateOptions {
@@ -295,7 +295,7 @@ class State implements CellState {
     if (parsed.value.kind === 'arrange') return 'needs leader';
     if (isFeed(parsed.value)) return this.history.isAwaited(parsed.value) ? 'needs change' : this.changes(parsed.value);
 
-    const obstruction = lockConflictOf(this.#data, parsed.value);
+    const obstruction = readConflictOf(this.#data, parsed.value, nowMs);
     if (obstruction !== undefined) return obstruction;
 
     this.#data.beginRead(nowMs);

@@ -40,6 +40,16 @@ test('pipelines over three cells take a few round trips, whether they write, rea
   expect(problems(system)).toEqual([]);
 });
 
+test('TX-8: DBSIZE sees the writes of a run as soon as they are answered, through any peer', () => {
+  const { connect } = threeCells();
+  const [redis, other] = [0, 1].map(connect);
+  const keys = ['a', 'm', 'z', 'b', 'n', 'zz'];
+  expect(redis.pipeline(...keys.map((key) => `SET ${key} 1`), 'DBSIZE').at(-1)).toBe(6);
+
+  redis.pipeline(...keys.map((key) => `DEL ${key}`));
+  expect(other.call('DBSIZE')).toBe(0);
+});
+
 test('TX-27: the error of one command undoes no other', () => {
   const redis = threeCells().connect();
   const error = expect.stringMatching(/^-/);

@@ -101,6 +101,12 @@ export class Intents {
     return holder === undefined ? undefined : this.get(holder);
   }
 
+  /** Whether a run is undecided that was voted for after that log time. A restored record may not show that. */
+  hasRunSince(timeMs: number): boolean {
+    if (this.isFree) return false;
+    return this.records.some(({ state, changes, sinceMs }) => state === 'prepared' && changes && sinceMs > timeMs);
+  }
+
   /** Whether no transaction has locked the key, so that it may be written. */
   admits(key: Key): boolean {
     return this.isFree || this.#holderOf(key) === undefined;

@@ -1,7 +1,7 @@
 import { type Bytes, encode } from '../../base/index.ts';
 import { type Command, footprintOf, operationResult } from '../../command/index.ts';
 import { locked } from '../commands/cachedResults.ts';
-import { overdueMs } from '../limits.ts';
+import { countWaitMsMax, overdueMs } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
 import { holdersIn } from './reservationCommands.ts';
 
@@ -28,4 +28,18 @@ export function lockConflictOf(
   const rival = reservations.rivalOf(footprint, holdersIn(command));
   if (rival === undefined) return undefined;
   return encode(operationResult, { kind: 'reserved', label: rival.label, remainingMs: rival.untilMs - timeMs });
+}
+
+/**
+ * The same for a read outside the log. A count names no keys, but must see the writes of runs, which are answered before
+ * their cells know the outcome (TX-8).
+ */
+export function readConflictOf(data: StateData, command: Command, nowMs: number): Bytes | undefined {
+  const mustWait = !data.intents.isFree && countsKeys(command) && data.intents.hasRunSince(nowMs - countWaitMsMax);
+  return mustWait ? locked : lockConflictOf(data, command);
+}
+
+function countsKeys(command: Command): boolean {
+  if (command.kind === 'transaction') return command.commands.some(countsKeys);
+  return command.kind === 'count' || command.kind === 'countCell' || command.kind === 'countLowest';
 }
