@@ -67,6 +67,8 @@ export interface Call {
    * executed, and so are all if too many eventual writes are pending.
    */
   readonly isEventual?: boolean | undefined;
+  /** Set by the router for an eventual write that it has answered. */
+  readonly isAcknowledged?: boolean | undefined;
   /**
    * How a transaction over several cells is decided: by its votes, so that any peer can finish it (default), or by
    * two-phase commit, which only this peer can finish.

@@ -83,7 +83,7 @@ export class EventualWrites {
       tag: ticket,
       connectionOrder: own,
       isOrderedByKey: call.isOrderedByKey,
-      isEventual: true,
+      isAcknowledged: true,
     };
   }
 

@@ -55,7 +55,7 @@ export class OrderedCallQueues {
     if (calls.waiting.length > 0) {
       if (end === 'done') calls.answeredMs = this.#host.nowMs();
       // The write may still be executed, and then after these. Eventual writes were acknowledged, so they go on.
-      if (end === 'unknown') this.#drop(calls, ({ call }) => !call.isOrderedByKey && !call.isEventual);
+      if (end === 'unknown') this.#drop(calls, ({ call }) => !call.isOrderedByKey && !call.isAcknowledged);
       if (end !== 'done') this.#dropLate(calls);
     }
 

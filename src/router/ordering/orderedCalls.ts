@@ -32,7 +32,7 @@ export class OrderedCalls {
 
   /** Eventual writes are answered already, and stay in flight much longer than callers wait. */
   get hasAwaitedCall(): boolean {
-    return this.#open.some(({ call }) => !call.isEventual);
+    return this.#open.some(({ call }) => !call.isAcknowledged);
   }
 
   add(pending: Pending): void {

@@ -88,6 +88,11 @@ export class RunBuilder {
 
   #mayJoin(pending: Pending, commands: readonly SimpleCommand[]): boolean {
     if (pending.call.isOrderedByKey || pending.deadlineMs - this.#nowMs < runPatienceMsMin) return false;
+
+    // The short timeout of another call would give up eventual writes too (TX-23).
+    const first = this.#calls[0] ?? pending;
+    if (first.call.isAcknowledged !== pending.call.isAcknowledged) return false;
+
     return commands.length > 0 && keysOf(pending) !== undefined && !commands.some(({ kind }) => loneKinds.has(kind));
   }
 
