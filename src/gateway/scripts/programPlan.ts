@@ -1,7 +1,8 @@
 import { encode, type Key } from '../../base/index.ts';
 import { command as commandSchema, isRead, rangeOf, type SimpleCommand } from '../../command/index.ts';
 import { rightsOf } from '../access/accessCheck.ts';
-import type { Rights } from '../access/rights.ts';
+import { Rights } from '../access/rights.ts';
+import { newUser } from '../access/user.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import { renderAnswer, renderStep } from '../commands/render.ts';
@@ -15,6 +16,9 @@ import {
   programResultOf,
   type StepResult,
 } from './program.ts';
+
+/** A transaction may become a program after its commands were checked, when its user has lost all rights. */
+const noRights = new Rights(newUser('nobody'));
 
 export function partOfCommand(command: SimpleCommand): ProgramPart {
   const from = rangeOf(command)?.from;
@@ -41,7 +45,8 @@ interface ProgramOptions {
 export function planProgram(options: ProgramOptions, client: Client, context: CommandContext): Ask {
   const { parts, checks, ownKeys, part, render, afterCommit } = options;
   const { user, space, protocol } = client;
-  const rules = space === '' && context.users !== undefined ? rulesOf(rightsOf(client, context.users)!) : undefined;
+  const rules =
+    space === '' && context.users !== undefined ? rulesOf(rightsOf(client, context.users) ?? noRights) : undefined;
   const steps = parts.map(({ step }) => step);
   const seed = context.world.entropy.u32();
   const named = parts.length === 1 ? parts[0]!.keys : parts.flatMap(({ keys }) => keys);
