@@ -73,7 +73,9 @@ function publicWordsOf({ name }: CommandEntry, request: Request): number {
   if (name === 'hello' || name === 'acl') return 2;
   if (name !== 'config') return request.count;
 
-  const setting = request.keys(0).findIndex((word) => /^(requirepass|masterauth)$/i.test(word));
+  const setting = request
+    .keys(0)
+    .findIndex((word) => /^(requirepass|masterauth|tls-(client-)?key-file-pass)$/i.test(word));
   return setting < 0 ? request.count : setting + 1;
 }
 
