@@ -34,7 +34,7 @@ describe('redis-cli', () => {
     expect(await run('redis-cli', ['-p', port(0), 'SELFMAN', 'EVENTUAL', 'perhaps'])).toContain(
       'use SELFMAN EVENTUAL ON or OFF',
     );
-    expect(await run('redis-cli', ['-p', port(0), 'BGSAVE'])).toContain('is not supported');
+    expect(await run('redis-cli', ['-p', port(0), 'FAILOVER'])).toContain('is not supported');
   });
 });
 
@@ -73,7 +73,7 @@ describe('ioredis', () => {
       const binary = Buffer.from([0, 13, 10, 255, 0]);
       await client.set(binary, binary);
       expect(await client.getBuffer(binary)).toEqual(binary);
-      await expect(client.bgsave()).rejects.toThrow('is not supported');
+      await expect(client.failover()).rejects.toThrow('is not supported');
     } finally {
       client.disconnect();
       other.disconnect();
