@@ -4,15 +4,6 @@ const seeds = { scenario: 'scripts', firstSeed: 1, seeds: 20 };
 
 export const scriptMutants: readonly Mutant[] = [
   {
-    name: 'effects of a script without checks',
-    about: 'Replicas apply effects that were computed from writes which did not happen (SCRIPT-1).',
-    file: 'state/scripts/scriptEffects.ts',
-    find: 'this.#holds(key, version, versionOf(data, key)))',
-    replace: 'this.#holds(key, version, versionOf(data, key)) || true)',
-    ...seeds,
-    firstSeed: 15,
-  },
-  {
     name: 'the trial of a leader leaves a trace',
     about: 'The leader gives other versions to later writes than its followers do (SCRIPT-2).',
     file: 'state/stateData.ts',

@@ -287,4 +287,12 @@ export const storyMutants: readonly StoryMutant[] = [
     replace: "request.keys(2).join(' ')}",
     story: 'gateway/access/login.test.ts',
   },
+  {
+    name: 'effects of a script without checks',
+    about: 'Replicas apply effects that were computed from writes which did not happen (SCRIPT-1).',
+    file: 'state/scripts/scriptEffects.ts',
+    find: 'this.#holds(key, version, versionOf(data, key)))',
+    replace: 'this.#holds(key, version, versionOf(data, key)) || true)',
+    story: 'state/scripts/scriptEffects.test.ts',
+  },
 ];
