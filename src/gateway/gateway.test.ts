@@ -204,7 +204,7 @@ describe('connections', () => {
       ask('SELFMAN HELP')
         .split('\r\n')
         .filter((line) => /^[A-Z]+$/.test(line)),
-    ).toEqual(['CALL', 'EVENTUAL', 'OUTCOME', 'RANGE', 'STALE', 'HELP']);
+    ).toEqual(['CALL', 'EVENTUAL', 'ORDER', 'OUTCOME', 'RANGE', 'STALE', 'HELP']);
     expect(ask('__proto__', 'constructor x').split('\r\n')[1]).toBe(
       "-ERR unknown command 'constructor', with args beginning with: 'x' ",
     );
