@@ -253,7 +253,7 @@ export const memoryCheckMs = 100;
 /** The failed commands of one script that INFO counts. */
 export const scriptFailuresMax = 16;
 
-// What operators look at.
+// CLIENT, SLOWLOG, MONITOR and INFO.
 /** The feature level from which CLIENT, SLOWLOG and MONITOR reach the other peers. */
 export const levelWithInspection = 6;
 /** The lines with which one peer answers them. */

@@ -9,7 +9,7 @@ import type { Request } from '../protocol/request.ts';
 import type { CommandOrigin } from '../pubsub/messages.ts';
 import { keysOfRequest } from './requestKeys.ts';
 
-/** What SLOWLOG and MONITOR show of a command. It contains no password. */
+/** A shortened command for SLOWLOG and MONITOR. It contains no password. */
 export interface CommandExcerpt {
   readonly origin: CommandOrigin;
   readonly database: number;

@@ -8,7 +8,7 @@ interface MonitorFeedHost {
 
 /** Commands on their way to a peer with monitors. One message is in flight, so that they cannot fill the link. */
 export class MonitorFeed {
-  /** When the peer last asked for them. */
+  /** The time of the peer's last request for them. */
   askedMs = 0;
   readonly #host: MonitorFeedHost;
   #lines: MonitorLine[] = [];

@@ -61,7 +61,7 @@ export function planAnnouncement(announcement: Announcement, { broker }: Command
   return { ...plan, isExclusive: true };
 }
 
-/** Replies with the answers of all peers. During an upgrade only this peer is asked. */
+/** Replies with the answers of all peers. During an upgrade only this peer answers. */
 export function planInspection(
   announcement: Announcement,
   context: CommandContext,

@@ -32,7 +32,7 @@ const clientFilter = record({
 });
 export type ClientFilter = Infer<typeof clientFilter>;
 
-/** Who sent a command, and what another user must be allowed to use in order to see it. */
+/** The sender of a command, and the permissions that another user needs to see it. */
 const commandOrigin = record({
   user: key,
   space: key,

@@ -40,7 +40,7 @@ export class MovedCalls {
   }
 
   /**
-   * The cell was merged into another one. That one is asked for the outcomes of the writes in flight; everything else
+   * The cell was merged into another one. That one reports the outcomes of the writes in flight; everything else
    * is sent to it again.
    */
   onMerged(route: Route, absorber: CellHint, version: number): void {

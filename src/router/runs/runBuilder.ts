@@ -43,7 +43,7 @@ export class RunBuilder {
   #bytes = 0;
   #deadlineMs = Number.POSITIVE_INFINITY;
   #hasWrites = false;
-  /** What the calls would take without a run. */
+  /** The round trips of these calls without a run. */
   #roundTrips = 0;
   #lastDestination: Destination = 'none yet';
   /** How many of the latest calls have the same cell, and how many only read. */

@@ -15,7 +15,7 @@ interface QueuedRun {
 const notExecuted: CommitVerdict = { kind: 'busy' };
 
 /**
- * Commits the runs that write. Runs have so many keys that most pairs of them share one. So those over the same cells
+ * Commits the runs that write. Two runs often share a key, so those over the same cells
  * have one transaction in flight at a time, and all that arrive meanwhile form the next.
  */
 export class RunCommits {

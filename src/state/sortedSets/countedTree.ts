@@ -55,7 +55,7 @@ export class CountedTree {
     }
   }
 
-  /** Inserts adjacent keys. A leaf gets only so many at once that one split makes room for them. */
+  /** Inserts adjacent keys. Each batch is small enough that its leaf needs at most one split. */
   insert(rank: number, keys: readonly Key[]): void {
     for (let at = 0; at < keys.length; at += 2 * nodeEntriesMin) {
       const path = this.#pathTo(rank + at);
