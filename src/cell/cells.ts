@@ -365,6 +365,7 @@ class CellHost {
       votesAbove: (cell) => this.#gone.get(cell) ?? 0,
       startSplitOff: (splitOffCell) => this.#startSplitOff(splitOffCell, replica()),
       removeReplica: (epoch) => this.#removeReplica(replica(), epoch),
+      isRemovingMuch: () => this.#neighbours.isRemovingMuch,
       neighbour: (cell) => this.#replicas.get(cell),
       cellBelow: (key) => this.#neighbours.cellDirectory.cellBelow(key),
       hintOf: (cell) => this.#neighbours.cellDirectory.get(cell),

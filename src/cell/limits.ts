@@ -146,6 +146,8 @@ export const journalTimes = 4;
 /** No checkpoint is taken for this long after a start, unless `restTimes` times the usual amount has changed. */
 export const restMs = 2_000;
 export const restTimes = 3;
+/** The engine may need seconds to remove this much data in small rows. */
+export const largeRemovalBytes = 2 * 1024 * 1024;
 /** After that pause, the time for each turn in which the rows replaced by the replay are looked up. */
 export const seeingMs = 10;
 /** Lowest valid setting for `checkpointBytes`. */

@@ -131,6 +131,8 @@ export interface ReplicaContext {
   startSplitOff(splitOffCell: SplitOffCell): void;
   /** Removes this replica, whose rows are deleted. It may have voted up to that epoch. */
   removeReplica(epoch: number): void;
+  /** Whether the engine removes many rows of some cell. The keys of a split or merge would be unavailable meanwhile. */
+  isRemovingMuch(): boolean;
   /** Another replica of this peer. */
   neighbour(cell: string): LocalReplica | undefined;
   /** The latest hint of the cell that ends at the key, and of the cell with that name. */

@@ -18,6 +18,18 @@ beforeAll(async () => {
 afterAll(() => comparison?.stop());
 
 test(
+  'collections of 200,000 elements behave as in Redis, while cells split',
+  async () => {
+    const shape = largeShape(200_000);
+    await comparison.send(['FLUSHALL', ...filling(shape)]);
+    await comparison.whileSplitting(borders, 5_000, [comparison.run(collections(shape), firstSeed, 10_000)]);
+    await comparison.expectEqualData();
+  },
+  timeoutMs,
+);
+
+// The first splits come while the engines remove the large collections.
+test(
   'elements of up to 1 MB behave as in Redis, while cells split',
   async () => {
     await comparison.send(['FLUSHALL']);
@@ -41,17 +53,6 @@ test.each([...Array(rounds).keys()])(
       comparison.run(collections(smallShape(`:${i}`)), seed + i, 3_400),
     );
     await comparison.whileSplitting(borders, 3_000, runs);
-    await comparison.expectEqualData();
-  },
-  timeoutMs,
-);
-
-test(
-  'collections of 200,000 elements behave as in Redis, while cells split',
-  async () => {
-    const shape = largeShape(200_000);
-    await comparison.send(['FLUSHALL', ...filling(shape)]);
-    await comparison.whileSplitting(borders, 5_000, [comparison.run(collections(shape), firstSeed, 10_000)]);
     await comparison.expectEqualData();
   },
   timeoutMs,

@@ -20,6 +20,10 @@ export class LocalReplicas {
     return this.#cellDirectory;
   }
 
+  get isRemovingMuch(): boolean {
+    return [...this.#replicas.values()].some(({ applier }) => applier.checkpointer.isRemovingMuch);
+  }
+
   /** The leader of a cell has published a hint. */
   onHint({ topic, version, bytes }: Fact): void {
     const hint = topic.startsWith(cellTopicPrefix) ? parse(cellHint, bytes) : undefined;

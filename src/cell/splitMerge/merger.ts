@@ -135,7 +135,7 @@ export class Merger {
 
   /** Whether the leader knows everything that is decided, and no other change of the cell is in progress. */
   #isFree(leadership: Leadership): boolean {
-    return this.#applier.state.stage === undefined && this.#mayPropose(leadership);
+    return this.#applier.state.stage === undefined && this.#mayPropose(leadership) && !this.#context.isRemovingMuch();
   }
 
   #mayPropose({ isLeading, stopSign, adoptedEnd }: Leadership): boolean {

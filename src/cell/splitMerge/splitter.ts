@@ -31,6 +31,7 @@ export class Splitter {
     const isFree = leadership.isLeading && leadership.stopSign === undefined && !this.#context.takesNoWrites;
     const isBusy = this.#applier.state.stage !== undefined || !this.#applier.pendingSplits.isEmpty;
     if (!isFree || isBusy || !contains(rangeOfConfig(config), at) || at === from) return false;
+    if (this.#context.isRemovingMuch()) return false;
 
     const lower: CellConfig = { ...config, epoch: epoch + 1, to: at };
     // Random, so that no two splits, by any leaders, give two cells the same name.

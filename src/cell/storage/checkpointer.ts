@@ -4,7 +4,7 @@ import type { JournalPosition } from '../../world/index.ts';
 import type { Acceptor } from '../consensus/acceptor.ts';
 import { reachFailpoint } from '../failpoints.ts';
 import { checkpointKey, checkpointRow } from '../journalRecords.ts';
-import { journalTimes, restMs, restTimes } from '../limits.ts';
+import { journalTimes, largeRemovalBytes, restMs, restTimes } from '../limits.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
 import { trimPositionRow } from './journalTrim.ts';
 import type { PendingSplits } from './pendingSplits.ts';
@@ -30,6 +30,8 @@ export class Checkpointer {
   #lastEnd: JournalPosition;
   /** The largest size of the cell since the last checkpoint. */
   #peakBytes = 0;
+  /** The deleted data that the latest checkpoint removes from the engine. */
+  #removedBytes = 0;
   /** Until this time, restoring service has priority over checkpoints. */
   #restsUntilMs = 0;
   /** The log must be kept from this index on, because a snapshot of it is being fetched. */
@@ -61,6 +63,15 @@ export class Checkpointer {
 
   get isUnderWay(): boolean {
     return this.#isUnderWay;
+  }
+
+  /** Whether the checkpoint in progress, or the one that waits for it, removes many rows. */
+  get isRemovingMuch(): boolean {
+    return this.#isUnderWay && Math.max(this.#removedBytes, this.#deletedBytes) >= largeRemovalBytes;
+  }
+
+  get #deletedBytes(): number {
+    return this.#peakBytes - this.#state.size.bytes;
   }
 
   /** Replayed records count too: the first one ends at this position. */
@@ -95,6 +106,7 @@ export class Checkpointer {
     this.#peakBytes = Math.max(this.#peakBytes, this.#state.size.bytes);
     if (this.#isUnderWay || this.#state.isDamaged || !this.#acceptor.isSettled || !this.#isDue) return true;
 
+    this.#removedBytes = this.#deletedBytes;
     this.#peakBytes = 0;
     this.#state.seeAll();
     if (this.#state.isDamaged) return false;
@@ -137,8 +149,7 @@ export class Checkpointer {
 
     const { checkpointBytes } = this.#context.policy;
     const journaledBytes = this.#context.world.storage.end - this.#lastEnd;
-    const deletedBytes = this.#peakBytes - this.#state.size.bytes;
-    const changedBytes = Math.max(this.#state.pendingBytes, journaledBytes / journalTimes, deletedBytes);
+    const changedBytes = Math.max(this.#state.pendingBytes, journaledBytes / journalTimes, this.#deletedBytes);
     return changedBytes >= (this.isResting || !this.#state.isSeen() ? restTimes : 1) * checkpointBytes;
   }
 
