@@ -16,6 +16,8 @@ export class RedisClient {
   #rest = '';
   #out = '';
   #lastReply = '';
+  /** The values that the current reply still lacks. A long array is read as it arrives. */
+  #missing = 0;
 
   /** `host:port`, or `rediss://user:password@host:port/FILE` with the file of the certificate. */
   constructor(address) {
@@ -101,12 +103,20 @@ export class RedisClient {
     let at = 0;
     while (this.#first < this.#waiting.length) {
       const end = text.indexOf('\r\n', at);
-      const next = replyEnd(text, at);
-      if (next === undefined) break;
-      const ok = text[at] !== '-';
-      this.#lastReply = text.slice(at, end);
-      if (!ok) RedisClient.lastError = text.slice(at, end);
+      if (end < 0) break;
+
+      const size = Number(text.slice(at + 1, end));
+      const next = end + 2 + (text[at] === '$' && size >= 0 ? size + 2 : 0);
+      if (next > text.length) break;
+
+      if (this.#missing === 0) this.#lastReply = text.slice(at, end);
+      else this.#missing--;
+      if (text[at] === '*' && size > 0) this.#missing += size;
       at = next;
+      if (this.#missing > 0) continue;
+
+      const ok = this.#lastReply[0] !== '-';
+      if (!ok) RedisClient.lastError = this.#lastReply;
       this.#waiting[this.#first++](ok);
     }
     this.#rest = text.slice(at);
@@ -114,15 +124,4 @@ export class RedisClient {
     this.#waiting = this.#waiting.slice(this.#first);
     this.#first = 0;
   }
-}
-
-/** Returns the offset after the reply that begins at `at`; undefined if it is not complete yet. */
-function replyEnd(text, at) {
-  const end = text.indexOf('\r\n', at);
-  if (end < 0) return undefined;
-  const size = Number(text.slice(at + 1, end));
-  let next = end + 2;
-  if (text[at] === '$' && size >= 0) next += size + 2;
-  if (text[at] === '*') for (let i = 0; i < size && next !== undefined; i++) next = replyEnd(text, next);
-  return next === undefined || next > text.length ? undefined : next;
 }

@@ -1,5 +1,5 @@
 import { RedisClient, requestOf } from '../shared/redisClient.mjs';
-import { cheapCommands, fillingOf, linearCommands } from './complexityCommands.mjs';
+import { cheapCommands, fillingOf, keysOf, linearCommands } from './complexityCommands.mjs';
 import { median } from './lab.mjs';
 
 const [small, large] = [10_000, 1_000_000];
@@ -66,6 +66,7 @@ async function run(lab) {
   }
 
   for (const { name, linesOf } of linearCommands) {
+    await requireCollections(client, name);
     const smallMs = await msOf(client, linesOf(small, 0));
     const { ms, error = '' } = await timed(client, linesOf(large, 0));
     rows.push([name, Math.round(1_000 * smallMs), Math.round(1_000 * ms), 'linear in Redis', error.slice(0, 60)]);
@@ -80,6 +81,11 @@ async function run(lab) {
     rows,
     goals: goalsOf(worstRatio, elections),
   };
+}
+
+/** A command on a missing key would look fast. */
+async function requireCollections(client, before) {
+  for (const key of keysOf(large)) if (!(await client.has(key))) throw new Error(`${key} is missing before ${before}`);
 }
 
 /** The other members, or a checkpoint, may still be busy with the last command. */

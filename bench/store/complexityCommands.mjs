@@ -131,6 +131,8 @@ function commandOf(name) {
 export const cheapCommands = cheap.map(commandOf);
 export const linearCommands = linear.map(commandOf);
 
+export const keysOf = (size) => ['l', 's', 'h', 'z', 'lex', 'x'].map((key) => key + size);
+
 /** The commands that create collections of this size. All entries of the stream are pending. */
 export function* fillingOf(size) {
   const batch = 2_000;
