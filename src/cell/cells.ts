@@ -27,6 +27,7 @@ import { ReplicaTarget } from './placement/replicaTarget.ts';
 import { SpareCopies } from './placement/spareCopies.ts';
 import { Replica } from './replica.ts';
 import type { CellPolicy, LocalReplica, MakeState, ReplicaContext, SplitOffCell } from './replicaContext.ts';
+import { HeldResults } from './requests/heldResults.ts';
 import type { LocalReads } from './requests/localReads.ts';
 import { ReadTime } from './requests/readTime.ts';
 import { notLeaderReply } from './requests/redirect.ts';
@@ -117,6 +118,7 @@ class CellHost {
   #trimmedMs = 0;
   /** When to route to the copies whose leaders are still unknown; infinite afterwards. */
   #startupRoutesAtMs = Infinity;
+  readonly #heldResults: HeldResults;
   readonly #tickRef: Ref<void>;
 
   constructor(context: Ports, init: CellsInit) {
@@ -124,6 +126,7 @@ class CellHost {
     this.#init = init;
     this.#world = init.world;
     this.#replicaTarget = new ReplicaTarget(init.world.clock, init.policy.replicas);
+    this.#heldResults = new HeldResults(init.world);
     this.#readTime = new ReadTime(init.world.clock, (run) => context.atTurnEnd(run));
     this.#redirectHints = new RedirectHints(init.world.clock, (to, message) =>
       context.requires.access.emit.send({ to, message }),
@@ -396,7 +399,8 @@ class CellHost {
   }
 
   #answer(to: Address, message: RequestMessage): void {
-    for (const piece of splitMessage(message)) this.#ports.requires.access.emit.send({ to, message: piece });
+    const pieces = splitMessage(this.#heldResults.shorten(message));
+    for (const piece of pieces) this.#ports.requires.access.emit.send({ to, message: piece });
     this.#redirectHints.answered(to, message);
   }
 
@@ -467,6 +471,8 @@ class CellHost {
   }
 
   #onAccess(from: Address, message: RequestMessage): void {
+    if (message.kind === 'fetchPart') return this.#answer(from, this.#heldResults.partFor(message));
+
     const replica = this.#replicas.get(message.cell);
     if (replica !== undefined) return replica.onRequest(from, message);
     const answer = notLeaderReply(message, '');
@@ -502,6 +508,7 @@ class CellHost {
     for (const replica of this.#replicas.values()) replica.tick();
     this.#notifyVacated();
     this.#pinnedSnapshots.tick();
+    this.#heldResults.tick();
     this.#trimHistories();
     if (this.#world.clock.monotonicMs() >= this.#startupRoutesAtMs) this.#sendStartupRoutes();
   }

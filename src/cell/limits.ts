@@ -208,3 +208,7 @@ export const roundsKept = 16;
 
 /** A peer that starts waits this long for the hints of leaders. Then it routes to its own copies of the other cells. */
 export const startupRouteMs = 3_000;
+/** Results that wait to be fetched: their total size, how long one is kept unused, and the size of a part. */
+export const heldResultBytesMax = 512 * 1024 * 1024;
+export const heldResultIdleMs = 30_000;
+export const resultPartBytes = 1024 * 1024;

@@ -203,6 +203,8 @@ export const operationResult = union({
    * retried.
    */
   reserved: variant(7, { label: text, remainingMs: f64 }),
+  /** The result has `length` bytes, too many for a message. Its sender holds it for `fetchPart`. */
+  held: variant(8, { handle: text, length: varint }),
 });
 export type OperationResult = Infer<typeof operationResult>;
 

@@ -69,6 +69,10 @@ export const accessMessage = union({
     reader: text,
     answers: list(record({ id: varint, result: optional(bytes) })),
   }),
+  /** Asks for a held result from `offset` on. An offset at its end releases it. */
+  fetchPart: variant(16, { cell: text, handle: text, offset: varint }),
+  /** Without bytes the result is not held any more. */
+  resultPart: variant(17, { cell: text, handle: text, offset: varint, bytes: optional(bytes) }),
 });
 export type RequestMessage = Infer<typeof accessMessage>;
 

@@ -18,6 +18,8 @@ export function splitMessage(message: RequestMessage): readonly RequestMessage[]
     case 'leaderChanged':
     case 'cells':
     case 'overdue':
+    case 'fetchPart':
+    case 'resultPart':
       return [message];
     default:
       return unreachable(message);

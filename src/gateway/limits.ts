@@ -65,10 +65,12 @@ export const queueingMsMax = 100;
 export const stallMsMax = 1_000;
 /** If more bytes than this are not parsed yet, the gateway stops reading from the client. */
 export const pauseBytes = 256 * 1024;
+/** Every version of the client library reads a reply of this size. */
+export const callReplyBytesMax = 60 * 1024 * 1024;
 /** Bytes of replies that may wait for a slow reader. Above this the client is disconnected. */
-export const outputBytesMax = 64 * 1024 * 1024;
+export const outputBytesMax = 192 * 1024 * 1024;
 /** The same for all connections together, including replies that are not written yet. */
-export const replyBytesTotalMax = 256 * 1024 * 1024;
+export const replyBytesTotalMax = 512 * 1024 * 1024;
 /** If unread replies take more than this, each connection may have only one command in progress. */
 export const sparingBytes = 64 * 1024 * 1024;
 /** A client with more than `repliesBytesMax` of held replies that reads nothing for this time is disconnected too. */

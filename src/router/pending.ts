@@ -139,6 +139,8 @@ export function replyFor(pending: Pending, result: OperationResult, session: str
     case 'locked':
     case 'reserved':
       throw new AssertionError('TX-8: an operation that was not executed counts as answered');
+    case 'held':
+      throw new AssertionError('a result that was not fetched counts as an answer');
     default:
       return unreachable(result);
   }

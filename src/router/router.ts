@@ -39,6 +39,7 @@ import { LockRetries } from './routing/lockRetries.ts';
 import { MovedCalls } from './routing/movedCalls.ts';
 import { ReadIndex } from './routing/readIndex.ts';
 import { RequestBatch } from './routing/requestBatch.ts';
+import { ResultFetches } from './routing/resultFetches.ts';
 import type { Route } from './routing/route.ts';
 import { Routes } from './routing/routes.ts';
 import { SessionOpener } from './routing/sessionOpener.ts';
@@ -95,6 +96,7 @@ class RouterImpl {
   readonly #requestBatch: RequestBatch;
   readonly #leaderTracker: LeaderTracker;
   readonly #eventualWrites: EventualWrites;
+  readonly #fetches: ResultFetches;
   readonly #lockRetries: LockRetries;
   readonly #movedCalls: MovedCalls;
   readonly #near: FollowerReadCalls;
@@ -122,6 +124,7 @@ class RouterImpl {
       sendToLeader: (route, ids) => this.#requestBatch.send(route, [], ids),
     });
     this.#requestBatch = new RequestBatch(world, this.#readIndex, { send, atTurnEnd });
+    this.#fetches = new ResultFetches(world.clock, send);
     this.#leaderTracker = new LeaderTracker(this.#routes, this.#requestBatch);
     this.#near = new FollowerReadCalls(world, address, {
       send,
@@ -277,7 +280,7 @@ class RouterImpl {
   #receive(from: string, message: RequestMessage): void {
     switch (message.kind) {
       case 'results':
-        return this.#onWriteResults(message);
+        return this.#onWriteResults(from, message);
       case 'answers':
         return this.#onReadResults(from, message);
       case 'notLeader':
@@ -293,6 +296,9 @@ class RouterImpl {
         // The system's records are in one cell, so no transaction over several cells has keys there.
         if (this.#keySpace === userKeys) this.#transactions.overdue(message.names);
         return;
+      case 'resultPart':
+        return this.#fetches.onPart(message);
+      case 'fetchPart':
       case 'forward':
       case 'read':
       case 'followerRead':
@@ -302,7 +308,7 @@ class RouterImpl {
     }
   }
 
-  #onWriteResults(message: RequestMessage & { kind: 'results' }): void {
+  #onWriteResults(leader: Address, message: RequestMessage & { kind: 'results' }): void {
     const route = this.#routes.find(message.cell, ({ session }) => session === message.session);
     if (route === undefined) return;
 
@@ -310,9 +316,15 @@ class RouterImpl {
     const early = new Set<number>();
     for (const { sequence, result } of message.results) {
       const pending = route.writes.get(sequence);
-      if (pending === undefined) continue;
-
       const decoded = decodeResult(result);
+      if (decoded.kind === 'held') {
+        const onFetched = (result: Bytes) =>
+          this.#onWriteResults(leader, { ...message, results: [{ sequence, result }] });
+        this.#fetches.add({ ...decoded, holder: leader, route, id: sequence, pending, onFetched });
+        continue;
+      }
+
+      if (pending === undefined || this.#fetches.has(pending)) continue;
       if (decoded.kind === 'unknownSession') return this.#sessionLost(route);
       if (decoded.kind === 'early') {
         // A write that waits for another cell or for a lock is sent again when that is done, and this one with it.
@@ -338,6 +350,12 @@ class RouterImpl {
     const { cell, index } = message;
     for (const { id, result: bytes } of message.answers) {
       const result = decodeResult(bytes);
+      if (result.kind === 'held') {
+        const onFetched = (whole: Bytes) => this.#onReadResult(route, id, decodeResult(whole), index);
+        this.#fetches.add({ ...result, holder: leader, route, id, pending: route.reads.get(id), onFetched });
+        continue;
+      }
+
       const gets = route.reads.has(id) ? undefined : route.takeIndexBatch(id);
       if (gets === undefined) this.#onReadResult(route, id, result, index);
       else this.#readIndex.onAnswer(route, gets, { cell, leader, index, result });
@@ -405,6 +423,7 @@ class RouterImpl {
     this.#isTicking = false;
     const now = this.#world.clock.monotonicMs();
     this.#near.tick(now);
+    this.#fetches.tick(now);
     for (const route of this.#routes) {
       if (route.isIdle) continue;
       this.#callTimeouts.expire(route, now);

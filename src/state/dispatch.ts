@@ -1,6 +1,7 @@
 import type { Answer, Command } from '../command/index.ts';
 import { resolveOutcome } from './commands/operationOutcome.ts';
 import { executeWrite } from './commands/writes.ts';
+import { levelWithLargeAnswers } from './levels.ts';
 import type { Sessions } from './sessions.ts';
 import type { StateData } from './stateData.ts';
 import { participate } from './transactions/participant.ts';
@@ -10,6 +11,8 @@ import { countUnchanged } from './transactions/unchangedKeys.ts';
 
 /** Executes a command that nothing blocks, at its position in the log, or answers a read. */
 export function dispatch(data: StateData, sessions: Sessions, command: Command): Answer {
+  if (data.level >= levelWithLargeAnswers) data.answerRoom.widenFor(command);
+
   switch (command.kind) {
     case 'transaction':
       return executeTransaction(data, command);

@@ -10,9 +10,11 @@ export { levelOfBoundIds, levelWithLargeCollections, levelWithWaiters } from './
 export {
   historyBytesMax,
   keyBytesMax,
+  largeResultBytesMax,
   leaseMsMax,
   rangeRowsMax,
   reservedKeyBytesMax,
+  resultBytesMax,
   streamBlockEntries,
   streamNameBytesMax,
   valueBytesMax,

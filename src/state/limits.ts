@@ -8,8 +8,13 @@ export const reservedKeyBytesMax = userKeyBytesMax + 256;
 export const valueBytesMax = 8 * 1024 * 1024;
 /** Total size of the values in the answer to one command. It must fit into a message between peers. */
 export const answerBytesMax = 12 * 1024 * 1024;
-/** Total size of the answer to one operation, including errors. It must fit into a message between peers. */
+/** The same for commands that list elements or many values. Their answers may travel in parts. */
+export const largeAnswerBytesMax = 128 * 1024 * 1024;
+/** Once the results of a log entry take this much, its other operations must be sent again. */
+export const entryResultBytesMax = 64 * 1024 * 1024;
+/** The largest encoded result, including errors, that is sent in one message and that a session keeps. */
 export const resultBytesMax = 15 * 1024 * 1024;
+export const largeResultBytesMax = largeAnswerBytesMax + resultBytesMax;
 /** The size that each value adds to an answer besides its own bytes. For many small values it dominates. */
 export const answerOverheadBytes = 20;
 /**

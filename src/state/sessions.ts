@@ -15,6 +15,7 @@ import {
 import { forgotten } from './commands/cachedResults.ts';
 import { levelWithManySessions } from './levels.ts';
 import {
+  resultBytesMax,
   sessionIdleMsMin,
   sessionResultBytesMax,
   sessionResultsMax,
@@ -92,9 +93,12 @@ export class Sessions {
    * that the operation was executed. If there are too many, the oldest are dropped completely. Results live longer than
    * other data that is created at the same time, so they must not share a slab with it.
    */
-  keep(session: Session, sequence: number, result: Bytes): void {
+  keep(session: Session, sequence: number, whole: Bytes): void {
     assert(!session.results.has(sequence), 'TX-1: an operation is executed twice');
     assert(sequence >= session.floor, 'TX-1: an operation is executed below the mark of its session');
+
+    // The row of a session must fit into a message of a snapshot.
+    const result = whole.length > resultBytesMax ? forgotten : whole;
     session.results.set(sequence, result);
     session.resultBytes += result.length;
     if (session.resultBytes > sessionResultBytesMax) this.#blank(session, sequence);

@@ -39,7 +39,8 @@ import { dispatch } from './dispatch.ts';
 import type { TransactionFigures } from './figures.ts';
 import { History } from './history.ts';
 import { noExpiry } from './item.ts';
-import { levelWithLargeCollections } from './levels.ts';
+import { levelWithLargeAnswers, levelWithLargeCollections } from './levels.ts';
+import { entryResultBytesMax } from './limits.ts';
 import { LoadSampler } from './loadSampler.ts';
 import type { MergeStage } from './mergeStage.ts';
 import { readByScript, type ScriptCell } from './scripts/cellStore.ts';
@@ -112,6 +113,7 @@ class State implements CellState {
   #stage: MergeStage | undefined;
   /** The engine may contain the row of the merge stage. */
   #hasStage = false;
+  #entryResultBytes = 0;
 
   constructor({ storage, cell, range, scripts }: StateOptions) {
     this.#scripts = scripts;
@@ -200,6 +202,7 @@ class State implements CellState {
     endLeases(this.#data);
     this.#data.waiters.endClaims(this.#data.timeMs);
     this.#effects.beginEntry();
+    this.#entryResultBytes = 0;
 
     const groups: AppliedGroup[] = [];
     for (const group of parsed.value.groups) groups.push(this.#applyGroup(group));
@@ -302,7 +305,7 @@ class State implements CellState {
     const encoded =
       parsed.value.kind === 'readScript'
         ? readByScript(this.#scriptCell, parsed.value)
-        : doneBytes(dispatch(this.#data, this.#sessions, parsed.value));
+        : doneBytes(dispatch(this.#data, this.#sessions, parsed.value), this.#data.answerRoom.isLarge);
     if (this.isDamaged) return 'damaged';
     if (this.#data.needsTime) return 'needs time';
 
@@ -509,12 +512,18 @@ class State implements CellState {
     const obstruction = parsed.ok && !isMoved ? lockConflictOf(this.#data, parsed.value) : undefined;
     if (obstruction !== undefined) return obstruction;
     if (!isMoved && parsed.ok && this.#isOutdated(parsed.value)) return locked;
+    if (!isMoved && this.#isEntryFull) return locked;
 
     const isSound = parsed.ok && !asksForItself(parsed.value, id, sequence) && this.#knows(parsed.value);
     const result = isMoved ? movedResult : isSound ? this.#execute(parsed.value, end - at) : malformed;
     // If the operation cancelled another one, the result of that may have taken the last free place.
     if (sequence >= opened.floor) this.#sessions.keep(opened, sequence, result);
     return result;
+  }
+
+  /** Every replica holds all results of an entry in memory (TX-30). */
+  get #isEntryFull(): boolean {
+    return this.#entryResultBytes > entryResultBytesMax && this.#data.level >= levelWithLargeAnswers;
   }
 
   #isOutdated(command: Command): boolean {
@@ -538,7 +547,9 @@ class State implements CellState {
       command.kind === 'scriptEffects'
         ? this.#effects.apply(this.#data, command)
         : dispatch(this.#data, this.#sessions, command),
+      this.#data.answerRoom.isLarge,
     );
+    this.#entryResultBytes += answer.length;
     if (command.kind === 'settle' || this.#data.waiters.claims < claims) this.#onSettled?.();
     return answer;
   }

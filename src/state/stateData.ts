@@ -24,12 +24,13 @@ import type { ChangeKind } from './changeRing.ts';
 import { hasLegacyRows } from './collections/collection.ts';
 import { Elements } from './collections/elements.ts';
 import { Waiters } from './collections/waiters.ts';
+import { AnswerRoom } from './commands/answerRoom.ts';
 import { type Cause, causeOf, causeOfRows, replacedCause } from './commands/causes.ts';
 import type { StateFigures } from './figures.ts';
 import { History } from './history.ts';
 import { type Item, itemCodec, makeItem, noExpiry } from './item.ts';
 import { levelWithBulkRemoval, levelWithLargeCollections } from './levels.ts';
-import { answerBytesMax, purgedPerBatchMin } from './limits.ts';
+import { purgedPerBatchMin } from './limits.ts';
 import { expiryPrefix, homePrefix, reservationPrefix } from './stateRanges.ts';
 import type { CellRow } from './storage/cellRow.ts';
 import { conversionRows } from './storage/checkpointMeta.ts';
@@ -75,8 +76,7 @@ export class StateData {
   /** Set by a read that found a key which has expired by the reader's clock, but not by log time yet. */
   needsTime = false;
   isDamaged = false;
-  /** How many more bytes of values the current answer may contain. */
-  answerBytesLeft = answerBytesMax;
+  readonly answerRoom = new AnswerRoom();
   /** Transactions over several cells, and their locks in this cell. */
   readonly intents = new Intents();
   readonly reservations = new Reservations();
@@ -563,6 +563,6 @@ export class StateData {
   #begin(readerMs: number): void {
     this.#readerMs = readerMs;
     this.needsTime = false;
-    this.answerBytesLeft = answerBytesMax;
+    this.answerRoom.reset();
   }
 }

@@ -1,6 +1,6 @@
 import type { Bytes } from '../../base/index.ts';
 import type { RequestMessage } from '../../command/index.ts';
-import type { CellState } from '../../state/index.ts';
+import { type CellState, resultBytesMax } from '../../state/index.ts';
 import type { Address } from '../../world/index.ts';
 import type { Applier } from '../applier.ts';
 import type { Heartbeat } from '../consensus/heartbeat.ts';
@@ -44,8 +44,9 @@ export class FollowerReads {
     for (const { id, command } of reads) {
       const result = mayAnswer ? this.#state.read(command, nowMs) : undefined;
       if (result === 'damaged') return this.#host.damaged();
-      // Reads that have to wait for something do so at the leader.
-      answers.push({ id, result: typeof result === 'string' ? undefined : result });
+      // Reads that have to wait for something do so at the leader, and only that sends results in parts.
+      const fits = result instanceof Uint8Array && result.length <= resultBytesMax;
+      answers.push({ id, result: fits ? result : undefined });
     }
 
     if (mayAnswer) this.answered += reads.length;

@@ -112,7 +112,10 @@ export class RequestHandler implements ReadableReplica {
       case 'leaderChanged':
       case 'cells':
       case 'overdue':
+      case 'resultPart':
         return; // For the router of this peer, which listens on the same port.
+      case 'fetchPart':
+        return; // Held results outlive their replica.
       default:
         unreachable(message);
     }

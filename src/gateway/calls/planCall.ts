@@ -14,7 +14,7 @@ import { rightsOf } from '../access/accessCheck.ts';
 import { type IdSigner, signedOperation, unsigned, verifiedOperation } from '../access/operationId.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
-import { callTimeoutMsMax, timeoutMs } from '../limits.ts';
+import { callReplyBytesMax, callTimeoutMsMax, timeoutMs } from '../limits.ts';
 import { type CallClass, fail, type Plan, replyWith, type Say } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
@@ -144,5 +144,9 @@ function answerWith(message: ClientReply): Say {
 }
 
 function write(reply: ReplyWriter, message: ClientReply): void {
-  reply.bulk(encode(clientReply, message));
+  const bytes = encode(clientReply, message);
+  if (message.kind !== 'done' || bytes.length <= callReplyBytesMax) return reply.bulk(bytes);
+
+  const text = `the answer is larger than ${callReplyBytesMax} bytes: ask for less at once`;
+  write(reply, { ...message, answer: { kind: 'error', problem: 'tooLarge', text } });
 }

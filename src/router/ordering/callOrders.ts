@@ -56,6 +56,10 @@ export class CallOrders {
     return [...(this.#lines.get(order)?.writes ?? [])];
   }
 
+  readsOf(order: number): readonly number[] {
+    return this.#lines.get(order)?.reads ?? none;
+  }
+
   /** Removes the unanswered reads of an order, and returns their numbers in the order of the calls. */
   takeReads(order: number): readonly number[] {
     const line = this.#lines.get(order);

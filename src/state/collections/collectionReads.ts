@@ -192,8 +192,7 @@ function values(data: StateData, collection: Collection, names: readonly Key[]):
   const answers: PlainAnswer[] = [];
   for (const name of names) {
     const value = collection.lookUp(name);
-    if (value !== undefined) data.answerBytesLeft -= value.length + answerOverheadBytes;
-    if (data.answerBytesLeft < 0) return tooMuch;
+    if (!data.answerRoom.take(value === undefined ? 0 : value.length + answerOverheadBytes)) return tooMuch(data);
     answers.push(
       value === undefined ? { kind: 'missing' } : { kind: 'value', value, version: 0, expiresAtMs: undefined },
     );
@@ -241,8 +240,7 @@ function contentsOf(data: StateData, key: Key, item: Item | undefined): SimpleAn
   if (item === undefined) return { kind: 'missing' };
 
   const { version, expiresAtMs, kind, weight } = item;
-  data.answerBytesLeft -= weight;
-  if (data.answerBytesLeft < 0) return tooMuch;
+  if (!data.answerRoom.take(weight)) return tooMuch(data);
 
   const expiry = expiresAtMs === noExpiry ? undefined : expiresAtMs;
   if (kind === 'plain') return { kind: 'value', value: item.value, version, expiresAtMs: expiry };

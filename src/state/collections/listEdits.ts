@@ -67,8 +67,7 @@ export function positionsIn(
     walked++;
     if (!bytesEqual(one, value) || ++met < Math.abs(rank)) continue;
 
-    data.answerBytesLeft -= answerOverheadBytes;
-    if (data.answerBytesLeft < 0) return tooMuch;
+    if (!data.answerRoom.take(answerOverheadBytes)) return tooMuch(data);
     places.push({ kind: 'integer', value: place });
   }
 

@@ -1,6 +1,6 @@
 import { type Bytes, encode, encodeLasting } from '../../base/index.ts';
 import { type Answer, operationResult } from '../../command/index.ts';
-import { resultBytesMax } from '../limits.ts';
+import { largeResultBytesMax, resultBytesMax } from '../limits.ts';
 
 /** Common results, encoded once. */
 export const unknownSession = encode(operationResult, { kind: 'unknownSession' });
@@ -16,17 +16,17 @@ export const refusedSession = doneBytes({
 });
 
 /** A result that is stored with its session. */
-export function keptBytes(answer: Answer): Bytes {
-  return fitting(encodeLasting(operationResult, { kind: 'done', answer }));
+export function keptBytes(answer: Answer, mayBeLarge: boolean): Bytes {
+  return fitting(encodeLasting(operationResult, { kind: 'done', answer }), mayBeLarge);
 }
 
-export function doneBytes(answer: Answer): Bytes {
-  return fitting(encode(operationResult, { kind: 'done', answer }));
+export function doneBytes(answer: Answer, mayBeLarge = false): Bytes {
+  return fitting(encode(operationResult, { kind: 'done', answer }), mayBeLarge);
 }
 
 /** The error texts of many refused commands, together with the other answers, can exceed the size of a message. */
-function fitting(result: Bytes): Bytes {
-  if (result.length <= resultBytesMax) return result;
+function fitting(result: Bytes, mayBeLarge: boolean): Bytes {
+  if (result.length <= (mayBeLarge ? largeResultBytesMax : resultBytesMax)) return result;
   const text = 'all was done that was not refused, and the answers are more than fit one reply: ask for less at once';
   return encodeLasting(operationResult, { kind: 'done', answer: { kind: 'error', problem: 'tooLarge', text } });
 }

@@ -2,7 +2,7 @@ import { emptyBytes, type Key, unreachable } from '../../base/index.ts';
 import type { CommandOf, PlainAnswer, RowAnswer, SimpleAnswer } from '../../command/index.ts';
 import { type CollectionRead, readCollection, wrongType } from '../collections/collectionReads.ts';
 import { type Item, noExpiry } from '../item.ts';
-import { answerBytesMax, answerOverheadBytes, countedAtOnce, rangeRowsMax } from '../limits.ts';
+import { answerOverheadBytes, countedAtOnce, rangeRowsMax } from '../limits.ts';
 import { readStored } from '../scripts/storedKeys.ts';
 import type { StateData } from '../stateData.ts';
 import { readStreams } from '../streams/deliveries.ts';
@@ -14,11 +14,6 @@ type ReadCommand =
   | CollectionRead;
 
 const missing: PlainAnswer = { kind: 'missing' };
-const tooMuch: PlainAnswer = {
-  kind: 'error',
-  problem: 'tooLarge',
-  text: `the answer is larger than ${answerBytesMax} bytes`,
-};
 
 /** Answers a read command. Values in the answer are views of the state, so it must be encoded at once. */
 export function executeRead(data: StateData, command: ReadCommand): SimpleAnswer {
@@ -70,8 +65,7 @@ export function executeRead(data: StateData, command: ReadCommand): SimpleAnswer
 export function valueOrMissing(data: StateData, item: Item | undefined): PlainAnswer {
   if (item === undefined) return missing;
   if (!item.isPlain) return wrongType;
-  data.answerBytesLeft -= item.valueLength + answerOverheadBytes;
-  if (data.answerBytesLeft < 0) return tooMuch;
+  if (!data.answerRoom.take(item.valueLength + answerOverheadBytes)) return data.answerRoom.overflow();
   return { kind: 'value', value: item.value, version: item.version, expiresAtMs: shown(item) };
 }
 
@@ -89,7 +83,7 @@ function answerMany(data: StateData, keys: readonly Key[]): SimpleAnswer {
 function answerRange(data: StateData, command: CommandOf<'range'>): SimpleAnswer {
   const rows: RowAnswer[] = [];
   const rowsMax = Math.min(command.rowsMax, rangeRowsMax);
-  let bytesLeft = Math.min(command.bytesMax, data.answerBytesLeft);
+  let bytesLeft = Math.min(command.bytesMax, data.answerRoom.bytesLeft);
   for (const [key, item] of data.liveItems({ from: command.from, to: command.to }, command.isDown)) {
     // A range with values contains plain values only.
     if (command.withValues && !item.isPlain) continue;
@@ -100,8 +94,7 @@ function answerRange(data: StateData, command: CommandOf<'range'>): SimpleAnswer
     if (rows.length >= rowsMax || (size > bytesLeft && rows.length > 0)) return { kind: 'rows', rows, more: true };
 
     bytesLeft -= size;
-    data.answerBytesLeft -= size;
-    if (data.answerBytesLeft < 0) return tooMuch;
+    if (!data.answerRoom.take(size)) return data.answerRoom.overflow();
     rows.push({ key, value, version: item.version, expiresAtMs: shown(item) });
   }
 
@@ -118,8 +111,7 @@ function answerPart(data: StateData, command: CommandOf<'part'>): SimpleAnswer {
   const isBackward = command.first < 0 && command.last < 0 && command.first > command.last;
   const isEmpty = item === undefined || isBackward || first > last;
   const value = isEmpty ? emptyBytes : item.value.subarray(first, last + 1);
-  data.answerBytesLeft -= value.length;
-  if (data.answerBytesLeft < 0) return tooMuch;
+  if (!data.answerRoom.take(value.length)) return data.answerRoom.overflow();
 
   return {
     kind: 'value',

@@ -47,7 +47,7 @@ export function obstacleOf(data: StateData, range: Range, command: SimpleCommand
 
 /** Each command of a script may have an answer of the full size. */
 export function executeInScript(data: StateData, command: SimpleCommand): SimpleAnswer {
-  data.answerBytesLeft = command.kind === 'collectionRead' ? scriptReadBytesMax : answerBytesMax;
+  data.answerRoom.bytesLeft = command.kind === 'collectionRead' ? scriptReadBytesMax : answerBytesMax;
   return executeWrite(data, command);
 }
 

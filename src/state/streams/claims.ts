@@ -12,7 +12,8 @@ type ClaimNext = Extract<StreamEdit, { readonly kind: 'claimNext' }>;
 /** Claims the named entries. Nothing is claimed if the answer could be too large. */
 export function claim(data: StateData, stream: Stream, group: Group, does: Claim): SimpleAnswer {
   const { consumer, withFields } = does;
-  if (fitting(data, does.ids, (id) => (withFields ? (stream.fieldsOf(id)?.length ?? 0) : 0)).isCut) return tooMuch;
+  if (fitting(data, does.ids, (id) => (withFields ? (stream.fieldsOf(id)?.length ?? 0) : 0)).isCut)
+    return tooMuch(data);
 
   const nowMs = Math.floor(data.timeMs);
   const wantedMs = does.deliveredMs ?? nowMs - does.idleMs;
@@ -39,7 +40,7 @@ export function claim(data: StateData, stream: Stream, group: Group, does: Claim
 /** Claims the next idle entries. It examines a limited number, and answers where to continue. */
 export function claimNext(data: StateData, stream: Stream, group: Group, does: ClaimNext): SimpleAnswer {
   const found = findIdle(data, stream, group, does);
-  if (found === undefined) return tooMuch;
+  if (found === undefined) return tooMuch(data);
 
   const { consumer, withFields } = does;
   const nowMs = Math.floor(data.timeMs);

@@ -27,7 +27,10 @@ export function resultWithout(outcome: StreamResult['outcome'], after = lowestId
 
 /** Executes XREAD. It returns fewer entries than requested if the answer would be too large. */
 export function readStreams(data: StateData, { sources, countMax }: CommandOf<'readStreams'>): SimpleAnswer {
-  return answerOf(sources.map((source) => readStream(data, source, countMax)));
+  return answerOf(
+    data,
+    sources.map((source) => readStream(data, source, countMax)),
+  );
 }
 
 function readStream(data: StateData, source: StreamSource, countMax: number): Found {
@@ -48,7 +51,11 @@ export function readGroup(data: StateData, command: ReadGroup): SimpleAnswer {
   const outcomes = streams.map((stream) =>
     stream === undefined ? 'wrongType' : Group.of(stream, command.group) ? 'nothing' : 'noGroup',
   );
-  if (outcomes.some((outcome) => outcome !== 'nothing')) return answerOf(outcomes.map((one) => resultWithout(one)));
+  if (outcomes.some((outcome) => outcome !== 'nothing'))
+    return answerOf(
+      data,
+      outcomes.map((one) => resultWithout(one)),
+    );
 
   const refused = firstProblem(streams.entries(), ([i, stream]) => validate(stream!, command.sources[i]!, command));
   if (refused !== undefined) return refused;
@@ -62,7 +69,7 @@ export function readGroup(data: StateData, command: ReadGroup): SimpleAnswer {
     results.push(result);
   }
 
-  return answerOf(results);
+  return answerOf(data, results);
 }
 
 function validate(
@@ -137,7 +144,7 @@ function resultOf(data: StateData, found: Iterable<StreamEntry>, after: StreamId
   return entries.length > 0 ? { outcome: 'read', after, entries } : { outcome: 'nothing', after, entries, isCut };
 }
 
-function answerOf(found: readonly Found[]): SimpleAnswer {
-  if (found.some(({ isCut }) => isCut) && found.every(({ entries }) => entries.length === 0)) return tooMuch;
+function answerOf(data: StateData, found: readonly Found[]): SimpleAnswer {
+  if (found.some(({ isCut }) => isCut) && found.every(({ entries }) => entries.length === 0)) return tooMuch(data);
   return { kind: 'streams', results: found.map(({ outcome, after, entries }) => ({ outcome, after, entries })) };
 }

@@ -15,8 +15,8 @@ export function integer(value: number): SimpleAnswer {
 
 /** Reserves room in the answer for an item with that many bytes of names or fields. Returns false if there is none. */
 export function tryReserve(data: StateData, bytes: number): boolean {
-  if (bytes + streamItemBytes > data.answerBytesLeft) return false;
-  data.answerBytesLeft -= bytes + streamItemBytes;
+  if (bytes + streamItemBytes > data.answerRoom.bytesLeft) return false;
+  data.answerRoom.bytesLeft -= bytes + streamItemBytes;
   return true;
 }
 

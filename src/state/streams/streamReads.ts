@@ -24,7 +24,7 @@ export function queryStream(data: StateData, { key, at }: CommandOf<'streamRead'
 
   const reader = new StreamReader(data, stream);
   const answer = reader.answer(at);
-  return reader.isCut ? tooMuch : answer;
+  return reader.isCut ? tooMuch(data) : answer;
 }
 
 /** Collects the lists of one answer, until they are too large together. */

@@ -13,6 +13,7 @@ import {
 } from '../../command/index.ts';
 import { blindWritesOf } from '../commands/blindWrites.ts';
 import { done, executeWrite } from '../commands/writes.ts';
+import { levelWithLargeAnswers } from '../levels.ts';
 import {
   answerBytesMax,
   intendedBytesMax,
@@ -76,6 +77,8 @@ function prepare(data: StateData, command: CommandOf<'prepare'>): Answer {
   const { version, timeMs: sinceMs } = data;
   const trial = trialOf(data, command);
   if (trial === undefined || sizeOfIntended(trial) > intendedBytesMax) return tooMuchIntended;
+  if (data.answerRoom.overflows > 0 && data.level >= levelWithLargeAnswers)
+    return data.answerRoom.overflow('read less in a transaction over several cells. Nothing was changed'); // TX-29
 
   // Every field is named, here and where the outcome is delivered. Records are created for each vote, and spreading
   // costs ten times as much.
@@ -120,7 +123,7 @@ function triedAsRun(data: StateData, commands: readonly SimpleCommand[]): Trial 
   data.runChanges = undefined;
 
   const isTooLarge =
-    answerBytesMax - data.answerBytesLeft > runAnswerBytesMax ||
+    answerBytesMax - data.answerRoom.bytesLeft > runAnswerBytesMax ||
     answers.some((answer) => answer.kind === 'error' && answer.problem === 'tooLarge');
   return isTooLarge || !changes.isComplete ? undefined : { answers, writes, elements, changes: changes.all };
 }

@@ -1,5 +1,14 @@
-import type { Answer, Command, SimpleAnswer, Work } from '../../command/index.ts';
+import type { Key } from '../../base/index.ts';
+import {
+  type Answer,
+  type Command,
+  footprintOf,
+  type SimpleAnswer,
+  type SimpleCommand,
+  type Work,
+} from '../../command/index.ts';
 import { executeWrite } from '../commands/writes.ts';
+import { levelWithLargeAnswers } from '../levels.ts';
 import type { StateData } from '../stateData.ts';
 import { checkReservations, holdersIn } from './reservationCommands.ts';
 
@@ -11,9 +20,37 @@ type Transaction = Command & { readonly kind: 'transaction' };
 export function executeTransaction(data: StateData, work: Transaction): Answer {
   if (!checksHold(data, work)) return { kind: 'conflict' };
   data.holders = holdersIn(work);
-  const answers: SimpleAnswer[] = [];
-  for (const one of work.commands) answers.push(executeWrite(data, one));
-  return { kind: 'executed', answers, version: data.version };
+  return { kind: 'executed', answers: executeAll(data, work.commands), version: data.version };
+}
+
+const unreadKey: SimpleAnswer = {
+  kind: 'error',
+  problem: 'tooLarge',
+  text: 'not executed, because an earlier answer about this key was too large',
+};
+
+/** A client that reads a key and deletes it must not lose what it could not read (TX-29). */
+function executeAll(data: StateData, commands: readonly SimpleCommand[]): SimpleAnswer[] {
+  const { answerRoom } = data;
+  let unread: Set<Key> | undefined;
+
+  return commands.map((command) => {
+    if (unread !== undefined && changesAny(command, unread)) return unreadKey;
+
+    const { overflows } = answerRoom;
+    const answer = executeWrite(data, command);
+    if (answerRoom.overflows === overflows || data.level < levelWithLargeAnswers) return answer;
+
+    const { reads, writes } = footprintOf(command);
+    unread ??= new Set();
+    for (const key of [...reads, ...writes]) unread.add(key);
+    return answer;
+  });
+}
+
+function changesAny(command: SimpleCommand, keys: ReadonlySet<Key>): boolean {
+  const { writes, clears } = footprintOf(command);
+  return clears || writes.some((key) => keys.has(key));
 }
 
 /** Whether everything that was read is unchanged, and all required reservations are still held. */
