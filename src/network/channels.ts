@@ -22,7 +22,7 @@ export interface ChannelsHost {
   /** Whether this peer needs a channel to stay open. */
   isUsed(channel: string, peer: string): boolean;
   onDialBack(peer: string, ticket: string): void;
-  onRelayedBusy(peer: string): void;
+  onRelayedBusy(peer: string, turn: number): void;
   /** `kind`: that of the channel on which the query came. */
   onQuery(query: Query, kind: PathKind): Promise<Reply>;
   /** A channel was opened or closed. */
@@ -183,7 +183,7 @@ export class Channels {
       case 'dialBack':
         return this.#host.onDialBack(peer, message.ticket);
       case 'busy':
-        return this.#host.onRelayedBusy(message.peer);
+        return this.#host.onRelayedBusy(message.peer, message.turn);
       case 'query':
         void this.#host
           .onQuery(message.query, kind)

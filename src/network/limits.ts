@@ -62,5 +62,3 @@ export const busyRelaysMax = 3;
 /** A connection for signals is closed after this time without one. */
 export const busyIdleMs = 10_000;
 export const busySignalBytesMax = 1_024;
-/** How long the number of a peer's last signal is kept. After a restart with an earlier clock its numbers are lower. */
-export const busySequenceKeptMs = 600_000;

@@ -1,6 +1,8 @@
 /** Another peer of the system, which has not left it. */
 export interface Member {
   readonly name: string;
+  /** Differs after each start. */
+  readonly generation: number;
   /** Its peer port. */
   readonly address: string;
   /** It runs, and its version has channels. */

@@ -39,7 +39,7 @@ export interface PeerNetworkHost extends Pick<ChannelsHost, 'onLinkBroken'> {
   /** Called after a channel was opened or closed, and at each tick. */
   onPaths(paths: Paths): void;
   /** The peer at this address is in a long turn. */
-  onBusy(address: string): void;
+  onBusy(address: string, turn: number): void;
   /** Whether another process of this peer has streams on a channel. */
   isUsedElsewhere(channel: string): boolean;
 }
@@ -56,10 +56,10 @@ export class PeerNetwork {
   readonly #credential: PeerCredential | undefined;
   readonly #busyReceiver = new BusyReceiver({
     secret: () => this.#signalSecret,
-    isMember: (peer) => this.#members.others.has(peer),
-    onSignal: ({ peer, mustRelay }) => {
-      this.#onBusy(peer);
-      if (mustRelay) this.#relayBusy(peer);
+    generationOf: (peer) => this.#members.others.get(peer)?.generation,
+    onSignal: ({ peer, turn, mustRelay }) => {
+      this.#onBusy(peer, turn);
+      if (mustRelay) this.#relayBusy(peer, turn);
     },
   });
   readonly #timer = setInterval(() => this.#tick(), channelTickMs).unref();
@@ -80,7 +80,7 @@ export class PeerNetwork {
       members: () => this.#members,
       isUsed: (channel, peer) => this.#isUsed(channel, peer),
       onDialBack: (peer, ticket) => void this.#dialBack(peer, ticket),
-      onRelayedBusy: (peer) => this.#onBusy(peer),
+      onRelayedBusy: (peer, turn) => this.#onBusy(peer, turn),
       onQuery: (query, kind) => this.#answer(query, kind),
       onLinkBroken: (peer) => host.onLinkBroken(peer),
       onChange: () => this.#publish(),
@@ -137,7 +137,7 @@ export class PeerNetwork {
   }
 
   /** Chooses the receivers of this peer's busy signals. In a large system those that it talks to come first. */
-  planSignals(isInUse: (address: string) => boolean): SignalPlan {
+  planSignals(generation: number, isInUse: (address: string) => boolean): SignalPlan {
     const isDirect = ({ name }: Member): boolean => (this.#table.usable(name)?.kind ?? 'direct') === 'direct';
     const direct = this.#ring.filter(isDirect);
     const relays = direct.length < this.#ring.length ? busyRelaysMax : 0;
@@ -146,7 +146,7 @@ export class PeerNetwork {
       .sort((a, b) => Number(isInUse(b.address)) - Number(isInUse(a.address)))
       .slice(0, busyTargetsMax)
       .map(({ address }, place) => ({ address, mustRelay: place < relays }));
-    return { peer: this.#members.self, secret: this.#signalSecret, targets };
+    return { peer: this.#members.self, generation, secret: this.#signalSecret, targets };
   }
 
   /** The state of the links that this peer monitors. */
@@ -181,17 +181,17 @@ export class PeerNetwork {
     return `${this.#members.systemId} ${this.#credential?.keys.authority.key.trim() ?? ''}`;
   }
 
-  #onBusy(peer: string): void {
+  #onBusy(peer: string, turn: number): void {
     const member = this.#members.others.get(peer);
     if (member === undefined) return;
 
     this.#table.onBusy(peer);
-    this.#host.onBusy(member.address);
+    this.#host.onBusy(member.address, turn);
   }
 
-  #relayBusy(peer: string): void {
+  #relayBusy(peer: string, turn: number): void {
     for (const path of this.#table.paths.best)
-      if (path.peer !== peer) this.#channels.send(path, { kind: 'busy', peer });
+      if (path.peer !== peer) this.#channels.send(path, { kind: 'busy', peer, turn });
   }
 
   #tick(): void {

@@ -1,18 +1,19 @@
 import type { Socket } from 'node:net';
-import { busyIdleMs, busySequenceKeptMs, busySignalBytesMax } from '../limits.ts';
+import { busyIdleMs, busySignalBytesMax } from '../limits.ts';
 import { parsePreamble } from '../protocol/index.ts';
 import { type BusySignal, openSignal } from './busySignal.ts';
 
 export interface BusyReceiverHost {
   secret(): string;
-  isMember(peer: string): boolean;
+  /** Undefined if the peer is no member. */
+  generationOf(peer: string): number | undefined;
   onSignal(signal: BusySignal): void;
 }
 
 /** Reads the busy signals of other peers. */
 export class BusyReceiver {
   readonly #host: BusyReceiverHost;
-  readonly #last = new Map<string, { readonly sequence: number; readonly atMs: number }>();
+  readonly #last = new Map<string, BusySignal>();
 
   constructor(host: BusyReceiverHost) {
     this.#host = host;
@@ -37,17 +38,19 @@ export class BusyReceiver {
 
   #receive(tcp: Socket, digits: string): void {
     const signal = openSignal(digits, this.#host.secret());
-    if (signal === undefined || !this.#host.isMember(signal.peer) || this.#isRepeated(signal)) {
+    if (signal === undefined || !this.#isNew(signal)) {
       tcp.destroy();
       return;
     }
 
-    this.#last.set(signal.peer, { sequence: signal.sequence, atMs: performance.now() });
+    this.#last.set(signal.peer, signal);
     this.#host.onSignal(signal);
   }
 
-  #isRepeated({ peer, sequence }: BusySignal): boolean {
+  #isNew({ peer, generation, sequence }: BusySignal): boolean {
+    if (generation !== this.#host.generationOf(peer)) return false;
+
     const last = this.#last.get(peer);
-    return last !== undefined && sequence <= last.sequence && performance.now() - last.atMs < busySequenceKeptMs;
+    return last?.generation !== generation || sequence > last.sequence;
   }
 }

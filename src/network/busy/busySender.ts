@@ -11,6 +11,7 @@ export interface SenderInit {
 /** The signals to send during the next long turn. */
 export interface SignalPlan {
   readonly peer: string;
+  readonly generation: number;
   readonly secret: string;
   readonly targets: readonly { readonly address: string; readonly mustRelay: boolean }[];
 }

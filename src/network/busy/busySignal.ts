@@ -1,10 +1,13 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
-import { type Bytes, bool, encode, f64, type Infer, parse, record, text } from '../../base/index.ts';
+import { type Bytes, bool, encode, f64, type Infer, parse, record, text, u32 } from '../../base/index.ts';
 
 const macBytes = 16;
 
-/** `sequence` rises with each signal of a peer. `mustRelay`: the sender cannot dial all peers. */
-const busySignal = record({ peer: text, sequence: f64, mustRelay: bool });
+/**
+ * `sequence` rises with each signal of a peer's generation. `turn` differs from one long turn to the next. `mustRelay`:
+ * the sender cannot dial all peers.
+ */
+const busySignal = record({ peer: text, generation: u32, sequence: f64, turn: u32, mustRelay: bool });
 export type BusySignal = Infer<typeof busySignal>;
 
 /** Returns hexadecimal digits. A signal has a MAC instead of TLS, whose handshake could outlast an election timeout. */

@@ -25,14 +25,14 @@ function open(address: string): Socket {
   return socket.resume();
 }
 
-function sendSignals({ peer, secret, targets }: SignalPlan): void {
-  const sequence = performance.timeOrigin + performance.now();
+function sendSignals({ peer, generation, secret, targets }: SignalPlan, turn: number): void {
+  const sequence = performance.now();
 
   for (const { address, mustRelay } of targets) {
     const socket = sockets.get(address) ?? open(address);
     if (socket.writableLength > 0) continue;
 
-    const signal = sealSignal({ peer, sequence, mustRelay }, secret);
+    const signal = sealSignal({ peer, generation, sequence, turn, mustRelay }, secret);
     socket.write(`${formatPreamble({ kind: 'busy', signal })}\n`);
   }
 }
@@ -42,6 +42,7 @@ parentPort!.on('message', (next: SignalPlan) => {
 });
 
 setInterval(() => {
-  const isBusy = watch.isBusy(Atomics.load(turnCounter, 0), performance.now());
-  if (isBusy && plan !== undefined) sendSignals(plan);
+  const turn = Atomics.load(turnCounter, 0) >>> 0;
+  const isBusy = watch.isBusy(turn, performance.now());
+  if (isBusy && plan !== undefined) sendSignals(plan, turn);
 }, busySignalMs);

@@ -8,6 +8,7 @@ import {
   optional,
   record,
   text,
+  u32,
   union,
   variant,
   varint,
@@ -59,6 +60,6 @@ export const channelMessage = union({
   query: variant(5, { id: varint, query }),
   reply: variant(6, { id: varint, reply }),
   /** Passes on the busy signal of a third peer. */
-  busy: variant(7, { peer: text }),
+  busy: variant(7, { peer: text, turn: u32 }),
 });
 export type ChannelMessage = Infer<typeof channelMessage>;

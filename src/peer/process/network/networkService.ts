@@ -57,8 +57,8 @@ export class NetworkService {
       onLinkBroken: (peer) => {
         for (const { name, address } of this.#members) if (name === peer) wire.reconnect(address);
       },
-      onBusy: (address) => {
-        busyPeers.onSignal(address);
+      onBusy: (address, turn) => {
+        busyPeers.onSignal(address, turn);
         wire.onBusySignal(address);
       },
       isUsedElsewhere: (channel) => runner?.isUsing(channel) ?? false,
@@ -121,9 +121,17 @@ export class NetworkService {
     );
   }
 
+  #planSignals(): void {
+    const { identity, wire } = this.#init.platform;
+    const self = this.#members.find(({ name }) => name === identity.name);
+    if (self === undefined) return;
+
+    this.#busySender.follow(this.peers.planSignals(self.generation, (address) => wire.isInUse(address)));
+  }
+
   #onPaths(paths: Paths): void {
     this.#init.runner?.follow({ kind: 'paths', paths, olderPeers: this.#olderPeers });
-    this.#busySender.follow(this.peers.planSignals((address) => this.#init.platform.wire.isInUse(address)));
+    this.#planSignals();
 
     for (const path of paths.best.filter(({ state }) => state === 'responsive')) {
       this.#logChange(path);

@@ -6,6 +6,7 @@ interface Signals {
   /** The first and the last signal of the latest series. */
   readonly firstMs: number;
   readonly lastMs: number;
+  readonly turn: number;
   readonly behindUntilMs: number;
 }
 
@@ -22,6 +23,7 @@ export class BusyTracker implements BusyPeers {
   #othersBusyUntilMs = Number.NEGATIVE_INFINITY;
   #patientMs: number;
   #advancedMs: number;
+  #skippedMs = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -44,7 +46,7 @@ export class BusyTracker implements BusyPeers {
     }
   }
 
-  onSignal(address: Address): void {
+  onSignal(address: Address, turn: number): void {
     this.#advance();
     const nowMs = this.#advancedMs;
     this.#othersBusyUntilMs = nowMs + busyClockMs;
@@ -54,7 +56,10 @@ export class BusyTracker implements BusyPeers {
     const known = this.#signals.get(address);
     const firstMs = known !== undefined && this.isBusy(address) ? known.firstMs : nowMs;
     const behindUntilMs = nowMs - firstMs >= behindAfterMs ? nowMs + catchUpMs : (known?.behindUntilMs ?? nowMs);
-    this.#signals.set(address, { firstMs, lastMs: nowMs, behindUntilMs });
+    this.#signals.set(address, { firstMs, lastMs: nowMs, turn, behindUntilMs });
+
+    // The start of each turn counts, like that of an own one. Otherwise a series of turns would stop the clock.
+    if (known !== undefined && known.turn !== turn) this.#count(longTurnMs);
   }
 
   isBusy(address: Address): boolean {
@@ -67,6 +72,12 @@ export class BusyTracker implements BusyPeers {
     return signals !== undefined && this.#clock.monotonicMs() < signals.behindUntilMs;
   }
 
+  /** Counts busy time after all, as far as there was any since the last call. */
+  #count(ms: number): void {
+    this.#patientMs += Math.min(ms, this.#skippedMs);
+    this.#skippedMs = 0;
+  }
+
   /** Adds the time since the last call to the patient clock, and returns its time. */
   #advance(): number {
     const nowMs = this.#clock.monotonicMs();
@@ -76,6 +87,7 @@ export class BusyTracker implements BusyPeers {
 
     this.#advancedMs = nowMs;
     this.#patientMs += calmMs + busyMs * busyClockRate;
+    this.#skippedMs += busyMs * (1 - busyClockRate);
     return this.#patientMs;
   }
 }
