@@ -23,6 +23,8 @@ import type { TrafficHistory } from './scaling/trafficHistory.ts';
 /** The input of one pass of the controller. */
 export interface ReconcileInput {
   readonly nowMs: number;
+  /** How far the patient clock has fallen behind. Peers do not count that time towards stopping their workers (BUSY-4). */
+  readonly busyMs?: number;
   readonly apps: readonly PlacedApp[];
   /** The peers that are alive and have reported. */
   readonly hosts: readonly Host[];
@@ -61,6 +63,7 @@ export class AppController {
   readonly #leaving = new Set<string>();
   #massSilenceMs = Number.NEGATIVE_INFINITY;
   #beganMs: number;
+  #busyMs: number | undefined;
   #reconciledMs: number;
   #balancedMs = Number.NEGATIVE_INFINITY;
   #scaledMs = Number.NEGATIVE_INFINITY;
@@ -73,6 +76,7 @@ export class AppController {
 
   reconcile(input: ReconcileInput): readonly Change[] {
     const { hosts, nowMs } = input;
+    this.#skipBusyTime(input);
     // The store was unreachable, so the state of the peers meanwhile is unknown.
     if (nowMs - this.#reconciledMs > onceStopMs) {
       this.#beganMs = nowMs;
@@ -107,6 +111,13 @@ export class AppController {
 
     if (silent.length > Math.max(1, hosts.length)) this.#massSilenceMs = nowMs;
     return nowMs - this.#massSilenceMs < massSilenceCalmMs && silent.some((peer) => used.has(peer));
+  }
+
+  #skipBusyTime({ busyMs = 0 }: ReconcileInput): void {
+    const skippedMs = busyMs - (this.#busyMs ?? busyMs);
+    this.#busyMs = busyMs;
+    this.#beganMs += skippedMs;
+    for (const [peer, seenMs] of this.#seenMs) this.#seenMs.set(peer, seenMs + skippedMs);
   }
 
   #noteFailures(hosts: readonly Host[], nowMs: number): void {

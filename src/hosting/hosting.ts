@@ -312,6 +312,7 @@ class HostingPeer {
     const { instancesMax, instanceBytesMax } = this.#control.settings;
     const input: ReconcileInput = {
       nowMs: wallMs,
+      busyMs: this.#nowMs - patientClockOf(this.#init.world).monotonicMs(),
       apps: this.#placedApps,
       hosts: this.#hosts(),
       alive: new Set(this.#view.peers.filter(isAlive).map(({ name }) => name)),
@@ -346,11 +347,14 @@ class HostingPeer {
     return peers.some(({ status, address }) => status === 'suspected' && busyPeers?.isBusy(address));
   }
 
-  /** Whether a busy peer runs instances, and its report had expired before this peer could read it (BUSY-4). */
+  /** Whether a busy peer runs anything, and its report had expired before this peer could read it (BUSY-4). */
   #lacksBusyReport(): boolean {
     const isReported = (name: string): boolean => this.#reports.all.some(({ peer }) => peer === name);
-    const isUsed = (name: string): boolean =>
-      this.#placedApps.some(({ placed }) => placed.instances.some(({ peer }) => peer === name));
+    const running = this.#placedApps.flatMap(({ placed }) => [
+      ...placed.instances,
+      ...placed.runs.filter(({ state }) => state === 'begun'),
+    ]);
+    const isUsed = (name: string): boolean => running.some(({ peer }) => peer === name);
     return this.#members().some(({ peer, isBehind }) => isBehind && !isReported(peer) && isUsed(peer));
   }
 

@@ -43,6 +43,7 @@ export class AppCluster {
   allowed: Allowance = { instances: 100, memoryBytes: 2 ** 40 };
   placed = noPlacements;
   traffic: readonly Traffic[] = [];
+  busyMs = 0;
   readonly changes: Change[] = [];
   readonly #runners = new Map<string, SimulatedRunner>();
   readonly #leaving = new Set<string>();
@@ -138,6 +139,7 @@ export class AppCluster {
     const may = { mayPlace: true, mayScale: true, isWhole: true, allowed: this.allowed };
     const changes = this.#controller.reconcile({
       nowMs,
+      busyMs: this.busyMs,
       apps,
       hosts,
       alive: new Set([...hosts.map(({ peer }) => peer), ...this.#silent]),

@@ -34,6 +34,18 @@ test('a job runs once each time, also when another peer becomes the manager, or 
   expect([cluster.placed.runs.at(-1)?.state, cluster.stage.runs.length]).toEqual(['lost', 5]);
 });
 
+test('BUSY-4: the time of slow commands does not count towards giving up a run', () => {
+  const cluster = new AppCluster('abc', { runMs: 300_000 });
+  cluster.deploy({ prepare: 'migrate' });
+  cluster.run(5);
+  cluster.suspect(cluster.placed.runs[0].peer, true);
+
+  cluster.run(60, () => void (cluster.busyMs += 990));
+  expect(cluster.placed.runs[0].state).toBe('begun');
+  cluster.run(20);
+  expect(cluster.placed.runs[0].state).toBe('lost');
+});
+
 test('nothing is written while a run goes on', () => {
   const cluster = new AppCluster('abc', { runMs: 30_000 });
   cluster.deploy({ prepare: 'migrate' });
