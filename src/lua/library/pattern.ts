@@ -1,6 +1,6 @@
 import { capturesMax, nestingLevelsMax } from '../limits.ts';
 import { isSpace } from '../runtime/numbers.ts';
-import { allocateString, charge, fail, tooDeep } from '../runtime/run.ts';
+import { charge, fail, partOf, tooDeep } from '../runtime/run.ts';
 import { untilZero, type Value } from '../runtime/values.ts';
 
 /** Lengths of captures that have no text. */
@@ -80,8 +80,7 @@ export class Matcher {
   }
 
   private slice(start: number, end: number): string {
-    allocateString(Math.min(end - start, 16));
-    return this.subject.slice(start, end);
+    return partOf(this.subject, start, end);
   }
 
   private match(s: number, p: number): number {

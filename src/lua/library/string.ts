@@ -1,6 +1,6 @@
 import { valuesMax } from '../limits.ts';
 import { call, index } from '../runtime/operators.ts';
-import { allocate, allocateString, charge, fail, flattened, nativeSite } from '../runtime/run.ts';
+import { allocate, allocateString, charge, fail, flattened, nativeSite, partOf } from '../runtime/run.ts';
 import { Table } from '../runtime/table.ts';
 import { first, isTrue, none, type Results, toText, typeName, untilZero, type Value } from '../runtime/values.ts';
 import { type Arguments, failOnArgument, functionAt, intAt, type Library, longAt, textAt } from './arguments.ts';
@@ -22,9 +22,7 @@ function positionAt(args: Arguments, at: number, length: number, fallback?: numb
 function sub(...args: Value[]): string {
   const text = textAt(args, 0);
   const from = Math.max(positionAt(args, 1, text.length), 1);
-  // A long slice shares the memory of its string.
-  allocate(32);
-  return text.slice(from - 1, positionAt(args, 2, text.length, -1));
+  return partOf(text, from - 1, positionAt(args, 2, text.length, -1));
 }
 
 function byte(...args: Value[]): Results {

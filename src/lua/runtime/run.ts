@@ -131,6 +131,14 @@ export function checkCopied(bytes: number): void {
     throw new Abort(`it exceeded the memory limit of ${copiedBytesMax} bytes for a command or a reply`);
 }
 
+/** A slice keeps its whole string alive, so a small part of a long one is copied. */
+export function partOf(text: string, start: number, end: number): string {
+  const part = text.slice(start, end);
+  const isShared = text.length < flatBytesMin || 2 * part.length >= text.length;
+  allocateString(isShared ? Math.min(part.length, 16) : part.length);
+  return isShared ? part : ` ${part}`.slice(1);
+}
+
 const anyStart = /^/;
 
 /** The engine joins strings lazily, and could copy many of them between two checks of the heap. A match forces the copy. */
