@@ -192,3 +192,5 @@ export const demandEvery = 16;
 export const demandKeysMax = 512;
 /** A command that writes or returns this many bytes costs twice as much as a small one. */
 export const bytesPerWork = 4096;
+/** An entry takes no further script once its changed rows need this much memory. */
+export const entryChangeBytesMax = 64 * 1024 * 1024;

@@ -96,3 +96,10 @@ test('a script over several cells draws the same members in each run, so it need
   expect(runs.mock.calls.length).toBeLessThan(30);
   runs.mockRestore();
 });
+
+test('short commands that write much data end a script before the memory does', () => {
+  const redis = simulatedRedis(servingSystem(1));
+  const source = "for i = 1, 100 do redis.call('SETRANGE', 'k' .. i, 8e6, 'x') end";
+  expect(redis.call(['EVAL', source, 1, 'k'])).toContain('the changed data takes more');
+  expect(redis.call('DBSIZE')).toBe(0);
+});

@@ -28,6 +28,7 @@ import {
   elementSteps,
   logLineSteps,
   rowSteps,
+  scriptChangeBytesMax,
   scriptFailuresMax,
   scriptMemoryBytesMax,
   writerBytesMax,
@@ -56,6 +57,7 @@ export class ProgramRun {
   readonly #context: CommandContext;
   readonly #store: ScriptStore;
   readonly #budget: Budget;
+  readonly #changedBytesMax: number;
   readonly #messages: Message[] = [];
   readonly #failures: CallFailure[] = [];
   /** Set while a client is in MONITOR. */
@@ -69,6 +71,7 @@ export class ProgramRun {
     this.#context = context;
     this.#store = store;
     this.#budget = budget;
+    this.#changedBytesMax = store.changedBytes() + scriptChangeBytesMax;
     this.#calls = context.monitors.isActive ? new ScriptCalls() : undefined;
   }
 
@@ -271,6 +274,8 @@ export class ProgramRun {
   #executeCharged(command: SimpleCommand): SimpleAnswer {
     const workBefore = this.#store.work();
     const answer = this.#store.execute(command);
+    if (this.#store.changedBytes() > this.#changedBytesMax)
+      throw new Abort(`ERR the changed data takes more than ${scriptChangeBytesMax} bytes. Nothing was changed`);
 
     const rows = this.#store.work() - workBefore;
     const bytes = answer.kind === 'value' ? answer.value.length : 0;

@@ -33,7 +33,13 @@ export interface ScriptCell {
 
 export function storeOf({ data, clock }: ScriptCell, execute: ScriptStore['execute']): ScriptStore {
   const { nowMs } = data;
-  return { nowMs, takeMicros: () => clock.take(nowMs), work: () => data.work, execute };
+  return {
+    nowMs,
+    takeMicros: () => clock.take(nowMs),
+    work: () => data.work,
+    changedBytes: () => data.pendingBytes,
+    execute,
+  };
 }
 
 /** The result of a command that a script cannot execute in this cell now; undefined if it can. */

@@ -13,7 +13,7 @@ import {
   scriptTag,
 } from '../../command/index.ts';
 import { coversKeys } from '../commands/rangeCheck.ts';
-import { checkedKeysMax, effectsBytesMax, entryStepsMax } from '../limits.ts';
+import { checkedKeysMax, effectsBytesMax, entryChangeBytesMax, entryStepsMax } from '../limits.ts';
 import type { Sessions } from '../sessions.ts';
 import type { StateData } from '../stateData.ts';
 import { executeInScript, obstacleOf, type ScriptCell, storeOf } from './cellStore.ts';
@@ -67,6 +67,7 @@ export class EntryDraft {
   readonly #unapplied = new WrittenKeys();
   /** The place of the last script that wrote each key. */
   readonly #writers = new Map<Key, number>();
+  readonly #pendingBytesMax: number;
   #place = 0;
   #operations = 0;
   #bytes = 0;
@@ -78,6 +79,7 @@ export class EntryDraft {
     this.#sessions = sessions;
     this.#cell = cell;
     this.#entry = entry;
+    this.#pendingBytesMax = cell.data.pendingBytes + entryChangeBytesMax;
   }
 
   draft(): DraftedEntry {
@@ -139,6 +141,7 @@ export class EntryDraft {
   }
 
   get #isFull(): boolean {
+    if (this.#data.pendingBytes > this.#pendingBytesMax) return true;
     return this.#steps > entryStepsMax || this.#cell.clock.entryMsMin > this.#entry.timeMs;
   }
 

@@ -124,7 +124,13 @@ export class RemoteRun {
     };
 
     let micros = Math.max(Math.floor(this.#nowMs) * 1000, microsAfterVersion(this.#newestVersion));
-    const store = { nowMs: this.#nowMs, takeMicros: () => micros++, work: () => data.work, execute };
+    const store = {
+      nowMs: this.#nowMs,
+      takeMicros: () => micros++,
+      work: () => data.work,
+      changedBytes: () => data.pendingBytes,
+      execute,
+    };
     const end = runUntilStop(runner, this.#request, store);
     if (end === undefined) return { kind: 'later' };
     if (end instanceof ScriptStop || this.#missing.size > 0)

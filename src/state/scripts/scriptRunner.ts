@@ -11,6 +11,8 @@ export interface ScriptStore {
   takeMicros(): number;
   /** Returns a counter of the work of commands, in reads of one short row. */
   work(): number;
+  /** Returns the memory of all changed rows, including those from before the run. */
+  changedBytes(): number;
   /** Throws if the run cannot go on here. The runner must let that exception pass. */
   execute(command: SimpleCommand): SimpleAnswer;
 }
