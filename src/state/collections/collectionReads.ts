@@ -26,6 +26,7 @@ import { Collection } from './collection.ts';
 import { elementsAnswer, tooMuch } from './elementsAnswer.ts';
 import { positionsIn, sliceOf } from './listEdits.ts';
 import { elementOf, fromPlace, inlined, isNamed, nameOfRow, placeOfRow } from './namedRows.ts';
+import { NameMap } from './nameMap.ts';
 
 export type CollectionRead = CommandOf<'collectionRead' | 'typeOf' | 'contents' | 'combine' | 'combineScores'>;
 
@@ -63,7 +64,7 @@ export function readCollection(data: StateData, command: CollectionRead): Simple
 }
 
 /** The inline rows of the members in a combination of sets. Undefined if a key holds another type. */
-export function combine(data: StateData, keys: readonly Key[], how: Combination): Set<Key> | undefined {
+export function combine(data: StateData, keys: readonly Key[], how: Combination): Iterable<Key> | undefined {
   const sets: Collection[] = [];
   for (const key of eachOnce(keys, how)) {
     const set = Collection.of(data, key, 'set');
@@ -75,17 +76,17 @@ export function combine(data: StateData, keys: readonly Key[], how: Combination)
 
   const sources = how === 'union' ? sets : sets.slice(0, 1);
   const filters = sets.slice(sources.length);
-  const rows = new Set<Key>();
+  const rows = new NameMap<true>();
   for (const source of sources) {
     for (const entry of source.rows(fullRange)) {
       const row = inlined(entry).name;
       const passes = (set: Collection): boolean =>
         (set.lookUp(nameOfRow(row)) !== undefined) === (how === 'intersection');
-      if (filters.every(passes)) rows.add(row);
+      if (filters.every(passes)) rows.set(row, true);
     }
   }
 
-  return rows;
+  return rows.keys();
 }
 
 /**

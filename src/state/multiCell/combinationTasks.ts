@@ -1,5 +1,6 @@
 import type { Key } from '../../base/index.ts';
 import type { Answer, CollectionQuery, CommandOf, Element, SimpleAnswer, SimpleCommand } from '../../command/index.ts';
+import { NameMap } from '../collections/nameMap.ts';
 import { probedBytesMax, probedNamesMax, probedRatioMin } from '../limits.ts';
 import { elementOfMember } from '../sortedSets/member.ts';
 import { inOrder, united, weightedScore } from '../sortedSets/scoreCombination.ts';
@@ -85,7 +86,7 @@ function elementsIn(names: readonly Key[], values: readonly SimpleAnswer[]): Ele
 
 function combined(command: Combination, inputs: readonly Input[], found: readonly Element[][]): Element[] {
   const scores = inputs.map(
-    ({ of, weight }, i) => new Map(found[i]!.map(({ name, value }) => [name, weightedScore(of, value, weight)])),
+    ({ of, weight }, i) => new NameMap(found[i]!.map(({ name, value }) => [name, weightedScore(of, value, weight)])),
   );
   if (command.kind === 'combineScores')
     return inOrder(united(scores, command.how, command.aggregate)).map(elementOfMember);

@@ -1,7 +1,7 @@
-import type { Key } from '../../base/index.ts';
 import type { Combination, CommandOf, Element, SimpleAnswer, SimpleCommand } from '../../command/index.ts';
 import { memberOf } from '../collections/collectionReads.ts';
 import { rowOfName } from '../collections/namedRows.ts';
+import { NameMap } from '../collections/nameMap.ts';
 import { elementOfMember, scoreIn } from '../sortedSets/member.ts';
 import { inOrder, type Scores, united } from '../sortedSets/scoreCombination.ts';
 
@@ -9,24 +9,16 @@ type Parts = readonly { readonly command: SimpleCommand; readonly answer: Simple
 
 /** Combines the sets that the cells returned for their parts of a combination. */
 export function joinResults(how: Combination, parts: Parts): SimpleAnswer {
-  const sets = elementsOf(parts).map((elements) => new Map(elements.map((one) => [one.name, one])));
-  const [first = new Map<Key, Element>(), ...others] = sets;
-  if (how === 'union') for (const other of others) for (const [name, one] of other) first.set(name, one);
-  else {
-    for (const name of [...first.keys()]) {
-      const isIn = (other: ReadonlyMap<Key, Element>): boolean => other.has(name);
-      const stays = how === 'intersection' ? others.every(isIn) : !others.some(isIn);
-      if (!stays) first.delete(name);
-    }
-  }
-
-  const rows = Array.from(first.keys(), rowOfName).sort();
+  const sets = elementsOf(parts).map((all): Scores => new NameMap(all.map(({ name }) => [name, 0])));
+  const rows = Array.from(united(sets, how, 'sum').keys(), rowOfName).sort();
   return { kind: 'elements', elements: rows.map(memberOf), next: undefined };
 }
 
 /** The same for sorted sets. */
 export function joinScores({ how, aggregate }: CommandOf<'combineScores'>, parts: Parts): SimpleAnswer {
-  const scores = elementsOf(parts).map((all): Scores => new Map(all.map(({ name, value }) => [name, scoreIn(value)])));
+  const scores = elementsOf(parts).map(
+    (all): Scores => new NameMap(all.map(({ name, value }) => [name, scoreIn(value)])),
+  );
   return { kind: 'elements', elements: inOrder(united(scores, how, aggregate)).map(elementOfMember), next: undefined };
 }
 

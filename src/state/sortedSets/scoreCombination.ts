@@ -1,12 +1,13 @@
-import type { Bytes, Key } from '../../base/index.ts';
+import type { Bytes } from '../../base/index.ts';
 import type { Aggregate, CollectionKind, SimpleCommand } from '../../command/index.ts';
 import { Collection } from '../collections/collection.ts';
+import { NameMap } from '../collections/nameMap.ts';
 import { levelWithLargeCollections } from '../levels.ts';
 import type { StateData } from '../stateData.ts';
 import { compareMembers, type Member, scoreIn } from './member.ts';
 
 type Combination = Pick<SimpleCommand & { readonly kind: 'combineScores' }, 'keys' | 'weights' | 'how' | 'aggregate'>;
-export type Scores = Map<Key, number>;
+export type Scores = NameMap<number>;
 
 interface Input {
   readonly rows: Collection;
@@ -33,27 +34,29 @@ export function combineScores(data: StateData, { keys, weights, how, aggregate }
     else united([combined, how === 'union' ? scoresOf(input) : scoresAmong(input, combined)], how, aggregate);
   }
 
-  return combined ?? new Map();
+  return combined ?? new NameMap();
 }
 
 /** The combination of several sets of scores. A difference is the first without the members of the others. */
 export function united(
-  [first = new Map(), ...others]: readonly Scores[],
+  [first = new NameMap(), ...others]: readonly Scores[],
   how: Combination['how'],
   aggregate: Aggregate,
 ): Scores {
   for (const other of others) {
-    if (how === 'union') {
-      for (const [name, score] of other) first.set(name, aggregated(first.get(name), score, aggregate));
-      continue;
-    }
-    for (const [name, score] of first) {
-      const theirs = other.get(name);
-      if ((theirs === undefined) === (how === 'intersection')) first.delete(name);
-      else if (theirs !== undefined) first.set(name, aggregated(score, theirs, aggregate));
-    }
+    if (how === 'intersection') intersect(first, other, aggregate);
+    else if (how === 'difference') for (const name of other.keys()) first.delete(name);
+    else for (const [name, score] of other) first.set(name, aggregated(first.get(name), score, aggregate));
   }
   return first;
+}
+
+function intersect(scores: Scores, other: Scores, aggregate: Aggregate): void {
+  for (const [name, score] of scores) {
+    const theirs = other.get(name);
+    if (theirs === undefined) scores.delete(name);
+    else scores.set(name, aggregated(score, theirs, aggregate));
+  }
 }
 
 /** Sorted by score, and by name if the scores are equal. */
@@ -63,14 +66,14 @@ export function inOrder(scores: Scores): Member[] {
 }
 
 function scoresOf({ rows, weight }: Input): Scores {
-  const scores: Scores = new Map();
+  const scores: Scores = new NameMap();
   for (const { name, value } of rows.elements()) scores.set(name, weightedScore(rows.kind, value, weight));
   return scores;
 }
 
 /** The scores of those members of an input that are also in `wanted`. Iterates over the smaller of the two. */
 function scoresAmong({ rows, weight }: Input, wanted: Scores): Scores {
-  const scores: Scores = new Map();
+  const scores: Scores = new NameMap();
   if (rows.count <= wanted.size) {
     for (const { name, value } of rows.elements())
       if (wanted.has(name)) scores.set(name, weightedScore(rows.kind, value, weight));
