@@ -128,6 +128,10 @@ export class CounterState implements CellState {
     // Nothing is replaced unseen.
   }
 
+  displacements(): [] {
+    return [];
+  }
+
   walk(): [] {
     return [];
   }

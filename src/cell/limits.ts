@@ -212,3 +212,6 @@ export const startupRouteMs = 3_000;
 export const heldResultBytesMax = 512 * 1024 * 1024;
 export const heldResultIdleMs = 30_000;
 export const resultPartBytes = 1024 * 1024;
+/** The loops avoid a split that copies a renamed collection of the first size. No split copies more than the second. */
+export const avoidedCopyBytes = 16 * 1024 * 1024;
+export const splitCopyBytesMax = 128 * 1024 * 1024;

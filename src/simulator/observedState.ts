@@ -206,11 +206,21 @@ function storingOf(
   state: CellState,
 ): Pick<
   CellState,
-  'walk' | 'scriptClock' | 'draftEntry' | 'isLocked' | 'whenSettled' | 'nextExpiryMs' | 'freeze' | 'committed' | 'load'
+  | 'displacements'
+  | 'walk'
+  | 'scriptClock'
+  | 'draftEntry'
+  | 'isLocked'
+  | 'whenSettled'
+  | 'nextExpiryMs'
+  | 'freeze'
+  | 'committed'
+  | 'load'
 > {
   return {
     scriptClock: state.scriptClock,
     draftEntry: (entry) => state.draftEntry(entry),
+    displacements: () => state.displacements(),
     walk: (from, keysMax) => state.walk(from, keysMax),
     isLocked: (command) => state.isLocked(command),
     whenSettled: (run) => state.whenSettled(run),

@@ -1,5 +1,6 @@
 import type { Bytes, Key, Range } from '../base/index.ts';
 import type { Answer, Command, Get, TransactionName } from '../command/index.ts';
+import type { Displacement } from './collections/displacements.ts';
 import type { TransactionFigures } from './figures.ts';
 import type { History } from './history.ts';
 import type { LoadSampler } from './loadSampler.ts';
@@ -120,6 +121,7 @@ export interface CellState {
   whenSettled(run: () => void): void;
   /** Whether an undecided transaction or a reservation blocks an encoded command. */
   isLocked(command: Bytes): boolean;
+  displacements(): readonly Displacement[];
   /** Up to `keysMax` keys from `from` on, in order, each with the size of the key and its value. */
   walk(from: Key, keysMax: number): readonly (readonly [Key, number])[];
   /**

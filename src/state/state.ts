@@ -29,6 +29,7 @@ import {
   type TransactionName,
 } from '../command/index.ts';
 import type { AppliedGroup, CellState, LogPosition, MergedRows, ReadResult, SplitOff } from './cellState.ts';
+import { type Displacement, displacementsOf } from './collections/displacements.ts';
 import { done, doneBytes, early, forgotten, keptBytes, locked, malformed } from './commands/cachedResults.ts';
 import { isWithinClockSkew, type OpenSession, refusalOf } from './commands/openSession.ts';
 import { asksForItself } from './commands/operationOutcome.ts';
@@ -340,6 +341,10 @@ class State implements CellState {
 
   countSome(keysMax: number): void {
     this.#data.countSome(keysMax);
+  }
+
+  displacements(): readonly Displacement[] {
+    return displacementsOf(this.#data);
   }
 
   walk(from: Key, keysMax: number): (readonly [Key, number])[] {

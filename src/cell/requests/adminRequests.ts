@@ -15,7 +15,7 @@ import type { Follower } from '../consensus/follower.ts';
 import type { Heartbeat } from '../consensus/heartbeat.ts';
 import type { Leadership } from '../consensus/leadership.ts';
 import type { LeaderTransfer } from '../consensus/leaderTransfer.ts';
-import { fullDiskMsMax, learnerLagMax } from '../limits.ts';
+import { fullDiskMsMax, learnerLagMax, splitCopyBytesMax } from '../limits.ts';
 import type { Reconfigurer } from '../placement/reconfigurer.ts';
 import { isNamed, membersText, replaced } from '../placement/replacement.ts';
 import { borderOf, degreesAllowed, sameDegrees, withDegree } from '../placement/replicationFactor.ts';
@@ -76,6 +76,12 @@ export class AdminRequests {
   }
 
   #split(leadership: Leadership, at: Key): AdminResult {
+    const crossing = this.#applier.state.displacements().filter(({ from, to }) => from < at && at < to);
+    if (crossing.reduce((sum, { bytes }) => sum + bytes, 0) > splitCopyBytesMax)
+      return declined(
+        'large collections were renamed across that key, and would have to be copied. Choose another key',
+      );
+
     return this.#parts.splitter.split(leadership, at) ? 'under way' : 'ask again';
   }
 

@@ -1,6 +1,6 @@
 import { type Key, keyAfter, lowestKey } from '../../base/index.ts';
 import type { CellState } from '../../state/index.ts';
-import { walkedKeysMax } from '../limits.ts';
+import { avoidedCopyBytes, walkedKeysMax } from '../limits.ts';
 import { SplitPoint, type SplitPointFound } from './splitPoint.ts';
 
 /** The result of a search; `notLeading`: this replica does not lead the cell any more. */
@@ -38,7 +38,8 @@ export class BorderSearch {
     this.end();
 
     const { size, loadSampler, timeMs } = this.#state;
-    const splitPoint = new SplitPoint(size.bytes, loadSampler.scriptSpans.ranges(timeMs));
+    const renamed = this.#state.displacements().filter(({ bytes }) => bytes >= avoidedCopyBytes);
+    const splitPoint = new SplitPoint(size.bytes, [...loadSampler.scriptSpans.ranges(timeMs), ...renamed]);
     this.#search = { splitPoint, goal, done, at: from };
   }
 

@@ -27,7 +27,7 @@ export class SplitPoint {
   #openSpans = 0;
   #bytes = 0;
 
-  /** `bytes` is the approximate size of the cell. `spans`: the ranges of keys that scripts use together. */
+  /** `bytes` is the approximate size of the cell. `spans`: the ranges of keys that should stay together. */
   constructor(bytes: number, spans: readonly Range[] = []) {
     const starts = spans.map(({ from }) => ({ key: from, isStart: true }));
     const ends = spans.flatMap(({ to }) => (to === undefined ? [] : { key: to, isStart: false }));

@@ -74,3 +74,13 @@ test('a cell releases the homes of keys that no longer exist', () => {
   expect(membersOf(cell, `k${last}`, 'hash')).toEqual(['field']);
   expect([...cell.storage.rows.entries(homePrefix('1'), `${homePrefix('1')}z`)].length).toBeLessThan(20);
 });
+
+test('a cell reports between which keys a split would copy a collection', () => {
+  const cell = new LoggedState().raise(levelWithLargeCollections);
+  cell.run(addLarge('x', 'field'));
+  cell.run(rename('x', 'b'));
+  expect(cell.state.displacements()).toEqual([{ from: 'b', to: 'x\0', bytes: cell.state.size.bytes - 1 }]);
+
+  cell.run({ kind: 'delete', keys: ['b'] });
+  expect(cell.state.displacements()).toEqual([]);
+});
