@@ -193,7 +193,7 @@ export function observed(state: CellState, cell: string, peer: string, log: Appl
     },
     ...methods,
     changes: (request) => state.changes(request),
-    read: (command, nowMs) => state.read(command, nowMs),
+    read: (command, nowMs, waitedMs) => state.read(command, nowMs, waitedMs),
     find: (request, clock) => state.find(request, clock),
     ...countingOf(state),
     ...storingOf(state),

@@ -107,8 +107,10 @@ export interface CellState {
    * 'needs time': by the leader's clock `nowMs` a key has expired, but log time has not confirmed it yet. Propose a
    * batch, wait until it is applied, and read again. 'needs leader': the leader has to act on `border` (no cell begins
    * at the key yet), `merge` (one does) or `arrange`. 'needs change': `changes` waits for a change.
+   *
+   * `waitedMs`: how long ago the read first met a lock.
    */
-  read(command: Bytes, nowMs: number): ReadResult;
+  read(command: Bytes, nowMs: number, waitedMs?: number): ReadResult;
   /**
    * The answer to a `get`. It stays valid as long as it is kept. Undefined if `read` must be used instead. The leader's
    * clock is read only for keys with an expiry, because that costs more than everything else here.

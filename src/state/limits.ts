@@ -121,8 +121,9 @@ export const transactionAheadMsMax = 86_400_000;
 export const overdueMs = 300;
 /** How many of those the leader reports at once. */
 export const overdueMax = 64;
-/** A count of keys ignores a run that has been undecided for longer. */
+/** A count of keys ignores a transaction that has been undecided for longer, or that came this much later. */
 export const countWaitMsMax = 3_000;
+export const countSlackMs = 10;
 // Reservations.
 /** Reserved keys of a cell, and holders that share one key. */
 export const reservationsMax = 16_384;

@@ -282,7 +282,7 @@ class State implements CellState {
     return { clear, rows, past };
   }
 
-  read(bytes: Bytes, nowMs: number): ReadResult {
+  read(bytes: Bytes, nowMs: number, waitedMs = 0): ReadResult {
     const parsed = parse(command, bytes);
     if (!parsed.ok || !isRead(parsed.value)) return malformed;
     if (!coversKeys(parsed.value, this.#served)) return movedResult;
@@ -299,7 +299,7 @@ class State implements CellState {
     if (parsed.value.kind === 'arrange') return 'needs leader';
     if (isFeed(parsed.value)) return this.history.isAwaited(parsed.value) ? 'needs change' : this.changes(parsed.value);
 
-    const obstruction = readConflictOf(this.#data, parsed.value, nowMs);
+    const obstruction = readConflictOf(this.#data, parsed.value, nowMs, waitedMs);
     if (obstruction !== undefined) return obstruction;
 
     this.#data.beginRead(nowMs);

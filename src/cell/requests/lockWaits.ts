@@ -38,9 +38,15 @@ export class LockWaits {
     return this.#starvation.declinedVotes(this.#context.nowMs());
   }
 
+  /** Notes that a read has met a lock. Returns how long ago it first did. */
+  onLockedRead(id: number, { reader }: ReadOrigin): number {
+    const nowMs = this.#context.nowMs();
+    this.#starvation.onLock(reader, id, nowMs);
+    return this.#starvation.waitedMs(reader, id, nowMs);
+  }
+
   /** Keeps a read that met a lock; false if too many wait. */
   addRead(id: number, command: Bytes, from: ReadOrigin): boolean {
-    this.#starvation.onLock(from.reader, id, this.#context.nowMs());
     if (this.#reads.length >= lockWaitsMax) return false;
     this.#reads.push({ id, command: copyBytes(command), from, sinceMs: this.#context.nowMs() });
     return true;
@@ -65,7 +71,10 @@ export class LockWaits {
     if (this.#reads.length === 0) return;
 
     const nowMs = logNowMs();
-    const found = this.#reads.map((read) => ({ read, result: this.#state.read(read.command, nowMs) }));
+    const found = this.#reads.map((read) => {
+      const waitedMs = this.#starvation.waitedMs(read.from.reader, read.id, this.#context.nowMs());
+      return { read, result: this.#state.read(read.command, nowMs, waitedMs) };
+    });
     if (!mayRead()) return;
 
     this.#reads = [];

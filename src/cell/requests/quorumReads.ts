@@ -31,6 +31,8 @@ interface QuorumReadsHost {
   grant(command: Bytes): AdminResult;
   /** The caller waits for the next change. */
   watch(id: number, command: Bytes, from: ReadOrigin): void;
+  /** Returns how long ago the read first met a lock. */
+  onLocked(id: number, from: ReadOrigin): number;
   /** The keys are locked: the read waits; false if it cannot. */
   wait(id: number, command: Bytes, from: ReadOrigin): boolean;
   /** A row is damaged: this replica cannot answer any more. */
@@ -94,7 +96,7 @@ export class QuorumReads {
       if (this.#context.readTime.isOver()) break;
 
       done++;
-      const result = state.read(read.command, nowMs);
+      const result = this.#read(state, read, from, nowMs);
       if (result === 'damaged') return this.#host.damaged();
 
       if (result === 'needs leader') {
@@ -213,8 +215,19 @@ export class QuorumReads {
     }
   }
 
+  #read(
+    state: CellState,
+    { id, command }: Pick<Read, 'id' | 'command'>,
+    from: ReadOrigin,
+    nowMs: number,
+  ): ReturnType<CellState['read']> {
+    const result = state.read(command, nowMs);
+    const waitedMs = result === lockedResult ? this.#host.onLocked(id, from) : 0;
+    return waitedMs > 0 ? state.read(command, nowMs, waitedMs) : result;
+  }
+
   #serve(read: Read, state: CellState, nowMs: number): void {
-    const result = state.read(read.command, nowMs);
+    const result = this.#read(state, read, read.from, nowMs);
     if (result === 'damaged') return this.#host.damaged();
     if (result === 'needs time') return this.#postpone(read);
     if (result === 'needs change') return this.#host.watch(read.id, read.command, read.from);

@@ -90,6 +90,7 @@ export class RequestHandler implements ReadableReplica {
       moveTime: () => this.#moveTime(),
       grant: (request) => host.grant(request),
       watch: (id, command, from) => this.#watch(id, command, from),
+      onLocked: (id, from) => this.#lockWaits.onLockedRead(id, from),
       wait: (id, command, from) => this.#lockWaits.addRead(id, command, from),
       damaged: () => host.damaged(),
     });

@@ -13,12 +13,16 @@ export class Starvation {
   #starvingAtMs = Number.NEGATIVE_INFINITY;
 
   onLock(sender: string, id: number, nowMs: number): void {
-    const name = `${sender} ${id}`;
+    const name = nameOf(sender, id);
     const sinceMs = this.#sinceMs.get(name);
     if (sinceMs === undefined) return this.#remember(name, nowMs);
 
     if (nowMs - sinceMs >= lockWaitMs) this.#delayedAtMs = nowMs;
     if (nowMs - sinceMs >= starvingMs) this.#starvingAtMs = nowMs;
+  }
+
+  waitedMs(sender: string, id: number, nowMs: number): number {
+    return nowMs - (this.#sinceMs.get(nameOf(sender, id)) ?? nowMs);
   }
 
   declinedVotes(nowMs: number): Votes | undefined {
@@ -30,4 +34,8 @@ export class Starvation {
     this.#sinceMs.set(name, nowMs);
     if (this.#sinceMs.size > lockWaitsMax) this.#sinceMs.delete(this.#sinceMs.keys().next().value!);
   }
+}
+
+function nameOf(sender: string, id: number): string {
+  return `${sender} ${id}`;
 }

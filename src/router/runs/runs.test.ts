@@ -50,6 +50,21 @@ test('TX-8: DBSIZE sees the writes of a run as soon as they are answered, throug
   expect(other.call('DBSIZE')).toBe(0);
 });
 
+test('TX-8: DBSIZE sees an answered transaction, and does not wait for later ones', () => {
+  const { system, connect, virtualMs } = threeCells();
+  const [redis, other] = [0, 1].map(connect);
+  redis.call('MSET a 1 m 1 z 1');
+  expect(other.call('DBSIZE')).toBe(3);
+
+  const write = (name) => {
+    const keys = ['a', 'z'].map((cell) => cell + name);
+    system.ask({ kind: 'delete', keys }, 4_000, () => write(name));
+  };
+  for (const name of '12345678') write(name);
+  system.universe.runFor(50);
+  expect(virtualMs(() => expect(other.call('DBSIZE')).toBe(3))).toBeLessThan(500);
+});
+
 test('TX-27: the error of one command undoes no other', () => {
   const redis = threeCells().connect();
   const error = expect.stringMatching(/^-/);

@@ -101,10 +101,9 @@ export class Intents {
     return holder === undefined ? undefined : this.get(holder);
   }
 
-  /** Whether a run is undecided that was voted for after that log time. A restored record may not show that. */
-  hasRunSince(timeMs: number): boolean {
-    if (this.isFree) return false;
-    return this.records.some(({ state, changes, sinceMs }) => state === 'prepared' && changes && sinceMs > timeMs);
+  /** Whether a transaction is undecided that was voted for between these log times. */
+  hasUndecidedBetween(fromMs: number, toMs: number): boolean {
+    return this.records.some(({ state, sinceMs }) => state === 'prepared' && sinceMs > fromMs && sinceMs <= toMs);
   }
 
   /** Whether no transaction has locked the key, so that it may be written. */

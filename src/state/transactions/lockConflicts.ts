@@ -1,7 +1,7 @@
 import { type Bytes, encode } from '../../base/index.ts';
 import { type Command, footprintOf, operationResult } from '../../command/index.ts';
 import { locked } from '../commands/cachedResults.ts';
-import { countWaitMsMax, overdueMs } from '../limits.ts';
+import { countSlackMs, countWaitMsMax, overdueMs } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
 import { holdersIn } from './reservationCommands.ts';
 
@@ -31,11 +31,14 @@ export function lockConflictOf(
 }
 
 /**
- * The same for a read outside the log. A count names no keys, but must see the writes of runs, which are answered before
- * their cells know the outcome (TX-8).
+ * The same for a read outside the log. A count names no keys, but must see transactions that were answered before their
+ * cells knew the outcome (TX-8). It ignores those that came after it, which could keep it waiting for ever.
  */
-export function readConflictOf(data: StateData, command: Command, nowMs: number): Bytes | undefined {
-  const mustWait = !data.intents.isFree && countsKeys(command) && data.intents.hasRunSince(nowMs - countWaitMsMax);
+export function readConflictOf(data: StateData, command: Command, nowMs: number, waitedMs: number): Bytes | undefined {
+  const { intents } = data;
+  if (intents.isFree || !countsKeys(command)) return lockConflictOf(data, command);
+
+  const mustWait = intents.hasUndecidedBetween(nowMs - countWaitMsMax, nowMs - waitedMs + countSlackMs);
   return mustWait ? locked : lockConflictOf(data, command);
 }
 
