@@ -165,11 +165,12 @@ export class Client {
   }
 
   /** The line of this client in CLIENT LIST. */
-  describe(nowMs: number, localAddress: string): string {
+  describe(nowMs: number, localAddress: string, waitFlags = ''): string {
     const age = Math.floor((nowMs - this.openedMs) / 1000);
     const idle = Math.floor((nowMs - this.lastRequestMs) / 1000);
     const queued = this.transaction === undefined ? -1 : this.transaction.plans.length;
-    const flags = `${this.isSubscribed ? 'P' : ''}${this.maxStalenessMs > 0 ? 'r' : ''}` || 'N';
+    const own = `${this.isSubscribed ? 'P' : ''}${queued >= 0 ? 'x' : ''}${this.maxStalenessMs > 0 ? 'r' : ''}`;
+    const flags = waitFlags + own || 'N';
     const { channel, pattern, shard } = this.subscriptions;
     return (
       `id=${this.publicId} addr=${this.remote} laddr=${localAddress} fd=-1 name=${this.name} age=${age} idle=${idle} flags=${flags} db=${this.database} sub=${channel.size} ` +

@@ -40,6 +40,7 @@ interface ProcessUsage {
 
 /** The blocked clients of this peer, as INFO and CLIENT UNBLOCK see them. */
 interface BlockedClientList {
+  readonly ids: readonly ConnectionId[];
   readonly count: number;
   /** Unblocks a client before its timeout, with an error or an empty reply. Returns false if it is not blocked. */
   release(id: ConnectionId, error: string | undefined): boolean;

@@ -92,6 +92,10 @@ export class BlockedClients {
     return true;
   }
 
+  get ids(): readonly ConnectionId[] {
+    return Array.from(this.#waiters.values(), ({ replySlot }) => replySlot.connection.client.id);
+  }
+
   /** Whether the client stays blocked after this reply to its command. */
   keepsBlocked(replySlot: ReplySlot, reply: Reply): boolean {
     const waiter = this.#waiters.get(replySlot.connection);

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { servingSystem } from '../../../test/rigs/servingSystem.ts';
+import { ask, servingSystem } from '../../../test/rigs/servingSystem.ts';
 import { TestGateway } from '../../../test/rigs/testGateway.ts';
 import { simulatedRedis } from '../../../test/simulatedRedis.ts';
 import { newUser, rulesOfRole } from '../access/user.ts';
@@ -19,6 +19,7 @@ test('CLIENT LIST, UNBLOCK and KILL reach the clients of all peers', () => {
 
   second.send('BLPOP queue 0');
   system.universe.runFor(200);
+  expect(first.call(`CLIENT LIST ID ${ids[1]}`)).toContain(' flags=b ');
   expect([first.call(`CLIENT UNBLOCK ${ids[1]}`), second.take(1)]).toEqual([1, [null]]);
 
   const [, address] = /laddr=(\S+)/.exec(third.call('CLIENT INFO'));
@@ -52,6 +53,24 @@ test('SLOWLOG has the newest slow commands of all peers, shortened, without the 
   expect([newest[3].at(-1), newest[5], rest]).toEqual(['... (11 more arguments)', 'worker', []]);
   expect(older[3]).toEqual(['SET', 'b', `${'x'.repeat(128)}... (2 more bytes)`]);
   expect(first.pipeline('SLOWLOG RESET', 'SLOWLOG LEN')).toEqual(['OK', 0]);
+});
+
+test('MONITOR leaves out the runs in which a script over several cells finds its keys', () => {
+  const [system, monitor, other] = clientsOfThreePeers();
+  ask(system, { kind: 'border', at: 'm' });
+  other.call('MSET a 1 z 1');
+  monitor.call('MONITOR');
+
+  other.call(['EVAL', "if not redis.call('get', 'z') then redis.call('del', 'a') end", 1, 'a']);
+  other.call('PING');
+  expect(monitor.take(3).map((line) => line.split('"')[1])).toEqual(['EVAL', 'get', 'PING']);
+});
+
+test('a pipeline of cheap commands that waits for the network does not fill SLOWLOG', () => {
+  const [system, redis] = clientsOfThreePeers();
+  system.universe.network.setConditions({ latencyMs: 20 });
+  redis.pipeline(...Array(300).fill('DEL a'));
+  expect(redis.call('SLOWLOG LEN')).toSatisfy((length) => length > 0 && length < 15);
 });
 
 test('INFO has the fields that dashboards read', () => {

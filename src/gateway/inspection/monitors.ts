@@ -53,6 +53,10 @@ export class Monitors {
     if (!this.#isRenewing) this.#renewLater();
   }
 
+  has(client: Client): boolean {
+    return this.#clients.has(client);
+  }
+
   remove(client: Client): void {
     this.#clients.delete(client);
   }

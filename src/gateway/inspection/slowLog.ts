@@ -44,8 +44,19 @@ export class SlowLog {
     if (this.thresholdMicros < 0 || micros < this.thresholdMicros) return;
 
     this.#lastId = Math.max(this.#lastId + 1, Math.floor(1_000 * this.#clock.wallMs()));
-    this.#entries.push({ ...excerpt, id: this.#lastId, micros, address: remote, clientName: name });
+    const entry = { ...excerpt, id: this.#lastId, micros, address: remote, clientName: name };
+    if (this.thresholdMicros >= slowFastMicrosMax && this.#sharesWait(entry)) return;
+
+    this.#entries.push(entry);
     this.#trim();
+  }
+
+  /** The commands of a pipeline wait together. One of each kind stands for them, so that they push out no others. */
+  #sharesWait({ id, micros, address, words }: SlowEntry): boolean {
+    const halfwayMicros = id - micros / 2;
+    const isAlike = (other: SlowEntry): boolean => other.address === address && other.words[0] === words[0];
+    const nearest = this.#entries.findLast((other) => other.id < halfwayMicros || isAlike(other));
+    return nearest !== undefined && nearest.id >= halfwayMicros;
   }
 
   configure({ thresholdMicros, entriesMax }: Announcement & { readonly kind: 'slowLogSetting' }): void {

@@ -79,7 +79,7 @@ export class ProgramRun {
     if (!this.#checksHold(program)) return { kind: 'conflict' };
     try {
       const steps = program.steps.map((step, i) => this.#runStep(step, program, scripts, program.seed + i));
-      this.#calls?.showTo(this.#context.monitors);
+      if (!this.#store.isGuessing?.()) this.#calls?.showTo(this.#context.monitors);
       return { kind: 'done', steps, messages: this.#messages, failures: this.#failures };
     } catch (thrown) {
       if (thrown instanceof Abort) return { kind: 'aborted', error: thrown.error };

@@ -129,6 +129,7 @@ export class RemoteRun {
       takeMicros: () => micros++,
       work: () => data.work,
       changedBytes: () => data.pendingBytes,
+      isGuessing: () => this.#missing.size > 0,
       execute,
     };
     const end = runUntilStop(runner, this.#request, store);

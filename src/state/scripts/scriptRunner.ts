@@ -13,6 +13,8 @@ export interface ScriptStore {
   work(): number;
   /** Returns the memory of all changed rows, including those from before the run. */
   changedBytes(): number;
+  /** Whether the run has met data that is not fetched yet, so that it will be repeated. */
+  isGuessing?(): boolean;
   /** Throws if the run cannot go on here. The runner must let that exception pass. */
   execute(command: SimpleCommand): SimpleAnswer;
 }

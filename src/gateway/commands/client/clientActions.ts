@@ -8,9 +8,9 @@ const unblockedError = 'UNBLOCKED client unblocked via CLIENT UNBLOCK';
 
 /** Lists, closes or unblocks clients of this peer. Returns their lines for a list, and otherwise their ids. */
 export function actOnClients({ filter, action, caller }: ClientAction, context: CommandContext): string[] {
-  const { identity, clientRegistry, blockedClients, world } = context;
+  const { identity, clientRegistry, blockedClients } = context;
   const chosen = [...clientRegistry.values()].filter(matcherOf(filter, identity.address));
-  if (action === 'list') return chosen.map((one) => one.describe(world.clock.monotonicMs(), identity.address));
+  if (action === 'list') return describeAll(chosen, context);
 
   if (action === 'kill') {
     // The caller gets its reply first.
@@ -38,4 +38,15 @@ function matcherOf(filter: ClientFilter, localAddress: string): (client: Client)
     fits(filter.localAddress, localAddress) &&
     fits(filter.user, client.user) &&
     fits(filter.space, client.space);
+}
+
+function describeAll(
+  clients: readonly Client[],
+  { blockedClients, monitors, world, identity }: CommandContext,
+): string[] {
+  const blocked = new Set(blockedClients.ids);
+  return clients.map((client) => {
+    const waitFlags = `${monitors.has(client) ? 'O' : ''}${blocked.has(client.id) ? 'b' : ''}`;
+    return client.describe(world.clock.monotonicMs(), identity.address, waitFlags);
+  });
 }
