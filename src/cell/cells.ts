@@ -464,7 +464,7 @@ class CellHost {
     const config = this.#neighbours.placeFor(wanted);
     // The cell from which this one was split off may still hold the keys here. Once it has applied the split or is
     // removed, there is room.
-    if (config === undefined) return;
+    if (config === undefined) return this.#neighbours.onBlockedInvite(wanted);
 
     const row = emptyCheckpoint(config, votesAbove);
     this.#host(row, slotB).applier.begin(false);

@@ -149,6 +149,10 @@ export class Replica
     return this.#acceptor.isMember() ? othersOf(this.config, this.#context.self) : [];
   }
 
+  onSuccessor(epoch: number): void {
+    if (!this.isRetired) this.#replicaGc.onSuccessor(epoch);
+  }
+
   /** Another peer leads a later epoch of this cell, or the cell that absorbed it. */
   onHint(hint: CellHint): void {
     if (hint.cell !== this.config.cell) this.#replicaGc.learn(hint);

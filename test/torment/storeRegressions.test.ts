@@ -117,6 +117,7 @@ const regressions = [
     'a leader that came back gave the cell to a learner that another leader had sent away meanwhile, and that had no copy any more',
   ],
   ['scripts', 201336, 'a leader that did not know the feature level yet refused SELECT in a script'],
+  ['pipelines', 620064, 'the copy of a merged cell kept out a later cell that began at the same key'],
 ] as const;
 
 /** The mixture as it was when its first seeds were recorded: longer, and with half as many faults per second. */

@@ -27,6 +27,7 @@ export class ReplicaGc {
   /** The leader of the cell that absorbed this one, and since when it is known here. */
   #absorber: Address | undefined;
   #sinceMs = 0;
+  #successorSinceMs: number | undefined;
   #requestedMs = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -85,6 +86,16 @@ export class ReplicaGc {
     if (catchUp.isInstalling) return;
     // The message is repeated if the snapshot that is arriving here does not replace this copy.
     if (!this.#context.isReplaced(config)) this.#host.removeReplica(epoch);
+  }
+
+  /**
+   * A later cell begins at the same key. So this one was absorbed, and a majority with its data has chosen a split since
+   * (CELL-21). The cell below gets some time to absorb this copy, which saves a snapshot.
+   */
+  onSuccessor(epoch: number): void {
+    const nowMs = this.#context.nowMs();
+    this.#successorSinceMs ??= nowMs;
+    if (nowMs - this.#successorSinceMs >= orphanMs) this.onSettled(epoch);
   }
 
   /** Handles the hint of another cell, which may have absorbed this one. */

@@ -32,6 +32,12 @@ export class LocalReplicas {
     for (const replica of this.#replicas.values()) replica.onHint(hint.value);
   }
 
+  /** There is no place for a cell to which this peer is invited. */
+  onBlockedInvite(wanted: CellConfig): void {
+    for (const replica of this.#replicas.values())
+      if (replica.config.from === wanted.from && supersedes(wanted, replica.config)) replica.onSuccessor(wanted.epoch);
+  }
+
   /** Whether no other cell here has keys in that range, or is about to get some (CELL-14). */
   overlapsNone(config: CellConfig): boolean {
     for (const [cell, { config: own, applier }] of this.#replicas) {

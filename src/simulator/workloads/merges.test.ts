@@ -226,3 +226,18 @@ test('cells with different members get the same ones before they merge', () => {
   expect(valuesOf(subject, ['x', `${at}x`])).toMatchObject([{ kind: 'value' }, { kind: 'value' }]);
   expect(problems(subject)).toEqual([]);
 });
+
+test('CELL-21: a member that missed a merge and a split at the same key is enough for a majority', () => {
+  const subject = system(11);
+  const leader = leaderOf(subject, '');
+  const absent = subject.hosts.find((host) => host !== leader)!;
+  subject.crash(absent);
+  for (const command of [{ kind: 'merge', at: 'm' }, { kind: 'border', at: 'm' }, put('z', 'kept')])
+    expect(answerOf(ask(subject, command))).toMatchObject({ kind: 'ok' });
+
+  subject.crash(leader);
+  subject.start(absent);
+  subject.universe.runFor(15_000);
+  expect(valuesOf(subject, ['z'])).toMatchObject([{ value: bytesOfText('kept') }]);
+  expect(problems(subject)).toEqual([]);
+});
