@@ -111,6 +111,8 @@ export const emptySources: StoredObservation = {
 
 /** The facts that all rows may use. */
 export interface RowContext {
+  /** The peers that answer late, as the observer measures it. They may be too slow to report that themselves. */
+  readonly slowPeers?: readonly string[];
   readonly nowMs: number;
   readonly settings: Pick<Settings, 'loadMax' | 'diskMax' | 'backup'>;
   readonly status: Pick<StatusReport, 'peers' | 'cells' | 'backups'>;

@@ -18,6 +18,7 @@ const failedOnce = interval(requests({ ended: 1, failed: 1 }));
 const cases: [string, string, Fault][] = [
   ['peer/b', 'Peer b is dead', { peer: { status: 'dead' } }],
   ['peer/b', 'is not answering', { peer: { status: 'suspected' } }],
+  ['peer/b', 'answers very late', { sources: { slowPeers: ['b'] } }],
   ['not-serving/a', 'Check the clock.', { status: { troubles: ['Check the clock.'] } }],
   ['unknown', 'unknown: video streams', { sources: { streams: undefined } }],
   ['unknown', 'unknown: cells', { status: { cells: [] } }],

@@ -149,6 +149,13 @@ export class PeerNetwork {
     return { peer: this.#members.self, generation, secret: this.#signalSecret, targets };
   }
 
+  /** The peers that answer late. If several are asked and all do, the cause may be this peer. */
+  get slowPeers(): readonly string[] {
+    const asked = this.#table.paths.best.map(({ peer }) => peer);
+    const slow = asked.filter((peer) => this.#table.isSlow(peer));
+    return slow.length > 1 && slow.length === asked.length ? [] : slow;
+  }
+
   /** The state of the links that this peer monitors. */
   get links(): readonly LinkState[] {
     const { diallers } = this.#channels;

@@ -23,6 +23,7 @@ test.for(drillMutants)('the check $check finds the mutant $name', { timeout: tes
 test.for([
   ['the runner gets its orders after a hanging disk', 5901, 'hanging-disk'],
   ['a job follows its folder back to a restarted peer', 5801, 'killed-peer'],
+  ['a starved peer is named although its busy signals keep it alive', 6105, 'starved-processor'],
   ['nothing raises an alert without faults', 1, 'none'],
 ])('%s', { timeout: testMsMax }, async ([, seed, faults]) => {
   const { code, out, errors } = await runDrill({ minutes: 3, seed, faults });

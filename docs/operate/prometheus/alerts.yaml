@@ -16,7 +16,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.subject }}: a peer does not answer, until it returns, is expelled or is hidden."
+          summary: "{{ $labels.subject }}: a peer answers very late or not at all, until it returns, is expelled or is hidden."
           description: selfman status has the cause. Start it, or check its machine and selfman network.
       - alert: SelfmanPeerNotServing
         expr: max by (job, subject, app) (selfman_condition{kind="not-serving"})

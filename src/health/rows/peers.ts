@@ -13,14 +13,16 @@ export const peerRows: readonly Row[] = [
     id: 'peer/PEER',
     severity: 'warning',
     alert: { name: 'PeerDead', afterMs: 20 * secondMs },
-    when: 'a peer does not answer, until it returns, is expelled or is [hidden](../operate/monitor.md)',
+    when: 'a peer answers very late or not at all, until it returns, is expelled or is [hidden](../operate/monitor.md)',
     nextStep: 'Start it, or check its machine and `selfman network`.',
     source: 'status',
-    *find({ peers }) {
+    *find({ peers }, { slowPeers = [] }) {
       for (const { name, status } of peers.filter(isExpected)) {
         if (status === 'dead') yield { name, cause: `Peer ${name} is dead` };
         if (status === 'suspected')
           yield { name, cause: `Peer ${name} is not answering, and may be dead or overloaded` };
+        if (status === 'alive' && slowPeers.includes(name))
+          yield { name, cause: `Peer ${name} answers very late: it is overloaded, or executes a slow command` };
       }
     },
   }),

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { channelTickMs, silentMs, silentMsMax, steadyMs } from './limits.ts';
+import { channelTickMs, silentMs, silentMsMax, slowSilenceMs, steadyMs } from './limits.ts';
 import { PathTable } from './pathTable.ts';
 
 /** A table with a channel to c, and one of each given kind to b, which is named after its kind. */
@@ -87,4 +87,19 @@ test('a path whose port refuses new connections keeps its streams, and is avoide
 
   table.onDial('b', false);
   expect(table.usable('b').kind).toBe('direct');
+});
+
+test('a peer is slow while all its channels answer late or not at all', () => {
+  const table = tableWith('direct', 'dial-back');
+  const isSlowAfter = (channel, roundTripMs) => {
+    table.onHeartbeat(channel, roundTripMs);
+    return table.isSlow('b');
+  };
+
+  const channels = ['direct', 'direct', 'dial-back', 'dial-back'];
+  expect(channels.map((channel) => isSlowAfter(channel, 900))).toEqual([false, false, false, true]);
+  expect(isSlowAfter('direct', 1)).toBe(false);
+
+  pass(table, slowSilenceMs);
+  expect([table.isSlow('b'), table.isSlow('c')]).toEqual([true, false]);
 });

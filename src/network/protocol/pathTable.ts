@@ -6,6 +6,8 @@ import {
   silentMs,
   silentMsMax,
   silentRoundTrips,
+  slowRoundTripMs,
+  slowSilenceMs,
   steadyMs,
 } from './limits.ts';
 
@@ -154,6 +156,12 @@ export class PathTable {
     return path?.kind === 'forwarded' ? undefined : path;
   }
 
+  /** Whether the peer answers late on all its channels. Busy signals may keep it alive all the same. */
+  isSlow(peer: string): boolean {
+    const open = this.#entriesOf(peer).filter(({ isClosed }) => !isClosed);
+    return open.length > 0 && open.every(isLate);
+  }
+
   /** Whether a link to the peer has been responsive for this long. */
   hasLinkFor(peer: string, ms: number): boolean {
     return this.#entriesOf(peer).some((entry) => isLink(entry) && entry.responsiveMs >= ms);
@@ -210,6 +218,10 @@ function isLink({ identity }: Entry): boolean {
 /** A full queue on a slow line delays heartbeats, so the timeout grows with the last round trip. */
 function isSilent({ quietMs, samples: [lastMs = 0] }: Entry): boolean {
   return quietMs >= silentMs + silentRoundTrips * lastMs;
+}
+
+function isLate({ quietMs, samples: [lastMs = 0, earlierMs = 0] }: Entry): boolean {
+  return quietMs >= slowSilenceMs || Math.min(lastMs, earlierMs) >= slowRoundTripMs;
 }
 
 /**

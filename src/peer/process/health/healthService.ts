@@ -78,7 +78,7 @@ export class HealthService {
   }
 
   async observe(stored: StoredObservation): Promise<Observation> {
-    const { root } = this.#parts;
+    const { root, network } = this.#parts;
     const [status, state, loads] = await Promise.all([
       this.#running.peer.status.get(),
       withTimeLimit(root.state(), reportMsMax),
@@ -93,7 +93,8 @@ export class HealthService {
         return { name, version, load: loads?.get(id), report };
       });
 
-    return { ...stored, status, peers: withSlowness(peers), settings: this.#settings, nowMs: Date.now() };
+    const { slowPeers } = network.peers;
+    return { ...stored, status, peers: withSlowness(peers), slowPeers, settings: this.#settings, nowMs: Date.now() };
   }
 
   async report(age: 'current' | 'recent'): Promise<HealthReport> {
