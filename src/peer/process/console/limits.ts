@@ -11,9 +11,9 @@ export const forwardMsMax = 3_000;
 /** Timeout for the commands of one request, and the number of such requests that run at once. */
 export const commandsMsMax = 15_000;
 export const commandRequestsMax = 16;
-/** The bytes that one request reads from the Redis port: a little more than the largest answer of the store. */
+/** The bytes that one request reads from the Redis port: more than the largest value. */
 export const relayedBytesMax = 13 * 1024 * 1024;
-/** Replies that are too large keep this much of each string. Keys, fields and members are shorter. */
+/** Replies that are too large keep this much of each string. Keys are shorter. */
 export const cutStringBytes = 2_048;
 /** A log stream polls at this interval, sends at most this many lines each time, and cuts longer lines. */
 export const tailPollMs = 2_000;

@@ -2,11 +2,11 @@ import type { CommandReply, CutString } from '../../../httpApi/index.ts';
 import { bytesOfText, shown, wholeCharacters } from './byteText.ts';
 import type { Command } from './commands.ts';
 
-/** Bytes, or only their start if the page was too large. Only values are long enough to be cut. */
+/** Bytes, or only their start if the page was too large. */
 export type Word = string | CutString;
 
 /** The name of an element, and its value if the type has one. */
-export type Element = readonly [name: string, value?: Word];
+export type Element = readonly [name: Word, value?: Word];
 
 export interface Page {
   readonly elements: readonly Element[];
@@ -37,7 +37,7 @@ export interface CollectionType {
   /** The name of the type in `editScript`. Missing if elements cannot change. */
   readonly editedAs?: EditedValue['type'];
   /** Returns undefined if that needs the whole value, and it is cut. */
-  remove(key: string, element: Element): Command | undefined;
+  remove(key: string, name: string, value: Word | undefined): Command | undefined;
 }
 
 export const collectionTypes: Readonly<Record<string, CollectionType>> = {
@@ -51,7 +51,7 @@ export const collectionTypes: Readonly<Record<string, CollectionType>> = {
     add: (key, values) => ['HSETNX', key, ...values],
     replace: (key, values) => ['HSET', key, ...values],
     editedAs: 'hash',
-    remove: (key, [field]) => ['HDEL', key, field],
+    remove: (key, field) => ['HDEL', key, field],
   },
   list: {
     columns: ['Index', 'Value'],
@@ -67,7 +67,7 @@ export const collectionTypes: Readonly<Record<string, CollectionType>> = {
     add: (key, values) => ['RPUSH', key, ...values],
     editedAs: 'list',
     // By value, so that no other value is lost if the list has moved meanwhile.
-    remove: (key, [, value]) => (typeof value === 'string' ? ['LREM', key, '1', value] : undefined),
+    remove: (key, _index, value) => (typeof value === 'string' ? ['LREM', key, '1', value] : undefined),
   },
   set: {
     columns: ['Member'],
@@ -77,7 +77,7 @@ export const collectionTypes: Readonly<Record<string, CollectionType>> = {
     read: (key, cursor, count) => ['SSCAN', key, cursor, 'COUNT', String(count)],
     parse: (reply) => scanned(reply, 1),
     add: (key, values) => ['SADD', key, ...values],
-    remove: (key, [member]) => ['SREM', key, member],
+    remove: (key, member) => ['SREM', key, member],
   },
   zset: {
     columns: ['Member', 'Score'],
@@ -89,7 +89,7 @@ export const collectionTypes: Readonly<Record<string, CollectionType>> = {
     add: (key, [member, score]) => ['ZADD', key, 'NX', score!, member!],
     replace: (key, [member, score]) => ['ZADD', key, score!, member!],
     editedAs: 'zset',
-    remove: (key, [member]) => ['ZREM', key, member],
+    remove: (key, member) => ['ZREM', key, member],
   },
   stream: {
     columns: ['ID', 'Fields'],
@@ -106,7 +106,7 @@ export const collectionTypes: Readonly<Record<string, CollectionType>> = {
       return { elements, next: isLast ? undefined : `(${elements.at(-1)![0]}` };
     },
     add: (key, values) => ['XADD', key, '*', ...values],
-    remove: (key, [id]) => ['XDEL', key, id],
+    remove: (key, id) => ['XDEL', key, id],
   },
 };
 
@@ -130,7 +130,7 @@ function ranked(elements: readonly Element[], { cursor, length }: Parameters<Col
 
 function elementsOf(words: readonly Word[], width: 1 | 2): Element[] {
   return Array.from({ length: words.length / width }, (_, i) => {
-    const name = words[i * width] as string;
+    const name = words[i * width]!;
     return width === 1 ? [name] : [name, words[i * width + 1]!];
   });
 }

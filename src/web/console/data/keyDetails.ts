@@ -67,10 +67,12 @@ function elementTable(
 ): ComponentChildren {
   const buttonsOf = (element: Element): ComponentChildren => {
     const [id, seen] = element;
+    if (typeof id !== 'string') return undefined;
+
     const subject = `${type.columns[0]!.toLowerCase()} ${keyText(id).slice(0, 60)}`;
     const text =
       type === collectionTypes['list'] ? 'The first element with this value is removed.' : 'This cannot be undone.';
-    const removal = type.remove(name, element);
+    const removal = type.remove(name, id, seen);
 
     return [
       type.editedAs &&
