@@ -10,6 +10,7 @@ import type {
 import { type Item, noExpiry } from '../item.ts';
 import { levelWithLargeCollections } from '../levels.ts';
 import {
+  answerBytesMax,
   answerOverheadBytes,
   drawsInVainMax,
   pagedBytesMax,
@@ -34,6 +35,12 @@ export const wrongType: SimpleAnswer & { readonly kind: 'error' } = {
   kind: 'error',
   problem: 'wrongType',
   text: 'the key holds a value of another kind',
+};
+
+const tooLargeToMove: SimpleAnswer = {
+  kind: 'error',
+  problem: 'tooLarge',
+  text: `a collection above ${answerBytesMax} bytes cannot go to another cell. Choose a key of the same cell: selfman status shows their ranges`,
 };
 
 export function readCollection(data: StateData, command: CollectionRead): SimpleAnswer {
@@ -241,6 +248,7 @@ function contentsOf(data: StateData, key: Key, item: Item | undefined): SimpleAn
   if (item === undefined) return { kind: 'missing' };
 
   const { version, expiresAtMs, kind, weight } = item;
+  if (data.answerRoom.isLarge && weight > answerBytesMax) return tooLargeToMove;
   if (!data.answerRoom.take(weight)) return tooMuch(data);
 
   const expiry = expiresAtMs === noExpiry ? undefined : expiresAtMs;
