@@ -157,6 +157,8 @@ export const scriptSpansMax = 4_096;
 export const scriptSpanKeptMs = 86_400_000;
 /** The answer to one read of a collection by a script or by SORT. It need not fit into a message. */
 export const scriptReadBytesMax = 64 * 1024 * 1024;
+/** The lookups of elements that a script over several cells fetches one by one. Then it fetches whole pages. */
+export const guessedReadsMax = 1_024;
 /** A script over several cells: the reads of one round, the size of all answers, and the pages of a collection. */
 export const fetchesMax = 512;
 export const fetchedBytesMax = 64 * 1024 * 1024;

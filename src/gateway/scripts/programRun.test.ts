@@ -97,6 +97,19 @@ test('a script over several cells draws the same members in each run, so it need
   runs.mockRestore();
 });
 
+test('a script over several cells fetches scattered elements in one round, and no others', () => {
+  const { client } = twoCells(4);
+  client.call(['SADD', 'a', ...Array.from({ length: 5_000 }, (_, i) => i)]);
+  const runs = vi.spyOn(RemoteRun.prototype, 'run');
+  const pages = vi.spyOn(RemoteRun.prototype, 'learn');
+
+  const code = "for i = 4900, 5099 do redis.call('incrby', 'z', redis.call('sismember', 'a', i)) end";
+  expect(client.pipeline(['EVAL', code, 2, 'a', 'z'], 'GET z')).toEqual([null, '100']);
+  expect(runs).toHaveBeenCalledTimes(2);
+  expect(pages.mock.calls.flatMap(([, { rows }]) => rows).length).toBeLessThan(500);
+  vi.restoreAllMocks();
+});
+
 test('short commands that write much data end a script before the memory does', () => {
   const redis = simulatedRedis(servingSystem(1));
   const source = "for i = 1, 100 do redis.call('SETRANGE', 'k' .. i, 8e6, 'x') end";

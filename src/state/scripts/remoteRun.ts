@@ -27,7 +27,7 @@ import {
   type Work,
 } from '../../command/index.ts';
 import type { Scan } from '../../world/index.ts';
-import { fetchedBytesMax, fetchesMax } from '../limits.ts';
+import { fetchedBytesMax, fetchesMax, guessedReadsMax, rangeRowsMax } from '../limits.ts';
 import { levelCheck } from '../multiCell/multiCellCommand.ts';
 import { microsAfterVersion, StateData } from '../stateData.ts';
 import type { RowReader } from '../storage/rowSlots.ts';
@@ -46,6 +46,7 @@ export type RunEnd =
   | { readonly kind: 'later' };
 
 const noRows: Scan = { rows: [], more: false };
+const noData: RowReader = { get: () => undefined, scan: () => noRows, scanDown: () => noRows };
 
 /**
  * Runs a script whose keys lie in several cells, on copies of their rows. A run that lacks rows names them and is
@@ -60,6 +61,7 @@ export class RemoteRun {
   /** The earliest time of any answer, so that no key expires here which is live in its cell. */
   #nowMs = Number.POSITIVE_INFINITY;
   #newestVersion = 0;
+  #guessedReads = 0;
   #touched = new Set<Key>();
   #missing = new Map<Key, Fetch>();
 
@@ -108,11 +110,7 @@ export class RemoteRun {
     this.#touched = new Set();
     this.#missing = new Map();
 
-    const data = new StateData(this.#reader(), '', fullRange);
-    Object.assign(data, { timeMs: this.#nowMs, version: this.#newestVersion, level: this.#level });
-    data.beginOperation();
-    data.beginTrial();
-
+    const data = this.#trialOver(this.#reader());
     let guesses = 0;
     const execute = (one: SimpleCommand): SimpleAnswer => {
       // A key that is not fetched yet counts as missing for a while, so that one run finds many of them.
@@ -120,7 +118,7 @@ export class RemoteRun {
       if (one.kind === 'range') return this.#list(data, one);
       const { reads, writes } = footprintOf(one);
       for (const key of [...reads, ...writes]) this.#touch(key);
-      return executeInScript(data, one);
+      return this.#executeOrGuess(data, one);
     };
 
     let micros = Math.max(Math.floor(this.#nowMs) * 1000, microsAfterVersion(this.#newestVersion));
@@ -134,12 +132,40 @@ export class RemoteRun {
     };
     const end = runUntilStop(runner, this.#request, store);
     if (end === undefined) return { kind: 'later' };
-    if (end instanceof ScriptStop || this.#missing.size > 0)
-      return { kind: 'fetch', reads: [...this.#missing.values()].slice(0, fetchesMax) };
+    if (end instanceof ScriptStop || this.#missing.size > 0) return { kind: 'fetch', reads: this.#nextReads() };
 
     const checks = Array.from(this.#touched, (key) => ({ key, version: this.#keys.get(key)!.version }));
     const commands = end.isAborted ? [] : commandsOf(data.endTrial(), this.#level);
     return { kind: 'commit', work: { checks, ranges: [], commands }, result: end.result };
+  }
+
+  #trialOver(reader: RowReader): StateData {
+    const data = new StateData(reader, '', fullRange);
+    Object.assign(data, { timeMs: this.#nowMs, version: this.#newestVersion, level: this.#level });
+    data.beginOperation();
+    data.beginTrial();
+    return data;
+  }
+
+  /** A read of elements that are not fetched yet finds nothing, so that one run finds many such reads. */
+  #executeOrGuess(data: StateData, one: SimpleCommand): SimpleAnswer {
+    try {
+      return executeInScript(data, one);
+    } catch (thrown) {
+      const mayGuess = one.kind === 'collectionRead' && this.#guessedReads < guessedReadsMax;
+      if (!(thrown instanceof ScriptStop && mayGuess)) throw thrown;
+
+      this.#guessedReads++;
+      return executeInScript(this.#trialOver(noData), one);
+    }
+  }
+
+  /** Many further pages in one round come from scattered lookups, which need only their first rows. */
+  #nextReads(): Fetch[] {
+    const reads = [...this.#missing.values()].slice(0, fetchesMax);
+    const isFurther = (read: Fetch): boolean => read.kind === 'readStored' && this.#keys.has(read.key);
+    const rowsMax = Math.ceil(rangeRowsMax / reads.filter(isFurther).length ** 2);
+    return reads.map((read) => (isFurther(read) && read.rowsMax > rowsMax ? { ...read, rowsMax } : read));
   }
 
   #touch(key: Key): void {
@@ -148,7 +174,7 @@ export class RemoteRun {
   }
 
   #stop(read?: Fetch): never {
-    if (read !== undefined) this.#missing = new Map([['', read], ...this.#missing]);
+    if (read !== undefined) this.#missing = new Map([[nameOf(read), read], ...this.#missing]);
     throw new ScriptStop(undefined);
   }
 
@@ -190,7 +216,7 @@ export class RemoteRun {
   }
 }
 
-function nameOf(read: Listing): Key {
+function nameOf(read: Fetch): Key {
   return keyOfBytes(encode(command, read));
 }
 
