@@ -27,3 +27,11 @@ test('a span in use outlasts many others', () => {
   expect(spans.ranges(0)[0]).toEqual(prefixRange('q:'));
   expect(spans.ranges(0).length).toBeLessThanOrEqual(scriptSpansMax);
 });
+
+test('an idle queue outlasts the rate limits of many users', () => {
+  const spans = new ScriptSpans();
+  for (let job = 0; job < 10; job++) spans.note([`q:${job}`, 'q:wait'], 0);
+  for (let i = 0; i < 8 * scriptSpansMax; i++) spans.note([`user${i >> 2}:tokens`, `user${i >> 2}:time`], i);
+
+  expect(spans.ranges(0)).toContainEqual(prefixRange('q:'));
+});

@@ -4,6 +4,10 @@ import { scriptSpanKeptMs, scriptSpansMax } from '../limits.ts';
 interface Span {
   readonly range: Range;
   usedMs: number;
+  /** Tells the keys of the last script from most others. */
+  fingerprint: number;
+  /** How often the keys differed from the last ones: with each job of a queue, and never for a rate limit or a lock. */
+  variety: number;
 }
 
 /**
@@ -25,15 +29,18 @@ export class ScriptSpans {
 
     const prefix = commonPrefix(first, last);
     const name = prefix === '' ? `between ${first} ${last}` : `prefix ${prefix}`;
+    const fingerprint = used.reduce((sum, key) => sum + key.length + key.charCodeAt(key.length - 1), 0);
     const known = this.#spans.get(name);
     if (known !== undefined) {
+      if (known.fingerprint !== fingerprint) known.variety++;
+      known.fingerprint = fingerprint;
       known.usedMs = nowMs;
       return;
     }
 
-    if (this.#spans.size >= scriptSpansMax) this.#removeOlderHalf();
+    if (this.#spans.size >= scriptSpansMax) this.#removeHalf(nowMs);
     const range = prefix === '' ? { from: first, to: keyAfter(last) } : prefixRange(prefix);
-    this.#spans.set(name, { range, usedMs: nowMs });
+    this.#spans.set(name, { range, usedMs: nowMs, fingerprint, variety: 0 });
   }
 
   /** Takes over the spans of the cell from which this one was split off. */
@@ -47,9 +54,11 @@ export class ScriptSpans {
       .map(({ range }) => range);
   }
 
-  #removeOlderHalf(): void {
-    const oldestFirst = [...this.#spans].sort(([, a], [, b]) => a.usedMs - b.usedMs);
-    for (const [name] of oldestFirst.slice(0, scriptSpansMax / 2)) this.#spans.delete(name);
+  /** Keeps the spans with the most keys, because a border is most likely to fall into those. */
+  #removeHalf(nowMs: number): void {
+    const worthOf = ({ usedMs, variety }: Span): number => (nowMs - usedMs < scriptSpanKeptMs ? variety : 0);
+    const leastFirst = [...this.#spans].sort(([, a], [, b]) => worthOf(a) - worthOf(b) || a.usedMs - b.usedMs);
+    for (const [name] of leastFirst.slice(0, scriptSpansMax / 2)) this.#spans.delete(name);
   }
 }
 
