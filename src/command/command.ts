@@ -278,6 +278,7 @@ export const commandRows = {
    * What a `script` did at the leader: the versions of the keys that it touched, its writes, and the content of its
    * answer `ran`. If a check fails or there is no `result`, nothing is executed and the script is sent again. `place`
    * counts the scripts of the entry. `stop`: it needs other cells too, or its effects exceed the size of a command.
+   * With `withheld` it is executed, but only the leader has the answer, and `result` identifies that.
    */
   scriptEffects: protocol(
     133,
@@ -287,7 +288,7 @@ export const commandRows = {
       checks: work.checks,
       commands: work.commands,
       result: optional(bytes),
-      stop: oneOf(['none', 'apart', 'tooLarge']),
+      stop: oneOf(['none', 'apart', 'tooLarge', 'withheld']),
     },
     { level: levelWithScripts },
   ),

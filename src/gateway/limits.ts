@@ -229,6 +229,8 @@ export const byteSteps = 0.25;
 export const logLineSteps = 10_000;
 /** The live memory of one script. */
 export const scriptMemoryBytesMax = 192 * 1024 * 1024;
+/** The replies of one script, or of all in a transaction. */
+export const scriptReplyBytesMax = 64 * 1024 * 1024;
 /** The memory of the rows that one script changes. A short command such as SETRANGE or COPY can change megabytes. */
 export const scriptChangeBytesMax = 512 * 1024 * 1024;
 /** After a program with more steps, no other one starts for this time. */

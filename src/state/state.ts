@@ -49,6 +49,7 @@ import { type DraftedEntry, EntryDraft, type NextEntry } from './scripts/entryDr
 import { ScriptClock } from './scripts/scriptClock.ts';
 import { EffectsApplier } from './scripts/scriptEffects.ts';
 import type { ScriptRunner } from './scripts/scriptRunner.ts';
+import { WithheldResult, withheldTokenOf } from './scripts/withheldResult.ts';
 import { type Session, Sessions } from './sessions.ts';
 import { convertSome, nextConversionMs } from './sortedSets/conversion.ts';
 import { StateData } from './stateData.ts';
@@ -107,6 +108,7 @@ class State implements CellState {
   readonly loadSampler = new LoadSampler();
   readonly #effects = new EffectsApplier(this.loadSampler.scriptSpans);
   readonly scriptClock = new ScriptClock();
+  readonly #withheld = new WithheldResult();
   #onSettled: (() => void) | undefined;
   #applied: LogPosition = { epoch: 0, index: 0 };
   /** The engine may contain the row about uncounted keys. */
@@ -224,6 +226,7 @@ class State implements CellState {
       range: this.#served,
       clock: this.scriptClock,
       spans: this.loadSampler.scriptSpans,
+      withheld: this.#withheld,
       runner: this.#scripts,
     };
   }
@@ -521,9 +524,11 @@ class State implements CellState {
 
     const isSound = parsed.ok && !asksForItself(parsed.value, id, sequence) && this.#knows(parsed.value);
     const result = isMoved ? movedResult : isSound ? this.#execute(parsed.value, end - at) : malformed;
+    const token = isSound && !isMoved ? withheldTokenOf(parsed.value) : undefined;
+
     // If the operation cancelled another one, the result of that may have taken the last free place.
-    if (sequence >= opened.floor) this.#sessions.keep(opened, sequence, result);
-    return result;
+    if (sequence >= opened.floor) this.#sessions.keep(opened, sequence, token === undefined ? result : forgotten);
+    return token === undefined ? result : this.#withheld.take(token);
   }
 
   /** Every replica holds all results of an entry in memory (TX-30). */

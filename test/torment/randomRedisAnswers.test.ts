@@ -39,6 +39,12 @@ test(
   timeoutMs,
 );
 
+test('replies of 40 MB are those of Redis, through each peer', async () => {
+  const pushes = Array.from({ length: 40 }, (_, i) => `RPUSH list ${i}${'x'.repeat(1_000_000)}`);
+  const reads = ['LRANGE list 0 -1', "EVAL return(redis.call('lrange',KEYS[1],0,-1)) 1 list"];
+  await comparison.send([...pushes, ...reads, ...reads, ...reads, 'LPOP list 40']);
+});
+
 test.each([...Array(rounds).keys()])(
   'many connections get the replies of Redis, while cells split: round %i',
   async (round) => {

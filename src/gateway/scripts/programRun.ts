@@ -31,6 +31,7 @@ import {
   scriptChangeBytesMax,
   scriptFailuresMax,
   scriptMemoryBytesMax,
+  scriptReplyBytesMax,
   writerBytesMax,
 } from '../limits.ts';
 import { type Ask, fail, noCommand, type Plan, type Procedure, type ProcedureStore, replyWith } from '../plan.ts';
@@ -63,6 +64,7 @@ export class ProgramRun {
   /** Set while a client is in MONITOR. */
   readonly #calls: ScriptCalls | undefined;
   #writtenBytes = 0;
+  #replyBytes = 0;
   /** The reply of TIME in the current script; undefined before its first call. */
   #micros: number | undefined;
 
@@ -114,7 +116,10 @@ export class ProgramRun {
       writeResp(writer, outcome.reply);
     }
 
-    this.#count(writer.length);
+    this.#replyBytes += writer.length;
+    if (this.#replyBytes > scriptReplyBytesMax)
+      throw new Abort(`ERR the reply takes more than ${scriptReplyBytesMax} bytes. Nothing was changed`);
+
     return { kind: 'reply', bytes: writer.take() };
   }
 
@@ -290,11 +295,11 @@ export class ProgramRun {
     return replyWith((reply) => renderTime(reply, micros));
   }
 
-  /** Ends the run early if its writes and replies cannot fit an entry of the log. */
+  /** Ends the run early if its writes cannot fit an entry of the log. */
   #count(bytes: number): void {
     this.#writtenBytes += bytes;
     if (this.#writtenBytes > commandBytesMax)
-      throw new Abort(`ERR the writes and the reply take more than ${commandBytesMax} bytes. Nothing was changed`);
+      throw new Abort(`ERR the writes take more than ${commandBytesMax} bytes. Nothing was changed`);
   }
 }
 

@@ -24,6 +24,15 @@ test('answers above the size of a message keep their place among reads and write
   expect(problems(system)).toEqual([]);
 });
 
+test('a script may answer more than the log holds, whether it writes or not', () => {
+  const { system, redis } = withLargeValue(5);
+  const script = (name, read) => [name, `local v = redis.call('${read}', KEYS[1]) return {v, v, v, v}`, 1, 'large'];
+  const replies = redis.pipeline(script('EVAL_RO', 'get'), 'INCR n', script('EVAL', 'getdel'), 'EXISTS large');
+
+  expect(brief(replies)).toEqual([values(4), 1, values(4), 0]);
+  expect(problems(system)).toEqual([]);
+});
+
 test('a transfer may take longer than the timeout of its call', () => {
   const { system, redis } = withLargeValue(2);
   system.universe.network.setConditions({ latencyMs: 150 });

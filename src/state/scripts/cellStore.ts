@@ -12,12 +12,14 @@ import {
 import { doneBytes, locked } from '../commands/cachedResults.ts';
 import { coversKeys } from '../commands/rangeCheck.ts';
 import { executeWrite } from '../commands/writes.ts';
+import { levelWithLargeAnswers } from '../levels.ts';
 import { answerBytesMax, scriptReadBytesMax } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
 import { lockConflictOf } from '../transactions/lockConflicts.ts';
 import type { ScriptClock } from './scriptClock.ts';
 import { runUntilStop, type ScriptRequest, type ScriptRunner, ScriptStop, type ScriptStore } from './scriptRunner.ts';
 import type { ScriptSpans } from './scriptSpans.ts';
+import type { WithheldResult } from './withheldResult.ts';
 
 /** Like `locked`, but the leader does not keep the read waiting for a lock to end. */
 const sendAgain = locked.slice();
@@ -28,6 +30,7 @@ export interface ScriptCell {
   readonly range: Range;
   readonly clock: ScriptClock;
   readonly spans: ScriptSpans;
+  readonly withheld: WithheldResult;
   readonly runner: ScriptRunner | undefined;
 }
 
@@ -71,5 +74,7 @@ export function readByScript(cell: ScriptCell, request: ScriptRequest): Bytes {
 
   const end = runner && runUntilStop<Bytes>(runner, request, storeOf(cell, execute));
   if (end instanceof ScriptStop) return end.reason;
-  return end === undefined ? sendAgain : doneBytes({ kind: 'ran', result: end.result });
+  return end === undefined
+    ? sendAgain
+    : doneBytes({ kind: 'ran', result: end.result }, data.level >= levelWithLargeAnswers);
 }

@@ -13,6 +13,7 @@ import {
   scriptTag,
 } from '../../command/index.ts';
 import { coversKeys } from '../commands/rangeCheck.ts';
+import { levelWithLargeAnswers } from '../levels.ts';
 import { checkedKeysMax, effectsBytesMax, entryChangeBytesMax, entryStepsMax } from '../limits.ts';
 import type { Sessions } from '../sessions.ts';
 import type { StateData } from '../stateData.ts';
@@ -164,10 +165,18 @@ export class EntryDraft {
     const bytes = encode(command, effects);
     this.#bytes += bytes.length;
     this.#isClosed ||= this.#bytes > effectsBytesMax;
-    if (bytes.length > commandBytesMax)
-      return encode(command, { ...effects, checks: [], commands: [], result: undefined, stop: 'tooLarge' });
+    if (bytes.length > commandBytesMax) return this.#encodedWithoutResult(effects);
 
     return bytes.length <= effectsBytesMax || this.#isAlone ? bytes : undefined;
+  }
+
+  #encodedWithoutResult(effects: ScriptEffects): Bytes | undefined {
+    const { result, stop } = effects;
+    if (result === undefined || stop === 'withheld' || this.#data.level < levelWithLargeAnswers)
+      return encode(command, { ...effects, checks: [], commands: [], result: undefined, stop: 'tooLarge' });
+
+    if (!this.#isAlone) return undefined;
+    return this.#encoded({ ...effects, result: this.#cell.withheld.keep(result), stop: 'withheld' });
   }
 
   /** Whether the next operation will be applied to exactly the state that the trial began with. */
