@@ -5,6 +5,7 @@
 export const slowTests = [
   'src/cell/{cells,cellsChaos}.test.ts',
   'src/cli/apps/deploy.test.ts',
+  'src/cli/httpClient.test.ts',
   'src/gateway/gateway.test.ts',
   'src/gateway/pubsub/broker.test.ts',
   'src/network/peerNetwork.test.ts',

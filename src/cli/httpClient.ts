@@ -2,7 +2,7 @@ import { refusalIn } from '../httpApi/client/index.ts';
 import { otherSystemStatus, type StatusReport } from '../httpApi/index.ts';
 import { Exit } from './exit.ts';
 import { shellWord } from './format.ts';
-import { responseMsMax, workMsMax } from './limits.ts';
+import { responseMsMax, slowResponseMsMax, workMsMax } from './limits.ts';
 import { dataDefault, type LocalPeer, localPeers } from './localPeers.ts';
 import { fetchPeer, learnLocalLogin, loginFor, useLogin, useSystem } from './peerLogin.ts';
 import {
@@ -134,10 +134,16 @@ export async function fetchText(
   headers?: Readonly<Record<string, string>>,
 ): Promise<Response> {
   const urls = candidates(flags.http, flags.data);
-  const response = await fetchFirst(urls, path, method, body, headers);
-  if (response?.ok) return response;
+  const first = await fetchFirst(urls, path, method, body, headers);
+  if (first?.ok) return first;
 
-  const lost = path !== '/status' && (response?.status === 503 || hasTimedOut(urls)) ? await lostMajorities(urls) : [];
+  const slow = urls.filter(hasTimedOut);
+  const lost = path !== '/status' && (first?.status === 503 || slow.length > 0) ? await lostMajorities(urls) : [];
+
+  // The first timeout is short, so that the next peer is asked soon. An overloaded one needs more.
+  const mayWait = first === undefined && method === 'GET' && lost.length === 0;
+  const response = mayWait ? await fetchFirst(slow.slice(0, 1), path, method, body, headers, slowResponseMsMax) : first;
+  if (response?.ok) return response;
   if (response === undefined) throw new Exit(3, lost.join('\n') || unreachable(urls, flags.data));
 
   const isBusy = response.status === 503 && method === 'GET';

@@ -22,8 +22,8 @@ export function noteOtherSystem(url: string): void {
   causes.set(url, 'system');
 }
 
-export function hasTimedOut(urls: readonly string[]): boolean {
-  return urls.some((url) => causes.get(url) === 'timeout');
+export function hasTimedOut(url: string): boolean {
+  return causes.get(url) === 'timeout';
 }
 
 /** Why none of the peers at these addresses has answered, and what to do. `data`: where their folders were sought. */

@@ -48,7 +48,7 @@ export class PatientReader {
     const urls = candidates(http, data).sort((a, b) => Number(b === lastAnswering()) - Number(a === lastAnswering()));
     const response = await fetchFirst(urls, path, 'GET', undefined, undefined, this.#timeoutMs);
 
-    const isAbsent = response === undefined && !hasTimedOut(urls);
+    const isAbsent = response === undefined && !urls.some(hasTimedOut);
     if (isAbsent && this.#ongoing === undefined) throw new Exit(3, unreachable(urls, data));
     if (response === undefined) return undefined;
     if (!response.ok && !busyStatuses.includes(response.status)) throw new Exit(1, await refusalIn(response));
