@@ -140,7 +140,7 @@ export async function fetchText(
   const slow = urls.filter(hasTimedOut);
   const lost = path !== '/status' && (first?.status === 503 || slow.length > 0) ? await lostMajorities(urls) : [];
 
-  // The first timeout is short, so that the next peer is asked soon. An overloaded one needs more.
+  // The first timeout is short, so that the next peer is tried soon. An overloaded peer needs a longer one.
   const mayWait = first === undefined && method === 'GET' && lost.length === 0;
   const response = mayWait ? await fetchFirst(slow.slice(0, 1), path, method, body, headers, slowResponseMsMax) : first;
   if (response?.ok) return response;

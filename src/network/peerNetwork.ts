@@ -149,11 +149,11 @@ export class PeerNetwork {
     return { peer: this.#members.self, generation, secret: this.#signalSecret, targets };
   }
 
-  /** The peers that answer late. If several are asked and all do, the cause may be this peer. */
+  /** The peers that answer late. Empty if there are several and all do, because the cause may be this peer. */
   get slowPeers(): readonly string[] {
-    const asked = this.#table.paths.best.map(({ peer }) => peer);
-    const slow = asked.filter((peer) => this.#table.isSlow(peer));
-    return slow.length > 1 && slow.length === asked.length ? [] : slow;
+    const monitored = this.#table.paths.best.map(({ peer }) => peer);
+    const slow = monitored.filter((peer) => this.#table.isSlow(peer));
+    return slow.length > 1 && slow.length === monitored.length ? [] : slow;
   }
 
   /** The state of the links that this peer monitors. */

@@ -127,6 +127,6 @@ export const runPatienceMsMin = 2_000;
 export const runAttemptsMax = 8;
 /** After a run has failed, the next one of its order is shorter by this factor. */
 export const runShrinkFactor = 4;
-/** A part of a held result is requested again after this time, and so many times before the call is repeated. */
+/** The timeout for one part of a held result, and the number of attempts before the whole call is retried. */
 export const partSilenceMs = 1_000;
 export const partRequestsMax = 3;

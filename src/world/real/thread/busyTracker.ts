@@ -72,7 +72,7 @@ export class BusyTracker implements BusyPeers {
     return signals !== undefined && this.#clock.monotonicMs() < signals.behindUntilMs;
   }
 
-  /** Counts busy time after all, as far as there was any since the last call. */
+  /** Advances the patient clock by `ms`, but at most by the time that it has skipped since the last call. */
   #count(ms: number): void {
     this.#patientMs += Math.min(ms, this.#skippedMs);
     this.#skippedMs = 0;
