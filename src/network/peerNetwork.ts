@@ -112,6 +112,11 @@ export class PeerNetwork {
     return this.#table.usable(peer);
   }
 
+  /** The round trip to a peer; undefined while it is not steady. */
+  distanceMsTo(peer: string): number | undefined {
+    return this.#table.distanceMs(peer);
+  }
+
   /** Returns a connection to the port of a peer, for a stream of this process or another one. */
   async connect(peer: string): Promise<PortConnection> {
     const path = await this.#awaitPath(peer);

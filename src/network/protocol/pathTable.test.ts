@@ -103,3 +103,13 @@ test('a peer is slow while all its channels answer late or not at all', () => {
   pass(table, slowSilenceMs);
   expect([table.isSlow('b'), table.isSlow('c')]).toEqual([true, false]);
 });
+
+test('a busy peer does not count as distant', () => {
+  const table = tableWith('direct');
+
+  for (const ms of [40, 95, 41, 43, 70, 42, 40, 300]) table.onHeartbeat('direct', ms);
+  expect(table.distanceMs('b')).toBe(40);
+
+  for (const ms of [40, 95, 22, 130, 70, 61, 25, 300]) table.onHeartbeat('direct', ms);
+  expect(table.distanceMs('b')).toBeUndefined();
+});

@@ -1,6 +1,8 @@
 import { assert } from '../../base/index.ts';
 import {
   channelTickMs,
+  jitterMs,
+  jitterShare,
   overtakingHeartbeats,
   roundTripSamples,
   silentMs,
@@ -160,6 +162,16 @@ export class PathTable {
   isSlow(peer: string): boolean {
     const open = this.#entriesOf(peer).filter(({ isClosed }) => !isClosed);
     return open.length > 0 && open.every(isLate);
+  }
+
+  /** The round trip to a peer, if it is steady. Waits for a busy processor scatter, and a distance does not. */
+  distanceMs(peer: string): number | undefined {
+    const path = this.usable(peer);
+    if (path === undefined) return undefined;
+
+    const { samples } = this.#byChannel.get(path.channel)!;
+    const near = samples.filter((ms) => ms <= path.roundTripMs * (1 + jitterShare) + jitterMs);
+    return 2 * near.length >= samples.length ? path.roundTripMs : undefined;
   }
 
   /** Whether a link to the peer has been responsive for this long. */
