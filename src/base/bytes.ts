@@ -13,6 +13,24 @@ export function copyBytes(bytes: Bytes): Bytes {
   return new Uint8Array(bytes);
 }
 
+/** Arrays up to this length lie in the heap of the JavaScript engine. A view of one costs ten times as much as a copy. */
+export const heapBytesMax = 64;
+
+/** Like `copyBytes`, but bytes that fill nearly all of their buffer are returned as they are. */
+export function retainBytes(bytes: Bytes): Bytes {
+  const fillsBuffer = bytes.length > heapBytesMax && bytes.length >= 0.9 * bytes.buffer.byteLength;
+  return fillsBuffer ? bytes : copyBytes(bytes);
+}
+
+/** The bytes from `at` (included) to `end` (excluded): a view, or a copy where that is cheaper. */
+export function bytesIn(bytes: Bytes, at: number, end: number): Bytes {
+  if (bytes.length > heapBytesMax) return bytes.subarray(at, end);
+
+  const copy = new Uint8Array(end - at);
+  for (let i = 0; i < copy.length; i++) copy[i] = bytes[at + i]!;
+  return copy;
+}
+
 export function concatBytes(parts: readonly Bytes[]): Bytes {
   let length = 0;
   for (const part of parts) length += part.length;
@@ -35,6 +53,8 @@ export function bytesEqual(a: Bytes, b: Bytes): boolean {
 
 /** The UTF-8 bytes of a text. Lone surrogates become U+FFFD. */
 export function bytesOfText(text: string): Bytes {
+  if (text.length > asciiScanMax) return platformEncoder.encode(text);
+
   const bytes = new Uint8Array(utf8Length(text));
   let at = 0;
   for (let i = 0; i < text.length; i++) {
@@ -70,8 +90,10 @@ export function textIn(bytes: Bytes, at: number, end: number): string {
   return text.includes('\ufffd') ? decoded(view) : text;
 }
 
-/** It is deterministic, and Node and browsers both have it. But this package is compiled without the types of either. */
+/** They are deterministic, and Node and browsers both have them. But this package is compiled without the types of either. */
 declare const TextDecoder: new (label: 'utf-8', options: { ignoreBOM: true }) => { decode(bytes: Bytes): string };
+declare const TextEncoder: new () => { encode(text: string): Bytes };
+const platformEncoder = new TextEncoder();
 /** Twenty times as fast as `decoded`. */
 const platformDecoder = new TextDecoder('utf-8', { ignoreBOM: true });
 

@@ -4,10 +4,13 @@ export { AssertionError, assert, must, unreachable } from './assert.ts';
 export {
   type Bytes,
   bytesEqual,
+  bytesIn,
   bytesOfText,
   concatBytes,
   copyBytes,
   emptyBytes,
+  heapBytesMax,
+  retainBytes,
   textOfBytes,
 } from './bytes.ts';
 export { dateOf, minuteText } from './calendar.ts';
@@ -42,6 +45,7 @@ export {
   empty,
   encode,
   encodeLasting,
+  encodeTransient,
   f64,
   type Infer,
   i64,
@@ -55,6 +59,7 @@ export {
   parseBy,
   record,
   type Schema,
+  sharedBytes,
   text,
   u8,
   u16,
@@ -69,6 +74,7 @@ export {
   allocate,
   allocateLongLived,
   type ByteSlice,
+  copyPart,
   lastingMax,
   reserveLasting,
   SlabAllocator,

@@ -1,4 +1,4 @@
-import { type Bytes, textIn } from './bytes.ts';
+import { type Bytes, bytesIn, textIn } from './bytes.ts';
 import { latin1FromBytes } from './latin1.ts';
 import type { ByteSlice } from './slab.ts';
 
@@ -75,10 +75,10 @@ export class Reader {
     throw new MalformedError('an integer takes more than eight bytes');
   }
 
-  /** A view of the next `length` bytes. Copy it if it must outlive the turn. */
+  /** The next `length` bytes, usually as a view. Copy them if they must outlive the turn. */
   raw(length: number): Bytes {
     const at = this.#take(length);
-    return this.#bytes.subarray(at, at + length);
+    return bytesIn(this.#bytes, at, at + length);
   }
 
   bytes(): Bytes {

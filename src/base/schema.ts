@@ -37,6 +37,19 @@ export function encodeLasting<T>(schema: Schema<T>, value: T): Bytes {
   return scratch.takeLasting();
 }
 
+/** The buffer of a longer transient value is not used again. */
+const transientBytesMax = 4 * 1024 * 1024;
+let transient = new Writer();
+
+/** Like `encode`, without new memory. The bytes are valid until the next call. */
+export function encodeTransient<T>(schema: Schema<T>, value: T): Bytes {
+  if (transient.length > transientBytesMax) transient = new Writer();
+
+  transient.reset();
+  schema.write(transient, value);
+  return transient.peek();
+}
+
 /**
  * Decodes the bytes from `at` (included) to `end` (excluded). Fails if they are malformed or if bytes are left after
  * the value.
@@ -76,6 +89,8 @@ export const text: Schema<string> = { write: (w, v) => w.text(v), read: (r) => r
 export const key: Schema<string> = { write: (w, v) => w.key(v), read: (r) => r.key() };
 /** Bytes, decoded as a view. Copy them if they must outlive the turn. */
 export const bytes: Schema<Bytes> = { write: (w, v) => w.bytes(v), read: (r) => r.bytes() };
+/** Like `bytes`, for values that never change. Long ones are not copied on their way to a socket. */
+export const sharedBytes: Schema<Bytes> = { write: (w, v) => w.sharedBytes(v), read: bytes.read };
 /** Bytes, decoded as a slice of the input, for values that are read at once. */
 export const byteSlice: Schema<ByteSlice> = { write: (w, v) => w.part(v), read: (r) => r.part() };
 /** True or false, in one byte. */

@@ -1,7 +1,6 @@
-import type { Bytes } from './bytes.ts';
+import { type Bytes, heapBytesMax } from './bytes.ts';
 
-/** Shorter arrays are stored in the heap of the JavaScript engine, and longer ones would waste too much of a slab. */
-const shortMax = 64;
+/** Longer arrays would waste too much of a slab. */
 const sharedMax = 1024;
 const slabBytes = 16 * 1024;
 /** Up to this length a loop is faster than the view that a bulk copy needs. */
@@ -16,7 +15,7 @@ let used = 0;
  * of them is used. Data that is kept for long needs an array of its own.
  */
 export function allocate(length: number): Uint8Array {
-  if (length <= shortMax || length > sharedMax) return new Uint8Array(length);
+  if (length <= heapBytesMax || length > sharedMax) return new Uint8Array(length);
   if (used + length > slabBytes) renew();
   used += length;
   return slab.subarray(used - length, used);
@@ -85,7 +84,7 @@ const lasting = new SlabAllocator();
 
 /** Like `allocate`, for data that is kept longer than others allocated at the same time. */
 export function allocateLongLived(length: number): Uint8Array {
-  if (length <= shortMax || length > lastingMax) return new Uint8Array(length);
+  if (length <= heapBytesMax || length > lastingMax) return new Uint8Array(length);
   const { bytes, at, end } = reserveLasting(length);
   return bytes.subarray(at, end);
 }

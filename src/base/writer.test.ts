@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
+import { Random } from './random.ts';
 import { Reader } from './reader.ts';
+import { bytes as copiedBytes, list, sharedBytes } from './schema.ts';
 import { Writer } from './writer.ts';
 
 test('numbers are written completely if the buffer has to grow for them', () => {
@@ -48,4 +50,36 @@ test("one writer copies the end of another one's content", () => {
     other.sizedEnd(one, length);
     expect([...new Reader(other.take()).bytes()]).toEqual(new Array(length).fill(5));
   }
+});
+
+test('shared bytes are encoded like copied ones, in whichever way they are taken', () => {
+  const random = new Random(1);
+  const anyValue = () => new Uint8Array(random.pick([0, 1, 200, 8_191, 8_192, 20_000])).fill(random.below(256));
+  const takers = [
+    (writer: Writer) => writer.take(),
+    (writer: Writer) => writer.peek(),
+    (writer: Writer) => writer.takeBehind(new Uint8Array(0)),
+    (writer: Writer) => Buffer.concat(writer.takePieces()),
+  ];
+
+  for (let round = 0; round < 200; round++) {
+    const messages = Array.from({ length: 3 }, () => Array.from({ length: random.below(4) }, anyValue));
+    const [plain, shared, repeated] = [new Writer(8), new Writer(8), new Writer(8)];
+    for (const message of messages) {
+      plain.sized(list(copiedBytes), message);
+      repeated.sizedEnd(shared, shared.sized(list(sharedBytes), message));
+    }
+
+    for (const writer of [shared, repeated]) {
+      expect(writer.length).toBe(plain.length);
+      expect(Buffer.compare(random.pick(takers)(writer), plain.peek())).toBe(0);
+    }
+  }
+});
+
+test('a long shared value is a piece of its own, and is not copied', () => {
+  const value = new Uint8Array(100_000);
+  const writer = new Writer();
+  writer.sized(sharedBytes, value);
+  expect(writer.takePieces()[1]).toBe(value);
 });

@@ -1,4 +1,4 @@
-import { type Bytes, utf8Length } from './bytes.ts';
+import { type Bytes, concatBytes, utf8Length } from './bytes.ts';
 import { allocate, allocateLongLived, allocateOutbound, type ByteSlice, copyPart, copyToSlab } from './slab.ts';
 
 const initialCapacityBytes = 1024;
@@ -8,6 +8,14 @@ const initialCapacityBytes = 1024;
 const givenBytesMin = 256 * 1024;
 /** Up to this length a loop is faster than the view that a bulk copy needs. */
 const loopedBytesMax = 64;
+/** From this length on, `sharedBytes` keeps a reference in place of a copy. */
+const referencedBytesMin = 8 * 1024;
+
+/** Bytes that belong before the offset `at` of a writer's buffer. */
+interface Reference {
+  at: number;
+  readonly bytes: Bytes;
+}
 
 /**
  * Appends values to a growing buffer. One writer is reused for many messages: `take` returns an exact copy and `reset`
@@ -16,7 +24,10 @@ const loopedBytesMax = 64;
 export class Writer {
   #bytes: Uint8Array;
   #view: DataView;
+  /** The used part of the buffer. */
   #length = 0;
+  #references: Reference[] = [];
+  #referencedLength = 0;
 
   constructor(capacityBytes: number = initialCapacityBytes) {
     this.#bytes = new Uint8Array(capacityBytes);
@@ -24,31 +35,83 @@ export class Writer {
   }
 
   get length(): number {
-    return this.#length;
+    return this.#length + this.#referencedLength;
   }
 
   reset(): void {
     this.#length = 0;
+    if (this.#referencedLength > 0) this.#dropReferences();
   }
 
   /** Removes everything after this length. */
   cutTo(length: number): void {
+    this.#copyReferences();
     this.#length = length;
   }
 
   /** Returns the written bytes, for the caller to keep. Reset the writer before the next write. */
   take(): Bytes {
-    return this.#isGiven() ? this.#give() : this.#copyTo(allocate(this.#length));
+    return this.#takeLarge() ?? this.#copyTo(allocate(this.#length));
   }
 
   /** Like `take`, for bytes that are kept longer than others that are written at the same time. */
   takeLasting(): Bytes {
-    return this.#isGiven() ? this.#give() : this.#copyTo(allocateLongLived(this.#length));
+    return this.#takeLarge() ?? this.#copyTo(allocateLongLived(this.#length));
   }
 
   /** Like `take`, for bytes that go to a socket: see `allocateOutbound`. */
   takeOutbound(): Bytes {
-    return this.#isGiven() ? this.#give() : this.#copyTo(allocateOutbound(this.#length));
+    return this.#takeLarge() ?? this.#copyTo(allocateOutbound(this.#length));
+  }
+
+  /** @internal Like `take`, as consecutive pieces, among them the long values of `sharedBytes` themselves. */
+  takePieces(): readonly Bytes[] {
+    if (this.#referencedLength === 0) return [this.take()];
+    return this.#piecesOf(this.#copyTo(allocateOutbound(this.#length)));
+  }
+
+  #takeLarge(): Bytes | undefined {
+    if (this.#referencedLength > 0) return concatBytes(this.#piecesOf(this.#bytes));
+    return this.#isGiven() ? this.#give() : undefined;
+  }
+
+  /** `own`: the buffer, or a copy of it. */
+  #piecesOf(own: Bytes): Bytes[] {
+    const pieces: Bytes[] = [];
+    let from = 0;
+    for (const { at, bytes } of this.#references) {
+      pieces.push(own.subarray(from, at), bytes);
+      from = at;
+    }
+
+    if (from < this.#length) pieces.push(own.subarray(from, this.#length));
+    return pieces;
+  }
+
+  /** Puts the referenced bytes in their places in the buffer. */
+  #copyReferences(): void {
+    if (this.#referencedLength === 0) return;
+
+    let shift = this.#referencedLength;
+    let end = this.#reserve(shift);
+    for (const { at, bytes } of this.#references.reverse()) {
+      this.#bytes.copyWithin(at + shift, at, end);
+      shift -= bytes.length;
+      this.#bytes.set(bytes, at + shift);
+      end = at;
+    }
+
+    this.#dropReferences();
+  }
+
+  #refer(at: number, bytes: Bytes): void {
+    this.#references.push({ at, bytes });
+    this.#referencedLength += bytes.length;
+  }
+
+  #dropReferences(): void {
+    this.#references = [];
+    this.#referencedLength = 0;
   }
 
   #copyTo(copy: Uint8Array): Bytes {
@@ -70,6 +133,8 @@ export class Writer {
 
   /** Like `takeOutbound`, with a copy of `start` in front. */
   takeBehind(start: Bytes): Uint8Array {
+    this.#copyReferences();
+
     const { length } = start;
     const copy = allocateOutbound(length + this.#length);
     copyPart(start, 0, length, copy, 0);
@@ -79,39 +144,54 @@ export class Writer {
 
   /** Like `take`, as a slice of a shared array: for many short values. */
   takePart(): ByteSlice {
+    this.#copyReferences();
     return copyToSlab(this.#bytes, this.#length);
   }
 
   /** The written bytes without a copy, valid only until the next write. */
   peek(): Bytes {
+    this.#copyReferences();
     return this.#bytes.subarray(0, this.#length);
   }
 
   /** Writes a value after its length, and returns this length. */
   sized<T>(schema: { readonly write: (writer: Writer, value: T) => void }, value: T): number {
     const at = this.#reserve(1);
+    const before = this.length;
     schema.write(this, value);
-    const length = this.#length - at - 1;
+
+    const length = this.length - before;
     if (length < 0x80) this.#bytes[at] = length;
     else this.#makeRoom(at, length);
     return length;
   }
 
-  /** Copies the last `length` bytes of another writer, after their length. */
+  /** Copies the last `length` bytes of another writer, after their length. They must be whole values. */
   sizedEnd(other: Writer, length: number): void {
     this.varint(length);
-    const at = this.#reserve(length);
-    copyPart(other.#bytes, other.#length - length, length, this.#bytes, at);
+
+    const references = other.#references;
+    let first = references.length;
+    let ownLength = length;
+    while (first > 0 && references[first - 1]!.at > other.#length - ownLength)
+      ownLength -= references[--first]!.bytes.length;
+
+    const from = other.#length - ownLength;
+    const at = this.#reserve(ownLength);
+    copyPart(other.#bytes, from, ownLength, this.#bytes, at);
+    for (let i = first; i < references.length; i++) this.#refer(references[i]!.at - from + at, references[i]!.bytes);
   }
 
   /** Makes space for a length that needs more than the one byte reserved at `at`, by moving the value. */
   #makeRoom(at: number, length: number): void {
-    const start = at + varintBytes(length);
-    this.#reserve(start - at - 1);
-    this.#bytes.copyWithin(start, at + 1, at + 1 + length);
+    const shift = varintBytes(length) - 1;
+    const end = this.#reserve(shift);
+    this.#bytes.copyWithin(at + 1 + shift, at + 1, end);
+    for (const reference of this.#references) if (reference.at > at) reference.at += shift;
+
     this.#length = at;
     this.varint(length);
-    this.#length = start + length;
+    this.#length = end + shift;
   }
 
   u8(value: number): void {
@@ -167,6 +247,13 @@ export class Writer {
   bytes(bytes: Bytes): void {
     this.varint(bytes.length);
     this.raw(bytes);
+  }
+
+  /** @internal Like `bytes`, for a value that never changes. A long one is copied only when that is needed. */
+  sharedBytes(bytes: Bytes): void {
+    this.varint(bytes.length);
+    if (bytes.length < referencedBytesMin) this.raw(bytes);
+    else this.#refer(this.#length, bytes);
   }
 
   /** Like `bytes`, for a slice of a larger array. */

@@ -1,4 +1,4 @@
-import { assert, encode, fullRange, parse, varint } from '../base/index.ts';
+import { assert, encode, encodeTransient, fullRange, parse, varint } from '../base/index.ts';
 import { accessProtocol, type RequestMessage, splitMessage } from '../command/index.ts';
 import { type Context, component, type Ref } from '../component/index.ts';
 import { type Fact, Membership, type PeerId, PeersWithoutData, reachBegin, type View } from '../membership/index.ts';
@@ -353,7 +353,7 @@ class CellHost {
       reply: (to, message) => network.emit.send({ to, message }),
       answer: (to, message) => this.#answer(to, message),
       append: (record) => {
-        journaledUpTo = world.storage.append(encode(journalRecord, record));
+        journaledUpTo = world.storage.append(encodeTransient(journalRecord, record));
         return journaledUpTo;
       },
       get journaledUpTo() {

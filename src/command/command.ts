@@ -11,6 +11,7 @@ import {
   optional,
   type Range,
   record,
+  sharedBytes,
   text,
   union,
   variant,
@@ -114,7 +115,7 @@ export const simpleRows = {
   /** Answers `ok` or `notDone`. With `returnPrevious`, answers the old `value` or `missing` in either case. */
   put: mutation(
     20,
-    { key, value: bytes, when: condition, expiry, returnPrevious: bool },
+    { key, value: sharedBytes, when: condition, expiry, returnPrevious: bool },
     { key: 'write' },
     { isBrief: (put) => !put.returnPrevious },
   ),

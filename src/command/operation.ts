@@ -1,4 +1,4 @@
-import { byteSlice, bytes, f64, type Infer, list, record, type Schema, text, varint } from '../base/index.ts';
+import { byteSlice, f64, type Infer, list, record, type Schema, sharedBytes, text, varint } from '../base/index.ts';
 
 /**
  * Identifies an operation permanently: the session of the peer that accepted it, and its number in that session. A
@@ -30,7 +30,7 @@ function groupOf<B>(inner: Schema<B>) {
 /**
  * Operations of one session. The peer that accepts them encodes them once, and these bytes go unchanged into every log.
  */
-export const operationGroup = groupOf(bytes);
+export const operationGroup = groupOf(sharedBytes);
 type OperationGroup = Infer<typeof operationGroup>;
 export type Operation = OperationGroup['operations'][number];
 
@@ -50,6 +50,6 @@ function batchOf<B>(inner: Schema<B>) {
  * The content of a log entry: the groups that a leader collected in one turn, and the log time at which they are
  * executed.
  */
-export const batch = batchOf(bytes);
+export const batch = batchOf(sharedBytes);
 export const appliedBatch = batchOf(byteSlice);
 export type Batch = Infer<typeof batch>;

@@ -1,4 +1,4 @@
-import { bytes, type Infer, list, optional, record, text, union, variant, varint } from '../base/index.ts';
+import { bytes, type Infer, list, optional, record, sharedBytes, text, union, variant, varint } from '../base/index.ts';
 import { protocol } from '../world/index.ts';
 import { transactionName } from './transactionName.ts';
 
@@ -12,7 +12,7 @@ export const accessMessage = union({
    * waits for at most `timeoutMs`, so later there is no point in proposing them. (Without the timeout this was variant
    * 1.)
    */
-  forward: variant(15, { cell: text, timeoutMs: varint, group: bytes }),
+  forward: variant(15, { cell: text, timeoutMs: varint, group: sharedBytes }),
   /**
    * Linearizable reads, which use neither the log nor a session. `reader` is returned with the answers. A restarted
    * peer has the same address and counts its reads anew, so it uses `reader` to ignore answers for its predecessor.
@@ -28,7 +28,7 @@ export const accessMessage = union({
     cell: text,
     reader: text,
     index: varint,
-    answers: list(record({ id: varint, result: bytes })),
+    answers: list(record({ id: varint, result: sharedBytes })),
   }),
   /**
    * This peer is not the leader. The listed operations and reads were not executed. `leader` is the address to try

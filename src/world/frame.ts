@@ -50,7 +50,7 @@ export function frameStart(system: WireSystem, from: Address): FrameStart {
 }
 
 /** Frames shorter than this are copied into one buffer. */
-const wholeBytesMax = 64 * 1024;
+const wholeBytesMax = 16 * 1024;
 
 /** The length of a frame on the wire, in bytes. */
 export function frameBytes({ start, at, end }: Frame): number {
@@ -109,11 +109,12 @@ export class FrameWriter {
   /** Like `takeWhole`, but returns buffers to be written one after the other, so that a large message is not copied. */
   takePieces(start: FrameStart): readonly Bytes[] {
     if (this.length < wholeBytesMax) return [this.takeWhole(start)];
-    const messages = this.#writer.take();
-    this.#reset();
+
     const first = copyBytes(start.bytes);
-    putLength(first, first.length + messages.length);
-    return [first, messages];
+    putLength(first, first.length + this.length);
+    const pieces = [first, ...this.#writer.takePieces()];
+    this.#reset();
+    return pieces;
   }
 
   #reset(): void {

@@ -69,7 +69,7 @@ export interface Recovery {
  */
 export interface Storage {
   /**
-   * Appends a record and returns its end. The records of a turn are written and synced together, then
+   * Appends a copy of a record and returns its end. The records of a turn are written and synced together, then
    * `Durability.durable` follows.
    */
   append(record: Bytes): JournalPosition;
@@ -90,7 +90,7 @@ export interface Storage {
   /** Returns the content of the journal at opening. A second call returns no records. */
   recover(): Recovery;
 
-  /** The row's value, or 'damaged' if its checksum does not match. */
+  /** The row's value, or 'damaged' if its checksum does not match. The returned bytes never change. */
   get(key: Key): Bytes | undefined | 'damaged';
   /** The rows of the range in order, or 'damaged' if the checksum of one does not match. */
   scan(range: Range, limit: ScanLimit): Scan | 'damaged';

@@ -1,11 +1,11 @@
 import {
   type Bytes,
-  bytes,
   bytesEqual,
-  copyBytes,
   encode,
   f64,
   type Infer,
+  retainBytes,
+  sharedBytes,
   text,
   union,
   unreachable,
@@ -17,7 +17,7 @@ import { entryOverheadBytes } from '../limits.ts';
 
 export const entry = union({
   /** The bytes of a `batch` (operation.ts), as the leader gathered them. */
-  batch: variant(1, { batch: bytes }),
+  batch: variant(1, { batch: sharedBytes }),
   /** The last entry of its epoch: it contains the configuration of the next one. */
   stopSign: variant(2, { config: cellConfig }),
   /**
@@ -72,9 +72,9 @@ function sizeOfConfig({ members, degrees }: CellConfig): number {
   return (members.length + degrees.length) * entryOverheadBytes;
 }
 
-/** The entry with its own copy of the bytes: those from a message are a view that keeps the whole chunk in memory. */
+/** The entry as a log keeps it. Bytes from a message may be a small view that keeps the whole chunk in memory. */
 export function keptEntry(of: Entry): Entry {
-  return of.kind === 'batch' ? { kind: 'batch', batch: copyBytes(of.batch) } : of;
+  return of.kind === 'batch' ? { kind: 'batch', batch: retainBytes(of.batch) } : of;
 }
 
 /** The log time of an entry in milliseconds since 1970, which a batch begins with. Stop-signs have none. */

@@ -1,4 +1,4 @@
-import { type Bytes, copyBytes, encodeLasting, IntMap, must } from '../../base/index.ts';
+import { type Bytes, encodeLasting, IntMap, must, retainBytes } from '../../base/index.ts';
 import { batch } from '../../command/index.ts';
 import { type AppliedGroup, type CellState, earlyResult, hasScript, lockedResult } from '../../state/index.ts';
 import { type Address, patientClockOf } from '../../world/index.ts';
@@ -81,7 +81,7 @@ export class ProposalQueue {
     }
     for (const waiting of this.#waiting) {
       if (waiting.isKept) continue;
-      waiting.group = copyBytes(waiting.group);
+      waiting.group = retainBytes(waiting.group);
       waiting.isKept = true;
     }
   }

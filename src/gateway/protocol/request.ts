@@ -1,4 +1,4 @@
-import { allocate, type Bytes, type Key, keyIn, textOfBytes } from '../../base/index.ts';
+import { allocate, type Bytes, bytesIn, copyPart, emptyBytes, type Key, keyIn, textOfBytes } from '../../base/index.ts';
 import { textBytesMax, wordBytesMax } from '../limits.ts';
 
 /**
@@ -6,7 +6,7 @@ import { textBytesMax, wordBytesMax } from '../limits.ts';
  * next request is parsed, so anything that is kept must be copied.
  */
 export class Request {
-  #bytes: Bytes = new Uint8Array(0);
+  #bytes: Bytes = emptyBytes;
   /** Start and end of each argument. */
   #spans: readonly number[] = [];
   /** A pipeline often repeats its command. The same string need not be built and hashed again. */
@@ -62,15 +62,15 @@ export class Request {
     return longest;
   }
 
-  /** An argument without copying it. */
+  /** An argument, without copying a long one. */
   view(index: number): Bytes {
-    return this.#bytes.subarray(this.#spans[2 * index]!, this.#spans[2 * index + 1]!);
+    return bytesIn(this.#bytes, this.#spans[2 * index]!, this.#spans[2 * index + 1]!);
   }
 
   copy(index: number): Bytes {
-    const view = this.view(index);
-    const copy = allocate(view.length);
-    copy.set(view);
+    const from = this.#spans[2 * index]!;
+    const copy = allocate(this.#spans[2 * index + 1]! - from);
+    copyPart(this.#bytes, from, copy.length, copy, 0);
     return copy;
   }
 

@@ -13,7 +13,11 @@ const notYet = -1;
 const tooLong = -2;
 const keptBufferBytesMax = 64 * 1024;
 const noBytes: Bytes = new Uint8Array(0);
+const spareBufferBytesMax = 16 * 1024 * 1024;
 const noSpans: readonly number[] = [];
+
+/** A large buffer that a parser has given up. Without it each large request would grow a new one step by step. */
+let spareBuffer = noBytes;
 
 /**
  * The result of parsing: a request, undefined while it is incomplete, or a protocol error, after which nothing follows.
@@ -224,8 +228,8 @@ export class RequestParser {
 
   /** The next position of a byte, `notYet`, or `tooLong` if the line is longer than allowed. */
   #find(byte: number): number {
-    const found = this.#bytes.indexOf(byte, this.#at);
-    const isThere = found >= 0 && found < this.#end;
+    const found = this.#bytes.subarray(0, this.#end).indexOf(byte, this.#at);
+    const isThere = found >= 0;
     if ((isThere ? found : this.#end) - this.#at > lineBytesMax) return tooLong;
     return isThere ? found : notYet;
   }
@@ -256,7 +260,7 @@ export class RequestParser {
       return;
     }
 
-    const grown = new Uint8Array(Math.max(needed, Math.min(2 * needed, needed + argumentBytesMax)));
+    const grown = bufferOf(Math.min(2 * needed, needed + argumentBytesMax));
     grown.set(this.#bytes.subarray(this.#start, this.#end));
     this.#move(grown);
   }
@@ -277,11 +281,23 @@ export class RequestParser {
     this.#start = 0;
     this.#at = 0;
     this.#end = 0;
-    if (!this.#isOwn || this.#bytes.length > keptBufferBytesMax) this.#bytes = noBytes;
+
+    const isLarge = this.#bytes.length > keptBufferBytesMax;
+    if (this.#isOwn && isLarge && this.#bytes.length <= spareBufferBytesMax) spareBuffer = this.#bytes;
+    if (!this.#isOwn || isLarge) this.#bytes = noBytes;
     this.#isOwn = true;
     // Otherwise an idle connection would keep the bytes of its last request.
     this.#request.fill(noBytes, noSpans);
   }
+}
+
+/** The buffer may be longer, and may contain old requests. */
+function bufferOf(length: number): Uint8Array {
+  if (length <= keptBufferBytesMax || length > spareBuffer.length) return new Uint8Array(length);
+
+  const buffer = spareBuffer;
+  spareBuffer = noBytes;
+  return buffer;
 }
 
 function failed(what: string): { readonly error: string } {

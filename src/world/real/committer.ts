@@ -147,7 +147,7 @@ export class Committer {
 
   #put({ key, value }: Batch['rows'][number]): void {
     if (value === undefined) this.#writer.remove(rowPrefix + key);
-    else this.#writer.put(rowPrefix + key, sealRow(value));
+    else this.#writer.putSync(rowPrefix + key, sealRow(value));
   }
 }
 

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { open, type RootDatabase } from 'lmdb';
-import { assert, type Bytes, type Key, type Range } from '../../base/index.ts';
+import { assert, type Bytes, bytesIn, checksum, heapBytesMax, type Key, type Range } from '../../base/index.ts';
 import { type Batch, type Row, rowKeyBytesMax, type Scan, type ScanLimit, type Snapshot } from '../index.ts';
 import { snapshotsOpenMax } from './limits.ts';
 
@@ -56,18 +56,31 @@ export function engineMissing(folder: string): string {
   );
 }
 
-/** The stored bytes of a row: the checksum of the value, then the value. */
+let sealBuffer = Buffer.alloc(0);
+
+/** The stored bytes of a row: the checksum of the value, then the value. They are valid until the next call. */
 export function sealRow(value: Bytes): Buffer {
-  const sealed = Buffer.allocUnsafe(checksumBytes + value.length);
-  sealed.writeUInt32LE(crc32(value), 0);
-  sealed.set(value, checksumBytes);
-  return sealed;
+  const length = checksumBytes + value.length;
+  if (length > sealBuffer.length) sealBuffer = Buffer.allocUnsafeSlow(length);
+
+  sealBuffer.writeUInt32LE(checksumOf(value), 0);
+  sealBuffer.set(value, checksumBytes);
+  return sealBuffer.subarray(0, length);
+}
+
+/** The platform's function would first move a short array out of the heap. */
+function checksumOf(value: Bytes): number {
+  return value.length <= heapBytesMax ? checksum(value) : crc32(value);
 }
 
 function openRow(sealed: Buffer): Bytes | 'damaged' {
   if (sealed.length < checksumBytes) return 'damaged';
-  const value = new Uint8Array(sealed.buffer, sealed.byteOffset + checksumBytes, sealed.length - checksumBytes);
-  return crc32(value) === sealed.readUInt32LE(0) ? value : 'damaged';
+
+  const isShort = sealed.length <= heapBytesMax;
+  const value = isShort
+    ? bytesIn(sealed, checksumBytes, sealed.length)
+    : new Uint8Array(sealed.buffer, sealed.byteOffset + checksumBytes, sealed.length - checksumBytes);
+  return checksumOf(value) === sealed.readUInt32LE(0) ? value : 'damaged';
 }
 
 /** A read transaction that several views share. It ends when the last of them is closed. */
@@ -106,16 +119,12 @@ export class EngineView implements Snapshot {
     return sealed === undefined ? undefined : openRow(sealed as Buffer);
   }
 
-  scan({ from, to }: Range, limit: ScanLimit): Scan | 'damaged' {
-    if (to !== undefined && to <= from) return { rows: [], more: false };
-    return this.#take(boundsOf({ from, to }), limit);
+  scan(range: Range, limit: ScanLimit): Scan | 'damaged' {
+    return this.#take(range, false, limit);
   }
 
-  scanDown({ from, to }: Range, limit: ScanLimit): Scan | 'damaged' {
-    if (to !== undefined && to <= from) return { rows: [], more: false };
-    const { start, end } = boundsOf({ from, to });
-    const ends = { reverse: true, exclusiveStart: true, inclusiveEnd: true };
-    return this.#take({ start: end, end: start, ...ends }, limit);
+  scanDown(range: Range, limit: ScanLimit): Scan | 'damaged' {
+    return this.#take(range, true, limit);
   }
 
   /** Returns the rows one by one, including those whose checksum does not match. */
@@ -135,11 +144,23 @@ export class EngineView implements Snapshot {
     this.#isOpen = false;
   }
 
-  #take(range: object, limit: ScanLimit): Scan | 'damaged' {
+  #take(range: Range, isDown: boolean, limit: ScanLimit): Scan | 'damaged' {
     assert(this.#isOpen, 'a snapshot is read after it was closed');
+    if (range.to !== undefined && range.to <= range.from) return { rows: [], more: false };
+
+    const { start, end } = boundsOf(range);
+    const cursor = this.#database.getRange({
+      start: isDown ? end : start,
+      end: isDown ? start : end,
+      reverse: isDown,
+      exclusiveStart: isDown,
+      inclusiveEnd: isDown,
+      transaction: this.#pin.transaction,
+    });
+
     const rows: Row[] = [];
     let bytes = 0;
-    for (const { key, value: sealed } of this.#database.getRange({ ...range, transaction: this.#pin.transaction })) {
+    for (const { key, value: sealed } of cursor) {
       bytes += key.length - rowPrefix.length + sealed.length - checksumBytes;
       if (rows.length > 0 && (rows.length >= limit.rowsMax || bytes > limit.bytesMax)) return { rows, more: true };
       const value = openRow(sealed as Buffer);

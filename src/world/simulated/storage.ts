@@ -1,4 +1,4 @@
-import { assert, type Bytes, type Key, type Random, type Range } from '../../base/index.ts';
+import { assert, type Bytes, copyBytes, type Key, type Random, type Range } from '../../base/index.ts';
 import type { Ref } from '../../component/index.ts';
 import {
   type Batch,
@@ -76,7 +76,7 @@ export class SimulatedStorage implements Storage, ReportingDisk {
   append(record: Bytes): JournalPosition {
     assert(record.length <= recordBytesMax, () => `a record of ${record.length} bytes is too long`);
     this.#end += record.length + recordOverheadBytes;
-    this.#gathered.push({ position: this.#end, bytes: record });
+    this.#gathered.push({ position: this.#end, bytes: copyBytes(record) });
     this.#flushSoon(0);
     return this.#end;
   }
