@@ -9,7 +9,7 @@ const spelledZero = '\0\xff';
 
 /** How many bytes an element takes of the maximum length of row keys. */
 export function elementKeyBytes(owner: Key, name: Key): number {
-  return elementPrefix.length + rowOf(owner, name).length;
+  return elementPrefix.length + spelled(owner).length + end.length + name.length;
 }
 
 /** The rows of the elements for a range of keys, without the row prefix. */

@@ -1,9 +1,10 @@
 import {
   type ByteSlice,
   type Bytes,
-  copyBytes,
+  bytesIn,
   lastingMax,
   reserveLasting,
+  retainBytes,
   type SlabAllocator,
 } from '../base/index.ts';
 import { type CollectionHead, headOf, type ValueKind, valueKinds } from '../command/index.ts';
@@ -34,6 +35,7 @@ export class Item {
   /** Milliseconds since 1970, or `noExpiry`. */
   readonly expiresAtMs: number;
   readonly kind: ValueKind;
+  #head: CollectionHead | undefined;
 
   constructor({ bytes, at, end }: ByteSlice, version: number, expiresAtMs: number, kind: ValueKind) {
     this.#bytes = bytes;
@@ -62,7 +64,13 @@ export class Item {
   }
 
   get collectionHeader(): CollectionHead {
-    return headOf(this.value);
+    this.#head ??= headOf(this.value);
+    return this.#head;
+  }
+
+  /** Saves decoding. It must be the head that the value encodes. */
+  set collectionHeader(head: CollectionHead) {
+    this.#head = head;
   }
 
   /** The size of the value, for a collection including all elements. */
@@ -74,9 +82,9 @@ export class Item {
     return this.rowLength - headerBytes(this.expiresAtMs);
   }
 
-  /** A view of the end of the row. */
+  /** The end of the row. */
   get value(): Bytes {
-    return this.#bytes.subarray(this.#at + headerBytes(this.expiresAtMs), this.#at + this.rowLength);
+    return bytesIn(this.#bytes, this.#at + headerBytes(this.expiresAtMs), this.#at + this.rowLength);
   }
 }
 
@@ -112,7 +120,7 @@ function decodeItem(bytes: Bytes): Item | undefined {
   const kind = valueKinds[flags >>> 1];
   if (!isWhole || kind === undefined) return undefined;
 
-  const row = { bytes: copyBytes(bytes), at: 0, end: bytes.length };
+  const row = { bytes: retainBytes(bytes), at: 0, end: bytes.length };
   return new Item(row, integerAt(bytes, 1), expires ? integerAt(bytes, plainHeaderBytes) : noExpiry, kind);
 }
 

@@ -139,6 +139,8 @@ export const waiterNameMax = 64;
 /** How long other commands wait for a blocked client to take its element. After that its peer counts as gone. */
 export const claimMs = 500;
 // Scripts.
+/** In a longer group, parsing finds scripts faster than a search for their tag. */
+export const searchedGroupBytesMax = 8 * 1024;
 /** Effects that close an entry. Larger ones of a single script get an entry of their own. */
 export const effectsBytesMax = 256 * 1024;
 /** The steps of scripts that close an entry: those of about 20 ms. */
@@ -175,6 +177,17 @@ export const rowCacheBytesMax = 32 * 1024 * 1024;
 export const rowCachesBytesMax = 128 * 1024 * 1024;
 /** The part of a full cache that is kept when it is trimmed. */
 export const rowCacheKept = 7 / 8;
+/** Keys that a table remembers as missing in the engine, and the longest of them. */
+export const missingKeysMax = 2_048;
+export const missingKeyBytesMax = 256;
+/** A collection stays resident up to this many rows and this much memory, of which an empty one takes the third. */
+export const residentRowsMax = 256;
+export const residentBytesMax = 256 * 1024;
+export const residentOverheadBytes = 256;
+/** A collection is loaded whole up to this many elements, by a scan or by a lookup that fails, and up to this size. */
+export const loadedByScanMax = 64;
+export const loadedByMissMax = 16;
+export const loadedBytesMax = 16 * 1024;
 /** Approximate memory of a row besides its key and value. */
 export const rowOverheadBytes = 96;
 /** How much a table reads from the engine at once. */

@@ -187,10 +187,10 @@ export class StateData {
   }
 
   /** Items of a range that have not expired, in ascending or descending order. */
-  *liveItems(range: Range, isDown: boolean): IterableIterator<readonly [Key, Item]> {
+  *liveItems(range: Range, isDown: boolean, expectedRows?: number): IterableIterator<readonly [Key, Item]> {
     const within = intersection(range, this.#range);
     if (within === undefined) return;
-    for (const entry of this.#items.entries(within, isDown)) if (this.isLive(entry[1])) yield entry;
+    for (const entry of this.#items.entries(within, isDown, expectedRows)) if (this.isLive(entry[1])) yield entry;
   }
 
   /** Items of a range, expired or not. */
@@ -243,14 +243,21 @@ export class StateData {
    * removed.
    */
   putHead(key: Key, old: Item | undefined, kind: CollectionKind, head: CollectionHead, expiresAtMs: number): void {
-    this.#replace(key, old, bytesOfHead(head), expiresAtMs, kind);
+    this.#replace(key, old, bytesOfHead(head), expiresAtMs, kind, head);
   }
 
   expire(key: Key, item: Item, expiresAtMs: number): void {
     this.#replace(key, item, item.value, expiresAtMs, item.kind);
   }
 
-  #replace(key: Key, old: Item | undefined, value: Bytes, expiresAtMs: number, kind: ValueKind): void {
+  #replace(
+    key: Key,
+    old: Item | undefined,
+    value: Bytes,
+    expiresAtMs: number,
+    kind: ValueKind,
+    head?: CollectionHead,
+  ): void {
     if (!(expiresAtMs > this.timeMs)) {
       this.remove(key, old);
       if (kind !== 'plain') this.elements.clearOf(key);
@@ -258,6 +265,8 @@ export class StateData {
     }
 
     const item = makeItem(value, this.version, expiresAtMs, kind, this.isInTrial ? undefined : this.history.slabs);
+    if (head !== undefined) item.collectionHeader = head;
+
     this.#beginWrite(key, old);
     assert(old === undefined || old.version <= this.version, 'TX-5: what is written is older than what it replaces');
     if (old !== undefined) this.#count(key, old.weight, -1);
@@ -406,7 +415,7 @@ export class StateData {
     this.elements.allowSwaps();
 
     const result = run();
-    this.endTrial();
+    this.#revertTrial();
     this.timeMs = timeMs;
     this.version = version;
     this.#expiries.added = added;
@@ -428,21 +437,27 @@ export class StateData {
 
   /** Ends the trial: reverts its writes and returns them. */
   endTrial(): Intended {
-    const before = must(this.#trial, 'a trial ends that did not begin');
-    this.#step = undefined;
-
-    const elements = this.elements.endTrial();
+    const elements = this.elements.trialWrites();
     const writes: IntendedWrite[] = [];
-    for (const [key, old] of before) {
+    for (const key of this.#trial?.keys() ?? []) {
       const now = this.#items.get(key);
-      const kind = now?.kind ?? 'plain';
-      writes.push({ key, value: now?.value, expiresAtMs: now?.expiresAtMs ?? noExpiry, kind });
+      writes.push({ key, value: now?.value, expiresAtMs: now?.expiresAtMs ?? noExpiry, kind: now?.kind ?? 'plain' });
+    }
+
+    this.#revertTrial();
+    return { writes, elements };
+  }
+
+  #revertTrial(): void {
+    this.elements.revertTrial();
+    for (const [key, old] of must(this.#trial, 'a trial ends that did not begin')) {
+      const now = this.#items.get(key);
       if (now !== undefined) this.#drop(key, now);
       if (old !== undefined) this.#putBack(key, old);
     }
 
+    this.#step = undefined;
     this.#trial = undefined;
-    return { writes, elements };
   }
 
   /** Executes write intents with the given version. */
@@ -564,5 +579,6 @@ export class StateData {
     this.#readerMs = readerMs;
     this.needsTime = false;
     this.answerRoom.reset();
+    this.elements.trim();
   }
 }

@@ -1,9 +1,10 @@
-import type { Key, Schema } from '../../base/index.ts';
+import { type Key, keyOfBytes, type Schema } from '../../base/index.ts';
 
 /** The id of a stream entry: 8 bytes of time and 8 bytes of sequence number, big-endian. So ids compare as strings. */
 export type StreamId = Key;
 
 const streamIdBytes = 16;
+const wordMax = 0xffff_ffffn;
 export const idPartMax = 2n ** 64n - 1n;
 export const lowestId: StreamId = '\0'.repeat(streamIdBytes);
 export const highestId: StreamId = '\xff'.repeat(streamIdBytes);
@@ -12,11 +13,11 @@ export const streamId: Schema<StreamId> = {
   write: (writer, id) => {
     for (let at = 0; at < streamIdBytes; at += 4) writer.u32(wordAt(id, at));
   },
-  read: (reader) => [reader.u32(), reader.u32(), reader.u32(), reader.u32()].map(bytesOfWord).join(''),
+  read: (reader) => idOfWords(reader.u32(), reader.u32(), reader.u32(), reader.u32()),
 };
 
 export function idOf(ms: bigint, sequence: bigint): StreamId {
-  return bytesOfPart(ms) + bytesOfPart(sequence);
+  return idOfWords(Number(ms >> 32n), Number(ms & wordMax), Number(sequence >> 32n), Number(sequence & wordMax));
 }
 
 export function msOfId(id: StreamId): bigint {
@@ -58,12 +59,15 @@ function step(id: StreamId, by: 1 | -1, overflowing: string, wrapped: string): S
   return (id.slice(0, at) + String.fromCharCode(id.charCodeAt(at) + by)).padEnd(streamIdBytes, wrapped);
 }
 
-function bytesOfPart(part: bigint): string {
-  return bytesOfWord(Number(part >> 32n)) + bytesOfWord(Number(part & 0xffff_ffffn));
-}
+const idBytes = new Uint8Array(streamIdBytes);
+const idView = new DataView(idBytes.buffer);
 
-function bytesOfWord(word: number): string {
-  return String.fromCharCode(word >>> 24, (word >>> 16) & 0xff, (word >>> 8) & 0xff, word & 0xff);
+function idOfWords(msHigh: number, msLow: number, sequenceHigh: number, sequenceLow: number): StreamId {
+  idView.setUint32(0, msHigh);
+  idView.setUint32(4, msLow);
+  idView.setUint32(8, sequenceHigh);
+  idView.setUint32(12, sequenceLow);
+  return keyOfBytes(idBytes);
 }
 
 function partAt(id: StreamId, at: number): bigint {

@@ -135,7 +135,7 @@ function patiently(plan: Plan, request: Request, at: number): Plan {
 
   const waitMs = waitMsOf(seconds * 1000);
   if (typeof waitMs !== 'number') return waitMs;
-  return plan.kind === 'ask' ? { ...plan, waitMs } : plan;
+  return plan.kind === 'ask' ? { waitMs, ...plan } : plan;
 }
 
 /** How long a command with this timeout blocks. 0 means no timeout. */

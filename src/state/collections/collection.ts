@@ -2,7 +2,15 @@ import { assert, type Bytes, copyBytes, fullRange, type Key, type Range } from '
 import type { CollectionHead, CollectionKind, Element, ValueKind } from '../../command/index.ts';
 import { type Item, noExpiry } from '../item.ts';
 import { levelWithBulkRemoval, levelWithLargeCollections } from '../levels.ts';
-import { bulkRemovalRowsMin, elementKeyBytesMax, inlineNameBytesMax, rewrittenBytesMax } from '../limits.ts';
+import {
+  bulkRemovalRowsMin,
+  elementKeyBytesMax,
+  inlineNameBytesMax,
+  loadedByMissMax,
+  loadedByScanMax,
+  loadedBytesMax,
+  rewrittenBytesMax,
+} from '../limits.ts';
 import type { StateData } from '../stateData.ts';
 import { contentOf, digestRowOf, elementOf, isNamed, prefixOf, rowOfName, valueIn } from './namedRows.ts';
 
@@ -121,12 +129,21 @@ export class Collection {
     if (this.#count === 0) return undefined;
     if (this.#lastRead?.row !== row)
       this.#lastRead = { row, content: this.#data.elements.get(this.#key, this.#prefix + row) };
+
+    if (this.#lastRead.content === undefined) this.#loadIfAtMost(loadedByMissMax);
     return this.#lastRead.content;
   }
 
   /** The rows of a range, in ascending or descending order. Change nothing during the iteration. */
   rows(range: Range, isDown = false, prefix = this.#prefix): Iterable<readonly [Key, Bytes]> {
-    return this.#count === 0 ? [] : this.#data.elements.entries(this.#key, range, isDown, prefix);
+    if (this.#count === 0) return [];
+
+    this.#loadIfAtMost(loadedByScanMax);
+    return this.#data.elements.entries(this.#key, range, isDown, prefix);
+  }
+
+  #loadIfAtMost(countMax: number): void {
+    if (this.#count <= countMax && this.#bytes <= loadedBytesMax) this.#data.elements.load(this.#key);
   }
 
   /** Writes a row. Returns true if it is new. */
@@ -225,6 +242,9 @@ export class Collection {
   #beginChange(): void {
     if (this.#isChanged) return;
     this.#isChanged = true;
-    if (this.#count === 0 && this.#old?.isPlain === false) this.#data.elements.clearOf(this.#key);
+    if (this.#count > 0) return;
+
+    if (this.#old?.isPlain === false) this.#data.elements.clearOf(this.#key);
+    this.#data.elements.admitEmpty(this.#key);
   }
 }

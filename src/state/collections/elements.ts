@@ -1,25 +1,11 @@
-import {
-  assert,
-  type Bytes,
-  contains,
-  copyBytes,
-  fullRange,
-  type Key,
-  prefixRange,
-  type Range,
-} from '../../base/index.ts';
-import { elementPrefix, type IntendedElement, namesIn, rowOf, spelled, spelledRange } from '../../command/index.ts';
-import { bulkRemovalRowsMin, bytesPerRowWork } from '../limits.ts';
+import { assert, type Bytes, copyBytes, fullRange, type Key, must, prefixRange, type Range } from '../../base/index.ts';
+import type { IntendedElement } from '../../command/index.ts';
+import { bulkRemovalRowsMin } from '../limits.ts';
 import type { CellRow } from '../storage/cellRow.ts';
+import { ElementTable } from '../storage/elementTable.ts';
 import type { RowReader } from '../storage/rowSlots.ts';
-import { type RowCodec, Table } from '../storage/table.ts';
+import { UndoLog } from '../storage/undoLog.ts';
 import { Homes } from './homes.ts';
-
-const elementCodec: RowCodec<Bytes> = {
-  encode: (value) => value,
-  decode: copyBytes,
-  lengthOf: (value) => value.length,
-};
 
 /** In a write intent, the deletion of this name removes all elements. No element has it. */
 const allElements: Key = '';
@@ -30,22 +16,16 @@ const allElements: Key = '';
  */
 export class Elements {
   readonly homes = new Homes();
-  readonly #rows: Table<Bytes>;
-  /** The previous content of the rows that were written during a trial. Undefined if there is no trial. */
-  #trial: Map<Key, Bytes | undefined> | undefined;
+  readonly #rows: ElementTable;
+  /** Undefined if there is no trial. */
+  #trial: UndoLog | undefined;
   /** The swaps of homes in the trial. Undefined if it may not swap any. */
   #swaps: (readonly [Key, Key])[] | undefined;
   /** The homes that the trial has cleared in bulk, and how to revert that. Undefined if it may not. */
   #bulkRemovals: Map<Key, () => void> | undefined;
 
   constructor(storage: RowReader, range: Range, onDamage: () => void) {
-    this.#rows = new Table({
-      storage,
-      prefix: elementPrefix,
-      range: spelledRange(range),
-      codec: elementCodec,
-      onDamage,
-    });
+    this.#rows = new ElementTable(storage, range, onDamage);
   }
 
   get pendingBytes(): number {
@@ -56,34 +36,47 @@ export class Elements {
     return this.#rows.work;
   }
 
+  /** Declares that a key has no elements, and is about to get some. */
+  admitEmpty(owner: Key): void {
+    this.#rows.admitEmpty(this.homes.of(owner));
+  }
+
+  /** Declares that a key has few elements, and that it is worth reading them all. */
+  load(owner: Key): void {
+    this.#rows.load(this.homes.of(owner));
+  }
+
+  /** Frees memory. No iteration may be in progress. */
+  trim(): void {
+    this.#rows.trim();
+  }
+
   get(owner: Key, name: Key): Bytes | undefined {
-    const value = this.#rows.get(rowOf(this.homes.of(owner), name));
-    // A node or a long name is read without appearing in the reply.
-    this.#rows.work += (value?.length ?? 0) / bytesPerRowWork;
-    return value;
+    return this.#rows.get(this.homes.of(owner), name);
   }
 
   /** The value is kept without a copy, so it must not be a view of temporary bytes. `isNew`: `get` finds nothing. */
   set(owner: Key, name: Key, value: Bytes, isNew = false): void {
-    const row = rowOf(this.homes.of(owner), name);
-    this.#remember(row);
-    this.#rows.set(row, value, isNew);
+    this.#write(this.homes.of(owner), name, value, isNew);
   }
 
   delete(owner: Key, name: Key): void {
-    const row = rowOf(this.homes.of(owner), name);
-    this.#remember(row);
-    this.#rows.delete(row);
+    this.#write(this.homes.of(owner), name, undefined, false);
+  }
+
+  #write(home: Key, name: Key, value: Bytes | undefined, isNew: boolean): void {
+    if (this.#trial?.has(home, name) === false)
+      this.#trial.add(home, name, isNew ? undefined : this.#rows.get(home, name));
+    this.#rows.set(home, name, value, isNew);
   }
 
   /**
    * The rows of a collection that have a prefix and then a name in the range, ascending or descending. Change nothing
    * during the iteration.
    */
-  *entries(owner: Key, { from, to }: Range, isDown = false, prefix: Key = ''): IterableIterator<readonly [Key, Bytes]> {
-    const before = rowOf(this.homes.of(owner), prefix);
-    const range = { from: before + from, to: to === undefined ? prefixRange(before).to : before + to };
-    for (const [row, value] of this.#rows.entries(range, isDown)) yield [row.slice(before.length), value];
+  entries(owner: Key, { from, to }: Range, isDown = false, prefix: Key = ''): IterableIterator<readonly [Key, Bytes]> {
+    const names = { from: prefix + from, to: to === undefined ? prefixRange(prefix).to : prefix + to };
+    return this.#rows.entries(this.homes.of(owner), names, isDown, prefix.length);
   }
 
   /** False in a trial whose writes are needed, because write intents cannot express a swap. */
@@ -114,34 +107,28 @@ export class Elements {
 
   /** Removes all elements of a collection. The time for a large one does not depend on its size in the engine. */
   clearOf(owner: Key): void {
-    const range = prefixRange(rowOf(this.homes.of(owner), ''));
+    const home = this.homes.of(owner);
     const mayBulk = this.#trial === undefined || this.#bulkRemovals !== undefined;
     // Nothing may change while rows are read, and all their values together may not fit in memory.
-    const rows: Key[] = [];
+    const names: Key[] = [];
 
-    for (const [row] of this.#rows.entries(range)) {
-      rows.push(row);
-      if (mayBulk && rows.length === bulkRemovalRowsMin) return this.#removeInBulk(this.homes.of(owner), range);
+    for (const [name] of this.#rows.entries(home, fullRange)) {
+      names.push(name);
+      if (mayBulk && names.length === bulkRemovalRowsMin) return this.#removeInBulk(home);
     }
 
-    for (const row of rows) {
-      this.#remember(row);
-      this.#rows.delete(row);
-    }
+    for (const name of names) this.#write(home, name, undefined, false);
   }
 
-  #removeInBulk(home: Key, range: Range): void {
+  #removeInBulk(home: Key): void {
     // The end of the trial returns to the state at the removal, which must not contain earlier writes of the trial.
-    for (const [row, old] of this.#trial ?? []) {
-      if (!contains(range, row)) continue;
-      this.#restore(row, old);
-      this.#trial!.delete(row);
-    }
-    const revert = this.#rows.clearRange(range);
+    for (const { name, old } of this.#trial?.take(home) ?? []) this.#rows.set(home, name, old);
+
+    const revert = this.#rows.clearHome(home);
     if (this.#bulkRemovals?.has(home) === false) this.#bulkRemovals.set(home, revert);
   }
 
-  /** Executes a write that `endTrial` returned. */
+  /** Executes a write that `trialWrites` returned. */
   fulfil({ owner, name, value }: IntendedElement): void {
     if (value !== undefined) this.set(owner, name, copyBytes(value));
     else if (name === allElements) this.clearOf(owner);
@@ -156,7 +143,7 @@ export class Elements {
 
   /** `mayBulk`: the removal of a large collection may be returned as one write. */
   beginTrial(mayBulk: boolean): void {
-    this.#trial = new Map();
+    this.#trial = new UndoLog();
     this.#bulkRemovals = mayBulk ? new Map() : undefined;
   }
 
@@ -165,39 +152,29 @@ export class Elements {
     this.#swaps = [];
   }
 
-  /** Ends the trial: reverts its writes and returns them. */
-  endTrial(): IntendedElement[] {
-    const before = this.#trial;
-    assert(before !== undefined, 'a trial ends that did not begin');
-    this.#trial = undefined;
-
-    const removals = [...(this.#bulkRemovals ?? [])];
-    this.#bulkRemovals = undefined;
-
-    const writes: IntendedElement[] = removals.map(([home]) => ({
-      owner: this.homes.ownerOf(home),
-      name: allElements,
-      value: undefined,
-    }));
-    for (const [row, old] of before) {
-      const { owner: home, name } = namesIn(row);
-      writes.push({ owner: this.homes.ownerOf(home), name, value: this.#rows.get(row) });
-      this.#restore(row, old);
-    }
-
-    for (const [, revert] of removals) revert();
-    for (const [one, other] of this.#swaps?.reverse() ?? []) this.homes.swap(one, other);
-    this.#swaps = undefined;
+  /** The writes of the running trial. */
+  trialWrites(): IntendedElement[] {
+    const writes: IntendedElement[] = [];
+    for (const home of this.#bulkRemovals?.keys() ?? [])
+      writes.push({ owner: this.homes.ownerOf(home), name: allElements, value: undefined });
+    for (const { home, name } of this.#trial?.rows ?? [])
+      writes.push({ owner: this.homes.ownerOf(home), name, value: this.#rows.get(home, name) });
     return writes;
   }
 
-  #restore(row: Key, old: Bytes | undefined): void {
-    if (old === undefined) this.#rows.delete(row);
-    else this.#rows.set(row, old);
+  revertTrial(): void {
+    const { rows } = must(this.#trial, 'a trial ends that did not begin');
+    for (const { home, name, old } of rows) this.#rows.set(home, name, old);
+    for (const revert of this.#bulkRemovals?.values() ?? []) revert();
+    for (const [one, other] of this.#swaps?.reverse() ?? []) this.homes.swap(one, other);
+
+    this.#trial = undefined;
+    this.#bulkRemovals = undefined;
+    this.#swaps = undefined;
   }
 
   splitAt(from: Key, clear: Range[], rows: CellRow[]): void {
-    this.#rows.splitAt(spelled(from), clear, rows);
+    this.#rows.splitAt(from, clear, rows);
   }
 
   freeze(clear: Range[], rows: CellRow[]): void {
@@ -209,10 +186,6 @@ export class Elements {
   }
 
   forget(range: Range): void {
-    this.#rows.forget(spelledRange(range));
-  }
-
-  #remember(row: Key): void {
-    if (this.#trial !== undefined && !this.#trial.has(row)) this.#trial.set(row, this.#rows.get(row));
+    this.#rows.forget(range);
   }
 }

@@ -84,7 +84,7 @@ function answerRange(data: StateData, command: CommandOf<'range'>): SimpleAnswer
   const rows: RowAnswer[] = [];
   const rowsMax = Math.min(command.rowsMax, rangeRowsMax);
   let bytesLeft = Math.min(command.bytesMax, data.answerRoom.bytesLeft);
-  for (const [key, item] of data.liveItems({ from: command.from, to: command.to }, command.isDown)) {
+  for (const [key, item] of data.liveItems({ from: command.from, to: command.to }, command.isDown, rowsMax + 1)) {
     // A range with values contains plain values only.
     if (command.withValues && !item.isPlain) continue;
 

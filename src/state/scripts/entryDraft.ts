@@ -14,7 +14,13 @@ import {
 } from '../../command/index.ts';
 import { coversKeys } from '../commands/rangeCheck.ts';
 import { levelWithLargeAnswers } from '../levels.ts';
-import { checkedKeysMax, effectsBytesMax, entryChangeBytesMax, entryStepsMax } from '../limits.ts';
+import {
+  checkedKeysMax,
+  effectsBytesMax,
+  entryChangeBytesMax,
+  entryStepsMax,
+  searchedGroupBytesMax,
+} from '../limits.ts';
 import type { Sessions } from '../sessions.ts';
 import type { StateData } from '../stateData.ts';
 import { executeInScript, obstacleOf, type ScriptCell, storeOf } from './cellStore.ts';
@@ -42,7 +48,8 @@ export interface DraftedEntry {
 
 /** Whether an encoded group has a script. */
 export function hasScript(group: Bytes): boolean {
-  if (!group.includes(scriptTag)) return false;
+  if (group.length <= searchedGroupBytesMax && !group.includes(scriptTag)) return false;
+
   const parsed = parse(appliedGroup, group);
   return (
     parsed.ok && parsed.value.operations.some(({ command: { bytes, at, end } }) => at < end && bytes[at] === scriptTag)

@@ -48,7 +48,7 @@ export class Expiries {
 
   add(timeMs: number, key: Key): void {
     this.added++;
-    this.#entries.set(expiryEntry(timeMs, key), true);
+    this.#entries.set(expiryEntry(timeMs, key), true, true);
     if (this.#earliest === undefined || (this.#earliest !== 'unknown' && timeMs < this.#earliest)) {
       this.#earliest = timeMs;
     }

@@ -11,6 +11,8 @@ import {
 import type { Row, Scan } from '../../world/index.ts';
 import {
   bytesPerRowWork,
+  missingKeyBytesMax,
+  missingKeysMax,
   passedMin,
   rowCacheBytesMax,
   rowCacheKept,
@@ -30,7 +32,7 @@ import type { RowReader } from './rowSlots.ts';
 export interface RowCodec<V> {
   /** The bytes of the row. Called at a checkpoint. */
   encode(value: V): Bytes;
-  /** The value of a row, or undefined if the bytes are invalid. It must copy what it keeps of the bytes. */
+  /** The value of a row, or undefined if the bytes are invalid. They may be a view of a larger buffer. */
   decode(bytes: Bytes): V | undefined;
   lengthOf(value: V): number;
 }
@@ -64,6 +66,8 @@ export class Table<V> {
   /** Rows that were read from the engine and not changed since, the oldest first. */
   readonly #cache = new Map<Key, V>();
   #cacheBytes = 0;
+  /** Keys that the engine lacks. Scripts look for the same missing keys again and again. */
+  readonly #missing = new Set<Key>();
   /** The work so far, for the budget of scripts. The unit is the read of one short row. */
   work = 0;
 
@@ -163,15 +167,18 @@ export class Table<V> {
     this.#clearCache();
   }
 
-  /** The keys of the range, in ascending or descending order. Change nothing during the iteration. */
-  *entries(range: Range, isDown = false): IterableIterator<readonly [Key, V]> {
+  /**
+   * The keys of the range, in ascending or descending order. Change nothing during the iteration. `expectedRows`: how
+   * many the caller will probably take.
+   */
+  *entries(range: Range, isDown = false, expectedRows = tableFirstPageRows): IterableIterator<readonly [Key, V]> {
     const wanted = intersection(range, this.#range);
     if (wanted === undefined) return;
 
     const within = this.#deletedRanges.behind(wanted, isDown);
     if (within === undefined) return;
 
-    const layers = this.#layers(within, isDown);
+    const layers = this.#layers(within, isDown, expectedRows);
     const heads = layers.map((layer) => layer.next());
     /** Removed keys before the first existing one. */
     let passed: number | undefined = within === wanted ? 0 : passedMin;
@@ -247,13 +254,14 @@ export class Table<V> {
   committed(): void {
     // The cache may hold rows of the ranges that the engine has just cleared.
     if (this.#frozen !== undefined && this.#frozen.clearedRanges.size > 0) this.#clearCache();
+    this.#missing.clear();
     this.#written = this.#frozen;
     this.#frozen = undefined;
     // There may be more cells now than when these rows were read.
     this.#dropOldest();
   }
 
-  #layers(range: Range, isDown: boolean): Iterator<readonly [Key, V | null]>[] {
+  #layers(range: Range, isDown: boolean, expectedRows: number): Iterator<readonly [Key, V | null]>[] {
     const layers: Iterator<readonly [Key, V | null]>[] = [this.#changes.entries(range.from, range.to, isDown)];
     if (this.#changes.hides(range.from)) return layers;
 
@@ -262,16 +270,16 @@ export class Table<V> {
       if (this.#frozen.hides(range.from)) return layers;
     }
 
-    layers.push(this.#engineEntries(range, isDown));
+    layers.push(this.#engineEntries(range, isDown, expectedRows));
     return layers;
   }
 
-  *#engineEntries(range: Range, isDown: boolean): IterableIterator<readonly [Key, V]> {
+  *#engineEntries(range: Range, isDown: boolean, expectedRows: number): IterableIterator<readonly [Key, V]> {
     const { storage, prefix, codec, onDamage } = this.#options;
     let rest: Range | undefined = rowRange(prefix, range);
     // A read of just the first row should not pay for a large page, so pages grow.
-    for (let rowsMax = tableFirstPageRows; rest !== undefined; rowsMax = Math.min(4 * rowsMax, tablePageRowsMax)) {
-      const limit = { rowsMax, bytesMax: tablePageBytesMax };
+    for (let rows = expectedRows; rest !== undefined; rows *= 4) {
+      const limit = { rowsMax: Math.min(rows, tablePageRowsMax), bytesMax: tablePageBytesMax };
       const page: Scan | 'damaged' = isDown ? storage.scanDown(rest, limit) : storage.scan(rest, limit);
       if (page === 'damaged') return onDamage();
 
@@ -297,8 +305,15 @@ export class Table<V> {
   }
 
   #fetch(key: Key): V | undefined {
+    if (this.#missing.has(key)) return undefined;
+
     const value = this.#read(key);
-    if (value === undefined) return undefined;
+    if (value === undefined) {
+      if (this.#missing.size === missingKeysMax) this.#missing.clear();
+      if (key.length <= missingKeyBytesMax) this.#missing.add(key);
+      return undefined;
+    }
+
     this.#cacheBytes += this.#cachedBytes(key, value);
     this.#cache.set(key, value);
     this.#dropOldest();
@@ -306,7 +321,7 @@ export class Table<V> {
   }
 
   #dropOldest(): void {
-    const bytesMax = Math.min(rowCacheBytesMax, rowCachesBytesMax / (this.#options.storage.cells ?? 1));
+    const bytesMax = cacheBytesMaxOf(this.#options.storage);
     if (this.#cacheBytes <= bytesMax) return;
     // Finding the oldest entry takes longer the more entries were removed before it, so many are removed at once.
     for (const key of this.#cache.keys()) {
@@ -325,12 +340,18 @@ export class Table<V> {
 
   #clearCache(): void {
     this.#cache.clear();
+    this.#missing.clear();
     this.#cacheBytes = 0;
   }
 
   #cachedBytes(key: Key, value: V): number {
     return key.length + this.#options.codec.lengthOf(value) + rowOverheadBytes;
   }
+}
+
+/** The size of one cache of a cell. */
+export function cacheBytesMaxOf({ cells = 1 }: RowReader): number {
+  return Math.min(rowCacheBytesMax, rowCachesBytesMax / cells);
 }
 
 /** The rows for a range of keys with a prefix. The last byte of the prefix must be below 255. */

@@ -32,7 +32,7 @@ export class Stream {
   /** Names the change in keyspace notifications, if the command alone does not. */
   cause: Cause | undefined;
   readonly #data: StateData;
-  #header: StreamHeader;
+  readonly #header: StreamHeader;
   #isChanged = false;
 
   private constructor(data: StateData, key: Key, rows: Collection) {
@@ -41,7 +41,7 @@ export class Stream {
     this.rows = rows;
     const stored = rows.get(headerRow);
     this.exists = stored !== undefined;
-    this.#header = stored === undefined ? emptyHeader : streamRecordOf(streamHeader, stored);
+    this.#header = stored === undefined ? { ...emptyHeader } : streamRecordOf(streamHeader, stored);
   }
 
   /** The stream at a key, which may not exist yet. Undefined if the key holds another type. */
@@ -50,6 +50,7 @@ export class Stream {
     return rows && new Stream(data, key, rows);
   }
 
+  /** Later changes show in the same object. */
   get header(): StreamHeader {
     return this.#header;
   }
@@ -61,7 +62,7 @@ export class Stream {
 
   /** Changes the header. This creates a missing stream. */
   update(change: Partial<StreamHeader>): void {
-    this.#header = { ...this.#header, ...change };
+    Object.assign(this.#header, change);
     this.#isChanged = true;
   }
 

@@ -1,4 +1,4 @@
-import { encode } from '../../../base/index.ts';
+import { type Bytes, encode } from '../../../base/index.ts';
 import {
   entryFields,
   lowestId,
@@ -64,11 +64,11 @@ function planAdd(request: Request): Plan {
   if (newId.idFrom === 'given' && newId.id === lowestId)
     return fail('ERR The ID specified in XADD must be greater than 0-0');
 
-  const fields = encode(
-    entryFields,
-    Array.from({ length: count }, (_, i) => request.view(end + 1 + i)),
-  );
-  return planEdit(request.key(1), { kind: 'add', ...newId, fields, creates, trim });
+  const words: Bytes[] = [];
+  for (let i = end + 1; i < request.count; i++) words.push(request.view(i));
+
+  const { id, idFrom } = newId;
+  return planEdit(request.key(1), { kind: 'add', id, idFrom, fields: encode(entryFields, words), creates, trim });
 }
 
 function newIdOf(text: string): Pick<StreamEdit & { readonly kind: 'add' }, 'id' | 'idFrom'> | undefined {
@@ -127,10 +127,12 @@ function readThreshold(request: Request, options: Options, word: 'maxlen' | 'min
 function trimOf({ threshold, isApproximate, limit }: Options): StreamTrim | Failure | undefined {
   if (threshold === undefined)
     return limit ? fail('ERR syntax error, LIMIT cannot be used without specifying a trimming strategy') : undefined;
+
+  const { lengthMax, idMin } = threshold;
   if (isApproximate)
-    return { ...threshold, blockLimit: limit === 0 ? streamCounterMax : (limit ?? trimmedEntriesUsual) };
+    return { lengthMax, idMin, blockLimit: limit === 0 ? streamCounterMax : (limit ?? trimmedEntriesUsual) };
   if (limit !== undefined) return fail('ERR syntax error, LIMIT cannot be used without the special ~ option');
-  return { ...threshold, blockLimit: undefined };
+  return { lengthMax, idMin, blockLimit: undefined };
 }
 
 /** XRANGE key start end [COUNT count]. XREVRANGE names the end first. */

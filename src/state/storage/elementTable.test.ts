@@ -1,0 +1,87 @@
+import { expect, test, vi } from 'vitest';
+import { MemoryStorage } from '../../../test/memoryStorage.ts';
+import { fullRange, Random } from '../../base/index.ts';
+import { ElementTable } from './elementTable.ts';
+
+function setUp(cells = 1) {
+  const engine = Object.assign(new MemoryStorage(), { cells });
+  const table = new ElementTable(engine, fullRange, expect.unreachable);
+  const freeze = () => {
+    const batch = { clear: [], rows: [] };
+    table.freeze(batch.clear, batch.rows);
+    return batch;
+  };
+  const commit = (batch = freeze()) => {
+    engine.commit(batch);
+    engine.settle();
+    table.committed();
+  };
+  return { engine, table, freeze, commit };
+}
+
+test('a collection that is created and emptied between two checkpoints never reaches the engine', () => {
+  const { engine, table, freeze } = setUp();
+  const reads = [vi.spyOn(engine, 'get'), vi.spyOn(engine, 'scan')];
+
+  table.admitEmpty('job');
+  for (const name of ['name', 'data']) table.set('job', name, new Uint8Array(9));
+  expect(table.get('job', 'missing')).toBeUndefined();
+  expect(Array.from(table.entries('job', fullRange), ([name]) => name)).toEqual(['data', 'name']);
+  expect(table.pendingBytes).toBeGreaterThan(0);
+  for (const name of ['name', 'data']) table.set('job', name, undefined);
+
+  expect(table.pendingBytes).toBe(0);
+  expect(freeze().rows).toEqual([]);
+  for (const read of reads) expect(read).not.toHaveBeenCalled();
+});
+
+test.each([1, 2_000, 30_000])('COL-6: residence changes no result, with the memory of one of %i cells', (cells) => {
+  const { table, freeze, commit } = setUp(cells);
+  const random = new Random(cells);
+  const model = new Map(['a', 'a\0', 'b', 'c'].map((home) => [home, new Map<string, Uint8Array>()]));
+  const check = (home: string) => {
+    const expected = [...model.get(home)!].sort(([a], [b]) => (a < b ? -1 : 1));
+    const lengths = (rows) => Array.from(rows, ([name, value]) => `${name}:${value.length}`).join();
+    const part = expected.filter(([name]) => name >= '2' && name < '5').reverse();
+    expect(lengths(table.entries(home, fullRange))).toBe(lengths(expected));
+    expect(lengths(table.entries(home, { from: '2', to: '5' }, true))).toBe(lengths(part));
+  };
+  let frozen: ReturnType<typeof freeze> | undefined;
+
+  for (let step = 0; step < 4_000; step++) {
+    const [home, rows] = random.pick([...model]);
+    const name = String(random.below(home === 'c' ? 40 : 7));
+    const choice = random.below(40);
+    if (rows.size === 0) table.admitEmpty(home);
+
+    if (choice < 18) {
+      const value = new Uint8Array(random.below(home === 'c' ? 60_000 : 100));
+      table.set(home, name, value, !rows.has(name));
+      rows.set(name, value);
+    } else if (choice < 32) {
+      table.set(home, name, undefined);
+      rows.delete(name);
+    } else if (choice < 36) table.load(home);
+    else if (choice === 36) {
+      table.clearHome(home);
+      rows.clear();
+    } else if (choice === 37) {
+      const revert = table.clearHome(home);
+      table.admitEmpty(home);
+      table.set(home, name, new Uint8Array(1), true);
+      revert();
+    } else if (frozen === undefined) frozen = freeze();
+    else {
+      commit(frozen);
+      frozen = undefined;
+    }
+
+    expect(table.get(home, name)?.length).toBe(rows.get(name)?.length);
+    if (step % 5 === 0) check(home);
+  }
+
+  commit(frozen);
+  commit();
+  table.forget(fullRange);
+  for (const home of model.keys()) check(home);
+});

@@ -1,0 +1,35 @@
+import type { Bytes, Key } from '../../base/index.ts';
+
+interface OverwrittenRow {
+  readonly home: Key;
+  readonly name: Key;
+  readonly old: Bytes | undefined;
+}
+
+/** The rows of collections that a trial has written, with the content that they had before it. */
+export class UndoLog {
+  /** In the order of their first writes. Write intents keep it, so it is part of the replicated state. */
+  rows: OverwrittenRow[] = [];
+  readonly #names = new Map<Key, Set<Key>>();
+
+  has(home: Key, name: Key): boolean {
+    return this.#names.get(home)?.has(name) ?? false;
+  }
+
+  add(home: Key, name: Key, old: Bytes | undefined): void {
+    this.rows.push({ home, name, old });
+
+    const names = this.#names.get(home);
+    if (names === undefined) this.#names.set(home, new Set<Key>().add(name));
+    else names.add(name);
+  }
+
+  /** Removes and returns the rows of a home. */
+  take(home: Key): readonly OverwrittenRow[] {
+    if (!this.#names.delete(home)) return [];
+
+    const taken = this.rows.filter((row) => row.home === home);
+    this.rows = this.rows.filter((row) => row.home !== home);
+    return taken;
+  }
+}
