@@ -12,11 +12,9 @@ import {
   tupleKey,
 } from 'selfman/client';
 import { WikiError } from './errors.ts';
+import { intersection, type Start } from './intersection.ts';
 import type { NewRevision, Revision, Storage, TitleList } from './storage.ts';
 
-/** A search for several terms reads this many titles of each in a round. After the last round it returns a position. */
-const searchRows = 200;
-const searchRounds = 25;
 const watchRetryMs = 500;
 
 interface IndexedTerms {
@@ -95,18 +93,9 @@ export class SelfmanStorage implements Storage {
     return (await this.#range(query)).entries.map(({ value }) => value as Revision);
   }
 
-  async find(terms: readonly string[], after: string, limit: number): Promise<TitleList> {
-    const rows = terms.length === 1 ? limit : searchRows;
-    const found: string[] = [];
-    let next: string | undefined = after;
-    for (let round = 0; round < searchRounds && next !== undefined && found.length < limit; round++) {
-      const position: string = next;
-      const lists = await Promise.all(terms.map((term) => this.#titlesWith(term, position, rows)));
-      const sets = lists.map(({ titles }) => new Set(titles));
-      found.push(...lists[0]!.titles.filter((title) => sets.every((set) => set.has(title))));
-      next = nextPosition(lists);
-    }
-    return found.length > limit ? { titles: found.slice(0, limit), next: found[limit - 1] } : { titles: found, next };
+  find(terms: readonly string[], after: string, limit: number): Promise<TitleList> {
+    const lists = terms.map((term) => (start: Start) => this.#titlesWith(term, start, limit + 1));
+    return intersection(lists, after, limit);
   }
 
   async watch(onRevision: (title: string, number: number) => void, onGap: () => void): Promise<void> {
@@ -132,20 +121,16 @@ export class SelfmanStorage implements Storage {
     return unwrap(await this.#store.range({ ...query, ...this.#freshness }));
   }
 
-  async #titlesWith(term: string, after: string, limit: number): Promise<TitleList> {
-    const page = await this.#range({ prefix: ['index', term], after: ['index', term, after], limit });
+  async #titlesWith(term: string, { title, isIncluded }: Start, limit: number): Promise<TitleList> {
+    const bound = ['index', term, title];
+    const page = await this.#range({
+      prefix: ['index', term],
+      limit,
+      ...(isIncluded ? { from: bound } : { after: bound }),
+    });
     const titles = page.entries.map(({ key }) => key[2] as string);
     return { titles, next: page.hasMore ? titles.at(-1) : undefined };
   }
-}
-
-/** Returns the title up to which all lists are complete, or undefined if no later title can be in all of them. */
-function nextPosition(lists: readonly TitleList[]): string | undefined {
-  const compare = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
-  const [position] = lists.flatMap(({ next }) => next ?? []).sort(compare);
-  if (position === undefined) return undefined;
-  const hasEnded = ({ titles, next }: TitleList) => next === undefined && compare(titles.at(-1) ?? '', position) <= 0;
-  return lists.some(hasEnded) ? undefined : position;
 }
 
 /** `unknown` counts as temporary too: a repeated edit finds its own revision by its `editId`. */
