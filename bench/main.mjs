@@ -1,4 +1,6 @@
 // Runs one benchmark by its name: npm run bench -- store
+import { existsSync } from 'node:fs';
+
 const names = [
   'autopilot',
   'client',
@@ -11,6 +13,7 @@ const names = [
   'store',
   'failover',
   'growth',
+  'jobs',
   'overload',
   'namespaces',
   'partition',
@@ -28,4 +31,7 @@ if (!names.includes(name)) {
   process.exit(2);
 }
 process.argv.splice(2, process.argv.length, ...rest);
-await import(`./${name}.mjs`);
+
+const isTypeScript = existsSync(new URL(`${name}.ts`, import.meta.url));
+if (isTypeScript) await import('../scripts/strip-types.mjs');
+await import(`./${name}.${isTypeScript ? 'ts' : 'mjs'}`);

@@ -8,6 +8,7 @@ const packagesOf = {
   galera: { '/usr/sbin/mariadbd': 'mariadb-server', '/usr/lib/galera/libgalera_smm.so': 'galera-4', rsync: 'rsync' },
   nginx: { nginx: 'nginx-light', wrk: 'wrk', openssl: 'openssl' },
   valkey: { 'redis-benchmark': 'redis-tools' },
+  sidekiq: { sidekiq: 'ruby-sidekiq' },
   wrk: { wrk: 'wrk' },
 };
 
