@@ -112,9 +112,8 @@ export class PeerNetwork {
     return this.#table.usable(peer);
   }
 
-  /** The round trip to a peer; undefined while it is not steady. */
-  distanceMsTo(peer: string): number | undefined {
-    return this.#table.distanceMs(peer);
+  jitterMsTo(peer: string): number {
+    return this.#table.jitterMs(peer);
   }
 
   /** Returns a connection to the port of a peer, for a stream of this process or another one. */

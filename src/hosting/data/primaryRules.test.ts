@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { betterStandbyMs } from './limits.ts';
 import { decideAsPrimary } from './primaryRules.ts';
 import { Durations } from './situation.ts';
+import { bestStandby } from './standbyChoice.ts';
 
 const database = {
   id: 'x',
@@ -66,4 +67,18 @@ test.each([
   [80, undefined],
 ])('a standby at %s ms is not replaced by one at %s ms', (b, c) => {
   expect(named('b', { b: { roundTripMs: b }, c: { roundTripMs: c } }, betterStandbyMs)).toBeUndefined();
+});
+
+test('a distant standby is replaced in spite of jitter, and a busy one is not', () => {
+  const choiceFor = (current) => {
+    const near = { peer: 'c', roundTripMs: 1 };
+    const hosts = new Map([
+      ['b', { peer: 'b', ...current }],
+      ['c', near],
+    ]);
+    return bestStandby(['b', 'c'], { self: { zone: '', machine: '' }, hosts });
+  };
+
+  expect(choiceFor({ roundTripMs: 80, jitterMs: 25 })).toBe('c');
+  expect(choiceFor({ roundTripMs: 22, jitterMs: 48 })).toBe('b');
 });

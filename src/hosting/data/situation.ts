@@ -6,6 +6,8 @@ import type { DataPeerReport, DataSet } from './dataRecords.ts';
 export interface DataMember extends Pick<Host, 'peer' | 'zone' | 'machine'> {
   /** From the peer that decides; undefined if it is not known. */
   readonly roundTripMs?: number | undefined;
+  /** How much longer a usual round trip takes. */
+  readonly jitterMs?: number;
   /** A slow command keeps it from reporting, so its last report stays valid. */
   readonly isBehind?: boolean | undefined;
 }

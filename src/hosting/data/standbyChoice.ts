@@ -20,5 +20,8 @@ function isBetter(candidate: DataMember, current: DataMember, primary: DataMembe
   }
 
   if (candidate.roundTripMs === undefined || current.roundTripMs === undefined) return false;
-  return candidate.roundTripMs + sameDistanceMs < nearerStandbyShare * current.roundTripMs;
+
+  // Waits for a busy processor scatter, and may be part of even the shortest round trip.
+  const distanceMs = current.roundTripMs - 2 * (current.jitterMs ?? 0);
+  return candidate.roundTripMs + sameDistanceMs < nearerStandbyShare * distanceMs;
 }

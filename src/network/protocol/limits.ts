@@ -12,9 +12,6 @@ export const silentMsMax = 20_000;
 export const steadyMs = 10_000;
 /** The round trip of a channel is the shortest of this many. The others include waits for the processor. */
 export const roundTripSamples = 8;
-/** It is steady if half of them exceed the shortest by no more than this share plus this time. */
-export const jitterShare = 0.15;
-export const jitterMs = 3;
 /** A peer is slow after two round trips of the first length, or a silence of the second. */
 export const slowRoundTripMs = 700;
 export const slowSilenceMs = 4_000;

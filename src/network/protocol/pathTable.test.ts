@@ -104,12 +104,10 @@ test('a peer is slow while all its channels answer late or not at all', () => {
   expect([table.isSlow('b'), table.isSlow('c')]).toEqual([true, false]);
 });
 
-test('a busy peer does not count as distant', () => {
+test('single late heartbeats add little to the jitter', () => {
   const table = tableWith('direct');
+  expect(table.jitterMs('b')).toBe(0);
 
   for (const ms of [40, 95, 41, 43, 70, 42, 40, 300]) table.onHeartbeat('direct', ms);
-  expect(table.distanceMs('b')).toBe(40);
-
-  for (const ms of [40, 95, 22, 130, 70, 61, 25, 300]) table.onHeartbeat('direct', ms);
-  expect(table.distanceMs('b')).toBeUndefined();
+  expect(table.jitterMs('b')).toBe(3);
 });

@@ -1,8 +1,6 @@
 import { assert } from '../../base/index.ts';
 import {
   channelTickMs,
-  jitterMs,
-  jitterShare,
   overtakingHeartbeats,
   roundTripSamples,
   silentMs,
@@ -164,14 +162,11 @@ export class PathTable {
     return open.length > 0 && open.every(isLate);
   }
 
-  /** The round trip to a peer, if it is steady. Waits for a busy processor scatter, and a distance does not. */
-  distanceMs(peer: string): number | undefined {
+  /** How much the median round trip to a peer exceeds the shortest. */
+  jitterMs(peer: string): number {
     const path = this.usable(peer);
-    if (path === undefined) return undefined;
-
-    const { samples } = this.#byChannel.get(path.channel)!;
-    const near = samples.filter((ms) => ms <= path.roundTripMs * (1 + jitterShare) + jitterMs);
-    return 2 * near.length >= samples.length ? path.roundTripMs : undefined;
+    const sorted = (path && this.#byChannel.get(path.channel))?.samples.toSorted((a, b) => a - b) ?? [];
+    return sorted.length === 0 ? 0 : sorted[sorted.length >> 1]! - sorted[0]!;
   }
 
   /** Whether a link to the peer has been responsive for this long. */

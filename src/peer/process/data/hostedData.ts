@@ -18,7 +18,7 @@ export interface HostedDataInit {
   readonly runtime: AppRuntime;
   readonly policy: SystemPolicy;
   readonly repository: SystemRepository;
-  readonly network: Pick<PeerNetwork, 'distanceMsTo'>;
+  readonly network: Pick<PeerNetwork, 'pathTo' | 'jitterMsTo'>;
 }
 
 /** The databases and kept folders, as one peer runs them and shows them to operators. */
@@ -58,7 +58,13 @@ export class HostedData {
       newId: newDataId,
       readMembers: async (done) => {
         const members = await root.request(root.apps.members, {});
-        done(members.map((member) => ({ ...member, roundTripMs: network.distanceMsTo(member.peer) })));
+        done(
+          members.map((member) => ({
+            ...member,
+            roundTripMs: network.pathTo(member.peer)?.roundTripMs,
+            jitterMs: network.jitterMsTo(member.peer),
+          })),
+        );
       },
       specs: () => runner.data.specs,
       follow: (order, isNeeded) => {
