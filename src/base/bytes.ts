@@ -53,8 +53,6 @@ export function bytesEqual(a: Bytes, b: Bytes): boolean {
 
 /** The UTF-8 bytes of a text. Lone surrogates become U+FFFD. */
 export function bytesOfText(text: string): Bytes {
-  if (text.length > asciiScanMax) return platformEncoder.encode(text);
-
   const bytes = new Uint8Array(utf8Length(text));
   let at = 0;
   for (let i = 0; i < text.length; i++) {
@@ -90,10 +88,8 @@ export function textIn(bytes: Bytes, at: number, end: number): string {
   return text.includes('\ufffd') ? decoded(view) : text;
 }
 
-/** They are deterministic, and Node and browsers both have them. But this package is compiled without the types of either. */
+/** It is deterministic, and Node and browsers both have it. But this package is compiled without the types of either. */
 declare const TextDecoder: new (label: 'utf-8', options: { ignoreBOM: true }) => { decode(bytes: Bytes): string };
-declare const TextEncoder: new () => { encode(text: string): Bytes };
-const platformEncoder = new TextEncoder();
 /** Twenty times as fast as `decoded`. */
 const platformDecoder = new TextDecoder('utf-8', { ignoreBOM: true });
 

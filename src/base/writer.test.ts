@@ -64,7 +64,9 @@ test('shared bytes are encoded like copied ones, in whichever way they are taken
 
   for (let round = 0; round < 200; round++) {
     const messages = Array.from({ length: 3 }, () => Array.from({ length: random.below(4) }, anyValue));
-    const [plain, shared, repeated] = [new Writer(8), new Writer(8), new Writer(8)];
+    const plain = new Writer(8);
+    const shared = new Writer(8);
+    const repeated = new Writer(8);
     for (const message of messages) {
       plain.sized(list(copiedBytes), message);
       repeated.sizedEnd(shared, shared.sized(list(sharedBytes), message));

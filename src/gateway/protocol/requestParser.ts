@@ -291,9 +291,10 @@ export class RequestParser {
   }
 }
 
-/** The buffer may be longer, and may contain old requests. */
+/** The buffer may contain old requests. It is not much longer, because only received bytes count towards limits. */
 function bufferOf(length: number): Uint8Array {
-  if (length <= keptBufferBytesMax || length > spareBuffer.length) return new Uint8Array(length);
+  const fits = length <= spareBuffer.length && spareBuffer.length <= 3 * length;
+  if (!fits) return new Uint8Array(length);
 
   const buffer = spareBuffer;
   spareBuffer = noBytes;

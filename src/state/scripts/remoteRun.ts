@@ -193,6 +193,7 @@ export class RemoteRun {
 
   #reader(): RowReader {
     return {
+      isRemote: true,
       get: (row) => {
         if (row.startsWith(itemPrefix)) return this.#keys.get(row.slice(itemPrefix.length))?.item;
         return this.#scan({ from: row, to: keyAfter(row) }, false, 1).rows[0]?.value;

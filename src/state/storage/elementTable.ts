@@ -48,7 +48,7 @@ export class ElementTable {
 
   /** Reads all rows of a home that is known to have few, unless there is no room. It is allowed during an iteration. */
   load(home: Key): void {
-    if (this.#residents.has(home) || this.#isFull) return;
+    if (this.#residents.has(home) || this.#isFull || this.#storage.isRemote) return;
     this.#admit(home, new ResidentRows(home, this.#storedEntries(home, fullRange, false, 0)));
   }
 

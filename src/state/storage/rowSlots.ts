@@ -14,6 +14,8 @@ import {
 export interface RowReader extends Pick<Storage, 'get' | 'scan' | 'scanDown'> {
   /** Number of cells that share the memory of this peer. Default: 1. */
   readonly cells?: number;
+  /** Its rows are fetched from another peer, so none is read ahead. */
+  readonly isRemote?: boolean;
 }
 
 /**
