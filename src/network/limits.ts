@@ -5,7 +5,7 @@ export const stepMsMax = 5_000;
 /** The idle time after which TCP keep-alive probes a stream. That also keeps its mapping in a NAT router. */
 export const keepAliveMs = 25_000;
 /** The maximum size of a preamble, of a message on a channel, and of the unsent messages of a channel. */
-export const preambleBytesMax = 128;
+export const preambleBytesMax = 1_024;
 export const channelMessageBytesMax = 512 * 1024;
 export const channelQueueBytesMax = 4 * channelMessageBytesMax;
 /** The random bytes in a ticket and in the id of a channel. */
@@ -54,6 +54,8 @@ export const busyGapMsMin = 100;
 export const busyGapMsMax = 5_000;
 /** On a crowded machine both may last this many times as long as their processor time. */
 export const busySlowdownMax = 5;
+/** How long a replaced key of the system stays valid for signals: the longest turn. */
+export const replacedKeyMs: number = busySlowdownMax * busyTurnMsMax;
 /** Without figures for single threads, this much processor time of the process counts as progress. */
 export const progressCpuMs = 20;
 /** The peers that get the signals, and those of them that pass signals on to peers which cannot be dialled. */
@@ -61,4 +63,3 @@ export const busyTargetsMax = 128;
 export const busyRelaysMax = 3;
 /** A connection for signals is closed after this time without one. */
 export const busyIdleMs = 10_000;
-export const busySignalBytesMax = 1_024;

@@ -3,6 +3,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { PeerCredential } from '../security/index.ts';
 import { BusyReceiver } from './busy/busyReceiver.ts';
 import type { SignalPlan } from './busy/busySender.ts';
+import type { Secrets } from './busy/busySignal.ts';
+import { SignalKeys } from './busy/signalKeys.ts';
 import { refused } from './channel.ts';
 import { Channels, type ChannelsHost } from './channels.ts';
 import { ignoreErrors, readPreamble } from './connection.ts';
@@ -54,8 +56,9 @@ export class PeerNetwork {
   readonly #connector: Connector;
   readonly #finder: PathFinder;
   readonly #credential: PeerCredential | undefined;
+  readonly #signalKeys = new SignalKeys();
   readonly #busyReceiver = new BusyReceiver({
-    secret: () => this.#signalSecret,
+    secrets: () => this.#signalSecrets(),
     generationOf: (peer) => this.#members.others.get(peer)?.generation,
     onSignal: ({ peer, turn, mustRelay }) => {
       this.#onBusy(peer, turn);
@@ -150,7 +153,7 @@ export class PeerNetwork {
       .sort((a, b) => Number(isInUse(b.address)) - Number(isInUse(a.address)))
       .slice(0, busyTargetsMax)
       .map(({ address }, place) => ({ address, mustRelay: place < relays }));
-    return { peer: this.#members.self, generation, secret: this.#signalSecret, targets };
+    return { peer: this.#members.self, generation, secrets: this.#signalSecrets(), targets };
   }
 
   /** The peers that answer late. Empty if there are several and all do, because the cause may be this peer. */
@@ -188,8 +191,12 @@ export class PeerNetwork {
     this.streams.follow(noPaths);
   }
 
-  get #signalSecret(): string {
-    return `${this.#members.systemId} ${this.#credential?.keys.authority.key.trim() ?? ''}`;
+  #signalSecrets(): Secrets {
+    const { systemId } = this.#members;
+    const key = this.#credential?.keys.authority.key.trim() ?? 'without TLS';
+    const [current, replaced] = this.#signalKeys.update(key, performance.now());
+
+    return [`${systemId} ${current}`, `${systemId} ${replaced}`];
   }
 
   #onBusy(peer: string, turn: number): void {

@@ -6,12 +6,12 @@ import { sealSignal } from './busySignal.ts';
 test('only a new signal of a member with the secret counts (BUSY-3)', () => {
   const heard: number[] = [];
   const receiver = new BusyReceiver({
-    secret: () => 'ours',
+    secrets: () => ['ours', 'ours'],
     generationOf: (peer) => (peer === 'a' ? 7 : undefined),
     onSignal: ({ sequence }) => heard.push(sequence),
   });
   const signal = (sequence: number, peer = 'a', secret = 'ours', generation = 7): string =>
-    sealSignal({ peer, generation, sequence, turn: 1, mustRelay: false }, secret);
+    sealSignal({ peer, generation, sequence, turn: 1, mustRelay: false }, [secret, secret]);
 
   for (const digits of [
     signal(2),

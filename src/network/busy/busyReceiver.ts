@@ -1,10 +1,10 @@
 import type { Socket } from 'node:net';
-import { busyIdleMs, busySignalBytesMax } from '../limits.ts';
+import { busyIdleMs, preambleBytesMax } from '../limits.ts';
 import { parsePreamble } from '../protocol/index.ts';
-import { type BusySignal, openSignal } from './busySignal.ts';
+import { type BusySignal, openSignal, type Secrets } from './busySignal.ts';
 
 export interface BusyReceiverHost {
-  secret(): string;
+  secrets(): Secrets;
   /** Undefined if the peer is no member. */
   generationOf(peer: string): number | undefined;
   onSignal(signal: BusySignal): void;
@@ -26,7 +26,7 @@ export class BusyReceiver {
     tcp.on('data', (chunk: Buffer) => {
       const lines = (unread + chunk.toString('latin1')).split('\n');
       unread = lines.pop()!;
-      if (unread.length > busySignalBytesMax) tcp.destroy();
+      if (unread.length > preambleBytesMax) tcp.destroy();
 
       // Only the newest signal matters.
       const preamble = parsePreamble(lines.at(-1) ?? '');
@@ -37,7 +37,7 @@ export class BusyReceiver {
   }
 
   #receive(tcp: Socket, digits: string): void {
-    const signal = openSignal(digits, this.#host.secret());
+    const signal = openSignal(digits, this.#host.secrets());
     if (signal === undefined || !this.#isNew(signal)) {
       tcp.destroy();
       return;

@@ -1,5 +1,6 @@
 import { Worker } from 'node:worker_threads';
 import { busySenderProgram } from '../programs.ts';
+import type { Secrets } from './busySignal.ts';
 import { ownStatFile } from './threadActivity.ts';
 
 export interface SenderInit {
@@ -12,7 +13,7 @@ export interface SenderInit {
 export interface SignalPlan {
   readonly peer: string;
   readonly generation: number;
-  readonly secret: string;
+  readonly secrets: Secrets;
   readonly targets: readonly { readonly address: string; readonly mustRelay: boolean }[];
 }
 

@@ -3,6 +3,9 @@ import { type Bytes, bool, encode, f64, type Infer, parse, record, text, u32 } f
 
 const macBytes = 16;
 
+/** A signal has a MAC for each. Except after a rotation of the key both are the same. */
+export type Secrets = readonly [current: string, replaced: string];
+
 /**
  * `sequence` rises with each signal of a peer's generation. `turn` differs from one long turn to the next. `mustRelay`:
  * the sender cannot dial all peers.
@@ -11,16 +14,20 @@ const busySignal = record({ peer: text, generation: u32, sequence: f64, turn: u3
 export type BusySignal = Infer<typeof busySignal>;
 
 /** Returns hexadecimal digits. A signal has a MAC instead of TLS, whose handshake could outlast an election timeout. */
-export function sealSignal(signal: BusySignal, secret: string): string {
+export function sealSignal(signal: BusySignal, secrets: Secrets): string {
   const body = encode(busySignal, signal);
-  return Buffer.concat([macOf(body, secret), body]).toString('hex');
+  return Buffer.concat([...secrets.map((secret) => macOf(body, secret)), body]).toString('hex');
 }
 
-/** Returns undefined unless `sealSignal` made the digits with this secret (BUSY-3). */
-export function openSignal(digits: string, secret: string): BusySignal | undefined {
+/** Returns undefined unless `sealSignal` made the digits with one of these secrets (BUSY-3). */
+export function openSignal(digits: string, secrets: Secrets): BusySignal | undefined {
   const bytes = Buffer.from(digits, 'hex');
-  const body = bytes.subarray(macBytes);
-  if (body.length === 0 || !timingSafeEqual(bytes.subarray(0, macBytes), macOf(body, secret))) return undefined;
+  const body = bytes.subarray(secrets.length * macBytes);
+  if (body.length === 0) return undefined;
+
+  const sent = secrets.map((_, i) => bytes.subarray(i * macBytes, (i + 1) * macBytes));
+  const expected = secrets.map((secret) => macOf(body, secret));
+  if (!expected.some((own) => sent.some((mac) => timingSafeEqual(mac, own)))) return undefined;
 
   const parsed = parse(busySignal, body);
   return parsed.ok ? parsed.value : undefined;

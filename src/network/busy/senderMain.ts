@@ -25,14 +25,14 @@ function open(address: string): Socket {
   return socket.resume();
 }
 
-function sendSignals({ peer, generation, secret, targets }: SignalPlan, turn: number): void {
+function sendSignals({ peer, generation, secrets, targets }: SignalPlan, turn: number): void {
   const sequence = performance.now();
 
   for (const { address, mustRelay } of targets) {
     const socket = sockets.get(address) ?? open(address);
     if (socket.writableLength > 0) continue;
 
-    const signal = sealSignal({ peer, generation, sequence, turn, mustRelay }, secret);
+    const signal = sealSignal({ peer, generation, sequence, turn, mustRelay }, secrets);
     socket.write(`${formatPreamble({ kind: 'busy', signal })}\n`);
   }
 }
