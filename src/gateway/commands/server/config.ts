@@ -29,10 +29,12 @@ const settingsOf = ({
   new Map([
     ['appendfsync', 'always'],
     ['appendonly', 'yes'],
+    ['busy-reply-threshold', '0'],
     ['cluster-enabled', 'no'],
     ['databases', String(databaseCount)],
     ['latency-monitor-threshold', '0'],
     ['latency-tracking', 'no'],
+    ['lua-time-limit', '0'],
     ['maxclients', String(clientsMax)],
     ['maxmemory', String(memoryLimit.bytesMax)],
     ['maxmemory-policy', 'noeviction'],
@@ -89,6 +91,8 @@ function planConfigGet(request: Request, _client: Client, context: CommandContex
 /** Limits of the compact encodings of Redis. They change no reply, so any value is accepted. */
 const encodingLimit =
   /^((hash|list|set|zset)-(max-(ziplist|listpack|intset)-(entries|value|size)|compress-depth)|stream-node-max-(entries|bytes)|hll-sparse-max-bytes)$/;
+/** The time after which Redis answers BUSY beside a script. Here other clients wait, so any value is accepted. */
+const busyThreshold = /^(lua-time-limit|busy-reply-threshold)$/;
 
 /** Setting a value that is already set succeeds, because some clients do it. */
 function planConfigSet(request: Request, _client: Client, context: CommandContext): Plan {
@@ -114,7 +118,7 @@ function planConfigSet(request: Request, _client: Client, context: CommandContex
       continue;
     }
 
-    if (encodingLimit.test(name)) continue;
+    if (encodingLimit.test(name) || busyThreshold.test(name)) continue;
 
     const value = settingsOf(context).get(name);
     if (value === undefined) {

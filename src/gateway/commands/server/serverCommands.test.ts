@@ -13,6 +13,12 @@ test('CONFIG GET returns each setting once, in a fixed order, however many patte
   );
 });
 
+test('a program may set lua-time-limit, which stays off', () => {
+  const client = new TestGateway().connect();
+  client.send('CONFIG SET lua-time-limit 60000 busy-reply-threshold 60000\r\nCONFIG GET lua*\r\n');
+  expect(client.replies()).toBe('+OK\r\n*2\r\n$14\r\nlua-time-limit\r\n$1\r\n0\r\n');
+});
+
 test('the total length of the patterns of one CONFIG GET is limited', () => {
   const pattern = '[a]'.repeat(1_000);
   expect(configGet(...Array<string>(5).fill(pattern))).toBe('*0\r\n');
