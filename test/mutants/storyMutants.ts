@@ -100,6 +100,17 @@ export const storyMutants: readonly StoryMutant[] = [
     story: 'state/collections/homes.test.ts',
   },
   {
+    name: 'an eviction that drops changes',
+    about: 'A resident collection leaves memory before its changes are in the table (COL-6).',
+    file: 'state/storage/elementTable.ts',
+    find: `    this.#flush(home, resident);
+    this.#count(resident, -1);
+    this.#residents.delete(home);`,
+    replace: `    this.#count(resident, -1);
+    this.#residents.delete(home);`,
+    story: 'state/storage/elementTable.test.ts',
+  },
+  {
     name: 'elements without a head',
     about: 'A key that is deleted leaves the elements of its collection behind (TX-17).',
     file: 'state/stateData.ts',
