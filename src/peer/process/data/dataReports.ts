@@ -8,6 +8,7 @@ import {
   type FolderRestore,
   hasOpened,
   hasRoomForCopy,
+  noPeer,
   partsOfDataName,
 } from '../../../hosting/index.ts';
 import type { DataReport } from '../../../httpApi/index.ts';
@@ -67,7 +68,22 @@ function spareCopiesOf(set: Database | Folder, bytes: number, { hosts }: DataSna
   return Math.max(0, Math.min(copiesWanted - present.length, able.length));
 }
 
-function databaseDetails(database: Database, { hosts, backupFolder }: DataSnapshot): Details {
+/** Why no peer writes the backups of a database to the backup folder. Undefined if one does, or none has to. */
+function archiverProblem(database: Database, { hosts, backupFolder }: DataSnapshot): string | undefined {
+  const { archiver, major } = database;
+  if (backupFolder === undefined || hosts.get(archiver)?.hasBackupFolder) return undefined;
+  if (archiver !== noPeer && !hosts.has(archiver)) return `${archiver}, which writes them, does not answer`;
+
+  const isAnyAble = [...hosts.values()].some((host) => host.hasBackupFolder && canRun(host, database));
+  if (!isAnyAble) return `no peer with PostgreSQL ${major} has the folder ${backupFolder}`;
+
+  return archiver === noPeer
+    ? 'no peer has been chosen to write them yet'
+    : `${archiver}, which writes them, does not have the folder ${backupFolder}`;
+}
+
+function databaseDetails(database: Database, snapshot: DataSnapshot): Details {
+  const { hosts } = snapshot;
   const { id, primary, sync, major, archiver, restore } = database;
   const stateOf = (peer: string) => hosts.get(peer)?.databases[id];
   const own = stateOf(primary);
@@ -83,12 +99,7 @@ function databaseDetails(database: Database, { hosts, backupFolder }: DataSnapsh
     });
 
   const backup = stateOf(archiver)?.backup;
-  const noArchiver = backupFolder !== undefined && !hosts.get(archiver)?.hasBackupFolder;
-  const archiverProblem =
-    archiver === '' || hosts.has(archiver)
-      ? `no peer with PostgreSQL ${major} has the folder ${backupFolder}`
-      : `${archiver}, which writes them, does not answer`;
-  const backupProblem = backup?.problem || (noArchiver ? archiverProblem : undefined);
+  const backupProblem = backup?.problem || archiverProblem(database, snapshot);
   const failed = copies.find(({ state }) => state === 'failed')?.peer;
   const outage = outageOf(database, hosts);
   const problems = [
