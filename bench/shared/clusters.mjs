@@ -228,8 +228,16 @@ class Peers extends Cluster {
 
   /** Where Redis clients reach the peer that leads the first cell. */
   async leaderAddress() {
-    const { cells, peers } = await this.status();
-    return peers.find(({ name }) => name === cells[0].leader).redis;
+    const deadlineMs = performance.now() + 30_000;
+    while (performance.now() < deadlineMs) {
+      const { cells, peers } = await this.status();
+      const leader = peers.find(({ name }) => name === cells[0].leader);
+      if (leader !== undefined) return leader.redis;
+
+      await new Promise((resolve) => setTimeout(resolve, 100));
+    }
+
+    throw new Error('the first cell has no leader');
   }
 
   /** Stops the loops from splitting cells and moving their leaders. */
