@@ -33,6 +33,11 @@ const loneKinds = new Set<SimpleCommand['kind']>([
   'keepSelected',
 ]);
 
+/** Alone, such a command looks up the members of a small input. In a run each cell would return its whole part. */
+function canProbe(command: SimpleCommand): boolean {
+  return (command.kind === 'combine' || command.kind === 'combineScores') && command.how !== 'union';
+}
+
 /** Collects the first waiting calls of an order for as long as they fit one run. */
 export class RunBuilder {
   readonly #routes: Routes;
@@ -108,6 +113,8 @@ export class RunBuilder {
   #addCells(pending: Pending, commands: readonly SimpleCommand[], destination: Destination): boolean {
     if (destination === 'none yet') return false;
     if (destination !== 'many cells') return this.#addCell(destination.cell);
+
+    if (commands.some(canProbe)) return false;
 
     const spans = this.#routes.spans(rangeOf(pending.call.command)!);
     if (spans === undefined || !commands.every((command) => isDivisible(command, spans))) return false;
