@@ -23,6 +23,12 @@ test('random bits and ranges agree with a text of zeros and ones', () => {
   }
 });
 
+test('BITCOUNT checks no unit after a backward range, as Redis', () => {
+  const say = talkTo(new TestGateway().upgrade());
+  expect(say('SET k a', 'BITCOUNT k -5 -25 odd', 'BITCOUNT k -5 -25')).toBe('+OK :0 :0');
+  expect(say('BITCOUNT k -25 -5 odd')).toContain('syntax error');
+});
+
 test('fields wrap, saturate or fail', () => {
   const say = talkTo(new TestGateway().upgrade());
   expect(say('BITFIELD k SET i8 #1 127 INCRBY i8 8 1 OVERFLOW SAT INCRBY i8 8 -9 OVERFLOW FAIL SET u2 30 4')).toBe(

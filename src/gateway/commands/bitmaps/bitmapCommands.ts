@@ -65,13 +65,23 @@ function rangeAt(request: Request, index: number): BitRange | Failure {
 function planCount(request: Request): Plan {
   const key = request.key(1);
   const range = request.count === 3 ? syntaxError : rangeAt(request, 2);
+  const isBackward = hasBackwardRange(request);
+
   return procedure('read', [key], (store, reply) => {
     const value = stringAt(store, key);
-    if (value === undefined) return reply.integer(0);
+    if (value === undefined || isBackward) return reply.integer(0);
     if ('error' in range) return reply.error(range.error);
-    const isBackward = range.start < 0 && range.start > range.end;
-    reply.integer(isBackward ? 0 : countOnes(value, ...bitsIn(value, range)));
+    reply.integer(countOnes(value, ...bitsIn(value, range)));
   });
+}
+
+/** Whether BITCOUNT names two negative indexes in the wrong order. Redis then answers before it checks the unit. */
+function hasBackwardRange(request: Request): boolean {
+  if (request.count !== 4 && request.count !== 5) return false;
+
+  const start = numberAt(request, 2);
+  const end = numberAt(request, 3);
+  return start !== undefined && end !== undefined && start < 0 && start > end;
 }
 
 function planFind(request: Request): Plan {
