@@ -10,15 +10,15 @@ import { Lab, machineOf, noteOf, summaries } from './lab.mjs';
  */
 const roundsOfSystem = 3;
 const method =
-  'Three peers over loopback, 128-byte values, 10,000 keys, closed loop. A ratio is the median over the rounds of the throughput of the first to that of the second. In each round they take turns, ' +
+  'Three peers over loopback, closed loop, 128-byte values and 10,000 keys unless a size is named. A ratio is the median over the rounds of the throughput of the first to that of the second. In each round they take turns, ' +
   'in the other order than before, and each begins when the other has come to rest. "rounds" is the lowest and the highest ratio of a round. A CPU ratio below 1 means less CPU per operation. ' +
   '"others" is the CPU that other processes of the machine took meanwhile: unless it is near 0, small differences mean nothing.';
 
-/** The comparison with the first release has a goal, and its result is stored. */
-const firstRelease = {
-  commit: '0e9e201',
-  ratioMin: 1.05,
-};
+/** These comparisons have a goal, and their results are stored. */
+const storedComparisons = [
+  { file: 'firstRelease', names: 'basics', commit: '0e9e201', ratioMin: 1.05 },
+  { file: 'largePuts', names: 'values', commit: '5f65bcea', ratioMin: 3 },
+];
 
 /**
  * Compares this build with the build of another commit on the `jobs` of the measurements, and prints the result.
@@ -37,11 +37,12 @@ export async function compareBuilds(results, commit, measurements, { seconds, ro
   const names = [...measurements.keys()].join(' ');
   const command = `npm run bench -- store ${names} --against ${commit} --seconds ${seconds} --rounds ${rounds}`;
   const measurement = { title: `This build beside ${commit}` };
-  if (commit === firstRelease.commit && names === 'basics') {
+  const stored = storedComparisons.find((one) => one.commit === commit && one.names === names);
+  if (stored !== undefined) {
     const figure = Number(geometricMean(ratios).toFixed(3));
-    const { ratioMin } = firstRelease;
+    const { file, ratioMin } = stored;
     result.goals = [{ what: 'geometric mean', figure, goal: `at least ${ratioMin}`, isMet: figure >= ratioMin }];
-    await writeResult(results, 'firstRelease', measurement, result, command, spent);
+    await writeResult(results, file, measurement, result, command, spent);
   }
   console.log(printed(measurement, result, command, spent));
   return 0;
