@@ -1,6 +1,8 @@
 import { cpus } from 'node:os';
 
+const rateTitle = 'requests a second on this machine, beside those of SELFMAN on 16 processors';
 const rateGoal = 2_500;
+const ratioGoal = 1.2;
 
 const percentile = (values, fraction) => values.toSorted((a, b) => a - b)[Math.ceil(values.length * fraction) - 1];
 const requestsOf = ({ read, save }) => read.length + save.length;
@@ -42,8 +44,8 @@ function goalsOf([ours, rival]) {
   const atLeast = (what, figure, least) => ({ what, figure, goal: `at least ${count(least)}`, isMet: figure >= least });
   const visibleMs = percentile(ours.visible, 0.99);
   return [
-    atLeast('requests a second', rateOf(ours), rateGoal),
-    ...(rival ? [atLeast("share of PostgreSQL's rate", rateOf(ours) / rateOf(rival), 1)] : []),
+    atLeast(rateTitle, rateOf(ours), rateGoal),
+    ...(rival ? [atLeast("share of PostgreSQL's rate", rateOf(ours) / rateOf(rival), ratioGoal)] : []),
     { what: 'an open page is notified, p99, ms', figure: visibleMs, goal: 'at most 1,000', isMet: visibleMs <= 1_000 },
     { what: 'final pages that differ', figure: ours.wrongPages, goal: 'none', isMet: ours.wrongPages === 0 },
   ];
